@@ -8,6 +8,7 @@ use tantivy::{DocSet, SegmentReader, TERMINATED};
 use crate::distance::errors_between;
 use crate::error::SearchError;
 use crate::filter::{Filter, restricted};
+use crate::matcher::collect;
 use crate::plan::{TypedWord, typed_words};
 use crate::published::{Position, Published};
 
@@ -49,8 +50,8 @@ pub fn correct(published: &Published, query: &CorrectQuery) -> Result<Correction
 /// Whether a package has the word, as a search reads it.
 fn is_known(published: &Published, word: &TypedWord) -> Result<bool, SearchError> {
     let Some(query) = &word.query else { return Ok(true) };
-    let query = restricted(query.box_clone(), &Filter::default(), &published.fields);
-    Ok(word.is_stop_word || published.searcher.search(&query, &Count)? > 0)
+    let query = restricted(query.clone(), &Filter::default(), &published.fields);
+    Ok(word.is_stop_word || collect(&published.searcher, &query, &Count)? > 0)
 }
 
 /// The word with the fewest errors between; of several the one that most packages have, then the first.

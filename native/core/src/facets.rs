@@ -10,6 +10,7 @@ use tantivy::{DocId, Score, SegmentOrdinal, SegmentReader};
 use crate::conditions::Conditions;
 use crate::error::{Code, SearchError};
 use crate::filter::Filter;
+use crate::matcher::collect;
 use crate::plan::Plan;
 use crate::published::{Position, Published};
 use crate::search::matching;
@@ -92,7 +93,7 @@ pub fn facets(published: &Published, query: &FacetQuery) -> Result<FacetResult, 
     let counter = Counter { facets: query.facets.clone() };
     let count = |plan: &Plan, words| {
         let found = matching(published, plan, &query.filter, query.conditions.as_ref(), words);
-        Ok(published.searcher.search(&found, &counter)?)
+        Ok(collect(&published.searcher, &found, &counter)?)
     };
     let Widened { found: counted, relaxed, .. } =
         widen(published, &query.text, |counted: &Counted| counted.total as usize, count)?;

@@ -1,9 +1,9 @@
 use serde::Deserialize;
 use tantivy::Term;
-use tantivy::query::{BooleanQuery, ConstScoreQuery, Occur, Query as TantivyQuery, TermQuery};
-use tantivy::schema::{Field, IndexRecordOption};
+use tantivy::schema::Field;
 
 use crate::error::{Code, SearchError};
+use crate::pattern::{Pattern, term};
 use crate::schema::Fields;
 
 const FILTER_VALUES_MAX: usize = 64;
@@ -37,7 +37,7 @@ impl Filter {
     }
 
     /// One query for each list that has values.
-    pub fn queries(&self, fields: &Fields) -> Vec<Box<dyn TantivyQuery>> {
+    pub fn queries(&self, fields: &Fields) -> Vec<Pattern> {
         let lists = [
             (fields.kind, &self.kinds),
             (fields.namespace, &self.namespaces),
@@ -61,24 +61,12 @@ pub fn check_values<const LISTS: usize>(lists: [&Vec<String>; LISTS]) -> Result<
 }
 
 /// Packages with one of the values; absent where there are none.
-pub fn any_of(field: Field, values: &[String], fold: impl Fn(&str) -> String) -> Option<Box<dyn TantivyQuery>> {
-    if values.is_empty() {
-        return None;
-    }
-    let terms = values.iter().map(|value| {
-        let term = Term::from_field_text(field, &fold(value));
-        (Occur::Should, Box::new(TermQuery::new(term, IndexRecordOption::Basic)) as Box<dyn TantivyQuery>)
-    });
-    Some(Box::new(BooleanQuery::new(terms.collect())))
+pub fn any_of(field: Field, values: &[String], fold: impl Fn(&str) -> String) -> Option<Pattern> {
+    (!values.is_empty()).then(|| Pattern::Any(values.iter().map(|value| term(field, &fold(value))).collect()))
 }
 
 /// Restricts `query` to packages that are not yanked and pass `filter`, without touching scores.
-pub fn restricted(query: Box<dyn TantivyQuery>, filter: &Filter, fields: &Fields) -> Box<dyn TantivyQuery> {
-    let yanked = TermQuery::new(Term::from_field_bool(fields.yanked, true), IndexRecordOption::Basic);
-    let mut clauses: Vec<(Occur, Box<dyn TantivyQuery>)> =
-        vec![(Occur::Must, query), (Occur::MustNot, Box::new(yanked))];
-    for any in filter.queries(fields) {
-        clauses.push((Occur::Must, Box::new(ConstScoreQuery::new(any, 0.0))));
-    }
-    Box::new(BooleanQuery::new(clauses))
+pub fn restricted(query: Pattern, filter: &Filter, fields: &Fields) -> Pattern {
+    let yanked = Pattern::Term(Term::from_field_bool(fields.yanked, true));
+    query.only_with(filter.queries(fields)).without(vec![yanked])
 }

@@ -19,10 +19,11 @@ pub struct Merits {
 
 /// The merits of the documents of one segment.
 pub struct SegmentMerits {
-    /// By document: a search reads thousands, one after the other.
-    popularity: Vec<f32>,
-    pub name_words: Column<u64>,
-    pub quality: Column<f64>,
+    /// These three by document, unpacked: a search reads them for each match.
+    pub popularity: Vec<f32>,
+    pub quality: Vec<f32>,
+    /// At least 1.
+    pub name_words: Vec<u8>,
     pub published_at: Column<u64>,
     /// See [`crate::document::order_of`].
     pub order: StrColumn,
@@ -59,22 +60,17 @@ impl Merits {
             return Ok(Arc::clone(known));
         }
         let columns = segment.fast_fields();
-        let numbers = columns.u64("number")?;
+        let (numbers, quality, words) = (columns.u64("number")?, columns.f64("quality")?, columns.u64("name_words")?);
         let popularity = |document: DocId| numbers.first(document).and_then(|number| self.popularity.get(&number));
+        let documents = || 0..segment.max_doc();
         let merits = Arc::new(SegmentMerits {
-            popularity: (0..segment.max_doc()).map(|document| popularity(document).copied().unwrap_or(0.0)).collect(),
-            name_words: columns.u64("name_words")?,
-            quality: columns.f64("quality")?,
+            popularity: documents().map(|document| popularity(document).copied().unwrap_or(0.0)).collect(),
+            quality: documents().map(|document| quality.first(document).unwrap_or(0.0) as f32).collect(),
+            name_words: documents().map(|document| words.first(document).unwrap_or(1).clamp(1, 255) as u8).collect(),
             published_at: columns.u64("published_at")?,
             order: columns.str("order")?.ok_or_else(|| TantivyError::SchemaError("no column order".to_owned()))?,
         });
         self.segments.write().unwrap_or_else(PoisonError::into_inner).insert(id, Arc::clone(&merits));
         Ok(merits)
-    }
-}
-
-impl SegmentMerits {
-    pub fn popularity(&self, document: DocId) -> f32 {
-        self.popularity.get(document as usize).copied().unwrap_or(0.0)
     }
 }

@@ -1,15 +1,15 @@
-//! From text as a person types it to a tantivy query: words are all-of, the last one also matches as a beginning, words in quotes stand
+//! From text as a person types it to a pattern: words are all-of, the last one also matches as a beginning, words in quotes stand
 //! side by side, English stop words do not narrow, and a word is also read as others that may have been meant.
 
-use tantivy::query::{AllQuery, BooleanQuery, ConstScoreQuery, EmptyQuery, Occur, Query as TantivyQuery};
 use tantivy::tokenizer::TokenizerManager;
 
 use crate::error::SearchError;
+use crate::pattern::{Pattern, term};
 use crate::published::Published;
 use crate::reading::{Joined, Reader, Trust};
 use crate::schema::Fields;
 use crate::text::{Word, folded, truncated, words};
-use crate::word_query::{Clause, PREFIX_LETTERS_MIN, WordClause, WordQueries, all_of, best_of, boosted, term};
+use crate::word_query::{PREFIX_LETTERS_MIN, WordClause, WordQueries};
 
 /// Added where the whole name begins with the whole text: `lod` means lodash before babel-plugin-lodash. Less where the text is a word
 /// by itself.
@@ -30,7 +30,7 @@ pub struct Plan {
     pub read: Option<String>,
     clauses: Vec<WordClause>,
     /// Raise scores, and match nothing by themselves.
-    extras: Vec<Box<dyn TantivyQuery>>,
+    extras: Vec<Pattern>,
     /// Text that has nothing searchable in it finds nothing; no text at all finds everything.
     blank: bool,
 }
@@ -62,7 +62,7 @@ impl Plan {
             extras.push(queries.names_beginning(&folded_text, score));
         }
         if let Some(read) = &read {
-            extras.push(Box::new(ConstScoreQuery::new(term(fields.exact_name, &folded(read)), NAME_READ_SCORE)));
+            extras.push(term(fields.exact_name, &folded(read)).scoring(NAME_READ_SCORE));
         }
         Ok(Self { folded: folded_text, read, clauses, extras, blank: text.is_empty() })
     }
@@ -73,44 +73,34 @@ impl Plan {
     }
 
     /// Every word that narrows must match.
-    pub fn strict(&self) -> Box<dyn TantivyQuery> {
-        let only_stop_words = self.clauses.iter().all(|clause| clause.is_stop_word);
+    pub fn strict(&self) -> Pattern {
         if self.blank {
-            return Box::new(ConstScoreQuery::new(Box::new(AllQuery), 0.0));
+            return Pattern::Everything;
         }
-        if self.clauses.is_empty() {
-            return Box::new(EmptyQuery);
-        }
-        let occur = |clause: &WordClause| match clause.is_stop_word && !only_stop_words {
-            true => Occur::Should,
-            false => Occur::Must,
-        };
-        self.with_extras(self.clauses.iter().map(|clause| (occur(clause), clause.query.box_clone())).collect())
+        let (narrowing, others) = self.words();
+        Pattern::All(narrowing).raised_by([others, self.extras.clone()].concat())
     }
 
     /// Any word that narrows may match. Absent when this would be the same as [`Plan::strict`].
-    pub fn relaxed(&self) -> Option<Box<dyn TantivyQuery>> {
-        let narrowing = self.clauses.iter().filter(|clause| !clause.is_stop_word).count();
-        let candidates = if narrowing > 0 { narrowing } else { self.clauses.len() };
-        if candidates < 2 {
+    pub fn relaxed(&self) -> Option<Pattern> {
+        let (narrowing, _) = self.words();
+        if narrowing.len() < 2 {
             return None;
         }
-        let any = || {
-            let clauses = self.clauses.iter().filter(|clause| narrowing == 0 || !clause.is_stop_word);
-            clauses.map(|clause| (Occur::Should, clause.query.box_clone())).collect::<Vec<Clause>>()
-        };
-        let mut clauses = any();
-        if candidates > 2 {
-            let most = BooleanQuery::with_minimum_required_clauses(any(), candidates - 1);
-            clauses.push((Occur::Should, Box::new(ConstScoreQuery::new(Box::new(most), MOST_WORDS_SCORE))));
+        let mut extras = self.extras.clone();
+        if narrowing.len() > 2 {
+            extras.push(Pattern::AllButOne(narrowing.clone()).scoring(MOST_WORDS_SCORE));
         }
-        Some(self.with_extras(clauses))
+        Some(Pattern::Any(narrowing).raised_by(extras))
     }
 
-    fn with_extras(&self, words: Vec<Clause>) -> Box<dyn TantivyQuery> {
-        let mut clauses: Vec<Clause> = vec![(Occur::Must, Box::new(BooleanQuery::new(words)))];
-        clauses.extend(self.extras.iter().map(|query| (Occur::Should, query.box_clone())));
-        Box::new(BooleanQuery::new(clauses))
+    /// Those that narrow, and the others. Stop words narrow only if there are no other words.
+    fn words(&self) -> (Vec<Pattern>, Vec<Pattern>) {
+        let [words, stop_words] = [false, true].map(|is_stop_word| {
+            let clauses = self.clauses.iter().filter(|clause| clause.is_stop_word == is_stop_word);
+            clauses.map(|clause| clause.query.clone()).collect::<Vec<_>>()
+        });
+        if words.is_empty() { (stop_words, words) } else { (words, stop_words) }
     }
 }
 
@@ -143,23 +133,22 @@ fn meant(words: &[Word], queries: &mut WordQueries, reader: &Reader) -> Result<M
         && let Some(second) = queries.word(next, words.len() == 2).filter(|second| !second.is_stop_word)
         && let Some(Joined { text, is_meant }) = reader.joined(&typed, &queries.joined(&next.text))?
     {
-        let ways: Vec<Clause> =
-            vec![(Occur::Should, all_of(vec![query, second.query])), (Occur::Should, queries.known(&text))];
+        let ways = vec![Pattern::All(vec![query, second.query]), queries.known(&text)];
         let text = if is_meant { text } else { format!("{} {}", word.text, next.text) };
-        return Ok(Meant { clause: narrowing(Box::new(BooleanQuery::new(ways))), text, words: 2, unfinished: false });
+        return Ok(Meant { clause: narrowing(Pattern::Any(ways)), text, words: 2, unfinished: false });
     }
     let mut text = word.text.clone();
     let mut ways = vec![query];
     let mut unfinished = false;
     for (at, reading) in reader.readings(&typed, is_last)?.into_iter().enumerate() {
-        ways.push(boosted(queries.known(&reading.text), READING_WEIGHTS[reading.errors]));
+        ways.push(queries.known(&reading.text).boosted(READING_WEIGHTS[reading.errors]));
         unfinished |= reading.errors == 0;
         // A plural that no package has is no error to speak of.
         if at == 0 && reading.errors > 0 && typed.strip_suffix('s') != Some(&reading.text) {
             text = reading.text;
         }
     }
-    Ok(Meant { clause: narrowing(best_of(ways)), text, words: 1, unfinished })
+    Ok(Meant { clause: narrowing(Pattern::Best(ways)), text, words: 1, unfinished })
 }
 
 fn as_typed(word: &Word) -> String {
@@ -173,7 +162,7 @@ pub struct TypedWord {
     /// Its letters and digits, as names have them.
     pub joined: String,
     /// Absent where it has no letter and no digit.
-    pub query: Option<Box<dyn TantivyQuery>>,
+    pub query: Option<Pattern>,
     pub is_stop_word: bool,
 }
 

@@ -67,11 +67,6 @@ pub struct Weights {
 impl Weights {
     pub const ALL: Self = Self { relevance: 0.5, popularity: 0.2, quality: 0.2, recency: 0.1, short_name: 20.0 };
     pub const RELEVANCE: Self = Self { relevance: 1.0, popularity: 0.0, quality: 0.0, recency: 0.0, short_name: 0.0 };
-
-    /// The most that a package can have whatever was searched for.
-    fn merit_max(&self) -> f32 {
-        self.popularity + self.quality + self.recency
-    }
 }
 
 pub struct Ranker {
@@ -157,14 +152,29 @@ pub struct SegmentRanker {
 impl SegmentCollector for SegmentRanker {
     type Fruit = tantivy::Result<Self>;
 
+    #[inline]
     fn collect(&mut self, document: DocId, bm25: Score) {
         self.total += 1;
-        let relevance = self.relevance(document, bm25);
-        let points = self.points(document);
-        if self.floor.is_some_and(|floor| points + relevance + self.weights.merit_max() < floor) {
-            return;
+        let matching = self.points(document) + self.relevance(document, bm25);
+        // Most matches would not be among the best even if they were new, so their age is never read.
+        let merit_max = self.popularity(document) + self.quality(document) + self.weights.recency;
+        if self.floor.is_none_or(|floor| matching + merit_max >= floor) {
+            self.consider(document, matching + self.merit(document));
         }
-        let score = points + relevance + self.merit(document);
+    }
+
+    fn harvest(mut self) -> tantivy::Result<Self> {
+        if let Some(failure) = self.failure {
+            return Err(failure);
+        }
+        self.best.sort_unstable_by(better);
+        self.best.truncate(self.limit);
+        Ok(self)
+    }
+}
+
+impl SegmentRanker {
+    fn consider(&mut self, document: DocId, score: f32) {
         if self.floor.is_some_and(|floor| score < floor) || self.after.is_some_and(|(place, _)| score > place) {
             return;
         }
@@ -181,17 +191,6 @@ impl SegmentCollector for SegmentRanker {
         }
     }
 
-    fn harvest(mut self) -> tantivy::Result<Self> {
-        if let Some(failure) = self.failure {
-            return Err(failure);
-        }
-        self.best.sort_unstable_by(better);
-        self.best.truncate(self.limit);
-        Ok(self)
-    }
-}
-
-impl SegmentRanker {
     fn ranked(&self, (score, ordinal, document): &Best, explain: bool) -> tantivy::Result<Ranked> {
         let mut order = String::new();
         if !self.merits.order.ord_to_str(*ordinal, &mut order)? {
@@ -200,49 +199,56 @@ impl SegmentRanker {
         Ok(Ranked { score: *score, order, parts: explain.then(|| self.parts(*document, *score)) })
     }
 
+    #[inline]
     fn points(&self, document: DocId) -> f32 {
-        if self.exact_key.contains(&document) {
+        if self.exact_key.binary_search(&document).is_ok() {
             EXACT_KEY_POINTS
-        } else if self.exact_name.contains(&document) {
+        } else if self.exact_name.binary_search(&document).is_ok() {
             EXACT_NAME_POINTS
         } else {
             0.0
         }
     }
 
+    #[inline]
     fn relevance(&self, document: DocId, bm25: Score) -> f32 {
         // Without a text, nothing is more relevant than the rest.
         if bm25 == 0.0 {
             return 0.0;
         }
-        let words = self.merits.name_words.first(document).unwrap_or(1).max(1) as f32;
+        let words = f32::from(self.merits.name_words[document as usize]);
         let matching = bm25 + self.weights.short_name / words;
         self.weights.relevance * matching / (matching + RELEVANCE_HALF)
     }
 
     /// What a package has whatever was searched for.
     fn merit(&self, document: DocId) -> f32 {
-        if self.weights.merit_max() == 0.0 {
-            return 0.0;
-        }
-        let Parts { popularity, quality, recency, .. } = self.merits(document);
-        popularity + quality + recency
+        self.popularity(document) + self.quality(document) + self.recency(document)
     }
 
-    fn merits(&self, document: DocId) -> Parts {
-        let popular = self.merits.popularity(document);
-        let good = self.merits.quality.first(document).unwrap_or(0.0) as f32;
+    #[inline]
+    fn popularity(&self, document: DocId) -> f32 {
+        self.weights.popularity * self.merits.popularity[document as usize]
+    }
+
+    #[inline]
+    fn quality(&self, document: DocId) -> f32 {
+        self.weights.quality * self.merits.quality[document as usize]
+    }
+
+    /// Never above its weight, also when rounded.
+    fn recency(&self, document: DocId) -> f32 {
         let age_ms = self.newest_ms.saturating_sub(self.merits.published_at.first(document).unwrap_or(0)) as f32;
-        Parts {
-            relevance: 0.0,
-            popularity: self.weights.popularity * popular,
-            quality: self.weights.quality * good,
-            recency: self.weights.recency * RECENCY_HALF_MS / (RECENCY_HALF_MS + age_ms),
-        }
+        self.weights.recency * (RECENCY_HALF_MS / (RECENCY_HALF_MS + age_ms))
     }
 
     fn parts(&self, document: DocId, score: f32) -> Parts {
-        Parts { relevance: score - self.points(document) - self.merit(document), ..self.merits(document) }
+        Parts {
+            relevance: score - self.points(document) - self.merit(document),
+            popularity: self.popularity(document),
+            quality: self.quality(document),
+            recency: self.recency(document),
+        }
     }
 
     fn prune(&mut self) {

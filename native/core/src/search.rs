@@ -2,13 +2,13 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use tantivy::Term;
-use tantivy::query::{BooleanQuery, ConstScoreQuery, Occur, Query as TantivyQuery, TermQuery};
-use tantivy::schema::IndexRecordOption;
 
 use crate::conditions::Conditions;
 use crate::document::{key_of_order, order_of};
 use crate::error::{Code, SearchError};
 use crate::filter::{Filter, restricted};
+use crate::matcher::collect;
+use crate::pattern::{Pattern, term};
 use crate::plan::Plan;
 use crate::published::{Position, Published};
 use crate::rank::{Parts, Ranked, Ranker, Ranking, Weights};
@@ -102,30 +102,22 @@ pub fn matching(
     plan: &Plan,
     filter: &Filter,
     conditions: Option<&Conditions>,
-    words: Box<dyn TantivyQuery>,
-) -> Box<dyn TantivyQuery> {
+    words: Pattern,
+) -> Pattern {
     let fields = &published.fields;
     // An exact match is a hit even where its parts, taken as words, would not be one.
-    let mut clauses = vec![(Occur::Should, words)];
+    let mut ways = vec![words];
     if !plan.is_blank() {
-        for field in [fields.exact_key, fields.exact_name] {
-            let exact = TermQuery::new(Term::from_field_text(field, &plan.folded), IndexRecordOption::Basic);
-            clauses.push((Occur::Should, Box::new(ConstScoreQuery::new(Box::new(exact), 0.0))));
-        }
+        ways.extend([fields.exact_key, fields.exact_name].map(|field| term(field, &plan.folded).scoring(0.0)));
     }
-    let found = restricted(Box::new(BooleanQuery::new(clauses)), filter, fields);
+    let found = restricted(Pattern::Any(ways), filter, fields);
     match conditions {
         Some(conditions) => conditions.restrict(found, published),
         None => found,
     }
 }
 
-fn run(
-    published: &Published,
-    query: &Query,
-    plan: &Plan,
-    words: Box<dyn TantivyQuery>,
-) -> Result<Ranking, SearchError> {
+fn run(published: &Published, query: &Query, plan: &Plan, words: Pattern) -> Result<Ranking, SearchError> {
     let fields = &published.fields;
     let exact_key = Term::from_field_text(fields.exact_key, &plan.folded);
     let exact_name = Term::from_field_text(fields.exact_name, &plan.folded);
@@ -146,5 +138,5 @@ fn run(
         exact_key,
         exact_name,
     };
-    Ok(published.searcher.search(&matching, &ranker)?)
+    Ok(collect(&published.searcher, &matching, &ranker)?)
 }

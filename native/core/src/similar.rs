@@ -2,12 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 use tantivy::Term;
-use tantivy::query::{BooleanQuery, BoostQuery, Occur, Query as TantivyQuery, TermQuery};
-use tantivy::schema::{Field, IndexRecordOption};
+use tantivy::schema::Field;
 
 use crate::document::{Document, split_key};
 use crate::error::{Code, SearchError};
 use crate::filter::{Filter, restricted};
+use crate::matcher::collect;
+use crate::pattern::Pattern;
 use crate::published::{Position, Published};
 use crate::rank::{Ranker, Weights};
 use crate::search::{HITS_MAX, Hit, hits_of};
@@ -44,16 +45,8 @@ pub fn similar(published: &Published, query: &SimilarQuery) -> Result<Similar, S
         return Err(SearchError::new(Code::Invalid, format!("limit {limit} is not 1 to {HITS_MAX}")));
     }
     let fields = &published.fields;
-    let mut clauses: Vec<(Occur, Box<dyn TantivyQuery>)> = Vec::new();
-    for (_, weight, term) in telling(published, document)? {
-        let term = TermQuery::new(term, IndexRecordOption::WithFreqs);
-        clauses.push((Occur::Should, Box::new(BoostQuery::new(Box::new(term), weight))));
-    }
-    let itself = TermQuery::new(fields.key_term(&document.key), IndexRecordOption::Basic);
-    let others = BooleanQuery::new(vec![
-        (Occur::Must, Box::new(BooleanQuery::new(clauses)) as Box<dyn TantivyQuery>),
-        (Occur::MustNot, Box::new(itself)),
-    ]);
+    let words = telling(published, document)?.into_iter().map(|(_, weight, term)| Pattern::Term(term).boosted(weight));
+    let others = Pattern::Any(words.collect()).without(vec![Pattern::Term(fields.key_term(&document.key))]);
     let ranker = Ranker {
         weights: Weights::RELEVANCE,
         merits: published.merits.clone(),
@@ -65,7 +58,7 @@ pub fn similar(published: &Published, query: &SimilarQuery) -> Result<Similar, S
         exact_key: Term::from_field_text(fields.exact_key, ""),
         exact_name: Term::from_field_text(fields.exact_name, ""),
     };
-    let ranking = published.searcher.search(&restricted(Box::new(others), &Filter::default(), fields), &ranker)?;
+    let ranking = collect(&published.searcher, &restricted(others, &Filter::default(), fields), &ranker)?;
     Ok(Similar { hits: hits_of(ranking), position: published.position })
 }
 

@@ -1,8 +1,7 @@
 //! A text is read as it was typed first, then with other words in the place of doubtful ones, then with any of its words.
 
-use tantivy::query::Query as TantivyQuery;
-
 use crate::error::SearchError;
+use crate::pattern::Pattern;
 use crate::plan::Plan;
 use crate::published::Published;
 use crate::reading::Trust;
@@ -23,7 +22,7 @@ pub fn widen<T>(
     published: &Published,
     text: &str,
     total: impl Fn(&T) -> usize,
-    mut find: impl FnMut(&Plan, Box<dyn TantivyQuery>) -> Result<T, SearchError>,
+    mut find: impl FnMut(&Plan, Pattern) -> Result<T, SearchError>,
 ) -> Result<Widened<T>, SearchError> {
     let mut plan = Plan::new(text, published, Trust::Typed)?;
     let mut found = find(&plan, plan.strict())?;

@@ -1,16 +1,10 @@
-//! The tantivy query of one word: in which fields it counts how much.
+//! The pattern of one word: in which fields it counts how much.
 
-use std::ops::Bound;
-
-use tantivy::Term;
-use tantivy::query::{
-    BooleanQuery, BoostQuery, ConstScoreQuery, DisjunctionMaxQuery, EmptyQuery, InvertedIndexRangeQuery, Occur,
-    PhraseQuery, Query as TantivyQuery, TermQuery,
-};
-use tantivy::schema::{Field, IndexRecordOption};
+use tantivy::schema::Field;
 use tantivy::tokenizer::{TextAnalyzer, TokenStream, TokenizerManager};
 
 use crate::beginnings::BEGINNING_LETTERS_MAX;
+use crate::pattern::{Pattern, phrase, term};
 use crate::schema::Fields;
 use crate::text::Word;
 use crate::tokenizer::{ENGLISH, FORMS, NAME_PARTS};
@@ -34,10 +28,8 @@ const BEGINNING_SCORE: f32 = 1.0;
 const SUMMARY_PHRASE_BOOST: f32 = 2.5;
 const PHRASE_BOOST: f32 = 1.0;
 
-pub type Clause = (Occur, Box<dyn TantivyQuery>);
-
 pub struct WordClause {
-    pub query: Box<dyn TantivyQuery>,
+    pub query: Pattern,
     pub is_stop_word: bool,
 }
 
@@ -61,9 +53,9 @@ impl<'a> WordQueries<'a> {
     }
 
     /// Words of the vocabulary, none of which is unfinished.
-    pub fn known(&mut self, text: &str) -> Box<dyn TantivyQuery> {
+    pub fn known(&mut self, text: &str) -> Pattern {
         let word = Word { text: text.to_owned(), quoted: false };
-        self.word(&word, false).map_or_else(|| Box::new(EmptyQuery) as Box<dyn TantivyQuery>, |clause| clause.query)
+        self.word(&word, false).map_or(Pattern::NOTHING, |clause| clause.query)
     }
 
     /// Absent when the word has no letter and no digit.
@@ -74,37 +66,36 @@ impl<'a> WordQueries<'a> {
             return None;
         }
         let fields = self.fields;
-        let mut counted: Vec<(Box<dyn TantivyQuery>, f32)> = Vec::new();
+        let mut counted: Vec<Pattern> = Vec::new();
         if word.quoted {
-            counted.push((phrase_of(fields.name, &parts), NAME_BOOST));
-            counted.push((phrase_of(fields.topic, &parts), TOPIC_BOOST));
+            counted.push(phrase_of(fields.name, &parts).boosted(NAME_BOOST));
+            counted.push(phrase_of(fields.topic, &parts).boosted(TOPIC_BOOST));
             if !english.is_empty() {
-                counted.push((phrase(fields.description, &english), DESCRIPTION_BOOST));
+                counted.push(phrase(fields.description, &english).boosted(DESCRIPTION_BOOST));
             }
         } else {
-            let mut in_name = vec![boosted(parts_in(fields.name, &parts), NAME_BOOST)];
+            let mut in_name = vec![parts_in(fields.name, &parts).boosted(NAME_BOOST)];
             if is_last && parts.iter().map(|part| part.chars().count()).sum::<usize>() >= PREFIX_LETTERS_MIN {
                 // The better of both counts, not their sum: the last word weighs no more than the others for being a beginning too.
                 in_name.push(self.beginning(&parts));
             }
-            counted.push((best_of(in_name), 1.0));
-            counted.push((parts_in(fields.topic, &parts), TOPIC_BOOST));
+            counted.push(Pattern::Best(in_name));
+            counted.push(parts_in(fields.topic, &parts).boosted(TOPIC_BOOST));
             let forms = texts(&mut self.forms, &word.text);
-            counted.push((all_of(forms.iter().map(|form| term(fields.form, form)).collect()), FORM_BOOST));
+            counted.push(Pattern::All(forms.iter().map(|form| term(fields.form, form)).collect()).boosted(FORM_BOOST));
             counted.extend(self.shares_of_names(&forms));
             if !english.is_empty() {
                 for (field, boost) in [(fields.summary, SUMMARY_BOOST), (fields.description, DESCRIPTION_BOOST)] {
-                    counted.push((all_of(english.iter().map(|(_, text)| term(field, text)).collect()), boost));
+                    counted
+                        .push(Pattern::All(english.iter().map(|(_, text)| term(field, text)).collect()).boosted(boost));
                 }
             }
         }
-        let clauses: Vec<Clause> =
-            counted.into_iter().map(|(query, boost)| (Occur::Should, boosted(query, boost))).collect();
-        Some(WordClause { query: Box::new(BooleanQuery::new(clauses)), is_stop_word: english.is_empty() })
+        Some(WordClause { query: Pattern::Any(counted), is_stop_word: english.is_empty() })
     }
 
     /// Names and topics with a word that begins so, however it is split.
-    fn beginning(&self, parts: &[String]) -> Box<dyn TantivyQuery> {
+    fn beginning(&self, parts: &[String]) -> Pattern {
         let fields = self.fields;
         let mut ways = vec![self.beginning_of_word(&parts.concat())];
         if let [before @ .., last] = parts
@@ -112,52 +103,55 @@ impl<'a> WordQueries<'a> {
         {
             let mut all: Vec<_> = before.iter().map(|part| term(fields.name, part)).collect();
             all.push(self.beginning_of_word(last));
-            ways.push(all_of(all));
+            ways.push(Pattern::All(all));
         }
         // All score alike, so that the rarest completion does not win.
-        Box::new(ConstScoreQuery::new(best_of(ways), BEGINNING_SCORE))
+        Pattern::Best(ways).scoring(BEGINNING_SCORE)
     }
 
-    fn beginning_of_word(&self, text: &str) -> Box<dyn TantivyQuery> {
+    fn beginning_of_word(&self, text: &str) -> Pattern {
         let fields = self.fields;
         if text.chars().count() <= BEGINNING_LETTERS_MAX {
             return term(fields.beginning, text);
         }
-        best_of(vec![from_words(fields.name, text), from_words(fields.topic, text)])
+        Pattern::Best(vec![
+            Pattern::Prefix(fields.name, text.to_owned()),
+            Pattern::Prefix(fields.topic, text.to_owned()),
+        ])
     }
 
     /// Whole names that begin with a folded text.
-    pub fn names_beginning(&self, folded: &str, score: f32) -> Box<dyn TantivyQuery> {
+    pub fn names_beginning(&self, folded: &str, score: f32) -> Pattern {
         let fields = self.fields;
         let names = match folded.chars().count() <= BEGINNING_LETTERS_MAX {
             true => term(fields.name_beginning, folded),
-            false => from_words(fields.exact_name, folded),
+            false => Pattern::Prefix(fields.exact_name, folded.to_owned()),
         };
-        Box::new(ConstScoreQuery::new(names, score))
+        names.scoring(score)
     }
 
     /// The fewer words a name has, the more each of them says.
-    fn shares_of_names(&self, forms: &[String]) -> Vec<(Box<dyn TantivyQuery>, f32)> {
+    fn shares_of_names(&self, forms: &[String]) -> Vec<Pattern> {
         let words: Vec<&String> = forms.iter().filter(|form| !form.starts_with(char::is_numeric)).collect();
         if words.is_empty() {
             return Vec::new();
         }
         let share = |(others, field): (usize, &Field)| {
-            let all = all_of(words.iter().map(|word| term(*field, word)).collect());
+            let all = Pattern::All(words.iter().map(|word| term(*field, word)).collect());
             let score = WHOLE_NAME_SCORE * words.len() as f32 / (others + 1) as f32;
-            (Box::new(ConstScoreQuery::new(all, score)) as Box<dyn TantivyQuery>, 1.0)
+            all.scoring(score)
         };
         self.fields.short_names.iter().enumerate().skip(words.len() - 1).map(share).collect()
     }
 
     /// Neighbours that stand side by side. They raise scores, and need not match.
-    pub fn neighbours(&mut self, words: &[Word]) -> Vec<Box<dyn TantivyQuery>> {
-        let mut found: Vec<Box<dyn TantivyQuery>> = Vec::new();
+    pub fn neighbours(&mut self, words: &[Word]) -> Vec<Pattern> {
+        let mut found: Vec<Pattern> = Vec::new();
         for pair in words.windows(2).filter(|pair| pair.iter().all(|word| !word.quoted)) {
             let english = tokens(&mut self.english, &format!("{} {}", pair[0].text, pair[1].text));
             if english.len() == 2 {
-                found.push(boosted(phrase(self.fields.summary, &english), SUMMARY_PHRASE_BOOST));
-                found.push(boosted(phrase(self.fields.description, &english), PHRASE_BOOST));
+                found.push(phrase(self.fields.summary, &english).boosted(SUMMARY_PHRASE_BOOST));
+                found.push(phrase(self.fields.description, &english).boosted(PHRASE_BOOST));
             }
         }
         found
@@ -165,57 +159,17 @@ impl<'a> WordQueries<'a> {
 }
 
 /// All parts, or their joined form.
-fn parts_in(field: Field, parts: &[String]) -> Box<dyn TantivyQuery> {
-    let exact = all_of(parts.iter().map(|part| term(field, part)).collect());
+fn parts_in(field: Field, parts: &[String]) -> Pattern {
+    let exact = Pattern::All(parts.iter().map(|part| term(field, part)).collect());
     if parts.len() == 1 {
         return exact;
     }
-    best_of(vec![exact, boosted(term(field, &parts.concat()), JOINED_BOOST)])
+    Pattern::Best(vec![exact, term(field, &parts.concat()).boosted(JOINED_BOOST)])
 }
 
-fn phrase_of(field: Field, parts: &[String]) -> Box<dyn TantivyQuery> {
+fn phrase_of(field: Field, parts: &[String]) -> Pattern {
     let positioned: Vec<(usize, String)> = parts.iter().cloned().enumerate().collect();
     phrase(field, &positioned)
-}
-
-fn phrase(field: Field, tokens: &[(usize, String)]) -> Box<dyn TantivyQuery> {
-    if let [(_, only)] = tokens {
-        return term(field, only);
-    }
-    let terms = tokens.iter().map(|(at, text)| (*at, Term::from_field_text(field, text))).collect();
-    Box::new(PhraseQuery::new_with_offset(terms))
-}
-
-pub fn term(field: Field, text: &str) -> Box<dyn TantivyQuery> {
-    Box::new(TermQuery::new(Term::from_field_text(field, text), IndexRecordOption::WithFreqs))
-}
-
-/// Reads the sorted words of a field from where `beginning` would be.
-fn from_words(field: Field, beginning: &str) -> Box<dyn TantivyQuery> {
-    let lower = Bound::Included(Term::from_field_text(field, beginning));
-    // The greatest character follows whatever can come after the beginning.
-    let upper = Bound::Excluded(Term::from_field_text(field, &format!("{beginning}{}", char::MAX)));
-    Box::new(InvertedIndexRangeQuery::new(lower, upper))
-}
-
-pub fn all_of(queries: Vec<Box<dyn TantivyQuery>>) -> Box<dyn TantivyQuery> {
-    one_or(queries, |queries| Box::new(BooleanQuery::new(queries.into_iter().map(|it| (Occur::Must, it)).collect())))
-}
-
-/// Scores as the best of them does.
-pub fn best_of(queries: Vec<Box<dyn TantivyQuery>>) -> Box<dyn TantivyQuery> {
-    one_or(queries, |queries| Box::new(DisjunctionMaxQuery::new(queries)))
-}
-
-pub fn boosted(query: Box<dyn TantivyQuery>, boost: f32) -> Box<dyn TantivyQuery> {
-    if boost == 1.0 { query } else { Box::new(BoostQuery::new(query, boost)) }
-}
-
-fn one_or(
-    mut queries: Vec<Box<dyn TantivyQuery>>,
-    together: impl FnOnce(Vec<Box<dyn TantivyQuery>>) -> Box<dyn TantivyQuery>,
-) -> Box<dyn TantivyQuery> {
-    if queries.len() == 1 { queries.remove(0) } else { together(queries) }
 }
 
 fn texts(analyzer: &mut TextAnalyzer, text: &str) -> Vec<String> {
