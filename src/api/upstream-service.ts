@@ -3,7 +3,7 @@ import { MarketplaceError } from '../model/error.js'
 import { quoted } from '../model/quoted.js'
 import { UPSTREAM_PROTOCOLS, type UpstreamProtocol } from '../model/upstream-package.js'
 import type { RegistryContext } from '../registry/context.js'
-import { openView } from '../registry/read-view.js'
+import { checkIndex, openView } from '../registry/read-view.js'
 import { UpstreamKeys } from '../registry/upstream-keys.js'
 import { UpstreamPackages } from '../registry/upstream-packages.js'
 import type { UpstreamServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
@@ -32,8 +32,9 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
     FindUpstreamPackage: unary(
       api,
       'FindUpstreamPackage',
-      async ({ protocol, name, knownRevision }: Received<'FindUpstreamPackageRequest'>) => {
-        const found = await packages.find({ protocol: protocolOf(protocol), name })
+      async ({ protocol, name, knownRevision, minIndex }: Received<'FindUpstreamPackageRequest'>) => {
+        checkIndex(minIndex, 'min_index')
+        const found = await packages.find({ protocol: protocolOf(protocol), name }, minIndex)
         const { revision, document, hidden, kept } = found
         if (revision === knownRevision) return { revision, unchanged: true }
         return {

@@ -25,8 +25,12 @@ async function serve(get: Get, options?: Parameters<typeof startCallServer>[1]):
 }
 
 /** Time stands still unless a test moves it: however slow the machine is, calls follow one another at once. */
-function connect({ address }: CallServer, clock: Clock = new SimClock().forNode()): Endpoint {
-  const endpoint = new Endpoint(address, credentials.createInsecure(), clock)
+function connect(
+  { address }: CallServer,
+  clock: Clock = new SimClock().forNode(),
+  idleMs?: number,
+): Endpoint {
+  const endpoint = new Endpoint(address, credentials.createInsecure(), clock, undefined, undefined, idleMs)
   undo.push(() => endpoint.close())
   return endpoint
 }
@@ -169,6 +173,21 @@ describe('a stream of calls', () => {
     expect(server.streams).toBe(1)
     while (time.now < CALL_STREAM_TIMES.idleMs) time.runNext()
     // Waits for the stream, since it would go on by itself.
+    await server.stop(FOREVER_MS)
+    expect(server.streams).toBe(0)
+  })
+
+  it('stays open during pauses, for as long as the client has asked', async () => {
+    const time = new SimClock()
+    const clock = time.forNode()
+    const server = await serve(named)
+    const endpoint = connect(server, clock, 1_000)
+    await getMany(endpoint, COUNT)
+    clock.after(900, () => {})
+    while (time.now < 900) time.runNext()
+    await getMany(endpoint, 1)
+    expect([server.alone, server.streams]).toEqual([CALLS_ALONE_MAX, 1])
+    while (time.now < 1_900) time.runNext()
     await server.stop(FOREVER_MS)
     expect(server.streams).toBe(0)
   })

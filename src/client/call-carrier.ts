@@ -30,11 +30,15 @@ export class CallCarrier {
   #lastMs = Number.NEGATIVE_INFINITY
   /** Calls since the last pause. */
   #succession = 0
+  readonly #idleMs: number
 
   constructor(
     private readonly clock: Clock,
     private readonly tracer?: ProgramTracer | undefined,
-  ) {}
+    idleMs = 0,
+  ) {
+    this.#idleMs = Math.min(Math.max(idleMs, CALL_STREAM_TIMES.idleMs), CALL_STREAM_TIMES.lifeMs)
+  }
 
   /**
    * Makes the unary methods of a service client go over the stream. Their signatures stay the same.
@@ -76,7 +80,7 @@ export class CallCarrier {
     [request, metadata, options, callback]: UnaryArguments,
   ): CarriedCall | undefined {
     const nowMs = this.clock.monotonicMs()
-    this.#succession = nowMs - this.#lastMs > CALL_STREAM_TIMES.idleMs ? 1 : this.#succession + 1
+    this.#succession = nowMs - this.#lastMs > this.#idleMs ? 1 : this.#succession + 1
     this.#lastMs = nowMs
     // The stream has one caller, so a call with a proof of its own is made by itself.
     if (!this.#supported || metadata.get('authorization').length > 0) return undefined
@@ -95,7 +99,7 @@ export class CallCarrier {
   #open(client: Client): CallStream {
     if (this.#stream?.isOpen === true) return this.#stream
     this.#stream?.retire()
-    this.#stream = new CallStream(client, this.clock, (unanswered, error) => {
+    this.#stream = new CallStream(client, this.clock, this.#idleMs, (unanswered, error) => {
       if (error?.code === status.UNIMPLEMENTED) {
         this.#supported = false
         for (const call of unanswered) (call as CarriedCall).repeat()

@@ -9,7 +9,7 @@ import type { Clock, Timer } from '../runtime/clock.js'
 import { DETAILS_KEY } from '../wire/error-details.js'
 
 export const CALL_STREAM_TIMES = {
-  /** A stream without calls for this long is ended. An open stream keeps the process from exiting. */
+  /** By default, a stream without calls for this long is ended. An open stream keeps the process from exiting. */
   idleMs: 50,
   /** A stream takes calls for this long. Whoever makes them proves it when the stream is opened, and a proof counts for five minutes. */
   lifeMs: 2 * 60_000,
@@ -58,6 +58,7 @@ export class CallStream {
   constructor(
     client: Client,
     private readonly clock: Clock,
+    private readonly idleMs: number,
     private readonly onEnd: (unanswered: readonly StreamedCall[], error: ServiceError | undefined) => void,
   ) {
     const { path, requestSerialize, responseDeserialize } = serviceDefinition(
@@ -78,7 +79,7 @@ export class CallStream {
     )
     this.#openedMs = clock.wallMs()
     this.#usedMs = this.#openedMs
-    this.#wakeAt(this.#usedMs + CALL_STREAM_TIMES.idleMs)
+    this.#wakeAt(this.#usedMs + this.idleMs)
   }
 
   /** Whether the stream takes calls. */
@@ -177,7 +178,7 @@ export class CallStream {
     // The node did not end the stream in time.
     if (this.#state === 'ended') return this.#stream.cancel()
     const nowMs = this.clock.wallMs()
-    let nextMs = nowMs + CALL_STREAM_TIMES.idleMs
+    let nextMs = nowMs + this.idleMs
     for (const [sequence, call] of this.#pending) {
       if (call.deadlineMs > nowMs) nextMs = Math.min(nextMs, call.deadlineMs)
       else {
@@ -186,7 +187,7 @@ export class CallStream {
       }
     }
     const idleMs = this.#pending.size > 0 ? 0 : nowMs - this.#usedMs
-    if (idleMs >= CALL_STREAM_TIMES.idleMs) this.#state = 'retired'
+    if (idleMs >= this.idleMs) this.#state = 'retired'
     this.#wakeAt(nextMs - idleMs)
     this.#endIfDone()
   }

@@ -22,6 +22,11 @@ export interface CallTimes {
   readonly stallMs: number
   /** For all calls of the client together, counted from its creation. No call runs longer. Default: no limit. */
   readonly allMs?: number | undefined
+  /**
+   * Calls that follow each other within this time share one stream, which costs far less. It keeps the process from exiting for as long, unless the
+   * client is closed. From 50, the default, to two minutes.
+   */
+  readonly idleMs?: number | undefined
 }
 
 /** The last attempt may exceed the total by this, so that it has time to succeed. */

@@ -231,7 +231,7 @@ export class ClientBuilder {
         this.#door,
       )
     const endpoints = this.#endpoints.map(
-      (address) => new Endpoint(address, this.#credentials, webClock, identity, tracer),
+      (address) => new Endpoint(address, this.#credentials, webClock, identity, tracer, this.#times.idleMs),
     )
     const pool = new EndpointPool(endpoints, this.#random.below(endpoints.length))
     return new Caller(pool, session, this.#clock, this.#random, this.#times, this.#identity?.signer)

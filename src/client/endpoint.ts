@@ -61,8 +61,9 @@ export class Endpoint {
     clock: Clock = webClock,
     private readonly identity?: CallerIdentity | undefined,
     private readonly tracer?: ProgramTracer | undefined,
+    idleMs?: number | undefined,
   ) {
-    this.#carrier = new CallCarrier(clock, tracer)
+    this.#carrier = new CallCarrier(clock, tracer, idleMs)
   }
 
   get registry(): ServiceClients['ggen.marketplace.v1.RegistryService'] {

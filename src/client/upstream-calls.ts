@@ -92,6 +92,7 @@ export class UpstreamCalls {
   /**
    * Returns what an upstream says about a package.
    * @param knownRevision of the answer that the caller has
+   * @param minIndex of the log, which the node must have applied before it asks outside
    * @returns undefined if that is still right
    * @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED
    */
@@ -99,8 +100,9 @@ export class UpstreamCalls {
     protocol: UpstreamProtocol,
     name: string,
     knownRevision = '',
+    minIndex = 0,
   ): Promise<UpstreamPackage | undefined> {
-    const request = { protocol, name, knownRevision }
+    const request = { protocol, name, knownRevision, minIndex }
     const found = await this.#patient<Received<'FindUpstreamPackageResponse'>>(({ upstreams }, ...rest) =>
       upstreams.findUpstreamPackage(request, ...rest),
     )

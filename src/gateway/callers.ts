@@ -11,9 +11,14 @@ import { HttpError } from './gateway-error.js'
 const KEPT_MAX = 1_000
 /**
  * How long a gateway waits for the registry. No attempt starts after `readTotalMs`; then reads are answered from what is known. A node that does not
- * reach an index says so after `indexWaitMs`, and an attempt lasts until that arrives.
+ * reach an index says so after `indexWaitMs`, and an attempt lasts until that arrives. Installers pause between their requests, and the stream of
+ * calls stays open meanwhile.
  */
-export const GATEWAY_TIMES = { readTotalMs: 5_000, attemptMs: LIMITS.indexWaitMs + 1_000 } as const
+export const GATEWAY_TIMES = {
+  readTotalMs: 5_000,
+  attemptMs: LIMITS.indexWaitMs + 1_000,
+  idleMs: 1_000,
+} as const
 const BEARER = /^bearer +/i
 const BASIC = /^basic +/i
 

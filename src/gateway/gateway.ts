@@ -152,10 +152,11 @@ export class Gateway implements AsyncDisposable {
     const archives = new ArchiveCache(GATEWAY_LIMITS.archiveBytesMax, options.cache)
     const { cache } = options
     const documents = cache?.secret && new SharedDocuments(cache, cache.secret, publicUrl)
+    const shelf = new PackageShelf(clock, GATEWAY_LIMITS.documentBytesMax, documents)
     const parts: GatewayParts = {
       url: (path) => `${publicUrl()}${path}`,
-      shelf: new PackageShelf(clock, GATEWAY_LIMITS.documentBytesMax, documents),
-      upstreams: new UpstreamShelf(clock, GATEWAY_LIMITS.upstreamDocumentBytesMax, archives),
+      shelf,
+      upstreams: new UpstreamShelf(clock, GATEWAY_LIMITS.upstreamDocumentBytesMax, archives, shelf),
       logger,
       clock,
       connect: options.connect,

@@ -116,6 +116,11 @@ export class PackageShelf {
     return { item: await (known ?? this.#build(kind, key, shelf, ref, caller, build, elsewhere)), stale }
   }
 
+  /** The newest log index that the registry has named. */
+  get index(): number {
+    return this.#index
+  }
+
   /** Grows with each answer of the registry that something has changed: a package, or who may do what. */
   get news(): number {
     return this.#news

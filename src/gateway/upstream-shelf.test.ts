@@ -6,7 +6,7 @@ import type { Clock } from '../runtime/clock.js'
 import { ArchiveCache } from './archive-cache.js'
 import { GatewayCaller } from './callers.js'
 import { PackageAbsent } from './package-shelf.js'
-import { ownOrForeign, UpstreamShelf } from './upstream-shelf.js'
+import { documentOf, ownOrForeign, UpstreamShelf } from './upstream-shelf.js'
 
 let nowMs = 0
 const clock: Clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) }
@@ -17,8 +17,11 @@ let asked: string[]
 let revision: string
 let refused: ErrorReason | undefined
 let shelf: UpstreamShelf
+let minIndexes: number[]
+const own = { index: 0 }
 const upstreams = {
-  async find(_: string, name: string, known = ''): Promise<UpstreamPackage | undefined> {
+  async find(_: string, name: string, known = '', minIndex = 0): Promise<UpstreamPackage | undefined> {
+    minIndexes.push(minIndex)
     asked.push(`find ${name} ${known}`)
     if (known === revision) return undefined
     return { revision, document: undefined, hidden: [], kept: [], stale: false }
@@ -34,9 +37,11 @@ const ada = new GatewayCaller({ upstreams } as unknown as MarketplaceClient, und
 beforeEach(() => {
   nowMs = 0
   asked = []
+  minIndexes = []
+  own.index = 0
   revision = 'one'
   refused = undefined
-  shelf = new UpstreamShelf(clock, 100, new ArchiveCache(100))
+  shelf = new UpstreamShelf(clock, 100, new ArchiveCache(100), own)
 })
 
 function refusal(reason: ErrorReason): MarketplaceError {
@@ -88,4 +93,18 @@ test('an upstream is asked only for packages that this registry does not have', 
   await expect(ownOrForeign(failing(absence), failing(refusal('UPSTREAM_FAILED')))).rejects.toMatchObject({
     reason: 'UPSTREAM_FAILED',
   })
+})
+
+test('a node must have applied what was written before a request, also if an earlier one is under way', async () => {
+  const packages = {
+    has: () => false,
+    refresh: async () => {
+      own.index = 7
+      return false
+    },
+  }
+  const earlier = find()
+  await documentOf(packages, undefined, ada, { own: () => expect.unreachable(), foreign: find })
+  await earlier
+  expect(minIndexes).toEqual([0, 7])
 })

@@ -45,6 +45,7 @@ export class UpstreamShelf {
     private readonly clock: Clock,
     private readonly bytesMax: number,
     private readonly archives: Pick<ArchiveCache, 'put'>,
+    private readonly own: Pick<PackageShelf, 'index'>,
   ) {}
 
   /**
@@ -59,11 +60,14 @@ export class UpstreamShelf {
     build: (found: UpstreamPackage) => Promise<T>,
   ): Promise<Found<T>> {
     const key = `${protocol} ${kind} ${name}`
-    let making = this.#making.get(key)
+    // A node that is behind could take a name of this registry for one of the upstream.
+    const minIndex = this.own.index
+    const question = `${key} ${minIndex}`
+    let making = this.#making.get(question)
     if (making === undefined) {
-      making = this.#make(key, (revision) => client.upstreams.find(protocol, name, revision), build)
-      this.#making.set(key, making)
-      making.finally(() => this.#making.delete(key)).catch(() => {})
+      making = this.#make(key, (revision) => client.upstreams.find(protocol, name, revision, minIndex), build)
+      this.#making.set(question, making)
+      making.finally(() => this.#making.delete(question)).catch(() => {})
     }
     const { item, stale } = await making
     return { item: item as T, stale }
@@ -164,19 +168,41 @@ export async function ownOrForeign<T>(own: () => Promise<T>, foreign: () => Prom
   }
 }
 
+/** The two places where a package can be. */
+interface Sides<T> {
+  readonly own: () => Promise<T>
+  readonly foreign: () => Promise<T>
+}
+
 /**
- * Returns an archive. A lock file names hundreds of packages that this registry does not have. So it is asked second, unless it is known to have
- * the package: its nodes never ask outside for a name that belongs here.
+ * Returns an archive, of this registry or of an upstream.
  * @param ref undefined if no package of this registry can have the name
  */
 export async function archiveOf<T>(
   shelf: Pick<PackageShelf, 'has' | 'admit'>,
   ref: PackageRef | undefined,
   caller: GatewayCaller,
-  { own, foreign }: { readonly own: () => Promise<T>; readonly foreign: () => Promise<T> },
+  sides: Sides<T>,
 ): Promise<T> {
-  if (ref !== undefined && shelf.has(ref)) return own()
+  if (ref !== undefined && shelf.has(ref)) return sides.own()
   await shelf.admit(caller)
+  return foreignOrOwn(sides)
+}
+
+/** Does the same for a document. It reflects every publish and reservation that was acknowledged before the request. */
+export async function documentOf<T>(
+  shelf: Pick<PackageShelf, 'has' | 'refresh'>,
+  ref: PackageRef | undefined,
+  caller: GatewayCaller,
+  sides: Sides<T>,
+): Promise<T> {
+  if (ref !== undefined && shelf.has(ref)) return ownOrForeign(sides.own, sides.foreign)
+  await shelf.refresh(caller)
+  return foreignOrOwn(sides)
+}
+
+/** An install names hundreds of packages that this registry does not have. So it is asked second: its nodes never ask outside for a name that belongs here. */
+async function foreignOrOwn<T>({ own, foreign }: Sides<T>): Promise<T> {
   try {
     return await foreign()
   } catch (missing) {

@@ -48,9 +48,9 @@ export class UpstreamPackages {
     this.#fetches = new UpstreamFetches(context)
   }
 
-  /** @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED */
-  async find(of: UpstreamPackageId): Promise<FoundUpstreamPackage> {
-    const { settings, kept } = await this.#look(of, (view) => view.upstreams.versions(of))
+  /** @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED, INDEX_NOT_REACHED */
+  async find(of: UpstreamPackageId, minIndex = 0): Promise<FoundUpstreamPackage> {
+    const { settings, kept } = await this.#look(of, (view) => view.upstreams.versions(of), minIndex)
     const judge = (version: Parameters<typeof verdictOn>[2]) =>
       verdictOn(settings.rules, of, version, this.context.clock.wallMs())
     const heard = await this.#askWithNews(settings, of, kept)
@@ -117,9 +117,10 @@ export class UpstreamPackages {
   async #look<T>(
     of: UpstreamPackageId,
     read: (view: StateView) => Promise<T>,
+    minIndex = 0,
   ): Promise<{ readonly settings: UpstreamSettings; readonly kept: T }> {
     if (!isUpstreamPackageName(of.protocol, of.name)) throw packageMissing(of)
-    await using view = await this.context.state.view({ consistency: 'stale' })
+    await using view = await this.context.state.view({ consistency: 'stale', minIndex })
     const { settings } = view.upstreams
     if (isReserved(settings.reserved, of.name)) throw reserved(of)
     if (ownPackageNamed(view, of) !== undefined) throw own(of)

@@ -37,7 +37,8 @@ export function readIndexDocument(
     const publishedAtMs = Date.parse(String(entry.pubtime))
     versions.push({ version: entry.vers, hash: entry.cksum, ...(publishedAtMs > 0 && { publishedAtMs }) })
   }
-  return { document: zlib.gzipSync(`${lines.join('\n')}\n`), versions }
+  // A copy, as in `readNpmDocument`.
+  return { document: new Uint8Array(zlib.gzipSync(`${lines.join('\n')}\n`)), versions }
 }
 
 /**

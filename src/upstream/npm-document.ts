@@ -123,7 +123,8 @@ export function readNpmDocument(
     ]),
     versions,
   }
-  return { document: zlib.gzipSync(JSON.stringify(document)), versions: offered }
+  // A copy: zlib returns a part of a larger buffer, and all of that would be sent and kept.
+  return { document: new Uint8Array(zlib.gzipSync(JSON.stringify(document))), versions: offered }
 }
 
 /** Finds out where a version is. Runs on a side thread, so it uses nothing outside itself. */

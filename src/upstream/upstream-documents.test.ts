@@ -46,5 +46,7 @@ test('a document is read on the side thread, and asked for once', async () => {
   expect(JSON.parse(gunzipSync(document).toString()).versions['1.0.0']).toMatchObject({
     hasInstallScript: true,
   })
+  // Its length is what counts towards the limit of memory.
+  expect(document.buffer.byteLength).toBe(document.length)
   expect(asked).toBe(1)
 })

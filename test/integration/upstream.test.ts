@@ -108,6 +108,21 @@ test('names that belong here are never asked for outside', async () => {
   expect(upstream.asked.slice(asked).filter((path) => /acme|ours/i.test(path))).toEqual([])
 })
 
+test('a node that is behind asks nobody until it knows what the caller knows', async () => {
+  upstream.publish('soon-ours', '1.0.0')
+  const { index } = await client().list()
+  // Other entries may land in the log meanwhile, but not so many.
+  const minIndex = index + 10
+  const answer = client(1)
+    .find('npm', 'soon-ours', '', minIndex)
+    .catch((error) => error)
+  await client(1).list()
+  await change({ action: 'reserveNames', packages: toNamePattern('soon-ours') })
+  for (let n = 0; n < 10; n++) await change({ action: 'reserveNames', packages: toNamePattern(`later-${n}`) })
+  expect(await answer).toMatchObject({ reason: 'PACKAGE_NOT_FOUND' })
+  expect(upstream.asked.filter((path) => path.includes('soon-ours'))).toEqual([])
+})
+
 test('a name that would lead to another path is no name', async () => {
   const asked = upstream.asked.length
   for (const name of ['..', '../secret', '@a/../b', 'x?y=z', 'x%2f..', '', 'a/b/c'])

@@ -6,7 +6,7 @@ import { type Document, makeDocument, sendDocument } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { HttpError, notFound } from '../gateway-error.js'
 import type { Found } from '../package-shelf.js'
-import { ownOrForeign } from '../upstream-shelf.js'
+import { documentOf } from '../upstream-shelf.js'
 import { crateAtIndexPath, isSameCrate } from './crate-name.js'
 import { ForeignCrate } from './foreign-crate.js'
 import { INDEX_TYPE, indexFileOf } from './index-file.js'
@@ -34,10 +34,10 @@ export function indexRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get<{ Params: { readonly '*': string } }>('/index/*', async (request, reply) => {
     const ref = crateAtIndexPath(request.params['*'])
     const caller = parts.callerOf(request)
-    const found = await ownOrForeign(
-      () => findIndexFile(parts, ref, caller),
-      () => new ForeignCrate(parts, ref.name, caller).indexFile(),
-    )
+    const found = await documentOf(parts.shelf, ref, caller, {
+      own: () => findIndexFile(parts, ref, caller),
+      foreign: () => new ForeignCrate(parts, ref.name, caller).indexFile(),
+    })
     return sendDocument(request, reply, found)
   })
 }

@@ -9,7 +9,7 @@ import type { GatewayParts } from '../gateway.js'
 import { notFound } from '../gateway-error.js'
 import { sendPackage } from '../package-file.js'
 import { type Found, PackageAbsent } from '../package-shelf.js'
-import { archiveOf, ownOrForeign } from '../upstream-shelf.js'
+import { archiveOf, documentOf, ownOrForeign } from '../upstream-shelf.js'
 import { ForeignPackage } from './foreign-package.js'
 import { parseNpmName, versionInTarball } from './npm-name.js'
 import { packumentOf } from './packument.js'
@@ -81,10 +81,10 @@ function findAnyDocument(
   short: boolean,
 ): Promise<Found<Document>> {
   const foreign = new ForeignPackage(parts, name, caller)
-  return ownOrForeign(
-    () => findOwnDocument(parts, name, caller, short),
-    () => foreign.document(typeOf(short), short),
-  )
+  return documentOf(parts.shelf, ownRefOf(name), caller, {
+    own: () => findOwnDocument(parts, name, caller, short),
+    foreign: () => foreign.document(typeOf(short), short),
+  })
 }
 
 async function findOwnDocument(
