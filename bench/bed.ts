@@ -7,7 +7,7 @@ import { MIB } from './size.js'
 
 export const BLOB_MIB = 64
 
-/** What the subjects stand on. Each part is made when it is first asked for, and all of it is taken away at the end. */
+/** What a subject stands on. Each part is made when it is first asked for, and all of it is taken away at the end. */
 export class Bed implements AsyncDisposable {
   readonly #folder = mkdtempSync(join(tmpdir(), 'ggen-bench-'))
   #echo: Echo | undefined
@@ -42,23 +42,17 @@ export class Bed implements AsyncDisposable {
     return this.#echo
   }
 
-  /** Three nodes, running. */
-  async cluster(): Promise<NodeCluster> {
+  /** Running nodes. The first call says how many. */
+  async cluster(count = 3): Promise<NodeCluster> {
     if (this.#cluster === undefined) {
-      this.#cluster = await makeCluster()
+      this.#cluster = await makeCluster({}, count)
       await this.#cluster.start()
     }
     return this.#cluster
   }
 
-  /** The next subject begins with an empty cluster. */
-  async dropCluster(): Promise<void> {
-    await this.#cluster?.close()
-    this.#cluster = undefined
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#echo?.stop()
-    await this.dropCluster()
+    await this.#cluster?.close()
   }
 }

@@ -6,7 +6,9 @@ import { load, rounds } from './load.js'
 import { claim, makeCluster, processorMsOf } from './nodes.js'
 import { benchSigner, metadataOf } from './registration.js'
 
-/** Both systems are compared as they run after a while, not as they start. */
+/** The first calls after a start. */
+const COLD = { inFlight: 64, forMs: 120_000, callsMax: 1_000 }
+/** Goals are for both systems as they run after a while. */
 const WARM_WRITES = 12_000
 const FOR_MS = 2_000
 const SINGLE_FOR_MS = 1_500
@@ -22,7 +24,6 @@ export async function besideEtcd(bed: Bed): Promise<Figure[]> {
     console.error('  left out: etcd is built with Go, which is not installed')
     return []
   }
-  await bed.dropCluster()
   const cluster = await makeCluster()
   try {
     await cluster.start()
@@ -32,10 +33,15 @@ export async function besideEtcd(bed: Bed): Promise<Figure[]> {
     let made = 0
     const register = () => client.register({ metadata: metadataOf('etcd', made++), signers: [benchSigner] })
     const put = () => etcd.put(`/bench/${made++}`, value)
+    const { id } = await register()
+    await etcd.put('/bench/read', value)
+    const [get, read] = [() => client.get(id), () => etcd.get('/bench/read')]
+    const cold = [
+      await coldFigure('Register', register, 'etcd put', put),
+      await coldFigure('Get', get, 'etcd range', read),
+    ]
     await load({ inFlight: 64, forMs: 120_000, callsMax: WARM_WRITES }, register)
     await load({ inFlight: 64, forMs: 120_000, callsMax: WARM_WRITES }, put)
-    const { id } = metadataOf('etcd', 0)
-    await etcd.put('/bench/read', value)
     const theirs = etcd.processes.map(({ pid }) => pid ?? 0)
     const ours = cluster.nodes.map(({ child }) => child?.pid ?? 0)
     const many = { inFlight: 64, forMs: FOR_MS }
@@ -45,8 +51,8 @@ export async function besideEtcd(bed: Bed): Promise<Figure[]> {
       registers: await spent(ours, () => load(many, register)),
       put: await spent(theirs, () => load(single, put)),
       register: await spent(ours, () => load(single, register)),
-      reads: await spent(theirs, () => load(many, () => etcd.get('/bench/read'))),
-      gets: await spent(ours, () => load(many, () => client.get(id))),
+      reads: await spent(theirs, () => load(many, read)),
+      gets: await spent(ours, () => load(many, get)),
     }))
     const rates = (name: keyof (typeof results)[number]) => results.map((result) => result[name].perSecond)
     const p50s = (name: keyof (typeof results)[number]) => results.map((result) => result[name].p50)
@@ -73,6 +79,7 @@ export async function besideEtcd(bed: Bed): Promise<Figure[]> {
         { name: 'etcd range', values: rates('reads') },
         { kind: 'ratio at least', of: 1.2 },
       ),
+      ...cold,
       valueFigure('processor time of a Register, 64 in flight', costs('registers'), 'ms, all nodes', 0.8),
       valueFigure('the same, 1 in flight', costs('register'), 'ms, all nodes'),
       valueFigure('processor time of a put of etcd, 64 in flight', costs('puts'), 'ms, all servers'),
@@ -82,6 +89,14 @@ export async function besideEtcd(bed: Bed): Promise<Figure[]> {
     etcd.stop()
     await cluster.close()
   }
+}
+
+type Call = () => Promise<unknown>
+
+async function coldFigure(ourName: string, ours: Call, name: string, theirs: Call): Promise<Figure> {
+  const rates = async (call: Call) => [(await load(COLD, call)).perSecond]
+  const title = `${ourName}, cold: the first ${COLD.callsMax.toLocaleString('en')} calls`
+  return ratioFigure(title, 'calls/s', await rates(ours), { name, values: await rates(theirs) })
 }
 
 /** Adds the processor time that the servers spent on each call. */

@@ -2,12 +2,14 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { MarketplaceBuilder } from '../src/marketplace-builder.js'
 import type { Bed } from './bed.js'
 import { type Figure, median, percentile, valueFigure } from './figure.js'
-import { timed } from './load.js'
+import { openLoop, timed } from './load.js'
 import { benchSigner, metadataOf } from './registration.js'
 
 const KILLS = 50
 /** Between a node's return and the next kill, so that it is the kill that is measured and not the catching up. */
 const REST_MS = 500
+/** Writes of others, before the kill and after it. */
+const LOAD = { perSecond: 100, forMs: 2 * REST_MS }
 
 /** From kill -9 of the leader to the next acknowledged write of a client that knows all three nodes. */
 export async function failover(bed: Bed): Promise<Figure[]> {
@@ -19,15 +21,16 @@ export async function failover(bed: Bed): Promise<Figure[]> {
   for (let kill = 0; kill < KILLS; kill++) {
     const leader = await cluster.leader()
     await write()
+    const others = openLoop(LOAD, write)
     await pause(REST_MS)
     const dead = cluster.kill(leader)
     took.push(await timed(write))
-    await dead
+    await Promise.all([dead, others])
     cluster.launch(leader)
     await cluster.ready(leader)
   }
   return [
-    valueFigure(`leader killed, next write, median of ${KILLS}`, median(took), 'ms', 200),
+    valueFigure(`leader killed under load, next write, median of ${KILLS}`, median(took), 'ms', 200),
     valueFigure('the same, p99', percentile(took, 99), 'ms', 900),
   ]
 }

@@ -57,7 +57,7 @@ export function ratioFigure(
   unit: string,
   values: readonly number[],
   floor: { readonly name: string; readonly values: readonly number[] },
-  goal: Extract<Goal, { kind: `ratio ${string}` }>,
+  goal?: Extract<Goal, { kind: `ratio ${string}` }>,
 ): Figure {
   const ratio = median(values.map((value, round) => value / (floor.values[round] ?? Number.NaN)))
   return {
@@ -66,8 +66,7 @@ export function ratioFigure(
     unit,
     floor: { name: floor.name, value: median(floor.values) },
     ratio,
-    goal,
-    met: goal.kind === 'ratio at least' ? ratio >= goal.of : ratio <= goal.of,
+    ...(goal && { goal, met: goal.kind === 'ratio at least' ? ratio >= goal.of : ratio <= goal.of }),
   }
 }
 

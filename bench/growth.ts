@@ -12,7 +12,7 @@ import { EtcdCluster } from './etcd-cluster.js'
 import { type Figure, median, percentile, valueFigure } from './figure.js'
 import { load, openLoop, timed } from './load.js'
 import { registerMany } from './many-packages.js'
-import { makeCluster, type NodeCluster, registryOf, residentMib, rootFile } from './nodes.js'
+import { allocatedMib, makeCluster, type NodeCluster, registryOf, residentMib, rootFile } from './nodes.js'
 import { benchSigner, metadataOf } from './registration.js'
 import { KIB, MIB } from './size.js'
 import type { PackageArchive } from './transfer.js'
@@ -130,20 +130,20 @@ export async function growthOfSizes(bed: Bed): Promise<Chart[]> {
   ]
 }
 
-/** What a node with more packages takes: memory, and time for a read and a search. As many packages as the bed allows. */
+/** What a node with more packages takes: memory, and time for a read and a search. One node alone is filled three times as fast. */
 export async function growthOfPackages(bed: Bed): Promise<(Figure | Chart)[]> {
-  await bed.dropCluster()
-  const cluster = await bed.cluster()
+  const cluster = await bed.cluster(1)
   const leader = await cluster.leader()
   const registry = registryOf(leader)
   await using client = new MarketplaceBuilder().withCluster([leader.client]).build()
-  const points: Record<'memory' | 'read' | 'search', [number, number][]> = {
+  const points: Record<'memory' | 'allocated' | 'read' | 'search', [number, number][]> = {
     memory: [],
+    allocated: [],
     read: [],
     search: [],
   }
   let there = 0
-  for (const count of PACKAGES.filter((each) => each <= bed.packages)) {
+  for (const count of PACKAGES) {
     await registerMany(registry, count, there)
     there = count
     await pause(SETTLE_MS)
@@ -151,21 +151,26 @@ export async function growthOfPackages(bed: Bed): Promise<(Figure | Chart)[]> {
     const one = { inFlight: 1, forMs: FOR_MS }
     const reads = await load(one, (n) => client.get(at(n)))
     const searches = await load(one, (n) => client.search({ query: `topic-${n % 211}` }))
-    points.memory.push([count, Math.max(...cluster.nodes.map(residentMib))])
+    points.memory.push([count, residentMib(leader)])
+    points.allocated.push([count, allocatedMib(leader)])
     points.read.push([count, median(reads.latenciesMs)])
     points.search.push([count, median(searches.latenciesMs)])
   }
   registry.close()
   const x = { name: 'packages' }
-  const most = points.memory.findLast(([count]) => count === PACKAGES.at(-1))
+  const last = (what: keyof typeof points) => points[what].at(-1)?.[1] ?? Number.NaN
   return [
-    ...(most === undefined
-      ? []
-      : [valueFigure('memory of a node with 1,000,000 packages', most[1], 'MiB', 700)]),
+    valueFigure('memory of a node with 1,000,000 packages', last('memory'), 'MiB', 700),
+    valueFigure('the same without mapped files', last('allocated'), 'MiB'),
+    valueFigure('a read from it, p50', last('read'), 'ms'),
+    valueFigure('a search in it, p50', last('search'), 'ms'),
     {
       title: 'Memory of a node with more packages',
       ...{ x, y: { name: 'memory', unit: 'MiB' } },
-      lines: [{ name: 'resident', points: points.memory }],
+      lines: [
+        { name: 'resident', points: points.memory },
+        { name: 'without mapped files', points: points.allocated },
+      ],
     },
     {
       title: 'Time of a call with more packages',

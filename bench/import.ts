@@ -37,7 +37,6 @@ export async function importing(bed: Bed): Promise<Figure[]> {
   const embedded = await embeddedRate(bed.folder, versions)
   streams.push(await echo.rateOf(messages))
   levels.push(await levelRate(bed.folder, versions))
-  await bed.dropCluster()
   const cluster = await bed.cluster()
   const registry = new RawRegistry(await cluster.leader())
   const before = cluster.nodes.map(processorMs)

@@ -1,9 +1,9 @@
 // Speeds beside floors measured in the same run: `make bench`, or `node .build/bench/main.js [--only NAME]… [--rounds N] [--packages N] [--alone] [--json] [--report FOLDER]`.
+import { fork } from 'node:child_process'
+import { once } from 'node:events'
 import { parseArgs } from 'node:util'
-import { Bed } from './bed.js'
 import { type Chart, isChart } from './chart.js'
 import { type Figure, formatFigure, formatNumber } from './figure.js'
-import { floors } from './floors.js'
 import { type Section, writeReport } from './report.js'
 import { SUBJECTS } from './subjects.js'
 
@@ -36,46 +36,50 @@ const limit = setTimeout(() => {
 }, RUN_MS_MAX)
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130))
 
-/** Once more where it fails: on a machine that stalls, a leader may be replaced in the middle of a measurement. */
-async function measure(name: string, bed: Bed): Promise<(Figure | Chart)[]> {
-  const subject = SUBJECTS[name]?.measure ?? floors
-  try {
-    return await subject(bed)
-  } catch (error) {
-    say(`  failed, once more on a new cluster: ${error instanceof Error ? error.message : error}`)
-    await bed.dropCluster()
-    return subject(bed)
-  }
+/** Undefined if it fails. Its process has said why. */
+async function measure(name: string): Promise<(Figure | Chart)[] | undefined> {
+  const given = [name, rounds, packages, values.alone].map(String)
+  const child = fork(new URL('./subject-main.js', import.meta.url), given, { serialization: 'advanced' })
+  let found: (Figure | Chart)[] | undefined
+  child.once('message', (message: (Figure | Chart)[]) => {
+    found = message
+  })
+  await once(child, 'close')
+  return found
 }
 
+const failed: string[] = []
 const sections: Section[] = []
 const say = values.json ? console.error : console.log
 say(
   `medians of ${rounds} alternating rounds; three nodes and the client share this machine; the client is bare stubs`,
 )
-{
-  await using bed = new Bed(rounds, packages, values.alone)
-  for (const name of values.only) {
-    say(`\n${name}`)
-    const beganMs = performance.now()
-    const found = await measure(name, bed)
-    const figures = found.filter((each): each is Figure => !isChart(each))
-    const charts = found.filter(isChart)
-    for (const figure of figures) say(`  ${formatFigure(figure)}`)
-    for (const { title, lines } of charts)
-      for (const line of lines)
-        say(
-          `  ${title}, ${line.name}: ${line.points.map((point) => point.map(formatNumber).join(': ')).join('; ')}`,
-        )
-    say(`  measured in ${Math.round((performance.now() - beganMs) / 1_000)} s`)
-    sections.push({ subject: name, figures, charts })
-    // What was measured so far is kept if a later subject fails.
-    if (values.report !== undefined) writeReport(values.report, rounds, sections, SUBJECTS)
+for (const name of values.only) {
+  say(`\n${name}`)
+  const beganMs = performance.now()
+  // Twice: on a machine that stalls, a leader may be replaced in the middle of a measurement.
+  const found = (await measure(name)) ?? (await measure(name))
+  if (found === undefined) {
+    failed.push(name)
+    continue
   }
+  const figures = found.filter((each): each is Figure => !isChart(each))
+  const charts = found.filter(isChart)
+  for (const figure of figures) say(`  ${formatFigure(figure)}`)
+  for (const { title, lines } of charts)
+    for (const line of lines)
+      say(
+        `  ${title}, ${line.name}: ${line.points.map((point) => point.map(formatNumber).join(': ')).join('; ')}`,
+      )
+  say(`  measured in ${Math.round((performance.now() - beganMs) / 1_000)} s`)
+  sections.push({ subject: name, figures, charts })
+  // What was measured so far is kept if the run is stopped.
+  if (values.report !== undefined) writeReport(values.report, rounds, sections, SUBJECTS)
 }
 const figures = sections.flatMap((section) => section.figures)
 const missed = figures.filter((figure) => figure.met === false)
 if (values.json) console.log(JSON.stringify(figures, undefined, 2))
 say(`\n${figures.filter((figure) => figure.met).length} goals met, ${missed.length} not met`)
+if (failed.length > 0) console.error(`not measured: ${failed.join(', ')}`)
 clearTimeout(limit)
-process.exit(0)
+process.exitCode = failed.length === 0 ? 0 : 1

@@ -1,9 +1,17 @@
+import { spawn } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Sent } from '../src/wire/message.js'
 import type { Bed } from './bed.js'
 import { type Figure, rateFigure, valueFigure } from './figure.js'
 import { timed } from './load.js'
-import { type NodeProcess, processorMs, type Registry, registryOf, residentMib } from './nodes.js'
+import {
+  allocatedMib,
+  type NodeProcess,
+  processorMsOf,
+  type Registry,
+  registryOf,
+  residentMib,
+} from './nodes.js'
 import { registration } from './registration.js'
 
 const PACKAGES = 60_000
@@ -11,7 +19,11 @@ const IN_FLIGHT = 256
 const RATE_MIN = 2_500
 /** For the search index to commit, the log to be compacted and followers to land what is left. */
 const SETTLE_MS = 5_000
-const IDLE_MS = 10_000
+const IDLE_MS = 20_000
+/** After its start, a node reads the popularity of packages and prepares segments of its log. */
+const STARTING_MS = 30_000
+/** An idle node wakes up about this often. */
+const WAKE_MS = 16
 
 /** Answers after which the same request is sent again: the machine was slow for a moment and another node leads. */
 const PASSING: readonly string[] = [
@@ -55,7 +67,6 @@ export function registerMany(registry: Registry, count: number, from = 0): Promi
 
 /** A registry of the size that the project is made for. */
 export async function manyPackages(bed: Bed): Promise<Figure[]> {
-  await bed.dropCluster()
   const cluster = await bed.cluster()
   const leader = await cluster.leader()
   const registry = registryOf(leader)
@@ -65,6 +76,7 @@ export async function manyPackages(bed: Bed): Promise<Figure[]> {
   const figures = [
     ...rateFigure('RegisterMany, signing included', PACKAGES / (ms / 1_000), 'packages/s', RATE_MIN, []),
     valueFigure('60,000 packages: resident after the import', worst(cluster.nodes, residentMib), 'MiB', 250),
+    valueFigure('the same without mapped files', worst(cluster.nodes, allocatedMib), 'MiB'),
   ]
   const restarts: number[] = []
   for (const node of cluster.nodes) {
@@ -76,16 +88,32 @@ export async function manyPackages(bed: Bed): Promise<Figure[]> {
       }),
     )
   }
-  await pause(SETTLE_MS)
-  const before = cluster.nodes.map(processorMs)
-  await pause(IDLE_MS)
-  const shares = cluster.nodes.map((node, i) => ((processorMs(node) - (before[i] ?? 0)) / IDLE_MS) * 100)
+  const idle = await idleFigure(cluster.nodes)
   return [
     ...figures,
     valueFigure('60,000 packages: killed to serving again', Math.max(...restarts) / 1_000, 's', 5),
     valueFigure('60,000 packages: resident after a restart', worst(cluster.nodes, residentMib), 'MiB', 250),
-    valueFigure('60,000 packages: idle, of a core', Math.max(...shares), '%', 1),
+    valueFigure('the same without mapped files', worst(cluster.nodes, allocatedMib), 'MiB'),
+    idle,
   ]
+}
+
+/** Beside a program that only wakes up as often. */
+async function idleFigure(nodes: readonly NodeProcess[]): Promise<Figure> {
+  const timer = spawn(process.execPath, [
+    '-e',
+    `setInterval(() => {}, ${WAKE_MS}).unref(); process.stdin.resume()`,
+  ])
+  await pause(STARTING_MS)
+  const spent = () => [timer, ...nodes.map(({ child }) => child)].map((each) => processorMsOf(each?.pid ?? 0))
+  const before = spent()
+  await pause(IDLE_MS)
+  const [value = 0, ...shares] = spent().map((ms, at) => ((ms - (before[at] ?? 0)) / IDLE_MS) * 100)
+  timer.kill()
+  return {
+    ...valueFigure('60,000 packages: idle, of a core', Math.max(...shares), '%', 1),
+    floor: { name: 'an empty timer', value },
+  }
 }
 
 function worst(nodes: readonly NodeProcess[], measure: (node: NodeProcess) => number): number {

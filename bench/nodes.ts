@@ -65,8 +65,17 @@ export function registryOf(node: NodeProcess): Registry {
 
 /** Resident memory of a node, MiB. */
 export function residentMib(node: NodeProcess): number {
+  return memoryMib(node, 'VmRSS')
+}
+
+/** The same without mapped files, whose pages the system takes back when it needs them. */
+export function allocatedMib(node: NodeProcess): number {
+  return memoryMib(node, 'RssAnon')
+}
+
+function memoryMib(node: NodeProcess, field: string): number {
   const status = readFileSync(`/proc/${node.child?.pid}/status`, 'utf8')
-  return Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]) / 1_024
+  return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(status)?.[1]) / 1_024
 }
 
 /** Processor time that a node has used since it started, ms. (Linux counts it in hundredths of a second.) */

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Bed } from './bed.js'
-import { type Figure, percentile } from './figure.js'
+import { type Figure, median, percentile, ratioFigure, valueFigure } from './figure.js'
 import { rootFile } from './nodes.js'
 import { CORPUS_HELP, type CorpusPackage, readCorpus } from './search/corpus.js'
 import type { Engine } from './search/engine.js'
@@ -20,7 +20,13 @@ interface Run {
   readonly times: readonly number[]
 }
 
-const WARMING_QUERIES = 50
+/** A run of each engine, ours first. */
+type Round = [Run, ...Run[]]
+
+/** Its times are compared with ours. */
+const TIMED_PEER = 'SQLite'
+/** The groups of queries that have a goal for nDCG@10. */
+const NDCG_MIN: Readonly<Record<string, number>> = { 'even lines': 0.6, 'even lines, typo': 0.7 }
 const MEASURES = { 'nDCG@10': ndcg, 'success@1': successAtOne } as const
 
 /** How good searches are: judged queries over Debian's packages, beside other engines. */
@@ -31,19 +37,26 @@ export async function search(bed: Bed): Promise<Figure[]> {
     return []
   }
   const queries = readJudged(readFileSync(new URL(rootFile('bench/search/judged.tsv')), 'utf8'))
-  const runs: Run[] = []
-  for (const open of enginesOf(packages, bed)) {
-    try {
-      await using engine = await open()
-      runs.push(await run(engine, queries))
-    } catch (error) {
-      if (runs.length === 0) throw error
-      console.error(`  an engine is left out: ${error instanceof Error ? error.message : error}`)
+  const engines: Engine[] = []
+  try {
+    for (const open of enginesOf(packages, bed)) {
+      try {
+        engines.push(await open())
+      } catch (error) {
+        if (engines.length === 0) throw error
+        console.error(`  an engine is left out: ${error instanceof Error ? error.message : error}`)
+      }
     }
+    const cold = await runEach(engines, queries)
+    const timed = engines.filter(({ name }, at) => at === 0 || name === TIMED_PEER)
+    const warm: Round[] = []
+    for (let round = 0; round < bed.rounds; round++) warm.push(await runEach(timed, queries))
+    const [own, ...others] = cold
+    writeTuning(own, queries)
+    return [...qualities(own, others, queries), ...times(cold, warm)]
+  } finally {
+    for (const engine of engines) await engine[Symbol.asyncDispose]()
   }
-  const [own, ...others] = runs as [Run, ...Run[]]
-  writeTuning(own, queries)
-  return [...qualities(own, others, queries), ...times(own, others)]
 }
 
 /** The index of this project first. */
@@ -54,15 +67,19 @@ function enginesOf(packages: readonly CorpusPackage[], bed: Bed): (() => Engine 
   const sqlite = fileURLToPath(rootFile('bench/search/sqlite.py'))
   return [
     own,
-    () => lineEngine('SQLite', packages, 'python3', [sqlite]),
+    () => lineEngine(TIMED_PEER, packages, 'python3', [sqlite]),
     () => miniSearchEngine(packages, folder),
     () => luceneEngine(packages, folder),
   ]
 }
 
+async function runEach(engines: readonly Engine[], queries: readonly JudgedQuery[]): Promise<Round> {
+  const runs: Run[] = []
+  for (const engine of engines) runs.push(await run(engine, queries))
+  return runs as Round
+}
+
 async function run(engine: Engine, queries: readonly JudgedQuery[]): Promise<Run> {
-  // The first ones are slower.
-  for (const { text } of queries.slice(0, WARMING_QUERIES)) await engine.search(text)
   const hits: (readonly string[])[] = []
   const times: number[] = []
   for (const { text } of queries) {
@@ -82,30 +99,43 @@ function qualities(own: Run, others: readonly Run[], queries: readonly JudgedQue
     ]),
     ['odd lines, for tuning', ({ half }) => half === 'odd'],
     ['even lines', ({ half }) => half === 'even'],
+    ['even lines, typo', ({ half, kind }) => half === 'even' && kind === 'typo'],
   ]
   return Object.entries(MEASURES).flatMap(([measure, score]) =>
-    groups.map(([group, isIn]) => {
+    groups.map(([group, isIn]): Figure => {
       const asked = [...queries.entries()].filter(([, query]) => isIn(query))
       const value = ({ hits }: Run) =>
         asked.reduce((sum, [at, { grades }]) => sum + score(hits[at] ?? [], grades), 0) / asked.length
+      const least = score === ndcg ? NDCG_MIN[group] : undefined
       return {
         name: `${measure}, ${group} (${asked.length})`,
         value: value(own),
         unit: '',
         others: others.map((run) => ({ name: run.name, value: value(run) })),
+        ...(least !== undefined && { goal: { kind: 'value at least', of: least }, met: value(own) >= least }),
       }
     }),
   )
 }
 
-function times(own: Run, others: readonly Run[]): Figure[] {
-  const sqlite = others.filter(({ name }) => name === 'SQLite')
-  return [50, 99].map((percent) => ({
-    name: `time of a search, p${percent}`,
-    value: percentile(own.times, percent),
-    unit: 'ms',
-    others: sqlite.map(({ name, times }) => ({ name, value: percentile(times, percent) })),
-  }))
+function times(cold: Round, warm: readonly Round[]): Figure[] {
+  const figure = (when: string, rounds: readonly Round[], percent: number, ratioMax?: number) => {
+    const name = `time of a search, ${when}, p${percent}`
+    const ours = rounds.map(([own]) => percentile(own.times, percent))
+    const values = rounds
+      .flat()
+      .flatMap((run) => (run.name === TIMED_PEER ? [percentile(run.times, percent)] : []))
+    if (values.length === 0) return valueFigure(name, median(ours), 'ms')
+    const goal = ratioMax === undefined ? undefined : ({ kind: 'ratio at most', of: ratioMax } as const)
+    return ratioFigure(name, 'ms', ours, { name: TIMED_PEER, values }, goal)
+  }
+  const slowest = figure('warm', warm, 99)
+  return [
+    figure('cold', [cold], 50),
+    figure('cold', [cold], 99),
+    figure('warm', warm, 50, 1),
+    { ...slowest, ...valueFigure(slowest.name, slowest.value, 'ms', 4) },
+  ]
 }
 
 /** Lists what was found for the queries for tuning, worst first. */

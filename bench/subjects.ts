@@ -17,10 +17,11 @@ import { register } from './register.js'
 import type { SubjectText } from './report.js'
 import { resolve } from './resolve.js'
 import { search } from './search.js'
-import { searchSize } from './search-size.js'
+import { searchMemory, searchSize } from './search-size.js'
 import { transfer } from './transfer.js'
 import { transparency } from './transparency.js'
 import { watch } from './watch.js'
+import { indexing } from './write-cost.js'
 
 export interface Subject extends SubjectText {
   measure(bed: Bed): Promise<(Figure | Chart)[]>
@@ -102,6 +103,13 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'build is a quarter faster than this one.',
     measure: search,
   },
+  indexing: { title: 'Writes with and without a search index', about: '', measure: indexing },
+  'search-memory': {
+    title: 'A million searches',
+    about:
+      'In one process, over 63,700 made-up packages. Another 100,000 searches before them fill the caches.',
+    measure: searchMemory,
+  },
   watch: { title: 'From a write to its event', about: '', measure: watch },
   failover: {
     title: 'After the leader was killed',
@@ -141,7 +149,6 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   },
   sizes: { title: 'Larger packages', about: '', measure: growthOfSizes },
   packages: { title: 'More packages', about: '', measure: growthOfPackages },
-  // Last, because this process is large afterwards.
   'search-size': {
     title: 'Finding one of 2,000,000 packages',
     about:
