@@ -104,7 +104,29 @@ test('a node must have applied what was written before a request, also if an ear
     },
   }
   const earlier = find()
-  await documentOf(packages, undefined, ada, { own: () => expect.unreachable(), foreign: find })
+  await documentOf({ shelf: packages, clock }, undefined, ada, {
+    own: () => expect.unreachable(),
+    foreign: find,
+  })
   await earlier
   expect(minIndexes).toEqual([0, 7])
+})
+
+test('if the question for an upstream takes long, only packages of the upstream wait for it', async () => {
+  const after: Clock['after'] = (_, callback) => {
+    queueMicrotask(callback)
+    return { cancel() {} }
+  }
+  const parts = { shelf: { has: () => false, refresh: async () => false }, clock: { ...clock, after } }
+  let answer = (_: string) => {}
+  const foreign = () =>
+    new Promise<string>((resolve) => {
+      answer = resolve
+    })
+  expect(await documentOf(parts, undefined, ada, { own: async () => 'own', foreign })).toBe('own')
+  const absent = async () => {
+    setImmediate(answer, 'foreign')
+    throw new PackageAbsent({ reason: 'PACKAGE_NOT_FOUND', message: 'absent', help: '' })
+  }
+  expect(await documentOf(parts, undefined, ada, { own: absent, foreign })).toBe('foreign')
 })

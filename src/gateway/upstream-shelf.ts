@@ -13,6 +13,8 @@ import { type Found, type Kept, PackageAbsent, type PackageShelf } from './packa
 const FETCHED_MS = 3_000
 /** Answers about archives that are remembered for {@link FETCHED_MS}. */
 const FETCHED_MAX = 10_000
+/** A question for an upstream may take minutes, also at a node that stands still. A package of this registry waits for it this long. */
+const FOREIGN_FIRST_MS = 1_000
 
 /** A package of another registry, as that one writes its name. */
 export interface ForeignName {
@@ -191,14 +193,20 @@ export async function archiveOf<T>(
 
 /** Does the same for a document. It reflects every publish and reservation that was acknowledged before the request. */
 export async function documentOf<T>(
-  shelf: Pick<PackageShelf, 'has' | 'refresh'>,
+  { shelf, clock }: { readonly shelf: Pick<PackageShelf, 'has' | 'refresh'>; readonly clock: Clock },
   ref: PackageRef | undefined,
   caller: GatewayCaller,
   sides: Sides<T>,
 ): Promise<T> {
   if (ref !== undefined && shelf.has(ref)) return ownOrForeign(sides.own, sides.foreign)
   await shelf.refresh(caller)
-  return foreignOrOwn(sides)
+  const asking = foreignOrOwn(sides)
+  return new Promise((resolve, reject) => {
+    const late = clock.after(FOREIGN_FIRST_MS, () =>
+      ownOrForeign(sides.own, () => asking).then(resolve, reject),
+    )
+    asking.then(resolve, reject).finally(() => late.cancel())
+  })
 }
 
 /** An install names hundreds of packages that this registry does not have. So it is asked second: its nodes never ask outside for a name that belongs here. */

@@ -34,7 +34,7 @@ export function indexRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get<{ Params: { readonly '*': string } }>('/index/*', async (request, reply) => {
     const ref = crateAtIndexPath(request.params['*'])
     const caller = parts.callerOf(request)
-    const found = await documentOf(parts.shelf, ref, caller, {
+    const found = await documentOf(parts, ref, caller, {
       own: () => findIndexFile(parts, ref, caller),
       foreign: () => new ForeignCrate(parts, ref.name, caller).indexFile(),
     })

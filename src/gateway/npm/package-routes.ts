@@ -81,7 +81,7 @@ function findAnyDocument(
   short: boolean,
 ): Promise<Found<Document>> {
   const foreign = new ForeignPackage(parts, name, caller)
-  return documentOf(parts.shelf, ownRefOf(name), caller, {
+  return documentOf(parts, ownRefOf(name), caller, {
     own: () => findOwnDocument(parts, name, caller, short),
     foreign: () => foreign.document(typeOf(short), short),
   })
