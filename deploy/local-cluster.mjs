@@ -12,6 +12,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
+import { connect } from 'node:net'
 import { dirname, join, relative } from 'node:path'
 import { createInterface } from 'node:readline/promises'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -100,6 +101,21 @@ function isAlive(pid) {
   } catch {
     return false
   }
+}
+
+/** A node starts its gateway last. Until that listens, npm cannot use the node. */
+async function factsWithGateway(node, isNew) {
+  const told = await facts(node)
+  if (!isNew || !told?.ready || (await isListening(node.gateway))) return told
+  return { ...told, ready: false, reasons: ['starting its gateway'] }
+}
+
+function isListening(address) {
+  const [host, port] = address.split(':')
+  const socket = connect(Number(port), host)
+  return new Promise((resolve) => {
+    socket.once('connect', () => resolve(true)).once('error', () => resolve(false))
+  }).finally(() => socket.destroy())
 }
 
 /** What the node at this address reports about itself; undefined if none answers. */
@@ -255,7 +271,9 @@ async function untilServing(children) {
   let waitingFor = ''
   const members = [...nodes]
   for (;;) {
-    const seen = await Promise.all(members.map(async (node) => ({ node, told: await facts(node) })))
+    const seen = await Promise.all(
+      members.map(async (node) => ({ node, told: await factsWithGateway(node, children.has(node.id)) })),
+    )
     for (const { node } of seen.filter(({ node, told }) => isRemoved(node, told, exited))) {
       console.log(
         `${node.id} was removed from the cluster; continuing without it ('make reset' removes the cluster)`,
