@@ -34,6 +34,11 @@ async function cli(args: readonly string[], env: Record<string, string> = {}) {
 }
 
 describe('the command line', () => {
+  it('takes a word that begins like the flag -V for an exclusion', async () => {
+    expect(JSON.parse((await cli(['search', 'web', '-Vue', '--json'])).out)).toMatchObject({ total: 0 })
+    expect((await cli(['search', '-V'])).out).toBe((await cli(['--version'])).out)
+  })
+
   it('without a cluster says so where only a cluster will do, names the ways to name one, and makes no registry', async () => {
     const ran = await cli(['cluster', 'status'])
     expect(ran).toMatchObject({ code: EXIT.usage, out: '' })

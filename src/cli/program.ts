@@ -236,9 +236,11 @@ function describe(error: unknown): string {
 
 /** Returns the program with its commands. The ones that `args` do not name have only a name and a summary. */
 async function buildProgram(shell: Shell, json: boolean, args: readonly string[]): Promise<Command> {
+  // commander would read the exclusion in `search -Vue` as the flags -V, -u and -e.
+  const versionFlags = args.some((arg) => /^-V./.test(arg)) ? '--version' : '-V, --version'
   const program = new Command('ggen-market')
     .description("Publish, find and install signed packages in your team's own registry")
-    .version(packageVersion(), '-V, --version', 'Show the version')
+    .version(packageVersion(), versionFlags, 'Show the version')
     .helpOption('-h, --help', 'Show this help')
     .helpCommand('help [command]', 'Show help for a command')
     .option('--json', 'Print the result as one JSON object')

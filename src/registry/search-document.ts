@@ -17,7 +17,7 @@ export function searchDocument(document: PackageDocument): SearchDocument {
     categories: metadata.categories,
     authors: metadata.authors,
     capabilities: metadata.capabilities,
-    authorForms: metadata.authors.flatMap(authorForms),
+    authorForms: metadata.authors.flatMap(searchedAuthorForms),
     dependencies: [...new Set(metadata.dependencies.map(packageKey))],
     license: metadata.license,
     licenseForms: licenseForms(metadata.license ?? ''),
@@ -26,4 +26,10 @@ export function searchDocument(document: PackageDocument): SearchDocument {
     quality: ownQuality(document.latest),
     yanked: false,
   }
+}
+
+/** npm may add a homepage: `Name <mail> (url)`. The forms of the state cannot change, because all members must derive the same. */
+export function searchedAuthorForms(author: string): string[] {
+  const homepageAt = author.endsWith(')') ? author.lastIndexOf('(') : -1
+  return [...authorForms(author), ...(homepageAt > 0 ? authorForms(author.slice(0, homepageAt)) : [])]
 }
