@@ -36,6 +36,7 @@ export declare class NativeIndex {
   room(): Promise<string>
   commit(): Promise<string>
   optimize(): Promise<string>
+  findDamage(): Promise<string>
   /** `points`: JSON list of pairs of a package number and its points. */
   setPopularity(points: string): Promise<string>
   waitFor(index: number, waitMs: number): Promise<string>

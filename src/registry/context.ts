@@ -89,7 +89,7 @@ export interface RegistryContext {
   readonly blobs: ReplicatedBlobs
   readonly verifier: SignatureVerifier
   readonly search: SearchIndex
-  readonly searchFeed: Pick<SearchFeed, 'rebuild' | 'reach'>
+  readonly searchFeed: Pick<SearchFeed, 'rebuild' | 'reach' | 'verify'>
   /** Counts the search texts of this node. */
   readonly searches: PopularSearches
   readonly solver: DependencySolver

@@ -66,8 +66,9 @@ export class SearchFeed implements AsyncDisposable {
   constructor(private readonly parts: SearchFeedParts) {
     const { opened } = parts.index
     this.#position = opened.appliedIndex
-    this.#mustRebuild = opened.discarded !== undefined && opened.discarded.reason !== 'absent'
-    if (this.#mustRebuild) parts.logger.warn({ ...opened.discarded }, 'rebuilding the search index')
+    const { reason = 'absent', message: error } = opened.discarded ?? {}
+    this.#mustRebuild = reason !== 'absent'
+    if (this.#mustRebuild) parts.logger.warn({ reason, error }, 'rebuilding the search index')
   }
 
   start(): void {
@@ -94,9 +95,20 @@ export class SearchFeed implements AsyncDisposable {
     this.#hurry()
     try {
       await this.parts.index.waitFor(index, waitMs)
+    } catch (error) {
+      // A commit has failed. Without further writes, no update would notice.
+      if (needsRebuild(error)) this.#repair(error.message)
+      throw error
     } finally {
       this.#awaited.delete(waiting)
     }
+  }
+
+  /** Reads all files of the index. If they are damaged, it says how, and begins a rebuild. */
+  async verify(): Promise<string | undefined> {
+    const damage = await this.parts.index.findDamage?.()
+    if (damage !== undefined) this.#repair(damage)
+    return damage
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -105,6 +117,13 @@ export class SearchFeed implements AsyncDisposable {
     this.#unlisten?.()
     await this.#idle()
     for (const { reject } of this.#wanted.splice(0)) reject(ended())
+  }
+
+  #repair(error: string): void {
+    if (this.#mustRebuild) return
+    this.parts.logger.warn({ reason: 'damaged', error }, 'rebuilding the search index')
+    this.#mustRebuild = true
+    this.#wake()
   }
 
   #landed({ after, through, changes }: Landing): void {
@@ -146,8 +165,7 @@ export class SearchFeed implements AsyncDisposable {
       },
       async (error: unknown) => {
         this.parts.logger.error({ error }, 'could not update the search index; trying again')
-        if (error instanceof MarketplaceError && error.reason === 'SEARCH_REBUILD_NEEDED')
-          this.#mustRebuild = true
+        if (needsRebuild(error)) this.#mustRebuild = true
         await pause(this.parts.clock, RETRY_MS)
         this.#behind = true
         this.#ended()
@@ -261,6 +279,10 @@ function changeOf(view: StateView, key: PackageKey, ref: PackageRef): SearchChan
   return document === undefined
     ? { type: 'remove', key }
     : { type: 'upsert', document: searchDocument(document) }
+}
+
+function needsRebuild(error: unknown): error is MarketplaceError {
+  return error instanceof MarketplaceError && error.reason === 'SEARCH_REBUILD_NEEDED'
 }
 
 function ended(): MarketplaceError {

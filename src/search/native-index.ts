@@ -148,6 +148,10 @@ export class NativeSearchIndex implements SearchIndex {
     return read(await this.#native.optimize())
   }
 
+  async findDamage(): Promise<string | undefined> {
+    return read<string | null>(await this.#native.findDamage()) ?? undefined
+  }
+
   async waitFor(minIndex: number, waitMs: number): Promise<IndexPosition> {
     return read(await this.#native.waitFor(minIndex, Math.min(Math.max(0, Math.ceil(waitMs)), 2 ** 32 - 1)))
   }

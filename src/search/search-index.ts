@@ -267,5 +267,8 @@ export interface SearchIndex extends AsyncDisposable {
   /** Commits, then merges all segments into one and drops removed documents. Meanwhile changes wait, but searches do not. */
   optimize(): Promise<IndexPosition>
 
+  /** Reads all files, and says what is wrong with them; undefined if they are whole. Absent if the index has no files. */
+  findDamage?(): Promise<string | undefined>
+
   stats(): SearchStats
 }

@@ -88,6 +88,7 @@ export function openOperatorServices(
     search: {
       appliedIndex: () => context.search.stats().appliedIndex,
       waitFor: (index, waitMs) => context.searchFeed.reach(index, waitMs),
+      verify: () => context.searchFeed.verify(),
     },
     clock: nodeClock,
     random: nodeRandom,

@@ -1,4 +1,4 @@
-import { open, readdir, readFile, stat, truncate } from 'node:fs/promises'
+import { open, readdir, readFile, rm, stat, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { MarketplaceBuilder } from '../../src/marketplace-builder.js'
@@ -107,7 +107,30 @@ test('a last survivor without a majority is read and found whole; that nothing w
   for (const i of [0, 1, 2]) await cluster.ready(i)
 })
 
+test('a search index that is deleted under a running node comes back with the next write', async () => {
+  await rm(join(folderOf(1), 'search'), { recursive: true, maxRetries: 5 })
+  await using client = new MarketplaceBuilder().withCluster([cluster.node(1).config.listen.client]).build()
+  await publish(client, 777)
+  const found = await eventually('a search', () =>
+    client.search({ query: 'kept-777' }).catch(() => undefined),
+  )
+  expect(JSON.stringify(found)).toContain('kept-777')
+  expect((await verify()).json.ok).toBe(true)
+})
+
 describe('finds on a running node', () => {
+  test('a bit that flipped in the search index, which is then rebuilt', async () => {
+    await using client = new MarketplaceBuilder().withCluster([cluster.node(2).config.listen.client]).build()
+    // No merge is under way afterwards, so the damaged files stay in use.
+    await (await client.searchEngine()).optimize()
+    const folder = join(folderOf(2), 'search')
+    for (const name of await readdir(folder, { recursive: true }))
+      if (name.endsWith('.pos')) await flip(join(folder, name), 3)
+    const ran = await verify()
+    expect([ran.code, ofNode(ran, 2).findings]).toMatchObject([6, [{ file: 'search' }]])
+    await eventually('a whole index', async () => ((await verify()).json.ok ? true : undefined))
+  })
+
   test('a bit that flipped in a blob, and one that was cut; both are fetched again', async () => {
     const shards = (await readdir(join(folderOf(1), 'blobs'))).filter((name) => /^[0-9a-f]{2}$/.test(name))
     const [one = '', two = ''] = shards

@@ -85,6 +85,13 @@ impl NativeIndex {
         Ok(promise)
     }
 
+    #[napi(ts_return_type = "Promise<string>")]
+    pub fn find_damage<'env>(&self, env: &'env Env) -> Result<Object<'env>> {
+        let (reply, promise) = deferred(env)?;
+        self.index()?.find_damage(reply);
+        Ok(promise)
+    }
+
     /// `points`: JSON list of pairs of a package number and its points.
     #[napi(ts_return_type = "Promise<string>")]
     pub fn set_popularity<'env>(&self, env: &'env Env, points: String) -> Result<Object<'env>> {

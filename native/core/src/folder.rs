@@ -37,10 +37,11 @@ impl Folder {
         }
     }
 
-    /// A number above every one used here.
-    pub fn next_number(&self) -> io::Result<u64> {
+    /// A number above every one used here, and above `serving`. The folder is made again if somebody has removed it.
+    pub fn next_number(&self, serving: u64) -> io::Result<u64> {
+        Self::open(&self.path)?;
         let numbers = self.numbers()?;
-        Ok(numbers.into_iter().chain(self.current()?).max().unwrap_or(0) + 1)
+        Ok(numbers.into_iter().chain(self.current()?).fold(serving, u64::max) + 1)
     }
 
     pub fn path_of(&self, number: u64) -> PathBuf {

@@ -102,12 +102,7 @@ impl Generation {
                 format!("the index belongs to history {found}, the state to {history_id}"),
             );
         }
-        let damaged = index.validate_checksum().map_err(judge)?;
-        if !damaged.is_empty() {
-            let mut names: Vec<String> = damaged.iter().map(|path| path.display().to_string()).collect();
-            names.sort();
-            return discard(DiscardReason::Damaged, format!("checksum mismatch in {}", names.join(", ")));
-        }
+        check_files(&index)?;
         tokenizer::register(index.tokenizers());
         // A restart is a published state of its own: merges since the last commit may have moved scores.
         let payload = Payload { commits: payload.commits + 1, ..payload };
@@ -135,6 +130,15 @@ impl Generation {
         let writer = open_writer(&index, writer_memory_bytes)?;
         let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
         Ok(Self { number, fields, payload, index, reader, writer: Some(writer), writer_memory_bytes })
+    }
+
+    /// Says what is wrong with the files; absent if they are whole.
+    pub fn find_damage(&self) -> Result<Option<String>, SearchError> {
+        match guarded("reading the index", || Ok(check_files(&self.index))) {
+            Ok(Ok(())) => Ok(None),
+            Ok(Err(OpenFailure::Refused(error))) => Err(error),
+            Ok(Err(OpenFailure::Discard(_, message))) | Err(SearchError { message, .. }) => Ok(Some(message)),
+        }
     }
 
     /// Counts published states; grows from folder to folder and from commit to commit.
@@ -236,6 +240,19 @@ impl Generation {
     fn writer(&mut self) -> Result<&mut IndexWriter, SearchError> {
         self.writer.as_mut().ok_or_else(SearchError::writer_gone)
     }
+}
+
+/// Reads all files of the last commit.
+fn check_files(index: &Index) -> Result<(), OpenFailure> {
+    // As long as these exist, no merge removes their files.
+    let _segments = index.searchable_segment_metas().map_err(judge)?;
+    let damaged = index.validate_checksum().map_err(judge)?;
+    if damaged.is_empty() {
+        return Ok(());
+    }
+    let mut names: Vec<String> = damaged.iter().map(|path| path.display().to_string()).collect();
+    names.sort();
+    Err(OpenFailure::Discard(DiscardReason::Damaged, format!("checksum mismatch in {}", names.join(", "))))
 }
 
 fn open_writer(index: &Index, memory_bytes: usize) -> Result<IndexWriter, TantivyError> {

@@ -194,6 +194,11 @@ impl SearchIndex {
         self.wait_for(index, COMMIT_WAIT, Reply::new(move |_| enqueue(&shared, &searches, job)));
     }
 
+    /// Compares all files with their checksums. Changes wait meanwhile; searches do not.
+    pub fn find_damage(&self, reply: Reply<Option<String>>) {
+        self.submit(Job::FindDamage(reply));
+    }
+
     pub fn rebuild_begin(&self, applied_index: u64, reply: Reply<()>) {
         self.submit(Job::RebuildBegin { applied_index, reply });
     }

@@ -36,6 +36,7 @@ pub enum Job {
     },
     Commit(Reply<Position>),
     Optimize(Reply<Position>),
+    FindDamage(Reply<Option<String>>),
     /// Package numbers and their points.
     Popularity {
         points: Vec<(u64, u64)>,
@@ -63,6 +64,7 @@ impl Job {
     /// Answers a job that will not be done.
     pub fn refuse(self, error: SearchError) {
         match self {
+            Self::FindDamage(reply) => reply.send(Err(error)),
             Job::Apply { .. } => {}
             Job::Commit(reply) | Job::Optimize(reply) => reply.send(Err(error)),
             Job::Popularity { reply, .. } | Job::WaitFor { reply, .. } | Job::RebuildFinish(reply) => {
@@ -121,7 +123,7 @@ impl Writer {
             Ok(generation) => generation,
             Err((reason, message)) => {
                 discarded = Some(Discarded { reason, message });
-                let fresh = create(&folder, &options)?;
+                let fresh = create(&folder, 0, &options)?;
                 folder.set_current(fresh.number)?;
                 fresh
             }
@@ -182,6 +184,7 @@ impl Writer {
                 reply.send(result);
             }
             Job::Optimize(reply) => reply.send(self.optimize()),
+            Job::FindDamage(reply) => reply.send(self.live.find_damage()),
             Job::Popularity { points, reply } => reply.send(self.set_popularity(&points)),
             Job::WaitFor { index, deadline, reply } => self.wait_for(index, deadline, reply),
             Job::RebuildBegin { applied_index, reply } => reply.send(self.rebuild_begin(applied_index)),
@@ -418,7 +421,7 @@ impl Writer {
             let message = format!("a rebuild from index {applied_index}, but {} is applied", self.applied_index);
             return Err(SearchError::new(Code::Invalid, message));
         }
-        let generation = create(&self.folder, &self.options)?;
+        let generation = create(&self.folder, self.live.number, &self.options)?;
         self.rebuild = Some(Rebuild::new(generation, applied_index));
         self.shared.rebuilding.store(true, Relaxed);
         Ok(())
@@ -492,8 +495,8 @@ fn no_rebuild() -> SearchError {
     SearchError::new(Code::Invalid, "no rebuild is under way")
 }
 
-fn create(folder: &Folder, options: &Options) -> Result<Generation, SearchError> {
-    let number = folder.next_number()?;
+fn create(folder: &Folder, serving: u64, options: &Options) -> Result<Generation, SearchError> {
+    let number = folder.next_number(serving)?;
     let path = folder.create(number)?;
     guarded("creating an index", || Generation::create(&path, number, &options.history_id, options.writer_memory_bytes))
 }

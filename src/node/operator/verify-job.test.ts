@@ -51,6 +51,7 @@ async function setUp() {
         },
         search: {
           appliedIndex: () => node.searchIndex,
+          verify: async () => undefined,
           waitFor: async (wanted) => {
             if (node.searchIndex < wanted) throw notReached()
           },

@@ -37,6 +37,8 @@ export interface VerifiedSearch {
   appliedIndex(): number
   /** @throws INDEX_NOT_REACHED */
   waitFor(index: number, waitMs: number): Promise<unknown>
+  /** Says what is wrong with its files, and then begins a rebuild. */
+  verify(): Promise<string | undefined>
 }
 
 export interface VerifyParts {
@@ -226,6 +228,11 @@ export class VerifyJob {
           'restart this node; if that does not help, remove the folder search while it is down, and the index is rebuilt',
       })
     })
+    const damage = await search.verify()
+    if (damage !== undefined) {
+      const remedy = 'the node is rebuilding it from its state; verify again, and check its disk'
+      this.#found({ area: 'search', file: 'search', what: `the search index is damaged: ${damage}`, remedy })
+    }
     const searchIndex = search.appliedIndex()
     const { appliedIndex } = node.status()
     if (searchIndex > appliedIndex) {
