@@ -15,13 +15,13 @@ import { tryCrates } from './crates.mjs'
 import { MANAGERS, Project } from './installs.mjs'
 import { seedStorage } from './seed.mjs'
 
-const COLD_ROUNDS = 2
+const COLD_ROUNDS = 4
 const WARM_ROUNDS = 3
 /** Longer than nodes wait before they store what was installed. */
 const REST_MS = 14_000
 const LOOK_MS = 2_000
-/** All nodes together use less of a core if they have nothing to do. */
-const IDLE_SHARE = 0.15
+/** A node uses less of a core if it has nothing to do. */
+const IDLE_SHARE = 0.08
 const quick = process.argv.includes('--quick')
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const work = mkdtempSync(join(tmpdir(), 'ggen-upstream-'))
@@ -62,11 +62,12 @@ async function timeRounds(kind, rounds, addresses) {
 
 /** What was installed is stored afterwards. That must not slow down what is measured next. */
 async function untilAtRest() {
-  const spentMs = () => open.flatMap(({ nodes }) => nodes).reduce((sum, node) => sum + processorMs(node), 0)
+  const nodes = open.flatMap((cluster) => cluster.nodes)
+  const spentMs = () => nodes.reduce((sum, node) => sum + processorMs(node), 0)
   for (let restMs = 0; restMs < REST_MS; restMs += LOOK_MS) {
     const beforeMs = spentMs()
     await pause(LOOK_MS)
-    if (spentMs() - beforeMs > IDLE_SHARE * LOOK_MS) restMs = 0
+    if (spentMs() - beforeMs > nodes.length * IDLE_SHARE * LOOK_MS) restMs = 0
   }
 }
 
@@ -112,6 +113,8 @@ try {
   await timeRounds('nothing kept yet', COLD_ROUNDS, async (round) => {
     theirs = (await startVerdaccio({ uplink: first.address })).address.replace('127.0.0.1', 'localhost')
     if (round === 0) return { ours: one, theirs }
+    // An idle cluster of an earlier round would take processor time from both sides.
+    for (const cluster of open.splice(1)) await cluster.close()
     const again = await startFront(first.address)
     open.push(again.cluster)
     return { ours: `${again.gateways[0]}/npm`, theirs }
