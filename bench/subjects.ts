@@ -39,8 +39,12 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   },
   etcd: {
     title: 'Writes and reads beside etcd',
-    about: 'Values of 1 KiB. The registry is private and signs its log. **The processor bounds writes**, also a single one. etcd stores one value. Here, each node writes 17 keys' + ' with 2 KB, and adds the version to its search index. `make profile` shows the share of each part: no function has a tenth of all. Members verify many signatures in ' + 'one equation, which helped. A larger young generation of the heap brings less than 5 %, and smaller buffers for LevelDB make it slower. Cold figures are of one ' + 'round.',
-measure: besideEtcd,
+    about:
+      'Values of 1 KiB. The registry is private and signs its log. **The processor bounds writes**, also a single one. etcd stores one value. Here, each node writes 17 keys' +
+      ' with 2 KB, and adds the version to its search index. `make profile` shows the share of each part: no function has a tenth of all. Members verify many signatures in ' +
+      'one equation, which helped. A larger young generation of the heap brings less than 5 %, and smaller buffers for LevelDB make it slower. Cold figures are of one ' +
+      'round.',
+    measure: besideEtcd,
   },
   calls: {
     title: 'Calls over one stream',
@@ -49,16 +53,23 @@ measure: besideEtcd,
   },
   get: {
     title: 'Reads beside an empty call',
-    about: 'Each read asks a majority whether the leader still leads. Each is also a gRPC call of its own, which costs more than the read. The stream above avoids that.',
-measure: get,
+    about:
+      'Each read asks a majority whether the leader still leads. Each is also a gRPC call of its own, which costs more than the read. The stream above avoids that.',
+    measure: get,
   },
   transfer: {
     title: 'A package of 64 MiB',
-    about: 'The client and every node hash all bytes of a publish, and one node also unpacks them. Three nodes write to the one disk that `cp` has for itself. That alone allows ' + 'a third of its speed.',
-measure: transfer,
+    about:
+      'The client and every node hash all bytes of a publish, and one node also unpacks them. Three nodes write to the one disk that `cp` has for itself. That alone allows ' +
+      'a third of its speed.',
+    measure: transfer,
   },
-  encryption: { title: 'Encrypted connections', about: 'Client and node encrypt and decrypt every byte on the same cores. Plain text keeps them busy already.',
-measure: encryption },
+  encryption: {
+    title: 'Encrypted connections',
+    about:
+      'Client and node encrypt and decrypt every byte on the same cores. Plain text keeps them busy already.',
+    measure: encryption,
+  },
   access: {
     title: 'A private registry',
     about: 'Beside the same registry while it is open to all.',
@@ -93,11 +104,17 @@ measure: encryption },
   },
   search: {
     title: 'Finding packages',
-    about: "643 model-labelled queries over the packages of Debian's index. Only their odd lines were used for tuning. 1 is the best value of nDCG@10 and of success@1. Each " + 'search also looks for typing errors, and scores all that it finds. Cold is the first pass over the queries.',
-measure: search,
+    about:
+      "643 model-labelled queries over the packages of Debian's index. Only their odd lines were used for tuning. 1 is the best value of nDCG@10 and of success@1. Each " +
+      'search also looks for typing errors, and scores all that it finds. Cold is the first pass over the queries.',
+    measure: search,
   },
-  indexing: { title: 'Writes with and without a search index', about: 'The index has threads of its own, but here they take the cores from the writes. It gets changes in batches, and commits less often while nobody searches.',
-measure: indexing },
+  indexing: {
+    title: 'Writes with and without a search index',
+    about:
+      'The index has threads of its own, but here they take the cores from the writes. It gets changes in batches, and commits less often while nobody searches.',
+    measure: indexing,
+  },
   'search-memory': {
     title: 'A million searches',
     about:
@@ -108,20 +125,25 @@ measure: indexing },
   failover: {
     title: 'After the leader was killed',
     about:
-      'From `kill -9` to the next acknowledged write, beside 100 other writes a second. ' + 'The other nodes notice the closed connection at once. The first of them still waits 100 to 150 ms for the next heartbeat, ' +
+      'From `kill -9` to the next acknowledged write, beside 100 other writes a second. ' +
+      'The other nodes notice the closed connection at once. The first of them still waits 100 to 150 ms for the next heartbeat, ' +
       'because a connection can break while the leader lives. Then they elect a leader and compare their clocks.',
     measure: failover,
   },
   import: {
     title: 'Importing many packages',
     about:
-      "Records of Debian's index, which name many dependencies. Each dependency costs every node a read and a write. The processor bounds it all, as `make profile` shows. " + 'A page of a list costs the same for each entry, wherever in the list it is.',
+      "Records of Debian's index, which name many dependencies. Each dependency costs every node a read and a write. The processor bounds it all, as `make profile` shows. " +
+      'A page of a list costs the same for each entry, wherever in the list it is.',
     measure: importing,
   },
   'many-packages': {
     title: 'With 60,000 packages',
-    about: 'All nodes share the machine, so the processor bounds the import. Memory is traded for speed. Beyond what an [empty node](../docs/measurements.md#memory) takes, ' + "LevelDB has 64 MiB of buffers and the search index 32 MiB. The heap may grow fourfold between full collections. With a quarter of LevelDB's buffers, writes are a " + 'tenth slower. An idle node wakes up some sixty times a second, for heartbeats, pings and its clock. A bigger pause between heartbeats would make fail-over slower.',
-measure: manyPackages,
+    about:
+      'All nodes share the machine, so the processor bounds the import. Memory is traded for speed. Beyond what an [empty node](../docs/measurements.md#memory) takes, ' +
+      "LevelDB has 64 MiB of buffers and the search index 32 MiB. The heap may grow fourfold between full collections. With a quarter of LevelDB's buffers, writes are a " +
+      'tenth slower. An idle node wakes up some sixty times a second, for heartbeats, pings and its clock. A bigger pause between heartbeats would make fail-over slower.',
+    measure: manyPackages,
   },
   latency: {
     title: 'How long writes wait',
@@ -140,10 +162,19 @@ measure: manyPackages,
     measure: growthOfMembers,
   },
   sizes: { title: 'Larger packages', about: '', measure: growthOfSizes },
-  packages: { title: 'More packages', about: '', measure: growthOfPackages },
+  packages: {
+    title: 'More packages',
+    about:
+      'One node alone, right after it was filled. The system takes back the pages of mapped files when it needs the memory.',
+    measure: growthOfPackages,
+  },
   'search-size': {
     title: 'Finding one of 2,000,000 packages',
-    about: 'Names and descriptions are made up. **The processor bounds a rebuild**: the goal leaves 100 µs for a package on two cores. The largest part is writing and merging ' + "tantivy's dictionaries. Four times the memory saves merges, but no time. A search counts and scores every match, and the most frequent word here is in half of all " + "packages. Scoring 4,096 packages at a time makes such searches three times as fast as with tantivy's own unions. The slowest ones have two frequent words, whose " + 'positions are compared. The searches begin right after the rebuild, while segments are still merged.',
-measure: searchSize,
+    about:
+      'Names and descriptions are made up. **The processor bounds a rebuild**: the goal leaves 100 µs for a package on two cores. The largest part is writing and merging ' +
+      "tantivy's dictionaries. Four times the memory saves merges, but no time. A search counts and scores every match, and the most frequent word here is in half of all " +
+      "packages. Scoring 4,096 packages at a time makes such searches three times as fast as with tantivy's own unions. The slowest ones have two frequent words, whose " +
+      'positions are compared. The searches begin right after the rebuild, while segments are still merged.',
+    measure: searchSize,
   },
 }
