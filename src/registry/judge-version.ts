@@ -1,5 +1,5 @@
 import { EVERYWHERE } from '../access/policy-scope.js'
-import type { MarketplaceError } from '../model/error.js'
+import { MarketplaceError } from '../model/error.js'
 import type { ManifestFacts } from '../model/manifest-facts.js'
 import type { PackageMetadata } from '../model/metadata.js'
 import { checkMetadata } from '../model/metadata-rules.js'
@@ -44,27 +44,34 @@ export async function judgeVersion(
   version: SignedVersion,
   known: KnownBefore = {},
 ): Promise<number> {
-  const { rulesIndex, isThere } = await judgeByRules(context, version.metadata, known)
-  const { plugins } = context
-  if (!plugins.isEmpty && !isThere && rulesIndex !== known.askedIndex)
-    await plugins.beforePublish(newVersionFor(version, known.sizeBytes))
-  return rulesIndex
-}
-
-async function judgeByRules(
-  context: JudgeContext,
-  metadata: PackageMetadata,
-  { minIndex, facts }: KnownBefore,
-): Promise<Pick<Judgement, 'rulesIndex' | 'isThere'>> {
-  const { state } = context
-  if (state.applied.rulesIndex === 0) return { rulesIndex: 0, isThere: false }
-  const options = { facts }
-  const early = await judge(context, await state.view({ consistency: 'stale', minIndex }), metadata, options)
-  if (early.refusal === undefined) return early
-  // This node may not know yet that a rule has gone.
-  const newest = await judge(context, await state.view(), metadata, options)
-  if (newest.refusal !== undefined) throw newest.refusal
-  return newest
+  const { state, plugins } = context
+  const { facts, sizeBytes, minIndex } = known
+  let { askedIndex } = known
+  let answer: Promise<void> | undefined
+  const askPlugins = async (rulesIndex: number) => {
+    if (rulesIndex !== askedIndex)
+      answer = plugins.isEmpty ? undefined : plugins.beforePublish(newVersionFor(version, sizeBytes))
+    askedIndex = rulesIndex
+    await answer
+  }
+  if (state.applied.rulesIndex === 0) {
+    await askPlugins(0)
+    return 0
+  }
+  const judgeIn = async (view: StateView) => {
+    const { rulesIndex, isThere, refusal } = await judge(context, view, version.metadata, { facts })
+    if (refusal !== undefined) throw refusal
+    if (!isThere) await askPlugins(rulesIndex)
+    return rulesIndex
+  }
+  const early = await state.view({ consistency: 'stale', minIndex })
+  try {
+    return await judgeIn(early)
+  } catch (error) {
+    if (!(error instanceof MarketplaceError)) throw error
+    // This node may not know yet that a rule or a plugin has gone.
+    return judgeIn(await state.view())
+  }
 }
 
 /**

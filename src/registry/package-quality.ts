@@ -39,6 +39,7 @@ async function readFacts(
   options: CallOptions,
 ): Promise<{ readonly index: number; readonly latest: PackageVersion; readonly facts: QualityFacts }> {
   await using view = await openView(context, demand, options)
+  context.pinnedPlugins.follow(view)
   const latest = findVersion(view, { ...ref, version: undefined })
   const { versions } = requirePackage(view, ref)
   const facts = {

@@ -10,10 +10,12 @@ import {
 import { openTestRegistry, type TestRegistry } from '../../test/registry/test-registry.js'
 import { access, changes } from '../../test/state/access.js'
 import type { PinnedPlugin } from '../access/plugin-change.js'
-import { parsePackageId } from '../model/package-id.js'
+import { parsePackageId, parsePackageRef } from '../model/package-id.js'
 import { checkVersion } from './judge-version.js'
+import { getQuality } from './package-quality.js'
 import { publish } from './publish.js'
 import { register } from './register.js'
+import { resolveDependencies } from './resolve-dependencies.js'
 import { tryPlugin } from './try-plugin.js'
 
 const RULE = parsePackageId('acme/rule@1.0.0')
@@ -129,4 +131,41 @@ test('a trial says what a plugin thinks of a version', async () => {
   const { refusal, score } = await tryPlugin(registry.context, { package: RULE, settings: {}, version }, {})
   expect(refusal).toBeUndefined()
   expect(score).toMatchObject({ score: 1 })
+})
+
+/** Removes the plugin, as another node would: this one goes on showing the state before, until a read demands a newer one. */
+async function removeElsewhere() {
+  const { state, context } = registry
+  const view = state.view.bind(state)
+  const old = await view()
+  const before = [old]
+  context.pinnedPlugins.follow(old)
+  context.pinnedPlugins[Symbol.dispose]()
+  await change({ action: 'removePlugin', plugin: 'rule' })
+  state.view = async (options) => (options?.consistency === 'stale' && before.pop()) || view(options)
+}
+
+test.each(['repeat', 'no JSON'])(
+  'a removed plugin that does %s stops no publish, also on a node that is behind',
+  async (does) => {
+    await pin(does)
+    await removeElsewhere()
+    expect(await registered('acme/web@1.0.0')).toMatchObject({ created: true })
+  },
+)
+
+test('a plugin is asked once about a version that it refuses', async () => {
+  await pin('count')
+  await expect(registered('acme/web@1.0.0')).rejects.toThrow('call 1')
+})
+
+test('a read uses the plugins of the state that it reads, also before the node has taken notice of them', async () => {
+  const { context } = registry
+  const ref = parsePackageRef('acme/rule')
+  context.pinnedPlugins[Symbol.dispose]()
+  await pin('nothing special')
+  expect((await getQuality(context, ref, {})).parts.at(-1)).toMatchObject({ name: 'rule', score: 1 })
+  await change({ action: 'removePlugin', plugin: 'rule' })
+  await resolveDependencies(context, { roots: [{ ref, requirement: '*' }] }, {})
+  expect(context.plugins.isEmpty).toBe(true)
 })

@@ -23,7 +23,7 @@ export class PinnedPlugins implements Disposable {
     this.#stop?.()
   }
 
-  /** Takes the plugins of a view, unless a newer one was seen. What judges a publish must be as new as its rules. */
+  /** Takes the plugins of a view, unless a newer one was seen. Call it before plugins are asked: they must be as new as the state. */
   follow(view: StateView): void {
     const { appliedIndex } = view
     const { rulesIndex, plugins } = view.policies

@@ -56,6 +56,7 @@ export async function resolveDependencies(
   }
   return context.resolutions.take(leftMs(), options.signal, async () => {
     await using view = await openView(context, demand, options)
+    context.pinnedPlugins.follow(view)
     const removed = new RemovedVersions(context, view, leftMs)
     const world = new StateWorld(view, new Set(locked.map(idKey)), removed)
     const task = {
