@@ -148,7 +148,8 @@ test('only packages may be large', async () => {
 
 test('nobody without a token sends a body', async () => {
   const { body } = await publishBody('nobody', '1.0.0')
-  for (const by of ['', 'npm_something', `${token.slice(0, -1)}x`])
+  const mistyped = `${token.slice(0, -1)}${token.endsWith('x') ? 'y' : 'x'}`
+  for (const by of ['', 'npm_something', mistyped])
     expect(await send('/nobody', { method: 'PUT', json: body, by })).toMatchObject({
       status: 401,
       json: { error: expect.stringContaining('token'), errors: [{ detail: expect.any(String) }] },
