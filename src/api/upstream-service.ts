@@ -53,9 +53,10 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
     FetchUpstreamVersion: unary(
       api,
       'FetchUpstreamVersion',
-      async ({ protocol, name, version }: Received<'FetchUpstreamVersionRequest'>) => {
+      async ({ protocol, name, version, minIndex }: Received<'FetchUpstreamVersionRequest'>) => {
+        checkIndex(minIndex, 'min_index')
         const id = { protocol: protocolOf(protocol), name, version }
-        const { sha256, sizeBytes, notice = '', archive } = await packages.fetch(id)
+        const { sha256, sizeBytes, notice = '', archive } = await packages.fetch(id, minIndex)
         return { sha256, sizeBytes, notice, archive: archive && toBuffer(archive) }
       },
     ),

@@ -119,10 +119,16 @@ export class UpstreamCalls {
 
   /**
    * Makes sure that the registry keeps the archive of a version. `client.download` returns its bytes.
+   * @param minIndex as for {@link find}
    * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH
    */
-  async fetch(protocol: UpstreamProtocol, name: string, version: string): Promise<FetchedUpstreamVersion> {
-    const request = { protocol, name, version }
+  async fetch(
+    protocol: UpstreamProtocol,
+    name: string,
+    version: string,
+    minIndex = 0,
+  ): Promise<FetchedUpstreamVersion> {
+    const request = { protocol, name, version, minIndex }
     const { sha256, sizeBytes, notice, archive } = await this.#patient<
       Received<'FetchUpstreamVersionResponse'>
     >(({ upstreams }, ...rest) => upstreams.fetchUpstreamVersion(request, ...rest))

@@ -44,18 +44,13 @@ interface SentAs {
   readonly name?: string
 }
 
-/**
- * Answers with the archive of a version, or with the part that the client asks for. Nothing compresses it on the way: clients check its hash.
- * @throws PACKAGE_NOT_FOUND, INVALID_VERSION, VERSION_DISTRUSTED
- */
-export async function sendPackage(
-  parts: Pick<GatewayParts, 'shelf' | 'local' | 'archives'>,
+/** Says which archive a version of this registry has. @throws PACKAGE_NOT_FOUND, INVALID_VERSION, VERSION_DISTRUSTED */
+export async function findArchive(
+  parts: Pick<GatewayParts, 'shelf'>,
   caller: GatewayCaller,
   ref: PackageRef,
   versionText: string,
-  reply: FastifyReply,
-  sentAs?: SentAs,
-): Promise<FastifyReply> {
+): Promise<Archive> {
   const { item, stale } = await parts.shelf.find('files', ref, caller, filesOf)
   const wanted = parseVersion(versionText)
   const file = item.files.get(versionIdentity(wanted))
@@ -65,20 +60,22 @@ export async function sendPackage(
     throw notFound(`there is no archive of version ${versionText}`, 'check the version')
   }
   const { sha256, sizeBytes, version } = file
-  return sendArchive(parts, caller, { sha256, sizeBytes, counted: { ...ref, version }, stale }, reply, sentAs)
+  return { sha256, sizeBytes, counted: { ...ref, version }, stale }
 }
 
 /** An archive that the registry has. */
-interface Archive {
+export interface Archive {
   readonly sha256: Digest
   readonly sizeBytes: number
   /** The version whose downloads are counted. */
   readonly counted?: PackageId
   /** Whether a node without a majority may send it. */
   readonly stale?: boolean
+  /** What people who install it should know. */
+  readonly notice?: string | undefined
 }
 
-/** Answers with an archive, or with the part that the client asks for. */
+/** Answers with an archive, or with the part that the client asks for. Nothing compresses it on the way: clients check its hash. */
 export async function sendArchive(
   parts: Pick<GatewayParts, 'local' | 'archives'>,
   caller: GatewayCaller,

@@ -6,7 +6,7 @@ import type { Clock } from '../runtime/clock.js'
 import { ArchiveCache } from './archive-cache.js'
 import { GatewayCaller } from './callers.js'
 import { PackageAbsent } from './package-shelf.js'
-import { documentOf, ownOrForeign, UpstreamShelf } from './upstream-shelf.js'
+import { findOnEitherSide, ownOrForeign, UpstreamShelf } from './upstream-shelf.js'
 
 let nowMs = 0
 const clock: Clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) }
@@ -26,7 +26,8 @@ const upstreams = {
     if (known === revision) return undefined
     return { revision, document: undefined, hidden: [], kept: [], stale: false }
   },
-  async fetch(_: string, name: string, version: string) {
+  async fetch(_: string, name: string, version: string, minIndex = 0) {
+    minIndexes.push(minIndex)
     asked.push(`fetch ${name} ${version}`)
     if (refused !== undefined) throw refusal(refused)
     return { sha256: 'a', sizeBytes: 1, notice: undefined }
@@ -104,12 +105,13 @@ test('a node must have applied what was written before a request, also if an ear
     },
   }
   const earlier = find()
-  await documentOf({ shelf: packages, clock }, undefined, ada, {
+  await findOnEitherSide({ shelf: packages, clock }, undefined, ada, {
     own: () => expect.unreachable(),
     foreign: find,
   })
   await earlier
-  expect(minIndexes).toEqual([0, 7])
+  await shelf.fetch(web, '1.0.0', ada)
+  expect(minIndexes).toEqual([0, 7, 7])
 })
 
 test('if the question for an upstream takes long, only packages of the upstream wait for it', async () => {
@@ -123,10 +125,10 @@ test('if the question for an upstream takes long, only packages of the upstream 
     new Promise<string>((resolve) => {
       answer = resolve
     })
-  expect(await documentOf(parts, undefined, ada, { own: async () => 'own', foreign })).toBe('own')
+  expect(await findOnEitherSide(parts, undefined, ada, { own: async () => 'own', foreign })).toBe('own')
   const absent = async () => {
     setImmediate(answer, 'foreign')
     throw new PackageAbsent({ reason: 'PACKAGE_NOT_FOUND', message: 'absent', help: '' })
   }
-  expect(await documentOf(parts, undefined, ada, { own: absent, foreign })).toBe('foreign')
+  expect(await findOnEitherSide(parts, undefined, ada, { own: absent, foreign })).toBe('foreign')
 })

@@ -107,7 +107,7 @@ export class UpstreamShelf {
     client: MarketplaceClient,
     ...id: readonly [protocol: UpstreamProtocol, name: string, version: string]
   ): Promise<Omit<FetchedUpstreamVersion, 'archive'>> {
-    const { archive, ...answer } = await client.upstreams.fetch(...id)
+    const { archive, ...answer } = await client.upstreams.fetch(...id, this.own.index)
     if (archive !== undefined)
       this.archives.put(answer.sha256, Buffer.from(archive.buffer, archive.byteOffset, archive.length))
     return answer
@@ -177,22 +177,11 @@ interface Sides<T> {
 }
 
 /**
- * Returns an archive, of this registry or of an upstream.
+ * Finds a document or an archive, of this registry or of an upstream. It reflects every publish and reservation that was acknowledged before the request.
  * @param ref undefined if no package of this registry can have the name
+ * @param sides may both run, and `own` twice, so they must not begin the answer
  */
-export async function archiveOf<T>(
-  shelf: Pick<PackageShelf, 'has' | 'admit'>,
-  ref: PackageRef | undefined,
-  caller: GatewayCaller,
-  sides: Sides<T>,
-): Promise<T> {
-  if (ref !== undefined && shelf.has(ref)) return sides.own()
-  await shelf.admit(caller)
-  return foreignOrOwn(sides)
-}
-
-/** Does the same for a document. It reflects every publish and reservation that was acknowledged before the request. */
-export async function documentOf<T>(
+export async function findOnEitherSide<T>(
   { shelf, clock }: { readonly shelf: Pick<PackageShelf, 'has' | 'refresh'>; readonly clock: Clock },
   ref: PackageRef | undefined,
   caller: GatewayCaller,
@@ -202,9 +191,8 @@ export async function documentOf<T>(
   await shelf.refresh(caller)
   const asking = foreignOrOwn(sides)
   return new Promise((resolve, reject) => {
-    const late = clock.after(FOREIGN_FIRST_MS, () =>
-      ownOrForeign(sides.own, () => asking).then(resolve, reject),
-    )
+    // If this fails, the question that is under way decides.
+    const late = clock.after(FOREIGN_FIRST_MS, () => sides.own().then(resolve, () => {}))
     asking.then(resolve, reject).finally(() => late.cancel())
   })
 }

@@ -75,9 +75,9 @@ export class UpstreamPackages {
     return withRevision({ document, hidden, kept: shown })
   }
 
-  /** @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, NO_QUORUM, DISK_FULL */
-  async fetch(id: UpstreamVersionId): Promise<FetchedVersion> {
-    const { settings, kept } = await this.#look(id, async (view) => view.upstreams.version(id))
+  /** @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, NO_QUORUM, DISK_FULL, INDEX_NOT_REACHED */
+  async fetch(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
+    const { settings, kept } = await this.#look(id, async (view) => view.upstreams.version(id), minIndex)
     if (kept !== undefined) return this.#allowed(settings, kept, kept)
     let heard = await this.#ask(settings, id)
     // It may have been published after the answer that is remembered.
@@ -117,7 +117,7 @@ export class UpstreamPackages {
   async #look<T>(
     of: UpstreamPackageId,
     read: (view: StateView) => Promise<T>,
-    minIndex = 0,
+    minIndex: number,
   ): Promise<{ readonly settings: UpstreamSettings; readonly kept: T }> {
     if (!isUpstreamPackageName(of.protocol, of.name)) throw packageMissing(of)
     await using view = await this.context.state.view({ consistency: 'stale', minIndex })

@@ -4,6 +4,7 @@ import { connect } from 'node:net'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Gateway } from '../../src/gateway/gateway.js'
+import { MarketplaceBuilder } from '../../src/marketplace-builder.js'
 import { LogLines, newToken, publishBody, startGateway } from './gateway-fixture.js'
 import { TestCluster } from './test-cluster.js'
 
@@ -184,6 +185,20 @@ test('names are served as npm spells them, and names that npm does not have are 
       path,
       { status: 400, json: { error: expect.any(String) } },
     ])
+})
+
+test('an archive of this registry is sent while the question for an upstream stands still', async () => {
+  const { body, archive } = await publishBody('locked', '1.0.0')
+  await send('/locked', { method: 'PUT', json: body })
+  const connect = () => {
+    const client = new MarketplaceBuilder().withCluster(cluster.endpoints).build()
+    client.upstreams.fetch = () => new Promise(() => {})
+    return client
+  }
+  await using gateway = await startGateway([], log, {}, { connect })
+  // With a lock file, npm asks for no document before.
+  const answer = await fetch(`${gateway.publicUrl}/npm/locked/-/locked-1.0.0.tgz`)
+  expect(Buffer.from(await answer.arrayBuffer())).toEqual(Buffer.from(archive))
 })
 
 test('a document is compressed and has a tag, and an archive is the bytes that were published', async () => {

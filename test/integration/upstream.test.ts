@@ -113,13 +113,15 @@ test('a node that is behind asks nobody until it knows what the caller knows', a
   const { index } = await client().list()
   // Other entries may land in the log meanwhile, but not so many.
   const minIndex = index + 10
-  const answer = client(1)
-    .find('npm', 'soon-ours', '', minIndex)
-    .catch((error) => error)
+  const answers = Promise.allSettled([
+    client(1).find('npm', 'soon-ours', '', minIndex),
+    client(1).fetch('npm', 'soon-ours', '1.0.0', minIndex),
+  ])
   await client(1).list()
   await change({ action: 'reserveNames', packages: toNamePattern('soon-ours') })
   for (let n = 0; n < 10; n++) await change({ action: 'reserveNames', packages: toNamePattern(`later-${n}`) })
-  expect(await answer).toMatchObject({ reason: 'PACKAGE_NOT_FOUND' })
+  for (const answer of await answers)
+    expect(answer).toMatchObject({ reason: { reason: 'PACKAGE_NOT_FOUND' } })
   expect(upstream.asked.filter((path) => path.includes('soon-ours'))).toEqual([])
 })
 

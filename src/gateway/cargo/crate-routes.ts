@@ -4,10 +4,10 @@ import { parseVersion } from '../../model/version.js'
 import type { GatewayParts } from '../gateway.js'
 import { GATEWAY_LIMITS } from '../gateway.js'
 import { badRequest, HttpError } from '../gateway-error.js'
-import { sendPackage } from '../package-file.js'
+import { findArchive, sendArchive } from '../package-file.js'
 import { readNewest } from '../package-shelf.js'
 import { publishArchive } from '../publish-archive.js'
-import { archiveOf } from '../upstream-shelf.js'
+import { findOnEitherSide } from '../upstream-shelf.js'
 import { inTimeForCargo } from './answer-time.js'
 import { parseCrateName } from './crate-name.js'
 import { ForeignCrate } from './foreign-crate.js'
@@ -65,10 +65,11 @@ export function crateRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const { name, version } = request.params
     const ref = parseCrateName(name)
     const caller = parts.callerOf(request)
-    return archiveOf(parts.shelf, ref, caller, {
-      own: () => sendPackage(parts, caller, ref, version, reply),
-      foreign: () => new ForeignCrate(parts, name, caller).sendArchive(version, reply),
+    const archive = await findOnEitherSide(parts, ref, caller, {
+      own: () => findArchive(parts, caller, ref, version),
+      foreign: () => new ForeignCrate(parts, name, caller).archive(version),
     })
+    return sendArchive(parts, caller, archive, reply)
   })
 
   const setYanked = async (request: FastifyRequest<VersionPath>, yanked: boolean) => {

@@ -1,9 +1,8 @@
-import type { FastifyReply } from 'fastify'
 import type { UpstreamPackage } from '../../client/upstream-calls.js'
 import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
-import { sendArchive } from '../package-file.js'
+import type { Archive } from '../package-file.js'
 import type { Found } from '../package-shelf.js'
 import { INDEX_TYPE } from './index-file.js'
 
@@ -12,7 +11,7 @@ export class ForeignCrate {
   readonly #id: { readonly protocol: 'cargo'; readonly name: string }
 
   constructor(
-    private readonly parts: Pick<GatewayParts, 'upstreams' | 'local' | 'archives'>,
+    private readonly parts: Pick<GatewayParts, 'upstreams'>,
     name: string,
     private readonly caller: GatewayCaller,
   ) {
@@ -29,10 +28,8 @@ export class ForeignCrate {
   }
 
   /** @throws VERSION_NOT_FOUND, UPSTREAM_FAILED; UPSTREAM_REFUSED if a rule holds the version back */
-  async sendArchive(version: string, reply: FastifyReply): Promise<FastifyReply> {
-    const { parts, caller } = this
-    const { sha256, sizeBytes } = await parts.upstreams.fetch(this.#id, version, caller)
-    return sendArchive(parts, caller, { sha256, sizeBytes, stale: true }, reply)
+  async archive(version: string): Promise<Archive> {
+    return { ...(await this.parts.upstreams.fetch(this.#id, version, this.caller)), stale: true }
   }
 }
 

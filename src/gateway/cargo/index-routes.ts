@@ -6,7 +6,7 @@ import { type Document, makeDocument, sendDocument } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { HttpError, notFound } from '../gateway-error.js'
 import type { Found } from '../package-shelf.js'
-import { documentOf } from '../upstream-shelf.js'
+import { findOnEitherSide } from '../upstream-shelf.js'
 import { crateAtIndexPath, isSameCrate } from './crate-name.js'
 import { ForeignCrate } from './foreign-crate.js'
 import { INDEX_TYPE, indexFileOf } from './index-file.js'
@@ -34,7 +34,7 @@ export function indexRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get<{ Params: { readonly '*': string } }>('/index/*', async (request, reply) => {
     const ref = crateAtIndexPath(request.params['*'])
     const caller = parts.callerOf(request)
-    const found = await documentOf(parts, ref, caller, {
+    const found = await findOnEitherSide(parts, ref, caller, {
       own: () => findIndexFile(parts, ref, caller),
       foreign: () => new ForeignCrate(parts, ref.name, caller).indexFile(),
     })

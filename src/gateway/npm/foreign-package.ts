@@ -1,14 +1,13 @@
-import type { FastifyReply } from 'fastify'
 import type { UpstreamPackage } from '../../client/upstream-calls.js'
 import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { notFound } from '../gateway-error.js'
-import { sendArchive } from '../package-file.js'
+import type { Archive } from '../package-file.js'
 import type { Found } from '../package-shelf.js'
 import { foreignPackumentOf, foreignTarballName, highestOf } from './foreign-packument.js'
 
-type Parts = Pick<GatewayParts, 'upstreams' | 'url' | 'local' | 'archives'>
+type Parts = Pick<GatewayParts, 'upstreams' | 'url'>
 
 /** Packages of other npm registries that stand behind this one, as those write their names. */
 export class ForeignPackage {
@@ -33,17 +32,14 @@ export class ForeignPackage {
     await this.parts.upstreams.fetch(this.#id, version, this.caller)
   }
 
-  /** Answers with the archive that has this name in the document. */
-  async sendArchive(file: string, reply: FastifyReply): Promise<FastifyReply> {
+  /** Returns the archive that has this name in the document. */
+  async archive(file: string): Promise<Archive> {
     const { parts, name, caller } = this
     const [begin = '', end = ''] = foreignTarballName(name, '\n').split('\n')
     if (!file.startsWith(begin) || !file.endsWith(end))
       throw notFound(`${name} has no archive ${file}`, 'take the address from its document')
     const version = file.slice(begin.length, -end.length)
-    const { sha256, sizeBytes, notice } = await parts.upstreams.fetch(this.#id, version, caller)
-    // npm prints it.
-    if (notice !== undefined) reply.header('npm-notice', notice.replace(/[^ -~]+/g, ' '))
-    return sendArchive(parts, caller, { sha256, sizeBytes, stale: true }, reply)
+    return { ...(await parts.upstreams.fetch(this.#id, version, caller)), stale: true }
   }
 
   async #refuseAll({ hidden }: UpstreamPackage): Promise<never> {

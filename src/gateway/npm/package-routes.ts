@@ -7,9 +7,9 @@ import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, sendDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { notFound } from '../gateway-error.js'
-import { sendPackage } from '../package-file.js'
+import { findArchive, sendArchive } from '../package-file.js'
 import { type Found, PackageAbsent } from '../package-shelf.js'
-import { archiveOf, documentOf, ownOrForeign } from '../upstream-shelf.js'
+import { findOnEitherSide, ownOrForeign } from '../upstream-shelf.js'
 import { ForeignPackage } from './foreign-package.js'
 import { parseNpmName, versionInTarball } from './npm-name.js'
 import { packumentOf } from './packument.js'
@@ -56,16 +56,19 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
     // Some clients repeat the scope in the name of the file.
     const file = request.params.file.replace(/^@[^/]*\//, '')
     const ref = ownRefOf(name)
-    return archiveOf(parts.shelf, ref, caller, {
+    const archive = await findOnEitherSide(parts, ref, caller, {
       own: async () => {
         if (ref === undefined) throw absentHere(name)
         const version = versionInTarball(ref, file)
         if (version === undefined)
           throw notFound(`${npmNameOf(ref)} has no archive ${file}`, 'take the address from its document')
-        return sendPackage(parts, caller, ref, version, reply)
+        return findArchive(parts, caller, ref, version)
       },
-      foreign: () => new ForeignPackage(parts, name, caller).sendArchive(file, reply),
+      foreign: () => new ForeignPackage(parts, name, caller).archive(file),
     })
+    // npm prints it.
+    if (archive.notice !== undefined) reply.header('npm-notice', archive.notice.replace(/[^ -~]+/g, ' '))
+    return sendArchive(parts, caller, archive, reply)
   })
 
   app.get<Named>('/-/package/:name/dist-tags', async (request) => {
@@ -81,7 +84,7 @@ function findAnyDocument(
   short: boolean,
 ): Promise<Found<Document>> {
   const foreign = new ForeignPackage(parts, name, caller)
-  return documentOf(parts, ownRefOf(name), caller, {
+  return findOnEitherSide(parts, ownRefOf(name), caller, {
     own: () => findOwnDocument(parts, name, caller, short),
     foreign: () => foreign.document(typeOf(short), short),
   })

@@ -1,7 +1,7 @@
 import { MarketplaceError } from '../../model/error.js'
 import { toNamespace } from '../../model/package-id.js'
 import { badRequest, HttpError } from '../gateway-error.js'
-import { sendPackage } from '../package-file.js'
+import { findArchive, sendArchive } from '../package-file.js'
 import { LATEST, NO_NAMESPACE, refIn, versionIn, versionPath } from './package-path.js'
 import {
   idShape,
@@ -121,7 +121,7 @@ export const packageRoutes: readonly Route[] = [
       const ref = refIn(path)
       if (version !== LATEST) {
         const file = { type: 'application/gzip', name: `${ref.name}-${version}.tgz` }
-        return sendPackage(parts, caller, ref, version, reply, file)
+        return sendArchive(parts, caller, await findArchive(parts, caller, ref, version), reply, file)
       }
       const { id } = (await caller.client.get(ref, demand)).version.metadata
       const address = parts.url(`/api/v1${versionPath({ ...ref, version: id.version })}/download`)

@@ -1,14 +1,17 @@
 // Generated from proto/ggen/marketplace/v1/upstream_service.proto by `npm run proto`; do not edit.
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface FetchUpstreamVersionRequest {
   'protocol'?: (string);
   'name'?: (string);
   'version'?: (string);
+  'minIndex'?: (number | string | Long);
 }
 
 export interface FetchUpstreamVersionRequest__Output {
   'protocol': (string);
   'name': (string);
   'version': (string);
+  'minIndex': (number);
 }
