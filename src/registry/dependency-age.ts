@@ -1,4 +1,4 @@
-import { upstreamFor } from '../access/upstream-names.js'
+import { isReserved, isUpstreamPackageName, upstreamFor } from '../access/upstream-names.js'
 import { counted } from '../model/count.js'
 import { quoted } from '../model/quoted.js'
 import { parseRequirement, requirementMatcher } from '../model/requirement.js'
@@ -34,7 +34,7 @@ export async function findYoung(
 ): Promise<AgeFindings> {
   const young: string[] = []
   const questions: UpstreamQuestion[] = []
-  const { upstreams } = view.upstreams.settings
+  const { upstreams, reserved } = view.upstreams.settings
   for (const wanted of all) {
     if (wanted.requirement === undefined) {
       young.push(`${quoted(wanted.name)} comes from an address, and nobody knows its age`)
@@ -46,12 +46,16 @@ export async function findYoung(
       if (!hasOldEnough(offered, wanted, days, nowMs)) young.push(tooYoung(wanted, days))
       continue
     }
+    if (isReserved(reserved, wanted.name) || !isUpstreamPackageName(wanted.protocol, wanted.name)) {
+      young.push(notHere(wanted))
+      continue
+    }
     const kept = await view.upstreams.versions(wanted)
     const offered = kept.filter(({ withdrawn }) => !withdrawn)
     if (hasOldEnough(offered, wanted, days, nowMs)) continue
     const upstream = upstreamFor(upstreams, wanted.protocol, wanted.name)
     if (upstream !== undefined) questions.push({ wanted, upstream })
-    else young.push(`${quoted(wanted.name)} is not in this registry, so nobody knows its age`)
+    else young.push(notHere(wanted))
   }
   return { young, questions }
 }
@@ -89,6 +93,10 @@ function hasOldEnough(
       splitVersion(version) !== undefined &&
       fits(version as Version),
   )
+}
+
+export function notHere({ name }: WantedPackage): string {
+  return `${quoted(name)} is not in this registry, so nobody knows its age`
 }
 
 function tooYoung({ name, requirement }: WantedPackage, days: number): string {

@@ -207,6 +207,32 @@ test('an upstream registry says how old its packages are', async () => {
     ).rejects.toMatchObject({ message: expect.stringContaining('is 3 days old') })
 })
 
+test('no upstream is asked for the age of a reserved name, also by a node that is behind, or of what is no name', async () => {
+  await setRules({ namespace: acme, minDependencyAgeDays: 3 })
+  await change({
+    ...{ action: 'setUpstream', upstream: toUpstreamName('main'), protocol: 'npm', mayBePrivate: false },
+    ...{ url: 'https://npm.example.org', packages: [toNamePattern('*')] },
+  })
+  const { state } = registry
+  const view = state.view.bind(state)
+  const before = [await view()]
+  await change({ action: 'reserveNames', packages: toNamePattern('@acme/*') })
+  state.view = async (options) => (options?.consistency === 'stale' && before.pop()) || view(options)
+  const asked: string[] = []
+  const find = async (_: unknown, name: string) => {
+    asked.push(name)
+    return { kind: 'absent' }
+  }
+  const context = { ...registry.context, upstreamDocuments: { find } } as never
+  const alias = { ...parsePackageRef('other'), requirement: 'unresolvable', kind: 'normal' as const }
+  for (const parts of [
+    dependingOn('acme/plans', '^1.0.0'),
+    { dependencies: [{ ...alias, originalRequirement: 'npm:..' }] },
+  ])
+    await expect(registered('acme/web@1.0.0', parts, context)).rejects.toThrow('is not in this registry')
+  expect(asked).toEqual([])
+})
+
 test('a check judges a version that exists, and publishes nothing', async () => {
   await registered('acme/kit@1.0.0')
   await setRules({ namespace: acme, required: ['license'] })

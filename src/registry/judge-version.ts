@@ -8,7 +8,7 @@ import type { SignedVersion } from '../model/signed-write.js'
 import type { StateView } from '../state/state-view.js'
 import { type BrokenRule, brokenRules, publishRefused } from './broken-rules.js'
 import type { CallOptions, RegistryContext } from './context.js'
-import { askForAges, findYoung } from './dependency-age.js'
+import { askForAges, findYoung, notHere } from './dependency-age.js'
 import { newVersionFor } from './plugin-input.js'
 import { openView } from './read-view.js'
 import { wantedPackages } from './wanted-packages.js'
@@ -23,6 +23,8 @@ interface JudgeOptions {
   readonly facts?: ManifestFacts | undefined
   /** Whether a version that exists is judged too. Default false. */
   readonly again?: boolean | undefined
+  /** Whether the state may lack the newest reserved names. Then no upstream is asked, and a version that needs one is refused. Default false. */
+  readonly mayBeBehind?: boolean | undefined
 }
 
 /** What is known when a version is judged. */
@@ -58,15 +60,16 @@ export async function judgeVersion(
     await askPlugins(0)
     return 0
   }
-  const judgeIn = async (view: StateView) => {
-    const { rulesIndex, isThere, refusal } = await judge(context, view, version.metadata, { facts })
+  const judgeIn = async (view: StateView, { mayBeBehind }: JudgeOptions = {}) => {
+    const options = { facts, mayBeBehind }
+    const { rulesIndex, isThere, refusal } = await judge(context, view, version.metadata, options)
     if (refusal !== undefined) throw refusal
     if (!isThere) await askPlugins(rulesIndex)
     return rulesIndex
   }
   const early = await state.view({ consistency: 'stale', minIndex })
   try {
-    return await judgeIn(early)
+    return await judgeIn(early, { mayBeBehind: true })
   } catch (error) {
     if (!(error instanceof MarketplaceError)) throw error
     // This node may not know yet that a rule or a plugin has gone.
@@ -111,7 +114,9 @@ async function judge(
 ): Promise<Judgement> {
   const nowMs = Math.max(frozen.logTimeMs, context.clock.wallMs())
   const { admins, broken, ages, ...read } = await readRules(context, frozen, metadata, options, nowMs)
-  const asked = ages && (await askForAges(context, ages.questions, ages.days, nowMs))
+  const asked = options.mayBeBehind
+    ? ages?.questions.map(({ wanted }) => notHere(wanted))
+    : ages && (await askForAges(context, ages.questions, ages.days, nowMs))
   const young = [...(ages?.young ?? []), ...(asked ?? [])].map(
     (message): BrokenRule => ({
       ...{ scope: ages?.scope, message },
