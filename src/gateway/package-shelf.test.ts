@@ -1,3 +1,4 @@
+import { setImmediate as turn } from 'node:timers/promises'
 import { beforeEach, expect, test } from 'vitest'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { ChangesAnswer, PackageAnswer } from '../interface/registry.js'
@@ -31,6 +32,8 @@ class FakeRegistry {
   readonly absent = new Set<string>()
   /** Holds back the answers to `listChanges`. */
   gate: Promise<void> = Promise.resolve()
+  /** Holds back the linearizable ones. */
+  majority: Promise<void> = Promise.resolve()
 
   publish(id: string): void {
     this.index++
@@ -47,6 +50,7 @@ class FakeRegistry {
         const { index } = this
         const changes = this.changes.filter((each) => each.index > after).map(({ change }) => change)
         await this.gate
+        if (consistency !== 'stale') await this.majority
         check()
         if (this.refusal !== undefined && consistency !== 'stale') throw refusal(this.refusal)
         if (historyId !== undefined && historyId !== this.historyId) throw refusal('HISTORY_MISMATCH')
@@ -58,9 +62,10 @@ class FakeRegistry {
           changes,
         }
       },
-      getPackage: async (ref: typeof web): Promise<PackageAnswer> => {
+      getPackage: async (ref: typeof web, { minIndex = 0 }: ReadDemand): Promise<PackageAnswer> => {
         this.asked.push(`${name} package ${ref.name}`)
         check()
+        if (minIndex > this.index) throw refusal('INDEX_NOT_REACHED')
         if (this.absent.has(ref.name)) throw refusal('PACKAGE_NOT_FOUND')
         return {
           ref,
@@ -165,7 +170,7 @@ test('requests that arrive while a question is under way share the next one, whi
     open = resolve
   })
   const first = find(ada)
-  await new Promise((resolve) => setImmediate(resolve))
+  await turn()
   registry.publish('acme/web@1.0.0')
   const later = Array.from({ length: 50 }, () => find(ada))
   open()
@@ -193,8 +198,64 @@ test('without a majority, readers get what is known, marked as stale, until ther
   expect(await find(ada)).toBe(1)
   registry.refusal = 'NO_QUORUM'
   expect(await find(ada)).toBe('stale 1')
+  await turn()
   registry.refusal = undefined
   registry.publish('acme/web@1.0.0')
+  nowMs += 1_000
+  expect(await find(ada)).toBe(2)
+})
+
+test('only the first reader waits while a majority is looked for', async () => {
+  const ada = registry.caller('ada')
+  registry.refusal = 'NO_QUORUM'
+  expect(await find(ada)).toBe('stale 1')
+  await turn()
+  let found = () => {}
+  registry.majority = new Promise((resolve) => {
+    found = resolve
+  })
+  registry.asked.length = 0
+  for (const _ of 'abc') {
+    expect(await find(ada)).toBe('stale 1')
+    nowMs += 2_000
+  }
+  expect(registry.asked.filter((each) => !each.includes('stale'))).toHaveLength(1)
+  registry.refusal = undefined
+  found()
+  await turn()
+  expect(await find(ada)).toBe(1)
+})
+
+test('the last node serves what it has although it is behind, and that is made again once a majority is back', async () => {
+  const ada = registry.caller('ada')
+  registry.publish('acme/web@1.0.0')
+  expect(await find(ada, net)).toBe(2)
+  const { index, changes } = registry
+  Object.assign(registry, { index: 1, changes: [], refusal: 'NO_LEADER' })
+  expect(await find(ada)).toBe('stale 1')
+  await turn()
+  Object.assign(registry, { index, changes, refusal: undefined })
+  nowMs += 1_000
+  expect(await find(ada)).toBe(2)
+})
+
+test('an answer that began before the shelf went back to an older index leaves nothing old on it', async () => {
+  const [ada, bob] = [registry.caller('ada'), registry.caller('bob')]
+  registry.publish('acme/web@1.0.0')
+  await find(ada, net)
+  let answer = () => {}
+  registry.majority = new Promise((resolve) => {
+    answer = resolve
+  })
+  const slow = shelf.refresh(bob)
+  await turn()
+  const { index, changes } = registry
+  Object.assign(registry, { index: 1, changes: [], refusal: 'NO_LEADER', majority: Promise.resolve() })
+  expect(await find(ada)).toBe('stale 1')
+  await turn()
+  Object.assign(registry, { index, changes, refusal: undefined })
+  answer()
+  await slow
   nowMs += 1_000
   expect(await find(ada)).toBe(2)
 })

@@ -10,7 +10,7 @@ import type { SharedDocuments } from './shared-documents.js'
 
 /** A caller that was allowed to read is not checked again for this long, unless access changes. */
 const TRUSTED_MS = 30_000
-/** Without a majority, requests are answered from what is known, and the majority is looked for again after this long. */
+/** Requests are answered from what is known while a majority is looked for, and for this long after none was found. */
 const STALE_MS = 1_000
 
 /** Something about a package that is worth keeping. */
@@ -56,6 +56,7 @@ export class PackageShelf {
   #historyId: string | undefined
   #accessIndex = 0
   #news = 0
+  /** Infinite while a majority is looked for. */
   #staleUntilMs = Number.NEGATIVE_INFINITY
   readonly #trusted = new WeakMap<GatewayCaller, { readonly accessIndex: number; readonly untilMs: number }>()
   #running: Promise<unknown> = Promise.resolve()
@@ -116,7 +117,7 @@ export class PackageShelf {
     return { item: await (known ?? this.#build(kind, key, shelf, ref, caller, build, elsewhere)), stale }
   }
 
-  /** The newest log index that the registry has named. */
+  /** The newest log index that the registry has named. Without a majority, that of the node which still answers. */
   get index(): number {
     return this.#index
   }
@@ -174,7 +175,15 @@ export class PackageShelf {
     const consistency = stale ? 'stale' : 'linearizable'
     try {
       const demand = { consistency, historyId: this.#historyId } as const
-      this.#take(await caller.client.registry.listChanges(this.#index, demand))
+      const afterIndex = this.#index
+      const answer = await caller.client.registry.listChanges(afterIndex, demand)
+      // If the index was set back meanwhile, the answer lacks the changes in between.
+      this.#take({ ...answer, complete: answer.complete && afterIndex <= this.#index })
+      if (stale) {
+        // The nodes that had more may be gone.
+        this.#index = answer.index
+        void this.#lookForMajority(caller)
+      }
       this.#trusted.set(caller, { accessIndex: this.#accessIndex, untilMs: nowMs + TRUSTED_MS })
       return stale
     } catch (error) {
@@ -186,9 +195,19 @@ export class PackageShelf {
         return this.#ask(caller)
       }
       if (stale || !isWithoutMajority(error)) throw error
-      this.#staleUntilMs = this.clock.monotonicMs() + STALE_MS
+      this.#staleUntilMs = Math.max(this.#staleUntilMs, this.clock.monotonicMs() + STALE_MS)
       return this.#ask(caller)
     }
+  }
+
+  /** Takes seconds if there is none, so no request waits for it. */
+  async #lookForMajority({ client }: GatewayCaller): Promise<void> {
+    if (!Number.isFinite(this.#staleUntilMs)) return
+    this.#staleUntilMs = Number.POSITIVE_INFINITY
+    const isLost = await client.registry
+      .listChanges(this.#index, { consistency: 'linearizable' })
+      .then(() => false, isWithoutMajority)
+    this.#staleUntilMs = isLost ? this.clock.monotonicMs() + STALE_MS : Number.NEGATIVE_INFINITY
   }
 
   #take({ index, historyId, accessIndex, changes, complete }: ChangesAnswer): void {
