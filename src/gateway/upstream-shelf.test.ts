@@ -69,7 +69,7 @@ test('above the limit, what was asked for longest ago goes', async () => {
   expect(asked).toEqual(['find web ', 'find net ', 'find web '])
 })
 
-test('one call fetches an archive for all who ask at the same time, and a rule counts soon', async () => {
+test('one call fetches an archive for all who ask at the same time, and a refusal is not remembered', async () => {
   await Promise.all([shelf.fetch(web, '1.0.0', ada), shelf.fetch(web, '1.0.0', ada)])
   await shelf.fetch(web, '1.0.0', ada)
   expect(asked).toHaveLength(1)
@@ -80,6 +80,16 @@ test('one call fetches an archive for all who ask at the same time, and a rule c
   refused = undefined
   await shelf.fetch(web, '1.0.0', ada)
   expect(asked).toHaveLength(4)
+})
+
+test('a question about an archive is asked again after a write, and if its node does not answer', async () => {
+  const stalled = { upstreams: { fetch: () => new Promise(() => {}) } } as unknown as MarketplaceClient
+  void shelf.fetch(web, '1.0.0', new GatewayCaller(stalled, undefined))
+  nowMs += 3_000
+  await shelf.fetch(web, '1.0.0', ada)
+  refused = 'PACKAGE_NOT_FOUND'
+  own.index++
+  await expect(shelf.fetch(web, '1.0.0', ada)).rejects.toMatchObject({ reason: refused })
 })
 
 test('an upstream is asked only for packages that this registry does not have', async () => {

@@ -9,7 +9,7 @@ import type { ArchiveCache } from './archive-cache.js'
 import type { GatewayCaller } from './callers.js'
 import { type Found, type Kept, PackageAbsent, type PackageShelf } from './package-shelf.js'
 
-/** A rule that holds a version back counts after this time at the latest. */
+/** Requests share a question about an archive for this long after it was asked, unless something is written meanwhile. */
 const FETCHED_MS = 3_000
 /** Answers about archives that are remembered for {@link FETCHED_MS}. */
 const FETCHED_MAX = 10_000
@@ -31,8 +31,7 @@ interface Made {
 
 interface Fetched {
   readonly answer: Promise<Omit<FetchedUpstreamVersion, 'archive'>>
-  /** Not set while the call runs. */
-  untilMs?: number
+  readonly untilMs: number
 }
 
 /** Keeps what was made from the packages of upstream registries. The caller was allowed to read before. */
@@ -40,6 +39,7 @@ export class UpstreamShelf {
   /** The one that was asked for longest ago first. */
   readonly #made = new Map<string, Made>()
   readonly #making = new Map<string, Promise<Made>>()
+  /** The oldest first. */
   readonly #fetched = new Map<string, Fetched>()
   #sizeBytes = 0
 
@@ -84,18 +84,15 @@ export class UpstreamShelf {
     version: string,
     { client }: GatewayCaller,
   ): Promise<Omit<FetchedUpstreamVersion, 'archive'>> {
-    const key = `${protocol} ${name} ${version}`
+    this.#forgetFetched()
+    const key = `${protocol} ${name} ${version} ${this.own.index}`
     const known = this.#fetched.get(key)
-    if (known !== undefined && (known.untilMs ?? Number.POSITIVE_INFINITY) > this.clock.monotonicMs())
-      return known.answer
-    const fetched: Fetched = { answer: this.#ask(client, protocol, name, version) }
-    this.#fetched.delete(key)
+    if (known !== undefined) return known.answer
+    const untilMs = this.clock.monotonicMs() + FETCHED_MS
+    const fetched: Fetched = { answer: this.#ask(client, protocol, name, version), untilMs }
     this.#fetched.set(key, fetched)
     try {
-      const answer = await fetched.answer
-      fetched.untilMs = this.clock.monotonicMs() + FETCHED_MS
-      this.#forgetFetched()
-      return answer
+      return await fetched.answer
     } catch (error) {
       if (this.#fetched.get(key) === fetched) this.#fetched.delete(key)
       throw error
@@ -140,8 +137,7 @@ export class UpstreamShelf {
   #forgetFetched(): void {
     const nowMs = this.clock.monotonicMs()
     for (const [key, { untilMs }] of this.#fetched) {
-      const isOver = untilMs !== undefined && untilMs <= nowMs
-      if (!isOver && this.#fetched.size <= FETCHED_MAX) return
+      if (untilMs > nowMs && this.#fetched.size < FETCHED_MAX) return
       this.#fetched.delete(key)
     }
   }

@@ -6,7 +6,9 @@ import { toNamePattern, toUpstreamName } from '../../src/access/upstream.js'
 import type { UpstreamChange } from '../../src/access/upstream-change.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../../src/marketplace-builder.js'
+import { silentLogger } from '../../src/runtime/logger.js'
 import { changes } from '../state/access.js'
+import { startGateway } from './gateway-fixture.js'
 import { OddUpstream } from './odd-upstream.js'
 import { newSigner, packageFixture } from './package-fixture.js'
 import { eventually, TestCluster } from './test-cluster.js'
@@ -123,6 +125,15 @@ test('a node that is behind asks nobody until it knows what the caller knows', a
   for (const answer of await answers)
     expect(answer).toMatchObject({ reason: { reason: 'PACKAGE_NOT_FOUND' } })
   expect(upstream.asked.filter((path) => path.includes('soon-ours'))).toEqual([])
+})
+
+test('a gateway sends no archive of an upstream once its name is reserved', async () => {
+  upstream.publish('taken', '1.0.0')
+  await using gateway = await startGateway(cluster.endpoints.slice(1, 2), silentLogger)
+  const status = async () => (await fetch(`${gateway.publicUrl}/npm/taken/-/taken-1.0.0.tgz`)).status
+  expect(await status()).toBe(200)
+  await change({ action: 'reserveNames', packages: toNamePattern('taken') })
+  expect(await status()).toBe(404)
 })
 
 test('a name that would lead to another path is no name', async () => {
