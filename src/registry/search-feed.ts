@@ -2,7 +2,7 @@ import { assert } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import { type PackageKey, type PackageRef, packageKey } from '../model/package-id.js'
 import type { Landing, ReplicatedState } from '../node/replicated-state.js'
-import { type Clock, pause } from '../runtime/clock.js'
+import { type Clock, pause, type Timer } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
 import type { SearchChange, SearchDocument, SearchIndex } from '../search/search-index.js'
 import type { ChangesAtIndex } from '../state/change-feed.js'
@@ -22,6 +22,8 @@ const GATHER_MS = 100
 const NEWS_MAX = 4_096
 /** Pause after a failed update before the next attempt. */
 const RETRY_MS = 1_000
+/** The index commits by itself, later. Until it has, the feed looks this often whether that failed. */
+const COMMIT_CHECK_MS = 1_000
 
 export interface SearchFeedParts {
   readonly state: ReplicatedState
@@ -61,6 +63,7 @@ export class SearchFeed implements AsyncDisposable {
   /** Log indexes that searches wait for. */
   readonly #awaited = new Set<{ readonly index: number }>()
   #endPause: () => void = () => {}
+  #commitCheck: Timer | undefined
   readonly #wanted: WantedRebuild[] = []
 
   constructor(private readonly parts: SearchFeedParts) {
@@ -96,7 +99,6 @@ export class SearchFeed implements AsyncDisposable {
     try {
       await this.parts.index.waitFor(index, waitMs)
     } catch (error) {
-      // A commit has failed. Without further writes, no update would notice.
       if (needsRebuild(error)) this.#repair(error.message)
       throw error
     } finally {
@@ -114,6 +116,7 @@ export class SearchFeed implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stopped = true
     this.#endPause()
+    this.#commitCheck?.cancel()
     this.#unlisten?.()
     await this.#idle()
     for (const { reject } of this.#wanted.splice(0)) reject(ended())
@@ -175,7 +178,19 @@ export class SearchFeed implements AsyncDisposable {
 
   #ended(): void {
     this.#running = undefined
-    if (this.#behind && !this.#stopped) this.#wake()
+    if (this.#stopped) return
+    if (this.#behind) this.#wake()
+    else this.#checkCommitLater()
+  }
+
+  /** Without further writes, no update would notice that a commit has failed. */
+  #checkCommitLater(): void {
+    this.#commitCheck ??= this.parts.clock.after(COMMIT_CHECK_MS, () => {
+      this.#commitCheck = undefined
+      const { appliedIndex, failure } = this.parts.index.stats()
+      if (failure !== undefined) this.#repair(failure)
+      else if (appliedIndex < this.#position) this.#checkCommitLater()
+    })
   }
 
   async #idle(): Promise<void> {

@@ -72,7 +72,10 @@ const REASONS: Readonly<Record<string, { readonly reason: ErrorReason; readonly 
     reason: 'STORAGE_FAILED',
     help: "check the disk and the permissions of the search index's folder",
   },
-  INTERNAL: { reason: 'INTERNAL', help: 'report this as a bug and attach the log of the node' },
+  INTERNAL: {
+    reason: 'INTERNAL',
+    help: '`ggen-market cluster verify` rebuilds a damaged search index. If it finds nothing, report this as a bug and attach the log of the node',
+  },
 }
 
 type Answer<T> = { readonly ok: T } | { readonly error: { readonly code: string; readonly message: string } }

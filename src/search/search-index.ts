@@ -194,6 +194,8 @@ export interface SearchStats extends IndexPosition {
   readonly commits: number
   readonly writerRestarts: number
   readonly rebuilding: boolean
+  /** Why the index takes no more changes until it is rebuilt. Absent if it does. */
+  readonly failure?: string | undefined
 }
 
 /** Limits of every implementation. */

@@ -60,6 +60,9 @@ pub struct Stats {
     pub commits: u64,
     pub writer_restarts: u64,
     pub rebuilding: bool,
+    /// Why the index takes no more changes until it is rebuilt.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
 }
 
 /// Searcher and the log index it reflects: replaced together, never one without the other.
@@ -150,6 +153,7 @@ impl Shared {
             commits: count(&self.commits),
             writer_restarts: count(&self.writer_restarts),
             rebuilding: self.rebuilding.load(Ordering::Relaxed),
+            failure: self.failure().map(|failure| failure.message),
         }
     }
 }
