@@ -83,13 +83,14 @@ test('a reader reads, again and again, until its key is revoked', async () => {
   expect(await admitted('Get', bob)).toBe('KEY_REVOKED')
 })
 
+const silent = {
+  authorization: undefined,
+  machine: '10.0.0.9',
+  isEncrypted: false,
+  signedArguments: () => ({}),
+}
+
 test('whoever says nothing, or has no role, is refused', async () => {
-  const silent = {
-    authorization: undefined,
-    machine: '10.0.0.9',
-    isEncrypted: false,
-    signedArguments: () => ({}),
-  }
   expect(await admitted('Get', silent)).toBe('CALLER_UNKNOWN')
   expect(await admitted('Get', credentials('stranger'))).toBe('NOT_ALLOWED')
   expect(await admitted('HealthCheck', silent)).toBe('nobody')
@@ -151,6 +152,16 @@ test('a node that is behind names the account of a new key, as far as it reaches
   expect(await admitted('WhoAmI', credentials('eve'))).toBe('nobody')
   hasQuorum = false
   expect(await admitted('WhoAmI', credentials('bob'))).toBe('nobody')
+})
+
+test('a node that is behind lets strangers read a registry that was just opened, as far as it reaches a majority', async () => {
+  seen = await Replica.open()
+  for (const change of [claim('ada'), mode('private')]) await seen.apply(access(change, 'ada'))
+  await run(mode('guarded'))
+  expect(await admitted('Get', silent)).toBe('nobody')
+  expect(await admitted('Register', silent)).toBe('CALLER_UNKNOWN')
+  hasQuorum = false
+  expect(await admitted('Get', silent)).toBe('CALLER_UNKNOWN')
 })
 
 test('a node without contact to a majority answers for ten minutes', async () => {

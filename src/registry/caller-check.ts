@@ -2,6 +2,7 @@ import { type AccessFacts, isClaimable } from '../access/access-book.js'
 import { canRead, holderOf, isAdmin, type KeyHolder } from '../access/authority.js'
 import { JsonFields } from '../access/json-fields.js'
 import { type ApiMethod, METHOD_ACCESS, type Need } from '../access/method-access.js'
+import type { AccessMode } from '../access/mode.js'
 import type { Door } from '../model/door.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
@@ -108,17 +109,26 @@ export class CallerCheck {
     const { access } = this.parts.state.applied
     const need = METHOD_ACCESS[method]
     if (need === 'nothing') return TELLING_APART.has(method) ? this.#identify(method, credentials) : undefined
-    if (access === undefined || (need === 'read' && access.mode !== 'private')) return undefined
-    if (need === 'publish' && access.mode === 'open') return undefined
+    if (access === undefined || isOpenFor(need, access.mode)) return undefined
     // Whoever claims the registry has no role yet, but knows the secret of a node.
     if (method === 'ChangeAccess' && isClaimable(access)) return undefined
     // Nor has whoever signs in with the token of an issuer. Only a sign-in may come with one.
     if (method === 'ChangeAccess' && hasIdentityToken(credentials)) return undefined
     this.#checkContact()
     const { authorization } = credentials
-    const known = authorization === undefined ? undefined : this.#known.get(authorization)
+    if (authorization === undefined) return this.#admitStranger(need)
+    const known = this.#known.get(authorization)
     if (known !== undefined && need !== 'administer' && this.#isCurrent(known) && known.reads) return known
     return this.#decide(method, need, credentials)
+  }
+
+  /** The registry may have been opened a moment ago, and this node may not have applied that yet. @throws CALLER_UNKNOWN */
+  async #admitStranger(need: Need): Promise<undefined> {
+    const { state } = this.parts
+    if (!isOpenFor(need, 'open') || !state.status().hasQuorum) throw notLoggedIn()
+    await using view = await state.view()
+    if (isOpenFor(need, view.accessFacts().book.settings?.mode ?? 'open')) return undefined
+    throw notLoggedIn()
   }
 
   /** Returns who makes a call, or undefined if it does not say. @throws CALLER_UNKNOWN, KEY_REVOKED */
@@ -267,6 +277,11 @@ export class CallerCheck {
       details: { role, scope: '*' },
     })
   }
+}
+
+/** Whether everybody may make such a call. */
+function isOpenFor(need: Need, mode: AccessMode): boolean {
+  return (need === 'read' && mode !== 'private') || (need === 'publish' && mode === 'open')
 }
 
 function hasIdentityToken(credentials: Credentials): boolean {
