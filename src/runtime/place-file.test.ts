@@ -35,6 +35,7 @@ for (const [how, placeOf] of Object.entries(WAYS)) {
     test('changes nothing if it cannot be written or moved', async () => {
       const { root, place } = await folder()
       await expect(place('in/a', 'no/new', bytes)).rejects.toMatchObject({ code: 'ENOENT', path: 'no/new' })
+      await expect(place('in/a', 'no/new', bytes)).rejects.toThrow('no such file or directory')
       await expect(place('no/a', 'new', bytes)).rejects.toMatchObject({ code: 'ENOENT', path: 'new' })
       await writeFile(join(root, 'in/file'), 'x')
       await expect(place('in/file/a', 'new', bytes)).rejects.toMatchObject({ code: 'OTHER' })

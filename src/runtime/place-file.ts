@@ -1,4 +1,4 @@
-import { getSystemErrorName } from 'node:util'
+import { getSystemErrorMap } from 'node:util'
 import { FileError, type FileSystem } from './file-system.js'
 import type { NativeModule } from './native-module.js'
 import { fileErrorOf } from './node-file-system-error.js'
@@ -59,6 +59,8 @@ export function placeAtOnce(
 }
 
 function systemError(operation: string, path: string, errno: number | undefined): FileError {
-  const code = errno === undefined ? undefined : getSystemErrorName(-errno)
-  return fileErrorOf(operation, path, code, new Error(code ?? 'the system gave no reason'))
+  const known = errno === undefined ? undefined : getSystemErrorMap().get(-errno)
+  // As Node writes it: "ENOSPC: no space left on device".
+  const why = known?.join(': ') ?? `system error ${errno ?? 'without a number'}`
+  return fileErrorOf(operation, path, known?.[0], new Error(why))
 }
