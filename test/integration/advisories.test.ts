@@ -159,7 +159,14 @@ test('`audit` reads the lock of a project, and its exit code tells whether somet
     '@acme/web',
   ])
   expect((await cli(['audit', '--level', 'high'])).json.vulnerabilities).toHaveLength(1)
-  expect((await cli(['audit', '--level', 'critical'])).code).toBe(0)
+  expect(await cli(['audit', '--level', 'critical'], false)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('not counted: 2 vulnerabilities below the level critical'),
+  })
+  for (const dependencies of [{ web: '1.0.0' }, {}]) {
+    await file('manifest.json', JSON.stringify({ name: 'app', dependencies }))
+    expect((await cli(['audit', 'manifest.json'])).json.error.message).toContain('it is no lock')
+  }
   const source = 'source = "registry+https://github.com/rust-lang/crates.io-index"'
   await file(
     'Cargo.lock',

@@ -75,6 +75,7 @@ async function audit(
     ({ severity }) => SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(level),
   )
   severe.sort((one, other) => SEVERITIES.indexOf(other.severity) - SEVERITIES.indexOf(one.severity))
+  const milder = vulnerabilities.length - severe.length
   const { leftOut } = lock
   output.result(
     { file: lock.path, packages: lock.used.length, leftOut, vulnerabilities: severe, withdrawn, sources },
@@ -84,6 +85,9 @@ async function audit(
         ({ package: id, state, why }) => `${column(state)}${id}${why === undefined ? '' : `  ${why}`}`,
       ),
       summary(shownPath, lock, severe, withdrawn),
+      ...(milder === 0
+        ? []
+        : [`not counted: ${counted(milder, 'vulnerability', 'vulnerabilities')} below the level ${level}`]),
       ...sources.map(
         ({ ecosystem, importedAt, newestAt }) =>
           `advisories of ${ecosystem}: imported ${day(importedAt)}, the newest one is of ${day(newestAt)}`,

@@ -61,7 +61,9 @@ export async function readProjectLock(given: string): Promise<ProjectLock> {
   const isOwn = typeof content === 'object' && content !== null && 'lockVersion' in content
   if (isOwn || basename(path) === LOCK_NAME) return ofOwnLock(path)
   const lock = readNpmLock(content)
-  if (lock === undefined) throw unreadable(path, 'it has no packages')
+  // Other files, such as package.json, have `dependencies` too. An audit of nothing must not look like good news.
+  const isEmpty = lock?.packages.length === 0 && !Object.hasOwn(content as object, 'lockfileVersion')
+  if (lock === undefined || isEmpty) throw unreadable(path, 'it is no lock of npm, cargo or ggen-market')
   const used = lock.packages.map(({ name, version }) => ({ ecosystem: 'npm' as const, name, version }))
   return { path, used, leftOut: lock.leftOut, own: [] }
 }
