@@ -46,7 +46,11 @@ function refusal(
     reason: cause.reason,
     field: 'requirement',
     message: `${formatPackageId(yanked.id)} is yanked: ${yanked.yankReason ?? 'no reason given'}`,
-    help: `${instead}; a yanked version can only be installed from a ggen-market.lock that contains it`,
+    // An unpublished or purged version has no file that a lock could get.
+    help:
+      yanked.contentHash === undefined
+        ? instead
+        : `${instead}; a yanked version can only be installed from a ggen-market.lock that contains it`,
     cause,
   })
 }
