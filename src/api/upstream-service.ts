@@ -35,7 +35,7 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
       async ({ protocol, name, knownRevision, minIndex }: Received<'FindUpstreamPackageRequest'>) => {
         checkIndex(minIndex, 'min_index')
         const found = await packages.find({ protocol: protocolOf(protocol), name }, minIndex)
-        const { revision, document, hidden, kept } = found
+        const { revision, document, hidden, kept, withdrawn } = found
         if (revision === knownRevision) return { revision, unchanged: true }
         return {
           revision,
@@ -47,6 +47,7 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
             publishedAtMs,
           })),
           stale: document === undefined,
+          withdrawn: [...withdrawn],
         }
       },
     ),

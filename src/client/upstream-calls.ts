@@ -46,6 +46,8 @@ export interface UpstreamPackage {
   readonly hidden: readonly { readonly version: string; readonly rule: string }[]
   /** Versions that are kept here and are not in the document: all, if the upstream did not answer. */
   readonly kept: readonly KeptUpstreamVersion[]
+  /** Versions that the upstream has withdrawn, and that are kept here for lock files. */
+  readonly withdrawn: readonly string[]
   /** Whether the upstream did not answer. */
   readonly stale: boolean
 }
@@ -107,12 +109,13 @@ export class UpstreamCalls {
       upstreams.findUpstreamPackage(request, ...rest),
     )
     if (found.unchanged) return undefined
-    const { revision, document, hidden, kept, stale } = found
+    const { revision, document, hidden, kept, withdrawn, stale } = found
     return {
       revision,
       document: document.length === 0 ? undefined : document,
       hidden,
       kept: kept.map((each) => ({ ...each, publishedAtMs: each.publishedAtMs || undefined })),
+      withdrawn,
       stale,
     }
   }

@@ -83,7 +83,7 @@ export async function sendArchive(
   reply: FastifyReply,
   { type, name }: SentAs = { type: 'application/octet-stream' },
 ): Promise<FastifyReply> {
-  const { sha256, sizeBytes } = archive
+  const { sha256, sizeBytes, notice } = archive
   const { headers, method } = reply.request
   const etag = `"${sha256}"`
   // A part is useful only together with parts of the same file.
@@ -99,7 +99,8 @@ export async function sendArchive(
   reply
     .header('accept-ranges', 'bytes')
     .header('etag', etag)
-    .header('cache-control', `${visibility}, max-age=31536000, immutable`)
+    // npm prints no notice of an answer that it may keep.
+    .header('cache-control', notice === undefined ? `${visibility}, max-age=31536000, immutable` : 'no-store')
   if (hasTag(headers['if-none-match'], etag)) return reply.code(304).send()
   reply.type(type).header('content-length', to - from)
   if (name !== undefined) reply.header('content-disposition', `attachment; filename="${name}"`)

@@ -31,6 +31,8 @@ export interface FoundUpstreamPackage {
   readonly hidden: readonly { readonly version: string; readonly rule: string }[]
   /** Versions that are kept here and are not in the document. */
   readonly kept: readonly StoredVersion[]
+  /** Versions that the upstream has withdrawn, and that are kept here for lock files. */
+  readonly withdrawn: readonly string[]
 }
 
 /** A version whose archive is here. */
@@ -57,7 +59,8 @@ export class UpstreamPackages {
     if (heard.kind === 'away') {
       const shown = kept.filter((each) => isShown(each, judge(each)))
       if (shown.length === 0) throw heard.error
-      return withRevision({ hidden: [], kept: shown })
+      const withdrawn = kept.filter((each) => each.withdrawn).map(({ version }) => version)
+      return withRevision({ hidden: [], kept: shown, withdrawn })
     }
     const offered = versionsOf(heard)
     this.#noteWithdrawn(kept, offered)
@@ -66,13 +69,16 @@ export class UpstreamPackages {
       // A version never changes, so the first content counts, also if the upstream has published another one since.
       return now === undefined ? judge(each).isAllowed : now.hash !== hashInManifest(each.manifest)
     })
-    if (heard.kind === 'absent' && shown.length === 0) throw packageMissing(of)
+    if (heard.kind === 'absent' && shown.length === 0) throw packageMissing(of, settings)
+    const withdrawn = kept.map(({ version }) => version).filter((version) => !offered.has(version))
+    const licenses = new Map(kept.map(({ version, license }) => [version, license]))
     const hidden = [...offered.values()].flatMap((each) => {
-      const { refusedBy } = judge(each)
+      const known = { ...each, license: each.license ?? licenses.get(each.version) }
+      const { refusedBy } = this.#judgeOffer(settings, of, known, licenses.has(each.version))
       return refusedBy === undefined ? [] : [{ version: each.version, rule: refusedBy.rule }]
     })
     const document = heard.kind === 'document' ? heard.document : undefined
-    return withRevision({ document, hidden, kept: shown })
+    return withRevision({ document, hidden, kept: shown, withdrawn })
   }
 
   /** @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, NO_QUORUM, DISK_FULL, INDEX_NOT_REACHED */
@@ -88,18 +94,25 @@ export class UpstreamPackages {
       const newest = await this.#newest(id)
       if (newest !== undefined) return this.#allowed(settings, newest, newest)
       if (heard.kind === 'away') throw heard.error
-      throw heard.kind === 'absent' ? packageMissing(id) : versionMissing(id)
+      throw heard.kind === 'absent' ? packageMissing(id, settings) : versionMissing(id)
     }
-    // A crate says its license only in its archive.
-    const isJudged = id.protocol === 'npm' || offered.license !== undefined
-    const before = isJudged
-      ? settings.rules
-      : settings.rules.filter(({ demand }) => demand.kind !== 'licenses')
-    refuseIfHeldBack(id, verdictOn(before, id, offered, this.context.clock.wallMs()))
+    refuseIfHeldBack(id, this.#judgeOffer(settings, id, offered, false))
     const upstream = upstreamFor(settings.upstreams, id.protocol, id.name)
     if (upstream === undefined) throw packageMissing(id)
     const { kept: fetched, archive } = await this.#fetches.fetch(upstream, id, heard.document, offered)
     return { ...this.#allowed(settings, { ...fetched, withdrawn: false }, fetched), archive }
+  }
+
+  /** A crate says its license only in its archive. Until that is here, no rule for licenses holds it back. */
+  #judgeOffer(
+    { rules }: UpstreamSettings,
+    of: UpstreamPackageId,
+    offered: OfferedVersion,
+    isKept: boolean,
+  ): Verdict {
+    const isKnown = of.protocol === 'npm' || isKept || offered.license !== undefined
+    const applying = isKnown ? rules : rules.filter(({ demand }) => demand.kind !== 'licenses')
+    return verdictOn(applying, of, offered, this.context.clock.wallMs())
   }
 
   #allowed(
@@ -196,10 +209,10 @@ function isShown({ withdrawn }: StoredVersion, { refusedBy, isAllowed }: Verdict
 const digests = new WeakMap<Uint8Array, string>()
 
 function withRevision(found: Omit<FoundUpstreamPackage, 'revision'>): FoundUpstreamPackage {
-  const { document, hidden, kept } = found
+  const { document, hidden, kept, withdrawn } = found
   const digest = document && (digests.get(document) ?? hash('sha256', document, 'base64url'))
   if (document !== undefined && digest !== undefined) digests.set(document, digest)
-  const parts = [digest, hidden.map(({ version }) => version), kept.map(({ version }) => version)]
+  const parts = [digest, hidden.map(({ version }) => version), kept.map(({ version }) => version), withdrawn]
   return { ...found, revision: hash('sha256', JSON.stringify(parts), 'base64url').slice(0, 27) }
 }
 
@@ -225,12 +238,20 @@ function noticeOf({ name, version }: UpstreamVersionId): string {
   return `${name}@${version} was withdrawn by the registry that it came from. It is kept here for lock files: look for another version.`
 }
 
-function packageMissing({ name, protocol }: UpstreamPackageId): MarketplaceError {
+/** @param answered if an upstream said so. With a wrong address, it says so of every name */
+function packageMissing(
+  { name, protocol }: UpstreamPackageId,
+  answered?: UpstreamSettings,
+): MarketplaceError {
+  const asked = answered && upstreamFor(answered.upstreams, protocol, name)
   return new MarketplaceError({
     reason: 'PACKAGE_NOT_FOUND',
     field: 'name',
     message: `neither this registry nor an upstream has the ${protocol === 'npm' ? 'package' : 'crate'} ${quoted(name)}`,
-    help: 'check the name',
+    help:
+      asked === undefined
+        ? 'check the name'
+        : `check the name. The upstream ${asked.upstream} was asked, at ${asked.url}`,
   })
 }
 

@@ -70,7 +70,7 @@ export function upstreamFailed({ upstream, url }: Upstream, why: string, cause?:
   return new MarketplaceError({
     reason: 'UPSTREAM_FAILED',
     message: `the upstream registry ${upstream} (${url}) cannot help: ${why}`,
-    help: 'try again later, or ask an admin to check it: ggen-market upstream list',
+    help: 'try again later, or ask an admin whether it works at this address',
     cause,
   })
 }

@@ -8,6 +8,8 @@ import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../../src/marketplace-builder.js'
 import { silentLogger } from '../../src/runtime/logger.js'
 import { changes } from '../state/access.js'
+import { runCommand } from './command-line.js'
+import { crateOf } from './crate-fixture.js'
 import { startGateway } from './gateway-fixture.js'
 import { OddUpstream } from './odd-upstream.js'
 import { newSigner, packageFixture } from './package-fixture.js'
@@ -201,6 +203,18 @@ test('a withdrawn version is no longer offered, but a lock file still gets it', 
     expect(found.sha256).toBe(sha256)
     return found.notice?.includes('withdrawn')
   })
+  const endpoints = cluster.endpoints.slice(1, 2)
+  const show = (name: string) =>
+    runCommand(['upstream', 'show', name], { work: cluster.folder, endpoints, json: false })
+  expect((await show('gone')).out).toContain('withdrawn there, and kept for lock files: 1.0.1')
+  expect((await show('gone@1.0.1')).out).toContain('gone@1.0.1 is kept here for lock files')
+  expect((await show('never')).err).toContain(`npmjs was asked, at ${upstream.url}`)
+  await using gateway = await startGateway(endpoints, silentLogger)
+  const { headers } = await fetch(`${gateway.publicUrl}/npm/gone/-/gone-1.0.1.tgz`)
+  expect([headers.get('npm-notice'), headers.get('cache-control')]).toEqual([
+    expect.stringContaining('withdrawn'),
+    'no-store',
+  ])
 })
 
 test('what one node has fetched is news to another, and no sign that it was withdrawn', async () => {
@@ -291,4 +305,29 @@ test('crates come through too', async () => {
   expect(await client().find('cargo', 'serde', found?.revision)).toBeUndefined()
   const { sha256 } = await client().fetch('cargo', 'serde', '1.0.0')
   expect(await keptBytesOf(sha256, 1)).toBe('archive of serde@1.0.0')
+})
+
+test('a rule for licenses holds a crate back only once its archive has shown another license', async () => {
+  for (const [name, allowed] of [
+    ['free', 'MIT'],
+    ['bound', 'ISC'],
+  ] as const) {
+    upstream.publish(name, '1.0.0', {}, undefined, Buffer.from(await crateOf(name, '1.0.0')))
+    const demand = { kind: 'licenses', licenses: [allowed] } as const
+    await change({
+      action: 'setUpstreamRule',
+      rule: toUpstreamName(name),
+      packages: toNamePattern(name),
+      demand,
+    })
+  }
+  const { index } = await client().list()
+  const hidden = async (name: string) => (await client().find('cargo', name, '', index))?.hidden
+  expect([await hidden('free'), await hidden('bound')]).toEqual([[], []])
+  await keptBytesOf((await client().fetch('cargo', 'free', '1.0.0')).sha256)
+  await expect(client().fetch('cargo', 'bound', '1.0.0')).rejects.toMatchObject({
+    reason: 'UPSTREAM_REFUSED',
+  })
+  await expect.poll(() => hidden('bound'), { timeout: 60_000 }).toEqual([{ version: '1.0.0', rule: 'bound' }])
+  expect(await hidden('free')).toEqual([])
 })

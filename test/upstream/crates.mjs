@@ -34,6 +34,7 @@ export async function tryCrates(folder) {
     }
     const index = `${behind.gateways[0]}/cargo/index`
     front.market('upstream', 'add', 'behind', index, '--cargo', '--private-network')
+    front.market('upstream', 'rule', 'licenses', '--licenses', 'MIT,ISC')
     cargo(folder, 'new', '-q', '--vcs', 'none', 'app')
     setUp(front, app)
     cargo(app, 'add', 't-lib')

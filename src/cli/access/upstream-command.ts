@@ -88,12 +88,13 @@ async function add(context: CommandContext, name: string, given: string, options
       token === undefined
         ? await client.access.change(signer, change)
         : await client.access.changeWith(signer, { ...change, tokenSha256: sha256Of(token) }, token)
-    return { index, open: protocol === 'npm' ? await openNamespaces(client) : [] }
+    return { index, open: protocol === 'npm' ? await openNamespaces(client, settings.packages) : [] }
   })
   const { upstream, ...shown } = settings
+  const only = shown.packages.some((each) => each === '*') ? '' : ` named ${shown.packages.join(', ')}`
   context.output.result(
     { name: upstream, ...shown, hasToken: token !== undefined, unreservedNamespaces: open, index },
-    [`${protocol} packages that this registry does not have come from ${shown.url}`],
+    [`${protocol} packages${only} that this registry does not have come from ${shown.url}`],
   )
   if (open.length === 0 || context.output.json) return
   context.output.note(

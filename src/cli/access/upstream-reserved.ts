@@ -2,8 +2,14 @@ import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { LIMITS } from '../../model/limit.js'
 import { CRATES_NAMESPACE } from '../../model/package-id.js'
 
-/** Returns the scopes that have packages here, and whose other names are not reserved: `@acme/*`. */
-export async function openNamespaces(client: MarketplaceClient): Promise<readonly string[]> {
+/**
+ * Returns the scopes that have packages here, and whose other names are not reserved: `@acme/*`.
+ * @param asked the names that an upstream is for. Scopes without any of them are left out
+ */
+export async function openNamespaces(
+  client: MarketplaceClient,
+  asked: readonly string[],
+): Promise<readonly string[]> {
   const { reserved } = await client.upstreams.list()
   const scopes = new Set<string>()
   for (let pageToken: string | undefined; ; ) {
@@ -13,7 +19,9 @@ export async function openNamespaces(client: MarketplaceClient): Promise<readonl
     pageToken = page.nextPageToken
     if (pageToken === undefined) break
   }
-  return [...scopes].filter((scope) => !reserved.some((pattern) => isCovered(scope, pattern)))
+  return [...scopes]
+    .filter((scope) => asked.some((pattern) => isCovered(scope, pattern) || isCovered(pattern, scope)))
+    .filter((scope) => !reserved.some((pattern) => isCovered(scope, pattern)))
 }
 
 /** Whether a pattern stands for all names of another one. */

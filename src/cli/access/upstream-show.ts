@@ -19,6 +19,8 @@ interface VersionState {
   readonly rule?: string
   /** Whether it is only kept here. */
   readonly isOnlyHere: boolean
+  /** Set if the other registry has withdrawn it, and only lock files still get it. */
+  readonly isWithdrawn?: true
 }
 
 /** `ggen-market upstream show NAME[@VERSION]` */
@@ -85,7 +87,10 @@ function ownPackage(name: string): MarketplaceError {
   })
 }
 
-function statesOf({ document, hidden, kept }: UpstreamPackage, protocol: UpstreamProtocol): VersionState[] {
+function statesOf(
+  { document, hidden, kept, withdrawn }: UpstreamPackage,
+  protocol: UpstreamProtocol,
+): VersionState[] {
   const text = document === undefined ? '' : gunzipSync(document).toString()
   const there = protocol === 'npm' ? npmVersions(text) : cargoVersions(text)
   const rules = new Map(hidden.map(({ version, rule }) => [version, rule]))
@@ -94,6 +99,9 @@ function statesOf({ document, hidden, kept }: UpstreamPackage, protocol: Upstrea
       kept.some((each) => each.version === version) ? [] : [{ version, isOnlyHere: false }],
     ),
     ...kept.map(({ version }) => ({ version, isOnlyHere: true })),
+    ...withdrawn
+      .filter((version) => !kept.some((each) => each.version === version))
+      .map((version) => ({ version, isOnlyHere: true, isWithdrawn: true as const })),
   ]
   return known.map((each) => {
     const rule = rules.get(each.version)
@@ -116,15 +124,18 @@ function overview(
   rules: readonly ShownUpstreamRule[],
 ): readonly string[] {
   const free = states.filter(({ rule, isOnlyHere }) => rule === undefined && !isOnlyHere)
-  const onlyHere = states.filter(({ isOnlyHere }) => isOnlyHere)
+  const onlyHere = states.filter(({ isOnlyHere, isWithdrawn }) => isOnlyHere && !isWithdrawn)
+  const withdrawn = states.filter(({ isWithdrawn }) => isWithdrawn)
   const stopping = new Set(states.flatMap(({ rule }) => (rule === undefined ? [] : [rule])))
   const held = [...stopping].map((name) => {
     const versions = states.filter(({ rule }) => rule === name)
     return `held back: ${shortList(versions)}, by the rule ${described(name, rules)}`
   })
+  const offered = [...free, ...onlyHere]
   return [
-    `${name}: ${counted(free.length, 'version')}${free.length === 0 ? '' : `, ${shortList(free)}`}`,
+    `${name}: ${counted(offered.length, 'version')}${offered.length === 0 ? '' : `, ${shortList(offered)}`}`,
     ...(onlyHere.length === 0 ? [] : [`only kept here: ${shortList(onlyHere)}`]),
+    ...(withdrawn.length === 0 ? [] : [`withdrawn there, and kept for lock files: ${shortList(withdrawn)}`]),
     ...held,
   ]
 }
@@ -137,13 +148,14 @@ function shortList(states: readonly VersionState[]): string {
 
 function lineOf(
   name: string,
-  { version, rule, isOnlyHere }: VersionState,
+  { version, rule, isOnlyHere, isWithdrawn }: VersionState,
   rules: readonly ShownUpstreamRule[],
   stale: boolean,
 ): string {
   const id = `${name}@${version}`
   if (rule !== undefined) return `${id} is held back by the rule ${described(rule, rules)}`
   if (!isOnlyHere) return `${id} can be installed`
+  if (isWithdrawn) return `${id} is kept here for lock files; the other registry has withdrawn it`
   return stale ? `${id} is kept here` : `${id} is kept here; the other registry has withdrawn it`
 }
 

@@ -10,6 +10,7 @@ export interface FindUpstreamPackageResponse {
   'hidden'?: (_ggen_marketplace_v1_HiddenVersion)[];
   'kept'?: (_ggen_marketplace_v1_KeptVersion)[];
   'stale'?: (boolean);
+  'withdrawn'?: (string)[];
 }
 
 export interface FindUpstreamPackageResponse__Output {
@@ -19,4 +20,5 @@ export interface FindUpstreamPackageResponse__Output {
   'hidden': (_ggen_marketplace_v1_HiddenVersion__Output)[];
   'kept': (_ggen_marketplace_v1_KeptVersion__Output)[];
   'stale': (boolean);
+  'withdrawn': (string)[];
 }
