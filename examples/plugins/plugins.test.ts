@@ -40,8 +40,8 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true })
 })
 
-const publish = (id: string, fields: Partial<PackageMetadata> = {}) =>
-  client.register({
+const publish = (id: string, fields: Partial<PackageMetadata> = {}, to = client) =>
+  to.register({
     metadata: {
       id: parsePackageId(id),
       kind: 'library',
@@ -60,6 +60,16 @@ test('the license rule, in Go, lets in what its setting allows', async () => {
     help: 'use one of MIT, Apache-2.0',
   })
   await expect(publish('acme/web@1.0.2')).rejects.toThrow('it names no license')
+})
+
+test('without its setting, the license rule asks for it', async () => {
+  await using unset = new MarketplaceBuilder()
+    .withLocalRegistry(join(folder, 'unset'))
+    .withPlugin({ name: 'license-rule', wasm: join(here, 'out/license-rule.wasm') })
+    .build()
+  await expect(publish('acme/web@1.0.0', { license: 'MIT' }, unset)).rejects.toMatchObject({
+    help: 'ask an admin to give this plugin the setting allowed',
+  })
 })
 
 test('the name rule, in JavaScript, wants names that say something', async () => {

@@ -39,6 +39,12 @@ export function isPluginChange(change: { readonly action: string }): change is P
   return change.action === 'setPlugin' || change.action === 'removePlugin'
 }
 
+/** Returns the name of a plugin that comes from a package of this name, unless an admin chooses another. */
+export function defaultPluginName(packageName: string): string {
+  const name = packageName.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')
+  return name.replace(/^-/, '').slice(0, 64) || 'plugin'
+}
+
 export function pluginChangeArguments(change: PluginChange) {
   if (change.action === 'removePlugin') return { plugin: change.plugin }
   const { plugin, packageSha256, wasmSha256, hooks, settings, namespaces, onFailure } = change

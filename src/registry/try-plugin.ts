@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { PluginHook } from '../access/plugin-change.js'
+import { defaultPluginName, type PluginHook } from '../access/plugin-change.js'
 import { readWasmFile } from '../archive/wasm-file.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
@@ -51,7 +51,7 @@ export async function tryPlugin(
   return context.pluginTrials.take(LIMITS.pluginWaitMs, options.signal, async () => {
     const wasm = await readWasmFile((await context.blobs.read(packageSha256)).body, packageSha256)
     await using host = context.plugins.apart()
-    const hooks = await host.load({ name: 'tried', bytes: async () => wasm, settings })
+    const hooks = await host.load({ name: defaultPluginName(id.name), bytes: async () => wasm, settings })
     const found = {
       ...{ index, packageSha256, hooks },
       wasmSha256: createHash('sha256').update(wasm).digest('hex') as Digest,

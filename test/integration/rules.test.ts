@@ -14,6 +14,7 @@ import { changes } from '../state/access.js'
 import { runCommand } from './command-line.js'
 import { bodyOf, crateOf } from './crate-fixture.js'
 import { publishBody, startGateway } from './gateway-fixture.js'
+import { OddUpstream } from './odd-upstream.js'
 import { TestCluster } from './test-cluster.js'
 
 const seed = randomBytes(32)
@@ -156,7 +157,7 @@ test('all nodes run a plugin that an admin adds', async () => {
   const plugin = 'acme/rule@1.0.0'
   expect(await cli('plugin', 'test', plugin, 'acme/seen@1.0.0', '--set', 'does=repeat')).toMatchObject({
     code: EXIT.conflict,
-    json: { refusal: { message: expect.stringContaining('refuses acme/seen@1.0.0: got') } },
+    json: { refusal: { message: expect.stringContaining('plugin rule refuses acme/seen@1.0.0: got') } },
   })
   expect((await cli('plugin', 'add', plugin, '--set', 'does=repeat')).json).toMatchObject({
     changed: true,
@@ -168,6 +169,17 @@ test('all nodes run a plugin that an admin adds', async () => {
     code: EXIT.conflict,
     json: { error: { message: expect.stringContaining('plugin rule refuses acme/refused@1.0.0') } },
   })
+  expect((await cli('plugin', 'remove', plugin)).json.error.help).toContain('probably rule;')
   expect((await cli('plugin', 'remove', 'rule')).json).toMatchObject({ changed: true })
   expect((await cli('publish', refused)).json).toMatchObject({ created: true })
+})
+
+test('an upstream for some names warns only of scopes among them', async () => {
+  await using upstream = await OddUpstream.start()
+  const add = (names: string) =>
+    cli('upstream', 'add', 'other', upstream.url, '--private-network', '--packages', names)
+  await cli('publish', await folderOf('ours'))
+  expect((await add('@payments/*')).json).toMatchObject({ unreservedNamespaces: [] })
+  expect((await add('@acme/w*')).json).toMatchObject({ unreservedNamespaces: ['@acme/*'] })
+  await cli('upstream', 'remove', 'other')
 })

@@ -43,6 +43,9 @@ func output(bytes []byte) {
 // setting returns a setting of the plugin, or an empty text.
 func setting(name string) string {
 	at := configGet(share([]byte(name)))
+	if at == 0 {
+		return ""
+	}
 	bytes := make([]byte, blockLength(at))
 	for i := range bytes {
 		bytes[i] = byte(load(at + uint64(i)))

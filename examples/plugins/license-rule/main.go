@@ -37,6 +37,9 @@ func beforePublish() int32 {
 
 func judge(license string, allowed []string) decision {
 	help := "use one of " + strings.Join(allowed, ", ")
+	if slices.Equal(allowed, []string{""}) {
+		return decision{Message: "no license is allowed", Help: "ask an admin to give this plugin the setting allowed"}
+	}
 	if license == "" {
 		return decision{Message: "it names no license", Help: help}
 	}

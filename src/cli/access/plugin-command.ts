@@ -1,11 +1,11 @@
-import type { PinnedPlugin } from '../../access/plugin-change.js'
+import { defaultPluginName, type PinnedPlugin } from '../../access/plugin-change.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatPackageId } from '../../model/package-id.js'
 import { formatQuotaScope, parseQuotaScope } from '../../model/quota-scope.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
-import { parseExactId } from '../packages/package-argument.js'
+import { parseExactId, parseNameAndVersion } from '../packages/package-argument.js'
 
 const PACKAGE = 'Published package of the kind plugin, with its version'
 const SET = ['--set <name=value...>', 'Setting that the plugin can read; may be repeated'] as const
@@ -66,7 +66,7 @@ export const pluginCommand: AddCommand = (parent, context) => {
 
 async function add(context: CommandContext, text: string, options: AddOptions): Promise<void> {
   const id = parseExactId(text)
-  const name = options.name ?? id.name.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')
+  const name = options.name ?? defaultPluginName(id.name)
   const settings = {
     settings: settingsOf(options.set),
     namespaces: options.namespaces
@@ -90,7 +90,7 @@ async function list(context: CommandContext): Promise<void> {
   const { plugins, index } = await context.withCluster((client) => client.plugins.list())
   context.output.result(
     { plugins: plugins.map(shown), index },
-    plugins.length === 0 ? ['the registry has no plugins'] : plugins.map(line),
+    plugins.length === 0 ? ['no plugin was added to all nodes'] : plugins.map(line),
   )
 }
 
@@ -100,10 +100,21 @@ async function remove(
   { key }: { readonly key?: string },
 ): Promise<void> {
   const { signer } = await context.signingKey(key, { make: false })
+  if (/[/@]/.test(name)) throw notPluginName(name)
   const { changed, index } = await context.withCluster(({ plugins }) => plugins.remove(signer, name))
   context.output.result({ name, changed, index }, [
     changed ? `no node runs ${name} any more` : `there is no plugin ${name}`,
   ])
+}
+
+function notPluginName(text: string): MarketplaceError {
+  const likely = defaultPluginName(parseNameAndVersion(text).name)
+  return new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'NAME',
+    message: `${text} is a package, and a plugin is removed by its own name`,
+    help: `that is probably ${likely}; \`ggen-market plugin list\` shows the names`,
+  })
 }
 
 async function test(
