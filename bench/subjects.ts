@@ -42,8 +42,8 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about:
       'Values of 1 KiB. The registry is private and signs its log. **The processor bounds writes**, also a single one. etcd stores one value. Here, each node writes 17 keys' +
       ' with 2 KB, and adds the version to its search index. `make profile` shows the share of each part: no function has a tenth of all. Members verify many signatures in ' +
-      'one equation, which helped. A larger young generation of the heap brings less than 5 %, and smaller buffers for LevelDB make it slower. Cold figures are of one ' +
-      'round.',
+      'one equation. A larger young generation of the heap brings less than 5 %, and smaller buffers for LevelDB make it slower. Cold figures are of one round. ' +
+      'Our client sends its calls [over one stream](#calls-over-one-stream), which makes reads several times faster. Each call to etcd is a gRPC call of its own.',
     measure: besideEtcd,
   },
   calls: {
@@ -72,27 +72,27 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   },
   access: {
     title: 'A private registry',
-    about: 'Beside the same registry while it is open to all.',
+    about: 'Beside the same registry while it is open to all. These versions have almost no metadata.',
     measure: access,
   },
   plugins: {
     title: 'Beside a plugin that misbehaves',
     about:
-      'How long others wait, beside a sound plugin. One that loops or takes all memory is compared with unrelated programs of the lowest priority. On this machine, any program ' +
+      'How long others wait, beside a sound plugin. One with "other form" gives answers that do not fit the interface. For one that loops or takes all memory, busy programs of the lowest priority run beside the sound one. On this machine, any program ' +
       'that takes all processor time slows the disk, so these times vary by a factor of three.',
     measure: plugins,
   },
   transparency: {
     title: 'The signed log',
     about:
-      'Members verify again what they sign. Proofs wait longer only if their part of the log must come from the disk.',
+      'One proof shows that a version is in the log, the other that the log has only grown. Members verify again what they sign. Proofs wait longer only if their part of the log must come from the disk.',
     measure: transparency,
   },
   gateway: {
     title: 'npm, beside verdaccio',
     about:
       'verdaccio keeps files on one machine and does not sync them. Here, a publish is unpacked and checked, and synced by a majority, before the answer. Three nodes on one ' +
-      'machine do that with the processor time of one. Two things helped: a small package is put in place in one step, and the gateway answers the same question again from ' +
+      'machine do that with the processor time of one. A small package is put in place in one step, and the gateway answers the same question again from ' +
       'memory. For a new search, a node reads each package that it shows.',
     measure: gateway,
   },
