@@ -98,16 +98,11 @@ test('names that belong here are never asked for outside', async () => {
   await change({ action: 'reserveNames', packages: toNamePattern('ours') })
   await clients[0]?.publish({ metadata, signers: [ada] }, content)
   await change({ action: 'releaseNames', packages: toNamePattern('ours') })
+  const { index } = await client().list()
   const asked = upstream.asked.length
   for (const name of ['@acme/secret', '@ACME/other', 'ours'])
-    await eventually(`the refusal of ${name}`, async () => {
-      const reason = await client(1)
-        .find('npm', name)
-        .then(
-          () => 'found',
-          ({ reason }) => reason,
-        )
-      return reason === 'PACKAGE_NOT_FOUND' || undefined
+    await expect(client(1).find('npm', name, '', index)).rejects.toMatchObject({
+      reason: 'PACKAGE_NOT_FOUND',
     })
   expect(upstream.asked.slice(asked).filter((path) => /acme|ours/i.test(path))).toEqual([])
 })
