@@ -1,4 +1,4 @@
-import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest'
 import { buildFaultyPlugin } from '../../test/plugins/faulty-plugin.js'
 import {
   archiveOf,
@@ -155,8 +155,10 @@ test.each(['repeat', 'no JSON'])(
 )
 
 test('a plugin is asked once about a version that it refuses', async () => {
-  await pin('count')
-  await expect(registered('acme/web@1.0.0')).rejects.toThrow('call 1')
+  await pin('repeat')
+  const asked = vi.spyOn(registry.context.plugins, 'beforePublish')
+  await expect(registered('acme/web@1.0.0')).rejects.toMatchObject({ reason: 'PUBLISH_REFUSED' })
+  expect(asked).toHaveBeenCalledOnce()
 })
 
 test('a read uses the plugins of the state that it reads, also before the node has taken notice of them', async () => {
