@@ -94,7 +94,7 @@ export class UpstreamCalls {
   /**
    * Returns what an upstream says about a package.
    * @param knownRevision of the answer that the caller has
-   * @param minIndex of the log, which the node must have applied before it asks outside
+   * @param minIndex of the log, which the node must have applied before it asks outside. Default: every acknowledged write
    * @returns undefined if that is still right
    * @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED
    */

@@ -126,14 +126,18 @@ export class UpstreamPackages {
     return { sha256, sizeBytes, notice }
   }
 
-  /** Reads the state once. @throws PACKAGE_NOT_FOUND if the name belongs to this registry */
+  /**
+   * Reads the state once.
+   * @param minIndex 0 for a linearizable read
+   * @throws PACKAGE_NOT_FOUND if the name belongs to this registry
+   */
   async #look<T>(
     of: UpstreamPackageId,
     read: (view: StateView) => Promise<T>,
     minIndex: number,
   ): Promise<{ readonly settings: UpstreamSettings; readonly kept: T }> {
     if (!isUpstreamPackageName(of.protocol, of.name)) throw packageMissing(of)
-    await using view = await this.context.state.view({ consistency: 'stale', minIndex })
+    await using view = await this.context.state.view(minIndex === 0 ? {} : { consistency: 'stale', minIndex })
     const { settings } = view.upstreams
     if (isReserved(settings.reserved, of.name)) throw reserved(of)
     if (ownPackageNamed(view, of) !== undefined) throw own(of)

@@ -98,13 +98,19 @@ test('names that belong here are never asked for outside', async () => {
   await change({ action: 'reserveNames', packages: toNamePattern('ours') })
   await clients[0]?.publish({ metadata, signers: [ada] }, content)
   await change({ action: 'releaseNames', packages: toNamePattern('ours') })
-  const { index } = await client().list()
   const asked = upstream.asked.length
   for (const name of ['@acme/secret', '@ACME/other', 'ours'])
-    await expect(client(1).find('npm', name, '', index)).rejects.toMatchObject({
+    await expect(client(1).find('npm', name)).rejects.toMatchObject({
       reason: 'PACKAGE_NOT_FOUND',
     })
   expect(upstream.asked.slice(asked).filter((path) => /acme|ours/i.test(path))).toEqual([])
+})
+
+test('without an index, a node knows of a name that was reserved a moment ago', async () => {
+  for (let n = 0; n < 10; n++) {
+    await change({ action: 'reserveNames', packages: toNamePattern(`sudden-${n}`) })
+    await expect(client(1 + (n % 2)).find('npm', `sudden-${n}`)).rejects.toThrow('Its name is reserved')
+  }
 })
 
 test('a node that is behind asks nobody until it knows what the caller knows', async () => {
@@ -316,8 +322,7 @@ test('a rule for licenses holds a crate back only once its archive has shown ano
       demand,
     })
   }
-  const { index } = await client().list()
-  const hidden = async (name: string) => (await client().find('cargo', name, '', index))?.hidden
+  const hidden = async (name: string) => (await client().find('cargo', name))?.hidden
   expect([await hidden('free'), await hidden('bound')]).toEqual([[], []])
   await keptBytesOf((await client().fetch('cargo', 'free', '1.0.0')).sha256)
   await expect(client().fetch('cargo', 'bound', '1.0.0')).rejects.toMatchObject({

@@ -44,8 +44,8 @@ async function show(
   const { found, rules } = await context.withCluster(async (client) => {
     if (await isOwn(client, protocol, name)) throw ownPackage(name)
     const { upstreams } = client
-    const { rules, index } = await upstreams.list()
-    return { found: await upstreams.find(protocol, name, '', index), rules }
+    const [found, { rules }] = await Promise.all([upstreams.find(protocol, name), upstreams.list()])
+    return { found, rules }
   })
   if (found === undefined) return
   const states = statesOf(found, protocol)
