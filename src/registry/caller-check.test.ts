@@ -149,6 +149,7 @@ test('a node that is behind names the account of a new key, as far as it reaches
   seen = await Replica.open()
   for (const change of [claim('ada'), mode('private')]) await seen.apply(access(change, 'ada'))
   expect(await admitted('WhoAmI', credentials('bob'))).toBe('bob')
+  expect(await admitted('Status', credentials('bob'))).toBe('bob')
   expect(await admitted('WhoAmI', credentials('eve'))).toBe('nobody')
   hasQuorum = false
   expect(await admitted('WhoAmI', credentials('bob'))).toBe('nobody')

@@ -138,9 +138,10 @@ export class CallerCheck {
     const proof = this.#proven('WhoAmI', 'read', credentials)
     const verdict = await this.#judge(proof, authorization, 'stale')
     const { state } = this.parts
-    if (method !== 'WhoAmI' || verdict.holder.account !== undefined || state.applied.access === undefined)
-      return verdict
-    // Programs ask who they are right after their token was made, and this node may not have applied that yet.
+    const { access } = state.applied
+    if (verdict.holder.account !== undefined || access === undefined) return verdict
+    if (method !== 'WhoAmI' && access.mode !== 'private') return verdict
+    // Programs ask who they are, and new nodes who the members are, right after their token was made. This node may not have applied that yet.
     return state.status().hasQuorum ? this.#judge(proof, authorization, 'linearizable') : verdict
   }
 
