@@ -139,6 +139,11 @@ test('a private registry asks for a token, and cargo sends it with every request
     code: 0,
   })
   expect(await runCommand(['access', 'mode', 'private'], options)).toMatchObject({ code: 0 })
+  // The settings for cargo are a stale read. After a linearizable one, each node knows the mode.
+  for (const node of cluster.nodes.keys()) {
+    await using stranger = cluster.client(node)
+    await expect(stranger.registry.listPackages()).rejects.toMatchObject({ reason: 'CALLER_UNKNOWN' })
+  }
   expect((await cargo('user', 'update', false)).said).toContain(
     'no token found for `t`, please run `cargo login',
   )

@@ -8,6 +8,8 @@ test('where the search index is behind the state, a search waits for it; a stale
   await using client = cluster.client()
   const { metadata, content } = await packageFixture('acme/lagging@1.0.0')
   const { index } = await client.publish({ metadata, signers: [newSigner()] }, content)
+  // A stale read need not see the publish, unless a linearizable one has.
+  await client.get(metadata.id)
   const search = (json: boolean, ...args: string[]) =>
     runCommand(['search', 'lagging', ...args], { work: cluster.folder, endpoints: cluster.endpoints, json })
   const stale = await search(true, '--stale')
