@@ -300,8 +300,8 @@ describe('a cluster of one', () => {
     const { client, peer } = await joining('node-3', first, '--advertise-client', 'three.example:7401')
     expect(await gm(`cluster add node-3=${peer} --move`)).toMatchObject({ code: 0, json: { changed: true } })
     expect(await gm('cluster promote node-3')).toMatchObject({ code: 0, json: { changed: true } })
-    endpoints.push(second.client, client)
 
+    // The leader answers. A follower learns a moment later that the change is committed.
     const grown = await status()
     expect(grown).toMatchObject({
       leader: 'node-1',
@@ -314,6 +314,7 @@ describe('a cluster of one', () => {
       /3 voters: the cluster can lose one voter[\s\S]*\nnode-1 {2}leader [\s\S]*\nnode-3 {2}follower /,
     )
 
+    endpoints.push(second.client, client)
     expect(await gm('cluster transfer node-3')).toMatchObject({
       code: 0,
       json: { leader: 'node-3', changed: true },
