@@ -61,6 +61,31 @@ describe('setup', () => {
     )
   })
 
+  it.each([
+    ['npm', []],
+    ['yarn', ['--scope', '@acme']],
+    ['cargo', []],
+  ])('without an address, warns that it replaces the one that %s had', async (tool, scope) => {
+    const warning = async (...url: string[]) => (await setup([tool, ...url, ...scope, '--token', TOKEN])).err
+    expect([await warning(), await warning(), await warning('https://r.example/sub')]).toEqual(['', '', ''])
+    expect(await warning()).toContain(
+      `To go back, run: ggen-market setup ${[tool, 'https://r.example/sub', ...scope].join(' ')}\n`,
+    )
+  })
+
+  it('never suggests a token for the address of another kind of registry', async () => {
+    await writeFile(join(folder, '.npmrc'), 'registry=https://other.example/\n')
+    expect((await setup(['npm', '--token', TOKEN])).err).toBe('')
+  })
+
+  it('without an address, warns if the cluster is on other machines', async () => {
+    const warning = async (endpoints: string, ...url: string[]) =>
+      (await setup(['npm', ...url, '--token', TOKEN], { env: { GGEN_MARKET_ENDPOINTS: endpoints } })).err
+    expect(await warning('127.0.0.1:7401')).toBe('')
+    expect(await warning('node.example:7401')).toContain('but the cluster is at node.example:7401')
+    expect(await warning('node.example:7401', 'http://localhost:7701')).toBe('')
+  })
+
   it('writes where npm and cargo are told to look', async () => {
     const env = { npm_config_userconfig: join(folder, 'mine'), CARGO_HOME: join(folder, 'cargo') }
     await setup(['bun', '--token', TOKEN], { env })

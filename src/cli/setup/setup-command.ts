@@ -8,12 +8,11 @@ import { type AddCommand, example } from '../add-command.js'
 import { type CommandContext, signerOfToken } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
 import { home } from '../user-folder.js'
+import { URL_DEFAULT, warningAboutDefault } from './default-address.js'
 import { projectFolder, usesYarn1 } from './project-folder.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
 import { TOOLS, type Tool, type ToolFiles, type ToolPlace, toolFiles } from './tool-files.js'
 import { findSigner, findToolToken, type ToolToken } from './tool-token.js'
-
-const URL_DEFAULT = 'http://localhost:7701'
 
 /** How long to ask the cluster which crates it has. */
 const UPSTREAMS_MS = 5_000
@@ -36,7 +35,7 @@ export const setupCommand: AddCommand = (parent, context) => {
         'yarn1 is yarn 1. If the project has its lock file, yarn means the same.',
     )
     .addArgument(new Argument('<tool>', 'Tool to set up').choices(TOOLS))
-    .argument('[url]', 'Address of the gateway of the registry', URL_DEFAULT)
+    .argument('[url]', `Address of the gateway of the registry (default: ${URL_DEFAULT})`)
     .option('--scope <scope>', 'Use the registry for one scope of npm only, such as @acme')
     .option('--token <token>', 'Use this token (default: a new one, which can publish for 90 days)')
     .option(
@@ -48,7 +47,7 @@ export const setupCommand: AddCommand = (parent, context) => {
       'after',
       example('setup npm', 'setup pnpm https://packages.example.org --scope @acme', 'setup cargo --print'),
     )
-    .action((tool: Tool, url: string, options: SetupOptions, command) =>
+    .action((tool: Tool, url: string | undefined, options: SetupOptions, command) =>
       setup(context(command), tool, url, options),
     )
 }
@@ -56,19 +55,21 @@ export const setupCommand: AddCommand = (parent, context) => {
 async function setup(
   context: CommandContext,
   named: Tool,
-  given: string,
+  given: string | undefined,
   options: SetupOptions,
 ): Promise<void> {
   const { env, workFolder } = context.shell
   const project = projectFolder(workFolder, named)
   const tool = named === 'yarn' && usesYarn1(project) ? 'yarn1' : named
-  const url = gatewayUrl(given)
+  const url = gatewayUrl(given ?? URL_DEFAULT)
   const scope = options.scope === undefined ? undefined : npmScope(options.scope, tool)
   if (options.token !== undefined) signerOfToken(options.token, '--token')
   const isForAllCrates = tool === 'cargo' && (options.allCrates ?? (await hasAllCrates(context)))
   const place = { url, scope, project, home: home(), env, isForAllCrates }
   const files = toolFiles(tool, place)
   if (options.print) return print(context, tool, files, options.token)
+  const warning = given === undefined ? await warningAboutDefault(context, tool, scope, files) : undefined
+  if (warning !== undefined && !context.output.json) context.output.note(`warning: ${warning}`)
   // The address comes first: without it, the next `npm publish` would go to the public registry.
   const edited = await editAll([...files.project, ...files.user])
   const token = await tokenFor(context, tool, place, options.token).catch((error) => {
