@@ -184,6 +184,8 @@ async function grant(
   context.output.result({ account: name, ...shown, ...(keyId && { keyId }), changed, index }, [
     `${name}: ${shownRoles([{ ...shown, role }])}${changed ? '' : ' (nothing changed)'}`,
   ])
+  if (scope.namespace === undefined && scope.name !== undefined && !context.output.json)
+    context.output.note(`${scope.name} is one package. If you mean a namespace, write it with @`)
 }
 
 /** The account exists with other keys, or has ended. */

@@ -25,7 +25,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .command('add')
     .summary('Add a registry behind this one, or change it')
     .description(
-      'Add a registry behind this one, or change it, and try its address. It is asked for packages that this registry does not have, except for reserved names.',
+      'Add a registry behind this one, or change it, and try its address. It is asked for packages that this registry does not have, except for reserved names. A change replaces all its settings, also the token.',
     )
     .argument('<name>', 'Its name in this registry, such as npmjs')
     .argument('<url>', 'Its address, such as https://registry.npmjs.org or https://index.crates.io')

@@ -84,6 +84,14 @@ describe('import packs', () => {
     expect(await readdir(join(folder, '.ggen/packages'))).toEqual(['tool'])
   })
 
+  it('takes a folder that is a pack itself', async () => {
+    await put('kit', { 'pack.toml': pack('kit') })
+    expect(await cli('import', 'packs', 'kit')).toMatchObject({
+      published: 1,
+      notes: expect.stringContaining('1 pack in '),
+    })
+  })
+
   it('fails if there is no pack', async () => {
     expect((await cli('import', 'packs')).error.message).toContain('no folder in it has one of pack.toml')
     expect((await cli('import', 'packs', 'none')).error.message).toContain('not a readable folder')

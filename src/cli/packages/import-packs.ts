@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises'
 import { join, relative, resolve } from 'node:path'
 import { GGEN_MANIFEST_NAMES } from '../../archive/ggen-manifest.js'
 import type { ManifestName } from '../../archive/manifest.js'
+import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
 import { type ImportOptions, importFolders } from './import.js'
@@ -19,7 +20,7 @@ export async function importPacks(
   const root = resolve(shell.workFolder, path)
   const packs = new Map(await packsBelow(root))
   if (packs.size === 0) throw noPacks(root)
-  output.note(`${packs.size} packs in ${root}`)
+  output.note(`${counted(packs.size, 'pack')} in ${root}`)
   const pack = async (folder: string) => {
     const prepared = await prepare(
       folder,

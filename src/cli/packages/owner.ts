@@ -151,17 +151,21 @@ async function change(
   )
 }
 
-/** Adds a hint if a name was not found: a single word means a package, and a namespace needs a slash. */
+/** Explains a scope that was not found. A single word means a package. A namespace can have packages and no owner, if roles published them. */
 function toldOfScope({ namespace, name }: OwnerScope, error: unknown): never {
-  const isWord = error instanceof MarketplaceError && namespace === undefined && name !== undefined
-  if (!isWord || error.reason !== 'PACKAGE_NOT_FOUND') throw error
-  throw new MarketplaceError({
-    reason: error.reason,
-    field: 'SCOPE',
-    message: error.message,
-    help: `check the name; if ${name} is a namespace, write it with a slash: ${name}/`,
-    cause: error,
-  })
+  if (!(error instanceof MarketplaceError) || error.reason !== 'PACKAGE_NOT_FOUND') throw error
+  if (namespace !== undefined && name !== undefined) throw error
+  const told =
+    name === undefined
+      ? {
+          message: `no key owns the namespace ${namespace}`,
+          help: 'check the name. If the registry has an admin, `ggen-market access list` shows who has a role there',
+        }
+      : {
+          message: error.message,
+          help: `check the name; if ${name} is a namespace, write it with a slash: ${name}/`,
+        }
+  throw new MarketplaceError({ reason: error.reason, field: 'SCOPE', ...told, cause: error })
 }
 
 /** `NAME`, `NAMESPACE/NAME`, or `NAMESPACE/` for a whole namespace. */
