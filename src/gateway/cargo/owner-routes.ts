@@ -1,11 +1,10 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { formatAccessScope } from '../../access/access-scope.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import type { GatewayParts } from '../gateway.js'
-import { badRequest, HttpError, notFound } from '../gateway-error.js'
+import { badRequest, notFound } from '../gateway-error.js'
+import { findOwners, grantCommands, needsKey, removalCommands } from '../package-owners.js'
 import { parseCrateName } from './crate-name.js'
-import { type CrateOwner, findOwners } from './crate-owners.js'
 
 interface OwnerChange {
   readonly Params: { readonly name: string }
@@ -29,9 +28,7 @@ export function ownerRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const owners = await ownersOf(request, ref)
     const added = wanted.filter((name) => !owners.some(({ login }) => login === name))
     if (added.length === 0) return { ok: true, msg: `${ref.name} is already owned by ${wanted.join(', ')}` }
-    const scope = formatAccessScope(ref)
-    const grants = added.map((name) => `ggen-market access grant ${name} owner ${scope}`)
-    throw needsKey(ref, `${grants.join('; ')}. Without accounts: ggen-market owner add ${scope} PUBLIC_KEY`)
+    throw needsKey(ref.name, grantCommands(ref, added))
   })
 
   // Cargo takes every success for a removal, so there is none.
@@ -40,25 +37,11 @@ export function ownerRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const wanted = namesIn(request.body)
     const owners = await ownersOf(request, ref)
     const removed = owners.filter(({ login }) => wanted.includes(login))
-    if (removed.length > 0) throw needsKey(ref, removed.map((each) => removalOf(ref, each)).join('; '))
+    if (removed.length > 0) throw needsKey(ref.name, removalCommands(ref, removed))
     throw notFound(
       `${quoted(wanted.join(', '))} is not an owner of ${ref.name}`,
       '`cargo owner --list` shows the owners, and `ggen-market access list` all roles',
     )
-  })
-}
-
-function removalOf(ref: PackageRef, { login, by }: CrateOwner): string {
-  return 'keyId' in by
-    ? `ggen-market owner remove ${formatAccessScope(ref)} ${by.keyId}`
-    : `ggen-market access revoke ${login} ${by.scope === '*' ? "'*'" : by.scope}`
-}
-
-function needsKey({ name }: PackageRef, commands: string): HttpError {
-  return new HttpError(403, {
-    reason: 'NOT_ALLOWED',
-    message: `a token cannot change the owners of ${name}`,
-    help: `sign the change with your own key: ${commands}`,
   })
 }
 

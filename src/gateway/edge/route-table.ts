@@ -76,6 +76,8 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'PUT /npm/-/package/:name/dist-tags/:tag': { ...NPM_WRITE, body: BODIES.json },
   'POST /npm/-/package/:name/dist-tags/:tag': { ...NPM_WRITE, body: BODIES.json },
   'DELETE /npm/-/package/:name/dist-tags/:tag': NPM_WRITE,
+  'PUT /npm/-/package/:name/owners': { ...NPM_WRITE, body: BODIES.json },
+  'DELETE /npm/-/package/:name/owners/:user': NPM_WRITE,
   'GET /npm/-/ping': ANYONE,
   'GET /npm/-/npm/v1/keys': READ,
   'GET /npm/-/npm/v1/attestations/:spec': READ,

@@ -3,6 +3,7 @@ import { npmNameOf, toNamespace } from '../../model/package-id.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest, HttpError, notFound } from '../gateway-error.js'
 import { parseNpmName } from './npm-name.js'
+import { ownerNames } from './owner-list.js'
 
 /** Names in one answer. */
 const LISTED_MAX = 10_000
@@ -20,9 +21,8 @@ export function accessRoutes(app: FastifyInstance, parts: GatewayParts): void {
   })
 
   app.get<Named>('/-/package/:name/collaborators', async (request) => {
-    const { client } = parts.callerOf(request)
-    const { owners } = await client.getPackage(parseNpmName(request.params.name))
-    return Object.fromEntries(owners.map(({ account, keyId }) => [account ?? keyId, 'write']))
+    const names = await ownerNames(parts, request, parseNpmName(request.params.name))
+    return Object.fromEntries(names.map((name) => [name, 'write']))
   })
 
   app.post<Named & { Body: { access?: unknown } | null }>('/-/package/:name/access', async (request) => {

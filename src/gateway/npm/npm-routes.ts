@@ -4,6 +4,7 @@ import { accessRoutes } from './access-routes.js'
 import { accountRoutes } from './account-routes.js'
 import { auditRoutes } from './audit-routes.js'
 import { loginRoutes } from './login-routes.js'
+import { ownerRoutes } from './owner-list.js'
 import { packageRoutes } from './package-routes.js'
 import { publishRoutes } from './publish-routes.js'
 import { registryRoutes } from './registry-routes.js'
@@ -18,6 +19,7 @@ export function npmRoutes(parts: GatewayParts): FastifyPluginAsync {
     auditRoutes(app, parts)
     accountRoutes(app, parts)
     accessRoutes(app, parts)
+    ownerRoutes(app, parts)
     loginRoutes(app, parts)
     trustedPublishingRoutes(app, parts)
   }

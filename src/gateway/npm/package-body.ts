@@ -1,5 +1,6 @@
 import { parseVersion, type Version } from '../../model/version.js'
 import { badRequest } from '../gateway-error.js'
+import { deprecationOf } from './deprecation.js'
 
 /** What a client wants to change about a package. All changes come to the same address; which fields the body has tells what is meant. */
 export type PackageWrite =
@@ -11,6 +12,8 @@ export type PackageWrite =
       readonly tag: string | undefined
       /** The fields of the version, as JSON. */
       readonly manifest: string
+      /** A package.json can deprecate its own version. */
+      readonly deprecated: string | undefined
     }
   | {
       /** The client took versions out of the list, or changed their messages. */
@@ -66,8 +69,15 @@ function readPublish(
     throw notReadable('the body has no archive, or no version')
   if (others.length > 0) throw notReadable('the body has several versions and one archive')
   // The archive has the readme too.
-  const manifest = JSON.stringify({ ...(versions[version] as object), readme: undefined })
-  return { kind: 'publish', version: parseVersion(version), archive, tag: Object.keys(tags)[0], manifest }
+  const fields: Record<string, unknown> = { ...(versions[version] as object), readme: undefined }
+  return {
+    kind: 'publish',
+    version: parseVersion(version),
+    archive,
+    tag: Object.keys(tags)[0],
+    manifest: JSON.stringify(fields),
+    deprecated: deprecationOf(fields.deprecated),
+  }
 }
 
 function fieldsOf(value: unknown, what: string): Readonly<Record<string, unknown>> {

@@ -12,6 +12,7 @@ import { findArchive, sendArchive } from '../package-file.js'
 import { findOnEitherSide, ownOrForeign } from '../upstream-shelf.js'
 import { ForeignPackage } from './foreign-package.js'
 import { parseNpmName, versionInTarball } from './npm-name.js'
+import { isOwnerCommand, ownerNames, withMaintainers } from './owner-list.js'
 import { packumentOf } from './packument.js'
 
 const SHORT_TYPE = 'application/vnd.npm.install-v1+json'
@@ -29,7 +30,17 @@ interface Named {
 export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get<Named>('/:name', async (request, reply) => {
     const short = (request.headers.accept ?? '').includes(SHORT_TYPE)
-    const found = await findAnyDocument(parts, request.params.name, parts.callerOf(request), short)
+    const { name } = request.params
+    const caller = parts.callerOf(request)
+    const found = await findOnEitherSide(parts, ownRefOf(name), {
+      own: async () => {
+        const own = await findOwnDocument(parts, name, caller, short)
+        if (short || !isOwnerCommand(request)) return own
+        const names = await ownerNames(parts, request, parseNpmName(name))
+        return { ...own, item: await withMaintainers(own.item, names) }
+      },
+      foreign: () => new ForeignPackage(parts, name, caller).document(typeOf(short), short),
+    })
     return sendDocument(request, reply, found)
   })
 
@@ -74,20 +85,6 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
 
   app.get<Named>('/-/package/:name/dist-tags', async (request) => {
     return (await readPackument(parts, parts.callerOf(request), request.params.name))['dist-tags']
-  })
-}
-
-/** Returns the document of a package of this registry, or of one behind it. @throws PACKAGE_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED */
-function findAnyDocument(
-  parts: GatewayParts,
-  name: string,
-  caller: GatewayCaller,
-  short: boolean,
-): Promise<Found<Document>> {
-  const foreign = new ForeignPackage(parts, name, caller)
-  return findOnEitherSide(parts, ownRefOf(name), {
-    own: () => findOwnDocument(parts, name, caller, short),
-    foreign: () => foreign.document(typeOf(short), short),
   })
 }
 
@@ -159,7 +156,11 @@ async function readmeOf(
   return readme === undefined ? '' : Buffer.from(readme).toString()
 }
 
+/** Reads the document of a package of this registry, or of one behind it. @throws PACKAGE_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED */
 async function readPackument(parts: GatewayParts, caller: GatewayCaller, name: string): Promise<Packument> {
-  const { item } = await findAnyDocument(parts, name, caller, false)
+  const { item } = await findOnEitherSide(parts, ownRefOf(name), {
+    own: () => findOwnDocument(parts, name, caller, false),
+    foreign: () => new ForeignPackage(parts, name, caller).document(typeOf(false), false),
+  })
   return JSON.parse(await textOf(item)) as Packument
 }

@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { warningsBeforePublish } from '../../client/hidden-names.js'
 import { assertNever } from '../../model/assert.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { PackageId, PackageRef } from '../../model/package-id.js'
+import { npmNameOf, type PackageId, type PackageRef } from '../../model/package-id.js'
 import { LATEST_TAG, toTagName } from '../../model/tag-name.js'
 import { parseVersion, versionIdentity } from '../../model/version.js'
 import type { GatewayCaller } from '../callers.js'
@@ -26,10 +26,14 @@ interface TagPath {
 export function publishRoutes(app: FastifyInstance, parts: GatewayParts): void {
   const write = async (request: FastifyRequest<PackagePath>, reply: FastifyReply) => {
     const { name, rev } = request.params
-    const [caller, ref, wanted] = [parts.callerOf(request), parseNpmName(name), readPackageBody(request.body)]
-    const [warning] = wanted.kind === 'publish' ? await warningsBeforePublish(caller.client, ref) : []
-    await changePackage(caller, ref, wanted, rev)
-    if (warning !== undefined) reply.header('npm-notice', warning)
+    const notices = await changePackage(
+      parts,
+      request,
+      parseNpmName(name),
+      readPackageBody(request.body),
+      rev,
+    )
+    if (notices.length > 0) reply.header('npm-notice', notices.join('; ').replace(/[^ -~]+/g, ' '))
     return reply.code(201).send({ ok: true })
   }
   app.put<PackagePath>('/:name', write)
@@ -65,29 +69,28 @@ export function publishRoutes(app: FastifyInstance, parts: GatewayParts): void {
   })
 }
 
-/** @param rev in the address of the request. Only then may versions go. */
+/**
+ * @param rev in the address of the request. Only then may versions go.
+ * @returns what npm should print
+ */
 async function changePackage(
-  caller: GatewayCaller,
+  parts: GatewayParts,
+  request: FastifyRequest,
   ref: PackageRef,
   wanted: PackageWrite,
   rev: string | undefined,
-): Promise<void> {
+): Promise<readonly string[]> {
+  const caller = parts.callerOf(request)
   switch (wanted.kind) {
-    case 'publish': {
-      const { version, archive, tag, manifest } = wanted
-      await publishArchive(caller, Buffer.from(archive, 'base64'), {
-        manager: 'npm',
-        npmManifest: manifest,
-        id: { ...ref, version },
-        tag: tag === undefined ? undefined : toTagName(tag),
-      })
-      return
-    }
+    case 'publish':
+      return publish(caller, ref, wanted)
     case 'versions':
-      if (rev === undefined) return deprecate(caller, ref, wanted.messages, wanted.rev)
-      return unpublishMissing(caller, ref, wanted.messages, rev)
+      if (rev === undefined) await deprecate(caller, ref, wanted.messages, wanted.rev)
+      else await unpublishMissing(caller, ref, wanted.messages, rev)
+      return []
     case 'owners':
-      return changeOwners(caller, ref, wanted.names, rev)
+      await changeOwners(parts, request, ref, wanted.names, rev)
+      return []
     case 'stars':
       throw notOffered(
         'this registry keeps no stars',
@@ -95,6 +98,33 @@ async function changePackage(
       )
     default:
       return assertNever(wanted, 'change of a package')
+  }
+}
+
+/** @returns warnings */
+async function publish(
+  caller: GatewayCaller,
+  ref: PackageRef,
+  { version, archive, tag, manifest, deprecated }: Extract<PackageWrite, { kind: 'publish' }>,
+): Promise<readonly string[]> {
+  const warnings = await warningsBeforePublish(caller.client, ref)
+  const { id } = await publishArchive(caller, Buffer.from(archive, 'base64'), {
+    manager: 'npm',
+    npmManifest: manifest,
+    id: { ...ref, version },
+    tag: tag === undefined ? undefined : toTagName(tag),
+  })
+  if (deprecated === undefined) return warnings
+  try {
+    await caller.client.deprecate(id, deprecated, caller.requiredSigner)
+    return warnings
+  } catch (error) {
+    if (!(error instanceof MarketplaceError)) throw error
+    const spec = `${npmNameOf(ref)}@${version}`
+    return [
+      ...warnings,
+      `${spec} is published, but not deprecated: ${error.message}; run npm deprecate ${spec} MESSAGE`,
+    ]
   }
 }
 
