@@ -162,7 +162,7 @@ export class MarketplaceClient extends ClusterAdministration implements AsyncDis
    * @throws VERIFICATION_FAILED, PURGED; INVALID_ARGUMENT if the person signed it before; and what `publish` throws
    */
   promote(request: PromotionRequest): Promise<Promotion> {
-    return promote(request, this.access, async (found, content) => {
+    return promote(request, this, async (found, content) => {
       const { tag, signer, onProgress } = request
       const signed = { ...found, requestId: newRequestId(this.#context.random) }
       const tagging = await this.#tagging({ metadata: found.metadata, tag, signers: [signer] }, signed)

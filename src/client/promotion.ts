@@ -1,5 +1,6 @@
 import { type ContentHash, type Digest, sha256Hash } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
+import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
 import { formatPackageId, type PackageId } from '../model/package-id.js'
 import type { SignedVersion } from '../model/signed-write.js'
@@ -13,8 +14,9 @@ import type { Content } from './publish-call.js'
 
 /** Which version to take over from another registry, and who signs it too. */
 export interface PromotionRequest {
-  /** A client of the registry that has the version. */
-  readonly from: Pick<MarketplaceClient, 'getVerified' | 'download'>
+  /** A client of the registry that has the version. Without `getPackage`, npm's fields that the archive lacks stay behind, such as `gitHead`. */
+  readonly from: Pick<MarketplaceClient, 'getVerified' | 'download'> &
+    Partial<Pick<MarketplaceClient, 'getPackage'>>
   readonly id: PackageId
   readonly signer: Signer
   /** Tag that stands for the version from now on. */
@@ -51,20 +53,20 @@ export type PublishFound = (
 ) => Promise<PublishReceipt>
 
 /**
- * Takes a version over from another registry: the same bytes and signatures, and one more.
- * @param access of the registry that it goes to
+ * Takes a version over from another registry: the same bytes and signatures, and one more. A deprecation comes along.
+ * @param to the registry that it goes to
  * @throws VERIFICATION_FAILED, PURGED; INVALID_ARGUMENT if the person signed it before, or if it is yanked there; what publishing throws
  */
 export async function promote(
   { from, id, signer, onFound }: PromotionRequest,
-  access: AccessCalls,
+  to: Pick<MarketplaceClient, 'access' | 'deprecate'>,
   publish: PublishFound,
 ): Promise<Promotion> {
   const found = await from.getVerified(id, { readme: true })
   const { version, publicKeys, readme = new Uint8Array(0) } = found
   const { metadata, signatures, content } = version
   if (version.yanked) throw yankedThere(found)
-  const known = await withAccounts(access, [...found.keyIds, signer.keyId])
+  const known = await withAccounts(to.access, [...found.keyIds, signer.keyId])
   const signers = known.slice(0, -1)
   const self = known.at(-1) as KnownSigner
   const before = signers.find((each) => isSamePerson(each, self))
@@ -78,12 +80,28 @@ export async function promote(
     signatures: [...signatures, signer.sign(publishForm(metadata, contentHash))],
     publicKeys: [...publicKeys, signer.publicKey],
     readme,
+    npmManifest: content && (await npmManifestOf(from, metadata.id)),
   }
   const receipt = await publish(
     signed,
     sha256 && contentHash && { sha256, sizeBytes, contentHash, read: () => from.download({ sha256 }) },
   )
+  if (version.deprecated !== undefined) await to.deprecate(metadata.id, version.deprecated, signer)
   return { ...receipt, signers: known }
+}
+
+/** Returns the fields of a version in npm's documents, unless they are too large to be stored. */
+async function npmManifestOf(from: PromotionRequest['from'], id: PackageId): Promise<string | undefined> {
+  const found = await from.getPackage?.(id, { npmManifests: true }).catch((error: unknown) => {
+    // Nodes of the first release do not have this call, and store no such fields.
+    if (error instanceof MarketplaceError && error.reason === 'UNSUPPORTED') return undefined
+    throw error
+  })
+  const { npmManifest } =
+    found?.versions.find(({ version }) => version.metadata.id.version === id.version) ?? {}
+  return npmManifest !== undefined && npmManifest.length <= LIMITS.npmManifestBytesMax
+    ? npmManifest
+    : undefined
 }
 
 function isSamePerson(one: KnownSigner, other: KnownSigner): boolean {

@@ -106,6 +106,25 @@ test('npm is told why a second person is needed', async () => {
   })
 })
 
+test('npm reads the same about a version after its promotion', async () => {
+  await using there = await startGateway(staging.endpoints, silentLogger)
+  await using here = await startGateway(production.endpoints, silentLogger)
+  const headers = { authorization: `Bearer ${formatToken(seeds.anna)}`, 'content-type': 'application/json' }
+  const { body } = await publishBody('@acme/lamp', '1.0.0')
+  const fields = { gitHead: 'c0ffee', _nodeVersion: '20.1.0' }
+  await fetch(`${there.publicUrl}/npm/@acme%2flamp`, {
+    method: 'PUT',
+    headers,
+    body: JSON.stringify({ ...body, versions: { '1.0.0': fields } }),
+  })
+  await using client = clientOf('anna', staging)
+  await client.deprecate(parsePackageId('acme/lamp@1.0.0'), 'too dim', signerOf('anna'))
+  const promote = ['promote', 'acme/lamp@1.0.0', '--from', staging.endpoints.join(',')]
+  expect(await cli('bob', production, ...promote)).toMatchObject({ code: 0 })
+  const answer = await fetch(`${here.publicUrl}/npm/@acme%2flamp/1.0.0`, { headers })
+  expect(await answer.json()).toMatchObject({ ...fields, deprecated: 'too dim' })
+})
+
 test('a promotion that was cut off works when it is repeated', async () => {
   await publish('acme/web@1.3.0', 'anna', staging)
   await using from = clientOf('bob', staging)
