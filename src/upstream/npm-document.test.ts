@@ -36,6 +36,13 @@ test('a version may be spelled otherwise than its key, but not be another one', 
   expect(offered.map((each) => each.version)).toEqual(['1.0.0-canary.8', '1.0.1-beta'])
 })
 
+test('a document may have another name if its versions have the right one', () => {
+  expect(read({ '1.0.0': version('1.0.0') }, { name: 'Web' }).offered).toHaveLength(1)
+  expect(() => read({ '1.0.0': version('1.0.0', { name: 'Web' }) }, { name: 'Web' })).toThrow(
+    'it is not the document of web',
+  )
+})
+
 test.each([
   [{ license: { type: 'MIT' } }, 'MIT'],
   [{ licenses: [{ type: 'MIT' }, 'ISC'] }, 'MIT OR ISC'],

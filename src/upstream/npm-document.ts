@@ -54,7 +54,7 @@ export function readNpmDocument(
   } catch {
     throw new Error(`it is not JSON, and begins with ${JSON.stringify(text.trim().slice(0, 40))}`)
   }
-  if (!isObject(given) || given.name !== name) throw new Error(`it is not the document of ${name}`)
+  if (!isObject(given)) throw new Error(`it is not the document of ${name}`)
   const manifests = isObject(given.versions) ? given.versions : {}
   const times = isObject(given.time) ? given.time : {}
   /** Also reads the older forms: an object, or a list of texts and objects. */
@@ -83,6 +83,8 @@ export function readNpmDocument(
       hash: String(dist.integrity ?? dist.shasum),
     })
   }
+  // Mirrors that ignore case may give a document the name of another package, such as `FileList` for `filelist`.
+  if (given.name !== name && offered.length === 0) throw new Error(`it is not the document of ${name}`)
   const document = { ...given, versions }
   // A copy: zlib returns a part of a larger buffer, and all of that would be sent and kept.
   return { document: new Uint8Array(zlib.gzipSync(JSON.stringify(document))), versions: offered }

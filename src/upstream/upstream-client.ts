@@ -1,4 +1,5 @@
 import type { Upstream } from '../access/upstream.js'
+import { withSchemeOf } from '../model/archive-url.js'
 import { MarketplaceError } from '../model/error.js'
 import type { Clock } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
@@ -168,7 +169,7 @@ export class UpstreamClient {
 
   /** Private addresses are allowed only at servers that an admin has named. A redirect never takes the token to another server. */
   async #follow(upstream: ReachedUpstream, request: UpstreamRequest): Promise<OutboundStream> {
-    const first = withSchemeOf(upstream, request.url)
+    const first = withSchemeOf(upstream.url, request.url)
     let url = first
     for (let redirects = 0; redirects <= UPSTREAM_LIMITS.redirectsMax; redirects++) {
       const isOwn = originOf(url) === originOf(upstream.url)
@@ -322,12 +323,6 @@ function failureOf(upstream: Upstream, cause: unknown, isOwn: boolean): unknown 
     help: 'if its archives are there, an admin can allow it: ggen-market upstream add … --archive-host ADDRESS',
     cause,
   })
-}
-
-/** A registry behind a proxy that encrypts often names its own archives with `http:`. */
-function withSchemeOf(upstream: Upstream, url: string): string {
-  const secure = url.replace(/^http:/, 'https:')
-  return originOf(secure) === originOf(upstream.url) ? secure : url
 }
 
 function originOf(url: string): string | undefined {

@@ -75,6 +75,15 @@ function scripted(...replies: Reply[]) {
   return { script, find }
 }
 
+test('an archive that a mirror names at the public registry comes from the mirror', async () => {
+  const dist = { tarball: 'https://registry.npmjs.org/x/-/x-1.0.0.tgz' }
+  const versions = { '1.0.0': { name: 'x', version: '1.0.0', dist } }
+  const { script, find } = scripted({ body: JSON.stringify({ name: 'x', versions }) })
+  const { document } = (await find()) as { document: Uint8Array }
+  const source = await new UpstreamDocuments(script).sourceOf(UPSTREAM, document, '1.0.0')
+  expect(source?.url).toBe(`${UPSTREAM.url}/x/-/x-1.0.0.tgz`)
+})
+
 test.each<Reply>(['reset', 'silence', { status: 429 }, { status: 500 }, { status: 401 }, { body: '<html>' }])(
   'after %o, the last whole document serves, until the upstream has a new one',
   async (failure) => {

@@ -1,3 +1,4 @@
+import { npmArchiveUrl } from '../model/archive-url.js'
 import type { Clock } from '../runtime/clock.js'
 import type { SideThread } from '../runtime/side-thread.js'
 import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
@@ -114,7 +115,10 @@ export class UpstreamDocuments {
     version: string,
   ): Promise<(Source & Pick<UpstreamRequest, 'needsToken'>) | undefined> {
     const { thread } = this.parts
-    if (upstream.protocol === 'npm') return thread.run('findNpmSource', document, version)
+    if (upstream.protocol === 'npm') {
+      const source = await thread.run('findNpmSource', document, version)
+      return source && { ...source, url: npmArchiveUrl(upstream.url, source.url) }
+    }
     const { template, isAuthRequired } = await this.#settingsOf(upstream)
     const source = await thread.run('findIndexSource', document, version, template)
     return source && { ...source, needsToken: isAuthRequired }
