@@ -143,6 +143,48 @@ test('a version that is here with other bytes stays as it is, and is reported', 
   }
 })
 
+test('a package whose name differs from one here only in case is refused, and changes nothing of that one', async () => {
+  const own = await serve('md5', ['1.0.0', '2.0.0'])
+  const other = await serve('MD5', ['2.0.0', '1.0.0'])
+  try {
+    await runCommand(['import', 'registry', own.url, 'md5'], { work })
+    const { json } = await runCommand(['import', 'registry', other.url, 'MD5'], { work })
+    const kept = await runCommand(['import', 'registry', own.url, 'md5', '--check'], { work })
+    expect(kept.json.differences).toEqual([])
+    const refusal = { message: expect.stringContaining('MD5 reads like md5') }
+    expect(json.refused).toMatchObject([refusal, refusal])
+  } finally {
+    own.server.close()
+    other.server.close()
+  }
+})
+
+test('`deprecated: true` moves, and the import names the evidence of trust that does not', async () => {
+  const fields: Readonly<Record<string, { readonly dist?: object; readonly [field: string]: unknown }>> = {
+    '1.0.0': { deprecated: true, _npmUser: { name: 'ada' } },
+    '1.1.0': { deprecated: false, dist: { attestations: { provenance: {} } } },
+    '1.2.0': { _npmUser: { name: 'ci', trustedPublisher: { id: 'github' } } },
+  }
+  const versions: Record<string, object> = {}
+  const archives = new Map<string, Uint8Array>()
+  const url = await serveHttp(({ url: path = '' }, answer) =>
+    answer.end(archives.get(path) ?? JSON.stringify({ versions, 'dist-tags': { latest: '1.2.0' } })),
+  )
+  for (const [version, more] of Object.entries(fields)) {
+    const archive = await archiveOf('package/package.json', JSON.stringify({ name: 'web', version }))
+    archives.set(`/${version}`, archive)
+    const shasum = createHash('sha1').update(archive).digest('hex')
+    versions[version] = { ...more, dist: { ...more.dist, shasum, tarball: `${url}/${version}` } }
+  }
+  const leftBehind = [{ package: 'web', what: 'trustEvidence', versions: ['1.1.0', '1.2.0'] }]
+  const args = ['import', 'registry', url, 'web']
+  expect((await runCommand([...args, '--check'], { work })).json.leftBehind).toEqual(leftBehind)
+  expect(await runCommand(args, { work })).toMatchObject({ code: 0, json: { published: 3, leftBehind } })
+  const deprecationOf = async (id: string) => (await runCommand(['info', id], { work })).json.deprecated
+  expect(await deprecationOf('web@1.0.0')).toBe('true')
+  expect(await deprecationOf('web@1.1.0')).toBeFalsy()
+})
+
 test('crates move from one registry to another, with yanks, times and owners', async () => {
   await using there = await TestCluster.start(1)
   await using here = await TestCluster.start(1)

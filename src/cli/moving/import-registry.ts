@@ -8,6 +8,7 @@ import { CONCURRENCY_DEFAULT, concurrencyOf } from '../packages/import.js'
 import { importedLines } from '../packages/imported-lines.js'
 import { startProgress } from '../progress.js'
 import { type Difference, differenceLines } from './difference.js'
+import { type LeftBehind, leftBehindLine } from './left-behind.js'
 import { Maintainers, readRenamed } from './maintainers.js'
 import { comparePackage, movePackage } from './move-package.js'
 import { Slots } from './slots.js'
@@ -98,8 +99,9 @@ async function importRegistry(
       const move = { ...parts, signer, maintainers, slots, onPublished }
       await forEach(context, 'importing', names, concurrency, (name) => movePackage(move, name))
     }
+    const onLeftBehind = (left: LeftBehind) => report.leftBehind.push(left)
     await forEach(context, 'comparing', names, concurrency, async (name) => {
-      report.add(await comparePackage(parts, name))
+      report.add(await comparePackage({ ...parts, onLeftBehind }, name))
     })
     return { index: client.written.index, owners: maintainers, hiding }
   })
@@ -109,7 +111,7 @@ async function importRegistry(
     message,
     help,
   }))
-  const { published, differences } = report
+  const { published, differences, leftBehind } = report
   const missingOwners = owners?.missing ?? []
   output.result(
     {
@@ -117,6 +119,7 @@ async function importRegistry(
       ...(options.check !== true && { published, newOwners: owners?.given ?? [], missingOwners, index }),
       refused,
       differences,
+      leftBehind,
       hides: hiding.map(({ name, upstream, isCached }) => ({ package: name, upstream, isCached })),
     },
     [
@@ -127,6 +130,7 @@ async function importRegistry(
         ),
       ),
       ...shortened(differenceLines(report.told)),
+      ...shortened(leftBehind.map(leftBehindLine)),
       ...missingOwners.map(
         ({ name, packages, command }) =>
           `${name} has no account here, and maintained ${packages.length === 1 ? packages[0] : `${packages.length} packages`}: ${command}`,
@@ -143,6 +147,7 @@ async function importRegistry(
 class Report {
   published = 0
   readonly differences: Difference[] = []
+  readonly leftBehind: LeftBehind[] = []
   readonly #refused = new Map<string, Refused>()
 
   /** A later comparison meets the same refusals again. */

@@ -1,8 +1,9 @@
 import type { PackageAnswer } from '../../client/marketplace-client.js'
+import { isSameCrate } from '../../gateway/cargo/crate-name.js'
 import { MarketplaceError } from '../../model/error.js'
 import { isAliased, toIndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
-import type { PackageRef } from '../../model/package-id.js'
+import { type PackageRef, packageKey } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseVersion } from '../../model/version.js'
 import type { OriginTime } from '../../trust/package-change.js'
@@ -10,6 +11,7 @@ import { asMarketplaceError } from '../output.js'
 import { isOutage } from '../packages/import.js'
 import { type Difference, differencesOf } from './difference.js'
 import { neededCratesOf, oldIndexesOf } from './inner-dependencies.js'
+import { type LeftBehind, leftBehindOf } from './left-behind.js'
 import type { Maintainers } from './maintainers.js'
 import { type Destination, moveVersion } from './move-version.js'
 import type { Slots } from './slots.js'
@@ -33,11 +35,11 @@ export interface Move extends Destination {
  * @throws if this registry fails. Everything else goes to `onRefused`
  */
 export async function movePackage(move: Move, name: string): Promise<void> {
-  const { client, source, slots } = move
+  const { source, slots } = move
   await attempt(move, { package: name }, async () => {
     const there = await source.read(name)
     const missing = new Set(
-      differencesOf(there, await findPackage(client, there.ref)).flatMap(({ what, there: version }) =>
+      differencesOf(there, await findPackage(move, there.ref)).flatMap(({ what, there: version }) =>
         what === 'version' && version !== undefined ? [version] : [],
       ),
     )
@@ -48,7 +50,7 @@ export async function movePackage(move: Move, name: string): Promise<void> {
       })
     const versions = there.versions.filter(({ version }) => missing.has(version))
     await Promise.all(versions.map((version) => slots.run(() => moveOne(version))))
-    const here = await findPackage(client, there.ref)
+    const here = await findPackage(move, there.ref)
     if (here === undefined) return
     await attempt(move, { package: name }, () => recordOldIndexes(move, there, here))
     await alignPackage(move, there, differencesOf(there, here))
@@ -130,28 +132,37 @@ export function portions(times: readonly OriginTime[]): OriginTime[][] {
 
 /** Compares a package in both registries. What cannot be read goes to `onRefused`. */
 export async function comparePackage(
-  parts: Pick<Move, 'client' | 'source' | 'onRefused'>,
+  parts: Pick<Move, 'client' | 'source' | 'onRefused'> & {
+    readonly onLeftBehind: (left: LeftBehind) => void
+  },
   name: string,
 ): Promise<readonly Difference[]> {
   const found: Difference[] = []
   await attempt(parts, { package: name }, async () => {
     const there = await parts.source.read(name)
     for (const refused of there.refused) parts.onRefused(refused)
-    const here = await findPackage(parts.client, there.ref)
+    for (const left of leftBehindOf(there)) parts.onLeftBehind(left)
+    const here = await findPackage(parts, there.ref)
     for (const each of differencesOf(there, here)) found.push(each)
     for (const needed of here === undefined ? [] : neededCratesOf(there, here))
-      if ((await findPackage(parts.client, parts.source.refOf(needed))) === undefined)
+      if ((await findPackage(parts, parts.source.refOf(needed))) === undefined)
         found.push({ package: name, what: 'dependency', there: needed })
   })
   return found
 }
 
+/** Spellings such as `MD5` and `md5` are one name here, but two packages in the source. One must not get the tags and owners of the other. */
 async function findPackage(
-  client: Destination['client'],
+  { client, source }: Pick<Move, 'client' | 'source'>,
   ref: PackageRef,
 ): Promise<PackageAnswer | undefined> {
   try {
-    return await client.getPackage(ref)
+    const found = await client.getPackage(ref)
+    const isSame =
+      source.manager === 'cargo'
+        ? isSameCrate(found.ref.name, ref.name)
+        : packageKey(found.ref) === packageKey(ref)
+    return isSame ? found : undefined
   } catch (error) {
     if (error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND') return undefined
     throw error

@@ -1,4 +1,6 @@
 import { asTable, asText, entryOf, type Table, tableOf, textOf } from '../../archive/plain-value.js'
+import { deprecationOf } from '../../gateway/npm/deprecation.js'
+import { npmArchiveUrl } from '../../model/archive-url.js'
 import { npmNameOf, type PackageRef, parsePackageRef } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseVersion } from '../../model/version.js'
@@ -51,6 +53,7 @@ export class NpmSource implements Source {
         message: `the document of ${name} has no versions`,
         help: 'check the name, and the address of the registry',
       })
+    const { base } = this.server
     const times = tableOf(document, 'time')
     const refused: Refused[] = []
     const refuse = (version: string, error: Refused['error']) =>
@@ -62,12 +65,16 @@ export class NpmSource implements Source {
         const dist = tableOf(each, 'dist')
         return {
           version: parseVersion(version),
-          archiveUrl: textOf(dist, 'tarball') ?? `${this.server.base}/${name}/-/${ref.name}-${version}.tgz`,
+          archiveUrl: npmArchiveUrl(
+            base,
+            textOf(dist, 'tarball') ?? `${base}/${name}/-/${ref.name}-${version}.tgz`,
+          ),
           hash: hashOf(dist),
           publishedAtMs: timeOf(entryOf(times, version)),
-          deprecated: textOf(each, 'deprecated') || undefined,
+          deprecated: deprecationOf(entryOf(each, 'deprecated')),
           yanked: false,
           npmManifest: JSON.stringify({ ...each, readme: undefined }),
+          hasTrustEvidence: hasTrustEvidence(each),
         }
       },
       refuse,
@@ -106,6 +113,15 @@ function namesIn(list: unknown): string[] {
   if (!Array.isArray(list))
     throw new SourceTrouble({ reason: 'UNREACHABLE', message: 'the answer is not a list', help: '' })
   return list.flatMap((each) => textOf(asTable(each), 'name') ?? [])
+}
+
+/** Whether a version has what the `trustPolicy` of pnpm looks for. */
+function hasTrustEvidence(version: Table | undefined): boolean {
+  const user = tableOf(version, '_npmUser')
+  const attestations = tableOf(tableOf(version, 'dist'), 'attestations')
+  return Boolean(
+    entryOf(attestations, 'provenance') || entryOf(user, 'trustedPublisher') || entryOf(user, 'approver'),
+  )
 }
 
 /** The strongest hash that npm would check as well. */

@@ -23,6 +23,8 @@ export interface SourceVersion {
   readonly yanked: boolean
   /** The version in the document of an npm registry, as JSON. */
   readonly npmManifest?: string | undefined
+  /** The source vouches for how it was published: with provenance, by a trusted publisher, or after an approval. */
+  readonly hasTrustEvidence?: boolean | undefined
   /** Of a crate: the dependencies that its index says are in the same registry, by their keys in the manifest. */
   readonly innerDependencies?: readonly string[] | undefined
 }
