@@ -6,6 +6,7 @@ import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
 import { type NodeId, toNodeId } from '../model/node-id.js'
+import type { NamespaceRule } from '../model/package-id.js'
 import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../model/quota-scope.js'
 import { quoted } from '../model/quoted.js'
 import { type AccessScope, formatAccessScope, parseAccessScope } from './access-scope.js'
@@ -223,8 +224,13 @@ export function accessArguments(change: AccessChange): SignedArguments {
  * @param unknown arguments that the cluster version does not have yet
  * @throws INVALID_ARGUMENT, INVALID_NAME, LIMIT_EXCEEDED. Apply stores these refusals with the request.
  */
-export function readAccessChange(action: string, given: unknown, unknown?: readonly string[]): AccessChange {
-  const fields = new JsonFields(given, 'arguments', unknown)
+export function readAccessChange(
+  action: string,
+  given: unknown,
+  unknown?: readonly string[],
+  rule?: NamespaceRule,
+): AccessChange {
+  const fields = new JsonFields(given, 'arguments', unknown, rule)
   const change = readFields(action, fields)
   fields.end()
   return change
@@ -232,7 +238,7 @@ export function readAccessChange(action: string, given: unknown, unknown?: reado
 
 function readFields(action: string, fields: JsonFields): AccessChange {
   const name = () => toAccountName(fields.text('name'), 'arguments.name')
-  const scope = () => parseAccessScope(fields.text('scope'), 'arguments.scope')
+  const scope = () => parseAccessScope(fields.text('scope'), 'arguments.scope', fields.namespaceRule)
   const publicKey = () => fields.bytes('publicKey', PUBLIC_KEY_BYTES)
   switch (action as AccessAction) {
     case 'claimRegistry':
@@ -303,7 +309,7 @@ function readFields(action: string, fields: JsonFields): AccessChange {
     case 'setQuota':
       return {
         action: 'setQuota',
-        namespace: parseQuotaScope(fields.text('namespace'), 'arguments.namespace'),
+        namespace: parseQuotaScope(fields.text('namespace'), 'arguments.namespace', fields.namespaceRule),
         quota: {
           bytesMax: fields.optionalCount('bytesMax'),
           versionsMax: fields.optionalCount('versionsMax'),

@@ -1,6 +1,7 @@
 import {
   foldName,
   type Namespace,
+  type NamespaceRule,
   type PackageName,
   packageKey,
   parsePackageRef,
@@ -24,10 +25,14 @@ export function formatAccessScope({ namespace, name }: AccessScope): string {
 }
 
 /** Reads what {@link formatAccessScope} writes. @throws INVALID_NAME */
-export function parseAccessScope(text: string, field = 'scope'): AccessScope {
+export function parseAccessScope(
+  text: string,
+  field = 'scope',
+  rule: NamespaceRule = toNamespace,
+): AccessScope {
   if (text === REGISTRY_TEXT) return WHOLE_REGISTRY
-  if (text.endsWith('/')) return { namespace: toNamespace(text.slice(0, -1), field) }
-  return parsePackageRef(text, field)
+  if (text.endsWith('/')) return { namespace: rule(text.slice(0, -1), field) }
+  return parsePackageRef(text, field, rule)
 }
 
 /** Whether one scope covers another one. Each covers itself. */

@@ -1,4 +1,5 @@
 import { MarketplaceError } from '../model/error.js'
+import type { NamespaceRule } from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'
 
 /** Latest time that RFC 3339 can express. */
@@ -14,12 +15,14 @@ export class JsonFields {
 
   /**
    * @param unknown optional texts that are refused as an earlier release refuses them
+   * @param namespaceRule for the fields that name a namespace. Default: that of this build
    * @throws INVALID_ARGUMENT
    */
   constructor(
     value: unknown,
     private readonly path: string,
     private readonly unknown: readonly string[] = [],
+    readonly namespaceRule?: NamespaceRule,
   ) {
     if (typeof value !== 'object' || value === null || Array.isArray(value))
       throw new MarketplaceError({

@@ -26,6 +26,6 @@ export function moveChangeArguments(change: MoveChange): Readonly<Record<string,
 /** @throws INVALID_ARGUMENT, INVALID_NAME */
 export function readMoveChange(action: MoveChange['action'], fields: JsonFields): MoveChange {
   return action === 'unhidePackage'
-    ? { action, ref: parsePackageRef(fields.text('package'), 'arguments.package') }
+    ? { action, ref: parsePackageRef(fields.text('package'), 'arguments.package', fields.namespaceRule) }
     : { action, url: toIndexAlias(fields.text('url'), 'arguments.url') }
 }

@@ -66,14 +66,20 @@ export function readPluginChange(action: PluginChange['action'], fields: JsonFie
   const digest = (name: string) => bytesToHex(fields.bytes(name, 32)) as Digest
   const namespaces = fields.optionalText('namespaces')?.split(',') ?? []
   return {
-    ...{ action, plugin, package: parsePackageId(fields.text('package'), 'arguments.package') },
+    ...{
+      action,
+      plugin,
+      package: parsePackageId(fields.text('package'), 'arguments.package', fields.namespaceRule),
+    },
     ...{ packageSha256: digest('packageSha256'), wasmSha256: digest('wasmSha256') },
     hooks: fields
       .text('hooks')
       .split(',')
       .map((text) => hookOf(text, fields)),
     settings: readSettings(fields),
-    namespaces: namespaces.map((text) => formatQuotaScope(parseQuotaScope(text, 'arguments.namespaces'))),
+    namespaces: namespaces.map((text) =>
+      formatQuotaScope(parseQuotaScope(text, 'arguments.namespaces', fields.namespaceRule)),
+    ),
     onFailure:
       fields.optionalText('onFailure') === undefined ? 'refuse' : fields.oneOf('onFailure', ['allow']),
   }

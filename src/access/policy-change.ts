@@ -36,7 +36,7 @@ export function policyChangeArguments(change: PolicyChange) {
 
 /** @throws INVALID_ARGUMENT, INVALID_NAME */
 export function readPolicyChange(fields: JsonFields): PolicyChange {
-  const namespace = parsePolicyScope(fields.text('namespace'), 'arguments.namespace')
+  const namespace = parsePolicyScope(fields.text('namespace'), 'arguments.namespace', fields.namespaceRule)
   const purgePrereleasesDays = fields.optionalCount('purgePrereleasesDays')
   const signersMin = fields.optionalCount('signersMin')
   const rules = readPublishRules(fields)

@@ -1,3 +1,4 @@
+import type { NamespaceRule } from '../model/package-id.js'
 import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../model/quota-scope.js'
 
 /** Stands for the whole registry. It is not a valid namespace itself. */
@@ -11,6 +12,6 @@ export function formatPolicyScope(scope: PolicyScope): string {
 }
 
 /** Reads `acme`, `/` for the packages without a namespace, or `*` for all. @throws INVALID_NAME */
-export function parsePolicyScope(text: string, field = 'namespace'): PolicyScope {
-  return text === EVERYWHERE ? EVERYWHERE : parseQuotaScope(text, field)
+export function parsePolicyScope(text: string, field = 'namespace', rule?: NamespaceRule): PolicyScope {
+  return text === EVERYWHERE ? EVERYWHERE : parseQuotaScope(text, field, rule)
 }

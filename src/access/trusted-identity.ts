@@ -57,7 +57,10 @@ export function readIdentity(fields: JsonFields): TrustedIdentity {
   const use = fields.oneOf('use', IDENTITY_USES)
   const issuer = readIssuerAddress(fields)
   const scopeText = fields.optionalText('scope')
-  const scope = scopeText === undefined ? WHOLE_REGISTRY : parseAccessScope(scopeText, 'arguments.scope')
+  const scope =
+    scopeText === undefined
+      ? WHOLE_REGISTRY
+      : parseAccessScope(scopeText, 'arguments.scope', fields.namespaceRule)
   if (use === 'person' && !isWholeRegistry(scope)) throw fields.refused('scope', 'is for builds only')
   const claims = readClaims(fields)
   if (use === 'person' && claims.sub === undefined)

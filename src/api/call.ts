@@ -18,6 +18,7 @@ import type { MetricsCollector } from '../runtime/metrics.js'
 import type { Tracer } from '../runtime/tracer.js'
 import { signedArguments } from '../wire/signed-arguments.js'
 import type { CallLimit } from './call-limit.js'
+import { readableBy } from './older-callers.js'
 import { decoded } from './request-decoding.js'
 import { type CallFailure, toCallFailure } from './status.js'
 import { StreamSender } from './stream-sender.js'
@@ -131,7 +132,7 @@ function pass<Result>(
   const answer = async () => {
     try {
       if (callers !== undefined) caller = await admittedCaller(callers, clock, method, call)
-      end(undefined, await work(streamOptions(call, caller, clock)))
+      end(undefined, readableBy(call.metadata, method, await work(streamOptions(call, caller, clock))))
       return undefined
     } catch (error) {
       const named = error instanceof OwnDiskFull && context.nodeId ? error.of(context.nodeId) : error
@@ -311,7 +312,7 @@ export function serverStream<Request, Response>(
         const messages = handle(decoded(call.request), { ...options }, () => sender.drained(), gone.signal)
         for await (const message of messages) {
           await options.caller?.confirm?.()
-          await sender.send(message)
+          await sender.send(readableBy(call.metadata, method, message))
         }
       })
     const work = (options: CallOptions) => whileAllowed(context.clock, method, options, run(options))
@@ -337,7 +338,7 @@ export function twoWayStream<Request, Response>(
         context.clock,
         method,
         options,
-        handle(call, (message) => sender.send(message), options),
+        handle(call, (message) => sender.send(readableBy(call.metadata, method, message)), options),
       )
     pass(context, method, call, work, endStream(call))
   }

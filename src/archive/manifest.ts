@@ -3,10 +3,10 @@ import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { Dependency, DependencyKind, PackageMetadata } from '../model/metadata.js'
-import { UNRESOLVABLE } from '../model/metadata-rules.js'
+import { mayDependOn, UNRESOLVABLE } from '../model/metadata-rules.js'
 import {
   CRATES_NAMESPACE,
-  foldName,
+  foldedKey,
   type PackageId,
   packageKey,
   parsePackageRef,
@@ -302,11 +302,12 @@ export function dependencyKey(dependency: Dependency): string {
 
 /**
  * Whether the registry accepts a dependency with this name. npm packages may depend on an older version of themselves,
- * and on names that are not valid here.
+ * and on names that are not valid here or that their metadata may not have.
  */
 function isPossible(name: string, self: PackageId): boolean {
   try {
-    return foldName(packageKey(parsePackageRef(name))) !== foldName(packageKey(self))
+    const ref = parsePackageRef(name)
+    return foldedKey(ref) !== foldedKey(self) && mayDependOn(self, ref)
   } catch (error) {
     if (error instanceof MarketplaceError) return false
     throw error

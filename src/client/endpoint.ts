@@ -7,7 +7,9 @@ import {
   type Interceptor,
 } from '@grpc/grpc-js'
 import { isLoopback, isSocketFile } from '../model/address.js'
+import { CLUSTER_VERSION } from '../model/command.js'
 import { MarketplaceError } from '../model/error.js'
+import { NAMES_HEADER } from '../model/names-header.js'
 import type { ClusterId } from '../model/node-id.js'
 import { createServiceClient, type ServiceClients, serviceDefinition, targetOf } from '../rpc/services.js'
 import type { Clock } from '../runtime/clock.js'
@@ -184,6 +186,10 @@ export class Endpoint {
       // Addresses other than loopback go through the proxy of the environment, unless no_proxy lists them.
       'grpc.enable_http_proxy': isSocketFile(this.address) || isLoopback(this.address) ? 0 : 1,
       interceptors,
+      callInvocationTransformer: (call) => {
+        call.metadata.set(NAMES_HEADER, String(CLUSTER_VERSION))
+        return call
+      },
     })
   }
 

@@ -14,21 +14,23 @@ const APART = '_'
  * everywhere, and they need not be recorded.
  */
 export class Layout {
-  readonly #namespaces: ReadonlyMap<string, string>
+  readonly #namespaces: ReadonlySet<string>
+  readonly #folded: ReadonlySet<string>
 
   constructor(
     private readonly packagesFolder: string,
     readonly packages: readonly PackageRef[],
   ) {
     const namespaces = packages.flatMap(({ namespace }) => (namespace === undefined ? [] : [namespace]))
+    this.#namespaces = new Set(namespaces)
     // Names are folded, because two spellings are one package, and one folder on some file systems.
-    this.#namespaces = new Map(namespaces.map((each) => [foldName(each), each]))
+    this.#folded = new Set(namespaces.map(foldName))
   }
 
   /** Returns the folder of a package of this installation. It is absolute if the packages folder is. */
   folderOf({ namespace, name }: PackageRef): string {
     if (namespace !== undefined) return join(this.packagesFolder, namespace, name)
-    const above = this.#namespaces.has(foldName(name)) ? [APART] : []
+    const above = this.#folded.has(foldName(name)) ? [APART] : []
     return join(this.packagesFolder, ...above, name)
   }
 
@@ -50,7 +52,7 @@ export class Layout {
       ...entriesOf(apart)
         .map((name) => join(apart, name))
         .filter((folder) => !own.has(folder)),
-      ...[...this.#namespaces.values()].map((each) => join(this.packagesFolder, each)).filter(isPackage),
+      ...[...this.#namespaces].map((each) => join(this.packagesFolder, each)).filter(isPackage),
     ]
   }
 }

@@ -1,4 +1,4 @@
-import { foldName, type PackageRef, packageKey } from '../model/package-id.js'
+import { foldedKey, type PackageRef } from '../model/package-id.js'
 import { parseRequirement, requirementMatches } from '../model/requirement.js'
 import { compareVersions } from '../model/version.js'
 import type { DirectRequirement, Lock, LockedPackage } from './lock-file.js'
@@ -87,5 +87,5 @@ export function onePerPackage(lock: Lock): Lock {
 }
 
 function keyOf(ref: PackageRef): string {
-  return foldName(packageKey(ref))
+  return foldedKey(ref)
 }

@@ -2,7 +2,7 @@ import type { MarketplaceClient, ResolutionAnswer } from '../client/marketplace-
 import { MarketplaceError } from '../model/error.js'
 import type { Dependency } from '../model/metadata.js'
 import {
-  foldName,
+  foldedKey,
   formatPackageId,
   type PackageId,
   type PackageRef,
@@ -70,7 +70,7 @@ export function chosenOf(packages: readonly ResolvedPackage[], ref: PackageRef):
 
 /** Returns a key that is equal for all spellings of one package. */
 export function foldKey(ref: PackageRef): string {
-  return foldName(packageKey(ref))
+  return foldedKey(ref)
 }
 
 function refuseUnmet(

@@ -6,7 +6,7 @@ import { verifyVersion } from '../client/verify-version.js'
 import type { ContentHash, Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
-import { foldName, formatPackageId, type PackageId, packageKey } from '../model/package-id.js'
+import { foldedKey, formatPackageId, type PackageId, packageKey } from '../model/package-id.js'
 import { versionIdentity } from '../model/version.js'
 import { OpensslVerifier } from '../trust/openssl-verifier.js'
 import { publishForm, signedFormSha256 } from '../trust/signed-form.js'
@@ -125,8 +125,5 @@ export async function stageVersion(
 }
 
 function isSameVersion(a: PackageId, b: PackageId): boolean {
-  return (
-    foldName(packageKey(a)) === foldName(packageKey(b)) &&
-    versionIdentity(a.version) === versionIdentity(b.version)
-  )
+  return foldedKey(a) === foldedKey(b) && versionIdentity(a.version) === versionIdentity(b.version)
 }

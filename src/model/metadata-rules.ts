@@ -3,7 +3,7 @@ import { MarketplaceError } from './error.js'
 import { LIMITS } from './limit.js'
 import type { Dependency, PackageMetadata } from './metadata.js'
 import { encodeMetadata } from './metadata-codec.js'
-import { foldName, formatPackageId, packageKey } from './package-id.js'
+import { foldName, formatPackageId, isNewNamespace, type PackageRef, packageKey } from './package-id.js'
 import { quoted } from './quoted.js'
 import { parseRequirement } from './requirement.js'
 
@@ -48,11 +48,26 @@ export function checkMetadata(metadata: PackageMetadata): void {
 /** Reused for every version, to measure its encoding. */
 const scratch = new Encoder(16_384)
 
+/**
+ * Whether the metadata of a package may list a dependency. Released clients read all packages whose namespace they accept, and throw on a
+ * dependency whose namespace they refuse. npm's documents list such a dependency all the same.
+ */
+export function mayDependOn(ref: PackageRef, dependency: PackageRef): boolean {
+  return isNewNamespace(ref.namespace) || !isNewNamespace(dependency.namespace)
+}
+
 function checkDependency(metadata: PackageMetadata, dependency: Dependency, field: string): void {
   checkText(dependency.originalRequirement, `${field}.original_requirement`)
   if (dependency.requirement !== UNRESOLVABLE || dependency.originalRequirement === undefined)
     parseRequirement(dependency.requirement, { field: `${field}.requirement` })
   const { id } = metadata
+  if (!mayDependOn(id, dependency))
+    throw new MarketplaceError({
+      reason: 'INVALID_NAME',
+      field,
+      message: `${packageKey(id)} cannot depend on ${packageKey(dependency)}: older clients refuse a namespace with . or _`,
+      help: `publish it in the namespace ${dependency.namespace} too, or as an npm package`,
+    })
   if (dependency.namespace !== id.namespace || foldName(dependency.name) !== foldName(id.name)) return
   throw new MarketplaceError({
     reason: 'SELF_DEPENDENCY',

@@ -3,7 +3,7 @@ import { LIMITS } from './limit.js'
 import { quoted } from './quoted.js'
 import { parseVersion, type Version } from './version.js'
 
-/** `[a-z0-9][a-z0-9-]{0,63}`. Made by {@link toNamespace} only. */
+/** 1–64 of `[a-z0-9._-]`, as the scopes of npm. The first character is not `.` or `-`. Made by {@link toNamespace} only. */
 export type Namespace = string & { readonly __brand: 'Namespace' }
 /**
  * 1–128 of `[A-Za-z0-9._+-]`. The first character is a letter, a digit or `-`, and inside a namespace also `_`: npm has such names. Made by
@@ -30,23 +30,49 @@ export interface PackageId extends PackageRef {
   readonly version: Version
 }
 
-const NAMESPACE = /^[a-z0-9][a-z0-9-]*$/
+/** `_` alone stands for no namespace in paths and folders. */
+const NAMESPACE = /^(?!_$)[a-z0-9_][a-z0-9._-]*$/
+/** Namespaces of cluster versions 1 to 3. */
+const FIRST_NAMESPACE = /^[a-z0-9][a-z0-9-]*$/
 /** Two hyphens at the start are refused: on every command line, such a name is an option (`--json`). */
 const NAME = /^(?!--)[A-Za-z0-9_-][A-Za-z0-9._+-]*$/
 /** Names of cluster versions 1 and 2. */
 const FIRST_NAME = /^[A-Za-z0-9][A-Za-z0-9._+-]*$/
 
+/** The first cluster version whose namespaces may have `.` and `_`. */
+export const NPM_SCOPES_CLUSTER_VERSION = 4
+
+/** Checks a namespace. @throws INVALID_NAME */
+export type NamespaceRule = (text: string, field?: string) => Namespace
+
 /** @throws INVALID_NAME. Apply stores this refusal with the request, so its texts never change. */
 export function toNamespace(text: string, field = 'namespace'): Namespace {
-  if (text.length > LIMITS.namespaceLengthMax || !NAMESPACE.test(text)) {
-    throw new MarketplaceError({
-      reason: 'INVALID_NAME',
-      field,
-      message: `namespace ${quoted(text)} is not valid`,
-      help: `use 1 to ${LIMITS.namespaceLengthMax} lower-case letters, digits and hyphens, starting with a letter or digit`,
-    })
-  }
-  return text as Namespace
+  return checkedNamespace(text, field, NAMESPACE, 'letters, digits and . _ -')
+}
+
+/** Does the same with the narrower rule of cluster versions 1 to 3. @throws INVALID_NAME */
+export function toFirstNamespace(text: string, field = 'namespace'): Namespace {
+  return checkedNamespace(text, field, FIRST_NAMESPACE, 'letters, digits and hyphens')
+}
+
+/** Returns the rule by which apply checks namespaces. */
+export function namespaceRuleOf(clusterVersion: number): NamespaceRule {
+  return clusterVersion < NPM_SCOPES_CLUSTER_VERSION ? toFirstNamespace : toNamespace
+}
+
+/** Whether a namespace has `.` or `_`, which programs of cluster version 3 refuse. */
+export function isNewNamespace(namespace: string | undefined): boolean {
+  return namespace !== undefined && /[._]/.test(namespace)
+}
+
+function checkedNamespace(text: string, field: string, rule: RegExp, allowed: string): Namespace {
+  if (text.length <= LIMITS.namespaceLengthMax && rule.test(text)) return text as Namespace
+  throw new MarketplaceError({
+    reason: 'INVALID_NAME',
+    field,
+    message: `namespace ${quoted(text)} is not valid`,
+    help: `use 1 to ${LIMITS.namespaceLengthMax} lower-case ${allowed}, starting with a letter or digit`,
+  })
 }
 
 /**
@@ -82,12 +108,12 @@ function checkedName(text: string, field: string, rule: RegExp): PackageName {
  * Reads `name`, `namespace/name` or npm's `@scope/name`.
  * @throws INVALID_NAME
  */
-export function parsePackageRef(text: string, field = 'name'): PackageRef {
+export function parsePackageRef(text: string, field = 'name', rule: NamespaceRule = toNamespace): PackageRef {
   const plain = text.startsWith('@') ? text.slice(1) : text
   const slash = plain.indexOf('/')
   if (slash < 0) return { name: toRefName(plain, undefined, field) }
   return {
-    namespace: toNamespace(plain.slice(0, slash), field),
+    namespace: rule(plain.slice(0, slash), field),
     name: toPackageName(plain.slice(slash + 1), field),
   }
 }
@@ -96,9 +122,9 @@ export function parsePackageRef(text: string, field = 'name'): PackageRef {
  * Reads `namespace/name@version`.
  * @throws INVALID_NAME, INVALID_VERSION
  */
-export function parsePackageId(text: string, field = 'id'): PackageId {
+export function parsePackageId(text: string, field = 'id', rule: NamespaceRule = toNamespace): PackageId {
   const { ref, rest } = splitAtVersion(text)
-  return { ...parsePackageRef(ref, field), version: parseVersion(rest ?? '', field) }
+  return { ...parsePackageRef(ref, field, rule), version: parseVersion(rest ?? '', field) }
 }
 
 /** Splits `name@rest` at the `@` before the version. An `@` at the start belongs to npm's scope. */
@@ -126,4 +152,9 @@ export function foldName(text: string): string {
   const lower = text.toLowerCase()
   // Every key of the state has a folded name, and few names have an underscore: the search costs a fifth of replacing.
   return lower.includes('_') ? lower.replaceAll('_', '-') : lower
+}
+
+/** Returns a text that is equal for all spellings of a package. Namespaces have one spelling: `a_b` and `a-b` are two. */
+export function foldedKey({ namespace, name }: PackageRef): string {
+  return namespace === undefined ? foldName(name) : `${namespace}/${foldName(name)}`
 }

@@ -1,4 +1,4 @@
-import { type Namespace, toNamespace } from './package-id.js'
+import { type Namespace, type NamespaceRule, toNamespace } from './package-id.js'
 
 /** The scope of a quota: a namespace. Undefined means all packages without a namespace together. */
 export type QuotaScope = Namespace | undefined
@@ -14,6 +14,10 @@ export function formatQuotaScope(scope: QuotaScope): string {
  * Reads `acme`, `acme/`, or `/` for the packages without a namespace.
  * @throws INVALID_NAME
  */
-export function parseQuotaScope(text: string, field = 'namespace'): QuotaScope {
-  return text === NO_NAMESPACE ? undefined : toNamespace(text.replace(/\/$/, ''), field)
+export function parseQuotaScope(
+  text: string,
+  field = 'namespace',
+  rule: NamespaceRule = toNamespace,
+): QuotaScope {
+  return text === NO_NAMESPACE ? undefined : rule(text.replace(/\/$/, ''), field)
 }

@@ -1,5 +1,5 @@
 import type { Dependency, DependencyKind } from '../model/metadata.js'
-import { foldName, type PackageRef, packageKey } from '../model/package-id.js'
+import { foldedKey, type PackageRef } from '../model/package-id.js'
 
 /** A package that others use together with a given one. */
 export interface Companion {
@@ -69,10 +69,6 @@ function surprise(share: number, usualShare: number): number {
 
 function byKey(dependencies: readonly Dependency[]): Map<string, Dependency> {
   return new Map(dependencies.map((each) => [foldedKey(each), each]))
-}
-
-function foldedKey(ref: PackageRef): string {
-  return foldName(packageKey(ref))
 }
 
 function isTool(kind: DependencyKind): boolean {

@@ -1,4 +1,4 @@
-import { foldName, type PackageRef, packageKey } from '../model/package-id.js'
+import { foldedKey, type PackageRef } from '../model/package-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { Clock } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
@@ -87,7 +87,7 @@ export class LookAlikes {
 
   #similarTo(ref: PackageRef): readonly Popular[] {
     if (this.#popular.length === 0) return []
-    const name = foldName(packageKey(ref))
+    const name = foldedKey(ref)
     const known = this.#answers.get(name)
     if (known !== undefined) return known
     const found = this.#popular.filter((each) => isNearMiss(ref, each.ref))

@@ -15,7 +15,8 @@ export function isNearMiss(a: PackageRef, b: PackageRef): boolean {
   const [name, other] = [foldName(a.name), foldName(b.name)]
   if (a.namespace === b.namespace) return a.namespace === undefined && isNearMissText(name, other)
   if (a.namespace === undefined || b.namespace === undefined) return false
-  return name === other && isNearMissText(a.namespace, b.namespace)
+  const [one, another] = [foldName(a.namespace), foldName(b.namespace)]
+  return name === other && (one === another || isNearMissText(one, another))
 }
 
 /** The same check for two texts. Both must be folded. */

@@ -1,5 +1,4 @@
-import type { PackageId, PackageRef } from '../model/package-id.js'
-import { foldName, packageKey } from '../model/package-id.js'
+import { foldedKey, type PackageId, type PackageRef } from '../model/package-id.js'
 import type { QuotaScope } from '../model/quota-scope.js'
 import { parseRequirement, requirementMatcher } from '../model/requirement.js'
 import type { Version } from '../model/version.js'
@@ -73,10 +72,10 @@ function requirementsOn(
   seen: Set<string>,
 ): readonly string[] {
   if (unpublished) return []
-  const wanted = foldName(packageKey(on))
+  const wanted = foldedKey(on)
   const dependencies = view.version({ ...ref, version })?.metadata.dependencies ?? []
   const found = dependencies.flatMap((each) =>
-    foldName(packageKey(each)) === wanted && !seen.has(each.requirement) ? [each.requirement] : [],
+    foldedKey(each) === wanted && !seen.has(each.requirement) ? [each.requirement] : [],
   )
   for (const requirement of found) seen.add(requirement)
   return found

@@ -1,5 +1,5 @@
 import type { OwnerScope } from '../model/owner-scope.js'
-import { type PackageId, toFirstPackageName, toNamespace, toRefName } from '../model/package-id.js'
+import { namespaceRuleOf, type PackageId, toFirstPackageName, toRefName } from '../model/package-id.js'
 import { parseVersion } from '../model/version.js'
 import type { ApplyContext } from './apply-context.js'
 import { type RefusedResult, refusalOf } from './command-result.js'
@@ -24,7 +24,7 @@ export function checkScopeNames(context: ApplyContext, scope: OwnerScope): Refus
 }
 
 function checkNames({ clusterVersion }: ApplyContext, { namespace, name }: OwnerScope, field: string): void {
-  if (namespace !== undefined) toNamespace(namespace, `${field}.namespace`)
+  if (namespace !== undefined) namespaceRuleOf(clusterVersion)(namespace, `${field}.namespace`)
   if (name === undefined) return
   if (clusterVersion < NPM_NAMES_CLUSTER_VERSION) toFirstPackageName(name, `${field}.name`)
   else toRefName(name, namespace, `${field}.name`)

@@ -1,6 +1,6 @@
 import type { PackageCommand, RegisterCommand, SignedStatement } from '../model/command.js'
 import { MarketplaceError } from '../model/error.js'
-import { foldName, formatPackageId, type PackageRef, packageKey } from '../model/package-id.js'
+import { foldedKey, formatPackageId, type PackageRef, packageKey } from '../model/package-id.js'
 import { LATEST_TAG } from '../model/tag-name.js'
 import { versionIdentity } from '../model/version.js'
 import type { PackageChange } from '../trust/package-change.js'
@@ -104,7 +104,7 @@ export function withPublishedTag(
   const { id } = metadata
   const isOfVersion =
     change.action === 'setTag' &&
-    foldName(packageKey(change.id)) === foldName(packageKey(id)) &&
+    foldedKey(change.id) === foldedKey(id) &&
     versionIdentity(change.id.version) === versionIdentity(id.version)
   const { keyId } = signerOf(statement)
   if (!isOfVersion || !verifiedKeys.some((key) => key.keyId === keyId))

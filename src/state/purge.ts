@@ -1,6 +1,6 @@
 import type { PurgeCommand } from '../model/command.js'
 import { decodePackageId } from '../model/metadata-codec.js'
-import { foldName, formatPackageId, type PackageId, packageKey } from '../model/package-id.js'
+import { foldedKey, formatPackageId, type PackageId } from '../model/package-id.js'
 import { isPrerelease, versionIdentity } from '../model/version.js'
 import { keepWrite } from './access/write-record.js'
 import type { ApplyContext } from './apply-context.js'
@@ -31,7 +31,7 @@ export function applyPurge(context: ApplyContext, { seenIndex, ids }: PurgeComma
   const { writer, index } = context
   if (index - seenIndex <= SEEN_ENTRIES_MAX) {
     const wanted = dependedOnSince(writer, seenIndex, index)
-    const purged = ids.filter((id) => !wanted.has(foldName(packageKey(id))) && purge(context, id))
+    const purged = ids.filter((id) => !wanted.has(foldedKey(id)) && purge(context, id))
     if (purged.length > 0)
       appendChanges(
         context,
@@ -92,7 +92,7 @@ function dependedOnSince(reader: StateReader, seenIndex: number, index: number):
   for (let at = seenIndex + 1; at < index; at++) {
     const id = readBody(reader, keys.recent(at), decodePackageId)
     const dependencies = (id && readVersion(reader, id))?.metadata.dependencies ?? []
-    for (const dependency of dependencies) found.add(foldName(packageKey(dependency)))
+    for (const dependency of dependencies) found.add(foldedKey(dependency))
   }
   return found
 }

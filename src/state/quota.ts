@@ -1,11 +1,10 @@
 import type { Decoder } from '../model/codec.js'
 import type { Quota, QuotaCommand } from '../model/command.js'
-import { MarketplaceError } from '../model/error.js'
 import { decodePackageId } from '../model/metadata-codec.js'
-import { type Namespace, toNamespace } from '../model/package-id.js'
+import { type Namespace, namespaceRuleOf } from '../model/package-id.js'
 import { formatQuotaScope, type QuotaScope } from '../model/quota-scope.js'
 import type { ApplyContext } from './apply-context.js'
-import { type CommandResult, type RefusedResult, refused } from './command-result.js'
+import { type CommandResult, type RefusedResult, refusalOf, refused } from './command-result.js'
 import { keys } from './key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from './stored-value.js'
 import { readVersion } from './versions.js'
@@ -91,9 +90,13 @@ export function countAll(writer: StateWriter, lastIndex: number): void {
 }
 
 /** Sets a quota that nobody signed. Once the registry has an admin, only an admin's signature sets one. */
-export function applyQuota({ writer, index, access }: ApplyContext, command: QuotaCommand): CommandResult {
+export function applyQuota(
+  { writer, index, access, clusterVersion }: ApplyContext,
+  command: QuotaCommand,
+): CommandResult {
   const { namespace, quota } = command
-  const refusal = namespace === undefined ? undefined : checkNamespace(namespace)
+  const refusal =
+    namespace === undefined ? undefined : refusalOf(() => namespaceRuleOf(clusterVersion)(namespace))
   if (refusal !== undefined) return refusal
   if (access !== undefined) return unsigned(access.admins)
   return { type: 'quotaSet', changed: writeQuota(writer, namespace, quota), index }
@@ -118,17 +121,6 @@ function unsigned(admins: readonly string[]): RefusedResult {
     help: `ask an admin: ${admins.join(', ')}`,
     details: { role: 'admin', admins: admins.join(',') },
   })
-}
-
-function checkNamespace(namespace: Namespace): RefusedResult | undefined {
-  try {
-    toNamespace(namespace)
-    return undefined
-  } catch (error) {
-    if (!(error instanceof MarketplaceError)) throw error
-    const { reason, message, help } = error
-    return refused({ reason, message, help, field: 'namespace' })
-  }
 }
 
 function exceeded(

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { change, ownerChange, quota, raise, register, sha256 } from '../../test/state/history.js'
 import { Replica } from '../../test/state/replica.js'
-import { CLUSTER_VERSION, type Command } from '../model/command.js'
+import type { Command } from '../model/command.js'
 import type { Namespace, PackageId, PackageName } from '../model/package-id.js'
 import type { Version } from '../model/version.js'
 
@@ -67,7 +67,7 @@ const REFUSALS: readonly (readonly [Command, field: string, message: string, hel
 
 it.each(REFUSALS)('the stored refusal never changes (%#)', async (command, field, message, help) => {
   const replica = await Replica.open()
-  await replica.apply(raise(CLUSTER_VERSION))
+  await replica.apply(raise(3))
   const reason = field === 'id.version' ? 'INVALID_VERSION' : 'INVALID_NAME'
   expect(await replica.apply(command)).toEqual({
     type: 'refused',

@@ -7,7 +7,7 @@ import type { ManifestFacts } from '../model/manifest-facts.js'
 import type { Dependency, KeyId, PackageVersion } from '../model/metadata.js'
 import { decodePackageId } from '../model/metadata-codec.js'
 import type { NpmSignature } from '../model/npm-signature.js'
-import { foldName, type Namespace, type PackageId, type PackageRef, packageKey } from '../model/package-id.js'
+import { foldedKey, type Namespace, type PackageId, type PackageRef } from '../model/package-id.js'
 import type { QuotaScope } from '../model/quota-scope.js'
 import type { Version } from '../model/version.js'
 import type { Configuration } from '../raft/configuration.js'
@@ -357,10 +357,10 @@ export class StateView implements AsyncDisposable {
     const range = ranges.dependents(on)
     const from = options.after === undefined ? range.from : successor(keys.dependent(on, options.after))
     const found = await this.#named({ ...range, from, limit: options.limit })
-    const wanted = foldName(packageKey(on))
+    const wanted = foldedKey(on)
     return found.map((record) => {
       const dependencies = this.#latestDependencies(record)
-      const latestDepends = dependencies.some((each) => foldName(packageKey(each)) === wanted)
+      const latestDepends = dependencies.some((each) => foldedKey(each) === wanted)
       return { record, dependencies, latestDepends }
     })
   }

@@ -3,7 +3,13 @@ import { assertNever } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import { type IndexAlias, toIndexAlias } from '../model/index-alias.js'
 import { LIMITS } from '../model/limit.js'
-import { type PackageId, type PackageRef, packageKey, parsePackageRef } from '../model/package-id.js'
+import {
+  type NamespaceRule,
+  type PackageId,
+  type PackageRef,
+  packageKey,
+  parsePackageRef,
+} from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'
 import { type TagName, toTagName } from '../model/tag-name.js'
 import { parseVersion, type Version } from '../model/version.js'
@@ -82,15 +88,20 @@ export function packageChangeArguments(change: PackageChange): Json {
  * @param knowsAliases false below cluster version 4
  * @throws INVALID_ARGUMENT, INVALID_NAME, INVALID_VERSION. Apply stores these refusals with the request.
  */
-export function readPackageChange(action: string, given: unknown, knowsAliases = true): PackageChange {
-  const fields = new JsonFields(given, 'arguments')
+export function readPackageChange(
+  action: string,
+  given: unknown,
+  knowsAliases = true,
+  rule?: NamespaceRule,
+): PackageChange {
+  const fields = new JsonFields(given, 'arguments', [], rule)
   const change = readFields(action, fields, knowsAliases)
   fields.end()
   return change
 }
 
 function readFields(action: string, fields: JsonFields, knowsAliases: boolean): PackageChange {
-  const ref = () => parsePackageRef(fields.text('package'), 'arguments.package')
+  const ref = () => parsePackageRef(fields.text('package'), 'arguments.package', fields.namespaceRule)
   const tag = () => toTagName(fields.text('tag'), 'arguments.tag')
   const id = () => ({ ...ref(), version: parseVersion(fields.text('version'), 'arguments.version') })
   const expectedIndex = fields.optionalCount('expectedIndex')

@@ -108,6 +108,32 @@ test('npm publishes though the first answer is lost, and `ggen-market add` verif
   expect(added).toMatchObject({ code: 0 })
 })
 
+test('scopes may have . and _, and two that differ only in _ and - stay apart', async () => {
+  const needs = { dependencies: { '@my_co/lib': '^1' } }
+  const packages = { '@my_co/lib': {}, '@my-co/lib': {}, '@my.co/top': needs, '@acme/user': needs }
+  for (const [name, more] of Object.entries(packages)) {
+    await put({
+      [`${name}/package.json`]: { name, version: '1.0.0', ...more },
+      [`${name}/name`]: name,
+    })
+    expect(await npm(name, gateway.publicUrl, 'publish')).toMatchObject({ code: 0 })
+  }
+  await put({ 'scoped/package.json': {} })
+  expect(await npm('scoped', gateway.publicUrl, 'install', '@acme/user', '@my-co/lib')).toMatchObject({
+    code: 0,
+  })
+  const place = { endpoints: cluster.endpoints, work, workFolder: join(work, 'scoped') }
+  expect(await runCommand(['add', '@my.co/top', '@my-co/lib'], place)).toMatchObject({ code: 0 })
+  for (const name of ['my_co/lib', 'my-co/lib'])
+    for (const folder of ['node_modules/@', '.ggen/packages/'])
+      expect(await readFile(join(work, `scoped/${folder}${name}/name`), 'utf8')).toBe(`@${name}`)
+  const found = await eventually('the search has it', async () => {
+    const { json } = await runCommand(['search', 'lib', '--namespace', '@my_co'], place)
+    return JSON.stringify(json).includes('"my_co"') ? JSON.stringify(json) : undefined
+  })
+  expect(found).not.toContain('"my-co"')
+})
+
 test('npm installs what `ggen-market publish` published from a package.json, with what it needs', async () => {
   await put({
     'harbour/package.json': {

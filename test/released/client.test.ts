@@ -10,7 +10,13 @@ import type * as library from '../../src/index.js'
 import { CLUSTER_VERSION } from '../../src/model/command.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import * as limits from '../../src/model/limit.js'
-import { formatPackageId, parsePackageId, parsePackageRef, toNamespace } from '../../src/model/package-id.js'
+import {
+  formatPackageId,
+  parsePackageId,
+  parsePackageRef,
+  toFirstNamespace,
+  toNamespace,
+} from '../../src/model/package-id.js'
 import { toTagName } from '../../src/model/tag-name.js'
 import type { WatchedKind } from '../../src/model/watched-change.js'
 import { StateMachine } from '../../src/state/state-machine.js'
@@ -72,10 +78,10 @@ async function folderWith(name: string, files: Readonly<Record<string, string>>)
   return folder
 }
 
-/** What the released client sees with Watch, from the beginning up to a log index. */
-async function watched(index: number) {
+/** What a client sees with Watch, from the beginning up to a log index. */
+async function watched(index: number, client = old) {
   const changes = []
-  for await (const event of old.watch({ from: 'beginning', progressMs: 1_000 })) {
+  for await (const event of client.watch({ from: 'beginning', progressMs: 1_000 })) {
     if (event.type === 'changes') changes.push(...event.changes)
     if (event.index >= index) break
   }
@@ -93,28 +99,51 @@ test('it publishes, finds, verifies and downloads, and gets the reason of a refu
 })
 
 test('names that it would refuse never reach its listings, searches, Watch and ListChanges', async () => {
+  const dependencies = [{ ...parsePackageRef('plain/base'), requirement: '*', kind: 'normal' as const }]
+  const register = async (id: string) =>
+    present.register({
+      metadata: { ...(await packageFixture(id)).metadata, dependencies },
+      signers: [signer],
+    })
+  await publish(present, 'plain/base@1.0.0')
+  const namespaces = ['dot.ted', 'under_score', '_first'].map((each) => toNamespace(each))
+  for (const namespace of namespaces) {
+    await register(`${namespace}/names@1.0.0`)
+    await present.addOwner({ namespace }, newSigner().publicKey, signer)
+  }
   // Whichever of these this build accepts.
-  for (const id of [
-    'dot.ted/names@1.0.0',
-    'under_score/names@1.0.0',
-    '_first/names@1.0.0',
-    'plain/names@1.0',
-    'plain/names@1!2.0.post1',
-    'plain/deep/names@1.0.0',
-  ])
+  for (const id of ['plain/names@1.0', 'plain/names@1!2.0.post1', 'plain/deep/names@1.0.0'])
     await publish(present, id).catch((error: unknown) => expect(error).toBeInstanceOf(MarketplaceError))
-  const { index } = await publish(present, 'plain/names@1.0.0')
+  const { index } = await register('plain/names@1.0.0')
+  const listings = async (client: MarketplaceClient) => [
+    await client.registry.listPackages(),
+    await client.registry.listRecent(),
+    await client.registry.listDependents(parsePackageRef('plain/base')),
+    await client.search({ query: 'names', minIndex: index }),
+    await client.registry.listChanges(0),
+    await watched(index, client),
+  ]
   const answers = [
-    await old.registry.listPackages(),
-    await old.registry.listRecent(),
+    ...(await listings(old)),
     await old.listVersions(parsePackageRef('plain/names')),
-    await old.search({ query: 'names', minIndex: index }),
     await old.suggest('names', { minIndex: index }),
-    await old.registry.listChanges(index - 1),
-    await watched(index),
     await oldCommand('search', 'names'),
   ]
   for (const answer of answers) expect(JSON.stringify(answer)).toContain('"plain"')
+  for (const answer of await listings(present))
+    for (const namespace of namespaces) expect(JSON.stringify(answer)).toContain(`"${namespace}"`)
+})
+
+test('a package that it can read has no dependency whose name it refuses', async () => {
+  const { metadata } = await packageFixture('plain/user@1.0.0')
+  const dependencies = [{ ...parsePackageRef('dot.ted/names'), requirement: '*', kind: 'normal' as const }]
+  await expect(
+    present.register({ metadata: { ...metadata, dependencies }, signers: [signer] }),
+  ).rejects.toMatchObject({ reason: 'INVALID_NAME' })
+  const folder = await folderWith('user', {
+    'package.json': '{"name":"@other/user","version":"1.0.0","devDependencies":{"@dot.ted/names":"*"}}',
+  })
+  expect(await oldCommand('publish', folder)).toMatchObject({ created: true })
 })
 
 test('Watch shows it every kind of change as one that it knows', async () => {
@@ -207,7 +236,9 @@ test('nodes take no package that is too large for it to download', () => {
 test('a signed scope means to this build what it means to the release', () => {
   const meaning = ({ parseAccessScope, coversScope }: typeof scopes, outer: string, inner: string) => {
     try {
-      const [one, other] = [parseAccessScope(outer), parseAccessScope(inner)]
+      const [one, other] = [outer, inner].map((text) =>
+        parseAccessScope(text, 'scope', toFirstNamespace),
+      ) as [scopes.AccessScope, scopes.AccessScope]
       return { one, other, covers: coversScope(one, other) }
     } catch (error) {
       // Apply stores and hashes this text.
@@ -237,6 +268,8 @@ test('a signed scope means to this build what it means to the release', () => {
     fc.property(texts, texts, (outer, inner) => {
       for (const other of [outer, inner, 'acme/web'])
         expect(meaning(scopes, outer, other)).toEqual(meaning(before, outer, other))
+      const accepted = meaning(before, outer, outer)
+      if (typeof accepted !== 'string') expect(scopes.parseAccessScope(outer)).toEqual(accepted.one)
     }),
     { numRuns: 3_000, seed: 1 },
   )
@@ -282,6 +315,12 @@ test('its command line claims a registry, makes it private, and manages it', asy
     await folderWith('private', { 'package.toml': '[package]\nname = "inner/kit"\nversion = "1.0.0"\n' }),
   )
   expect((await oldCommand('add', 'inner/kit')).installed).toMatchObject([{ allowedBy: [{ name: 'ada' }] }])
+  for (const args of [
+    ['access', 'grant', 'ada', 'publisher', '@dot.ted'],
+    ['cluster', 'quota', '@dot.ted', '--versions', '5'],
+    ['policy', 'set', '@dot.ted', '--purge-prereleases', '90d'],
+  ])
+    await done(runCommand(args, place()))
   await oldCommand('token', 'create', 'ci')
   expect(await oldCommand('whoami')).toMatchObject({ account: 'ada' })
   await oldCommand('yank', 'inner/kit@1.0.0')
@@ -289,6 +328,8 @@ test('its command line claims a registry, makes it private, and manages it', asy
     ['access', 'list'],
     ['access', 'log'],
     ['cluster', 'status'],
+    ['cluster', 'quota'],
+    ['policy', 'list'],
     ['log', 'verify'],
   ])
     await oldCommand(...args)

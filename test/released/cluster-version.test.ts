@@ -2,14 +2,19 @@
 // accept the same commands and write the same bytes. If a test here fails, make the change depend on cluster version 4.
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import type { AccessChange } from '../../src/access/access-change.js'
+import { toAccountName } from '../../src/access/account-name.js'
 import { bytesToHex } from '../../src/model/codec.js'
 import { CLUSTER_VERSION } from '../../src/model/command.js'
 import * as codec from '../../src/model/command-codec.js'
+import { toNamespace } from '../../src/model/package-id.js'
 import type { Entry } from '../../src/raft/entry.js'
 import * as machines from '../../src/state/state-machine.js'
-import { raise } from '../state/history.js'
+import { access, changes, realKey } from '../state/access.js'
+import { Log, raise, register, requestId } from '../state/history.js'
 import { MemoryKeyValueStore } from '../state/memory-key-value-store.js'
 import { newestHistory } from '../state/newest-history.js'
+import { packageChange, setTag } from '../state/package-change.js'
 import { histories } from '../state/random-history.js'
 import { released } from './released-build.js'
 
@@ -55,6 +60,32 @@ test('a log with every kind of command gives the keys and values that the releas
   const present = await written(machines, entries)
   expect(present.version).toBe(RELEASED_VERSION)
   expect(present).toEqual(await written(releasedMachines, entries))
+})
+
+test('namespaces with . or _ are refused as the release refuses them, and accepted at version 4', async () => {
+  const namespace = toNamespace('a_b.c')
+  const signed = [
+    { action: 'grantRole', name: toAccountName('anna'), role: 'owner', scope: { namespace } },
+    { action: 'setQuota', namespace, quota: { versionsMax: 9 } },
+    { action: 'setPolicy', namespace, signersMin: 2 },
+  ] as AccessChange[]
+  const logAt = (version: number) => {
+    const log = new Log().configuration().command(raise(version))
+    log.command({ type: 'setQuota', requestId: requestId(1), namespace, quota: { versionsMax: 5 } })
+    log.command(access(changes.claim('anna'), 'anna', { request: 2 }))
+    log.command(register('a_b.c/web@1.0.0', { request: 3, verifiedKeys: [realKey('anna')] }))
+    log.command(packageChange(setTag('next', 'a_b.c/web@1.0.0'), 'anna', { request: 4 }))
+    for (const [at, change] of signed.entries()) log.command(access(change, 'anna', { request: 5 + at }))
+    return log.entries
+  }
+  const refusals = async (version: number) =>
+    (await machines.StateMachine.open(new MemoryKeyValueStore()))
+      .apply(logAt(version))
+      .results.flatMap(({ result }) => (result?.type === 'refused' ? [result.reason] : []))
+  expect(await refusals(RELEASED_VERSION)).toEqual(Array(6).fill('INVALID_NAME'))
+  expect(await refusals(CLUSTER_VERSION)).toEqual([])
+  const entries = logAt(RELEASED_VERSION)
+  expect(await written(machines, entries)).toEqual(await written(releasedMachines, entries))
 })
 
 test('random logs, with their refusals, give the keys and values that the release writes', async () => {

@@ -372,9 +372,10 @@ impl Package {
     }
 }
 
-/// Lower case, `_` read as `-`: how the registry tells names apart.
-fn fold(name: &str) -> String {
-    name.chars().map(|each| if each == '_' { '-' } else { each.to_ascii_lowercase() }).collect()
+/// Lower case, and `_` read as `-` except in the namespace: how the registry tells packages apart.
+fn fold(key: &str) -> String {
+    let (namespace, name) = key.split_at(key.find('/').unwrap_or(0));
+    (namespace.to_owned() + &name.replace('_', "-")).to_ascii_lowercase()
 }
 
 fn too_much(what: &str, max: usize) -> SolveError {

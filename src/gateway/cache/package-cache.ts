@@ -1,6 +1,6 @@
 import type { PackageAnswer } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
-import { foldName, type PackageRef, packageKey } from '../../model/package-id.js'
+import { foldedKey, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { WatchedChange } from '../../model/watched-change.js'
 import type { GatewayCaller } from '../callers.js'
 import type { Document } from '../document.js'
@@ -161,7 +161,7 @@ export class PackageCache {
 }
 
 function keyOf(ref: PackageRef): string {
-  return foldName(packageKey(ref))
+  return foldedKey(ref)
 }
 
 /** Returns undefined for a change of a whole namespace. */

@@ -1,6 +1,7 @@
 import { type AccessChange, readAccessChange, unknownAction } from '../../access/access-change.js'
 import { JsonFields } from '../../access/json-fields.js'
 import { isMoveChange } from '../../access/move-change.js'
+import { namespaceRuleOf } from '../../model/package-id.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
 import { MOVES_CLUSTER_VERSION } from '../upstream/moved-packages.js'
 import { UPSTREAM_HOSTS_CLUSTER_VERSION } from '../upstream/upstream-settings.js'
@@ -13,7 +14,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
   const unknown = clusterVersion < UPSTREAM_HOSTS_CLUSTER_VERSION ? ['archiveOrigins'] : []
   return (action, given) => {
     if (clusterVersion >= MOVES_CLUSTER_VERSION || !isMoveChange({ action }))
-      return readAccessChange(action, given, unknown)
+      return readAccessChange(action, given, unknown, namespaceRuleOf(clusterVersion))
     // Arguments that are no object are refused first.
     new JsonFields(given, 'arguments')
     throw unknownAction(action)
@@ -21,5 +22,6 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
 }
 
 export function packageReader(clusterVersion: number): ReadChange<PackageChange> {
-  return (action, given) => readPackageChange(action, given, clusterVersion >= MOVES_CLUSTER_VERSION)
+  return (action, given) =>
+    readPackageChange(action, given, clusterVersion >= MOVES_CLUSTER_VERSION, namespaceRuleOf(clusterVersion))
 }

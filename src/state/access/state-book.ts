@@ -12,7 +12,7 @@ import {
   TOKEN_ROLES,
   type TokenRole,
 } from '../../access/access-change.js'
-import { formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
+import { type AccessScope, formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
 import type { AccountName } from '../../access/account-name.js'
 import { ACCESS_MODES } from '../../access/mode.js'
 import { ROLES, type Role } from '../../access/role.js'
@@ -22,7 +22,7 @@ import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { OwnerScope } from '../../model/owner-scope.js'
-import { foldName } from '../../model/package-id.js'
+import { foldedKey, type PackageRef } from '../../model/package-id.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
@@ -121,12 +121,18 @@ export class StateLedger extends StateBook implements AccessLedger {
   }
 }
 
+function foldedScope(scope: AccessScope): string {
+  return scope.name === undefined
+    ? formatAccessScope(scope)
+    : foldedKey({ ...scope, name: scope.name } as PackageRef)
+}
+
 /** The entries that find an account by the scopes of its roles, and by its identities. */
 function findingKeys(account: Account | undefined): Uint8Array[] {
   if (account === undefined) return []
   const { name, roles, identities = [] } = account
   return [
-    ...roles.map(({ scope }) => keys.scopeAccount(foldName(formatAccessScope(scope)), name)),
+    ...roles.map(({ scope }) => keys.scopeAccount(foldedScope(scope), name)),
     ...identities.map((identity) =>
       keys.identityAccount(identity.issuer, leadingClaim(identity).join('='), name),
     ),
