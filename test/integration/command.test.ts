@@ -297,9 +297,13 @@ describe('a cluster of one', () => {
 
     const third = await freePorts(1).then(([port]) => `127.0.0.1:${port}`)
     expect((await gm(`cluster add node-3=${third}`)).code).toBe(0)
-    const behind = await gm('cluster promote node-3 --timeout 3')
-    expect(behind).toMatchObject({ code: 5, json: { error: { reason: 'NOT_CAUGHT_UP' } } })
-    expect(behind.err).toContain(`waiting for node-3: it does not answer at ${third}, its peer address`)
+    // If the node's answer misses the deadline, the command rightly says that the outcome is unknown, and to run it again.
+    await eventually('promote says why it waited in vain', async () => {
+      const { code, json, err } = await gm('cluster promote node-3 --timeout 3')
+      expect(code).toBe(5)
+      const hasWaited = err.includes(`waiting for node-3: it does not answer at ${third}, its peer address`)
+      return (hasWaited && json.error.reason === 'NOT_CAUGHT_UP') || undefined
+    })
     const { client, peer } = await joining('node-3', first, '--advertise-client', 'three.example:7401')
     expect(await gm(`cluster add node-3=${peer} --move`)).toMatchObject({ code: 0, json: { changed: true } })
     expect(await gm('cluster promote node-3')).toMatchObject({ code: 0, json: { changed: true } })
