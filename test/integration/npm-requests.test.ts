@@ -158,6 +158,11 @@ test('names are served as npm spells them, and names that npm does not have are 
       expect((await send(`/${path}`)).json).toMatchObject({ name })
   }
   expect((await publish('jsonstream', '1.0.0')).status).toBe(409)
+  for (const other of ['jsonstream', 'JsonStream', '@acme%2f-private'])
+    expect(await send(`/${other}`)).toMatchObject({
+      status: 404,
+      json: { error: expect.stringMatching(/but (JSONStream|@acme\/_private)/) },
+    })
   for (const path of ['.hidden', '_x', '@acme', 'a%2fb', '@a%2fb%2fc', '@a%252fb', '%zz', '@A%2fb'])
     expect([path, await send(`/${path}`)]).toMatchObject([
       path,

@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify'
 import { isUpstreamPackageName } from '../../access/upstream-names.js'
 import type { PackageAnswer } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
-import { npmNameOf, type PackageRef } from '../../model/package-id.js'
+import { foldName, npmNameOf, type PackageRef } from '../../model/package-id.js'
 import { type Found, PackageAbsent } from '../cache/package-cache.js'
 import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, sendDocument, textOf } from '../document.js'
@@ -129,16 +129,28 @@ export async function findDocument(
   caller: GatewayCaller,
   short: boolean,
 ): Promise<Found<Document>> {
-  return parts.packages.findDocument(short ? 'npm short' : 'npm full', ref, caller, async (found) => {
-    const readme = short ? undefined : await readmeOf(found, caller)
-    const document = packumentOf(found, { registryUrl: parts.url('/npm'), short, readme })
-    if (document === undefined)
-      throw notFound(
-        `${npmNameOf(ref)} has no version that npm can install`,
-        'its versions are yanked, or were published without a package.json',
-      )
-    return makeDocument(typeOf(short), JSON.stringify(document))
-  })
+  // The cache finds a package by any spelling, but for npm `MD5` and `md5` are two packages.
+  const spelling = ref.name === foldName(ref.name) ? '' : ` ${ref.name}`
+  return parts.packages.findDocument(
+    `npm ${short ? 'short' : 'full'}${spelling}`,
+    ref,
+    caller,
+    async (found) => {
+      if (found.ref.name !== ref.name)
+        throw notFound(
+          `there is no package ${npmNameOf(ref)}, but ${npmNameOf(found.ref)}`,
+          'check the spelling',
+        )
+      const readme = short ? undefined : await readmeOf(found, caller)
+      const document = packumentOf(found, { registryUrl: parts.url('/npm'), short, readme })
+      if (document === undefined)
+        throw notFound(
+          `${npmNameOf(ref)} has no version that npm can install`,
+          'its versions are yanked, or were published without a package.json',
+        )
+      return makeDocument(typeOf(short), JSON.stringify(document))
+    },
+  )
 }
 
 async function readmeOf(
