@@ -17,7 +17,7 @@ import {
   USER_AGENT,
 } from './outbound.js'
 import { ProxyAgent, SecureProxyAgent } from './proxy-agents.js'
-import { type Environment, hostOf } from './proxy-settings.js'
+import { type Environment, hostOf, unknownCaHelp } from './proxy-settings.js'
 import { isPublicAddress } from './public-address.js'
 
 /** An idle connection ends after this long. */
@@ -143,14 +143,14 @@ function tooSlow({ origin }: URL, waitedMs: number): MarketplaceError {
 }
 
 function unreachable({ origin }: URL, cause: unknown): MarketplaceError {
-  const { message, code = '' } = cause as NodeJS.ErrnoException
+  const { message, code } = cause as NodeJS.ErrnoException
   return new MarketplaceError({
     reason: 'UNREACHABLE',
     // If several addresses fail, the error has no message.
     message: `${origin} cannot be reached: ${message || code}`,
-    help: /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY)/.test(code)
-      ? 'if a private CA signed its certificate, name the file of the CA certificate in NODE_EXTRA_CA_CERTS'
-      : 'check the address, its name in DNS, and its certificate. If the way out is a proxy, set HTTPS_PROXY',
+    help:
+      unknownCaHelp(code) ??
+      'check the address, its name in DNS, and its certificate. If the way out is a proxy, set HTTPS_PROXY',
     cause,
   })
 }

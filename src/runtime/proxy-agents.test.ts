@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { CertificateAuthority } from '../cli/cluster/certificate-authority.js'
+import { SourceServer } from '../cli/moving/source-server.js'
 import { NodeOutbound } from './node-outbound.js'
 import { SecureProxyAgent } from './proxy-agents.js'
 import { proxyFetch } from './proxy-fetch.js'
@@ -77,6 +78,13 @@ test('HTTPS goes through one tunnel, whose password the server never sees, and t
     code: 'ERR_TLS_CERT_ALTNAME_INVALID',
   })
   agent.destroy()
+})
+
+test('an import names the variable for a private CA', async () => {
+  const url = `https://127.0.0.1:${portOf(server)}`
+  await expect(new SourceServer(url).bytes(url, 1).next()).rejects.toMatchObject({
+    help: expect.stringContaining('NODE_EXTRA_CA_CERTS'),
+  })
 })
 
 test('errors name the proxy without its password, or the variable for a private CA', async () => {

@@ -52,3 +52,10 @@ function isException(target: URL, entry: string): boolean {
   const [network, bits] = ipaddr.parseCIDR(listed)
   return network.kind() === address.kind() && address.match(network, bits)
 }
+
+/** Returns what to do about the code of a connection error, if the CA of the server is unknown. */
+export function unknownCaHelp(code: string | undefined): string | undefined {
+  return /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY)/.test(code ?? '')
+    ? 'if a private CA signed its certificate, name the file of the CA certificate in NODE_EXTRA_CA_CERTS'
+    : undefined
+}

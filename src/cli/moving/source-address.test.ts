@@ -42,3 +42,12 @@ it.each([
     expect(JSON.parse(await source.server.text(version?.archiveUrl ?? ''))).toBe(sent)
   },
 )
+
+it.each(['https://ci:secret@npm.example.org', 'sparse+https://:secret@example.org/'])(
+  'the password in %s is refused and not repeated',
+  async (address) => {
+    const error = await openSource(shellWith({}), address, {}).catch((thrown) => thrown)
+    expect(error).toMatchObject({ reason: 'INVALID_ARGUMENT', help: expect.stringContaining('Basic') })
+    expect(error.message).not.toContain('secret')
+  },
+)

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { withoutCredentials } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { Shell } from '../command-context.js'
 import { readNpmrc } from '../setup/npmrc.js'
@@ -36,12 +37,14 @@ function baseOf(address: string): string {
   const text = address.replace(/^sparse\+/, '').replace(/\/+$/, '')
   const url = URL.canParse(text) ? new URL(text) : undefined
   const isServer = url?.protocol === 'https:' || url?.protocol === 'http:'
-  if (isServer && url.username === '' && url.search === '' && url.hash === '') return text
+  if (isServer && url.username + url.password === '' && url.search === '' && url.hash === '') return text
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: 'URL',
-    message: `${JSON.stringify(address)} is not the address of a registry`,
-    help: 'use one such as https://npm.example.org or sparse+https://crates.example.org/index/',
+    message: `${JSON.stringify(withoutCredentials(address))} is not the address of a registry`,
+    help: /:\/\/.*@/.test(address)
+      ? 'leave out the login, and write `Basic` and the base64 of USER:PASSWORD into a file for --token-file'
+      : 'use one such as https://npm.example.org or sparse+https://crates.example.org/index/',
   })
 }
 

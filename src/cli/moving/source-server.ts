@@ -1,5 +1,6 @@
 import { MarketplaceError } from '../../model/error.js'
 import { type FetchedResponse, proxyFetch } from '../../runtime/proxy-fetch.js'
+import { unknownCaHelp } from '../../runtime/proxy-settings.js'
 
 /** Why something could not be read from the registry that packages come from. It is no trouble of the own registry. */
 export class SourceTrouble extends MarketplaceError {}
@@ -169,7 +170,7 @@ function lost(url: string, cause: unknown): SourceTrouble {
   return new SourceTrouble({
     reason: 'UNREACHABLE',
     message: `the connection for ${url} was lost: ${why}`,
-    help: 'check the address, and run the command again; it goes on where it was',
+    help: unknownCaHelp(code) ?? 'check the address, and run the command again; it goes on where it was',
     details: { mayPass: 'true' },
     cause,
   })
