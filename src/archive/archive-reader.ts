@@ -1,5 +1,4 @@
 import { createHash, type Hash } from 'node:crypto'
-import { Readable } from 'node:stream'
 import { createGunzip, type Gunzip } from 'node:zlib'
 import { defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
@@ -97,25 +96,53 @@ export class ArchiveReader {
 
   async *#unpacked(): AsyncGenerator<Uint8Array, void, undefined> {
     let failure: unknown
-    const packed = Readable.from(this.#packed(), { objectMode: false, highWaterMark: PIECE_BYTES })
     const gunzip = createGunzip({ chunkSize: PIECE_BYTES })
-    packed.once('error', (error) => {
+    const fed = this.#feed(gunzip).catch((error) => {
       failure = error
       gunzip.destroy(error)
     })
-    packed.pipe(gunzip)
     try {
       for await (const chunk of gunzip as AsyncIterable<Uint8Array>) {
         this.#count(chunk)
         yield chunk
       }
     } catch (error) {
-      throw failure ?? asArchiveError(error)
+      throw error === failure ? error : asArchiveError(error)
     } finally {
-      packed.destroy()
       gunzip.destroy()
     }
-    this.#expectAllConsumed(gunzip)
+    await fed
+    if (failure !== undefined) throw failure
+  }
+
+  /**
+   * Writes the source to gunzip. Only zeros may follow the gzip stream, with which some versions of tar fill their last block. Other bytes
+   * would be part of the hash, but never unpacked or checked.
+   */
+  async #feed(gunzip: Gunzip): Promise<void> {
+    let done = () => {}
+    gunzip.once('close', () => done())
+    /** Resolves to the bytes of a chunk that lie behind the gzip stream. */
+    const write = async (chunk: Uint8Array, start: number) => {
+      if (gunzip.bytesWritten === start && !gunzip.destroyed)
+        await new Promise<void>((resolve) => {
+          done = resolve
+          gunzip.write(chunk, () => resolve())
+        })
+      return chunk.subarray(Math.max(0, gunzip.bytesWritten - start))
+    }
+    const check = (rest: Uint8Array) => {
+      if (rest.some((byte) => byte !== 0))
+        throw archiveInvalid(undefined, 'other data follows its gzip stream')
+    }
+    // The next chunk is hashed while this one is unpacked.
+    let rest = Promise.resolve<Uint8Array>(new Uint8Array())
+    for await (const chunk of this.#packed()) {
+      check(await rest)
+      rest = write(chunk, this.#sizeBytes - chunk.length)
+    }
+    check(await rest)
+    gunzip.end()
   }
 
   async *#packed(): AsyncGenerator<Uint8Array, void, undefined> {
@@ -139,12 +166,6 @@ export class ArchiveReader {
         help: 'remove files that consist mostly of repeated bytes',
       })
     }
-  }
-
-  /** Refuses bytes after the gzip stream: they would be part of the hash, but never unpacked or checked. */
-  #expectAllConsumed(gunzip: Gunzip): void {
-    if (gunzip.bytesWritten !== this.#sizeBytes)
-      throw archiveInvalid(undefined, `${this.#sizeBytes - gunzip.bytesWritten} bytes follow its gzip stream`)
   }
 }
 

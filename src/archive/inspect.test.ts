@@ -286,6 +286,30 @@ describe('a hostile archive', () => {
     expect(error.message).toContain('"package/evil"')
   })
 
+  it('may be padded with zeros, as old packages are, but hides nothing behind them, however it is chunked', async () => {
+    const packed = gzipSync(tar(MANIFEST))
+    async function* pieces(...parts: Uint8Array[]) {
+      for (const part of parts) {
+        yield part
+        // The end of the gzip stream is seen before the next part arrives.
+        for (let turn = 0; turn < 200; turn++) await new Promise(setImmediate)
+      }
+    }
+    for (const zeros of [1, 3, 200_000]) {
+      const parts = [packed, Buffer.alloc(zeros), Buffer.alloc(zeros)]
+      const padded = Buffer.concat(parts)
+      const sha256 = createHash('sha256').update(padded).digest('hex')
+      for (const source of [pieces(...parts), pieces(padded)])
+        expect(JSON.stringify(await inspectArchive(source))).toContain(sha256)
+      for (const source of [
+        pieces(...parts, packed),
+        pieces(padded, packed),
+        pieces(Buffer.concat([padded, packed])),
+      ])
+        expect((await refusal(inspectArchive(source))).message).toContain('other data follows')
+    }
+  })
+
   it('that ends early, goes on after its end or has trailing bytes is refused', async () => {
     const whole = tar(MANIFEST)
     const cases: [Uint8Array, string][] = [
@@ -293,7 +317,6 @@ describe('a hostile archive', () => {
       [gzipSync(whole.subarray(0, 1024)), 'truncated'],
       [gzipSync(Buffer.concat([whole, tarPart({ name: 'package/late' })])), 'data after its end'],
       [Buffer.concat([gzipSync(whole), Buffer.from('hidden')]), 'gzip stream'],
-      [Buffer.concat([gzipSync(whole), Buffer.alloc(20)]), 'follow its gzip stream'],
       [gzipSync(whole).subarray(0, -12), 'gzip stream'],
       [gzipSync(whole).subarray(0, 40), 'gzip stream'],
       [Buffer.from('this is no gzip'), 'gzip stream'],
