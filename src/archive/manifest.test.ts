@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { MarketplaceError } from '../model/error.js'
+import { checkMetadata } from '../model/metadata-rules.js'
 import { compareManifest } from './compare-manifest.js'
 import {
   type Manifest,
@@ -343,4 +344,20 @@ it.each<[ManifestName, string]>([
     'dependency y has the requirement 1.2, which is not text',
     'write it in quotes: "1.2"',
   ])
+})
+
+it('an npm package with more contributors, keywords or description than metadata holds is accepted', () => {
+  const many = Array.from({ length: 408 }, (_, at) => `word${at}`)
+  const json = {
+    name: 'runner',
+    version: '1.0.0',
+    contributors: many,
+    keywords: many,
+    description: 'x'.repeat(9_000),
+  }
+  const manifest = read('package.json', JSON.stringify(json))
+  const { metadata } = manifest
+  expect(() => checkMetadata(metadata)).not.toThrow()
+  expect(metadata).toMatchObject({ authors: many.slice(0, 256), keywords: many.slice(0, 256) })
+  expect(manifest.warnings).toHaveLength(3)
 })

@@ -104,8 +104,8 @@ export function readManifest(
   const isUndecided = raw.isGgen === true && raw.dependencies.length > 0
   if (isUndecided && options.ggenDependencies === undefined) throw unclearDependencies(file, raw.dependencies)
   const isIgnored = isUndecided && options.ggenDependencies === 'ignore'
-  // ggen has no limit, and its packs keep their whole history in the description.
-  const description = raw.isGgen ? raw.description && fitDescription(raw.description) : raw.description
+  // Only our own manifest has limits. Packs of ggen keep their history in the description, and npm packages list hundreds of contributors.
+  const fitted = file === 'package.toml' && raw.isGgen !== true ? raw : withinLimits(raw)
   for (const each of isIgnored ? [] : raw.dependencies) {
     if (!keep && each.kind !== 'dev') dependencies.push(toDependency(each, file))
     else if (isPossible(each.name, id)) dependencies.push(toDependency(each, undefined))
@@ -116,9 +116,9 @@ export function readManifest(
     metadata: {
       id,
       kind: raw.kind ?? 'library',
-      ...definedFields({ ...raw, description }),
-      authors: raw.authors,
-      keywords: raw.keywords,
+      ...definedFields(fitted),
+      authors: fitted.authors,
+      keywords: fitted.keywords,
       categories: raw.categories,
       capabilities: raw.capabilities,
       dependencies: inOrder(dependencies),
@@ -130,11 +130,14 @@ export function readManifest(
     isGgen: raw.isGgen === true,
     warnings: [
       ...(raw.warnings ?? []),
-      ...(description === raw.description
+      ...(fitted.description === raw.description
         ? []
         : [
             `the description is cut to ${LIMITS.descriptionBytesMax} bytes; ${file} in the archive has all of it`,
           ]),
+      ...(['authors', 'keywords'] as const)
+        .filter((list) => fitted[list].length < raw[list].length)
+        .map((list) => `the first ${fitted[list].length} ${list} are listed; ${file} in the archive has all`),
       ...(isIgnored ? [`the dependencies in ${file} are ignored: ${dependencyList(raw.dependencies)}`] : []),
     ],
   }
@@ -155,6 +158,15 @@ export function manifestsAmong(files: ReadonlyMap<ManifestName, Uint8Array>): re
   return packageJson === undefined || isPackageManifest(packageJson)
     ? names
     : names.filter((name) => name !== 'package.json')
+}
+
+function withinLimits(raw: RawManifest): RawManifest {
+  return {
+    ...raw,
+    description: raw.description && fitDescription(raw.description),
+    authors: raw.authors.slice(0, LIMITS.authorsMax),
+    keywords: raw.keywords.slice(0, LIMITS.keywordsMax),
+  }
 }
 
 /** Cuts a description that is too long between two characters, and ends it with an ellipsis. */
