@@ -1,5 +1,6 @@
+import { FORMATS, type FormatId, PACKAGE_MANAGERS } from '../src/format/format.js'
 import type { ManifestFacts } from '../src/model/manifest-facts.js'
-import { npmNameOf, type PackageId, packageKey } from '../src/model/package-id.js'
+import type { PackageId } from '../src/model/package-id.js'
 
 /** How one adds a package to a project. */
 export interface InstallLine {
@@ -7,20 +8,19 @@ export interface InstallLine {
   readonly command: string
 }
 
+/** @param at `@1.2.0`, or empty for the latest version */
+const COMMANDS: Record<FormatId, (name: string, at: string) => Record<string, string>> = {
+  ggen: (name, at) => ({ 'ggen-market': `add ${name}${at.replace('@', '@=')}` }),
+  npm: (name, at) => {
+    const add = `add ${name}${at}`
+    return { npm: `install ${name}${at}`, pnpm: add, yarn: add, bun: add }
+  },
+  cargo: (name, at) => ({ cargo: `add ${name}${at} --registry ggen-market` }),
+}
+
 /** Returns the command for each tool that can install a version, the usual one first. */
-export function installLines(id: PackageId, { npm, cargo }: ManifestFacts, isLatest: boolean): InstallLine[] {
-  const name = npmNameOf(id)
-  const at = isLatest ? '' : `@${id.version}`
-  const own = {
-    tool: 'ggen-market',
-    command: `ggen-market add ${packageKey(id)}${isLatest ? '' : `@=${id.version}`}`,
-  }
-  const ofNpm = [
-    { tool: 'npm', command: `npm install ${name}${at}` },
-    { tool: 'pnpm', command: `pnpm add ${name}${at}` },
-    { tool: 'yarn', command: `yarn add ${name}${at}` },
-    { tool: 'bun', command: `bun add ${name}${at}` },
-  ]
-  const ofCargo = [{ tool: 'cargo', command: `cargo add ${id.name}${at} --registry ggen-market` }]
-  return [...(npm === undefined ? [] : ofNpm), ...(cargo === undefined ? [] : ofCargo), own]
+export function installLines(id: PackageId, facts: ManifestFacts, isLatest: boolean): InstallLine[] {
+  return [...PACKAGE_MANAGERS.filter((each) => facts[each] !== undefined), 'ggen' as const]
+    .map((format) => COMMANDS[format](FORMATS[format].nativeName(id), isLatest ? '' : `@${id.version}`))
+    .flatMap((byTool) => Object.entries(byTool).map(([tool, rest]) => ({ tool, command: `${tool} ${rest}` })))
 }

@@ -1,13 +1,16 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, normalize, relative, resolve, sep } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { CRATES_NAMESPACE } from '../src/format/cargo.js'
+import { FORMAT_IDS, FORMATS, type FormatId } from '../src/format/format.js'
 
 /**
  * Which folder of src may import which: the table of docs/architecture.md. `types` are allowed for `import type` only.
- * A folder may always import itself.
+ * A folder may always import itself, and `format`.
  */
 const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] }> = {
   model: { code: [] },
+  format: { code: ['model/package-id'] },
   raft: { code: ['model'] },
   trust: { code: ['model', 'access'], types: ['interface'] },
   access: { code: ['model'] },
@@ -84,7 +87,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
 }
 
 /** What the pages for people, which are beside src, may import from it. */
-const CONSOLE = ['gateway', 'access', 'client', 'trust', 'interface', 'model']
+const CONSOLE = ['gateway', 'access', 'client', 'trust', 'interface', 'model', 'format']
 
 /** They put everything together, and may know every implementation. */
 const COMPOSITION_ROOTS = [
@@ -100,7 +103,7 @@ const COMPOSITION_ROOTS = [
 ]
 
 /** Folders that stay deterministic and synchronous. */
-const PURE = ['model', 'raft', 'trust', 'state']
+const PURE = ['model', 'format', 'raft', 'trust', 'state']
 /** Their files that may wait, but have no clock and no chance either. Apply itself never waits. */
 const WAITING_FILES = [
   // Hands signatures to other threads, for callers outside of apply.
@@ -135,6 +138,7 @@ const THROUGH_RUNTIME = [
 ]
 const NODE_MODULES_ALLOWED: Record<string, readonly string[]> = {
   model: [],
+  format: [],
   interface: [],
   raft: ['node:crypto', 'node:assert'],
   trust: ['node:crypto'],
@@ -209,6 +213,16 @@ function linesWith(forbidden: RegExp, source: string): string[] {
     .map((line) => line.trim())
 }
 
+/** The comparisons with a name of a format. */
+function comparisonsWith(format: FormatId, source: string): string[] {
+  const texts = [format, ...(format === 'ggen' ? [] : [FORMATS[format].osvEcosystem])]
+  const names = texts.map((text) => `'${text.replaceAll('.', '\\.')}'`)
+  if (format === 'cargo') names.push('CRATES_NAMESPACE', `'${CRATES_NAMESPACE}/?'`)
+  const name = `(${names.join('|')})`
+  const pattern = `([=!]==|\\bcase|\\.(includes|has|startsWith)\\()\\s*${name}|${name}\\s*[=!]==`
+  return withoutComments(source).match(new RegExp(pattern, 'g')) ?? []
+}
+
 const files = sourceFiles(src)
 const imports = files.flatMap(importsOf)
 const roomOf = (file: string) => (file.includes(sep) ? (file.split(sep)[0] ?? '') : file.replace(/\.ts$/, ''))
@@ -226,7 +240,7 @@ describe('tidy', () => {
       const from = roomOf(entry.file)
       const to = target.split(sep)[0] ?? ''
       if (from === 'cli' && target === '../console/routes') return []
-      if (from === to || COMPOSITION_ROOTS.includes(from)) return []
+      if (from === to || to === 'format' || COMPOSITION_ROOTS.includes(from)) return []
       const row = ROWS[from]
       if (row === undefined) return [`${entry.file}: ${from} has no row in the table`]
       const fits = (allowed: string) => to === allowed || target === allowed
@@ -320,6 +334,31 @@ describe('tidy', () => {
       return lines.flatMap((line, i) => (forbidden.test(line) ? [`${file}:${i + 1}: ${line.trim()}`] : []))
     })
     expect(wrong).toEqual([])
+  })
+
+  // What is not npm need not be cargo. A table that lacks a format does not compile: docs/design/formats.md.
+  test.each(FORMAT_IDS)(
+    'only src/format, and files with %s in their path, compare with that format',
+    (format) => {
+      const wrong = [...files, ...sourceFiles(join(root, 'console'))].flatMap((path) => {
+        const file = relative(src, path)
+        if (roomOf(file) === 'format' || file.split(/\W/).includes(format)) return []
+        return comparisonsWith(format, readFileSync(path, 'utf8')).map((text) => `${file}: ${text}`)
+      })
+      expect(wrong).toEqual([])
+    },
+  )
+
+  test.each([
+    ["const noun = protocol === 'cargo' ? 'crate' : 'package'", 1],
+    ["if ('cargo' !== manager) return", 1],
+    ["case 'crates.io':", 1],
+    ["if (ids.includes('cargo')) return", 1],
+    ['const isNpm = ref.namespace !==\n  CRATES_NAMESPACE', 1],
+    ["if (key.startsWith('crates/')) return", 1],
+    ["const id = { protocol: 'cargo', name }", 0],
+  ])('in `%s`, the search for comparisons with cargo finds %i', (line, count) => {
+    expect(comparisonsWith('cargo', line)).toHaveLength(count)
   })
 
   test('files are named for what they hold', () => {

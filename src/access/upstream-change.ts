@@ -1,8 +1,8 @@
+import { PACKAGE_MANAGERS } from '../format/format.js'
 import { assertNever } from '../model/assert.js'
 import { bytesToHex } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
-import { UPSTREAM_PROTOCOLS } from '../model/upstream-package.js'
 import type { JsonFields } from './json-fields.js'
 import {
   type NamePattern,
@@ -76,7 +76,7 @@ export function readUpstreamChange(action: UpstreamChange['action'], fields: Jso
       return {
         action,
         upstream: toUpstreamName(fields.text('upstream'), 'arguments.upstream'),
-        protocol: fields.oneOf('protocol', UPSTREAM_PROTOCOLS),
+        protocol: fields.oneOf('protocol', PACKAGE_MANAGERS),
         url: toUpstreamUrl(fields.text('url'), mayBePrivate, 'arguments.url'),
         packages: readPatterns(fields),
         mayBePrivate,
@@ -96,7 +96,7 @@ export function readUpstreamChange(action: UpstreamChange['action'], fields: Jso
         protocol:
           fields.optionalText('protocol') === undefined
             ? undefined
-            : fields.oneOf('protocol', UPSTREAM_PROTOCOLS),
+            : fields.oneOf('protocol', PACKAGE_MANAGERS),
         packages: toNamePattern(fields.text('packages'), 'arguments.packages'),
         versions: optionalShort(fields, 'versions'),
         demand: readDemand(fields),

@@ -1,18 +1,14 @@
+import { FORMATS } from '../format/format.js'
 import { foldName } from '../model/package-id.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { NamePattern, Upstream } from './upstream.js'
 
-/** Names become parts of addresses, so they must not lead anywhere else. */
-const PACKAGE_NAMES: Readonly<Record<UpstreamProtocol, RegExp>> = {
-  npm: /^(@[a-z0-9._~-]+\/(?!\.{1,2}$)[A-Za-z0-9._~-]+|[A-Za-z0-9~-][A-Za-z0-9._~-]*)$/,
-  cargo: /^[A-Za-z][A-Za-z0-9_-]*$/,
-}
 /** npm allows the most. */
 const NAME_LENGTH_MAX = 214
 
 /** Whether an upstream registry can have a package of this name. */
 export function isUpstreamPackageName(protocol: UpstreamProtocol, name: string): boolean {
-  return name.length <= NAME_LENGTH_MAX && PACKAGE_NAMES[protocol].test(name)
+  return name.length <= NAME_LENGTH_MAX && FORMATS[protocol].upstreamNames.test(name)
 }
 
 /** Whether a pattern stands for a name. Names that look alike count as one, so nobody can slip in between them. */

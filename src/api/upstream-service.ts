@@ -1,7 +1,8 @@
 import type { Upstream, UpstreamRule } from '../access/upstream.js'
+import { PACKAGE_MANAGERS } from '../format/format.js'
 import { MarketplaceError } from '../model/error.js'
 import { quoted } from '../model/quoted.js'
-import { UPSTREAM_PROTOCOLS, type UpstreamProtocol } from '../model/upstream-package.js'
+import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { RegistryContext } from '../registry/context.js'
 import { checkIndex, openView } from '../registry/read-view.js'
 import { tryUpstream } from '../registry/try-upstream.js'
@@ -48,7 +49,7 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
         if (revision === knownRevision) return { revision, unchanged: true }
         if (document === undefined || document.length <= PART_BYTES_MAX) return foundToMessage(found)
         if (!acceptsParts) {
-          const reduced = protocol === 'npm' ? await registry.upstreamDocuments.reduced(document) : document
+          const reduced = await registry.upstreamDocuments.reduced(protocolOf(protocol), document)
           return foundToMessage({ ...found, document: reduced })
         }
         const part = document.subarray(documentOffset, documentOffset + PART_BYTES_MAX)
@@ -82,13 +83,13 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
 
 /** @throws INVALID_ARGUMENT */
 function protocolOf(text: string): UpstreamProtocol {
-  const found = UPSTREAM_PROTOCOLS.find((each) => each === text)
+  const found = PACKAGE_MANAGERS.find((each) => each === text)
   if (found !== undefined) return found
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: 'protocol',
     message: `${quoted(text)} is not a kind of registry`,
-    help: `use ${UPSTREAM_PROTOCOLS.join(' or ')}`,
+    help: `use ${PACKAGE_MANAGERS.join(' or ')}`,
   })
 }
 

@@ -1,3 +1,4 @@
+import { PACKAGE_MANAGERS } from '../format/format.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import type { ManifestFacts } from '../model/manifest-facts.js'
@@ -61,11 +62,10 @@ async function manifestsOf(
   return { facts, npmManifest: npmManifestOf(fields, files, requested) }
 }
 
-/** The ways to read an archive: by precedence, as npm and cargo publish it, and as a pack, which keeps all its files. */
+/** The ways to read an archive: by precedence, as each package manager publishes it, and as a pack, which keeps all its files. */
 const READINGS: readonly ManifestOptions[] = [
   {},
-  { manager: 'npm' },
-  { manager: 'cargo' },
+  ...PACKAGE_MANAGERS.map((manager) => ({ manager })),
   { manifest: 'pack.toml' },
   { manifest: 'gpack.toml' },
 ]

@@ -1,3 +1,4 @@
+import { FORMATS, type PackageManager } from '../format/format.js'
 import { assertNever, defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
@@ -5,7 +6,6 @@ import { LIMITS } from '../model/limit.js'
 import type { Dependency, DependencyKind, PackageMetadata } from '../model/metadata.js'
 import { mayDependOn, UNRESOLVABLE } from '../model/metadata-rules.js'
 import {
-  CRATES_NAMESPACE,
   foldedKey,
   type PackageId,
   packageKey,
@@ -32,12 +32,8 @@ export const MANIFEST_NAMES = [
 ] as const
 export type ManifestName = (typeof MANIFEST_NAMES)[number]
 
-/** Package managers that publish and install in their own way, and read only their own manifest. */
-export type PackageManager = 'npm' | 'cargo'
-const MANIFEST_OF = { npm: 'package.json', cargo: 'Cargo.toml' } as const satisfies Record<
-  PackageManager,
-  ManifestName
->
+/** A package manager reads only its own manifest. */
+const MANIFEST_OF: Record<PackageManager, ManifestName> = { npm: 'package.json', cargo: 'Cargo.toml' }
 
 /** The content of a manifest, translated for the registry. */
 export interface Manifest {
@@ -219,11 +215,12 @@ function readRaw(file: ManifestName, text: string): RawManifest {
   }
 }
 
-/** npm names a scope in the name itself, and cargo knows no namespaces. Neither reads the field of this registry. */
+/** A package manager has the whole name in one field, and does not read this registry's field for the namespace. */
 function asNamedBy(manager: PackageManager, raw: RawManifest): RawManifest {
-  if (manager === 'npm') return { ...raw, namespace: undefined }
-  const dependencies = raw.dependencies.map((each) => ({ ...each, name: `${CRATES_NAMESPACE}/${each.name}` }))
-  return { ...raw, namespace: CRATES_NAMESPACE, dependencies }
+  const { qualifiedName } = FORMATS[manager]
+  const dependencies = raw.dependencies.map((each) => ({ ...each, name: qualifiedName(each.name) }))
+  const name = raw.name === undefined ? undefined : qualifiedName(raw.name)
+  return { ...raw, namespace: undefined, name, dependencies }
 }
 
 function toId(raw: RawManifest, file: ManifestName): PackageId {

@@ -1,5 +1,6 @@
+import { hasNpmName, managerOf } from '../format/format.js'
 import { MarketplaceError } from '../model/error.js'
-import { CRATES_NAMESPACE, type PackageRef } from '../model/package-id.js'
+import { type PackageRef, parsePackageRef } from '../model/package-id.js'
 import type { SharedName } from '../model/upstream-package.js'
 import type { MarketplaceClient } from './marketplace-client.js'
 
@@ -58,7 +59,8 @@ function warningOf(first: SharedName, names: readonly string[]): string {
     ? `the package of the upstream ${upstream}, which projects install through this registry`
     : `any package of the same name in the upstream ${upstream}`
   const name = names.length === 1 ? first.name : 'NAME'
-  const flag = first.package.startsWith(`${CRATES_NAMESPACE}/`) ? ' --cargo' : ''
+  const ref = parsePackageRef(first.package)
+  const flag = hasNpmName(ref) ? '' : ` --${managerOf(ref)}`
   const confirm = isReserved ? '' : `confirm that with \`ggen-market upstream reserve ${name}\`, or `
   return (
     `${names.slice(0, NAMED_MAX).join(', ')}${more}: a package here hides ${what}. ` +

@@ -8,6 +8,7 @@ import Fastify, {
   type FastifyPluginAsync,
   type FastifyRequest,
 } from 'fastify'
+import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { splitAddress } from '../model/address.js'
 import type { Clock } from '../runtime/clock.js'
 import { listenError } from '../runtime/listen-error.js'
@@ -38,6 +39,8 @@ import { SecureServer } from './secure-server.js'
 import { SharedDocuments } from './shared-documents.js'
 import { signInRoutes } from './sign-in/sign-in-routes.js'
 import { UpstreamShelf } from './upstream-shelf.js'
+
+const ROUTES: Record<PackageManager, typeof npmRoutes> = { npm: npmRoutes, cargo: cargoRoutes }
 
 export interface GatewayOptions {
   /** Address to listen on, host:port. Port 0 picks a free port. */
@@ -174,8 +177,7 @@ export class Gateway implements AsyncDisposable {
         logger,
       ),
     )
-    app.register(npmRoutes(parts), { prefix: '/npm' })
-    app.register(cargoRoutes(parts), { prefix: '/cargo' })
+    for (const id of PACKAGE_MANAGERS) app.register(ROUTES[id](parts), { prefix: `/${id}` })
     app.register(restRoutes(parts), { prefix: '/api' })
     app.register(signInRoutes(parts, options.clientSecrets), { prefix: '/sign-in' })
     app.register(logRoutes(parts), { prefix: '/log' })

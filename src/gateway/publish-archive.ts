@@ -1,11 +1,11 @@
 import { hash } from 'node:crypto'
 import { inspectArchive, readmeOf } from '../archive/inspect.js'
-import { type PackageManager, toMetadata } from '../archive/manifest.js'
+import { toMetadata } from '../archive/manifest.js'
+import type { PackageManager } from '../format/format.js'
 import type { PublishReceipt } from '../interface/registry.js'
 import { contentOf } from '../interface/whole-content.js'
 import type { Digest } from '../model/content-hash.js'
 import { formatPackageId, type PackageId, packageKey } from '../model/package-id.js'
-import { quoted } from '../model/quoted.js'
 import type { TagName } from '../model/tag-name.js'
 import { versionIdentity } from '../model/version.js'
 import type { GatewayCaller } from './callers.js'
@@ -19,6 +19,8 @@ export interface ArchiveToPublish {
   readonly tag?: TagName | undefined
   /** The version as npm's request has it, as JSON. */
   readonly npmManifest?: string | undefined
+  /** Throws if the package manager cannot unpack an archive with this top folder. */
+  readonly checkFolder?: (topFolder: string, id: PackageId) => void
 }
 
 /**
@@ -28,7 +30,7 @@ export interface ArchiveToPublish {
 export async function publishArchive(
   caller: GatewayCaller,
   bytes: Uint8Array,
-  { manager, id, tag, npmManifest }: ArchiveToPublish,
+  { manager, id, tag, npmManifest, checkFolder }: ArchiveToPublish,
 ): Promise<PublishReceipt> {
   const signer = caller.requiredSigner
   const sha256 = hash('sha256', bytes, 'hex') as Digest
@@ -43,12 +45,7 @@ export async function publishArchive(
       `${report.manifest.file} in the archive names ${formatPackageId(inside)}, but ${formatPackageId(id)} is published`,
       'pack it again',
     )
-  const folder = `${inside.name}-${inside.version}`
-  if (manager === 'cargo' && report.topFolder !== folder)
-    throw badRequest(
-      `the files in the archive are in ${quoted(report.topFolder)}, but cargo unpacks only ${quoted(folder)}`,
-      'pack it with `cargo package`',
-    )
+  checkFolder?.(report.topFolder, inside)
   const readme = await readmeOf(report, () => content.read())
   const metadata = toMetadata(report.manifest, readme && (hash('sha256', readme, 'hex') as Digest))
   const { client } = caller

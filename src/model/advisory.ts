@@ -1,7 +1,8 @@
+import { FORMATS, PACKAGE_MANAGERS } from '../format/format.js'
 import { compareVersionParts, splitVersion, type VersionParts } from './version.js'
 
 /** The ecosystems of OSV whose packages this registry serves. The order is part of stored formats. */
-export const ECOSYSTEMS = ['npm', 'crates.io'] as const
+export const ECOSYSTEMS = PACKAGE_MANAGERS.map((id) => FORMATS[id].osvEcosystem)
 export type Ecosystem = (typeof ECOSYSTEMS)[number]
 
 /** From harmless to dangerous. The order is part of stored formats. */

@@ -67,7 +67,7 @@ const REGISTER_CODE = {
   first: TYPE_CODE.register,
   extended: EXTENDED_REGISTER_CODE,
   judged: JUDGED_REGISTER_CODE,
-  npm: NPM_REGISTER_CODE,
+  npmManifest: NPM_REGISTER_CODE,
 } as const
 /** A signed change to access that brings a password record along. */
 const PASSWORD_CODE = 18
@@ -272,7 +272,7 @@ function decodeBody(input: Decoder, code: number, requestId: RequestId): Command
     case JUDGED_REGISTER_CODE:
       return decodeRegister(input, requestId, 'judged')
     case NPM_REGISTER_CODE:
-      return decodeRegister(input, requestId, 'npm')
+      return decodeRegister(input, requestId, 'npmManifest')
     case TYPE_CODE.yank:
       return decodeChange(input, 'yank', requestId)
     case TYPE_CODE.unyank:

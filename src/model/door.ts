@@ -1,7 +1,8 @@
+import { PACKAGE_MANAGERS } from '../format/format.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
 
-/** The protocols through which callers reach a node. One is stored as its position in this list, so positions are never reused. */
-const DOORS = ['grpc', 'npm', 'cargo', 'http'] as const
+/** The protocols through which callers reach a node. One is stored as its position in this list, so new formats follow the first four. */
+const DOORS = [...new Set(['grpc', 'npm', 'cargo', 'http', ...PACKAGE_MANAGERS] as const)]
 export type Door = (typeof DOORS)[number]
 
 /** Header in which a gateway names the door of its caller. */

@@ -1,3 +1,4 @@
+import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { DecodeError, Decoder, Encoder } from './codec.js'
 import { MarketplaceError } from './error.js'
 import { LIMITS } from './limit.js'
@@ -69,10 +70,13 @@ export interface CargoFacts {
  * What package managers need to know of a manifest before they fetch the package. It follows from the signed archive, so it is not signed
  * itself. A package may have a manifest for both.
  */
-export interface ManifestFacts {
+export interface ManifestFacts extends Readonly<Record<PackageManager, unknown>> {
   readonly npm: NpmFacts | undefined
   readonly cargo: CargoFacts | undefined
 }
+
+type NoFacts = Record<PackageManager, undefined>
+export const NO_FACTS = Object.fromEntries(PACKAGE_MANAGERS.map((id) => [id, undefined])) as NoFacts
 
 /** First byte of the encoded facts. A log may hold those of a newer version only from a new cluster version on. */
 const FACTS_VERSION = 1

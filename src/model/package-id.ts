@@ -16,9 +16,6 @@ export type PackageName = string & { readonly __brand: 'PackageName' }
  */
 export type PackageKey = string & { readonly __brand: 'PackageKey' }
 
-/** Cargo's crates have no namespaces of their own, so they share this one. */
-export const CRATES_NAMESPACE = 'crates' as Namespace
-
 /** Names one package. */
 export interface PackageRef {
   readonly namespace?: Namespace

@@ -1,9 +1,9 @@
+import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
 import type { Digest } from './content-hash.js'
 
-/** Which registries a package can come from. A kind is stored as its position in this list, so positions are never reused. */
-export const UPSTREAM_PROTOCOLS = ['npm', 'cargo'] as const
-export type UpstreamProtocol = (typeof UPSTREAM_PROTOCOLS)[number]
+/** The kind of an upstream registry. It is stored as its position in {@link PACKAGE_MANAGERS}. */
+export type UpstreamProtocol = PackageManager
 
 /** Names a version of another registry. */
 export interface UpstreamVersionId {
@@ -26,12 +26,12 @@ export interface KeptVersion extends UpstreamVersionId {
 }
 
 export function encodeVersionId(out: Encoder, { protocol, name, version }: UpstreamVersionId): Encoder {
-  return out.byte(UPSTREAM_PROTOCOLS.indexOf(protocol)).text(name).text(version)
+  return out.byte(PACKAGE_MANAGERS.indexOf(protocol)).text(name).text(version)
 }
 
 /** @throws DecodeError */
 export function decodeVersionId(input: Decoder): UpstreamVersionId {
-  const protocol = UPSTREAM_PROTOCOLS[input.byte()]
+  const protocol = PACKAGE_MANAGERS[input.byte()]
   if (protocol === undefined) throw new DecodeError('protocol of an upstream registry')
   return { protocol, name: input.text(), version: input.text() }
 }

@@ -1,11 +1,12 @@
+import { CARGO } from '../format/cargo.js'
+import { NO_FACTS } from '../model/manifest-facts.js'
 import type { DescribedVersion, PackageDemand, PackageHead } from '../model/package-description.js'
-import { CRATES_NAMESPACE, type PackageRef } from '../model/package-id.js'
+import type { PackageRef } from '../model/package-id.js'
 import { changedAtMsOf, changedIndexOf } from '../state/packages.js'
 import type { StateView } from '../state/state-view.js'
 import { tagsOf } from '../state/tags.js'
 import type { CallOptions, RegistryContext } from './context.js'
 import { requirePackage } from './lookup.js'
-import { NO_FACTS } from './manifest-reader.js'
 import { openView } from './read-view.js'
 
 /** Versions in one part. A version has some kilobytes, so a part is well below the limit of a message. */
@@ -74,8 +75,7 @@ function movedOf(
   { upstreams }: StateView,
   ref: PackageRef,
 ): Pick<PackageHead, 'indexAliases' | 'isUnhidden'> {
-  const isCrate = ref.namespace === CRATES_NAMESPACE
-  const indexAliases = isCrate
+  const indexAliases = CARGO.hasName(ref)
     ? [...new Set([...upstreams.indexAliases(), ...upstreams.indexAliases(ref)])]
     : []
   return {

@@ -2,13 +2,11 @@ import { LRUCache } from 'lru-cache'
 import { type PackageManifests, readManifests } from '../archive/inspect-package.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
-import type { ManifestFacts } from '../model/manifest-facts.js'
 import type { RegistryContext } from './context.js'
 
 const CACHE_BYTES_MAX = 64 * 1024 * 1024
 /** About what the facts of a version occupy. */
 const FACTS_BYTES = 2_048
-export const NO_FACTS: ManifestFacts = { npm: undefined, cargo: undefined }
 
 /**
  * Reads from archives what the state does not have of their manifests: the facts of versions from before cluster version 3, the fields of

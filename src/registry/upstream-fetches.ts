@@ -12,6 +12,7 @@ import { refusalError } from '../state/command-result.js'
 import { isAboutCopies } from '../state/holders.js'
 import { strongestHash, withHash } from '../upstream/integrity.js'
 import type { OfferedVersion } from '../upstream/npm-document.js'
+import { UPSTREAM_ADAPTERS } from '../upstream/upstream-adapter.js'
 import type { ReachedUpstream } from '../upstream/upstream-client.js'
 import { UpstreamFailure, unexpectedStatus } from '../upstream/upstream-failure.js'
 import type { ReplicatedBlob } from './context.js'
@@ -149,7 +150,8 @@ export class UpstreamFetches {
       publishedAtMs,
     }
     const licenseIn = async (open: () => Promise<AsyncIterable<Uint8Array>>) =>
-      license ?? (id.protocol === 'cargo' ? licenseOf(await open()) : undefined)
+      license ??
+      (UPSTREAM_ADAPTERS[id.protocol].licenseIn === 'archive' ? licenseOf(await open()) : undefined)
     const { blobs } = this.context
     if (rest === undefined && this.#unstoredBytes + start.length <= UNSTORED_BYTES_MAX) {
       const content = { digest: hash('sha256', start) as Digest, sizeBytes: start.length }

@@ -1,3 +1,4 @@
+import { UPSTREAM_ADAPTERS } from '../upstream/upstream-adapter.js'
 import { type ReachedUpstream, readBody } from '../upstream/upstream-client.js'
 import type { RegistryContext } from './context.js'
 import { tryCatchUp } from './read-view.js'
@@ -29,7 +30,7 @@ export class UpstreamKeys {
     await tryCatchUp(this.context)
     await using view = await this.context.state.view({ consistency: 'stale' })
     const { settings, npmKeys: known } = view.upstreams
-    const asked = settings.upstreams.filter(({ protocol }) => protocol === 'npm')
+    const asked = settings.upstreams.filter(({ protocol }) => UPSTREAM_ADAPTERS[protocol].hasNpmKeys)
     const found = await Promise.all(asked.map((upstream) => this.#ask(upstream)))
     const fresh = [...new Set(found.flat())].filter((key) => !known.includes(key))
     if (fresh.length > 0) {

@@ -1,11 +1,11 @@
 import { isReserved, upstreamFor } from '../access/upstream-names.js'
+import { FORMATS, upstreamNameOf } from '../format/format.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
-import { CRATES_NAMESPACE, type PackageRef, parsePackageRef, toPackageName } from '../model/package-id.js'
+import { type PackageRef, parsePackageRef } from '../model/package-id.js'
 import type { SharedName, UpstreamVersionId } from '../model/upstream-package.js'
 import type { PackageRecord } from '../state/packages.js'
 import type { StateView } from '../state/state-view.js'
-import { upstreamNameOf } from '../state/upstream/moved-packages.js'
 
 /** Finds the package of this registry that the tools know by the same name as one of an upstream. */
 export function ownPackageNamed(
@@ -37,11 +37,7 @@ export async function sharedNames(view: StateView, packages: readonly string[]):
     const { protocol, name } = of
     const upstream = upstreamFor(upstreams, protocol, name)?.upstream
     if (upstream === undefined) continue
-    // Crates are cached by the name of their file in the index.
-    const cached = await view.upstreams.versions(
-      protocol === 'cargo' ? { protocol, name: name.toLowerCase() } : of,
-      1,
-    )
+    const cached = await view.upstreams.versions({ protocol, name: FORMATS[protocol].canonicalName(name) }, 1)
     found.push({
       ...{ package: text, name, upstream, isOwn: ownPackageNamed(view, of) !== undefined },
       ...{ isReserved: isReserved(reserved, name), isCached: cached.length > 0 },
@@ -53,8 +49,7 @@ export async function sharedNames(view: StateView, packages: readonly string[]):
 /** Undefined if no package of this registry can have the name. */
 function refOf(protocol: UpstreamVersionId['protocol'], name: string): PackageRef | undefined {
   try {
-    if (protocol === 'cargo') return { namespace: CRATES_NAMESPACE, name: toPackageName(name) }
-    return parsePackageRef(name)
+    return parsePackageRef(FORMATS[protocol].qualifiedName(name))
   } catch (error) {
     if (error instanceof MarketplaceError) return undefined
     throw error

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
 import { isReserved, isUpstreamPackageName, upstreamFor } from '../access/upstream-names.js'
+import { FORMATS } from '../format/format.js'
 import type { PackageAdvisory } from '../model/advisory.js'
 import { MarketplaceError } from '../model/error.js'
 import { quoted } from '../model/quoted.js'
@@ -7,8 +8,8 @@ import type { KeptVersion, UpstreamVersionId } from '../model/upstream-package.j
 import type { StateView } from '../state/state-view.js'
 import type { StoredVersion } from '../state/upstream/kept-versions.js'
 import type { UpstreamSettings } from '../state/upstream/upstream-settings.js'
-import { hashInManifest } from '../upstream/integrity.js'
 import type { OfferedVersion } from '../upstream/npm-document.js'
+import { UPSTREAM_ADAPTERS } from '../upstream/upstream-adapter.js'
 import type { FindOptions, Heard } from '../upstream/upstream-documents.js'
 import { UpstreamFailure } from '../upstream/upstream-failure.js'
 import { isMalware, type Verdict, verdictOn } from '../upstream/upstream-rules.js'
@@ -79,7 +80,7 @@ export class UpstreamPackages {
     const shown = kept.filter((each) => {
       const now = offered.get(each.version)
       // A version never changes, so the first content counts, also if the upstream has published another one since.
-      if (now !== undefined) return now.hash !== hashInManifest(each.manifest)
+      if (now !== undefined) return now.hash !== UPSTREAM_ADAPTERS[of.protocol].hashIn(each.manifest)
       // Another node may have fetched a version that is newer than a stale document.
       return failure === undefined ? judge(each).isAllowed : isShown(each, judge(each))
     })
@@ -127,7 +128,8 @@ export class UpstreamPackages {
     offered: OfferedVersion,
     isKept: boolean,
   ): Verdict {
-    const isKnown = of.protocol === 'npm' || isKept || offered.license !== undefined
+    const isKnown =
+      UPSTREAM_ADAPTERS[of.protocol].licenseIn === 'document' || isKept || offered.license !== undefined
     const applying = isKnown ? rules : rules.filter(({ demand }) => demand.kind !== 'licenses')
     return verdictOn(applying, of, offered, this.context.clock.wallMs(), malware)
   }
@@ -158,7 +160,7 @@ export class UpstreamPackages {
     const { settings } = view.upstreams
     if (isReserved(settings.reserved, of.name)) throw reserved(of)
     if (ownPackageNamed(view, of) !== undefined) throw own(of)
-    const ecosystem = of.protocol === 'npm' ? 'npm' : 'crates.io'
+    const ecosystem = FORMATS[of.protocol].osvEcosystem
     const malware = view.advisories.of({ ecosystem, name: of.name }).filter(isMalware)
     return { settings: { ...settings, malware }, kept: await read(view) }
   }
@@ -225,16 +227,11 @@ function isCertain(heard: Heard): boolean {
   return heard.kind === 'document' && heard.staleBecause === undefined
 }
 
-/**
- * Whether the cached versions may be listed in place of a document. A tool would choose among them, so a failure that may pass soon is passed on:
- * tools retry it. Only cargo needs a list also with a lock file.
- */
+/** Whether the cached versions may be listed in place of a document. */
 function mayListCached({ protocol }: UpstreamPackageId, error: unknown): boolean {
   // No upstream is for the name any more.
   if (error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND') return true
-  if (!(error instanceof UpstreamFailure)) return false
-  const { kind } = error
-  return protocol === 'cargo' ? kind !== 'throttled' : kind === 'unreachable' || kind === 'timeout'
+  return error instanceof UpstreamFailure && UPSTREAM_ADAPTERS[protocol].listsCachedAfter(error.kind)
 }
 
 /** The kept versions that the upstream has withdrawn, or offers again, since that was noted last. */
@@ -313,7 +310,7 @@ function packageMissing(
   return new MarketplaceError({
     reason: 'PACKAGE_NOT_FOUND',
     field: 'name',
-    message: `neither this registry nor an upstream has the ${protocol === 'npm' ? 'package' : 'crate'} ${quoted(name)}`,
+    message: `neither this registry nor an upstream has the ${FORMATS[protocol].noun} ${quoted(name)}`,
     help:
       asked === undefined
         ? 'check the name'

@@ -1,8 +1,8 @@
 import { translateNpmRange } from '../archive/npm-range.js'
+import { hasNpmName, upstreamNameOf } from '../format/format.js'
 import type { ManifestFacts } from '../model/manifest-facts.js'
 import type { Dependency, PackageMetadata } from '../model/metadata.js'
 import { UNRESOLVABLE } from '../model/metadata-rules.js'
-import { CRATES_NAMESPACE, npmNameOf } from '../model/package-id.js'
 import type { UpstreamVersionId } from '../model/upstream-package.js'
 
 /** A package that is installed together with a version, by the name that its package manager uses. */
@@ -30,13 +30,11 @@ export function wantedPackages(
 
 function ofMetadata(dependency: Dependency): WantedPackage {
   const { requirement, originalRequirement = '' } = dependency
-  const isCrate = dependency.namespace === CRATES_NAMESPACE
-  if (requirement === UNRESOLVABLE && !isCrate) return ofNpm(npmNameOf(dependency), originalRequirement)
-  return {
-    protocol: isCrate ? 'cargo' : 'npm',
-    name: isCrate ? dependency.name : npmNameOf(dependency),
-    requirement: requirement === UNRESOLVABLE ? undefined : requirement,
-  }
+  const named = upstreamNameOf(dependency)
+  if (requirement !== UNRESOLVABLE) return { ...named, requirement }
+  return hasNpmName(dependency)
+    ? ofNpm(named.name, originalRequirement)
+    : { ...named, requirement: undefined }
 }
 
 /** Reads an entry of a `package.json`: a range, a tag, an address, or another package such as `npm:@acme/web@^1`. */

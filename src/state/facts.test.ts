@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { raise, register } from '../../test/state/history.js'
 import { Replica } from '../../test/state/replica.js'
-import { encodeFacts } from '../model/manifest-facts.js'
+import { encodeFacts, NO_FACTS } from '../model/manifest-facts.js'
 import { parsePackageId } from '../model/package-id.js'
 
 const FACTS = {
-  npm: undefined,
+  ...NO_FACTS,
   cargo: { dependencies: [], features: [{ name: 'std', enables: [] }], links: 'z', rustVersion: undefined },
 }
 

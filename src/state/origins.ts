@@ -1,7 +1,8 @@
 import { holderOf, isAdmin } from '../access/authority.js'
+import { CARGO } from '../format/cargo.js'
 import { MarketplaceError } from '../model/error.js'
 import type { PackageVersion } from '../model/metadata.js'
-import { CRATES_NAMESPACE, formatPackageId, type PackageId } from '../model/package-id.js'
+import { formatPackageId, type PackageId } from '../model/package-id.js'
 import { versionIdentity } from '../model/version.js'
 import type { RecordOrigin } from '../trust/package-change.js'
 import { keyIdOf } from '../trust/public-key.js'
@@ -69,9 +70,10 @@ export function recordOrigin(
   for (const { version, firstPublishedAtMs } of news)
     writer.put(keys.origin(record.ref, version), bodyEncoder().uint(firstPublishedAtMs).view())
   const { indexAliases } = change
-  const isCrate = record.ref.namespace === CRATES_NAMESPACE
   const hasNewAliases =
-    indexAliases !== undefined && isCrate && writeIndexAliases(writer, record.ref, indexAliases)
+    indexAliases !== undefined &&
+    CARGO.hasName(record.ref) &&
+    writeIndexAliases(writer, record.ref, indexAliases)
   return news.length > 0 || hasNewAliases
 }
 

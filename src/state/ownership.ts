@@ -1,10 +1,12 @@
+import { CARGO, CRATES_NAMESPACE } from '../format/cargo.js'
+import { FORMATS, managerOf } from '../format/format.js'
 import { assert } from '../model/assert.js'
 import { bytesEqual } from '../model/codec.js'
 import type { VerifiedKey } from '../model/command.js'
 import type { KeyId } from '../model/metadata.js'
 import { decodePackageId } from '../model/metadata-codec.js'
 import type { OwnerScope } from '../model/owner-scope.js'
-import { CRATES_NAMESPACE, type Namespace, type PackageRef, packageKey } from '../model/package-id.js'
+import { type PackageRef, packageKey } from '../model/package-id.js'
 import type { ApplyContext } from './apply-context.js'
 import { type RefusedResult, refused } from './command-result.js'
 import { keys } from './key-layout.js'
@@ -112,11 +114,8 @@ export function claim(
 export const CRATES_CLUSTER_VERSION = 3
 
 /** Whether the packages in a namespace are claimed one by one. */
-export function isOwnedByName(
-  { namespace }: { readonly namespace?: Namespace | undefined },
-  clusterVersion: number,
-): boolean {
-  return namespace === CRATES_NAMESPACE && clusterVersion >= CRATES_CLUSTER_VERSION
+export function isOwnedByName(scope: OwnerScope, clusterVersion: number): boolean {
+  return FORMATS[managerOf(scope)].ownedBy === 'name' && clusterVersion >= CRATES_CLUSTER_VERSION
 }
 
 /**
@@ -129,7 +128,7 @@ export function splitCrates(writer: StateWriter, lastIndex: number): void {
   if (before === undefined) return
   for (let index = 1; index <= lastIndex; index++) {
     const id = readBody(writer, keys.recent(index), decodePackageId)
-    if (id?.namespace === CRATES_NAMESPACE && readOwners(writer, id) === undefined)
+    if (id !== undefined && CARGO.hasName(id) && readOwners(writer, id) === undefined)
       writeOwners(writer, id, before.keyIds, before.claimedIndex)
   }
   writer.delete(scopeKey(scope))

@@ -1,4 +1,5 @@
 import type { Upstream } from '../access/upstream.js'
+import { FORMATS } from '../format/format.js'
 import { withSchemeOf } from '../model/archive-url.js'
 import { MarketplaceError } from '../model/error.js'
 import type { Clock } from '../runtime/clock.js'
@@ -330,7 +331,5 @@ function originOf(url: string): string | undefined {
 }
 
 function authorization({ token, protocol }: ReachedUpstream): { readonly authorization?: string } {
-  if (token === undefined) return {}
-  // Cargo sends its token as the whole header. One with a blank names its scheme itself.
-  return { authorization: protocol === 'cargo' || token.includes(' ') ? token : `Bearer ${token}` }
+  return token === undefined ? {} : { authorization: FORMATS[protocol].authorization(token) }
 }

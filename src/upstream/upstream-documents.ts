@@ -1,16 +1,11 @@
-import { npmArchiveUrl } from '../model/archive-url.js'
 import type { Clock } from '../runtime/clock.js'
 import type { SideThread } from '../runtime/side-thread.js'
 import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
 import { findIndexSource, readIndexDocument } from './index-document.js'
-import { findNpmSource, type ReadDocument, readNpmDocument, type Source } from './npm-document.js'
+import { findNpmSource, type ReadDocument, readNpmDocument } from './npm-document.js'
 import { reduceNpmDocument } from './reduced-document.js'
-import {
-  type ReachedUpstream,
-  readBody,
-  type UpstreamClient,
-  type UpstreamRequest,
-} from './upstream-client.js'
+import { UPSTREAM_ADAPTERS } from './upstream-adapter.js'
+import { type ReachedUpstream, readBody, type UpstreamClient } from './upstream-client.js'
 import { UpstreamFailure, unexpectedStatus } from './upstream-failure.js'
 
 /** What runs on the side thread. */
@@ -109,25 +104,16 @@ export class UpstreamDocuments {
   }
 
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
-  async sourceOf(
-    upstream: ReachedUpstream,
-    document: Uint8Array,
-    version: string,
-  ): Promise<(Source & Pick<UpstreamRequest, 'needsToken'>) | undefined> {
-    const { thread } = this.parts
-    if (upstream.protocol === 'npm') {
-      const source = await thread.run('findNpmSource', document, version)
-      return source && { ...source, url: npmArchiveUrl(upstream.url, source.url) }
-    }
-    const { template, isAuthRequired } = await this.#settingsOf(upstream)
-    const source = await thread.run('findIndexSource', document, version, template)
-    return source && { ...source, needsToken: isAuthRequired }
+  sourceOf(upstream: ReachedUpstream, document: Uint8Array, version: string) {
+    const parts = { thread: this.parts.thread, upstream, settings: () => this.#settingsOf(upstream) }
+    return UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version)
   }
 
-  /** Returns the document of an npm package with only what installers read. */
-  async reduced(document: Uint8Array): Promise<Uint8Array> {
-    const reduced =
-      this.#reduced.get(document) ?? (await this.parts.thread.run('reduceNpmDocument', document))
+  /** Returns a document with only what installers read. */
+  async reduced(protocol: ReachedUpstream['protocol'], document: Uint8Array): Promise<Uint8Array> {
+    const { reduce } = UPSTREAM_ADAPTERS[protocol]
+    if (reduce === undefined) return document
+    const reduced = this.#reduced.get(document) ?? (await this.parts.thread.run(reduce, document))
     this.#reduced.set(document, reduced)
     return reduced
   }
@@ -164,13 +150,14 @@ export class UpstreamDocuments {
     before: Known | undefined,
     canUseStale: boolean,
   ): Promise<Omit<Known, 'askedMs'>> {
+    const { accept, pathOf, read } = UPSTREAM_ADAPTERS[upstream.protocol]
     const headers = {
-      accept: upstream.protocol === 'npm' ? 'application/json' : 'text/plain',
+      accept,
       'accept-encoding': 'gzip, br',
       ...(before?.etag !== undefined && { 'if-none-match': before.etag }),
     }
     const retryWithinMs = canUseStale ? DOCUMENT_LIMITS.refreshRetryMs : undefined
-    const request = { url: addressOf(upstream, name), headers, retryWithinMs }
+    const request = { url: `${upstream.url}/${pathOf(name)}`, headers, retryWithinMs }
     return this.parts.client.get(upstream, request, async (response) => {
       const { status, headers } = response
       if (status === 304 && before !== undefined) return before
@@ -180,7 +167,6 @@ export class UpstreamDocuments {
       if (status !== 200) throw unexpectedStatus(upstream, name, status)
       const body = await readBody(upstream, response, DOCUMENT_LIMITS.bodyBytesMax)
       const encoding = String(headers['content-encoding'] ?? 'identity')
-      const read = upstream.protocol === 'npm' ? 'readNpmDocument' : 'readIndexDocument'
       const document = await this.parts.thread
         .run(read, body, encoding, name, DOCUMENT_LIMITS.textBytesMax)
         .catch((cause: Error) => {
@@ -226,13 +212,6 @@ const ENTRY_BYTES = 200
 function sizeOf({ heard }: Known): number {
   if (heard.kind === 'absent') return ENTRY_BYTES
   return heard.document.length + heard.versions.length * ENTRY_BYTES
-}
-
-function addressOf({ protocol, url }: ReachedUpstream, name: string): string {
-  if (protocol === 'npm') return `${url}/${name.replace('/', '%2f')}`
-  const lower = name.toLowerCase()
-  if (lower.length <= 3) return `${url}/${lower.length}/${lower.length === 3 ? `${lower[0]}/` : ''}${lower}`
-  return `${url}/${lower.slice(0, 2)}/${lower.slice(2, 4)}/${lower}`
 }
 
 /** It may work, so this is no outage. */

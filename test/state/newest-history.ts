@@ -7,7 +7,7 @@ import { encodeAdvisory, encodeBatch } from '../../src/model/advisory-codec.js'
 import type { Command } from '../../src/model/command.js'
 import type { Digest } from '../../src/model/content-hash.js'
 import { toIndexAlias } from '../../src/model/index-alias.js'
-import { encodeFacts } from '../../src/model/manifest-facts.js'
+import { encodeFacts, NO_FACTS } from '../../src/model/manifest-facts.js'
 import type { HistoryId, NodeId } from '../../src/model/node-id.js'
 import { parsePackageId, parsePackageRef, toNamespace } from '../../src/model/package-id.js'
 import { encodePassword } from '../../src/model/password-record.js'
@@ -29,6 +29,7 @@ const password = encodePassword({
   sealedSeed: new Uint8Array(48).fill(2),
 })
 const facts = encodeFacts({
+  ...NO_FACTS,
   npm: {
     dependencies: [{ name: 'kit', value: 'npm:@acme/kit@^1' }],
     optionalDependencies: [{ name: 'fast', value: '*' }],

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { CLUSTER_VERSION, type Command } from '../../src/model/command.js'
 import { clusterVersionOf, decodeCommand, encodeCommand } from '../../src/model/command-codec.js'
-import { encodeFacts } from '../../src/model/manifest-facts.js'
+import { encodeFacts, NO_FACTS } from '../../src/model/manifest-facts.js'
 import type { NodeId } from '../../src/model/node-id.js'
 import { parsePackageId } from '../../src/model/package-id.js'
 import { encodeConfiguration } from '../../src/raft/configuration.js'
@@ -41,7 +41,7 @@ const request = fc.nat(40)
 
 /** Publishes with these have the newest form of the command. */
 const FACTS = encodeFacts({
-  npm: undefined,
+  ...NO_FACTS,
   cargo: {
     dependencies: [],
     features: [{ name: 'std', enables: ['alloc'] }],

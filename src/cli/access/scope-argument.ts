@@ -1,7 +1,7 @@
 import { type AccessScope, parseAccessScope } from '../../access/access-scope.js'
 import { type NamePattern, toNamePattern } from '../../access/upstream.js'
+import { FORMATS, managerOf } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
-import { CRATES_NAMESPACE } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import { canonicalScope, typedNamespace } from '../../model/typed-namespace.js'
 
@@ -25,6 +25,7 @@ export function parseScopeArgument(text: string, field: string): AccessScope {
 export function parsePatternArgument(text: string, field: string): NamePattern {
   const namespace = typedNamespace(text)
   // Patterns name crates without their namespace, so `crates/` would silently match none of them.
-  const isScope = namespace !== undefined && (namespace !== CRATES_NAMESPACE || text.startsWith('@'))
+  const isScope =
+    namespace !== undefined && (FORMATS[managerOf({ namespace })].hasScopes || text.startsWith('@'))
   return toNamePattern(isScope ? `@${namespace}/*` : text, field)
 }

@@ -1,5 +1,6 @@
 import { type NamePattern, toArchiveOrigins, toUpstreamName, toUpstreamUrl } from '../../access/upstream.js'
 import type { ShownUpstream, UpstreamTrial } from '../../client/upstream-calls.js'
+import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -109,7 +110,8 @@ async function add(context: CommandContext, name: string, given: string, options
       for (const each of await warningsAboutUpstream(client, settings.upstream))
         context.output.note(`warning: ${each}`)
     const trial = await client.upstreams.try(settings.upstream).catch(notTried)
-    return { index, trial, open: protocol === 'npm' ? await openNamespaces(client, settings.packages) : [] }
+    const open = FORMATS[protocol].hasScopes ? await openNamespaces(client, settings.packages) : []
+    return { index, trial, open }
   })
   const { upstream, ...shown } = settings
   const only = shown.packages.some((each) => each === '*') ? '' : ` named ${shown.packages.join(', ')}`

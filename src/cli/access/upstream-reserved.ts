@@ -1,6 +1,6 @@
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { FORMATS, managerOf } from '../../format/format.js'
 import { LIMITS } from '../../model/limit.js'
-import { CRATES_NAMESPACE } from '../../model/package-id.js'
 
 /**
  * Returns the scopes that have packages here, and whose other names are not reserved: `@acme/*`.
@@ -15,7 +15,7 @@ export async function openNamespaces(
   for (let pageToken: string | undefined; ; ) {
     const page = await client.registry.listPackages(undefined, { pageSize: LIMITS.pageEntriesMax, pageToken })
     for (const { id } of page.entries)
-      if (id.namespace !== undefined && id.namespace !== CRATES_NAMESPACE) scopes.add(`@${id.namespace}/*`)
+      if (id.namespace !== undefined && FORMATS[managerOf(id)].hasScopes) scopes.add(`@${id.namespace}/*`)
     pageToken = page.nextPageToken
     if (pageToken === undefined) break
   }

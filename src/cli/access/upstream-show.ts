@@ -1,9 +1,10 @@
 import { gunzipSync } from 'node:zlib'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import type { ShownUpstreamRule, UpstreamPackage } from '../../client/upstream-calls.js'
+import { FORMATS } from '../../format/format.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
-import { CRATES_NAMESPACE, splitAtVersion, toPackageName } from '../../model/package-id.js'
+import { splitAtVersion } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -73,10 +74,7 @@ async function isOwn(
   name: string,
 ): Promise<boolean> {
   try {
-    const ref =
-      protocol === 'npm'
-        ? parseTypedPackage(name, 'name')
-        : { namespace: CRATES_NAMESPACE, name: toPackageName(name) }
+    const ref = parseTypedPackage(FORMATS[protocol].qualifiedName(name), 'name')
     return (await registry.getPackage(ref)).isUnhidden === undefined
   } catch (error) {
     const { reason } = error as MarketplaceError
@@ -98,8 +96,7 @@ function statesOf(
   { document, hidden, kept, withdrawn }: UpstreamPackage,
   protocol: UpstreamProtocol,
 ): VersionState[] {
-  const text = document === undefined ? '' : gunzipSync(document).toString()
-  const there = protocol === 'npm' ? npmVersions(text) : cargoVersions(text)
+  const there = document === undefined ? [] : FORMATS[protocol].versionsIn(gunzipSync(document).toString())
   const rules = new Map(hidden.map(({ version, rule }) => [version, rule]))
   const known = [
     ...there.flatMap((version) =>
@@ -114,15 +111,6 @@ function statesOf(
     const rule = rules.get(each.version)
     return rule === undefined ? each : { ...each, rule }
   })
-}
-
-function npmVersions(document: string): string[] {
-  return document === '' ? [] : Object.keys((JSON.parse(document) as { readonly versions: object }).versions)
-}
-
-function cargoVersions(index: string): string[] {
-  const lines = index.split('\n').filter((line) => line.trim() !== '')
-  return lines.map((line) => (JSON.parse(line) as { readonly vers: string }).vers)
 }
 
 function overview(

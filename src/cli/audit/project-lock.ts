@@ -3,11 +3,11 @@ import { readFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { parse, TomlError } from 'smol-toml'
 import { readNpmLock } from '../../archive/npm-lock.js'
+import { FORMAT_IDS, FORMATS, type FormatId, upstreamNameOf } from '../../format/format.js'
 import { LOCK_NAME, type LockedPackage, readLockAt } from '../../install/lock-file.js'
 import type { Ecosystem } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
-import { CRATES_NAMESPACE, npmNameOf } from '../../model/package-id.js'
 
 /** A version that a project uses, by the name that its ecosystem gives to the package. */
 export interface UsedVersion {
@@ -26,8 +26,21 @@ export interface ProjectLock {
   readonly own: readonly LockedPackage[]
 }
 
-/** The locks that can be read. In one folder, the first one counts: npm too prefers its shrinkwrap. */
-const NAMES = [LOCK_NAME, 'npm-shrinkwrap.json', 'package-lock.json', 'Cargo.lock'] as const
+interface LockReader {
+  readonly names: readonly string[]
+  /** A lock may have any name. If several formats recognize it, the last one reads it. */
+  recognizes(path: string, text: string): boolean
+  read(path: string, text: string): ProjectLock | Promise<ProjectLock>
+}
+
+const LOCKS: Readonly<Record<FormatId, LockReader>> = {
+  ggen: { names: [LOCK_NAME], recognizes: () => true, read: ofOwnLock },
+  npm: { names: ['npm-shrinkwrap.json', 'package-lock.json'], recognizes: isNpmLock, read: ofNpmLock },
+  cargo: { names: ['Cargo.lock'], recognizes: (_, text) => !isJson(text), read: ofCargoLock },
+}
+
+/** In one folder, the first one counts: npm too prefers its shrinkwrap. */
+const NAMES = FORMAT_IDS.flatMap((id) => LOCKS[id].names)
 
 /** Locks of other tools, each with the command of that tool that asks this registry. */
 const COMMANDS: Readonly<Record<string, string>> = {
@@ -57,13 +70,24 @@ export function findProjectLock(folder: string): {
 export async function readProjectLock(path: string): Promise<ProjectLock> {
   if (basename(path) in COMMANDS) throw foreign(path)
   const text = decodeFileText(await readFile(path), (why, cause) => unreadable(path, why, cause))
-  if (!text.trimStart().startsWith('{')) return { path, own: [], ...readCargoLock(path, text) }
+  const format = FORMAT_IDS.reduce((found, id) => (LOCKS[id].recognizes(path, text) ? id : found))
+  return LOCKS[format].read(path, text)
+}
+
+function isJson(text: string): boolean {
+  return text.trimStart().startsWith('{')
+}
+
+/** Our own lock may have both sides of a merge, so it is not parsed here. */
+function isNpmLock(path: string, text: string): boolean {
+  return isJson(text) && basename(path) !== LOCK_NAME && !('lockVersion' in jsonOf(path, text))
+}
+
+function ofNpmLock(path: string, text: string): ProjectLock {
   const content = jsonOf(path, text)
-  const isOwn = typeof content === 'object' && content !== null && 'lockVersion' in content
-  if (isOwn || basename(path) === LOCK_NAME) return ofOwnLock(path)
   const lock = readNpmLock(content)
   // Other files, such as package.json, have `dependencies` too. An audit of nothing must not look like good news.
-  const isEmpty = lock?.packages.length === 0 && !Object.hasOwn(content as object, 'lockfileVersion')
+  const isEmpty = lock?.packages.length === 0 && !Object.hasOwn(content, 'lockfileVersion')
   if (lock === undefined || isEmpty) throw unreadable(path, 'it is no lock of npm, cargo or ggen-market')
   const used = lock.packages.map(({ name, version }) => ({ ecosystem: 'npm' as const, name, version }))
   return { path, used, leftOut: lock.leftOut, own: [] }
@@ -72,17 +96,14 @@ export async function readProjectLock(path: string): Promise<ProjectLock> {
 async function ofOwnLock(path: string): Promise<ProjectLock> {
   const own = (await readLockAt(path))?.packages ?? []
   const used = own.map(({ id }): UsedVersion => {
-    const isCrate = id.namespace === CRATES_NAMESPACE
-    const version = id.version
-    return isCrate
-      ? { ecosystem: 'crates.io', name: id.name, version }
-      : { ecosystem: 'npm', name: npmNameOf(id), version }
+    const { protocol, name } = upstreamNameOf(id)
+    return { ecosystem: FORMATS[protocol].osvEcosystem, name, version: id.version }
   })
   return { path, used, leftOut: 0, own }
 }
 
 /** Packages without a source are folders of the project. */
-function readCargoLock(path: string, text: string): Pick<ProjectLock, 'used' | 'leftOut'> {
+function ofCargoLock(path: string, text: string): ProjectLock {
   const entries = tomlOf(path, text).package
   if (!Array.isArray(entries)) throw unreadable(path, 'it is no lock of npm, cargo or ggen-market')
   const used = entries.flatMap((entry): UsedVersion[] => {
@@ -92,15 +113,13 @@ function readCargoLock(path: string, text: string): Pick<ProjectLock, 'used' | '
       ? [{ ecosystem: 'crates.io', name, version }]
       : []
   })
-  return { used, leftOut: entries.length - used.length }
+  return { path, own: [], used, leftOut: entries.length - used.length }
 }
 
-function jsonOf(path: string, text: string): unknown {
+function jsonOf(path: string, text: string): object {
   try {
     return JSON.parse(text)
   } catch (cause) {
-    // This lock can have both sides of a merge.
-    if (basename(path) === LOCK_NAME) return undefined
     throw unreadable(path, (cause as Error).message, cause)
   }
 }

@@ -1,5 +1,6 @@
 import { asTable, entryOf, type Table, tableOf, textOf } from '../../archive/plain-value.js'
-import { indexPathOf, parseCrateName } from '../../gateway/cargo/crate-name.js'
+import { indexPathOf } from '../../format/cargo.js'
+import { parseCrateName } from '../../gateway/cargo/crate-name.js'
 import { bareAddress, isAliased } from '../../model/index-alias.js'
 import { parseVersion } from '../../model/version.js'
 import { completeNames, readListing } from './listing.js'

@@ -1,4 +1,5 @@
 import type { PackageAnswer } from '../../client/marketplace-client.js'
+import { FORMATS } from '../../format/format.js'
 import { logTimeOf, type PackageVersion } from '../../model/metadata.js'
 import { type Version, versionIdentity } from '../../model/version.js'
 import { oldIndexesOf } from './inner-dependencies.js'
@@ -77,8 +78,8 @@ function ofVersion(there: SourceVersion, here: PackageVersion | undefined): Foun
 }
 
 function ofTags({ tags, manager, versions }: SourcePackage, here: PackageHere | undefined): Found[] {
-  // Only npm has tags. A package here has `latest` in any case.
-  if (here === undefined || manager === 'cargo') return []
+  // A package here has `latest`, also if its format has no tags.
+  if (here === undefined || !FORMATS[manager].hasTags) return []
   const known = new Set(versions.map(({ version }) => versionIdentity(version)))
   const wanted = new Map<string, Version>(tags)
   const ours = new Map<string, Version>(here.tags.map(({ name, version }) => [name, version]))

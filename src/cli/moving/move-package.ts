@@ -1,9 +1,9 @@
 import type { PackageAnswer } from '../../client/marketplace-client.js'
-import { isSameCrate } from '../../gateway/cargo/crate-name.js'
+import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import { isAliased, toIndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
-import { type PackageRef, packageKey } from '../../model/package-id.js'
+import type { PackageRef } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseVersion } from '../../model/version.js'
 import type { OriginTime } from '../../trust/package-change.js'
@@ -158,10 +158,8 @@ async function findPackage(
 ): Promise<PackageAnswer | undefined> {
   try {
     const found = await client.getPackage(ref)
-    const isSame =
-      source.manager === 'cargo'
-        ? isSameCrate(found.ref.name, ref.name)
-        : packageKey(found.ref) === packageKey(ref)
+    const { canonicalName, nativeName } = FORMATS[source.manager]
+    const isSame = canonicalName(nativeName(found.ref)) === canonicalName(nativeName(ref))
     return isSame ? found : undefined
   } catch (error) {
     if (error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND') return undefined

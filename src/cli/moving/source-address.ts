@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { NPM } from '../../format/npm.js'
 import { withoutCredentials } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { Shell } from '../command-context.js'
@@ -24,13 +25,8 @@ export async function openSource(shell: Shell, address: string, options: SourceO
   const base = baseOf(address)
   const token = await givenToken(shell, options.tokenFile)
   if (isCargo) return new CargoSource(new SourceServer(base, { authorization: token }))
-  const authorization = token === undefined ? await npmrcAuthorization(shell, base) : withScheme(token)
+  const authorization = token === undefined ? await npmrcAuthorization(shell, base) : NPM.authorization(token)
   return new NpmSource(new SourceServer(base, { authorization }))
-}
-
-/** A token with a blank has its scheme already, as in `Basic dXNlcjpwYXNz`. */
-function withScheme(token: string): string {
-  return token.includes(' ') ? token : `Bearer ${token}`
 }
 
 function baseOf(address: string): string {

@@ -1,4 +1,4 @@
-import type { PackageManager } from '../../archive/manifest.js'
+import type { PackageManager } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { TagName } from '../../model/tag-name.js'

@@ -2,10 +2,11 @@ import type { NamePattern } from '../../access/upstream.js'
 import { fits } from '../../access/upstream-names.js'
 import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { FORMATS, PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import { toIndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
-import { CRATES_NAMESPACE, type PackageRef, packageKey, parsePackageRef } from '../../model/package-id.js'
+import { type PackageRef, packageKey, parsePackageRef } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import type { Signer } from '../../trust/signer.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -32,7 +33,9 @@ export const addUpstreamMoveCommands: AddCommand = (parent, context) => {
     .argument('<names...>', 'Names, such as lodash or @types/node')
     .option('--cargo', 'They are crates')
     .addHelpText('after', example('upstream unhide lodash', 'upstream unhide serde --cargo'))
-    .action((names, options, command) => unhide(context(command), names, options.cargo === true))
+    .action((names, options, command) =>
+      unhide(context(command), names, options.cargo === true ? 'cargo' : 'npm'),
+    )
 }
 
 async function alias(context: CommandContext, given: string, removes: boolean): Promise<void> {
@@ -47,10 +50,12 @@ async function alias(context: CommandContext, given: string, removes: boolean): 
   ])
 }
 
-async function unhide(context: CommandContext, names: readonly string[], areCrates: boolean): Promise<void> {
-  const refs = names.map((name) =>
-    parseTypedPackage(areCrates ? `${CRATES_NAMESPACE}/${name}` : name, 'NAMES'),
-  )
+async function unhide(
+  context: CommandContext,
+  names: readonly string[],
+  manager: PackageManager,
+): Promise<void> {
+  const refs = names.map((name) => parseTypedPackage(FORMATS[manager].qualifiedName(name), 'NAMES'))
   const { signer } = await context.signingKey(undefined, { make: false })
   const done = await context.withCluster(async (client) => {
     const done = []
@@ -104,7 +109,9 @@ export async function warningsBeforeReserving(
   client: MarketplaceClient,
   patterns: readonly NamePattern[],
 ): Promise<string[]> {
-  const refs = patterns.flatMap((name) => [name, `${CRATES_NAMESPACE}/${name}`]).flatMap(refIfAny)
+  const refs = patterns.flatMap((name) =>
+    PACKAGE_MANAGERS.flatMap((id) => refIfAny(FORMATS[id].qualifiedName(name))),
+  )
   return (await findHiding(client, refs))
     .filter(({ isCached, isOwn, isReserved }) => isCached && !isOwn && !isReserved)
     .map(

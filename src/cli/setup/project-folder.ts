@@ -1,21 +1,18 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { Tool } from './tool-files.js'
+import { formatOfTool, SETUPS, type Tool } from './tool-files.js'
 
 /**
  * Returns the folder whose settings a tool reads everywhere in the project: the root of the workspace, else the nearest folder upward with a
  * manifest, else the given folder. The search ends at the root of the repository.
  */
 export function projectFolder(from: string, tool: Tool): string {
+  const setup = SETUPS[formatOfTool(tool)]
   let nearest: string | undefined
   for (let folder = from; ; folder = dirname(folder)) {
-    const manifest = readIfAny(join(folder, tool === 'cargo' ? 'Cargo.toml' : 'package.json'))
+    const manifest = readIfAny(join(folder, setup.manifest))
     if (manifest !== undefined) nearest ??= folder
-    const isWorkspace =
-      tool === 'cargo'
-        ? /^\s*\[workspace[\].]/m.test(manifest ?? '')
-        : /"workspaces"\s*:/.test(manifest ?? '') || existsSync(join(folder, 'pnpm-workspace.yaml'))
-    if (isWorkspace) return folder
+    if (setup.isWorkspace(manifest ?? '', folder)) return folder
     if (existsSync(join(folder, '.git')) || dirname(folder) === folder) return nearest ?? from
   }
 }

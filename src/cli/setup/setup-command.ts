@@ -1,6 +1,7 @@
 import { Argument } from 'commander'
 import { readPublicUrl } from '../../config/gateway-setting.js'
 import { Refusal } from '../../config/setting.js'
+import { FORMATS } from '../../format/format.js'
 import { isLoopback } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
@@ -8,14 +9,12 @@ import { type AddCommand, example } from '../add-command.js'
 import { type CommandContext, signerOfToken } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
 import { home } from '../user-folder.js'
+import { replacesCratesIo } from './cargo-source-replacement.js'
 import { URL_DEFAULT, warningAboutDefault } from './default-address.js'
 import { projectFolder, usesYarn1 } from './project-folder.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
-import { TOOLS, type Tool, type ToolFiles, type ToolPlace, toolFiles } from './tool-files.js'
+import { formatOfTool, TOOLS, type Tool, type ToolFiles, type ToolPlace, toolFiles } from './tool-files.js'
 import { findSigner, findToolToken, type ToolToken } from './tool-token.js'
-
-/** How long to ask the cluster which crates it has. */
-const UPSTREAMS_MS = 5_000
 
 interface SetupOptions {
   readonly scope?: string
@@ -64,7 +63,7 @@ async function setup(
   const url = gatewayUrl(given ?? URL_DEFAULT)
   const scope = options.scope === undefined ? undefined : npmScope(options.scope, tool)
   if (options.token !== undefined) signerOfToken(options.token, '--token')
-  const isForAllCrates = tool === 'cargo' && (options.allCrates ?? (await hasAllCrates(context)))
+  const isForAllCrates = await replacesCratesIo(context, tool, options.allCrates)
   const place = { url, scope, project, home: home(), env, isForAllCrates }
   const files = toolFiles(tool, place)
   if (options.print) return print(context, tool, files, options.token)
@@ -105,18 +104,6 @@ async function setup(
   )
   if (token.hint !== undefined && !context.output.json) context.output.note(token.hint)
   if (refused.length > 0) throw new ToldInResult(EXIT.conflict)
-}
-
-/** Whether the crates of crates.io come through the configured cluster. Without an answer, cargo goes on to ask crates.io. */
-async function hasAllCrates(context: CommandContext): Promise<boolean> {
-  if (!context.hasCluster) return false
-  try {
-    const { upstreams } = await context.withClusterFor(UPSTREAMS_MS, (client) => client.upstreams.list())
-    return upstreams.some(({ protocol, packages }) => protocol === 'cargo' && packages.includes('*'))
-  } catch (error) {
-    if (error instanceof MarketplaceError) return false
-    throw error
-  }
 }
 
 async function editAll(files: readonly SettingsFile[]) {
@@ -213,12 +200,12 @@ function gatewayUrl(given: string): string {
 /** Returns a scope with its `@`. @throws INVALID_ARGUMENT */
 function npmScope(given: string, tool: Tool): string {
   const [, name] = /^@?([a-z0-9][a-z0-9._-]*)$/.exec(bareNamespace(given)) ?? []
-  if (name !== undefined && tool !== 'cargo') return `@${name}`
+  const { hasScopes } = FORMATS[formatOfTool(tool)]
+  if (name !== undefined && hasScopes) return `@${name}`
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: '--scope',
-    message:
-      tool === 'cargo' ? 'cargo has no scopes' : `${JSON.stringify(given.slice(0, 40))} is not a scope`,
-    help: tool === 'cargo' ? 'leave out --scope' : 'write a name such as @acme',
+    message: hasScopes ? `${JSON.stringify(given.slice(0, 40))} is not a scope` : `${tool} has no scopes`,
+    help: hasScopes ? 'write a name such as @acme' : 'leave out --scope',
   })
 }

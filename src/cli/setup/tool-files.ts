@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
+import { defined } from '../../model/assert.js'
 import type { FileSetting } from './file-setting.js'
 import { editNpmrc, readNpmrc } from './npmrc.js'
 import type { FileFormat, SettingsFile } from './settings-file.js'
@@ -43,15 +45,39 @@ export interface ToolFiles {
   readonly beside: readonly FileSetting[]
 }
 
-export function toolFiles(tool: Tool, place: ToolPlace): ToolFiles {
-  if (tool === 'cargo') return cargoFiles(place)
-  return tool === 'yarn' ? yarnFiles(place) : npmFiles(tool, place)
+interface FormatSetup {
+  readonly tools: readonly Tool[]
+  readonly manifest: string
+  /** Whether a folder with this text in its manifest is the root of a workspace. */
+  isWorkspace(manifest: string, folder: string): boolean
+  files(place: ToolPlace, tool: Tool): ToolFiles
 }
 
-function npmFiles(
-  tool: Exclude<Tool, 'cargo' | 'yarn'>,
-  { url, scope, project, home, env }: ToolPlace,
-): ToolFiles {
+export const SETUPS: Readonly<Record<PackageManager, FormatSetup>> = {
+  npm: {
+    tools: ['npm', 'pnpm', 'yarn', 'bun', 'yarn1'],
+    manifest: 'package.json',
+    isWorkspace: (text, at) => /"workspaces"\s*:/.test(text) || existsSync(join(at, 'pnpm-workspace.yaml')),
+    files: (place, tool) => (tool === 'yarn' ? yarnFiles(place) : npmFiles(tool, place)),
+  },
+  cargo: {
+    tools: ['cargo'],
+    manifest: 'Cargo.toml',
+    isWorkspace: (text) => /^\s*\[workspace[\].]/m.test(text),
+    files: cargoFiles,
+  },
+}
+
+export function formatOfTool(tool: Tool): PackageManager {
+  const format = PACKAGE_MANAGERS.find((id) => SETUPS[id].tools.includes(tool))
+  return defined(format, `format of ${tool}`)
+}
+
+export function toolFiles(tool: Tool, place: ToolPlace): ToolFiles {
+  return SETUPS[formatOfTool(tool)].files(place, tool)
+}
+
+function npmFiles(tool: Tool, { url, scope, project, home, env }: ToolPlace): ToolFiles {
   const registry = `${url}/npm/`
   const key = scope === undefined ? 'registry' : `${scope}:registry`
   const address = registry.replace(/^https?:/, '')

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
+import { indexPathOf } from '../../format/cargo.js'
 import { MarketplaceError } from '../../model/error.js'
-import { crateAtIndexPath, indexPathOf, parseCrateName } from './crate-name.js'
+import { crateAtIndexPath, parseCrateName } from './crate-name.js'
 
 test('the path in the index follows from the length of the name, in lower case', () => {
   expect(['a', 'Ab', 'abc', 'Cargo', 'T_dep', 'serde_json'].map(indexPathOf)).toEqual([

@@ -1,4 +1,5 @@
-import { CRATES_NAMESPACE, type PackageRef, toPackageName } from '../../model/package-id.js'
+import { CRATES_NAMESPACE, indexPathOf } from '../../format/cargo.js'
+import { type PackageId, type PackageRef, toPackageName } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import { badRequest, notFound } from '../gateway-error.js'
 
@@ -15,12 +16,14 @@ export function parseCrateName(name: string): PackageRef {
   )
 }
 
-/** Returns where cargo looks for a crate in the index (Cargo Book, "Index files"). */
-export function indexPathOf(name: string): string {
-  const lower = name.toLowerCase()
-  if (lower.length <= 2) return `${lower.length}/${lower}`
-  if (lower.length === 3) return `3/${lower[0]}/${lower}`
-  return `${lower.slice(0, 2)}/${lower.slice(2, 4)}/${lower}`
+/** @throws INVALID_ARGUMENT unless cargo unpacks an archive with this top folder */
+export function checkFolder(topFolder: string, { name, version }: PackageId): void {
+  const folder = `${name}-${version}`
+  if (topFolder !== folder)
+    throw badRequest(
+      `the files in the archive are in ${quoted(topFolder)}, but cargo unpacks only ${quoted(folder)}`,
+      'pack it with `cargo package`',
+    )
 }
 
 /** Returns the package whose file has this path in the index. @throws PACKAGE_NOT_FOUND if there can be none */

@@ -1,6 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { warningsBeforePublish } from '../../client/hidden-names.js'
-import { CRATES_NAMESPACE, packageKey } from '../../model/package-id.js'
+import { CRATES_NAMESPACE } from '../../format/cargo.js'
+import { packageKey } from '../../model/package-id.js'
 import { parseVersion } from '../../model/version.js'
 import { readNewest } from '../cache/quorum-watch.js'
 import type { GatewayParts } from '../gateway.js'
@@ -9,7 +10,7 @@ import { findArchive, sendArchive } from '../package-file.js'
 import { publishArchive } from '../publish-archive.js'
 import { findOnEitherSide } from '../upstream-shelf.js'
 import { inTimeForCargo } from './answer-time.js'
-import { parseCrateName } from './crate-name.js'
+import { checkFolder, parseCrateName } from './crate-name.js'
 import { ForeignCrate } from './foreign-crate.js'
 import { isOwnIndex } from './index-file.js'
 import { type PublishedDependency, readPublishBody } from './publish-body.js'
@@ -38,7 +39,7 @@ export function crateRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const id = { ...ref, version: parseVersion(version) }
     const hiding = await warningsBeforePublish(caller.client, ref)
     const { resembles } = await inTimeForCargo(
-      publishArchive(caller, archive, { manager: 'cargo', id }),
+      publishArchive(caller, archive, { manager: 'cargo', id, checkFolder }),
       `\`cargo info ${name}@${version}\` shows whether it is there; if not, publish again`,
     )
     const other = resembles.map(

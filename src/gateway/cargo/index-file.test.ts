@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { factsOf } from '../../archive/manifest-facts.js'
+import { NO_FACTS } from '../../model/manifest-facts.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { DescribedVersion } from '../../model/package-description.js'
 import { indexFileOf, isOwnIndex } from './index-file.js'
@@ -124,7 +125,7 @@ test('each version has a line, yanked ones included, unless it is no crate or ha
     described(manifest, { yanked: true }),
     described(manifest),
     described(manifest, { content: undefined as never }),
-    { ...described(manifest), facts: { npm: undefined, cargo: undefined } },
+    { ...described(manifest), facts: NO_FACTS },
   ]
   const lines = indexFileOf({ versions }).split('\n')
   expect(lines).toHaveLength(3)

@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { ForeignProof } from '../../client/caller.js'
+import { PACKAGE_MANAGERS } from '../../format/format.js'
 import type { Door } from '../../model/door.js'
 import type { MarketplaceError } from '../../model/error.js'
 import type { Callers, GatewayCaller } from '../callers.js'
@@ -102,6 +103,5 @@ export class RequestState {
 }
 
 function doorOf({ url }: FastifyRequest): Door {
-  if (url.startsWith('/cargo/')) return 'cargo'
-  return url.startsWith('/npm/') ? 'npm' : 'http'
+  return PACKAGE_MANAGERS.find((id) => url.startsWith(`/${id}/`)) ?? 'http'
 }

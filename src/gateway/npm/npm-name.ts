@@ -1,5 +1,5 @@
 import { MarketplaceError } from '../../model/error.js'
-import { CRATES_NAMESPACE, type PackageRef, parsePackageRef } from '../../model/package-id.js'
+import { type PackageRef, parsePackageRef } from '../../model/package-id.js'
 import { badRequest } from '../gateway-error.js'
 
 /** Reads `name` or `@scope/name`. @throws INVALID_NAME */
@@ -26,9 +26,4 @@ export function tarballName({ name }: PackageRef, version: string): string {
 export function versionInTarball({ name }: PackageRef, file: string): string | undefined {
   const isNamed = file.startsWith(`${name}-`) && file.endsWith('.tgz')
   return isNamed ? file.slice(name.length + 1, -'.tgz'.length) : undefined
-}
-
-/** Crates have their own tools and would only be in the way. */
-export function isForNpm({ namespace }: PackageRef): boolean {
-  return namespace !== CRATES_NAMESPACE
 }

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import type { PackageAnswer } from '../../interface/registry.js'
 import type { Digest } from '../../model/content-hash.js'
 import type { NpmFacts } from '../../model/manifest-facts.js'
+import { NO_FACTS } from '../../model/manifest-facts.js'
 import type { KeyId, PackageMetadata, PackageVersion } from '../../model/metadata.js'
 import type { HistoryId } from '../../model/node-id.js'
 import { parsePackageId, parsePackageRef } from '../../model/package-id.js'
@@ -12,7 +13,7 @@ import { integrityOf } from '../../trust/npm-signature.js'
 import { packumentOf } from './packument.js'
 
 const SHA256 = 'a'.repeat(64) as Digest
-const NO_FACTS: NpmFacts = {
+const EMPTY_NPM: NpmFacts = {
   dependencies: [],
   optionalDependencies: [],
   peerDependencies: [],
@@ -40,7 +41,7 @@ function described(id: string, { facts = {}, metadata, version }: Given = {}) {
   const parsed = parsePackageId(id)
   const second = Number(parsed.version.split('.')[2]?.split('-')[0])
   return {
-    facts: { npm: { ...NO_FACTS, ...facts }, cargo: undefined },
+    facts: { ...NO_FACTS, npm: { ...EMPTY_NPM, ...facts } },
     version: {
       metadata: {
         id: parsed,
@@ -209,7 +210,7 @@ test('a deprecated version says why', () => {
 })
 
 test('a package without a package.json, without content or with yanked versions alone is nothing for npm', () => {
-  const withoutFacts = { ...described('acme/web@1.0.1'), facts: { npm: undefined, cargo: undefined } }
+  const withoutFacts = { ...described('acme/web@1.0.1'), facts: NO_FACTS }
   const { content: _, ...recordOnly } = described('acme/web@1.0.2').version
   const yanked = described('acme/web@1.0.3', { version: { yanked: true } })
   const versions = [withoutFacts, { ...described('acme/web@1.0.2'), version: recordOnly }, yanked]

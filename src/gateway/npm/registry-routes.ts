@@ -1,4 +1,5 @@
 import type { FastifyInstance } from 'fastify'
+import { hasNpmName } from '../../format/format.js'
 import type { SearchAnswer } from '../../interface/search-engine.js'
 import { npmNameOf, splitAtVersion } from '../../model/package-id.js'
 import type { ScoreParts } from '../../model/search-hit.js'
@@ -8,7 +9,6 @@ import type { GatewayParts } from '../gateway.js'
 import { badRequest, notFound } from '../gateway-error.js'
 import { KnownSearches } from './known-searches.js'
 import { keyDocument } from './npm-key.js'
-import { isForNpm } from './npm-name.js'
 
 const SEARCH_SIZE = { default: 20, max: 250 } as const
 /** Hits that a client can page through. */
@@ -82,7 +82,8 @@ function withTime(answer: string): string {
 }
 
 function objectOf({ id, score, scoreParts, summary }: SearchAnswer['hits'][number]) {
-  if (!isForNpm(id)) return []
+  // Other formats have their own tools, and would only be in the way.
+  if (!hasNpmName(id)) return []
   const found = {
     name: npmNameOf(id),
     version: id.version,

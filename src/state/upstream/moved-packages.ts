@@ -1,10 +1,10 @@
 import type { MoveChange } from '../../access/move-change.js'
 import { isReserved } from '../../access/upstream-names.js'
+import { upstreamNameOf } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { IndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
-import { CRATES_NAMESPACE, npmNameOf, type PackageRef, packageKey } from '../../model/package-id.js'
-import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import { type PackageRef, packageKey } from '../../model/package-id.js'
 import { keys } from '../key-layout.js'
 import { readPackage } from '../packages.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
@@ -14,13 +14,6 @@ import { readUpstreamSettings } from './upstream-settings.js'
 
 /** The first cluster version with aliases of the cargo index, and with packages that no longer hide those of upstreams. */
 export const MOVES_CLUSTER_VERSION = 4
-
-/** The name that npm or cargo knows a package by. */
-export function upstreamNameOf(ref: PackageRef): Omit<UpstreamVersionId, 'version'> {
-  return ref.namespace === CRATES_NAMESPACE
-    ? { protocol: 'cargo', name: ref.name }
-    : { protocol: 'npm', name: npmNameOf(ref) }
-}
 
 /** Whether npm and cargo get the upstream's package instead of this one. A reservation counts more. */
 export function isUnhidden(reader: StateReader, ref: PackageRef): boolean {

@@ -1,8 +1,8 @@
 import { isReserved, upstreamFor } from '../../access/upstream-names.js'
+import { upstreamNameOf } from '../../format/format.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { type RefusedResult, refused } from '../command-result.js'
 import type { StateReader } from '../stored-value.js'
-import { upstreamNameOf } from './moved-packages.js'
 import { readUpstreamSettings } from './upstream-settings.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.

@@ -1,0 +1,64 @@
+import type { PackageRef } from '../model/package-id.js'
+import { CARGO } from './cargo.js'
+import { GGEN } from './ggen.js'
+import { NPM } from './npm.js'
+
+/** All package formats. Positions are stored, so a new one goes last. docs/design/formats.md says how to add one. */
+export const FORMAT_IDS = ['ggen', 'npm', 'cargo'] as const
+export type FormatId = (typeof FORMAT_IDS)[number]
+
+/** The formats with tools and public registries of their own: all but the first. */
+export const [, ...PACKAGE_MANAGERS] = FORMAT_IDS
+export type PackageManager = (typeof PACKAGE_MANAGERS)[number]
+
+type InNamespace = { readonly namespace?: string | undefined }
+
+/** What all layers know of a format. Apply uses it, so its results for released names never change. */
+export interface Format {
+  /** Returns the name by which the tools of the format know a package. */
+  nativeName(ref: PackageRef): string
+}
+
+export interface PackageManagerFormat extends Format {
+  /** Whether a name of this registry is one of the format. If several say so, the last one has it. */
+  hasName(ref: InNamespace): boolean
+  /** The reverse of `nativeName`: returns a text for `parsePackageRef`, without checking it. */
+  qualifiedName(nativeName: string): string
+  /** Returns one spelling for all that its registries take for the same name. */
+  canonicalName(nativeName: string): string
+  /** What the first publish in a namespace claims. */
+  readonly ownedBy: 'namespace' | 'name'
+  readonly osvEcosystem: 'npm' | 'crates.io'
+  /** What messages call a package. */
+  readonly noun: string
+  /** Whether its tools know namespaces, as `@acme`. */
+  readonly hasScopes: boolean
+  readonly hasTags: boolean
+  /** The names that its registries can have. They become parts of URLs, so they must not lead anywhere else. */
+  readonly upstreamNames: RegExp
+  /** Returns the `Authorization` header with which its tools send a token. */
+  authorization(token: string): string
+  /** Lists the versions in the document that its registries have for a package. */
+  versionsIn(document: string): string[]
+}
+
+export const FORMATS: Readonly<Record<FormatId, Format> & Record<PackageManager, PackageManagerFormat>> = {
+  ggen: GGEN,
+  npm: NPM,
+  cargo: CARGO,
+}
+
+/** Returns the package manager that has a name. ggen's own packages share their names with npm. */
+export function managerOf(ref: InNamespace): PackageManager {
+  return PACKAGE_MANAGERS.reduce((found, id) => (FORMATS[id].hasName(ref) ? id : found))
+}
+
+export function hasNpmName(ref: PackageRef): boolean {
+  return managerOf(ref) === 'npm'
+}
+
+/** Returns the package manager of a package, and the name that it and its upstreams use. */
+export function upstreamNameOf(ref: PackageRef): { protocol: PackageManager; name: string } {
+  const protocol = managerOf(ref)
+  return { protocol, name: FORMATS[protocol].nativeName(ref) }
+}

@@ -1,0 +1,75 @@
+import { indexPathOf } from '../format/cargo.js'
+import type { PackageManager } from '../format/format.js'
+import { npmArchiveUrl } from '../model/archive-url.js'
+import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
+import { hashInManifest } from './integrity.js'
+import type { Source } from './npm-document.js'
+import { pingNpm } from './npm-ping.js'
+import type { ReachedUpstream, UpstreamClient, UpstreamRequest } from './upstream-client.js'
+import type { DocumentParts } from './upstream-documents.js'
+import type { UpstreamFailure } from './upstream-failure.js'
+
+/** How the registries of one format are asked. */
+interface UpstreamAdapter {
+  /** Returns the path of the document of a package. */
+  pathOf(name: string): string
+  /** Media type of a document. */
+  readonly accept: string
+  /** The functions of the side thread that read a document, and that shrink it for callers that take no large answers. */
+  readonly read: 'readNpmDocument' | 'readIndexDocument'
+  readonly reduce: 'reduceNpmDocument' | undefined
+  /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
+  sourceOf(
+    parts: Pick<DocumentParts, 'thread'> & { upstream: ReachedUpstream; settings(): Promise<CargoSettings> },
+    document: Uint8Array,
+    version: string,
+  ): Promise<(Source & Pick<UpstreamRequest, 'needsToken'>) | undefined>
+  /** Returns `OfferedVersion.hash`, given `Source.manifest`. */
+  hashIn(manifest: string): string
+  readonly licenseIn: 'document' | 'archive'
+  /** Whether the registries list keys at `/-/npm/v1/keys`. */
+  readonly hasNpmKeys: boolean
+  /** Whether cached versions are listed after such a failure. Tools would choose among them, so one that may pass soon is passed on for a retry. */
+  listsCachedAfter(kind: UpstreamFailure['kind']): boolean
+  /** Tries address and token. @returns a doubt whether it is a registry, if there is one. @throws UPSTREAM_FAILED */
+  probe(
+    client: Pick<UpstreamClient, 'get'>,
+    upstream: ReachedUpstream,
+    limits: Pick<UpstreamRequest, 'retryWithinMs' | 'silenceMs'>,
+  ): Promise<string | undefined>
+}
+
+export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>> = {
+  npm: {
+    pathOf: (name) => name.replace('/', '%2f'),
+    accept: 'application/json',
+    read: 'readNpmDocument',
+    reduce: 'reduceNpmDocument',
+    async sourceOf({ thread, upstream }, document, version) {
+      const source = await thread.run('findNpmSource', document, version)
+      return source && { ...source, url: npmArchiveUrl(upstream.url, source.url) }
+    },
+    hashIn: hashInManifest,
+    licenseIn: 'document',
+    hasNpmKeys: true,
+    listsCachedAfter: (kind) => kind === 'unreachable' || kind === 'timeout',
+    probe: pingNpm,
+  },
+  cargo: {
+    pathOf: indexPathOf,
+    accept: 'text/plain',
+    read: 'readIndexDocument',
+    reduce: undefined,
+    async sourceOf({ thread, settings }, document, version) {
+      const { template, isAuthRequired } = await settings()
+      const source = await thread.run('findIndexSource', document, version, template)
+      return source && { ...source, needsToken: isAuthRequired }
+    },
+    hashIn: hashInManifest,
+    licenseIn: 'archive',
+    hasNpmKeys: false,
+    // cargo needs a list also with a lock file.
+    listsCachedAfter: (kind) => kind !== 'throttled',
+    probe: (...all) => readCargoSettings(...all).then(() => undefined),
+  },
+}
