@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { LRUCache } from 'lru-cache'
 import type { Digest } from '../model/content-hash.js'
 import type { SharedCache } from '../runtime/shared-cache.js'
 
@@ -10,41 +11,33 @@ const READ_MAX = 10_000
 
 /** Packages that were asked for lately. Builds install the same ones again and again. Whoever asks was allowed to before. */
 export class ArchiveCache {
-  /** The one that was asked for longest ago first. */
-  readonly #archives = new Map<Digest, Buffer>()
-  #sizeBytes = 0
-  /** What was read from the disk beside, the oldest first. */
-  readonly #read = new Set<Digest>()
+  readonly #archives: LRUCache<Digest, Buffer>
+  /** What was read from the disk beside. */
+  readonly #read = new LRUCache<Digest, true>({ max: READ_MAX })
 
   /** @param shared what other gateways have fetched */
   constructor(
-    private readonly bytesMax: number,
+    bytesMax: number,
     private readonly shared?: SharedCache,
-  ) {}
+  ) {
+    this.#archives = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ length }) => length || 1 })
+  }
 
   get(sha256: Digest): Buffer | undefined {
-    const archive = this.#archives.get(sha256)
-    if (archive === undefined) return undefined
-    this.#archives.delete(sha256)
-    this.#archives.set(sha256, archive)
-    return archive
+    return this.#archives.get(sha256)
   }
 
   put(sha256: Digest, archive: Buffer): void {
     if (this.#archives.has(sha256)) return
-    this.#keep(sha256, archive)
+    this.#archives.set(sha256, archive)
     if (archive.length <= SHARED_BYTES_MAX) this.shared?.put(keyOf(sha256), archive)
   }
 
   /** Keeps an archive of the disk beside if it was read before: most are wanted once. */
   readAgain(sha256: Digest, archive: Buffer): void {
-    if (this.#read.delete(sha256)) {
-      // Nobody has checked what the disk gives.
-      if (hash('sha256', archive, 'hex') === sha256) this.#keep(sha256, archive)
-      return
-    }
-    this.#read.add(sha256)
-    if (this.#read.size > READ_MAX) this.#read.delete(this.#read.keys().next().value as Digest)
+    if (!this.#read.delete(sha256)) this.#read.set(sha256, true)
+    // Nobody has checked what the disk gives.
+    else if (hash('sha256', archive, 'hex') === sha256) this.#archives.set(sha256, archive)
   }
 
   /** Returns an archive that another gateway has fetched. */
@@ -52,19 +45,8 @@ export class ArchiveCache {
     if (sizeBytes > SHARED_BYTES_MAX) return undefined
     const archive = await this.shared?.get(keyOf(sha256))
     if (archive === undefined || hash('sha256', archive, 'hex') !== sha256) return undefined
-    this.#keep(sha256, archive)
-    return archive
-  }
-
-  #keep(sha256: Digest, archive: Buffer): void {
-    if (this.#archives.has(sha256)) return
     this.#archives.set(sha256, archive)
-    this.#sizeBytes += archive.length
-    for (const [oldest, { length }] of this.#archives) {
-      if (this.#sizeBytes <= this.bytesMax) return
-      this.#archives.delete(oldest)
-      this.#sizeBytes -= length
-    }
+    return archive
   }
 }
 

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { FetchedUpstreamVersion, UpstreamPackage } from '../client/upstream-calls.js'
 import { assert } from '../model/assert.js'
@@ -39,19 +40,18 @@ interface Fetched {
 
 /** Keeps what was made from the packages of upstream registries. The caller was allowed to read before. */
 export class UpstreamShelf {
-  /** The one that was asked for longest ago first. */
-  readonly #made = new Map<string, Made>()
+  readonly #made: LRUCache<string, Made>
   readonly #making = new Map<string, Promise<Made>>()
-  /** The oldest first. */
-  readonly #fetched = new Map<string, Fetched>()
-  #sizeBytes = 0
+  readonly #fetched = new LRUCache<string, Fetched>({ max: FETCHED_MAX })
 
   constructor(
     private readonly clock: Clock,
-    private readonly bytesMax: number,
+    bytesMax: number,
     private readonly archives: Pick<ArchiveCache, 'put'>,
     private readonly own: Pick<ChangeFeed, 'index'>,
-  ) {}
+  ) {
+    this.#made = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ item }) => item.sizeBytes || 1 })
+  }
 
   /**
    * Returns something about a package of an upstream registry. Those who ask for it at the same time share the answer.
@@ -89,11 +89,12 @@ export class UpstreamShelf {
     version: string,
     { client }: GatewayCaller,
   ): Promise<Omit<FetchedUpstreamVersion, 'archive'>> {
-    this.#forgetFetched()
+    const nowMs = this.clock.monotonicMs()
     const key = `${protocol} ${name} ${version} ${this.own.index}`
     const known = this.#fetched.get(key)
-    if (known !== undefined) return orOwnCall(known.answer, () => this.#ask(client, protocol, name, version))
-    const untilMs = this.clock.monotonicMs() + FETCHED_MS
+    if (known !== undefined && known.untilMs > nowMs)
+      return orOwnCall(known.answer, () => this.#ask(client, protocol, name, version))
+    const untilMs = nowMs + FETCHED_MS
     const fetched: Fetched = { answer: this.#ask(client, protocol, name, version), untilMs }
     this.#fetched.set(key, fetched)
     try {
@@ -124,27 +125,8 @@ export class UpstreamShelf {
     const found = await ask(known?.revision)
     const made = found === undefined ? known : await madeOf(found, build)
     assert(made !== undefined, () => `${key} is unchanged, although no revision was named`)
-    this.#remove(key)
     this.#made.set(key, made)
-    this.#sizeBytes += made.item.sizeBytes
-    for (const oldest of this.#made.keys()) {
-      if (this.#sizeBytes <= this.bytesMax) break
-      this.#remove(oldest)
-    }
     return made
-  }
-
-  #remove(key: string): void {
-    this.#sizeBytes -= this.#made.get(key)?.item.sizeBytes ?? 0
-    this.#made.delete(key)
-  }
-
-  #forgetFetched(): void {
-    const nowMs = this.clock.monotonicMs()
-    for (const [key, { untilMs }] of this.#fetched) {
-      if (untilMs > nowMs && this.#fetched.size < FETCHED_MAX) return
-      this.#fetched.delete(key)
-    }
   }
 }
 

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { type AccessFacts, isClaimable } from '../access/access-book.js'
 import { canRead, holderOf, isAdmin, type KeyHolder } from '../access/authority.js'
 import { JsonFields } from '../access/json-fields.js'
@@ -77,12 +78,12 @@ const FAILURES = { perSecond: 0.5, burst: 20 } as const
 /** Methods that everybody may call, but that answer more to those who are known. */
 const TELLING_APART: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['WhoAmI', 'Status'])
 
-/** Callers whose verdicts are remembered. The oldest one is forgotten first. */
+/** Callers whose verdicts are cached. */
 const KNOWN_MAX = 10_000
 
 /** Decides whether a caller may make a call. A registry without an admin is open to everybody. */
 export class CallerCheck {
-  readonly #known = new Map<string, Verdict>()
+  readonly #known = new LRUCache<string, Verdict>({ max: KNOWN_MAX })
   /** Only wrong signatures count. A missing one is no attempt to guess. */
   readonly #failures: CallRate
   readonly #calls: CallRate | undefined
@@ -250,16 +251,8 @@ export class CallerCheck {
       changedIndex: facts.book.settings?.changedIndex ?? 0,
       untilMs: Math.min(expiresMs, endMs),
     }
-    this.#remember(authorization, verdict)
-    return verdict
-  }
-
-  #remember(authorization: string, verdict: Verdict): void {
-    this.#known.delete(authorization)
     this.#known.set(authorization, verdict)
-    if (this.#known.size <= KNOWN_MAX) return
-    const [oldest] = this.#known.keys()
-    if (oldest !== undefined) this.#known.delete(oldest)
+    return verdict
   }
 
   #isCurrent({ changedIndex, untilMs }: Verdict): boolean {

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { KeyUsesCommand } from '../model/command.js'
 import type { Door } from '../model/door.js'
 import { MarketplaceError } from '../model/error.js'
@@ -9,7 +10,7 @@ import { makeRequestId } from './register.js'
 
 /** Time between the first new use and its proposal, so that the uses of several keys share a log entry. */
 const GATHER_MS = 5_000
-/** Keys whose last use is remembered. The one that was noted first is forgotten first, and then noted again. */
+/** Keys whose last use is remembered. One that is evicted is noted again. */
 const KEYS_MAX = 10_000
 
 /**
@@ -17,7 +18,10 @@ const KEYS_MAX = 10_000
  * has noted already is left out, so a busy key costs about one small write an hour. Uses that are not proposed when the node stops are lost.
  */
 export class KeyUses implements AsyncDisposable {
-  readonly #noted = new Map<KeyId, KeyUse>()
+  readonly #noted = new LRUCache<KeyId, KeyUse>({
+    max: KEYS_MAX,
+    dispose: (_, keyId, reason) => reason === 'evict' && this.#waiting.delete(keyId),
+  })
   #waiting = new Map<KeyId, Door>()
   #timer: Timer | undefined
   #stopped = false
@@ -29,14 +33,8 @@ export class KeyUses implements AsyncDisposable {
     const hourMs = hourOf(this.context.clock.wallMs())
     const before = this.#noted.get(keyId)
     if (this.#stopped || (before?.hourMs === hourMs && before.door === door)) return
-    this.#noted.delete(keyId)
     this.#noted.set(keyId, { hourMs, door })
     this.#waiting.set(keyId, door)
-    const [first] = this.#noted.keys()
-    if (this.#noted.size > KEYS_MAX && first !== undefined) {
-      this.#noted.delete(first)
-      this.#waiting.delete(first)
-    }
     this.#timer ??= this.context.clock.after(GATHER_MS, () => void this.flush())
   }
 

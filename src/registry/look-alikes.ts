@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { foldedKey, type PackageRef } from '../model/package-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { Clock } from '../runtime/clock.js'
@@ -32,7 +33,7 @@ interface Popular {
  */
 export class LookAlikes {
   #popular: readonly Popular[] = []
-  #answers = new Map<string, readonly Popular[]>()
+  readonly #answers = new LRUCache<string, readonly Popular[]>({ max: KEPT_ANSWERS_MAX })
   #readAtMs: number | undefined
   #reading: Promise<void> | undefined
 
@@ -91,7 +92,6 @@ export class LookAlikes {
     const known = this.#answers.get(name)
     if (known !== undefined) return known
     const found = this.#popular.filter((each) => isNearMiss(ref, each.ref))
-    if (this.#answers.size >= KEPT_ANSWERS_MAX) this.#answers.clear()
     this.#answers.set(name, found)
     return found
   }
@@ -117,7 +117,7 @@ export class LookAlikes {
         if (each.downloads >= POPULAR_DOWNLOADS_MIN) popular.push(each)
       popular.sort((a, b) => b.downloads - a.downloads)
       this.#popular = popular.slice(0, POPULAR_NAMES_MAX)
-      this.#answers = new Map()
+      this.#answers.clear()
     } catch (error) {
       this.parts.logger.warn({ error: String(error) }, 'could not update the list of popular packages')
     }

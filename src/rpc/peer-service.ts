@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { AssertionFailure, assert } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
@@ -23,7 +24,7 @@ const REFUSALS_KEPT_MAX = 64
 /** Handles the streams and calls that other members open to this node. */
 export class PeerService {
   /** The message of the last refusal, per peer. */
-  readonly #refusals = new Map<string, string>()
+  readonly #refusals = new LRUCache<string, string>({ max: REFUSALS_KEPT_MAX })
   readonly #procedures = new Map<string, CallHandler>()
   /** One callback per incoming message stream. It ends the stream if its peer is no longer admitted. */
   readonly #reviews = new Set<() => void>()
@@ -212,7 +213,6 @@ export class PeerService {
   #tellRefusal(peer: string, refusal: MarketplaceError): void {
     if (refusal.reason === 'UNREACHABLE') return
     if (this.#refusals.get(peer) === refusal.message) return
-    if (this.#refusals.size >= REFUSALS_KEPT_MAX) this.#refusals.clear()
     this.#refusals.set(peer, refusal.message)
     this.context.logger.warn({ peer, cause: refusal }, 'refused a peer')
   }

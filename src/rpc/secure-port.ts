@@ -8,6 +8,7 @@ import {
   type Server as TlsServer,
 } from 'node:tls'
 import { status } from '@grpc/grpc-js'
+import { LRUCache } from 'lru-cache'
 import { splitAddress } from '../model/address.js'
 import { TLS_REQUIRED } from './tls-handshake.js'
 
@@ -59,8 +60,8 @@ export class SecurePort {
   readonly #sockets = new Set<Socket>()
   readonly #encrypted = new Set<Socket>()
   readonly #plainText = new Set<Socket>()
-  /** When a connection in plain text of each machine last ended, the latest one last. */
-  readonly #plainTextMs = new Map<string, number>()
+  /** When a connection in plain text of each machine last ended. */
+  readonly #plainTextMs = new LRUCache<string, number>({ max: LISTED_MAX })
   readonly #tls: TlsServer | undefined
   #certificate: SecureContextOptions | undefined
   /** Connections that were not handed on, by address and port of the other side, each with the timer that ends it. */
@@ -103,16 +104,12 @@ export class SecurePort {
     return {
       encrypted: this.#encrypted.size,
       plainText: this.#plainText.size,
-      plainTextFrom: [...new Set([...open.reverse(), ...ended.reverse()])].slice(0, LISTED_MAX),
+      plainTextFrom: [...new Set([...open.reverse(), ...ended])].slice(0, LISTED_MAX),
     }
   }
 
   #endedPlainText(address: string | undefined): void {
-    if (address === undefined) return
-    this.#plainTextMs.delete(address)
-    this.#plainTextMs.set(address, performance.now())
-    const [oldest] = this.#plainTextMs.keys()
-    if (this.#plainTextMs.size > LISTED_MAX && oldest !== undefined) this.#plainTextMs.delete(oldest)
+    if (address !== undefined) this.#plainTextMs.set(address, performance.now())
   }
 
   /** Takes no more connections. Resolves once the open ones have ended. */

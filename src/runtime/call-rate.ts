@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { inWords } from '../model/duration.js'
 import { MarketplaceError } from '../model/error.js'
 import type { Clock } from './clock.js'
@@ -15,8 +16,9 @@ const CALLERS_MAX = 10_000
 
 /** Limits how often each caller does something: a token bucket for each. */
 export class CallRate {
-  /** By caller, the one that was seen last at the end. */
-  readonly #buckets = new Map<string, { readonly left: number; readonly atMs: number }>()
+  readonly #buckets = new LRUCache<string, { readonly left: number; readonly atMs: number }>({
+    max: CALLERS_MAX,
+  })
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonicMs'>,
@@ -42,10 +44,7 @@ export class CallRate {
   }
 
   #set(caller: string, left: number): void {
-    this.#buckets.delete(caller)
     this.#buckets.set(caller, { left, atMs: this.clock.monotonicMs() })
-    const [quietest] = this.#buckets.keys()
-    if (this.#buckets.size > CALLERS_MAX && quietest !== undefined) this.#buckets.delete(quietest)
   }
 
   /** @throws OVERLOADED if one more would be too many */
@@ -64,7 +63,7 @@ export class CallRate {
 
   #left(caller: string): number {
     const { perSecond, burst } = this.options
-    const bucket = this.#buckets.get(caller)
+    const bucket = this.#buckets.peek(caller)
     if (bucket === undefined) return burst
     const seconds = (this.clock.monotonicMs() - bucket.atMs) / 1_000
     return Math.min(burst, bucket.left + seconds * perSecond)

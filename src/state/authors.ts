@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { PackageRef } from '../model/package-id.js'
 import { keys } from './key-layout.js'
 import { encodeRef } from './package-refs.js'
@@ -25,16 +26,7 @@ export function authorForms(text: string): string[] {
 /** Authors whose forms are remembered. The same few people publish most versions. */
 export const AUTHORS_REMEMBERED_MAX = 1_024
 
-const remembered = new Map<string, readonly string[]>()
-
-function formsOf(author: string): readonly string[] {
-  const known = remembered.get(author)
-  if (known !== undefined) return known
-  if (remembered.size >= AUTHORS_REMEMBERED_MAX) remembered.clear()
-  const forms = authorForms(author)
-  remembered.set(author, forms)
-  return forms
-}
+const cachedForms = new LRUCache<string, string[]>({ max: AUTHORS_REMEMBERED_MAX, memoMethod: authorForms })
 
 /** Records that some version of the package names these authors. Entries stay for ever, as versions do. */
 export function indexAuthors(
@@ -44,7 +36,7 @@ export function indexAuthors(
   isNew: boolean,
 ): void {
   for (const author of authors) {
-    for (const form of formsOf(author)) {
+    for (const form of cachedForms.memo(author)) {
       const key = keys.author(form, ref)
       // A new package has no entries yet, so there is nothing to look up.
       if (isNew || writer.get(key) === undefined) writer.put(key, encodeRef(ref))

@@ -4,6 +4,7 @@ import { MemoryKeyValueStore } from '../../test/state/memory-key-value-store.js'
 import { CLUSTER_VERSION } from '../model/command.js'
 import { TABLE } from './key-layout.js'
 import { StateMachine } from './state-machine.js'
+import { WorkingSet } from './working-set.js'
 
 test('of what all publishes need, nothing is read from the store again', async () => {
   const store = new MemoryKeyValueStore()
@@ -23,4 +24,17 @@ test('of what all publishes need, nothing is read from the store again', async (
   }
   // Whether the package exists, and whether the request was made before.
   expect(read.sort()).toEqual([TABLE.package, TABLE.request])
+})
+
+test('a value that is too long for the cache does not leave the one before it there', () => {
+  const store = new MemoryKeyValueStore()
+  const working = new WorkingSet(store)
+  const key = Uint8Array.of(TABLE.package, 1)
+  for (const length of [1, 1_025]) {
+    working.put(key, new Uint8Array(length))
+    const { group, operations } = working.endGroup()
+    for (const each of operations) if (each.type === 'put') store.overwrite(each.key, each.value)
+    working.landed(group)
+    expect(working.get(key)).toHaveLength(length)
+  }
 })

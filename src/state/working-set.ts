@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { assert } from '../model/assert.js'
 import type { ChainedWrite } from './chain-hash.js'
 import { TABLE, type Table } from './key-layout.js'
@@ -20,7 +21,11 @@ export class WorkingSet implements StateWriter {
   /** The newest unlanded write of every key. */
   readonly #pending = new Map<string, KeyWrite>()
   /** Caches landed values that are read often; a read of the store costs ten times as much. */
-  readonly #landed = new LandedCache()
+  readonly #landed = new LRUCache<string, KnownState>({
+    max: CACHE_ENTRIES_MAX,
+    maxEntrySize: CACHED_BODY_BYTES_MAX,
+    sizeCalculation: ({ body }) => body?.length || 1,
+  })
   /** Writes of groups that have not landed, by group number; only the last write of each key. */
   readonly #groups = new Map<number, readonly KeyWrite[]>()
   #group = 0
@@ -43,7 +48,7 @@ export class WorkingSet implements StateWriter {
     if (known !== undefined) return known.body
     const stored = this.store.getSync(key)
     const body = stored === undefined ? undefined : unseal(key, stored)
-    if (isReadAgain(key)) this.#landed.set(name, body)
+    if (isReadAgain(key)) this.#landed.set(name, { body })
     return body
   }
 
@@ -86,7 +91,7 @@ export class WorkingSet implements StateWriter {
     for (const write of writes) {
       const { key, name, stored } = write
       // Copied: the cut bytes would keep their whole piece of memory alive.
-      if (isReadAgain(key)) this.#landed.set(name, stored && bodyOf(stored).slice())
+      if (isReadAgain(key)) this.#landed.set(name, { body: stored && bodyOf(stored).slice() })
       if (this.#pending.get(name) === write) this.#pending.delete(name)
     }
   }
@@ -127,44 +132,13 @@ function isReadAgain(key: Uint8Array): boolean {
   return READ_AGAIN.has(key[0] as number)
 }
 
-/** Entries in one generation of the cache, and the longest body that it keeps. Two full generations take 8 MiB. */
-const CACHE_ENTRIES_MAX = 4_096
+/** Entries of the cache, 8 MiB at most. A longer body is not cached, and evicts the value before it. */
+const CACHE_ENTRIES_MAX = 8_192
 const CACHED_BODY_BYTES_MAX = 1_024
 
 /** The known value of a key. Without a body, the key does not exist. */
 interface KnownState {
   readonly body: Uint8Array | undefined
-}
-
-/**
- * A cache of two generations. A full young generation replaces the old one; entries that are read again move to the
- * young one.
- */
-class LandedCache {
-  #young = new Map<string, KnownState>()
-  #old = new Map<string, KnownState>()
-
-  get(name: string): KnownState | undefined {
-    const young = this.#young.get(name)
-    if (young !== undefined) return young
-    const old = this.#old.get(name)
-    if (old !== undefined) this.#keep(name, old)
-    return old
-  }
-
-  set(name: string, body: Uint8Array | undefined): void {
-    if (body === undefined || body.length <= CACHED_BODY_BYTES_MAX) return this.#keep(name, { body })
-    this.#young.delete(name)
-    this.#old.delete(name)
-  }
-
-  #keep(name: string, state: KnownState): void {
-    if (this.#young.size >= CACHE_ENTRIES_MAX) {
-      this.#old = this.#young
-      this.#young = new Map()
-    }
-    this.#young.set(name, state)
-  }
 }
 
 /** A key as text, one character per byte, for use in maps. It sorts as the bytes do. */

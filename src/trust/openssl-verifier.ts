@@ -1,4 +1,5 @@
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
+import { LRUCache } from 'lru-cache'
 import { isCanonicalSignature, isSoundPublicKey, type SignatureVerifier } from './public-key.js'
 
 /** Start of the SubjectPublicKeyInfo of every Ed25519 key. The 32 bytes of the key follow (RFC 8410 §4). */
@@ -15,14 +16,12 @@ export const ASIDE_MAX = 256
  * and makes the same checks.
  */
 export class OpensslVerifier implements SignatureVerifier {
-  /** In the order of their last use, so the first key is the least recently used one. */
-  readonly #keys = new Map<string, KeyObject>()
-  readonly #keysMax: number
+  readonly #keys: LRUCache<string, KeyObject>
   #aside = 0
 
   /** @param options.keysMax most parsed keys to cache; default 4,096 */
   constructor(options: { readonly keysMax?: number } = {}) {
-    this.#keysMax = options.keysMax ?? 4_096
+    this.#keys = new LRUCache({ max: options.keysMax ?? 4_096 })
   }
 
   verify(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
@@ -45,19 +44,9 @@ export class OpensslVerifier implements SignatureVerifier {
 
   #key(publicKey: Uint8Array): KeyObject {
     const name = Buffer.from(publicKey.buffer, publicKey.byteOffset, publicKey.length).toString('latin1')
-    const known = this.#keys.get(name)
-    const key = known ?? importPublicKey(publicKey)
-    if (known !== undefined) this.#keys.delete(name)
-    else if (this.#keys.size >= this.#keysMax) this.#dropOldest()
+    const key = this.#keys.get(name) ?? importPublicKey(publicKey)
     this.#keys.set(name, key)
     return key
-  }
-
-  #dropOldest(): void {
-    for (const oldest of this.#keys.keys()) {
-      this.#keys.delete(oldest)
-      return
-    }
   }
 }
 

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { Clock } from '../runtime/clock.js'
 import type { SideThread } from '../runtime/side-thread.js'
 import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
@@ -76,9 +77,11 @@ export interface FindOptions {
  * document serves (`stale-if-error`, RFC 5861 §4).
  */
 export class UpstreamDocuments {
-  /** The one that was used longest ago first. */
-  readonly #known = new Map<string, Known>()
-  #keptBytes = 0
+  readonly #known = new LRUCache<string, Known>({
+    maxSize: DOCUMENT_LIMITS.cachedBytesMax,
+    // A larger document is cached too, alone.
+    sizeCalculation: (known) => Math.min(sizeOf(known), DOCUMENT_LIMITS.cachedBytesMax),
+  })
   readonly #asking = new Map<string, Promise<Heard>>()
   readonly #cargoSettings = new Map<string, CargoSettings & { readonly askedMs: number }>()
   readonly #reduced = new WeakMap<Uint8Array, Uint8Array>()
@@ -89,7 +92,6 @@ export class UpstreamDocuments {
     const { client, clock } = this.parts
     const key = `${upstream.protocol} ${upstream.url} ${name}`
     const known = this.#known.get(key)
-    if (known !== undefined) this.#keep(key, known)
     const freshMs = known?.heard.kind === 'absent' ? DOCUMENT_LIMITS.absentMs : DOCUMENT_LIMITS.freshMs
     if (options.isNew !== true && known !== undefined && clock.monotonicMs() - known.askedMs < freshMs)
       return known.heard
@@ -135,7 +137,7 @@ export class UpstreamDocuments {
   async #ask(upstream: ReachedUpstream, name: string, key: string, canUseStale: boolean): Promise<Heard> {
     try {
       const next = await this.#read(upstream, name, this.#known.get(key), canUseStale)
-      this.#keep(key, { ...next, askedMs: this.parts.clock.monotonicMs() })
+      this.#known.set(key, { ...next, askedMs: this.parts.clock.monotonicMs() })
       return next.heard
     } catch (error) {
       return { kind: 'away', error }
@@ -187,23 +189,6 @@ export class UpstreamDocuments {
     const settings = await readCargoSettings(this.parts.client, upstream)
     this.#cargoSettings.set(upstream.url, { ...settings, askedMs })
     return settings
-  }
-
-  #keep(key: string, known: Known): void {
-    this.#forget(key)
-    this.#known.set(key, known)
-    this.#keptBytes += sizeOf(known)
-    for (const oldest of this.#known.keys()) {
-      if (this.#keptBytes <= DOCUMENT_LIMITS.cachedBytesMax || oldest === key) return
-      this.#forget(oldest)
-    }
-  }
-
-  #forget(key: string): void {
-    const known = this.#known.get(key)
-    if (known === undefined) return
-    this.#known.delete(key)
-    this.#keptBytes -= sizeOf(known)
   }
 }
 

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { PackageAnswer } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
 import { foldedKey, type PackageRef, packageKey } from '../../model/package-id.js'
@@ -40,19 +41,20 @@ export class PackageAbsent extends MarketplaceError {}
  * route table is `PACKAGE_READ` may use it.
  */
 export class PackageCache {
-  /** By folded name, the least recently used first. */
-  readonly #entries = new Map<string, Entry>()
-  #sizeBytes = 0
+  /** By folded name. */
+  readonly #entries: LRUCache<string, Entry>
 
   constructor(
     private readonly feed: ChangeFeed,
-    private readonly bytesMax: number,
+    bytesMax: number,
     /** What other gateways have made. */
     private readonly shared?: SharedDocuments | undefined,
   ) {
+    this.#entries = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ sizeBytes }) => sizeBytes || 1 })
     feed.onChange((changes) => {
       const keys = changes?.map(keyOfChange) ?? [undefined]
-      for (const key of keys.includes(undefined) ? this.#entries.keys() : keys) this.#remove(key ?? '')
+      if (keys.includes(undefined)) this.#entries.clear()
+      else for (const key of keys) this.#entries.delete(key ?? '')
     })
   }
 
@@ -92,7 +94,6 @@ export class PackageCache {
     const { isStale: stale, index: minIndex, historyId } = this.feed
     const key = keyOf(ref)
     const entry: Entry = this.#entries.get(key) ?? { items: new Map(), sizeBytes: 0 }
-    this.#entries.delete(key)
     this.#entries.set(key, entry)
     if (entry.absence !== undefined) throw entry.absence
     // Whatever changes from here on removes the entry, so a reader that comes later does not get this.
@@ -108,7 +109,7 @@ export class PackageCache {
 
   /** Whether something about this package of the registry is cached. */
   has(ref: PackageRef): boolean {
-    return (this.#entries.get(keyOf(ref))?.items.size ?? 0) > 0
+    return (this.#entries.peek(keyOf(ref))?.items.size ?? 0) > 0
   }
 
   async #fill<T extends Cached>(key: string, entry: Entry, kind: string, building: Promise<T>): Promise<T> {
@@ -122,7 +123,7 @@ export class PackageCache {
       if (error instanceof PackageAbsent) {
         if (entry.absence === undefined) this.#grow(key, entry, ABSENCE_BYTES)
         entry.absence = error
-      } else if (entry.items.size === 0 && this.#entries.get(key) === entry) this.#remove(key)
+      } else if (entry.items.size === 0 && this.#entries.peek(key) === entry) this.#entries.delete(key)
       throw error
     }
   }
@@ -147,16 +148,10 @@ export class PackageCache {
 
   #grow(key: string, entry: Entry, bytes: number): void {
     entry.sizeBytes += bytes
-    if (this.#entries.get(key) === entry) this.#sizeBytes += bytes
-    for (const oldest of this.#entries.keys()) {
-      if (this.#sizeBytes <= this.bytesMax) return
-      this.#remove(oldest)
-    }
-  }
-
-  #remove(key: string): void {
-    this.#sizeBytes -= this.#entries.get(key)?.sizeBytes ?? 0
+    if (this.#entries.peek(key) !== entry) return
+    // The cache measures a value only when it is added.
     this.#entries.delete(key)
+    this.#entries.set(key, entry)
   }
 }
 

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../runtime/clock.js'
 
 /** Downloads move packages up and down without a change of any package. */
@@ -12,8 +13,7 @@ interface KnownAnswer {
 
 /** Answers to searches, for those who ask the same. A change of any package makes all of them worthless. */
 export class KnownSearches {
-  /** The oldest first. */
-  readonly #answers = new Map<string, KnownAnswer>()
+  readonly #answers = new LRUCache<string, KnownAnswer>({ max: ANSWERS_MAX })
   #generation = -1
 
   constructor(private readonly clock: Clock) {}
@@ -30,8 +30,6 @@ export class KnownSearches {
     if (generation < this.#generation || text.length > TEXT_CHARS_MAX) return
     if (generation > this.#generation) this.#answers.clear()
     this.#generation = generation
-    this.#answers.delete(search)
     this.#answers.set(search, { text, untilMs: this.clock.monotonicMs() + KEPT_MS })
-    if (this.#answers.size > ANSWERS_MAX) this.#answers.delete(this.#answers.keys().next().value as string)
   }
 }
