@@ -12,7 +12,7 @@ test('registries with the same context share its limit of concurrent resolutions
   await one.register(signedVersion(metadataOf('acme/web@1.0.0')))
   const release: (() => void)[] = []
   const held = Array.from({ length: LIMITS.resolutionsMax + LIMITS.resolutionsWaitingMax }, () =>
-    context.resolutions.take(60_000, undefined, () => new Promise<void>((resolve) => release.push(resolve))),
+    context.resolutions.run(() => new Promise<void>((resolve) => release.push(resolve)), 60_000),
   )
   const request = { roots: [{ ref: parsePackageRef('acme/web'), requirement: '' }] }
   for (const registry of [one, other])

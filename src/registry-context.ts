@@ -22,7 +22,6 @@ import { SearchFeed } from './registry/search-feed.js'
 import { UsualDependencies } from './registry/usual-dependencies.js'
 import { WaitingUploads } from './registry/waiting-uploads.js'
 import type { DependencySolver } from './resolver/solver.js'
-import { Turns } from './resolver/turn.js'
 import type { PeerTransport } from './rpc/peer-transport.js'
 import type { Closers } from './runtime/closers.js'
 import type { FileSystem } from './runtime/file-system.js'
@@ -32,6 +31,7 @@ import { loadNativeModule } from './runtime/native-module.js'
 import { nodeClock } from './runtime/node-clock.js'
 import { NodeOutbound } from './runtime/node-outbound.js'
 import { nodeRandom } from './runtime/node-random.js'
+import { Semaphore } from './runtime/semaphore.js'
 import { SideThread } from './runtime/side-thread.js'
 import type { SearchIndex } from './search/search-index.js'
 import { NativeVerifier } from './trust/native-verifier.js'
@@ -149,9 +149,10 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     popularityFeed,
     searches: new PopularSearches(clock),
     solver: sources.solver,
-    resolutions: new Turns(clock, {
-      runningMax: LIMITS.resolutionsMax,
+    resolutions: new Semaphore(LIMITS.resolutionsMax, {
+      clock,
       waitingMax: LIMITS.resolutionsWaitingMax,
+      what: 'resolution',
     }),
     garbage,
     uploads: new WaitingUploads(state),
@@ -170,7 +171,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     upstreamDocuments: new UpstreamDocuments({ client: upstreamClient, clock, thread }),
     plugins,
     pinnedPlugins,
-    pluginTrials: new Turns(clock, { runningMax: 2, waitingMax: 16 }),
+    pluginTrials: new Semaphore(2, { clock, waitingMax: 16, what: 'resolution' }),
     clock,
     random,
     logger,

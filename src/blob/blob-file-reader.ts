@@ -4,17 +4,17 @@ import type { Digest } from '../model/content-hash.js'
 import type { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { FileError, type FileHandle, type FileSystem } from '../runtime/file-system.js'
+import type { Semaphore } from '../runtime/semaphore.js'
 import { blobNotFound, storageFailure } from './blob-error.js'
 import type { BlobPaths } from './blob-path.js'
 import type { BlobInfo } from './blob-store.js'
-import type { DiskSlots } from './disk-slots.js'
 
 /** Reads blob files, and never changes one. */
 export class BlobFileReader {
   constructor(
     private readonly files: FileSystem,
     private readonly paths: BlobPaths,
-    private readonly slots: DiskSlots,
+    private readonly slots: Semaphore,
     /** Bytes per read. */
     private readonly readBytes: number,
   ) {

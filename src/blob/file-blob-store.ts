@@ -6,6 +6,7 @@ import { FileError, type FileHandle, type FileSystem } from '../runtime/file-sys
 import { type Logger, silentLogger } from '../runtime/logger.js'
 import { type MetricsCollector, silentMetrics } from '../runtime/metrics.js'
 import { type Placed, type PlaceFile, placeInSteps } from '../runtime/place-file.js'
+import { Semaphore } from '../runtime/semaphore.js'
 import {
   blobCorrupt,
   blobNotFound,
@@ -19,7 +20,6 @@ import { BlobFileReader } from './blob-file-reader.js'
 import { BlobPaths, digestOfFile, SHARDS, shardOf } from './blob-path.js'
 import { BlobShards } from './blob-shards.js'
 import type { BlobInfo, BlobRange } from './blob-store.js'
-import { DiskSlots } from './disk-slots.js'
 import type { KeptBlobStore, Lease } from './kept-blob-store.js'
 import { LeaseLog } from './lease-log.js'
 import { SlicedFileWriter } from './sliced-file-writer.js'
@@ -60,7 +60,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   private constructor(
     private readonly files: FileSystem,
     private readonly paths: BlobPaths,
-    private readonly slots: DiskSlots,
+    private readonly slots: Semaphore,
     private readonly reader: BlobFileReader,
     private readonly shards: BlobShards,
     private readonly leaseLog: LeaseLog,
@@ -74,11 +74,12 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   static async open(options: FileBlobStoreOptions): Promise<FileBlobStore> {
     const { files } = options
     const paths = new BlobPaths(options.folder ?? 'blobs')
-    const slots = new DiskSlots(options.diskOperationsMax ?? 2)
+    // Disk operations for blobs must never take all threads from the log and the state.
+    const slots = new Semaphore(options.diskOperationsMax ?? 2)
     const reader = new BlobFileReader(
       files,
       paths,
-      new DiskSlots(options.diskReadsMax ?? 2),
+      new Semaphore(options.diskReadsMax ?? 2),
       options.readBytes ?? LIMITS.chunkBytesMin,
     )
     try {

@@ -5,7 +5,7 @@ import { SimClock } from '../../test/sim/sim-clock.js'
 import { SimDisk } from '../../test/sim/sim-disk.js'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
 import { toDigest } from '../model/content-hash.js'
-import { DiskSlots } from './disk-slots.js'
+import { Semaphore } from '../runtime/semaphore.js'
 import { LeaseLog } from './lease-log.js'
 
 const digest = toDigest('0123456789abcdef'.repeat(4))
@@ -24,7 +24,7 @@ function world() {
   const open = async () => {
     const files = disk.fileSystem()
     await settle(files.makeFolder('leases'))
-    return settle(LeaseLog.open(files, 'leases', new DiskSlots(2)))
+    return settle(LeaseLog.open(files, 'leases', new Semaphore(2)))
   }
   return { disk, settle, open }
 }

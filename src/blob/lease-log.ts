@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib'
 import { Decoder, Encoder } from '../model/codec.js'
 import type { Digest } from '../model/content-hash.js'
 import type { FileHandle, FileSystem } from '../runtime/file-system.js'
-import type { DiskSlots } from './disk-slots.js'
+import type { Semaphore } from '../runtime/semaphore.js'
 import type { Lease } from './kept-blob-store.js'
 import { shuttingDown } from './task-scope.js'
 
@@ -41,14 +41,14 @@ export class LeaseLog {
   private constructor(
     private readonly files: FileSystem,
     private readonly folder: string,
-    private readonly slots: DiskSlots,
+    private readonly slots: Semaphore,
     next: number,
   ) {
     this.#next = next
   }
 
   /** Opens the log in a folder that must exist. */
-  static async open(files: FileSystem, folder: string, slots: DiskSlots): Promise<LeaseLog> {
+  static async open(files: FileSystem, folder: string, slots: Semaphore): Promise<LeaseLog> {
     let next = 0
     for (const name of await files.list(folder)) next = Math.max(next, (nameParts(name)?.life ?? -1) + 1)
     return new LeaseLog(files, folder, slots, next)

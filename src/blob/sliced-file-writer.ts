@@ -1,5 +1,5 @@
 import type { FileHandle } from '../runtime/file-system.js'
-import type { DiskSlots } from './disk-slots.js'
+import type { Semaphore } from '../runtime/semaphore.js'
 
 export interface SliceLimits {
   /** Bytes per write. At most twice as many are held in memory. */
@@ -23,7 +23,7 @@ export class SlicedFileWriter {
 
   constructor(
     private readonly file: FileHandle,
-    private readonly slots: DiskSlots,
+    private readonly slots: Semaphore,
     private readonly limits: SliceLimits,
   ) {}
 

@@ -9,11 +9,11 @@ import type { PackageId } from '../model/package-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { PluginHost } from '../plugin/plugin-host.js'
 import type { DependencySolver } from '../resolver/solver.js'
-import type { Turns } from '../resolver/turn.js'
 import type { Clock } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
 import type { Outbound } from '../runtime/outbound.js'
 import type { Random } from '../runtime/random.js'
+import type { Semaphore } from '../runtime/semaphore.js'
 import type { SearchIndex } from '../search/search-index.js'
 import type { TransparencyLog } from '../transparency/transparency-log.js'
 import type { SignatureVerifier } from '../trust/public-key.js'
@@ -95,7 +95,7 @@ export interface RegistryContext {
   readonly searches: PopularSearches
   readonly solver: DependencySolver
   /** Limits how many dependency resolutions run at once, and how many wait. */
-  readonly resolutions: Turns
+  readonly resolutions: Semaphore
   readonly garbage: Pick<GarbageCollector, 'collectEverywhere' | 'run'>
   /** Uploads that no package refers to yet. */
   readonly uploads: WaitingUploads
@@ -122,7 +122,7 @@ export interface RegistryContext {
   /** Keeps the plugins in the state among them. */
   readonly pinnedPlugins: PinnedPlugins
   /** Limits how many plugins are tried at once. */
-  readonly pluginTrials: Turns
+  readonly pluginTrials: Semaphore
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger

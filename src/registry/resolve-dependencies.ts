@@ -54,7 +54,7 @@ export async function resolveDependencies(
     roots.push({ ref, requirement: formatRequirement(wanted) })
     await work.step()
   }
-  return context.resolutions.take(leftMs(), options.signal, async () => {
+  const resolution = async () => {
     await using view = await openView(context, demand, options)
     context.pinnedPlugins.follow(view)
     const removed = new RemovedVersions(context, view, leftMs)
@@ -74,7 +74,8 @@ export async function resolveDependencies(
         ? conflictError(solved)
         : noneMeets(view, requirePackage(view, unmet.ref), unmet.requirement),
     )
-  })
+  }
+  return context.resolutions.run(resolution, leftMs(), options.signal)
 }
 
 /** Provides packages and versions from the state to the solver. */

@@ -48,7 +48,7 @@ export async function tryPlugin(
       subject: found && storedVersionFor(found),
     }
   })()
-  return context.pluginTrials.take(LIMITS.pluginWaitMs, options.signal, async () => {
+  const trial = async () => {
     const wasm = await readWasmFile((await context.blobs.read(packageSha256)).body, packageSha256)
     await using host = context.plugins.apart()
     const hooks = await host.load({ name: defaultPluginName(id.name), bytes: async () => wasm, settings })
@@ -66,7 +66,8 @@ export async function tryPlugin(
     )
     const [score] = await host.score(subject)
     return { ...found, refusal, score }
-  })
+  }
+  return context.pluginTrials.run(trial, LIMITS.pluginWaitMs, options.signal)
 }
 
 function missing(id: PackageId): MarketplaceError {

@@ -6,8 +6,8 @@ import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import { checkBlobSize } from '../model/metadata-rules.js'
 import type { KeptVersion, UpstreamVersionId } from '../model/upstream-package.js'
-import { Turns } from '../resolver/turn.js'
 import { pause } from '../runtime/clock.js'
+import { Semaphore } from '../runtime/semaphore.js'
 import { refusalError } from '../state/command-result.js'
 import { isAboutCopies } from '../state/holders.js'
 import { strongestHash, withHash } from '../upstream/integrity.js'
@@ -61,16 +61,24 @@ interface Fetched {
  */
 export class UpstreamFetches {
   readonly #underWay = new Map<string, Promise<Fetched>>()
-  readonly #turns: Turns
-  readonly #stores: Turns
+  readonly #fetches: Semaphore
+  readonly #stores: Semaphore
   #unstoredBytes = 0
   #fetching = 0
   #unstored = 0
   #fetchedMs = Number.NEGATIVE_INFINITY
 
   constructor(private readonly context: UpstreamContext) {
-    this.#turns = new Turns(context.clock, { runningMax: FETCHES_MAX, waitingMax: WAITING_MAX })
-    this.#stores = new Turns(context.clock, { runningMax: STORES_MAX, waitingMax: WAITING_MAX })
+    this.#fetches = new Semaphore(FETCHES_MAX, {
+      clock: context.clock,
+      waitingMax: WAITING_MAX,
+      what: 'resolution',
+    })
+    this.#stores = new Semaphore(STORES_MAX, {
+      clock: context.clock,
+      waitingMax: WAITING_MAX,
+      what: 'resolution',
+    })
   }
 
   /**
@@ -87,8 +95,8 @@ export class UpstreamFetches {
     const known = this.#underWay.get(key)
     if (known !== undefined) return known
     this.#fetching++
-    const fetching = this.#turns
-      .take(WAIT_MS, undefined, () => this.#fetch(upstream, id, document, offered))
+    const fetching = this.#fetches
+      .run(() => this.#fetch(upstream, id, document, offered), WAIT_MS)
       .finally(() => {
         this.#fetching--
         this.#fetchedMs = this.context.clock.monotonicMs()
@@ -182,11 +190,12 @@ export class UpstreamFetches {
     this.#unstored++
     try {
       await this.#rest(endMs)
-      await this.#stores.take(STORE_WAIT_MS, undefined, async () => {
+      const store = async () => {
         const beganMs = clock.monotonicMs()
         await this.#propose(kept, await write())
         await pause(clock, STORE_PAUSE_RATIO * (clock.monotonicMs() - beganMs))
-      })
+      }
+      await this.#stores.run(store, STORE_WAIT_MS)
     } catch (error) {
       const { name, version } = kept
       this.context.logger.warn(

@@ -4,6 +4,7 @@ import { MarketplaceError } from '../model/error.js'
 import { parseRequirement, type Requirement, requirementMatches } from '../model/requirement.js'
 import { compareVersions, parseVersion, type Version, versionIdentity } from '../model/version.js'
 import type { Clock } from '../runtime/clock.js'
+import { cancelled } from '../runtime/semaphore.js'
 import { type InstallOrder, installOrder } from './install-order.js'
 import type {
   DependencySolver,
@@ -17,7 +18,6 @@ import type {
   Solving,
   Step,
 } from './solver.js'
-import { givenUp } from './turn.js'
 
 /**
  * Rounds after which the solver gives up. Each round chooses versions again, for the dependencies of the last choice.
@@ -93,7 +93,7 @@ class PlainSolving implements Solving {
 
   /** @throws CANCELLED, DEADLINE */
   #checkGoing(): void {
-    if (this.#isCancelled) throw givenUp()
+    if (this.#isCancelled) throw cancelled('resolution')
     if (this.clock.monotonicMs() >= this.#endMs) throw tooLong(this.#limits.deadlineMs)
   }
 

@@ -1,6 +1,7 @@
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { type Clock, pause } from '../runtime/clock.js'
+import { cancelled } from '../runtime/semaphore.js'
 import type {
   Ask,
   DependencySolver,
@@ -12,7 +13,6 @@ import type {
   SolvedGraph,
   SolveRequest,
 } from './solver.js'
-import { givenUp } from './turn.js'
 
 /** Reads the packages of the registry at one log index. Calls are synchronous, so the caller has to make pauses. */
 export interface PackageWorld {
@@ -52,7 +52,7 @@ export async function resolveIn(
   clock: Clock,
 ): Promise<SolvedGraph | SolveConflict> {
   const { roots, locked, optional, deadlineMs, signal } = task
-  if (signal?.aborted === true) throw givenUp()
+  if (signal?.aborted === true) throw cancelled('resolution')
   const solving = solver.begin()
   const onAbort = () => solving.cancel()
   signal?.addEventListener('abort', onAbort)

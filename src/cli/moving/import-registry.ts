@@ -1,6 +1,7 @@
 import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
+import { Semaphore } from '../../runtime/semaphore.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { EXIT, exitCodeOf, ToldInResult } from '../exit-code.js'
@@ -11,7 +12,6 @@ import { type Difference, differenceLines } from './difference.js'
 import { type LeftBehind, leftBehindLine } from './left-behind.js'
 import { Maintainers, readRenamed } from './maintainers.js'
 import { comparePackage, movePackage } from './move-package.js'
-import { Slots } from './slots.js'
 import { type Refused, readable, type Source } from './source.js'
 import { openSource, type SourceOptions } from './source-address.js'
 
@@ -94,7 +94,7 @@ async function importRegistry(
     if (options.check !== true) {
       const { signer } = await context.signingKey(options.key, { make: true })
       maintainers = await Maintainers.open({ client, signer }, renamed, context.hasCluster)
-      const slots = new Slots(concurrency)
+      const slots = new Semaphore(concurrency)
       const onPublished = () => report.published++
       const move = { ...parts, signer, maintainers, slots, onPublished }
       await forEach(context, 'importing', names, concurrency, (name) => movePackage(move, name))

@@ -6,6 +6,7 @@ import { LIMITS } from '../../model/limit.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseVersion } from '../../model/version.js'
+import type { Semaphore } from '../../runtime/semaphore.js'
 import type { OriginTime } from '../../trust/package-change.js'
 import { asMarketplaceError } from '../output.js'
 import { isOutage } from '../packages/import.js'
@@ -14,7 +15,6 @@ import { neededCratesOf, oldIndexesOf } from './inner-dependencies.js'
 import { type LeftBehind, leftBehindOf } from './left-behind.js'
 import type { Maintainers } from './maintainers.js'
 import { type Destination, moveVersion } from './move-version.js'
-import type { Slots } from './slots.js'
 import type { Refused, Source, SourcePackage } from './source.js'
 import { SourceTrouble } from './source-server.js'
 
@@ -23,7 +23,7 @@ export interface Move extends Destination {
   readonly source: Source
   readonly maintainers: Maintainers
   /** For the archives of all packages. */
-  readonly slots: Slots
+  readonly slots: Semaphore
   /** Called for each version that is now here. */
   readonly onPublished: () => void
   readonly onRefused: (refused: Refused) => void

@@ -5,6 +5,7 @@ import { type PackageRef, packageKey } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { VersionSummary } from '../../model/summary.js'
 import type { Version } from '../../model/version.js'
+import { Semaphore } from '../../runtime/semaphore.js'
 import type { GatewayCaller } from '../callers.js'
 import type { Parameters, ReadParameters } from '../rest/parameter.js'
 import type { ReadCall, Reading } from '../rest/route.js'
@@ -23,8 +24,7 @@ const ANY_VERSION = '0.0.0' as Version
 export class RequestReads {
   #reflected: Reflected | undefined
   #calls = 0
-  #running = 0
-  readonly #waiting: (() => void)[] = []
+  readonly #semaphore = new Semaphore(GRAPHQL_LIMITS.callsAtOnceMax)
   readonly #answers = new DataLoader<Wanted, unknown, string>(
     (wanted) => Promise.all(wanted.map((each) => this.#read(each))),
     {
@@ -77,23 +77,15 @@ export class RequestReads {
   }
 
   async #call<T extends Reflected>(call: () => Promise<T>): Promise<T> {
-    const { callsMax, callsAtOnceMax } = GRAPHQL_LIMITS
-    if (++this.#calls > callsMax) throw tooManyCalls()
-    if (this.#running >= callsAtOnceMax) await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    else this.#running++
-    try {
+    if (++this.#calls > GRAPHQL_LIMITS.callsMax) throw tooManyCalls()
+    return this.#semaphore.run(async () => {
       if (this.isGone()) throw clientGone()
       const answer = await call()
       const { index, historyId } = answer
       if (this.#reflected === undefined || index < this.#reflected.index)
         this.#reflected = { index, historyId }
       return answer
-    } finally {
-      // Whoever waits takes the place.
-      const next = this.#waiting.shift()
-      if (next === undefined) this.#running--
-      else next()
-    }
+    })
   }
 }
 
