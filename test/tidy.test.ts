@@ -112,7 +112,7 @@ const WAITING_FILES = [
   'state/state-machine.ts',
   // Read ranges of a frozen state.
   ...['state/range-reader.ts', 'state/state-view.ts', 'state/access/stored-access.ts'],
-  ...['state/dependents.ts', 'state/shared-garbage.ts'],
+  ...['state/dependents.ts', 'state/shared-garbage.ts', 'state/stored-blobs.ts', 'state/stored-downloads.ts'],
   // Send, receive and restore snapshots.
   ...[
     'state/snapshot.ts',

@@ -14,7 +14,7 @@ const USED_MAX = 100_000
 
 interface CopiedView {
   readonly logTimeMs: number
-  blobReference(digest: Digest): { readonly isCopied: boolean } | undefined
+  readonly blobs: { reference(digest: Digest): { readonly isCopied: boolean } | undefined }
 }
 
 export interface DiskLimitParts {
@@ -104,7 +104,7 @@ export class DiskLimit implements AsyncDisposable {
   async #isSafe({ digest, sizeBytes }: BlobInfo, idleOnly: boolean): Promise<boolean> {
     {
       await using state = await this.parts.state()
-      const reference = state.blobReference(digest)
+      const reference = state.blobs.reference(digest)
       if (reference === undefined || (this.parts.behind !== undefined && !reference.isCopied)) return false
       const isNew = (this.parts.ownDisk.promisedUntil(digest) ?? -1) >= state.logTimeMs
       if (idleOnly && isNew) return false

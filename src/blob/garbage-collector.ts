@@ -38,7 +38,7 @@ const PAGE_DIGESTS = 200
 /** A frozen view of the state, reduced to what garbage collection needs. */
 export interface Referrer extends AsyncDisposable {
   readonly logTimeMs: number
-  isReferenced(digest: Digest): boolean
+  readonly blobs: { isReferenced(digest: Digest): boolean }
 }
 
 export interface GarbageCollectorOptions {
@@ -230,7 +230,7 @@ export class GarbageCollector implements AsyncDisposable {
     const { ownDisk } = this.options
     const state = given ?? (await this.options.referrer())
     try {
-      if (state.isReferenced(digest)) return { collected: { state: 'referenced' }, bytes: 0 }
+      if (state.blobs.isReferenced(digest)) return { collected: { state: 'referenced' }, bytes: 0 }
       const info = await ownDisk.info(digest)
       const known = Math.max(promised.get(digest) ?? -1, ownDisk.promisedUntil(digest) ?? -1, this.#floorMs)
       if (info !== undefined && known < 0) return { collected: await this.#promise(digest), bytes: 0 }
@@ -262,7 +262,7 @@ export class GarbageCollector implements AsyncDisposable {
    */
   async #lookBack(digest: Digest): Promise<void> {
     await using state = await this.options.referrer()
-    if (state.isReferenced(digest)) this.options.wanted(digest)
+    if (state.blobs.isReferenced(digest)) this.options.wanted(digest)
   }
 
   /** Returns the leases from before the store was opened, and reads them only once. The store itself knows the later ones. */

@@ -50,7 +50,7 @@ async function start() {
       ...{ ownDisk: cluster.node(number).ownDisk, behind, bytesMax, clock, logger: silentLogger },
       state: async () => ({
         logTimeMs: cluster.logTimeMs,
-        blobReference: (digest) => ({ isCopied: cluster.copied.has(digest) }),
+        blobs: { reference: (digest) => ({ isCopied: cluster.copied.has(digest) }) },
         async [Symbol.asyncDispose]() {},
       }),
     })

@@ -188,7 +188,7 @@ async function missingBlobs(view: StateView, files: NodeFileSystem): Promise<Sur
   const first: Digest[] = []
   let count = 0
   for (let after: Digest | undefined; ; ) {
-    const page = await view.listReferencedBlobs(after, PAGE_DIGESTS)
+    const page = await view.blobs.list(after, PAGE_DIGESTS)
     for (const { digest, sizeBytes, isCopied } of page) {
       // The store behind the nodes has it.
       if (isCopied) continue

@@ -66,8 +66,8 @@ export class SharedGarbageCollector implements AsyncDisposable {
     const { state, store } = this.parts
     if ((await store.info(digest)) === undefined) return []
     await using view = await state.view()
-    if (view.isReferenced(digest)) return [{ node: state.nodeId, collected: { state: 'referenced' } }]
-    const sinceMs = view.unusedBlob(digest)?.sinceMs ?? view.logTimeMs
+    if (view.blobs.isReferenced(digest)) return [{ node: state.nodeId, collected: { state: 'referenced' } }]
+    const sinceMs = view.blobs.unused(digest)?.sinceMs ?? view.logTimeMs
     return [{ node: state.nodeId, collected: { state: 'leased', untilMs: sinceMs + LIMITS.blobLeaseMs } }]
   }
 
@@ -128,12 +128,14 @@ export class SharedGarbageCollector implements AsyncDisposable {
     let unused: readonly Digest[]
     {
       await using view = await state.view()
-      unused = digests.filter((digest) => !view.isReferenced(digest) || view.unusedBlob(digest) !== undefined)
+      unused = digests.filter(
+        (digest) => !view.blobs.isReferenced(digest) || view.blobs.unused(digest) !== undefined,
+      )
     }
     const requestId = this.#requestId()
     if (unused.length > 0) await this.#propose(requestId, unused, false)
     await using view = await state.view()
-    const stages = unused.map((digest) => ({ digest, unused: view.unusedBlob(digest) }))
+    const stages = unused.map((digest) => ({ digest, unused: view.blobs.unused(digest) }))
     return {
       requestId,
       leaving: new Set(stages.flatMap(({ digest, unused }) => (unused?.by === requestId ? digest : []))),
@@ -146,7 +148,7 @@ export class SharedGarbageCollector implements AsyncDisposable {
   /** Begins with what was on its way long ago. The store may no longer list it. */
   async #left(): Promise<{ readonly digest: Digest; readonly sizeBytes: number }[]> {
     await using view = await this.parts.state.view()
-    const left = await view.listLeftBlobs(view.logTimeMs - LIMITS.blobLeaseMs)
+    const left = await view.blobs.listLeft(view.logTimeMs - LIMITS.blobLeaseMs)
     return left.slice(0, PAGE_DIGESTS).map((digest) => ({ digest, sizeBytes: 0 }))
   }
 

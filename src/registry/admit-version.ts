@@ -98,9 +98,9 @@ async function checkOwnerAndQuota(
 ): Promise<void> {
   const { id } = version.metadata
   const refusalIn = (view: StateView) =>
-    view.ownershipRefusal(id, sender ?? signers) ??
+    view.owners.refusal(id, sender ?? signers) ??
     (view.version(id) === undefined
-      ? (view.signerCountRefusal(id, signers) ?? checkQuota(view.namespaceUse(id.namespace), sizeBytes))
+      ? (view.owners.signerCountRefusal(id, signers) ?? checkQuota(view.quotas.use(id.namespace), sizeBytes))
       : undefined)
   if (sizeBytes <= STALE_CHECK_BYTES_MAX) {
     await using view = await state.view({ consistency: 'stale' })

@@ -102,7 +102,7 @@ export class BlobFeed {
     // Stale is enough: each later flush wakes the feed.
     await using view = await this.parts.state.view({ consistency: 'stale' })
     while (this.#position < view.appliedIndex) {
-      const changes = await view.changesAfter(this.#position, FEED_INDEXES_MAX)
+      const changes = await view.changes.after(this.#position, FEED_INDEXES_MAX)
       if (changes === undefined) this.parts.missed()
       for (const { index, records } of changes ?? []) {
         const digests: Digest[] = []
@@ -132,7 +132,7 @@ export async function* referencedBlobs(
   for (let last = after; ; ) {
     // Stale is enough: the feed reports the blobs of later flushes.
     await using view = await state.view({ consistency: 'stale' })
-    const page = await view.listReferencedBlobs(last, pageEntries)
+    const page = await view.blobs.list(last, pageEntries)
     yield* page
     last = page.at(-1)?.digest
     if (page.length < pageEntries) return

@@ -171,8 +171,8 @@ function fromMemory(window: Window | undefined, after: number): FeedPart | undef
 
 /** @throws COMPACTED */
 async function readPart(view: StateView, after: number): Promise<FeedPart> {
-  const changes = await view.changesAfter(after, READ_INDEXES_MAX)
-  if (changes === undefined) throw compacted(after, view.firstRetainedIndex)
+  const changes = await view.changes.after(after, READ_INDEXES_MAX)
+  if (changes === undefined) throw compacted(after, view.changes.firstRetainedIndex)
   const whole = changes.length < READ_INDEXES_MAX
   return { changes, through: whole ? Math.max(after, view.appliedIndex) : (changes.at(-1)?.index ?? after) }
 }

@@ -82,7 +82,8 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     const { digest } = demand.contentHash
     const refusal = demand.withDistrusted ? undefined : await context.distrustedContent.refusal(view, digest)
     if (refusal !== undefined) throw refusal
-    if (context.isMirror && !demand.withDistrusted && !view.isReferenced(digest)) throw unreferenced(digest)
+    if (context.isMirror && !demand.withDistrusted && !view.blobs.isReferenced(digest))
+      throw unreferenced(digest)
     return { index, digest, yanked: false }
   }
   const version = findVersion(view, demand.id)
@@ -198,7 +199,7 @@ export async function blobStats(
   readonly usage: BlobUsage
 }> {
   await using view = await openView(context, demand, options)
-  const usage = await view.blobUsage()
+  const usage = await view.blobs.usage()
   return { index: view.appliedIndex, ...(await context.blobs.stats()), usage }
 }
 

@@ -86,7 +86,7 @@ function movedOf(
 
 function ownersOf(view: StateView, ref: PackageRef): PackageHead['owners'] {
   const { book } = view.accessFacts()
-  const keyIds = view.ownership(ref)?.keyIds ?? []
+  const keyIds = view.owners.of(ref)?.keyIds ?? []
   return keyIds.map((keyId) => ({ keyId, account: book.key(keyId)?.account }))
 }
 

@@ -18,7 +18,7 @@ export class DistrustedContent {
       this.#changedIndex = times.changedIndex
     }
     const [id, ...others] = this.#found.get(digest) ?? []
-    const references = view.blobReference(digest)?.references ?? 0
+    const references = view.blobs.reference(digest)?.references ?? 0
     return id === undefined || references > others.length + 1 ? undefined : view.distrusted.refusal(id)
   }
 }

@@ -54,10 +54,10 @@ export class LookAlikes {
     const similar = this.#similarTo(ref)
     if (similar.length === 0) return similar.map((each) => each.ref)
     const own = sumOf(view, ref)
-    const owners = view.ownership(ref)?.keyIds ?? []
+    const owners = view.owners.of(ref)?.keyIds ?? []
     return similar
       .filter((each) => each.downloads >= own * POPULAR_RATIO_MIN)
-      .filter((each) => !view.ownership(each.ref)?.keyIds.some((keyId) => owners.includes(keyId)))
+      .filter((each) => !view.owners.of(each.ref)?.keyIds.some((keyId) => owners.includes(keyId)))
       .slice(0, RESEMBLED_MAX)
       .map((each) => each.ref)
   }
@@ -113,7 +113,7 @@ export class LookAlikes {
       // Stale is enough: popularity is counted over days.
       await using view = await this.parts.state.view({ consistency: 'stale' })
       const popular: Popular[] = []
-      for await (const each of view.downloadsWithin(POPULAR_DAYS))
+      for await (const each of view.downloads.within(POPULAR_DAYS))
         if (each.downloads >= POPULAR_DOWNLOADS_MIN) popular.push(each)
       popular.sort((a, b) => b.downloads - a.downloads)
       this.#popular = popular.slice(0, POPULAR_NAMES_MAX)
@@ -125,5 +125,5 @@ export class LookAlikes {
 }
 
 function sumOf(view: StateView, ref: PackageRef): number {
-  return view.downloadDays(ref).reduce((total, { downloads }) => total + downloads, 0)
+  return view.downloads.days(ref).reduce((total, { downloads }) => total + downloads, 0)
 }

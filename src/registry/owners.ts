@@ -85,8 +85,8 @@ export async function listOwners(
   await using view = await openView(context, demand, options)
   const ownership =
     scope.name === undefined
-      ? view.namespaceOwners(scope.namespace)
-      : (view.ownership(requirePackage(view, scope).ref) ?? { keyIds: [], scope })
+      ? view.owners.ofNamespace(scope.namespace)
+      : (view.owners.of(requirePackage(view, scope).ref) ?? { keyIds: [], scope })
   if (ownership === undefined) throw nobody(scope)
   const owners = ownership.keyIds.map((keyId) => {
     const key = view.key(keyId)

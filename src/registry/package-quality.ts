@@ -51,7 +51,7 @@ async function readFacts(
           view.dated({ metadata: { id: { ...ref, version } }, publishedAtMs }).publishedAtMs,
       ),
     logTimeMs: view.logTimeMs,
-    isSignedByOwner: view.ownershipRefusal(ref, signersOf(view, latest)) === undefined,
+    isSignedByOwner: view.owners.refusal(ref, signersOf(view, latest)) === undefined,
     outdated: latest.metadata.dependencies
       .slice(0, DEPENDENCIES_CHECKED)
       .filter((each) => isOutdated(view, each))

@@ -99,10 +99,10 @@ test('the package file of a plugin stays until the plugin is removed', async () 
   await pin('repeat')
   await using before = await registry.state.view()
   const { packageSha256 } = before.policies.plugins[0] ?? {}
-  expect(before.blobReference(packageSha256 as never)).toMatchObject({ references: 2 })
+  expect(before.blobs.reference(packageSha256 as never)).toMatchObject({ references: 2 })
   await change({ action: 'removePlugin', plugin: 'rule' })
   await using after = await registry.state.view()
-  expect(after.blobReference(packageSha256 as never)).toMatchObject({ references: 1 })
+  expect(after.blobs.reference(packageSha256 as never)).toMatchObject({ references: 1 })
 })
 
 test('only a package with one WebAssembly file can be a plugin', async () => {

@@ -101,7 +101,7 @@ function areEqual(some: readonly PopularPackage[], others: readonly PopularPacka
 }
 
 async function* counts(view: StateView) {
-  for await (const { ref, downloads } of view.downloadsWithin(DAYS)) yield { ref, count: downloads }
+  for await (const { ref, downloads } of view.downloads.within(DAYS)) yield { ref, count: downloads }
   for await (const { ref, dependents } of view.dependentCounts())
     yield { ref, count: dependents * DOWNLOADS_PER_DEPENDENT }
 }

@@ -110,7 +110,7 @@ test('the next leader goes on where the last one stopped, in small steps', async
   expect(await left('acme/web')).toEqual(['1.0.0'])
   expect(proposed.map(({ by }) => by)).toEqual(['one', 'one', 'two'])
   await using view = replica.view()
-  expect(view.namespaceUse(namespace)).toMatchObject({ versions: count + 1 })
+  expect(view.quotas.use(namespace)).toMatchObject({ versions: count + 1 })
   const { length } = proposed
   await runFor(simulated, DAY_MS)
   expect(proposed).toHaveLength(length)

@@ -38,7 +38,7 @@ export async function setQuota(
   if (result.type === 'refused') throw refusalError(result)
   assert(result.type === 'quotaSet', () => `a setQuota command had the unexpected result ${result.type}`)
   await using view = await viewAfterWrite(state, result.index, deadlineMs)
-  return { index: view.appliedIndex, changed: result.changed, use: view.namespaceUse(scope) }
+  return { index: view.appliedIndex, changed: result.changed, use: view.quotas.use(scope) }
 }
 
 /**
@@ -54,7 +54,7 @@ export async function listQuotas(
   const query = { method: 'ListQuotas', arguments: [] }
   const page = requestedPage(context, query, demand.page, quotaPlace)
   await using view = await openView(context, demand, options)
-  const found = await view.listNamespaceUses(page.after, page.size + 1)
+  const found = await view.quotas.list(page.after, page.size + 1)
   const entries = found.slice(0, page.size)
   const last = found.length > page.size ? entries.at(-1) : undefined
   return { index: view.appliedIndex, entries, nextPageToken: page.tokenAfter(last) }
@@ -75,5 +75,5 @@ export async function quotaOf(
   options: CallOptions = {},
 ): Promise<Page<NamespaceUse>> {
   await using view = await openView(context, demand, options)
-  return { index: view.appliedIndex, entries: [view.namespaceUse(scope)], nextPageToken: '' }
+  return { index: view.appliedIndex, entries: [view.quotas.use(scope)], nextPageToken: '' }
 }

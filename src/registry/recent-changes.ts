@@ -30,8 +30,8 @@ export async function listChanges(
   await using view = await openView(context, demand, options)
   const accessIndex = view.accessFacts().book.settings?.changedIndex ?? 0
   const answer = { index: view.appliedIndex, accessIndex }
-  if (view.lastChangeIndex <= afterIndex) return { ...answer, changes: [], complete: true }
-  const found = await view.changesAfter(afterIndex, INDEXES_MAX + 1)
+  if (view.changes.lastIndex <= afterIndex) return { ...answer, changes: [], complete: true }
+  const found = await view.changes.after(afterIndex, INDEXES_MAX + 1)
   if (found === undefined || found.length > INDEXES_MAX) return { ...answer, changes: [], complete: false }
   return { ...answer, changes: found.flatMap(({ records }) => records), complete: true }
 }

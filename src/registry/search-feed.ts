@@ -231,7 +231,7 @@ export class SearchFeed implements AsyncDisposable {
 
   /** Reads the next changes from the feed. Returns undefined if it no longer contains the position. */
   async #read(view: StateView): Promise<Omit<News, 'after'> | undefined> {
-    const changes = await view.changesAfter(this.#position, FEED_INDEXES_MAX)
+    const changes = await view.changes.after(this.#position, FEED_INDEXES_MAX)
     if (changes === undefined) return undefined
     const whole = changes.length < FEED_INDEXES_MAX
     const refs: News['refs'] = new Map()

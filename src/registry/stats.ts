@@ -39,17 +39,17 @@ export async function getStats(
     index,
     packages: 1,
     versions: record.versions.length,
-    downloads: view.packageDownloads(record.ref),
+    downloads: view.downloads.ofPackage(record.ref),
     days: daysOf(view, record.ref),
     versionDownloads: record.versions.toReversed().map(({ version }) => ({
       version,
-      downloads: view.versionDownloads({ ...record.ref, version }),
+      downloads: view.downloads.ofVersion({ ...record.ref, version }),
     })),
   }
 }
 
 function daysOf(view: StateView, ref?: PackageRef): RegistryStats['days'] {
-  return view.downloadDays(ref).map(({ day, downloads }) => ({ date: formatDay(day), downloads }))
+  return view.downloads.days(ref).map(({ day, downloads }) => ({ date: formatDay(day), downloads }))
 }
 
 /**

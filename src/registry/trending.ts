@@ -51,7 +51,7 @@ export async function listTrending(
   const { size, after, tokenAfter } = requestedPage(context, query, demand.page, rankedPlace)
   await using view = await openView(context, demand, options)
   const best: Ranked[] = []
-  for await (const each of view.downloadsWithin(window)) {
+  for await (const each of view.downloads.within(window)) {
     if (after !== undefined && compare(each, after) <= 0) continue
     if (best.length > size && compare(each, best.at(-1) as Ranked) >= 0) continue
     const record = view.package(each.ref)

@@ -22,7 +22,7 @@ export async function deleteBlob(
 ): Promise<number> {
   const index = await (async () => {
     await using view = await openView(context, {}, options)
-    if (view.isReferenced(digest)) throw referenced(digest, 'a version refers to it')
+    if (view.blobs.isReferenced(digest)) throw referenced(digest, 'a version refers to it')
     return view.appliedIndex
   })()
   const kept = await context.garbage.collectEverywhere(digest)

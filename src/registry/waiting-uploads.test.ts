@@ -30,10 +30,10 @@ function blob(name: string, sizeBytes: number, leaseEndMs = 10) {
 function uploads({ nowMs = 0, registered = [] as string[] } = {}) {
   const view = {
     logTimeMs: nowMs,
-    isReferenced: (digest: string) => registered.some((text) => blob(text, 0).digest === digest),
+    blobs: { isReferenced: (digest: string) => registered.some((text) => blob(text, 0).digest === digest) },
     [Symbol.asyncDispose]: async () => {},
   }
-  const stale = { ...view, isReferenced: () => false }
+  const stale = { ...view, blobs: { isReferenced: () => false } }
   return new WaitingUploads({
     view: async ({ consistency } = {}) => (consistency === 'stale' ? stale : view) as never,
   })

@@ -81,14 +81,14 @@ export class WaitingUploads {
   }
 
   /** Checks the blobs of a caller that were not checked for longest. */
-  #release(caller: string, view: Pick<StateView, 'isReferenced' | 'logTimeMs'>): void {
+  #release(caller: string, view: Pick<StateView, 'blobs' | 'logTimeMs'>): void {
     const checked: [Digest, WaitingBlob][] = []
     for (const each of this.#blobs) {
       if (each[1].caller === caller) checked.push(each)
       if (checked.length === CHECKED_MAX) break
     }
     for (const [digest, blob] of checked) {
-      if (blob.leaseEndMs < view.logTimeMs || view.isReferenced(digest)) this.remove([digest])
+      if (blob.leaseEndMs < view.logTimeMs || view.blobs.isReferenced(digest)) this.remove([digest])
       else {
         this.#blobs.delete(digest)
         this.#blobs.set(digest, blob)

@@ -43,7 +43,7 @@ export class Exchange implements AsyncDisposable {
       open: async (digest, range) => {
         if (!this.#isAllowed()) return undefined
         await using view = await state.view({ consistency: 'stale' })
-        const isWithheld = !view.isReferenced(digest) || (await distrustedContent.refusal(view, digest))
+        const isWithheld = !view.blobs.isReferenced(digest) || (await distrustedContent.refusal(view, digest))
         if (isWithheld || (await ownDisk.info(digest)) === undefined) return undefined
         return ownDisk.read(digest, range)
       },
@@ -98,7 +98,7 @@ export class Exchange implements AsyncDisposable {
       await using view = await context.state.view({ consistency: 'stale' })
       if (!isFileSigned(view, digest, signedSize(view, note, context.verifier))) return false
       // The state does not know the size of a readme.
-      sizeBytes = view.blobReference(digest)?.sizeBytes || undefined
+      sizeBytes = view.blobs.reference(digest)?.sizeBytes || undefined
     }
     const expect = sizeBytes === undefined ? { digest } : { digest, sizeBytes }
     const isHere = await peers.fetch(digest, sizeBytes ?? LIMITS.readmeBytesMax, (body) =>

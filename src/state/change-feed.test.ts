@@ -20,19 +20,19 @@ describe('change feed', () => {
     await using view = replica.view()
     const property = fc.asyncProperty(fc.nat(25), fc.integer({ min: 1, max: 12 }), async (after, limit) => {
       const expected = [2, 4, 6, 8, 10, 12, 14, 16, 18].filter((index) => index > after).slice(0, limit)
-      expect((await view.changesAfter(after, limit))?.map((each) => each.index)).toEqual(expected)
+      expect((await view.changes.after(after, limit))?.map((each) => each.index)).toEqual(expected)
     })
     await fc.assert(property, { seed: 5, numRuns: 200 })
-    expect(view).toMatchObject({ firstRetainedIndex: 1, lastChangeIndex: 18 })
+    expect(view.changes).toMatchObject({ firstRetainedIndex: 1, lastIndex: 18 })
   })
 
   it('keeps the last changes only and says from where it is whole', async () => {
     const replica = await withChanges(9, 4)
     await using view = replica.view()
-    expect(view.firstRetainedIndex).toBe(11)
-    expect(await view.changesAfter(9, 10)).toBeUndefined()
-    expect((await view.changesAfter(10, 10))?.map((each) => each.index)).toEqual([12, 14, 16, 18])
-    expect((await view.changesAfter(15, 10))?.map((each) => each.index)).toEqual([16, 18])
+    expect(view.changes.firstRetainedIndex).toBe(11)
+    expect(await view.changes.after(9, 10)).toBeUndefined()
+    expect((await view.changes.after(10, 10))?.map((each) => each.index)).toEqual([12, 14, 16, 18])
+    expect((await view.changes.after(15, 10))?.map((each) => each.index)).toEqual([16, 18])
     expect(replica.store.dump().filter(([key]) => key.charCodeAt(0) === TABLE.change)).toHaveLength(4)
   })
 
@@ -45,7 +45,7 @@ describe('change feed', () => {
     await using view = replica.view()
     const logTimeMs = view.logTimeMs
     const { id } = publish.metadata
-    expect(await view.changesAfter(0, 10)).toEqual([
+    expect(await view.changes.after(0, 10)).toEqual([
       { index: 2, logTimeMs, records: [{ kind: 'published', id }] },
       { index: 4, logTimeMs, records: [{ kind: 'yanked', id }] },
     ])

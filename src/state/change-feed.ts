@@ -4,9 +4,10 @@ import { decodePackageId, encodePackageId } from '../model/metadata-codec.js'
 import { decodeOwnerScope, encodeOwnerScope, type OwnerScope } from '../model/owner-scope.js'
 import type { PackageId, PackageRef } from '../model/package-id.js'
 import type { ApplyContext } from './apply-context.js'
-import { keys } from './key-layout.js'
+import { keys, ranges, TABLE } from './key-layout.js'
 import type { Counters } from './meta.js'
-import { bodyEncoder, readBody, type StateReader, stateCorrupt } from './stored-value.js'
+import type { RangeReader } from './range-reader.js'
+import { bodyEncoder, decodeBody, readBody, type StateReader, stateCorrupt } from './stored-value.js'
 
 export type ChangeKind = 'published' | 'yanked' | 'unyanked' | 'deprecated' | 'undeprecated' | 'unpublished'
 
@@ -86,7 +87,7 @@ export function appendChanges(
  * Sequence of the first change after an index, or feedTail if there is none. The feed is in index order. Most readers are
  * near its end, so the binary search begins in steps from there.
  */
-export function firstAfter(reader: StateReader, counters: Readonly<Counters>, index: number): number {
+function firstAfter(reader: StateReader, counters: Readonly<Counters>, index: number): number {
   if (counters.feedLastIndex <= index) return counters.feedTail
   let low = counters.feedHead
   let high = counters.feedTail
@@ -111,7 +112,7 @@ export function readChanges(reader: StateReader, sequence: number): ChangesAtInd
   return changes
 }
 
-export function decodeChanges(input: Decoder): ChangesAtIndex {
+function decodeChanges(input: Decoder): ChangesAtIndex {
   return {
     index: input.uint(),
     logTimeMs: input.uint(),
@@ -124,5 +125,35 @@ export function decodeChanges(input: Decoder): ChangesAtIndex {
       if (scope.name === undefined) throw new DecodeError('a change without a package')
       return { kind, scope }
     }),
+  }
+}
+
+/** Reads the change feed of one frozen state. */
+export class StoredChanges {
+  constructor(
+    private readonly reader: StateReader,
+    private readonly ranges: RangeReader,
+    private readonly counters: Readonly<Counters>,
+  ) {}
+
+  /** Lowest index from which the feed is complete. A reader that has seen less must start from a full listing. */
+  get firstRetainedIndex(): number {
+    return this.counters.feedTrimmedIndex + 1
+  }
+
+  /** Index of the newest change; 0 if there is none. */
+  get lastIndex(): number {
+    return this.counters.feedLastIndex
+  }
+
+  /**
+   * All changes of the next log indexes after `index`, in order, for at most `limit` indexes. Undefined if the feed no
+   * longer reaches back that far (COMPACTED).
+   */
+  after(index: number, limit: number): Promise<ChangesAtIndex[] | undefined> {
+    if (index < this.counters.feedTrimmedIndex) return Promise.resolve(undefined)
+    const from = keys.change(firstAfter(this.reader, this.counters, index))
+    const { to } = ranges.table(TABLE.change)
+    return this.ranges.list({ from, to, limit }, (key, body) => decodeBody(key, body, decodeChanges))
   }
 }

@@ -29,7 +29,7 @@ describe('change', () => {
     await using after = replica.view()
     expect(after.version(WEB)).toEqual(before.version(WEB))
     expect(after.versions(WEB)).toEqual(before.versions(WEB))
-    expect((await after.changesAfter(2, 9))?.map((each) => each.records[0]?.kind)).toEqual([
+    expect((await after.changes.after(2, 9))?.map((each) => each.records[0]?.kind)).toEqual([
       'yanked',
       'unyanked',
     ])
@@ -46,7 +46,7 @@ describe('change', () => {
       expect(await replica.apply(again)).toMatchObject({ type: 'changed', changed: false, index: 5 + at })
     }
     await using view = replica.view()
-    expect(view.lastChangeIndex).toBe(4)
+    expect(view.changes.lastIndex).toBe(4)
     expect(view.version(WEB)).toMatchObject({ yanked: true, yankReason: 'leaks', deprecated: 'old' })
   })
 
@@ -57,7 +57,7 @@ describe('change', () => {
     await using view = replica.view()
     expect(view.version(WEB)?.deprecated).toBeUndefined()
     expect(view.versions(WEB)?.[0]?.deprecated).toBe(false)
-    expect((await view.changesAfter(3, 9))?.[0]?.records[0]?.kind).toBe('undeprecated')
+    expect((await view.changes.after(3, 9))?.[0]?.records[0]?.kind).toBe('undeprecated')
   })
 
   it('keeps what was signed for the audit', async () => {

@@ -91,7 +91,10 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
       const store = new MemoryKeyValueStore()
       const { changes } = await run(entries, [3], store)
       await using view = StateView.open(store)
-      const stored = await view.changesAfter(view.firstRetainedIndex - 1, OPTIONS.changeFeedEntriesMax)
+      const stored = await view.changes.after(
+        view.changes.firstRetainedIndex - 1,
+        OPTIONS.changeFeedEntriesMax,
+      )
       const newest = stored?.length === 0 ? [] : changes.slice(-(stored?.length ?? 0))
       expect(newest.map(({ blobs: _, ...rest }) => rest)).toEqual(stored)
       for (const { records, blobs } of newest)
@@ -122,7 +125,7 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
           const sizeBytes = view.version({ ...ref, version })?.content?.sizeBytes ?? 0
           held.set(scope, { bytes: bytes + sizeBytes, versions: versions + 1 })
         }
-      for (const { scope, bytes, versions } of await view.listNamespaceUses(undefined, 10)) {
+      for (const { scope, bytes, versions } of await view.quotas.list(undefined, 10)) {
         expect({ bytes, versions }).toEqual(held.get(formatQuotaScope(scope)) ?? { bytes: 0, versions: 0 })
         held.delete(formatQuotaScope(scope))
         counted += versions

@@ -28,9 +28,9 @@ describe('downloads', () => {
     await replica.apply(downloads('node-1', 1, { 'acme/web@1.0.0': 3, 'lonely@1.0.0': 1 }))
     await replica.apply(downloads('node-2', 1, { 'acme/web@1.1.0+build': 4, 'acme/web@1.0.0': 1 }))
     await using view = replica.view()
-    expect(view.versionDownloads(parsePackageId('acme/web@1.0.0'))).toBe(4)
-    expect(view.versionDownloads(parsePackageId('acme/web@1.1.0'))).toBe(4)
-    expect(view.packageDownloads(parsePackageRef('acme/web'))).toBe(8)
+    expect(view.downloads.ofVersion(parsePackageId('acme/web@1.0.0'))).toBe(4)
+    expect(view.downloads.ofVersion(parsePackageId('acme/web@1.1.0'))).toBe(4)
+    expect(view.downloads.ofPackage(parsePackageRef('acme/web'))).toBe(8)
     expect(view.stats.downloads).toBe(9)
   })
 
@@ -59,7 +59,7 @@ describe('downloads', () => {
       downloads('node-1', 1, { 'acme/web@2.0.0': 3, 'nothing@1.0.0': 3, 'acme/web@1.0.0': 2 }),
     )
     await using view = replica.view()
-    expect(view.packageDownloads(parsePackageRef('acme/web'))).toBe(2)
+    expect(view.downloads.ofPackage(parsePackageRef('acme/web'))).toBe(2)
     expect(view.stats.downloads).toBe(2)
   })
 
@@ -76,16 +76,16 @@ describe('downloads', () => {
     const web = parsePackageRef('acme/web')
     {
       await using view = replica.view()
-      expect(view.downloadDays(web)).toEqual([
+      expect(view.downloads.days(web)).toEqual([
         { day: today + 2, downloads: 5 },
         { day: today + 1, downloads: 0 },
         { day: today, downloads: 7 },
       ])
-      expect(view.downloadDays().map((each) => each.downloads)).toEqual([5, 0, 8])
-      expect(view.downloadDays(parsePackageRef('lonely')).map((each) => each.downloads)).toEqual([0, 0, 1])
+      expect(view.downloads.days().map((each) => each.downloads)).toEqual([5, 0, 8])
+      expect(view.downloads.days(parsePackageRef('lonely')).map((each) => each.downloads)).toEqual([0, 0, 1])
       const within = async (days: number) => {
         const found: [string, number][] = []
-        for await (const { ref, downloads } of view.downloadsWithin(days)) found.push([ref.name, downloads])
+        for await (const { ref, downloads } of view.downloads.within(days)) found.push([ref.name, downloads])
         return found
       }
       expect(await within(1)).toEqual([['web', 5]])
@@ -97,14 +97,14 @@ describe('downloads', () => {
     }
     await count(4, { 'acme/web@1.0.0': 1 }, 91)
     await using view = replica.view()
-    const days = view.downloadDays(web)
+    const days = view.downloads.days(web)
     expect(days).toHaveLength(90)
     expect([days[0], days.at(-1)]).toEqual([
       { day: today + 91, downloads: 1 },
       { day: today + 2, downloads: 5 },
     ])
-    expect(view.packageDownloads(web)).toBe(13)
-    expect(view.downloadDays(parsePackageRef('none'))).toEqual([])
+    expect(view.downloads.ofPackage(web)).toBe(13)
+    expect(view.downloads.days(parsePackageRef('none'))).toEqual([])
   })
 
   it('that a log holds from before days were told apart count in all, and to no day', async () => {
@@ -112,8 +112,8 @@ describe('downloads', () => {
     await replica.apply(register('acme/web@1.0.0'))
     await replica.apply(downloads('node-1', 1, { 'acme/web@1.0.0': 3 }, 'downloads'))
     await using view = replica.view()
-    expect(view.packageDownloads(parsePackageRef('acme/web'))).toBe(3)
-    expect(view.downloadDays()).toEqual([])
+    expect(view.downloads.ofPackage(parsePackageRef('acme/web'))).toBe(3)
+    expect(view.downloads.days()).toEqual([])
   })
 
   it('stop at the largest exact number', async () => {

@@ -69,7 +69,7 @@ describe('the namespace crates', () => {
     })
     await replica.apply(raise(3))
     await using view = replica.view()
-    const ownersOf = (name: string) => view.ownership(parsePackageRef(name))?.keyIds
+    const ownersOf = (name: string) => view.owners.of(parsePackageRef(name))?.keyIds
     expect(ownersOf('crates/serde')).toEqual([verifiedKey('anna').keyId])
     expect(ownersOf('crates/rand')).toEqual([verifiedKey('bert').keyId])
     expect(ownersOf('crates/syn')).toBeUndefined()

@@ -40,7 +40,7 @@ it('a moved version keeps the time of its first publish, beside the log time', a
     action: 'recordOrigin',
     package: parsePackageRef('acme/web'),
   })
-  const [last] = (await view.changesAfter(view.appliedIndex - 2, 1)) ?? []
+  const [last] = (await view.changes.after(view.appliedIndex - 2, 1)) ?? []
   expect(last?.records).toEqual([{ kind: 'timesChanged', scope: parsePackageRef('acme/web') }])
 })
 

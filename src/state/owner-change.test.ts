@@ -29,7 +29,7 @@ describe('change of owners', () => {
       changed: true,
     })
     await using view = replica.view()
-    expect(view.ownership(parsePackageRef('zlib'))?.keyIds).toEqual([keyId('anna'), keyId('bert')])
+    expect(view.owners.of(parsePackageRef('zlib'))?.keyIds).toEqual([keyId('anna'), keyId('bert')])
     expect(view.key(keyId('bert'))?.publicKey).toEqual(verifiedKey('bert').publicKey)
   })
 
@@ -51,7 +51,7 @@ describe('change of owners', () => {
       expect(result).toMatchObject({ type: 'refused', reason: 'LAST_OWNER' })
     }
     await using view = replica.view()
-    expect(view.namespaceOwners(ACME)?.keyIds).toEqual([keyId('anna')])
+    expect(view.owners.ofNamespace(ACME)?.keyIds).toEqual([keyId('anna')])
   })
 
   it('a transfer leaves one owner, however many there were', async () => {
@@ -59,7 +59,7 @@ describe('change of owners', () => {
     await replica.apply(ownerChange('addOwner', 'zlib', 'bert', { request: 1 }))
     await replica.apply(ownerChange('transferOwnership', 'zlib', 'carl', { request: 2, by: 'bert' }))
     await using view = replica.view()
-    expect(view.ownership(parsePackageRef('zlib'))?.keyIds).toEqual([keyId('carl')])
+    expect(view.owners.of(parsePackageRef('zlib'))?.keyIds).toEqual([keyId('carl')])
     expect(await replica.apply(register('zlib@2.0.0', { by: 'anna' }))).toMatchObject({ reason: 'NOT_OWNER' })
     expect(await replica.apply(register('zlib@2.0.0', { by: 'carl', request: 9 }))).toMatchObject({
       created: true,
@@ -76,7 +76,7 @@ describe('change of owners', () => {
       expect(await replica.apply(again)).toMatchObject({ type: 'ownersChanged', changed: false })
     }
     await using view = replica.view()
-    expect(view.lastChangeIndex).toBe(3)
+    expect(view.changes.lastIndex).toBe(3)
   })
 
   it('a package that was given owners goes by them alone; its siblings go by the namespace', async () => {
@@ -89,16 +89,16 @@ describe('change of owners', () => {
     expect(await by('acme/core@2.0.0', 'bert')).toMatchObject({ reason: 'NOT_OWNER' })
     expect(await by('acme/core@2.1.0', 'anna')).toMatchObject({ created: true })
     await using view = replica.view()
-    expect(view.ownership(WEB)).toMatchObject({ keyIds: [keyId('bert')], scope: WEB })
-    expect(view.ownership(parsePackageRef('acme/core'))?.scope).toEqual({ namespace: ACME })
+    expect(view.owners.of(WEB)).toMatchObject({ keyIds: [keyId('bert')], scope: WEB })
+    expect(view.owners.of(parsePackageRef('acme/core'))?.scope).toEqual({ namespace: ACME })
   })
 
   it("a package's first owners of its own begin with those of the namespace", async () => {
     const replica = await open()
     await replica.apply(ownerChange('addOwner', 'acme/web', 'bert', { request: 1 }))
     await using view = replica.view()
-    expect(view.ownership(WEB)?.keyIds).toEqual([keyId('anna'), keyId('bert')])
-    expect(view.namespaceOwners(ACME)?.keyIds).toEqual([keyId('anna')])
+    expect(view.owners.of(WEB)?.keyIds).toEqual([keyId('anna'), keyId('bert')])
+    expect(view.owners.ofNamespace(ACME)?.keyIds).toEqual([keyId('anna')])
   })
 
   it('an owner of the namespace can take back a package that was given away; its owner cannot touch the namespace', async () => {
@@ -175,7 +175,7 @@ describe('change of owners', () => {
       keyId: keyId('anna'),
       signature: command.signature,
     })
-    expect(await view.changesAfter(3, 9)).toEqual([
+    expect(await view.changes.after(3, 9)).toEqual([
       { index: 4, logTimeMs: NOON_MS, records: [{ kind: 'ownersChanged', scope: WEB }] },
     ])
   })

@@ -95,7 +95,7 @@ describe('a publish with a tag', () => {
       ['publish', view.appliedIndex],
       ['setTag', view.appliedIndex],
     ])
-    const [changes] = (await view.changesAfter(view.appliedIndex - 1, 1)) ?? []
+    const [changes] = (await view.changes.after(view.appliedIndex - 1, 1)) ?? []
     expect(changes?.records.map(({ kind }) => kind)).toEqual(['published', 'tagsChanged'])
   })
 

@@ -28,6 +28,6 @@ it('only admins set plugins, and those that a stolen key set are removed', async
   expect(await replica.apply(access(stolen, 'ada'))).toMatchObject({ changed: true })
   await using view = replica.view()
   expect(view.policies.plugins).toEqual([])
-  expect(view.blobReference(sha256)).toMatchObject({ references: 1 })
+  expect(view.blobs.reference(sha256)).toMatchObject({ references: 1 })
   expect(replica.machine.rulesIndex).toBeGreaterThan(rulesIndex)
 })

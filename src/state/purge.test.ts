@@ -63,7 +63,7 @@ it('takes the content of an old pre-release, and says who wanted it', async () =
     id,
     keyIds: [realKey('anna').keyId],
   })
-  expect((await view.changesAfter(view.appliedIndex - 1, 1))?.[0]?.records).toMatchObject([
+  expect((await view.changes.after(view.appliedIndex - 1, 1))?.[0]?.records).toMatchObject([
     { kind: 'unpublished', id },
     { kind: 'unpublished' },
   ])

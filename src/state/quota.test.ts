@@ -14,7 +14,7 @@ async function counting(): Promise<Replica> {
 async function uses(replica: Replica): Promise<string[]> {
   await using view = replica.view()
   const lines: string[] = []
-  for (const { scope, bytes, versions, bytesMax, versionsMax } of await view.listNamespaceUses(undefined, 10))
+  for (const { scope, bytes, versions, bytesMax, versionsMax } of await view.quotas.list(undefined, 10))
     lines.push(
       `${formatQuotaScope(scope)} ${bytes} bytes of ${bytesMax ?? '-'}, ${versions} versions of ${versionsMax ?? '-'}`,
     )

@@ -5,8 +5,9 @@ import { type Namespace, namespaceRuleOf } from '../model/package-id.js'
 import { formatQuotaScope, type QuotaScope } from '../model/quota-scope.js'
 import type { ApplyContext } from './apply-context.js'
 import { type CommandResult, type RefusedResult, refusalOf, refused } from './command-result.js'
-import { keys } from './key-layout.js'
-import { bodyEncoder, readBody, type StateReader, type StateWriter } from './stored-value.js'
+import { keys, ranges, successor, TABLE } from './key-layout.js'
+import type { RangeReader } from './range-reader.js'
+import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter } from './stored-value.js'
 import { readVersion } from './versions.js'
 
 /** What a namespace uses, and its quota. */
@@ -26,7 +27,7 @@ export function readUse(reader: StateReader, scope: QuotaScope): NamespaceUse {
   return readBody(reader, keys.namespaceUse(scope), decodeUse) ?? { scope, ...NOTHING }
 }
 
-export function decodeUse(input: Decoder): NamespaceUse {
+function decodeUse(input: Decoder): NamespaceUse {
   return {
     scope: input.optional(() => input.text() as Namespace),
     bytes: input.uint(),
@@ -141,4 +142,23 @@ function exceeded(
     help: `ask the operator of the cluster to raise it: ggen-market cluster quota ${formatQuotaScope(scope)} --${unit} N`,
     details: { unit, used: String(used), offered: String(offered), limit: String(limit) },
   })
+}
+
+/** Reads the use and the quota of namespaces in one frozen state. */
+export class StoredQuotas {
+  constructor(
+    private readonly reader: StateReader,
+    private readonly ranges: RangeReader,
+  ) {}
+
+  /** Use and quota of each namespace after the given one. Packages without a namespace come first, as one entry. */
+  list(after: { scope: QuotaScope } | undefined, limit: number): Promise<NamespaceUse[]> {
+    const table = ranges.table(TABLE.namespaceUse)
+    const from = after === undefined ? table.from : successor(keys.namespaceUse(after.scope))
+    return this.ranges.list({ ...table, from, limit }, (key, body) => decodeBody(key, body, decodeUse))
+  }
+
+  use(scope: QuotaScope): NamespaceUse {
+    return readUse(this.reader, scope)
+  }
 }

@@ -46,7 +46,7 @@ describe('register', () => {
     expect(again).toMatchObject({ type: 'registered', created: false, index: 2 })
     await using view = replica.view()
     expect(view.stats.versions).toBe(1)
-    expect(await view.changesAfter(0, 10)).toHaveLength(1)
+    expect(await view.changes.after(0, 10)).toHaveLength(1)
   })
 
   it('of other content under the same version is refused with both hashes', async () => {
@@ -122,7 +122,7 @@ describe('register', () => {
     const byBert = register('acme/other@1.0.0', { request: 5, verifiedKeys: [carl, bert] })
     expect(await replica.apply(byBert)).toMatchObject({ type: 'registered' })
     await using view = replica.view()
-    expect(view.ownership(parsePackageRef('acme/x'))?.keyIds).toEqual([anna.keyId, bert.keyId])
+    expect(view.owners.of(parsePackageRef('acme/x'))?.keyIds).toEqual([anna.keyId, bert.keyId])
     expect(view.key(carl.keyId)).toMatchObject({ publicKey: carl.publicKey, firstIndex: 4 })
   })
 
@@ -159,7 +159,7 @@ describe('register', () => {
     const replica = await Replica.open()
     await replica.apply(register('acme/web@1.0.0', { by: 'bert', holders: [] }))
     await using view = replica.view()
-    expect(view.ownership(parsePackageRef('acme/web'))).toBeUndefined()
+    expect(view.owners.of(parsePackageRef('acme/web'))).toBeUndefined()
     expect(view.key(verifiedKey('bert').keyId)).toBeUndefined()
     expect(view.package(parsePackageRef('acme/web'))).toBeUndefined()
   })

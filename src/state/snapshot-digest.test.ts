@@ -51,6 +51,6 @@ test('the blobs in a snapshot are those that the state refers to, in order', asy
     }
     found.push(next.value)
   }
-  expect(found).toEqual(await view.listReferencedBlobs(undefined, 1_000))
+  expect(found).toEqual(await view.blobs.list(undefined, 1_000))
   expect(found.length).toBeGreaterThan(0)
 })

@@ -136,12 +136,12 @@ describe('StateView', () => {
       { digest: sha256('same'), sizeBytes: 4, isCopied: false },
       { digest: readmeSha256, sizeBytes: undefined, isCopied: false },
     ].sort((a, b) => (a.digest < b.digest ? -1 : 1))
-    expect(await view.listReferencedBlobs(undefined, 9)).toEqual(all)
-    expect(await view.listReferencedBlobs(undefined, 1)).toEqual(all.slice(0, 1))
-    expect(await view.listReferencedBlobs(all[0]?.digest, 9)).toEqual(all.slice(1))
-    expect(view.blobReference(sha256('same'))).toEqual({ references: 2, sizeBytes: 4, isCopied: false })
-    expect(view.isReferenced(readmeSha256)).toBe(true)
-    expect(view.isReferenced(sha256('refused') as Digest)).toBe(false)
+    expect(await view.blobs.list(undefined, 9)).toEqual(all)
+    expect(await view.blobs.list(undefined, 1)).toEqual(all.slice(0, 1))
+    expect(await view.blobs.list(all[0]?.digest, 9)).toEqual(all.slice(1))
+    expect(view.blobs.reference(sha256('same'))).toEqual({ references: 2, sizeBytes: 4, isCopied: false })
+    expect(view.blobs.isReferenced(readmeSha256)).toBe(true)
+    expect(view.blobs.isReferenced(sha256('refused') as Digest)).toBe(false)
   })
 
   it('streams every package that has a latest version as a document, in batches', async () => {

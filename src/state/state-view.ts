@@ -1,63 +1,40 @@
 import type { AccessFacts } from '../access/access-book.js'
-import { bytesToHex } from '../model/codec.js'
-import type { VerifiedKey } from '../model/command.js'
-import type { Digest } from '../model/content-hash.js'
 import type { MarketplaceError } from '../model/error.js'
 import type { ManifestFacts } from '../model/manifest-facts.js'
 import type { Dependency, KeyId, PackageVersion } from '../model/metadata.js'
 import { decodePackageId } from '../model/metadata-codec.js'
 import type { NpmSignature } from '../model/npm-signature.js'
-import { foldedKey, type Namespace, type PackageId, type PackageRef } from '../model/package-id.js'
-import type { QuotaScope } from '../model/quota-scope.js'
+import { foldedKey, type PackageId, type PackageRef } from '../model/package-id.js'
 import type { Version } from '../model/version.js'
 import type { Configuration } from '../raft/configuration.js'
 import { decodeRecordedChange, type RecordedChange } from './access/recorded-change.js'
-import { checkSignerCount, checkSigners } from './access/signer-check.js'
 import { StateBook } from './access/state-book.js'
 import { StoredAccess } from './access/stored-access.js'
 import { StoredWebhooks } from './access/webhooks.js'
 import { StoredAdvisories } from './advisories.js'
 import { type AuditRecord, readAudit } from './audit.js'
 import { foldAuthor } from './authors.js'
-import {
-  type BlobReference,
-  type BlobUsage,
-  decodeBlobReference,
-  type ReferencedBlob,
-  readBlobReference,
-} from './blob-references.js'
-import { type ChangesAtIndex, decodeChanges, firstAfter } from './change-feed.js'
-import type { RefusedResult } from './command-result.js'
+import { StoredChanges } from './change-feed.js'
 import { countDependents, type Dependent, type DependentCount } from './dependents.js'
 import { DistrustedVersions } from './distrusted-versions.js'
-import {
-  countsUpTo,
-  type DayCount,
-  dayOf,
-  decodePackageDays,
-  readPackageDays,
-  readRegistryDays,
-  sumOfDays,
-} from './download-days.js'
-import { readPackageDownloads, readVersionDownloads } from './downloads.js'
 import { readFacts, readNpmManifest } from './facts.js'
 import { keys, ranges, successor, TABLE } from './key-layout.js'
 import type { KeyRange, KeyValueSnapshot, KeyValueStore } from './key-value-store.js'
 import { type AppliedMark, type Counters, readApplied, readConfiguration, readCounters } from './meta.js'
 import { readNpmKeys, readNpmSignature } from './npm-signatures.js'
 import { type DatedVersion, withOrigin } from './origins.js'
-import { type Ownership, readOwners, readOwnership } from './ownership.js'
 import { firstIndexOf, type PackageDocument } from './package-document.js'
 import { decodeRef } from './package-refs.js'
 import { decodePackage, latestOf, type PackageRecord, readPackage, type VersionListing } from './packages.js'
 import { StoredPolicies } from './policies.js'
-import { decodeUse, type NamespaceUse, readUse } from './quota.js'
+import { StoredQuotas } from './quota.js'
 import { RangeReader } from './range-reader.js'
-import { listLeft, readUnused, type Unused } from './shared-garbage.js'
 import { readKey, type SigningKey } from './signing-keys.js'
+import { StoredBlobs } from './stored-blobs.js'
+import { StoredDownloads } from './stored-downloads.js'
+import { StoredOwners } from './stored-owners.js'
 import { decodeBody, readBody, type StateReader, snapshotReader, stateCorrupt } from './stored-value.js'
 import { TransparencyTree } from './transparency/tree-store.js'
-import { checkNameIsOwn } from './upstream/own-names.js'
 import { StoredUpstreams } from './upstream/stored-upstreams.js'
 import { readShownVersion, readVersion, type ShownVersion } from './versions.js'
 
@@ -73,7 +50,7 @@ export interface ListOptions {
 
 /**
  * Reads one frozen state. All answers reflect {@link appliedIndex}, which is read from the same snapshot. Point reads
- * are synchronous; lists walk the snapshot. The caller closes the view.
+ * are synchronous; lists walk the snapshot. The caller closes the view. It reads packages and versions itself, and has a reader for each other table.
  */
 export class StateView implements AsyncDisposable {
   readonly applied: AppliedMark
@@ -182,54 +159,6 @@ export class StateView implements AsyncDisposable {
     return listing === undefined ? undefined : this.version({ ...ref, version: listing.version })
   }
 
-  packageDownloads(ref: PackageRef): number {
-    return readPackageDownloads(this.#reader, ref)
-  }
-
-  versionDownloads(id: PackageId): number {
-    return readVersionDownloads(this.#reader, id)
-  }
-
-  /** Downloads per day of a package, or of the whole registry. Days are in log time, newest first and without gaps. */
-  downloadDays(ref?: PackageRef): DayCount[] {
-    const days = ref === undefined ? readRegistryDays(this.#reader) : readPackageDays(this.#reader, ref)?.days
-    return days === undefined ? [] : countsUpTo(days, dayOf(this.logTimeMs))
-  }
-
-  /** Every package with downloads in the last `days` days, and how many. */
-  async *downloadsWithin(
-    days: number,
-  ): AsyncIterable<{ readonly ref: PackageRef; readonly downloads: number }> {
-    const today = dayOf(this.logTimeMs)
-    for await (const [key, body] of this.#ranges.pairs(ranges.packageDays())) {
-      const found = decodeBody(key, body, decodePackageDays)
-      const downloads = sumOfDays(found.days, today, days)
-      if (downloads > 0) yield { ref: found.ref, downloads }
-    }
-  }
-
-  /** The owners who may publish and change the package; undefined if its name or namespace has none yet. */
-  ownership(ref: PackageRef): Ownership | undefined {
-    return readOwnership(this.#reader, ref)
-  }
-
-  /** The owners of a namespace. */
-  namespaceOwners(namespace: Namespace): Ownership | undefined {
-    return readOwners(this.#reader, { namespace })
-  }
-
-  /** Why none of these keys may change the package; undefined if one of them may, according to this state. */
-  ownershipRefusal(ref: PackageRef, signers: readonly VerifiedKey[]): RefusedResult | undefined {
-    const isNew = readPackage(this.#reader, ref) === undefined
-    const foreign = isNew ? checkNameIsOwn(this.#reader, ref) : undefined
-    return foreign ?? checkSigners(this.#reader, this.accessFacts(), ref, signers, this.ownership(ref))
-  }
-
-  /** Why these keys are not enough for a new version; undefined if they are. */
-  signerCountRefusal(ref: PackageRef, signers: readonly VerifiedKey[]): RefusedResult | undefined {
-    return checkSignerCount(this.#reader, this.accessFacts(), ref, signers, this.ownership(ref))
-  }
-
   /** What decisions about access depend on. @param nowMs log time, or the clock of this node if that is later */
   accessFacts(nowMs = this.logTimeMs): AccessFacts {
     return { book: new StateBook(this.#reader), nowMs }
@@ -238,6 +167,26 @@ export class StateView implements AsyncDisposable {
   /** Accounts and their keys, signed changes to access, and what callers did. */
   get access(): StoredAccess {
     return new StoredAccess(this.#reader, this.#ranges, this.#counters)
+  }
+
+  get owners(): StoredOwners {
+    return new StoredOwners(this.#reader, () => this.accessFacts())
+  }
+
+  get downloads(): StoredDownloads {
+    return new StoredDownloads(this.#reader, this.#ranges, this.logTimeMs)
+  }
+
+  get quotas(): StoredQuotas {
+    return new StoredQuotas(this.#reader, this.#ranges)
+  }
+
+  get blobs(): StoredBlobs {
+    return new StoredBlobs(this.#reader, this.#ranges)
+  }
+
+  get changes(): StoredChanges {
+    return new StoredChanges(this.#reader, this.#ranges, this.#counters)
   }
 
   get webhooks(): StoredWebhooks {
@@ -257,17 +206,6 @@ export class StateView implements AsyncDisposable {
     return new StoredPolicies(this.#reader, this.#ranges)
   }
 
-  /** Use and quota of each namespace after the given one. Packages without a namespace come first, as one entry. */
-  async listNamespaceUses(after: { scope: QuotaScope } | undefined, limit: number): Promise<NamespaceUse[]> {
-    const table = ranges.table(TABLE.namespaceUse)
-    const from = after === undefined ? table.from : successor(keys.namespaceUse(after.scope))
-    return this.#ranges.list({ ...table, from, limit }, (key, body) => decodeBody(key, body, decodeUse))
-  }
-
-  namespaceUse(scope: QuotaScope): NamespaceUse {
-    return readUse(this.#reader, scope)
-  }
-
   key(keyId: KeyId): SigningKey | undefined {
     return readKey(this.#reader, keyId)
   }
@@ -285,47 +223,6 @@ export class StateView implements AsyncDisposable {
   /** Every accepted change since the cluster version that has it, and older ones as far as they were added. */
   get tree(): TransparencyTree {
     return new TransparencyTree(this.#reader)
-  }
-
-  isReferenced(digest: Digest): boolean {
-    return this.blobReference(digest) !== undefined
-  }
-
-  blobReference(digest: Digest): BlobReference | undefined {
-    return readBlobReference(this.#reader, digest)
-  }
-
-  /** See {@link Unused}. Undefined for a blob that is in use, or that nobody has looked at. */
-  unusedBlob(digest: Digest): Unused | undefined {
-    return readUnused(this.#reader, digest)
-  }
-
-  /** Blobs that left a shared store, or began to, up to this log time. */
-  listLeftBlobs(untilMs: number): Promise<readonly Digest[]> {
-    return listLeft(this.#ranges, untilMs)
-  }
-
-  /** Totals of all referenced blobs. Reads every reference. */
-  async blobUsage(): Promise<BlobUsage> {
-    let [blobs, references, bytes, sharedBytes] = [0, 0, 0, 0]
-    for await (const [key, body] of this.#ranges.pairs(ranges.table(TABLE.blob))) {
-      const each = decodeBody(key, body, decodeBlobReference)
-      blobs++
-      references += each.references
-      bytes += each.sizeBytes
-      sharedBytes += each.sizeBytes * (each.references - 1)
-    }
-    return { blobs, references, bytes, sharedBytes }
-  }
-
-  /** Blobs that some version refers to and that come after the given one, by ascending digest. */
-  async listReferencedBlobs(after: Digest | undefined, limit: number): Promise<ReferencedBlob[]> {
-    const table = ranges.table(TABLE.blob)
-    const from = after === undefined ? table.from : successor(keys.blob(after))
-    return this.#ranges.list({ ...table, from, limit }, (key, body) => {
-      const { sizeBytes, isCopied } = decodeBody(key, body, decodeBlobReference)
-      return { digest: bytesToHex(key.subarray(1)) as Digest, sizeBytes: sizeBytes || undefined, isCopied }
-    })
   }
 
   /** Packages ordered by namespace (those without one first), then by folded name. One whose versions are all distrusted has none here. */
@@ -382,27 +279,6 @@ export class StateView implements AsyncDisposable {
       const publishedIndex = view.getUint32(1) * 0x1_0000_0000 + view.getUint32(5)
       return { id: decodeBody(key, body, decodePackageId), publishedIndex }
     })
-  }
-
-  /** Lowest index from which the feed is complete. A reader that has seen less must start from a full listing. */
-  get firstRetainedIndex(): number {
-    return this.#counters.feedTrimmedIndex + 1
-  }
-
-  /** Index of the newest change; 0 if there is none. */
-  get lastChangeIndex(): number {
-    return this.#counters.feedLastIndex
-  }
-
-  /**
-   * All changes of the next log indexes after `index`, in order, for at most `limit` indexes. Undefined if the feed no
-   * longer reaches back that far (COMPACTED).
-   */
-  async changesAfter(index: number, limit: number): Promise<ChangesAtIndex[] | undefined> {
-    if (index < this.#counters.feedTrimmedIndex) return undefined
-    const from = keys.change(firstAfter(this.#reader, this.#counters, index))
-    const { to } = ranges.table(TABLE.change)
-    return this.#ranges.list({ from, to, limit }, (key, body) => decodeBody(key, body, decodeChanges))
   }
 
   /** Every package that has a latest version, in listing order and in batches. The search index is built from it. */

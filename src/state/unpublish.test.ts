@@ -44,12 +44,12 @@ it('an unpublished version keeps its record, and its bytes are garbage unless an
   })
   expect(version?.content).toBeUndefined()
   expect(view.shownVersion(id)).toMatchObject({ yanked: true, content: undefined })
-  expect(['own', 'readme', 'shared'].map((text) => view.isReferenced(sha256(text)))).toEqual([
+  expect(['own', 'readme', 'shared'].map((text) => view.blobs.isReferenced(sha256(text)))).toEqual([
     false,
     false,
     true,
   ])
-  expect(view.namespaceUse(id.namespace)).toMatchObject({ bytes: 'shared'.length, versions: 3 })
+  expect(view.quotas.use(id.namespace)).toMatchObject({ bytes: 'shared'.length, versions: 3 })
   const record = view.package(id)
   expect(record && tagsOf(record)).toEqual([{ name: 'latest', version: '1.0.0' }])
   const { tree } = view
@@ -122,5 +122,5 @@ it('takes nothing from the use of a namespace before the cluster counts use', as
   })
   await replica.apply(raise(3))
   await using view = replica.view()
-  expect(view.namespaceUse(parsePackageRef('acme/web').namespace)).toMatchObject({ bytes: 4, versions: 2 })
+  expect(view.quotas.use(parsePackageRef('acme/web').namespace)).toMatchObject({ bytes: 4, versions: 2 })
 })

@@ -6,7 +6,7 @@ import { isFileSigned, UNSIGNED_LEAVES_MAX } from './passed-checkpoint.js'
 test('a file is not searched among more than UNSIGNED_LEAVES_MAX leaves that nobody has signed', () => {
   const viewOf = (size: number) =>
     ({
-      blobReference: () => ({ references: 1 }),
+      blobs: { reference: () => ({ references: 1 }) },
       tree: { size, leaf: () => undefined },
     }) as unknown as StateView
   expect(isFileSigned(viewOf(1 + UNSIGNED_LEAVES_MAX), sha256('file'), 1)).toBe(true)

@@ -24,7 +24,7 @@ export function signedSize({ tree }: StateView, note: string, verifier: Signatur
  */
 export function isFileSigned(view: StateView, digest: Digest, size: number): boolean {
   const { tree } = view
-  const references = view.blobReference(digest)?.references ?? 0
+  const references = view.blobs.reference(digest)?.references ?? 0
   if (size === 0 || tree.size - size > UNSIGNED_LEAVES_MAX) return false
   let unsigned = 0
   for (let position = size; position < tree.size; position++) {

@@ -156,13 +156,14 @@ export class WebhookSender implements AsyncDisposable {
 
   /** Most webhooks are at the same position, and share one read. */
   #feedReader(view: StateView): (position: number) => Promise<FeedPart> {
-    const { firstRetainedIndex, logTimeMs } = view
+    const { logTimeMs } = view
+    const { firstRetainedIndex } = view.changes
     const { historyId } = this.parts.state
     const known = new Map<number, FeedPart>()
     return async (position) => {
       const found = known.get(position)
       if (found !== undefined) return found
-      const changes = await view.changesAfter(position, FEED_INDEXES_MAX)
+      const changes = await view.changes.after(position, FEED_INDEXES_MAX)
       const part = { changes, firstRetainedIndex, logTimeMs, historyId }
       known.set(position, part)
       return part

@@ -146,7 +146,7 @@ export const FAULTS = [
   {
     name: 'what versions refer to is taken for garbage',
     file: 'src/blob/garbage-collector.ts',
-    find: "if (state.isReferenced(digest)) return { collected: { state: 'referenced' }, bytes: 0 }",
+    find: "if (state.blobs.isReferenced(digest)) return { collected: { state: 'referenced' }, bytes: 0 }",
     replace: '',
   },
   {

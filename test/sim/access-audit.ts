@@ -96,7 +96,7 @@ function judgeChange(rules: Rulebook, signed: SignedAction): string | undefined 
 async function packageEvents(view: StateView): Promise<Event[]> {
   const events: Event[] = []
   for (let after = 0; ; after = events.at(-1)?.index ?? after) {
-    const page = (await view.changesAfter(after, PAGE)) ?? []
+    const page = (await view.changes.after(after, PAGE)) ?? []
     for (const { index, records } of page)
       for (const record of records) {
         if (!('id' in record)) continue

@@ -136,7 +136,7 @@ export class SimBlobCluster {
         const referenced = new Set(this.referenced)
         return {
           logTimeMs: this.logTimeMs,
-          isReferenced: (digest) => referenced.has(digest),
+          blobs: { isReferenced: (digest) => referenced.has(digest) },
           async [Symbol.asyncDispose]() {},
         }
       },

@@ -527,7 +527,7 @@ function inWords(fields: Record<string, unknown>): string {
 async function* referencedBlobs(node: Node, after: Digest | undefined): AsyncIterable<ReferencedBlob> {
   for (let last = after; ; ) {
     await using view = await node.view({ consistency: 'stale' })
-    const page = await view.listReferencedBlobs(last, 100)
+    const page = await view.blobs.list(last, 100)
     yield* page
     if (page.length < 100) return
     last = defined(page.at(-1), 'last digest of a full page').digest

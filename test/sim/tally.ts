@@ -30,7 +30,7 @@ export class Tally {
   async check(view: StateView): Promise<string[]> {
     const made = new Map<string, number>()
     for (let after = 0; ; ) {
-      const page = await view.changesAfter(after, PAGE)
+      const page = await view.changes.after(after, PAGE)
       if (page === undefined) return ['the change feed does not reach back to its beginning']
       for (const { records } of page)
         for (const record of records) {

@@ -33,10 +33,12 @@ async function setUp() {
           status: () => ({ fault: node.fault, appliedIndex: node.appliedIndex }) as never,
           view: async () =>
             ({
-              listReferencedBlobs: async (after: Digest | undefined) =>
-                blobs.referenced.flatMap((digest) =>
-                  after === undefined || digest > after ? [{ digest }] : [],
-                ),
+              blobs: {
+                list: async (after: Digest | undefined) =>
+                  blobs.referenced.flatMap((digest) =>
+                    after === undefined || digest > after ? [{ digest }] : [],
+                  ),
+              },
               [Symbol.asyncDispose]: async () => {},
             }) as never,
           checkpoints,

@@ -190,7 +190,7 @@ export class VerifyJob {
   async #referenced(after: Digest | undefined): Promise<Digest[]> {
     // Stale: the job checks this node against its own state, also without a majority.
     await using view = await this.parts.node.view({ consistency: 'stale' })
-    return (await view.listReferencedBlobs(after, PAGE_DIGESTS)).map(({ digest }) => digest)
+    return (await view.blobs.list(after, PAGE_DIGESTS)).map(({ digest }) => digest)
   }
 
   /**

@@ -220,7 +220,7 @@ describe('tokens', () => {
     await run(token('bob', 'ci'), 'bob')
     await publish('fresh@1.0.0', 'ci')
     await using view = replica.view()
-    expect(view.ownership({ name: 'fresh' as never })?.keyIds).toEqual([signerOf('bob').keyId])
+    expect(view.owners.of({ name: 'fresh' as never })?.keyIds).toEqual([signerOf('bob').keyId])
   })
 })
 

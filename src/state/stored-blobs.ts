@@ -1,0 +1,62 @@
+import { bytesToHex } from '../model/codec.js'
+import type { Digest } from '../model/content-hash.js'
+import {
+  type BlobReference,
+  type BlobUsage,
+  decodeBlobReference,
+  type ReferencedBlob,
+  readBlobReference,
+} from './blob-references.js'
+import { keys, ranges, successor, TABLE } from './key-layout.js'
+import type { RangeReader } from './range-reader.js'
+import { listLeft, readUnused, type Unused } from './shared-garbage.js'
+import { decodeBody, type StateReader } from './stored-value.js'
+
+/** Reads which blobs one frozen state refers to. */
+export class StoredBlobs {
+  constructor(
+    private readonly reader: StateReader,
+    private readonly ranges: RangeReader,
+  ) {}
+
+  isReferenced(digest: Digest): boolean {
+    return this.reference(digest) !== undefined
+  }
+
+  reference(digest: Digest): BlobReference | undefined {
+    return readBlobReference(this.reader, digest)
+  }
+
+  /** See {@link Unused}. Undefined for a blob that is in use, or that nobody has looked at. */
+  unused(digest: Digest): Unused | undefined {
+    return readUnused(this.reader, digest)
+  }
+
+  /** Blobs that left a shared store, or began to, up to this log time. */
+  listLeft(untilMs: number): Promise<readonly Digest[]> {
+    return listLeft(this.ranges, untilMs)
+  }
+
+  /** Totals of all referenced blobs. Reads every reference. */
+  async usage(): Promise<BlobUsage> {
+    let [blobs, references, bytes, sharedBytes] = [0, 0, 0, 0]
+    for await (const [key, body] of this.ranges.pairs(ranges.table(TABLE.blob))) {
+      const each = decodeBody(key, body, decodeBlobReference)
+      blobs++
+      references += each.references
+      bytes += each.sizeBytes
+      sharedBytes += each.sizeBytes * (each.references - 1)
+    }
+    return { blobs, references, bytes, sharedBytes }
+  }
+
+  /** Blobs that some version refers to and that come after the given one, by ascending digest. */
+  async list(after: Digest | undefined, limit: number): Promise<ReferencedBlob[]> {
+    const table = ranges.table(TABLE.blob)
+    const from = after === undefined ? table.from : successor(keys.blob(after))
+    return this.ranges.list({ ...table, from, limit }, (key, body) => {
+      const { sizeBytes, isCopied } = decodeBody(key, body, decodeBlobReference)
+      return { digest: bytesToHex(key.subarray(1)) as Digest, sizeBytes: sizeBytes || undefined, isCopied }
+    })
+  }
+}

@@ -1,0 +1,47 @@
+import type { PackageId, PackageRef } from '../model/package-id.js'
+import {
+  countsUpTo,
+  type DayCount,
+  dayOf,
+  decodePackageDays,
+  readPackageDays,
+  readRegistryDays,
+  sumOfDays,
+} from './download-days.js'
+import { readPackageDownloads, readVersionDownloads } from './downloads.js'
+import { ranges } from './key-layout.js'
+import type { RangeReader } from './range-reader.js'
+import { decodeBody, type StateReader } from './stored-value.js'
+
+/** Reads the download counts of one frozen state. */
+export class StoredDownloads {
+  constructor(
+    private readonly reader: StateReader,
+    private readonly ranges: RangeReader,
+    private readonly logTimeMs: number,
+  ) {}
+
+  ofPackage(ref: PackageRef): number {
+    return readPackageDownloads(this.reader, ref)
+  }
+
+  ofVersion(id: PackageId): number {
+    return readVersionDownloads(this.reader, id)
+  }
+
+  /** Downloads per day of a package, or of the whole registry. Days are in log time, newest first and without gaps. */
+  days(ref?: PackageRef): DayCount[] {
+    const days = ref === undefined ? readRegistryDays(this.reader) : readPackageDays(this.reader, ref)?.days
+    return days === undefined ? [] : countsUpTo(days, dayOf(this.logTimeMs))
+  }
+
+  /** Every package with downloads in the last `days` days, and how many. */
+  async *within(days: number): AsyncIterable<{ readonly ref: PackageRef; readonly downloads: number }> {
+    const today = dayOf(this.logTimeMs)
+    for await (const [key, body] of this.ranges.pairs(ranges.packageDays())) {
+      const found = decodeBody(key, body, decodePackageDays)
+      const downloads = sumOfDays(found.days, today, days)
+      if (downloads > 0) yield { ref: found.ref, downloads }
+    }
+  }
+}

@@ -1,0 +1,39 @@
+import type { AccessFacts } from '../access/access-book.js'
+import type { VerifiedKey } from '../model/command.js'
+import type { Namespace, PackageRef } from '../model/package-id.js'
+import { checkSignerCount, checkSigners } from './access/signer-check.js'
+import type { RefusedResult } from './command-result.js'
+import { type Ownership, readOwners, readOwnership } from './ownership.js'
+import { readPackage } from './packages.js'
+import type { StateReader } from './stored-value.js'
+import { checkNameIsOwn } from './upstream/own-names.js'
+
+/** Reads the owners of packages and namespaces in one frozen state. */
+export class StoredOwners {
+  constructor(
+    private readonly reader: StateReader,
+    private readonly accessFacts: () => AccessFacts,
+  ) {}
+
+  /** The owners who may publish and change the package; undefined if its name or namespace has none yet. */
+  of(ref: PackageRef): Ownership | undefined {
+    return readOwnership(this.reader, ref)
+  }
+
+  /** The owners of a namespace. */
+  ofNamespace(namespace: Namespace): Ownership | undefined {
+    return readOwners(this.reader, { namespace })
+  }
+
+  /** Why none of these keys may change the package; undefined if one of them may, according to this state. */
+  refusal(ref: PackageRef, signers: readonly VerifiedKey[]): RefusedResult | undefined {
+    const isNew = readPackage(this.reader, ref) === undefined
+    const foreign = isNew ? checkNameIsOwn(this.reader, ref) : undefined
+    return foreign ?? checkSigners(this.reader, this.accessFacts(), ref, signers, this.of(ref))
+  }
+
+  /** Why these keys are not enough for a new version; undefined if they are. */
+  signerCountRefusal(ref: PackageRef, signers: readonly VerifiedKey[]): RefusedResult | undefined {
+    return checkSignerCount(this.reader, this.accessFacts(), ref, signers, this.of(ref))
+  }
+}
