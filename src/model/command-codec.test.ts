@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { register } from '../../test/state/history.js'
 import { DecodeError } from './codec.js'
 import type { RequestId } from './command.js'
 import {
@@ -49,6 +50,29 @@ describe('command', () => {
       }
     })
     fc.assert(property, { seed: 20_260_904, numRuns: 3_000 })
+  })
+
+  it('a tagged field needs its cluster version, with every form and door', () => {
+    for (const door of [undefined, 'npm'] as const)
+      for (const form of [{}, { facts: Uint8Array.of(1) }, { rulesIndex: 7 }]) {
+        const command = { ...register('acme/web@1.0.0'), ...form, door, npmManifest: '' }
+        const bytes = encodeCommand(command)
+        expect(decodeCommand(bytes)).toEqual(command)
+        expect(clusterVersionOf(bytes)).toBe(4)
+        expect(clusterVersionOf(encodeCommand({ ...command, npmManifest: undefined }))).toBeLessThan(4)
+      }
+  })
+
+  it.each([
+    ['tag 99 of a register command is unknown to this build', 4, [1, 99, 1, 0]],
+    ['tag 1 follows tag 1', 4, [2, 1, 1, 0, 1, 1, 0]],
+    ['1 bytes too many at 1', 4, [1, 1, 2, 0, 0]],
+    ['the tail has no field', 0, [0]],
+    ['a tail of cluster version 4 says 3', 3, [1, 1, 1, 0]],
+  ])('a tail is refused: %s', (message, version, tail) => {
+    const plain = encodeCommand(register('acme/web@1.0.0'))
+    const bytes = Uint8Array.of(1, 34, ...plain.subarray(2, 18), 1, version, ...plain.subarray(18), ...tail)
+    expect(() => decodeCommand(bytes)).toThrow(new DecodeError(message))
   })
 
   it('its request id is read without the rest', () => {

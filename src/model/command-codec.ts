@@ -7,6 +7,7 @@ import {
   type DownloadsCommand,
   type RequestId,
 } from './command.js'
+import { decodeTail, encodeTail, tailClusterVersion } from './command-tail.js'
 import type { Digest } from './content-hash.js'
 import { decodeDoor, encodeDoor } from './door.js'
 import type { KeyId } from './metadata.js'
@@ -61,13 +62,10 @@ const TYPE_CODE = {
 const EXTENDED_REGISTER_CODE = 16
 /** A publish that says by which rules it was judged. */
 const JUDGED_REGISTER_CODE = 30
-/** A publish with the fields of npm's documents. */
-const NPM_REGISTER_CODE = 34
 const REGISTER_CODE = {
   first: TYPE_CODE.register,
   extended: EXTENDED_REGISTER_CODE,
   judged: JUDGED_REGISTER_CODE,
-  npmManifest: NPM_REGISTER_CODE,
 } as const
 /** A signed change to access that brings a password record along. */
 const PASSWORD_CODE = 18
@@ -79,6 +77,10 @@ const SIGN_IN_CODE = 26
 const DOOR_CODE = 20
 /** Where that is: after version, code, request id and door. */
 const CODE_BEHIND_DOOR_AT = 19
+/** Any command with a tagged tail. Before its body come its own code and the cluster version of the tail, a byte each. */
+const TAIL_CODE = 34
+/** Where they are if there is no door: after version, code and request id. */
+const BEHIND_REQUEST_ID_AT = 18
 
 /** The first cluster version in which a log may hold each command. Released entries never change. */
 const SINCE_CLUSTER_VERSION = {
@@ -118,7 +120,7 @@ const SINCE_OF_CODE = new Map<number, number>([
   [ATTACHMENT_CODE, 3],
   [DOOR_CODE, 3],
   [SIGN_IN_CODE, 3],
-  [NPM_REGISTER_CODE, 4],
+  [TAIL_CODE, 4],
 ])
 
 /** Returns the first cluster version in which a log may hold this command, which this build encoded. */
@@ -126,23 +128,36 @@ export function clusterVersionOf(bytes: Uint8Array): number {
   const versions = [bytes[1], codeIn(bytes)].map((code) => SINCE_OF_CODE.get(code as number))
   const [outer, inner] = versions
   assert(outer !== undefined && inner !== undefined, () => `command type ${bytes[1]} has a cluster version`)
-  return Math.max(outer, inner)
+  const at = tailedCodeAt(bytes)
+  const tail = at === undefined ? 0 : (bytes[at + 1] as number)
+  assert(tail <= CLUSTER_VERSION, () => `this build supports a tail of cluster version ${tail}`)
+  return Math.max(outer, inner, tail)
 }
 
-/** Returns the code of a command, also if it comes with its door. Does not decode the rest. */
+/** Returns the code of a command, also if it comes with its door or a tail. Does not decode the rest. */
 function codeIn(bytes: Uint8Array): number | undefined {
-  return bytes[1] === DOOR_CODE ? bytes[CODE_BEHIND_DOOR_AT] : bytes[1]
+  return bytes[tailedCodeAt(bytes) ?? (bytes[1] === DOOR_CODE ? CODE_BEHIND_DOOR_AT : 1)]
+}
+
+/** Returns where a command with a tail has its own code; undefined if it has no tail. */
+function tailedCodeAt(bytes: Uint8Array): number | undefined {
+  if (bytes[1] === TAIL_CODE) return BEHIND_REQUEST_ID_AT
+  return bytes[1] === DOOR_CODE && bytes[CODE_BEHIND_DOOR_AT] === TAIL_CODE
+    ? CODE_BEHIND_DOOR_AT + 1
+    : undefined
 }
 
 /** Reused for every command, so {@link encodeCommand} returns a copy. */
 const scratch = new Encoder(16_384)
 
 export function encodeCommand(command: Command): Uint8Array {
-  const code = codeOf(command)
+  const tailVersion = tailClusterVersion(command)
+  const code = tailVersion === 0 ? codeOf(command) : TAIL_CODE
   const door = 'door' in command ? command.door : undefined
   const out = scratch.reset().byte(COMMAND_VERSION)
   out.byte(door === undefined ? code : DOOR_CODE).hex(command.requestId, 16)
   if (door !== undefined) encodeDoor(out, door).byte(code)
+  if (code === TAIL_CODE) out.byte(codeOf(command)).byte(tailVersion)
   switch (command.type) {
     case 'register':
       encodeRegister(out, command)
@@ -219,6 +234,7 @@ export function encodeCommand(command: Command): Uint8Array {
     default:
       assertNever(command, 'command')
   }
+  if (code === TAIL_CODE) encodeTail(out, command)
   return out.finish()
 }
 
@@ -239,7 +255,8 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const code = input.byte()
   const requestId = input.hex(16) as RequestId
   const door = code === DOOR_CODE ? decodeDoor(input) : undefined
-  const command = decodeBody(input, door === undefined ? code : input.byte(), requestId)
+  const inner = door === undefined ? code : input.byte()
+  const command = inner === TAIL_CODE ? decodeWithTail(input, requestId) : decodeBody(input, inner, requestId)
   input.end()
   return door === undefined ? command : ({ ...command, door } as Command)
 }
@@ -263,6 +280,14 @@ export function commandRequestId(bytes: Uint8Array): RequestId {
   return input.hex(16) as RequestId
 }
 
+function decodeWithTail(input: Decoder, requestId: RequestId): Command {
+  const [code, version] = [input.byte(), input.byte()]
+  const command = decodeTail(input, decodeBody(input, code, requestId))
+  const needed = tailClusterVersion(command)
+  if (version !== needed) throw new DecodeError(`a tail of cluster version ${needed} says ${version}`)
+  return command
+}
+
 function decodeBody(input: Decoder, code: number, requestId: RequestId): Command {
   switch (code) {
     case TYPE_CODE.register:
@@ -271,8 +296,6 @@ function decodeBody(input: Decoder, code: number, requestId: RequestId): Command
       return decodeRegister(input, requestId, 'extended')
     case JUDGED_REGISTER_CODE:
       return decodeRegister(input, requestId, 'judged')
-    case NPM_REGISTER_CODE:
-      return decodeRegister(input, requestId, 'npmManifest')
     case TYPE_CODE.yank:
       return decodeChange(input, 'yank', requestId)
     case TYPE_CODE.unyank:

@@ -12,13 +12,12 @@ import {
 } from './metadata-codec.js'
 import type { NodeId } from './node-id.js'
 
-/** The forms of a publish. Each has the parts of those before it, and more at the end. */
-export type RegisterForm = 'first' | 'extended' | 'judged' | 'npmManifest'
+/** The forms of a publish. Each has the parts of those before it, and more at the end. New parts go into the tagged tail. */
+export type RegisterForm = 'first' | 'extended' | 'judged'
 
 /** Returns the oldest form that holds all parts of a publish. */
 export function formOf(command: RegisterCommand): RegisterForm {
-  const { tagging, facts, npmSignature, rulesIndex, npmManifest } = command
-  if (npmManifest !== undefined) return 'npmManifest'
+  const { tagging, facts, npmSignature, rulesIndex } = command
   if (rulesIndex !== undefined) return 'judged'
   return tagging !== undefined || facts !== undefined || npmSignature !== undefined ? 'extended' : 'first'
 }
@@ -37,8 +36,6 @@ export function encodeRegister(out: Encoder, command: RegisterCommand): void {
   out.optional(command.facts, (facts) => out.bytes(facts))
   out.optional(command.npmSignature, ({ publicKey, signature }) => out.bytes(publicKey).bytes(signature))
   if (form === 'judged') out.uint(command.rulesIndex ?? 0)
-  if (form === 'npmManifest')
-    out.optional(command.rulesIndex, (index) => out.uint(index)).text(command.npmManifest ?? '')
 }
 
 export function decodeRegister(input: Decoder, requestId: RequestId, form: RegisterForm): RegisterCommand {
@@ -65,8 +62,6 @@ export function decodeRegister(input: Decoder, requestId: RequestId, form: Regis
     facts: input.optional(() => input.bytes()),
     npmSignature: input.optional(() => ({ publicKey: input.bytes(), signature: input.bytes() })),
   }
-  if (form === 'npmManifest')
-    return { ...extended, rulesIndex: input.optional(() => input.uint()), npmManifest: input.text() }
   return form === 'judged' ? { ...extended, rulesIndex: input.uint() } : extended
 }
 

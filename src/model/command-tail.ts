@@ -1,0 +1,65 @@
+import { DecodeError, Decoder, Encoder } from './codec.js'
+import type { Command, RegisterCommand } from './command.js'
+
+/** An optional field that follows the body of a command, as tag, length and bytes. */
+interface TailField {
+  readonly tag: number
+  /** The commands that may have it. */
+  readonly types: readonly Command['type'][]
+  readonly name: string
+  /** The first cluster version in which a log may hold it. */
+  readonly sinceClusterVersion: number
+  write(out: Encoder, value: unknown): Encoder
+  read(input: Decoder): unknown
+}
+
+/** By ascending tag. Logs contain these tags, so a tag is never changed or reused. */
+const TAIL_FIELDS: readonly TailField[] = [
+  {
+    tag: 1,
+    types: ['register'],
+    name: 'npmManifest' satisfies keyof RegisterCommand,
+    sinceClusterVersion: 4,
+    write: (out, text: string) => out.text(text),
+    read: (input) => input.text(),
+  },
+]
+
+function fieldsOf(command: Command): readonly TailField[] {
+  return TAIL_FIELDS.filter(
+    ({ types, name }) => types.includes(command.type) && Reflect.get(command, name) !== undefined,
+  )
+}
+
+/** Returns the first cluster version that has all tagged fields of a command; 0 if it has none. */
+export function tailClusterVersion(command: Command): number {
+  return Math.max(0, ...fieldsOf(command).map((field) => field.sinceClusterVersion))
+}
+
+export function encodeTail(out: Encoder, command: Command): void {
+  out.list(fieldsOf(command), ({ tag, name, write }) =>
+    out.uint(tag).bytes(write(new Encoder(), Reflect.get(command, name)).view()),
+  )
+}
+
+/**
+ * Returns the command with the fields of its tail. An unknown tag is not skipped: a member that ignored it would have another state.
+ * @throws DecodeError
+ */
+export function decodeTail(input: Decoder, command: Command): Command {
+  let lastTag = 0
+  const values = input.list(() => {
+    const tag = input.uint()
+    const field = TAIL_FIELDS.find((each) => each.tag === tag && each.types.includes(command.type))
+    if (field === undefined)
+      throw new DecodeError(`tag ${tag} of a ${command.type} command is unknown to this build`)
+    if (tag <= lastTag) throw new DecodeError(`tag ${tag} follows tag ${lastTag}`)
+    lastTag = tag
+    const bytes = new Decoder(input.bytes())
+    const value = field.read(bytes)
+    bytes.end()
+    return [field.name, value]
+  })
+  if (values.length === 0) throw new DecodeError('the tail has no field')
+  return { ...command, ...Object.fromEntries(values) }
+}
