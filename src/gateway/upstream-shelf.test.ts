@@ -2,11 +2,12 @@ import { beforeEach, expect, test } from 'vitest'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { UpstreamPackage } from '../client/upstream-calls.js'
 import { type ErrorReason, MarketplaceError } from '../model/error.js'
+import { parsePackageRef } from '../model/package-id.js'
 import type { Clock } from '../runtime/clock.js'
 import { ArchiveCache } from './archive-cache.js'
 import { PackageAbsent } from './cache/package-cache.js'
 import { GatewayCaller } from './callers.js'
-import { findOnEitherSide, ownOrForeign, UpstreamShelf } from './upstream-shelf.js'
+import { findOnEitherSide, UpstreamShelf } from './upstream-shelf.js'
 
 let nowMs = 0
 const clock: Clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) }
@@ -92,18 +93,34 @@ test('a question about an archive is asked again after a write, and if its node 
   await expect(shelf.fetch(web, '1.0.0', ada)).rejects.toMatchObject({ reason: refused })
 })
 
-test('an upstream is asked only for packages that this registry does not have', async () => {
-  const foreign = async () => 'foreign'
-  const failing = (error: Error) => () => Promise.reject(error)
-  const absence = new PackageAbsent({ reason: 'PACKAGE_NOT_FOUND', message: 'absent', help: '' })
-  expect(await ownOrForeign(async () => 'own', foreign)).toBe('own')
-  expect(await ownOrForeign(failing(absence), foreign)).toBe('foreign')
+const failing = (error: Error) => () => Promise.reject(error)
+
+test.each([true, false])(
+  'a name is found on the side that has it (cached as an own package: %s)',
+  async (isCached) => {
+    const find = (own: () => Promise<string>, foreign: () => Promise<string>) =>
+      findOnEitherSide({ packages: { has: () => isCached }, clock }, parsePackageRef('web'), { own, foreign })
+    const absence = new PackageAbsent({ reason: 'PACKAGE_NOT_FOUND', message: 'absent', help: '' })
+    const [missing, failed, old] = [
+      refusal('PACKAGE_NOT_FOUND'),
+      refusal('UPSTREAM_FAILED'),
+      refusal('UNSUPPORTED'),
+    ]
+    for (const error of [missing, old]) expect(await find(async () => 'own', failing(error))).toBe('own')
+    expect(await find(failing(absence), async () => 'foreign')).toBe('foreign')
+    await expect(find(failing(absence), failing(missing))).rejects.toBe(missing)
+    await expect(find(failing(absence), failing(failed))).rejects.toBe(failed)
+    await expect(find(failing(absence), failing(old))).rejects.toBe(absence)
+  },
+)
+
+test('an upstream is not asked for a cached package of this registry', async () => {
+  const parts = { packages: { has: () => true }, clock }
+  const find = (own: () => Promise<string>) =>
+    findOnEitherSide(parts, parsePackageRef('web'), { own, foreign: async () => 'foreign' })
+  expect(await find(async () => 'own')).toBe('own')
   // Such as a package whose versions are all yanked.
-  await expect(ownOrForeign(failing(refusal('PACKAGE_NOT_FOUND')), foreign)).rejects.toThrow()
-  await expect(ownOrForeign(failing(absence), failing(refusal('UNSUPPORTED')))).rejects.toBe(absence)
-  await expect(ownOrForeign(failing(absence), failing(refusal('UPSTREAM_FAILED')))).rejects.toMatchObject({
-    reason: 'UPSTREAM_FAILED',
-  })
+  await expect(find(failing(refusal('PACKAGE_NOT_FOUND')))).rejects.toThrow()
 })
 
 test('a node must have applied what was written before a request, also if an earlier one is under way', async () => {

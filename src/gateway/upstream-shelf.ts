@@ -2,10 +2,10 @@ import { LRUCache } from 'lru-cache'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { FetchedUpstreamVersion, UpstreamPackage } from '../client/upstream-calls.js'
 import { assert } from '../model/assert.js'
-import { MarketplaceError } from '../model/error.js'
+import { type ErrorReason, MarketplaceError } from '../model/error.js'
 import type { PackageRef } from '../model/package-id.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
-import type { Clock } from '../runtime/clock.js'
+import type { Clock, Timer } from '../runtime/clock.js'
 import type { ArchiveCache } from './archive-cache.js'
 import type { ChangeFeed } from './cache/change-feed.js'
 import { type Cached, type Found, PackageAbsent, type PackageCache } from './cache/package-cache.js'
@@ -143,21 +143,6 @@ export function whyIncomplete({ document, failure }: UpstreamPackage): string | 
   return document === undefined ? failure : undefined
 }
 
-/** Returns what the registry itself has. Only if it has no package of this name, an upstream may be asked. */
-export async function ownOrForeign<T>(own: () => Promise<T>, foreign: () => Promise<T>): Promise<T> {
-  try {
-    return await own()
-  } catch (absence) {
-    if (!(absence instanceof PackageAbsent)) throw absence
-    try {
-      return await foreign()
-    } catch (error) {
-      // Nodes of earlier releases know no upstreams.
-      throw error instanceof MarketplaceError && error.reason === 'UNSUPPORTED' ? absence : error
-    }
-  }
-}
-
 /** The two places where a package can be. */
 interface Sides<T> {
   readonly own: () => Promise<T>
@@ -172,29 +157,37 @@ interface Sides<T> {
 export async function findOnEitherSide<T>(
   { packages, clock }: { readonly packages: Pick<PackageCache, 'has'>; readonly clock: Clock },
   ref: PackageRef | undefined,
-  sides: Sides<T>,
+  { own, foreign }: Sides<T>,
 ): Promise<T> {
-  if (ref !== undefined && packages.has(ref)) return ownOrForeign(sides.own, sides.foreign)
-  const asking = foreignOrOwn(sides)
-  return new Promise((resolve, reject) => {
-    // If this fails, the question that is under way decides.
-    const late = clock.after(FOREIGN_FIRST_MS, () => sides.own().then(resolve, () => {}))
-    asking.then(resolve, reject).finally(() => late.cancel())
-  })
-}
-
-/** An install names hundreds of packages that this registry does not have. So it is asked second: its nodes never ask outside for a name that belongs here. */
-async function foreignOrOwn<T>({ own, foreign }: Sides<T>): Promise<T> {
-  try {
-    return await foreign()
-  } catch (missing) {
-    if (!(missing instanceof MarketplaceError)) throw missing
-    const isOld = missing.reason === 'UNSUPPORTED'
-    if (!isOld && missing.reason !== 'PACKAGE_NOT_FOUND') throw missing
+  const askUpstream = async () => foreign()
+  // An install names hundreds of packages that this registry does not have. So the upstream comes first, unless the package is cached as an own one.
+  // That is safe: nodes never ask outside for a name that belongs here.
+  const upstream = ref !== undefined && packages.has(ref) ? undefined : askUpstream()
+  if (upstream !== undefined) {
+    let timer: Timer | undefined
+    // A hedged request. If it fails, the upstream's answer decides.
+    const hedge = new Promise<T>((resolve) => {
+      timer = clock.after(FOREIGN_FIRST_MS, () => own().then(resolve, () => {}))
+    })
     try {
-      return await own()
-    } catch (absence) {
-      throw absence instanceof PackageAbsent && !isOld ? missing : absence
+      return await Promise.race([upstream, hedge])
+    } catch (error) {
+      if (!hasReason(error, 'PACKAGE_NOT_FOUND') && !hasReason(error, 'UNSUPPORTED')) throw error
+    } finally {
+      timer?.cancel()
     }
   }
+  try {
+    return await own()
+  } catch (absence) {
+    if (!(absence instanceof PackageAbsent)) throw absence
+    return (upstream ?? askUpstream()).catch((error) => {
+      // Nodes of earlier releases know no upstreams.
+      throw hasReason(error, 'UNSUPPORTED') ? absence : error
+    })
+  }
+}
+
+function hasReason(error: unknown, reason: ErrorReason): boolean {
+  return error instanceof MarketplaceError && error.reason === reason
 }

@@ -9,7 +9,7 @@ import { type Document, makeDocument, sendDocument, textOf } from '../document.j
 import type { GatewayParts } from '../gateway.js'
 import { notFound } from '../gateway-error.js'
 import { findArchive, sendArchive } from '../package-file.js'
-import { findOnEitherSide, ownOrForeign } from '../upstream-shelf.js'
+import { findOnEitherSide } from '../upstream-shelf.js'
 import { ForeignPackage } from './foreign-package.js'
 import { parseNpmName, versionInTarball } from './npm-name.js'
 import { isOwnerCommand, ownerNames, withMaintainers } from './owner-list.js'
@@ -52,11 +52,10 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const manifest = ownField(found.versions, key) ?? ownField(found.versions, key.replace(/^v|\+.*/g, ''))
     if (manifest === undefined) {
       // A rule may hold it back, and then the refusal names it.
-      const foreign = new ForeignPackage(parts, name, caller)
-      await ownOrForeign<unknown>(
-        () => findOwnDocument(parts, name, caller, false),
-        () => foreign.check(version),
-      )
+      await findOnEitherSide<unknown>(parts, ownRefOf(name), {
+        own: () => findOwnDocument(parts, name, caller, false),
+        foreign: () => new ForeignPackage(parts, name, caller).check(version),
+      })
       throw notFound(`${name} has no version or tag ${version}`, `\`npm view ${name}\` lists them`)
     }
     return reply.header('cache-control', 'no-cache').send(manifest)
