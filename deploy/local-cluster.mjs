@@ -203,10 +203,11 @@ async function start() {
   console.log(`
 The cluster is ready. Use it from another terminal:
 
+  export PATH="${join(root, 'bin')}:$PATH"
   export GGEN_MARKET_ENDPOINTS=${endpoints}${existsSync(certificates) ? `\n  export GGEN_MARKET_CA=${authority}` : ''}
-  npx --no-install ggen-market cluster status
-  npx --no-install ggen-market import node_modules
-  npx --no-install ggen-market search json
+  ggen-market cluster status
+  ggen-market import node_modules
+  ggen-market search json
 
 npm, cargo and HTTP: ${nodes.map((node) => `http${existsSync(certificates) ? 's' : ''}://localhost:${node.gateway.split(':')[1]}`).join('  ')}
 Metrics and health: ${nodes.map((node) => `http://${node.http}/metrics`).join('  ')}

@@ -1,6 +1,7 @@
 // Tries what the manual says, so that no page can go stale: `node test/pages/main.mjs [PAGE…]`, by default README.md and docs/.
 //
 //   ```sh       is run. The blocks of a page are one script, in the checkout, with a user's folder of their own
+//               and with `ggen-market` on the PATH, as the README puts it there
 //   ```console  is not run; its commands, flags and make targets must exist
 //   ```ts       must compile as a program that uses the package
 //
@@ -10,7 +11,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, dirname, join, relative } from 'node:path'
+import { basename, delimiter, dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
@@ -51,6 +52,7 @@ function runScript(page, blocks) {
     env: {
       ...env,
       ...knownHeaders,
+      PATH: `${join(root, 'bin')}${delimiter}${process.env.PATH}`,
       GGEN_MARKET_HOME: join(work, 'home'),
       // `setup` writes tokens into the files of npm and cargo.
       NPM_CONFIG_USERCONFIG: join(work, 'npmrc'),
