@@ -39,6 +39,10 @@ const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...filesIn('docs'
 /** Everything between backticks in the text of a page. */
 const codeIn = ({ prose }: Page) => [...prose.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code)
 
+const wholeText = ({ prose, blocks }: Page) => [prose, ...blocks.map(({ text }) => text)].join('\n')
+
+const linksIn = ({ prose }: Page) => [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link)
+
 /** Returns `page: word` for each word that is named and does not exist. */
 function missing(wordsOf: (page: Page) => readonly string[], exists: (word: string) => boolean): string[] {
   return pages.flatMap((page) =>
@@ -49,8 +53,7 @@ function missing(wordsOf: (page: Page) => readonly string[], exists: (word: stri
 describe('the manual', () => {
   test('names only variables that exist', () => {
     const known = new Set([...KEYS.map(variableOf), ...Object.keys(COMMAND_VARIABLES)])
-    const words = ({ prose, blocks }: Page) =>
-      [prose, ...blocks.map(({ text }) => text)].join('\n').match(/\bGGEN_MARKET_[A-Z_]+\b(?!…)/g) ?? []
+    const words = (page: Page) => wholeText(page).match(/\bGGEN_MARKET_[A-Z_]+\b(?!…)/g) ?? []
     expect(missing(words, (word) => known.has(word))).toEqual([])
   })
 
@@ -88,8 +91,7 @@ describe('the manual', () => {
   test('names only metrics that exist', () => {
     const source = filesIn('src', '.ts').map((file) => readFileSync(join(root, file), 'utf8'))
     // `ggen_market` is the schema of a registry in PostgreSQL.
-    const words = ({ prose, blocks }: Page) =>
-      [prose, ...blocks.map(({ text }) => text)].join('\n').match(/\bggen_(?!market\b)[a-z_]+[a-z]\b/g) ?? []
+    const words = (page: Page) => wholeText(page).match(/\bggen_(?!market\b)[a-z_]+[a-z]\b/g) ?? []
     const exists = (word: string) => {
       const name = word.slice(METRICS_PREFIX.length).replace(/_(bucket|sum|count)$/, '')
       return source.some((text) => text.includes(`'${name}'`))
@@ -138,9 +140,29 @@ describe('the manual', () => {
     expect(wrong).toEqual([])
   })
 
+  test('spells the command only as ggen-market', () => {
+    const others = /\bnpx (?:--?[a-z-]+ )*ggen-market\b|dist\/cli\/main\.js|\bggen-market\(\)/g
+    const words = (page: Page) => wholeText(page).match(others) ?? []
+    expect(missing(words, () => false)).toEqual([])
+  })
+
+  test('has every page in its index', () => {
+    const listed = linksIn(readPage('docs/README.md')).map((link) => join('docs', link.replace(/#.*/, '')))
+    expect(filesIn('docs', '.md').filter((name) => !listed.includes(name))).toEqual(['docs/README.md'])
+  })
+
+  test('opens no page with a question', () => {
+    const asking = pages.filter(({ prose }) => {
+      const titleAndFirstParagraph = prose.split(/\n{2,}/, 2).join('\n')
+      return titleAndFirstParagraph.replace(/`[^`\n]+`|\]\([^)]+\)/g, '').includes('?')
+    })
+    expect(asking.map(({ name }) => name)).toEqual([])
+  })
+
   test('links only to pages, files and headings that exist', () => {
-    const wrong = pages.flatMap(({ name, prose }) =>
-      [...prose.matchAll(/\]\(([^)\s]+)\)/g)].flatMap(([, link = '']) => {
+    const wrong = pages.flatMap((page) =>
+      linksIn(page).flatMap((link) => {
+        const { name } = page
         if (/^[a-z]+:/.test(link)) return []
         const [path = '', anchor] = link.split('#')
         const target = path === '' ? name : relative(root, resolve(root, dirname(name), path))
