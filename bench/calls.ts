@@ -1,5 +1,5 @@
 import { credentials, Metadata } from '@grpc/grpc-js'
-import { Endpoint } from '../src/client/endpoint.js'
+import { Endpoint } from '../src/client/transport/endpoint.js'
 import type { Sent } from '../src/wire/message.js'
 import type { Bed } from './bed.js'
 import { type Figure, floorFigure, median, ratioFigure } from './figure.js'

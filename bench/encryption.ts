@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { MarketplaceClient } from '../src/client/marketplace-client.js'
-import { MarketplaceBuilder } from '../src/marketplace-builder.js'
+import { MarketplaceBuilder } from '../src/compose/marketplace-builder.js'
 import { parsePackageId } from '../src/model/package-id.js'
 import type { Bed } from './bed.js'
 import { type Figure, ratioFigure } from './figure.js'

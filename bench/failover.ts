@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { MarketplaceBuilder } from '../src/marketplace-builder.js'
+import { MarketplaceBuilder } from '../src/compose/marketplace-builder.js'
 import type { Bed } from './bed.js'
 import { type Figure, median, percentile, valueFigure } from './figure.js'
 import { openLoop, timed } from './load.js'

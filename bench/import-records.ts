@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { debianMetadata } from '../src/archive/debian-index.js'
+import { debianMetadata } from '../src/archive/debian/debian-index.js'
 import type { RequestId } from '../src/model/command.js'
 import type { PackageMetadata } from '../src/model/metadata.js'
 import { foldName, toNamespace } from '../src/model/package-id.js'
@@ -21,7 +21,7 @@ const NO_README = new Uint8Array(0)
 const { requestSerialize } = serviceDefinition('ggen.marketplace.v1.RegistryService').RegisterMany
 
 /**
- * So many metadata records: of Debian's index, where this machine has one (archive/debian-index.ts says by which rule), one version of
+ * So many metadata records: of Debian's index, where this machine has one (archive/debian/debian-index.ts says by which rule), one version of
  * each package; else made ones.
  */
 export function importRecords(count: number): ImportRecords {

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { MarketplaceBuilder } from '../src/marketplace-builder.js'
+import { MarketplaceBuilder } from '../src/compose/marketplace-builder.js'
 import type { Bed } from './bed.js'
 import { type Figure, ratioFigure } from './figure.js'
 import { load, rounds } from './load.js'

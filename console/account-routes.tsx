@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
-import type { ProvenCalls } from '../src/client/cluster-administration.js'
+import type { ProvenCalls } from '../src/client/cluster/cluster-administration.js'
 import type { GatewayCaller } from '../src/gateway/callers.js'
 import { foreignProofIn } from '../src/gateway/foreign-proof.js'
 import type { GatewayParts } from '../src/gateway/gateway.js'

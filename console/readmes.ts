@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { ArchiveCache } from '../src/gateway/archive-cache.js'
+import { ArchiveCache } from '../src/gateway/cache/archive-cache.js'
 import type { Digest } from '../src/model/content-hash.js'
 import type { ReadmeJob } from './readme-worker.js'
 

@@ -1,6 +1,6 @@
 import { coversScope, isWholeRegistry, parseAccessScope } from '../src/access/access-scope.js'
 import { includesRole } from '../src/access/role.js'
-import type { ShownRole } from '../src/client/access-answers.js'
+import type { ShownRole } from '../src/client/calls/access-answers.js'
 
 /** What pages offer to their reader. The registry decides again about each change. */
 export interface Rights {

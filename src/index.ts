@@ -1,6 +1,6 @@
 export { toMetadata } from './archive/manifest.js'
 export { packArchive, readPackageFolder } from './archive/package-folder.js'
-export type { BlobCalls, CompactReceipt } from './client/blob-calls.js'
+export type { BlobCalls, CompactReceipt } from './client/calls/blob-calls.js'
 export type {
   ClusterMember,
   MemberLag,
@@ -8,8 +8,13 @@ export type {
   ReplicationLag,
   SnapshotAnswer,
   TransferAnswer,
-} from './client/cluster-members.js'
-export type { ClusterStatus, ConfigurationState, NodeRole, NodeState } from './client/cluster-status.js'
+} from './client/cluster/cluster-members.js'
+export type {
+  ClusterStatus,
+  ConfigurationState,
+  NodeRole,
+  NodeState,
+} from './client/cluster/cluster-status.js'
 export type {
   ChangeReceipt,
   MarketplaceClient,
@@ -21,6 +26,7 @@ export type {
   VersionAnswer,
 } from './client/marketplace-client.js'
 export type { KnownSigner, Promotable, Promotion, PromotionRequest } from './client/promotion.js'
+export { MarketplaceBuilder } from './compose/marketplace-builder.js'
 export {
   ClnrmMarketplace,
   type ClnrmOptions,
@@ -91,7 +97,6 @@ export type {
 } from './interface/trust-chain.js'
 export type { WatchEvent, WatchOptions } from './interface/watch.js'
 export { collect, contentOf, copyContent } from './interface/whole-content.js'
-export { MarketplaceBuilder } from './marketplace-builder.js'
 export type { ContentHash, Digest } from './model/content-hash.js'
 export { type ErrorReason, MarketplaceError, type StatusCode } from './model/error.js'
 export type { Dependency, PackageMetadata, PackageVersion, Signature } from './model/metadata.js'

@@ -40,4 +40,4 @@ export {
   ROW_RANGES,
   type RowChange,
   type VersionRow,
-} from './state/package-rows.js'
+} from './state/package/package-rows.js'

@@ -18,6 +18,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
   interface: { code: ['model'] },
   runtime: { code: ['model'], types: ['../native/index'] },
   archive: { code: ['model', 'runtime'] },
+  advisory: { code: ['model'] },
   resolver: { code: ['model', 'runtime'], types: ['../native/index'] },
   search: { code: ['model', 'runtime'], types: ['../native/index'] },
   rpc: { code: ['model', 'runtime'], types: ['raft'] },
@@ -75,8 +76,9 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
       'disaster',
       'config',
       'server',
-      'marketplace-builder',
-      'backend-migration',
+      'compose/marketplace-builder',
+      'compose/backend-migration',
+      'advisory',
       'model',
       'trust',
       'archive',
@@ -90,17 +92,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
 const CONSOLE = ['gateway', 'access', 'client', 'trust', 'interface', 'model', 'format']
 
 /** They put everything together, and may know every implementation. */
-const COMPOSITION_ROOTS = [
-  'server',
-  'node-core',
-  'registry-context',
-  'embedded',
-  'backend-registry',
-  'backend-migration',
-  'order',
-  'marketplace-builder',
-  'index',
-]
+const COMPOSITION_ROOTS = ['server', 'compose', 'embedded', 'order', 'index']
 
 /** Folders that stay deterministic and synchronous. */
 const PURE = ['model', 'format', 'raft', 'trust', 'state']
@@ -112,12 +104,17 @@ const WAITING_FILES = [
   'state/state-machine.ts',
   // Read ranges of a frozen state.
   ...['state/range-reader.ts', 'state/state-view.ts', 'state/access/stored-access.ts'],
-  ...['state/dependents.ts', 'state/shared-garbage.ts', 'state/stored-blobs.ts', 'state/stored-downloads.ts'],
+  ...[
+    'state/package/dependents.ts',
+    'state/blob/shared-garbage.ts',
+    'state/stored-blobs.ts',
+    'state/stored-downloads.ts',
+  ],
   // Send, receive and restore snapshots.
   ...[
-    'state/snapshot.ts',
-    'state/snapshot-blobs.ts',
-    'state/snapshot-digest.ts',
+    'state/snapshot/snapshot.ts',
+    'state/snapshot/snapshot-blobs.ts',
+    'state/snapshot/snapshot-digest.ts',
     'state/access/lost-admin.ts',
   ],
 ]
@@ -269,8 +266,12 @@ describe('tidy', () => {
       const target = normalize(join(dirname(entry.file), entry.target)).replace(/\.js$/, '')
       const from = roomOf(entry.file)
       if (target.startsWith(`cli${sep}`)) return from !== 'cli'
-      if (!COMPOSITION_ROOTS.includes(target) || COMPOSITION_ROOTS.includes(from)) return false
-      return from !== 'cli' || !['server', 'marketplace-builder', 'backend-migration'].includes(target)
+      const isRoot = COMPOSITION_ROOTS.includes(target) || target.startsWith(`compose${sep}`)
+      if (!isRoot || COMPOSITION_ROOTS.includes(from)) return false
+      return (
+        from !== 'cli' ||
+        !['server', 'compose/marketplace-builder', 'compose/backend-migration'].includes(target)
+      )
     })
     expect(wrong).toEqual([])
   })
@@ -366,6 +367,12 @@ describe('tidy', () => {
       .map((path) => relative(src, path))
       .filter((file) => /(util|helper|common|misc)s?\b/.test(file))
     expect(wrong).toEqual([])
+  })
+
+  test('no folder but model has more than 40 source files side by side', () => {
+    const folders = files.map((path) => dirname(relative(src, path)))
+    const isFull = (folder: string) => folders.filter((each) => each === folder).length > 40
+    expect([...new Set(folders)].filter(isFull)).toEqual(['model'])
   })
 
   test('no default exports; index.ts only at the public entry', () => {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { debianParagraphs } from '../../src/archive/debian-paragraph.js'
+import { debianParagraphs } from '../../src/archive/debian/debian-paragraph.js'
 
 /** How to get what {@link readCorpus} reads. */
 export const CORPUS_HELP =

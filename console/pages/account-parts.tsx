@@ -1,6 +1,6 @@
 import { TOKEN_ROLES } from '../../src/access/access-change.js'
 import { ROLES } from '../../src/access/role.js'
-import type { ShownAccount, ShownAccountKey, ShownRole } from '../../src/client/access-answers.js'
+import type { ShownAccount, ShownAccountKey, ShownRole } from '../../src/client/calls/access-answers.js'
 import { AskedChange, ChangeForm, Choice, DaysField, KeyField, ScopeField } from '../change-form.js'
 import { Age, Command, Day, LastUse } from '../parts.js'
 import type { Rights } from '../rights.js'

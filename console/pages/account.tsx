@@ -1,4 +1,4 @@
-import type { ShownAccount, WhoAmI } from '../../src/client/access-answers.js'
+import type { ShownAccount, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { AskedChange } from '../change-form.js'
 import { Layout } from '../layout.js'

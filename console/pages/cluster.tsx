@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../src/client/cluster-status.js'
+import type { ClusterStatus } from '../../src/client/cluster/cluster-status.js'
 import { formatBytes } from '../../src/model/size.js'
 import { Layout } from '../layout.js'
 import { Count } from '../parts.js'

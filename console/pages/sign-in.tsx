@@ -1,4 +1,4 @@
-import type { ShownIssuer, WhoAmI } from '../../src/client/access-answers.js'
+import type { ShownIssuer, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { MarketplaceError } from '../../src/model/error.js'
 import { Layout } from '../layout.js'
 import { Command, Link, Prose } from '../parts.js'

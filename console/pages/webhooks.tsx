@@ -1,5 +1,5 @@
-import type { WhoAmI } from '../../src/client/access-answers.js'
-import type { ShownDelivery, ShownWebhook } from '../../src/client/webhook-calls.js'
+import type { WhoAmI } from '../../src/client/calls/access-answers.js'
+import type { ShownDelivery, ShownWebhook } from '../../src/client/calls/webhook-calls.js'
 import type { MarketplaceError } from '../../src/model/error.js'
 import { AskedChange } from '../change-form.js'
 import { Layout } from '../layout.js'

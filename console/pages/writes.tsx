@@ -1,4 +1,4 @@
-import type { ShownWrite, WhoAmI } from '../../src/client/access-answers.js'
+import type { ShownWrite, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { Page } from '../../src/interface/answer.js'
 import type { MarketplaceError } from '../../src/model/error.js'
 import { Layout } from '../layout.js'

@@ -1,10 +1,10 @@
+import type { RegistryContext } from '../registry/context.js'
 import {
   type AdvisedPackage,
   compareAdvisories,
   type FoundAdvisory,
   findAdvisories,
-} from '../registry/advisories.js'
-import type { RegistryContext } from '../registry/context.js'
+} from '../registry/policy/advisories.js'
 import type { AdvisoryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/AdvisoryService.js'
 import type { Received, Sent } from '../wire/message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type ApiServer, ask, detailsOf, failureOf, startApiServer } from '../../test/registry/api-server.js'
 import { metadataOf, signedVersion } from '../../test/registry/signed-package.js'
 import { LIMITS } from '../model/limit.js'
-import { register } from '../registry/register.js'
+import { register } from '../registry/publish/register.js'
 import type { Received } from '../wire/message.js'
 
 let api: ApiServer

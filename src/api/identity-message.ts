@@ -1,6 +1,6 @@
 import { formatAccessScope } from '../access/access-scope.js'
 import type { Issuer } from '../access/issuer.js'
-import type { FoundIdentity } from '../registry/sign-in.js'
+import type { FoundIdentity } from '../registry/access/sign-in.js'
 import type { Sent } from '../wire/message.js'
 
 export function issuerToMessage({ issuer, title, audience, clientId, network }: Issuer): Sent<'Issuer'> {

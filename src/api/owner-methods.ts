@@ -1,5 +1,5 @@
 import type { CallOptions, RegistryContext } from '../registry/context.js'
-import { changeOwners, listOwners, type SignedOwnerChange } from '../registry/owners.js'
+import { changeOwners, listOwners, type SignedOwnerChange } from '../registry/package/owners.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
 import { type Received, required, type Sent, toCount } from '../wire/message.js'
 import { publicKeyToMessage, signatureFromMessage } from '../wire/metadata-message.js'

@@ -1,5 +1,7 @@
 import { sha256Hash } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
+import { compactBlobs, copyBlob, copyBlobToStore, deleteBlob } from '../registry/blob/upkeep.js'
+import type { CallOptions, RegistryContext } from '../registry/context.js'
 import {
   blobStats,
   type DownloadDemand,
@@ -10,9 +12,7 @@ import {
   requireBlob,
   upload,
   verifyIntegrity,
-} from '../registry/content.js'
-import type { CallOptions, RegistryContext } from '../registry/context.js'
-import { compactBlobs, copyBlob, copyBlobToStore, deleteBlob } from '../registry/upkeep.js'
+} from '../registry/publish/content.js'
 import type { PackageStoreServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PackageStoreService.js'
 import { type Received, required, type Sent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'

@@ -1,5 +1,5 @@
 import type { HistoryId } from '../model/node-id.js'
-import type { ListDemand } from '../registry/listing.js'
+import type { ListDemand } from '../registry/package/listing.js'
 import type { Page } from '../registry/page.js'
 import type { Received } from '../wire/message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'

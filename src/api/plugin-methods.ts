@@ -1,6 +1,6 @@
 import type { RegistryContext } from '../registry/context.js'
+import { tryPlugin } from '../registry/policy/try-plugin.js'
 import { openView } from '../registry/read-view.js'
-import { tryPlugin } from '../registry/try-plugin.js'
 import type { PolicyServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PolicyService.js'
 import { type Received, required } from '../wire/message.js'
 import { packageIdFromMessage, packageIdToMessage } from '../wire/package-id-message.js'

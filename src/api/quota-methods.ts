@@ -1,7 +1,7 @@
 import { MarketplaceError } from '../model/error.js'
 import { formatQuotaScope, parseQuotaScope } from '../model/quota-scope.js'
 import type { RegistryContext } from '../registry/context.js'
-import { listQuotas, type NamespaceUse, quotaOf, setQuota } from '../registry/quotas.js'
+import { listQuotas, type NamespaceUse, quotaOf, setQuota } from '../registry/policy/quotas.js'
 import type { ClusterServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/ClusterService.js'
 import { type Received, type Sent, toCount } from '../wire/message.js'
 import { requestIdFromMessage } from '../wire/request-options.js'

@@ -1,6 +1,6 @@
 import type { RegistryContext } from '../registry/context.js'
-import { getQuality } from '../registry/package-quality.js'
-import { listUsedTogether } from '../registry/used-together.js'
+import { getQuality } from '../registry/statistics/package-quality.js'
+import { listUsedTogether } from '../registry/statistics/used-together.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
 import { type Received, required } from '../wire/message.js'
 import { packageIdToMessage, packageRefFromMessage } from '../wire/package-id-message.js'

@@ -1,7 +1,7 @@
 import type { handleBidiStreamingCall } from '@grpc/grpc-js'
 import { MarketplaceError } from '../model/error.js'
 import type { CallOptions, RegistryContext } from '../registry/context.js'
-import { RegisterLine, Turnstile, UNDER_WAY_MAX } from '../registry/register-many.js'
+import { RegisterLine, Turnstile, UNDER_WAY_MAX } from '../registry/publish/register-many.js'
 import type { RegisterManyRequest__Output } from '../rpc/gen/ggen/marketplace/v1/RegisterManyRequest.js'
 import type { RegisterManyResponse } from '../rpc/gen/ggen/marketplace/v1/RegisterManyResponse.js'
 import { errorToMessage } from '../wire/error-details.js'

@@ -1,5 +1,5 @@
 import type { HistoryId } from '../model/node-id.js'
-import type { Registered, SignedVersion } from '../registry/register.js'
+import type { Registered, SignedVersion } from '../registry/publish/register.js'
 import { type Received, required, type Sent, textOrAbsent } from '../wire/message.js'
 import { metadataFromMessage, signatureFromMessage } from '../wire/metadata-message.js'
 import {

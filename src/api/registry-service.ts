@@ -1,11 +1,17 @@
 import { toNamespace } from '../model/package-id.js'
-import { change } from '../registry/change.js'
 import type { RegistryContext } from '../registry/context.js'
-import { listByAuthor, listDependents, listPackages, listRecent, listVersions } from '../registry/listing.js'
-import { getVersion, isYanked, resolveVersion } from '../registry/lookup.js'
-import { publish } from '../registry/publish.js'
-import { register } from '../registry/register.js'
-import { resolveDependencies } from '../registry/resolve-dependencies.js'
+import { change } from '../registry/package/change.js'
+import {
+  listByAuthor,
+  listDependents,
+  listPackages,
+  listRecent,
+  listVersions,
+} from '../registry/package/listing.js'
+import { getVersion, isYanked, resolveVersion } from '../registry/package/lookup.js'
+import { resolveDependencies } from '../registry/package/resolve-dependencies.js'
+import { publish } from '../registry/publish/publish.js'
+import { register } from '../registry/publish/register.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
 import { type Received, required, type Sent, textOrAbsent, toCount } from '../wire/message.js'
 import {

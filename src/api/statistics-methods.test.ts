@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { type ApiServer, startApiServer } from '../../test/registry/api-server.js'
 import { anna, berta, metadataOf } from '../../test/registry/signed-package.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
-import { MarketplaceBuilder } from '../marketplace-builder.js'
+import { MarketplaceBuilder } from '../compose/marketplace-builder.js'
 import { parsePackageId, parsePackageRef } from '../model/package-id.js'
 import type { Signer } from '../trust/signer.js'
 

@@ -1,8 +1,8 @@
 import { MarketplaceError } from '../model/error.js'
 import type { RegistryContext } from '../registry/context.js'
-import { getStats, recordDownload } from '../registry/stats.js'
-import { listTrending } from '../registry/trending.js'
-import { checkUpdates } from '../registry/updates.js'
+import { checkUpdates } from '../registry/package/updates.js'
+import { getStats, recordDownload } from '../registry/statistics/stats.js'
+import { listTrending } from '../registry/statistics/trending.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
 import { type Received, required, toCount } from '../wire/message.js'
 import {

@@ -5,7 +5,7 @@ import {
   newestCheckpoint,
   proveVersions,
   readTile,
-} from '../registry/transparency.js'
+} from '../registry/transparency/transparency.js'
 import type { TransparencyServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/TransparencyService.js'
 import { type Received, toCount } from '../wire/message.js'
 import { packageIdFromMessage } from '../wire/package-id-message.js'

@@ -11,13 +11,13 @@ import {
   listAccessChanges,
   listAccounts,
   whyRevoked,
-} from '../registry/access.js'
+} from '../registry/access/access.js'
+import { PasswordCheck } from '../registry/access/log-in.js'
+import { previewRevocation } from '../registry/access/revocation-preview.js'
+import { SignIns } from '../registry/access/sign-in.js'
+import { type FoundChain, TrustChains } from '../registry/access/trust-chains.js'
+import { listWrites, type WriteRecord } from '../registry/access/writes.js'
 import type { RegistryContext } from '../registry/context.js'
-import { PasswordCheck } from '../registry/log-in.js'
-import { previewRevocation } from '../registry/revocation-preview.js'
-import { SignIns } from '../registry/sign-in.js'
-import { type FoundChain, TrustChains } from '../registry/trust-chains.js'
-import { listWrites, type WriteRecord } from '../registry/writes.js'
 import type { TrustServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/TrustService.js'
 import { type Received, required, type Sent } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'

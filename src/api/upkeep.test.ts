@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { type ApiServer, ask, startApiServer } from '../../test/registry/api-server.js'
 import { anna, archiveOf, inChunks, metadataOf, sha256 } from '../../test/registry/signed-package.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
-import { MarketplaceBuilder } from '../marketplace-builder.js'
+import { MarketplaceBuilder } from '../compose/marketplace-builder.js'
 import { sha256Hash } from '../model/content-hash.js'
 import type { Received } from '../wire/message.js'
 

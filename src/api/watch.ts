@@ -1,7 +1,7 @@
 import { assertNever } from '../model/assert.js'
 import { toNamespace } from '../model/package-id.js'
 import type { RegistryContext } from '../registry/context.js'
-import { type WatchDemand, type WatchEvent, watch } from '../registry/watch.js'
+import { type WatchDemand, type WatchEvent, watch } from '../registry/watch/watch.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
 import { changeKindFromMessage, changeToMessage } from '../wire/change-message.js'
 import { type Received, type Sent, textOrAbsent, toCount } from '../wire/message.js'

@@ -57,7 +57,7 @@ async function manifestsOf(
   const facts = readFacts()
   if (facts.npm === undefined || packageJson === undefined) return { facts }
   // Loaded when it is needed, since it brings lists of licenses along.
-  const { npmManifestOf } = await import('./npm-manifest.js')
+  const { npmManifestOf } = await import('./npm/npm-manifest.js')
   const fields = asTable(parseJson('package.json', decodeManifest('package.json', packageJson))) ?? {}
   return { facts, npmManifest: npmManifestOf(fields, files, requested) }
 }

@@ -8,7 +8,7 @@ import type {
 } from '../model/manifest-facts.js'
 import type { ManifestName } from './manifest.js'
 import { decodeManifest, parseJson, parseToml } from './manifest-text.js'
-import { dependencyEntries } from './package-json.js'
+import { dependencyEntries } from './npm/package-json.js'
 import { asTable, asText, entryOf, type Table, tableOf, textOf, textsOf } from './plain-value.js'
 
 /** Scripts that npm runs when it installs a package. */

@@ -15,11 +15,11 @@ import {
 } from '../model/package-id.js'
 import { QUOTED_LENGTH_MAX, quoted, startOfText } from '../model/quoted.js'
 import { parseVersion } from '../model/version.js'
-import { readCargoToml } from './cargo-toml.js'
-import { readGgenManifest } from './ggen-manifest.js'
+import { readCargoToml } from './cargo/cargo-toml.js'
+import { readGgenManifest } from './ggen/ggen-manifest.js'
+import { readPackageToml } from './ggen/package-toml.js'
 import { decodeManifest, parseToml } from './manifest-text.js'
-import { isPackageManifest, readPackageJson } from './package-json.js'
-import { readPackageToml } from './package-toml.js'
+import { isPackageManifest, readPackageJson } from './npm/package-json.js'
 import { manifestInvalid, type RawDependency, type RawManifest } from './raw-manifest.js'
 
 /** The manifest files, highest precedence first. New ones go last, so that no archive changes its meaning. */

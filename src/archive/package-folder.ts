@@ -13,7 +13,7 @@ import { chooseFiles } from './files/choose-files.js'
 import { type ChosenFile, tooLarge } from './files/chosen-files.js'
 import { measureFiles, TOP_FOLDER } from './files/measured-files.js'
 import { installedFiles } from './files/plain-files.js'
-import { GGEN_MANIFEST_NAMES, isGgenPackageToml } from './ggen-manifest.js'
+import { GGEN_MANIFEST_NAMES, isGgenPackageToml } from './ggen/ggen-manifest.js'
 import {
   MANIFEST_NAMES,
   type Manifest,

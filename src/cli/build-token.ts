@@ -12,7 +12,7 @@ export function canProveBuild(env: BuildEnvironment): boolean {
 export async function findToken(env: BuildEnvironment, audience: string): Promise<string> {
   const { GGEN_MARKET_ID_TOKEN: given = '', ACTIONS_ID_TOKEN_REQUEST_URL: address = '' } = env
   if (given.trim() !== '') return given.trim()
-  const { NodeOutbound } = await import('../runtime/node-outbound.js')
+  const { NodeOutbound } = await import('../runtime/outbound/node-outbound.js')
   const outbound = new NodeOutbound()
   try {
     const { status, body } = await outbound.send({

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { KnownLog } from '../client/log-calls.js'
+import type { KnownLog } from '../client/calls/log-calls.js'
 import { isLoopback } from '../model/address.js'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
 import type { NodeId } from '../model/node-id.js'

@@ -55,7 +55,7 @@ async function withSource<T>(
 ): Promise<T> {
   if (isCluster(from)) return context.withCluster(use, undefined, endpointsOf(from))
   return withClosers(async (closers) => {
-    const { backendSource, folderSource } = await import('../backend-migration.js')
+    const { backendSource, folderSource } = await import('../compose/backend-migration.js')
     return use(
       isStores(from)
         ? await backendSource(await backendsOf(from, 'from'), closers)
@@ -77,7 +77,7 @@ async function moveTo(context: CommandContext, source: MigrationSource, to: stri
 
 async function targetAt(context: CommandContext, to: string, closers: Closers): Promise<MigrationTarget> {
   if (isStores(to)) {
-    const { backendTarget } = await import('../backend-migration.js')
+    const { backendTarget } = await import('../compose/backend-migration.js')
     return backendTarget(await backendsOf(to, 'to'), closers)
   }
   const { folderTarget } = await import('../disaster/folder-target.js')

@@ -1,8 +1,8 @@
-import { readAuthority } from '../client/authority.js'
-import type { CallTimes } from '../client/caller.js'
 import { DEFAULT_TIMES } from '../client/client-builder.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
-import { MarketplaceBuilder } from '../marketplace-builder.js'
+import { readAuthority } from '../client/transport/authority.js'
+import type { CallTimes } from '../client/transport/caller.js'
+import { MarketplaceBuilder } from '../compose/marketplace-builder.js'
 import type { Ed25519Signer } from '../trust/signer.js'
 import type { Output } from './output.js'
 

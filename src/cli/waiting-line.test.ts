@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ClusterStatus } from '../client/cluster-status.js'
+import type { ClusterStatus } from '../client/cluster/cluster-status.js'
 import { MarketplaceError } from '../model/error.js'
 import { WaitingLine } from './waiting-line.js'
 import { whileWaiting } from './while-waiting.js'

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ClusterStatus } from '../client/cluster-status.js'
+import type { ClusterStatus } from '../client/cluster/cluster-status.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { WaitingLine } from './waiting-line.js'
 

@@ -1,5 +1,5 @@
 import { type AccessScope, coversScope, parseAccessScope } from '../access/access-scope.js'
-import type { ShownIdentity } from './access-answers.js'
+import type { ShownIdentity } from './calls/access-answers.js'
 
 /**
  * Chooses the identity through which a build publishes. Several accounts can trust the same build, each for a part of its packages. The

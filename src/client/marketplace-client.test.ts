@@ -15,9 +15,9 @@ import {
   packageVersionToMessage,
   signatureFromMessage,
 } from '../wire/metadata-message.js'
-import type { CallTimes } from './caller.js'
 import { ClientBuilder } from './client-builder.js'
 import type { MarketplaceClient } from './marketplace-client.js'
+import type { CallTimes } from './transport/caller.js'
 import { verifyVersion } from './verify-version.js'
 
 const HISTORY = '0a'.repeat(16)

@@ -39,13 +39,18 @@ import type { MetricsCollector } from '../runtime/metrics.js'
 import type { Random } from '../runtime/random.js'
 import type { PackageChange } from '../trust/package-change.js'
 import type { Signer } from '../trust/signer.js'
-import type { Caller } from './caller.js'
-import { ClientCalls } from './client-calls.js'
+import { ClientCalls } from './calls/client-calls.js'
+import type { DownloadRequest } from './calls/download-call.js'
+import type { Content } from './calls/publish-call.js'
 import type { ClientParts } from './client-parts.js'
 import { noCluster } from './client-refusals.js'
-import { ClientReplication } from './client-replication.js'
-import { ClusterAdministration } from './cluster-administration.js'
-import type { DownloadRequest } from './download-call.js'
+import { ClientReplication } from './cluster/client-replication.js'
+import { ClusterAdministration } from './cluster/cluster-administration.js'
+import { type Promotion, type PromotionRequest, promote } from './promotion.js'
+import { SessionRegistry } from './session-registry.js'
+import { signVersion } from './sign-version.js'
+import { SignedChanges } from './signed-changes.js'
+import type { Caller } from './transport/caller.js'
 import type {
   ChangeReceipt,
   NewVersion,
@@ -55,15 +60,10 @@ import type {
   SearchAnswer,
   SearchRequest,
   VersionAnswer,
-} from './exchange.js'
-import type { ProgramTracer } from './program-tracer.js'
-import { type Promotion, type PromotionRequest, promote } from './promotion.js'
-import type { Content } from './publish-call.js'
-import { newRequestId } from './request-id.js'
-import type { Session } from './session.js'
-import { SessionRegistry } from './session-registry.js'
-import { signVersion } from './sign-version.js'
-import { SignedChanges } from './signed-changes.js'
+} from './transport/exchange.js'
+import type { ProgramTracer } from './transport/program-tracer.js'
+import { newRequestId } from './transport/request-id.js'
+import type { Session } from './transport/session.js'
 import { verifyVersion } from './verify-version.js'
 
 export type { PackageAnswer, QualityAnswer, UpdateState, UsedTogetherAnswer } from '../interface/registry.js'
@@ -76,7 +76,7 @@ export type {
   SearchAnswer,
   SearchRequest,
   VersionAnswer,
-} from './exchange.js'
+} from './transport/exchange.js'
 
 /** Settings and services of a client, apart from its registry. */
 export interface ClientContext {

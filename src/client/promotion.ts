@@ -7,10 +7,10 @@ import type { SignedVersion } from '../model/signed-write.js'
 import type { TagName } from '../model/tag-name.js'
 import { publishForm } from '../trust/signed-form.js'
 import type { Signer } from '../trust/signer.js'
-import type { AccessCalls } from './access-calls.js'
-import type { PublishReceipt, VersionAnswer } from './exchange.js'
+import type { AccessCalls } from './calls/access-calls.js'
+import type { Content } from './calls/publish-call.js'
 import type { MarketplaceClient } from './marketplace-client.js'
-import type { Content } from './publish-call.js'
+import type { PublishReceipt, VersionAnswer } from './transport/exchange.js'
 
 /** Which version to take over from another registry, and who signs it too. */
 export interface PromotionRequest {

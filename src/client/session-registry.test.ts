@@ -6,10 +6,10 @@ import { ForwardingRegistry } from '../interface/forwarding-registry.js'
 import { MarketplaceError } from '../model/error.js'
 import { MemoryMetrics } from '../runtime/memory-metrics.js'
 import { nodeClock } from '../runtime/node-clock.js'
-import { ClientCalls } from './client-calls.js'
+import { ClientCalls } from './calls/client-calls.js'
 import { type ClientParts, ownParts } from './client-parts.js'
-import { Session } from './session.js'
 import { SessionRegistry } from './session-registry.js'
+import { Session } from './transport/session.js'
 
 /** Remembers what listings were asked for. */
 class AskedRegistry extends ForwardingRegistry {

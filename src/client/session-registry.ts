@@ -11,8 +11,8 @@ import { RelayRegistry } from '../interface/relay-registry.js'
 import type { WatchEvent, WatchOptions } from '../interface/watch.js'
 import type { ReadDemand } from '../model/read-demand.js'
 import type { SignedVersion } from '../model/signed-write.js'
-import type { ClientCalls } from './client-calls.js'
-import { registerEach } from './register-each.js'
+import type { ClientCalls } from './calls/client-calls.js'
+import { registerEach } from './calls/register-each.js'
 
 /** `client.registry`: routes every call of the registry through {@link ClientCalls}. */
 export class SessionRegistry extends RelayRegistry {

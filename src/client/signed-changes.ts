@@ -10,8 +10,8 @@ import { type PackageChange, packageChangeArguments } from '../trust/package-cha
 import { type Change, changeForm, type OwnerChange, ownerChangeForm } from '../trust/signed-form.js'
 import type { Signer } from '../trust/signer.js'
 import { signStatement } from '../trust/statement.js'
-import type { ClientCalls } from './client-calls.js'
-import { newRequestId } from './request-id.js'
+import type { ClientCalls } from './calls/client-calls.js'
+import { newRequestId } from './transport/request-id.js'
 
 /** Signs changes and sends them to the client's registry. Each takes effect once, even if it is retried. */
 export class SignedChanges {

@@ -3,7 +3,7 @@ import type { ListOptions } from '../interface/answer.js'
 import type { Content, PackageStore, StreamOptions, StreamRequest } from '../interface/package-store.js'
 import { collect, copyContent } from '../interface/whole-content.js'
 import type { Digest } from '../model/content-hash.js'
-import { wrongBytes } from './download-call.js'
+import { wrongBytes } from './calls/download-call.js'
 
 /** Wraps a store that need not be trusted: verifies the hash of everything read from it. */
 export class VerifiedStore implements PackageStore {

@@ -1,5 +1,5 @@
 import { MarketplaceError } from '../model/error.js'
-import { blobsInSnapshot } from '../state/snapshot-blobs.js'
+import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
 import { BackupFolder } from './backup-folder.js'
 import type { BackupManifest } from './backup-manifest.js'
 

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { coversScope, formatAccessScope, parseAccessScope } from '../access/access-scope.js'
-import type { ShownAccount } from '../client/access-answers.js'
+import type { ShownAccount } from '../client/calls/access-answers.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { packArchive, readPackageFolder } from '../archive/package-folder.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
-import { MarketplaceBuilder } from '../marketplace-builder.js'
+import { MarketplaceBuilder } from '../compose/marketplace-builder.js'
 import { ClnrmMarketplace } from './clnrm-marketplace.js'
 
 let work: string

@@ -1,7 +1,7 @@
 import { createHash, type Hash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { open, rm, stat } from 'node:fs/promises'
-import { wrongBytes } from '../client/download-call.js'
+import { wrongBytes } from '../client/calls/download-call.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'

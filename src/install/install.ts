@@ -1,6 +1,6 @@
-import type { VersionToProve } from '../client/log-calls.js'
+import type { VersionToProve } from '../client/calls/log-calls.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
-import { isCurable } from '../client/retry.js'
+import { isCurable } from '../client/transport/retry.js'
 import { defined } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'

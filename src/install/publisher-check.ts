@@ -1,4 +1,4 @@
-import type { TrustChain } from '../client/access-answers.js'
+import type { TrustChain } from '../client/calls/access-answers.js'
 import type { MarketplaceClient, VersionAnswer } from '../client/marketplace-client.js'
 import { notPinned } from '../client/verify-version.js'
 import { MarketplaceError } from '../model/error.js'

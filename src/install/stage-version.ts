@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs'
 import { relative } from 'node:path'
-import type { VersionToProve } from '../client/log-calls.js'
+import type { VersionToProve } from '../client/calls/log-calls.js'
 import type { MarketplaceClient, Reflected } from '../client/marketplace-client.js'
 import { verifyVersion } from '../client/verify-version.js'
 import type { ContentHash, Digest } from '../model/content-hash.js'

@@ -1,4 +1,4 @@
-import { translateCaretRequirement } from '../archive/caret-requirement.js'
+import { translateCaretRequirement } from '../archive/cargo/caret-requirement.js'
 import { MarketplaceError } from '../model/error.js'
 import { type PackageRef, splitAtVersion } from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'

@@ -52,7 +52,7 @@ export interface RegisterCommand extends CallersCommand {
    * Log index of the newest change to the rules by which the node judged the version. Absent if there never were any. Since cluster version 3.
    */
   readonly rulesIndex?: number | undefined
-  /** The fields of the version in npm's documents, as JSON (`archive/npm-manifest.ts`). Since cluster version 4. */
+  /** The fields of the version in npm's documents, as JSON (`archive/npm/npm-manifest.ts`). Since cluster version 4. */
   readonly npmManifest?: string | undefined
 }
 
@@ -217,7 +217,7 @@ export interface PurgeCommand {
 }
 
 /**
- * Notes what becomes of blobs without references in a store that all nodes share (`state/shared-garbage.ts`). The node that looks for them
+ * Notes what becomes of blobs without references in a store that all nodes share (`state/blob/shared-garbage.ts`). The node that looks for them
  * proposes it. A repeated command changes nothing.
  */
 export interface CollectCommand {

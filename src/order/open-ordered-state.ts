@@ -9,7 +9,7 @@ import { type Configuration, encodeConfiguration } from '../raft/configuration.j
 import type { Clock } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
 import type { Random } from '../runtime/random.js'
-import { readSnapshot } from '../state/snapshot.js'
+import { readSnapshot } from '../state/snapshot/snapshot.js'
 import type { StateFolders } from '../storage/state-folders.js'
 import type { CommandOrder, NewEntry, OrderMark } from './command-order.js'
 import { STORE } from './order-writer.js'

@@ -1,6 +1,6 @@
 import type { StateHolder } from '../node/state-holder.js'
 import type { Logger } from '../runtime/logger.js'
-import { writeSnapshot } from '../state/snapshot.js'
+import { writeSnapshot } from '../state/snapshot/snapshot.js'
 import type { CommandOrder } from './command-order.js'
 import { readPlace } from './place-record.js'
 

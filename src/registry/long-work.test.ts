@@ -5,9 +5,9 @@ import { MarketplaceError } from '../model/error.js'
 import { parsePackageId, parsePackageRef } from '../model/package-id.js'
 import type { Clock } from '../runtime/clock.js'
 import { LongWork } from './long-work.js'
-import { resolveVersion } from './lookup.js'
-import { register } from './register.js'
-import { checkUpdates } from './updates.js'
+import { resolveVersion } from './package/lookup.js'
+import { checkUpdates } from './package/updates.js'
+import { register } from './publish/register.js'
 
 /** A clock that advances by a fixed step at each reading, and counts the pauses. */
 class LookedAtClock implements Clock {

@@ -18,7 +18,7 @@ import {
 import { withoutCredentials } from '../model/address.js'
 import type { Logger } from './logger.js'
 import { OpenTelemetryTracer } from './open-telemetry-tracer.js'
-import { ProxyAgent, SecureProxyAgent } from './proxy-agents.js'
+import { ProxyAgent, SecureProxyAgent } from './outbound/proxy-agents.js'
 import type { Tracer } from './tracer.js'
 
 export interface TraceExportOptions {

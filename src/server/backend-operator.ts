@@ -1,5 +1,5 @@
 import type { ClusterParts } from '../api/cluster-service.js'
-import type { BackendCore } from '../backend-registry.js'
+import type { BackendCore } from '../compose/backend-registry.js'
 import { NodeRestorer } from '../disaster/node-restorer.js'
 import { CLUSTER_VERSION } from '../model/command.js'
 import { MarketplaceError } from '../model/error.js'

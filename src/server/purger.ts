@@ -1,5 +1,5 @@
 import type { ReplicatedState } from '../node/replicated-state.js'
-import { Purger } from '../registry/purger.js'
+import { Purger } from '../registry/policy/purger.js'
 import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
 import type { StartupContext } from './startup.js'

@@ -1,7 +1,7 @@
 import type { ReplicatedState } from '../node/replicated-state.js'
 import { nodeClock } from '../runtime/node-clock.js'
-import { NodeOutbound } from '../runtime/node-outbound.js'
 import { nodeRandom } from '../runtime/node-random.js'
+import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
 import { WebhookSender } from '../webhooks/webhook-sender.js'
 import type { StartupContext } from './startup.js'
 

@@ -1,12 +1,12 @@
 import { assertNever } from '../model/assert.js'
 import { applyAccess } from './access/apply-access.js'
 import type { ApplyContext } from './apply-context.js'
-import { applyChange } from './change.js'
 import type { CommandResult } from './command-result.js'
-import { applyOwnerChange } from './owner-change.js'
-import { applyPackageChange } from './package-change.js'
-import { applyQuota } from './quota.js'
-import { applyRegister } from './register.js'
+import { applyChange } from './package/change.js'
+import { applyOwnerChange } from './package/owner-change.js'
+import { applyPackageChange } from './package/package-change.js'
+import { applyRegister } from './package/register.js'
+import { applyQuota } from './policy/quota.js'
 import type { RememberedCommand } from './request-table.js'
 
 /** Applies a command whose result is remembered. */

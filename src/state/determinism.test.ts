@@ -13,7 +13,7 @@ import { appendLeaf, EMPTY_RANGE, rootOf } from '../trust/transparency/compact-r
 import { decodeEvent } from '../trust/transparency/registry-event.js'
 import { leafHash } from '../trust/transparency/tree-hash.js'
 import { TABLE } from './key-layout.js'
-import { readSnapshot, writeSnapshot } from './snapshot.js'
+import { readSnapshot, writeSnapshot } from './snapshot/snapshot.js'
 import { StateMachine } from './state-machine.js'
 import { StateView } from './state-view.js'
 

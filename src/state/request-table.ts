@@ -13,12 +13,12 @@ import type {
 import { LIMITS } from '../model/limit.js'
 import { encodePackageId } from '../model/metadata-codec.js'
 import { encodeOwnerScope } from '../model/owner-scope.js'
+import { isAboutCopies } from './blob/holders.js'
 import { sha256 } from './chain-hash.js'
 import { type CommandResult, decodeResult, encodeResult, refused } from './command-result.js'
-import { isAboutCopies } from './holders.js'
 import { keys } from './key-layout.js'
 import type { Counters, StateSettings } from './meta.js'
-import { isAboutRules } from './rules-index.js'
+import { isAboutRules } from './policy/rules-index.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter, stateCorrupt } from './stored-value.js'
 
 /** The commands whose results are remembered. Counters and ticks are safe to repeat without that. */

@@ -41,8 +41,9 @@ import {
   writeCounters,
   ZERO_COUNTERS,
 } from './meta.js'
-import { CRATES_CLUSTER_VERSION, splitCrates } from './ownership.js'
-import { countAll, QUOTA_CLUSTER_VERSION } from './quota.js'
+import { CRATES_CLUSTER_VERSION, splitCrates } from './package/ownership.js'
+import { countAll, QUOTA_CLUSTER_VERSION } from './policy/quota.js'
+import { readRulesIndex } from './policy/rules-index.js'
 import {
   checkRoom,
   expireRequests,
@@ -53,7 +54,6 @@ import {
   rememberResult,
   requestFingerprint,
 } from './request-table.js'
-import { readRulesIndex } from './rules-index.js'
 import { seal, stateCorrupt } from './stored-value.js'
 import { applyBackfill, beginBackfill, readBackfill } from './transparency/backfill.js'
 import { TREE_CLUSTER_VERSION } from './transparency/record-event.js'

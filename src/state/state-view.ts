@@ -11,35 +11,41 @@ import { decodeRecordedChange, type RecordedChange } from './access/recorded-cha
 import { StateBook } from './access/state-book.js'
 import { StoredAccess } from './access/stored-access.js'
 import { StoredWebhooks } from './access/webhooks.js'
-import { StoredAdvisories } from './advisories.js'
 import { type AuditRecord, readAudit } from './audit.js'
-import { foldAuthor } from './authors.js'
 import { StoredChanges } from './change-feed.js'
-import { countDependents, type Dependent, type DependentCount } from './dependents.js'
-import { DistrustedVersions } from './distrusted-versions.js'
-import { readFacts, readNpmManifest } from './facts.js'
 import { keys, ranges, successor, TABLE } from './key-layout.js'
 import type { KeyRange, KeyValueSnapshot, KeyValueStore } from './key-value-store.js'
 import { type AppliedMark, type Counters, readApplied, readConfiguration, readCounters } from './meta.js'
-import { readNpmKeys, readNpmSignature } from './npm-signatures.js'
-import { type DatedVersion, withOrigin } from './origins.js'
-import { firstIndexOf, type PackageDocument } from './package-document.js'
-import { decodeRef } from './package-refs.js'
-import { decodePackage, latestOf, type PackageRecord, readPackage, type VersionListing } from './packages.js'
-import { StoredPolicies } from './policies.js'
-import { StoredQuotas } from './quota.js'
+import { foldAuthor } from './package/authors.js'
+import { countDependents, type Dependent, type DependentCount } from './package/dependents.js'
+import { DistrustedVersions } from './package/distrusted-versions.js'
+import { readFacts, readNpmManifest } from './package/facts.js'
+import { readNpmKeys, readNpmSignature } from './package/npm-signatures.js'
+import { type DatedVersion, withOrigin } from './package/origins.js'
+import { firstIndexOf, type PackageDocument } from './package/package-document.js'
+import { decodeRef } from './package/package-refs.js'
+import {
+  decodePackage,
+  latestOf,
+  type PackageRecord,
+  readPackage,
+  type VersionListing,
+} from './package/packages.js'
+import { readKey, type SigningKey } from './package/signing-keys.js'
+import { readShownVersion, readVersion, type ShownVersion } from './package/versions.js'
+import { StoredAdvisories } from './policy/advisories.js'
+import { StoredPolicies } from './policy/policies.js'
+import { StoredQuotas } from './policy/quota.js'
 import { RangeReader } from './range-reader.js'
-import { readKey, type SigningKey } from './signing-keys.js'
 import { StoredBlobs } from './stored-blobs.js'
 import { StoredDownloads } from './stored-downloads.js'
 import { StoredOwners } from './stored-owners.js'
 import { decodeBody, readBody, type StateReader, snapshotReader, stateCorrupt } from './stored-value.js'
 import { TransparencyTree } from './transparency/tree-store.js'
 import { StoredUpstreams } from './upstream/stored-upstreams.js'
-import { readShownVersion, readVersion, type ShownVersion } from './versions.js'
 
-export type { BlobUsage, ReferencedBlob } from './blob-references.js'
-export type { PackageDocument } from './package-document.js'
+export type { BlobUsage, ReferencedBlob } from './blob/blob-references.js'
+export type { PackageDocument } from './package/package-document.js'
 
 /** A page of a listing. */
 export interface ListOptions {

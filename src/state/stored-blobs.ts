@@ -6,10 +6,10 @@ import {
   decodeBlobReference,
   type ReferencedBlob,
   readBlobReference,
-} from './blob-references.js'
+} from './blob/blob-references.js'
+import { listLeft, readUnused, type Unused } from './blob/shared-garbage.js'
 import { keys, ranges, successor, TABLE } from './key-layout.js'
 import type { RangeReader } from './range-reader.js'
-import { listLeft, readUnused, type Unused } from './shared-garbage.js'
 import { decodeBody, type StateReader } from './stored-value.js'
 
 /** Reads which blobs one frozen state refers to. */

@@ -1,4 +1,6 @@
 import type { PackageId, PackageRef } from '../model/package-id.js'
+import { ranges } from './key-layout.js'
+import type { RangeReader } from './range-reader.js'
 import {
   countsUpTo,
   type DayCount,
@@ -7,10 +9,8 @@ import {
   readPackageDays,
   readRegistryDays,
   sumOfDays,
-} from './download-days.js'
-import { readPackageDownloads, readVersionDownloads } from './downloads.js'
-import { ranges } from './key-layout.js'
-import type { RangeReader } from './range-reader.js'
+} from './statistics/download-days.js'
+import { readPackageDownloads, readVersionDownloads } from './statistics/downloads.js'
 import { decodeBody, type StateReader } from './stored-value.js'
 
 /** Reads the download counts of one frozen state. */

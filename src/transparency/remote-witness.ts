@@ -1,5 +1,5 @@
 import { MarketplaceError } from '../model/error.js'
-import type { Outbound, OutboundAnswer } from '../runtime/outbound.js'
+import type { Outbound, OutboundAnswer } from '../runtime/outbound/outbound.js'
 import type { SignatureVerifier } from '../trust/public-key.js'
 import { type Checkpoint, parseSignature } from '../trust/transparency/checkpoint.js'
 import { cosignaturesBy, type Witness } from '../trust/transparency/cosignature.js'

@@ -8,7 +8,7 @@ import type { ClusterId, HistoryId, NodeId } from '../model/node-id.js'
 import { MemoryState } from '../node/memory-state.js'
 import { type Logger, silentLogger } from '../runtime/logger.js'
 import { MemoryMetrics } from '../runtime/memory-metrics.js'
-import { NodeOutbound } from '../runtime/node-outbound.js'
+import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
 import { MemoryKeyValueStore } from '../storage/memory/memory-key-value-store.js'
 import { OpensslVerifier } from '../trust/openssl-verifier.js'
 import {

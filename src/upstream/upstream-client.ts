@@ -5,7 +5,7 @@ import { MarketplaceError } from '../model/error.js'
 import type { Clock } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
 import type { MetricsCollector } from '../runtime/metrics.js'
-import type { Outbound, OutboundStream } from '../runtime/outbound.js'
+import type { Outbound, OutboundStream } from '../runtime/outbound/outbound.js'
 import type { Random } from '../runtime/random.js'
 import { UpstreamFailure } from './upstream-failure.js'
 

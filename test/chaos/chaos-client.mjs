@@ -1,7 +1,7 @@
 // Clients that publish, yank, unyank, read and search, one operation at a time each, and write down what they were told.
 import { createHash } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
-import { isCurable } from '../../dist/client/retry.js'
+import { isCurable } from '../../dist/client/transport/retry.js'
 import { newBuilder } from './encryption.mjs'
 import { publisher } from './identity.mjs'
 import { packageArchive } from './package-archive.mjs'

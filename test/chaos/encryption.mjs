@@ -5,7 +5,7 @@ import { chmodSync, chownSync, mkdtempSync, readFileSync, rmSync } from 'node:fs
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { MarketplaceBuilder } from '../../dist/marketplace-builder.js'
+import { MarketplaceBuilder } from '../../dist/compose/marketplace-builder.js'
 import { admin } from './identity.mjs'
 
 const program = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'dist/cli/main.js')

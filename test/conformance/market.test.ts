@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { callerParts } from '../../src/client/client-parts.js'
+import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import {
   packageStoreConformance,
   type RegistryHarness,
@@ -17,7 +18,6 @@ import {
   openMemoryRegistry,
   openPackageStore,
 } from '../../src/embedded.js'
-import { MarketplaceBuilder } from '../../src/marketplace-builder.js'
 import { TestCluster } from '../integration/test-cluster.js'
 
 /** What all four suites of a registry work with. */

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { MarketplaceBuilder } from '../../src/marketplace-builder.js'
+import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { newSigner, packageFixture } from '../integration/package-fixture.js'
 import { TestCluster } from '../integration/test-cluster.js'
 import { ConsoleSite } from './console-site.js'

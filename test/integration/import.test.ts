@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { debianVersion } from '../../src/archive/debian-version.js'
+import { debianVersion } from '../../src/archive/debian/debian-version.js'
 import { packArchive, readPackageFolder } from '../../src/archive/package-folder.js'
 import { KeyFolder } from '../../src/cli/key-folder.js'
 import { run } from '../../src/cli/program.js'
-import { MarketplaceBuilder } from '../../src/marketplace-builder.js'
+import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { runCommand } from './command-line.js'
 
 let work: string

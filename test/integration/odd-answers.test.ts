@@ -1,7 +1,7 @@
 import { createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { MarketplaceBuilder } from '../../src/marketplace-builder.js'
+import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { parsePackageId } from '../../src/model/package-id.js'
 import { DETAILS_KEY } from '../../src/wire/error-details.js'

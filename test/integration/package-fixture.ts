@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { packTarGz } from '../../src/archive/tar-writer.js'
-import type { Content } from '../../src/client/publish-call.js'
+import type { Content } from '../../src/client/calls/publish-call.js'
 import { toDigest } from '../../src/model/content-hash.js'
 import type { PackageMetadata } from '../../src/model/metadata.js'
 import { formatPackageId, parsePackageId } from '../../src/model/package-id.js'

@@ -13,7 +13,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { Endpoint } from '../../src/client/endpoint.js'
+import { Endpoint } from '../../src/client/transport/endpoint.js'
 import { serviceDefinition } from '../../src/rpc/services.js'
 import { runCommand } from './command-line.js'
 import { COMMAND, compileCommand } from './compiled-command.js'

@@ -111,7 +111,7 @@ export const FAULTS = [
   },
   {
     name: 'a version that exists is written again',
-    file: 'src/state/register.ts',
+    file: 'src/state/package/register.ts',
     find: 'if (existing !== undefined) return answerExisting(existing, command)',
     replace: 'if (existing !== undefined && existing.yanked) return answerExisting(existing, command)',
   },
@@ -134,7 +134,11 @@ export const FAULTS = [
     find: 'while (!isMajority(this.halves, (voter) => this.#leaseEnds.has(voter))) {',
     replace: 'while (this.#leaseEnds.size === 0) {',
     also: [
-      { file: 'src/state/register.ts', find: 'checkHolders(context, command)) ??', replace: 'undefined) ??' },
+      {
+        file: 'src/state/package/register.ts',
+        find: 'checkHolders(context, command)) ??',
+        replace: 'undefined) ??',
+      },
     ],
   },
   {
@@ -399,7 +403,7 @@ export const FAULTS = [
   {
     name: 'a version that only a stolen key signed is still served',
     runner: ['vitest', 'run', 'src/state/access/distrusted-keys.test.ts'],
-    file: 'src/state/distrusted-versions.ts',
+    file: 'src/state/package/distrusted-versions.ts',
     find: 'return isDistrusted && first?.sinceMs',
     replace: 'return isDistrusted && version.signers.length > 1 && first?.sinceMs',
   },
@@ -476,22 +480,22 @@ export const FAULTS = [
   },
   {
     name: 'what was decided about a caller outlives a change to access',
-    runner: ['vitest', 'run', 'src/registry/caller-check.test.ts'],
-    file: 'src/registry/caller-check.ts',
+    runner: ['vitest', 'run', 'src/registry/access/caller-check.test.ts'],
+    file: 'src/registry/access/caller-check.ts',
     find: 'return changedIndex === this.changedIndex && ',
     replace: 'return changedIndex > 0 && ',
   },
   {
     name: 'a proof for another server is taken',
-    runner: ['vitest', 'run', 'src/registry/caller-check.test.ts'],
-    file: 'src/registry/caller-check.ts',
+    runner: ['vitest', 'run', 'src/registry/access/caller-check.test.ts'],
+    file: 'src/registry/access/caller-check.ts',
     find: '!certificates().has(certificate)',
     replace: 'certificates().size < 0',
   },
   {
     name: 'a proof administers',
-    runner: ['vitest', 'run', 'src/registry/caller-check.test.ts'],
-    file: 'src/registry/caller-check.ts',
+    runner: ['vitest', 'run', 'src/registry/access/caller-check.test.ts'],
+    file: 'src/registry/access/caller-check.ts',
     find: "if (need === 'administer' && found.kind !== 'call')",
     replace: "if (need === 'nothing' && found.kind !== 'call')",
   },
@@ -517,7 +521,7 @@ export const FAULTS = [
   },
   {
     name: 'a node shows an older checkpoint than the one that the caller knows',
-    file: 'src/registry/transparency.ts',
+    file: 'src/registry/transparency/transparency.ts',
     find: 'if (found.size < known) found = await log.checkpoint(known)',
     replace: '',
   },

@@ -1,5 +1,5 @@
-import { openBackendRegistry } from '../../src/backend-registry.js'
 import { MemoryBlobStore } from '../../src/blob/memory-blob-store.js'
+import { openBackendRegistry } from '../../src/compose/backend-registry.js'
 import {
   type Backend,
   packageStoreConformance,

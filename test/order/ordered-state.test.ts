@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { openBackendRegistry } from '../../src/backend-registry.js'
 import { MemoryBlobStore } from '../../src/blob/memory-blob-store.js'
+import { openBackendRegistry } from '../../src/compose/backend-registry.js'
 import { metadataOf, signedVersion } from '../../src/conformance/signed-package.js'
 import type { EmbeddedRegistry } from '../../src/embedded.js'
 import { MarketplaceError } from '../../src/model/error.js'
@@ -160,7 +160,7 @@ test('a new node begins with the saved state if older entries are gone', async (
   const { openOrderedState } = await import('../../src/order/open-ordered-state.js')
   const { LevelStateFolders } = await import('../../src/storage/level/level-state-folders.js')
   const { NodeFileSystem } = await import('../../src/runtime/node-file-system.js')
-  const { writeSnapshot } = await import('../../src/state/snapshot.js')
+  const { writeSnapshot } = await import('../../src/state/snapshot/snapshot.js')
   const { readPlace } = await import('../../src/order/place-record.js')
   const a = await open('a')
   for (let at = 0; at < 4; at++) await register(a, `saved/state@1.${at}.0`)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { openBackendRegistry } from '../../src/backend-registry.js'
 import { MemoryBlobStore } from '../../src/blob/memory-blob-store.js'
+import { openBackendRegistry } from '../../src/compose/backend-registry.js'
 import { archiveOf, metadataOf, sha256, signedVersion } from '../../src/conformance/signed-package.js'
 import { contentOf } from '../../src/interface/whole-content.js'
 import { sha256Hash } from '../../src/model/content-hash.js'

@@ -1,4 +1,4 @@
-import type { WhoAmI } from '../../src/client/access-answers.js'
+import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { GatewayCaller } from '../../src/gateway/callers.js'
 import type { ChangesAnswer, PackageAnswer } from '../../src/interface/registry.js'

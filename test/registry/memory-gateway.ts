@@ -1,6 +1,6 @@
+import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { type EmbeddedRegistry, openMemoryRegistry } from '../../src/embedded.js'
 import { Gateway } from '../../src/gateway/gateway.js'
-import { MarketplaceBuilder } from '../../src/marketplace-builder.js'
 import { silentLogger } from '../../src/runtime/logger.js'
 import { nodeClock } from '../../src/runtime/node-clock.js'
 

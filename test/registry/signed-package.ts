@@ -1,7 +1,7 @@
 import { anna, sha256, signedVersion } from '../../src/conformance/signed-package.js'
 import { sha256Hash } from '../../src/model/content-hash.js'
 import type { PackageMetadata } from '../../src/model/metadata.js'
-import type { VersionWithContent } from '../../src/registry/publish.js'
+import type { VersionWithContent } from '../../src/registry/publish/publish.js'
 
 export * from '../../src/conformance/signed-package.js'
 

@@ -1,7 +1,7 @@
 import { MemoryBlobStore } from '../../src/blob/memory-blob-store.js'
 import { memoryContext } from '../../src/embedded.js'
 import type { RegistryContext } from '../../src/registry/context.js'
-import type { DownloadCounter } from '../../src/registry/download-counter.js'
+import type { DownloadCounter } from '../../src/registry/statistics/download-counter.js'
 import { nodeClock } from '../../src/runtime/node-clock.js'
 import type { StateMachineOptions } from '../../src/state/state-machine.js'
 import { EmbeddedState } from './embedded-state.js'

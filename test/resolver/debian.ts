@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { type DebianPackage, readDebianIndex } from '../../src/archive/debian-index.js'
+import { type DebianPackage, readDebianIndex } from '../../src/archive/debian/debian-index.js'
 
 export type { DebianPackage }
 

@@ -1,6 +1,6 @@
 import { MarketplaceError } from '../../src/model/error.js'
 import { parsePackageId } from '../../src/model/package-id.js'
-import { listSigners, newestCheckpoint, proveVersions } from '../../src/registry/transparency.js'
+import { listSigners, newestCheckpoint, proveVersions } from '../../src/registry/transparency/transparency.js'
 import { parseCheckpoint } from '../../src/trust/transparency/checkpoint.js'
 import {
   judgeCheckpoint,

@@ -1,4 +1,4 @@
-import type { ShownWrite } from '../../client/access-answers.js'
+import type { ShownWrite } from '../../client/calls/access-answers.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { type AddCommand, example } from '../add-command.js'

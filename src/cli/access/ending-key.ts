@@ -1,4 +1,4 @@
-import type { ShownToken, WhoAmI } from '../../client/access-answers.js'
+import type { ShownToken, WhoAmI } from '../../client/calls/access-answers.js'
 import { LIMITS } from '../../model/limit.js'
 import type { CommandContext } from '../command-context.js'
 import { shownDay } from './shown-role.js'

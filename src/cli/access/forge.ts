@@ -1,5 +1,5 @@
 import { MarketplaceError } from '../../model/error.js'
-import { NodeOutbound } from '../../runtime/node-outbound.js'
+import { NodeOutbound } from '../../runtime/outbound/node-outbound.js'
 import type { BuildEnvironment } from '../build-token.js'
 
 /** A service that keeps repositories and builds them. */

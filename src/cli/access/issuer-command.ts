@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { ShownIssuer } from '../../client/access-answers.js'
+import type { ShownIssuer } from '../../client/calls/access-answers.js'
 import { readPublicUrl } from '../../config/gateway-setting.js'
 import { Refusal } from '../../config/setting.js'
 import { MarketplaceError } from '../../model/error.js'

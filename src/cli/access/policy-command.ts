@@ -1,5 +1,5 @@
 import { EVERYWHERE, formatPolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
-import type { NamespacePolicy, NewPolicy } from '../../client/policy-calls.js'
+import type { NamespacePolicy, NewPolicy } from '../../client/calls/policy-calls.js'
 import { formatAge } from '../../model/age.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'

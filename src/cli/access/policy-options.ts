@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { REQUIRABLE, type Requirable, toNameRule } from '../../access/publish-rules.js'
-import type { NewPolicy } from '../../client/policy-calls.js'
+import type { NewPolicy } from '../../client/calls/policy-calls.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { checkedLicense } from './upstream-rule.js'

@@ -1,5 +1,5 @@
 import { Option } from 'commander'
-import type { RevocationPreview } from '../../client/access-answers.js'
+import type { RevocationPreview } from '../../client/calls/access-answers.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'

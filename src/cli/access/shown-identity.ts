@@ -1,6 +1,6 @@
 import { WHOLE_REGISTRY } from '../../access/access-scope.js'
 import { identityText } from '../../access/trusted-identity.js'
-import type { ShownIdentity } from '../../client/access-answers.js'
+import type { ShownIdentity } from '../../client/calls/access-answers.js'
 
 /** Such as `1234  builds with repository_id=74 from https://gitlab.com in acme/`. */
 export function identityLine({ index, use, issuer, claims, scope }: ShownIdentity): string {

@@ -1,4 +1,4 @@
-import type { ShownAccountKey, ShownRole } from '../../client/access-answers.js'
+import type { ShownAccountKey, ShownRole } from '../../client/calls/access-answers.js'
 
 /** Returns roles as text, such as `admin; publisher in acme/ until 2027-01-31`. */
 export function shownRoles(roles: readonly ShownRole[]): string {

@@ -1,5 +1,5 @@
 import { type NamePattern, toArchiveOrigins, toUpstreamName, toUpstreamUrl } from '../../access/upstream.js'
-import type { ShownUpstream, UpstreamTrial } from '../../client/upstream-calls.js'
+import type { ShownUpstream, UpstreamTrial } from '../../client/calls/upstream-calls.js'
 import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'

@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib'
+import type { ShownUpstreamRule, UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
-import type { ShownUpstreamRule, UpstreamPackage } from '../../client/upstream-calls.js'
 import { FORMATS } from '../../format/format.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'

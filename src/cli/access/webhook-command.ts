@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { formatAccessScope } from '../../access/access-scope.js'
 import { parseWebhookEvents, toWebhookName, toWebhookUrl, WEBHOOK_EVENTS } from '../../access/webhook.js'
-import type { ShownDelivery, ShownWebhook } from '../../client/webhook-calls.js'
+import type { ShownDelivery, ShownWebhook } from '../../client/calls/webhook-calls.js'
 import { formatAge } from '../../model/age.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'

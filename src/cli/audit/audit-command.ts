@@ -1,6 +1,6 @@
 import { relative, resolve } from 'node:path'
-import { versionsByName } from '../../archive/npm-lock.js'
-import type { ShownAdvisory } from '../../client/advisory-calls.js'
+import { versionsByName } from '../../archive/npm/npm-lock.js'
+import type { ShownAdvisory } from '../../client/calls/advisory-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import type { LockedPackage } from '../../install/lock-file.js'
 import { ECOSYSTEMS, type Ecosystem, SEVERITIES, type Severity } from '../../model/advisory.js'

@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../client/cluster-status.js'
+import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import { isWildcard } from '../../config/advertised-address.js'
 import { isAddress } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'

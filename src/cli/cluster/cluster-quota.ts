@@ -1,4 +1,4 @@
-import type { NamespaceQuota } from '../../client/quota-calls.js'
+import type { NamespaceQuota } from '../../client/calls/quota-calls.js'
 import type { Quota } from '../../model/command.js'
 import { counted, formatCount } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'

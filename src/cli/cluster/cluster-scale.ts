@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { MembersAnswer } from '../../client/cluster-members.js'
-import type { ClusterStatus } from '../../client/cluster-status.js'
+import type { MembersAnswer } from '../../client/cluster/cluster-members.js'
+import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import { counted } from '../../model/count.js'
 import type { MarketplaceError } from '../../model/error.js'
 import { toNodeId } from '../../model/node-id.js'

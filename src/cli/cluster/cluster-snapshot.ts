@@ -1,4 +1,4 @@
-import type { SnapshotAnswer } from '../../client/cluster-members.js'
+import type { SnapshotAnswer } from '../../client/cluster/cluster-members.js'
 import { counted } from '../../model/count.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'

@@ -1,4 +1,4 @@
-import type { ClusterStatus, NodeState } from '../../client/cluster-status.js'
+import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { clusterLines } from './cluster-table.js'

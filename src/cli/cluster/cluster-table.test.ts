@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ClusterStatus, NodeState } from '../../client/cluster-status.js'
+import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
 import type { ClusterId } from '../../model/node-id.js'
 import { clusterLines } from './cluster-table.js'
 import { waitOfPromotion, waitOfRemoval } from './member-wait.js'

@@ -1,4 +1,4 @@
-import type { ClusterStatus, NodeState } from '../../client/cluster-status.js'
+import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
 import { counted, formatCount } from '../../model/count.js'
 import { areOnSharedStores, committedIndex, lackOf, lossOf, toleranceOf } from './member-standing.js'
 

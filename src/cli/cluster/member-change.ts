@@ -1,5 +1,5 @@
-import type { ClusterMember, MembersAnswer } from '../../client/cluster-members.js'
-import type { ClusterStatus } from '../../client/cluster-status.js'
+import type { ClusterMember, MembersAnswer } from '../../client/cluster/cluster-members.js'
+import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'

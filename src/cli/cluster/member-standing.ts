@@ -1,4 +1,4 @@
-import type { ClusterStatus, NodeState } from '../../client/cluster-status.js'
+import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
 import { counted } from '../../model/count.js'
 
 /** Returns the highest index known to be committed, which every member has to reach. */

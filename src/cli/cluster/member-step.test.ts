@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ClusterStatus } from '../../client/cluster-status.js'
+import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import { lostMember, stepToCount, stepToReplace, successorOf } from './member-step.js'
 
 const at = (id: string) => `${id.replace(/-[a-z]{5}$/, '')}:7501`

@@ -1,4 +1,4 @@
-import type { ClusterStatus, NodeState } from '../../client/cluster-status.js'
+import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
 import { nameOfNode } from '../../model/node-id.js'
 
 /** One change on the way to the members that the user asked for. */

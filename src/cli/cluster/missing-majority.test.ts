@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ClusterStatus } from '../../client/cluster-status.js'
+import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import { MarketplaceError } from '../../model/error.js'
 import { toldOfVoters } from './missing-majority.js'
 

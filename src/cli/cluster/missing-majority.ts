@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../client/cluster-status.js'
+import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import { type ErrorReason, MarketplaceError } from '../../model/error.js'
 import { answering, toleranceOf } from './member-standing.js'
 

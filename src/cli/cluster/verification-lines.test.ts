@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { NodeVerification } from '../../client/verify-call.js'
+import type { NodeVerification } from '../../client/calls/verify-call.js'
 import { verdictOf, verificationLines } from './verification-lines.js'
 
 const HASH = 'ab'.repeat(32)

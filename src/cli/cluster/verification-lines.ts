@@ -1,4 +1,4 @@
-import type { NodeVerification, Verification } from '../../client/verify-call.js'
+import type { NodeVerification, Verification } from '../../client/calls/verify-call.js'
 import { formatBytes } from '../../model/size.js'
 
 /** The result for one node. */

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import type { NodeState } from '../../client/cluster-status.js'
+import type { NodeState } from '../../client/cluster/cluster-status.js'
 import type { ServerConfig } from '../../config/server-config.js'
 import { MarketplaceError } from '../../model/error.js'
 import { certificateTrouble, readCertificate } from '../../server/certificate-files.js'
@@ -34,7 +34,7 @@ export async function checkShownCertificates(
   authority: string | undefined,
   nowMs: number,
 ): Promise<readonly Finding[]> {
-  const { readShownCertificate } = await import('../../client/shown-certificate.js')
+  const { readShownCertificate } = await import('../../client/transport/shown-certificate.js')
   const check = async ({ id, address, clients }: NodeState): Promise<readonly Finding[]> => {
     // The member reports its connections only if they can be encrypted.
     if (address === undefined || clients === undefined) return []

@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../client/cluster-status.js'
+import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import { inWords } from '../../model/duration.js'
 import { type Finding, ok, problem, warning } from './finding.js'
 

@@ -1,4 +1,4 @@
-import type { ClusterStatus, NodeState } from '../../client/cluster-status.js'
+import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
 import { counted, formatCount } from '../../model/count.js'
 import { committedIndex, entriesBehind, lossOf, toleranceOf } from '../cluster/member-standing.js'
 import { type Finding, ok, problem, warning } from './finding.js'

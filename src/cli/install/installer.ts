@@ -1,4 +1,4 @@
-import type { VersionToProve } from '../../client/log-calls.js'
+import type { VersionToProve } from '../../client/calls/log-calls.js'
 import { type InstallRequest, install, type Outcome } from '../../install/install.js'
 import type { Installation } from '../../install/installation.js'
 import type { Reporter } from '../../install/reporter.js'

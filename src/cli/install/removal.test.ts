@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ClusterStatus, NodeState } from '../../client/cluster-status.js'
+import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
 import { judgeRemoval } from './removal.js'
 
 /** Describes members as words: `a` votes, `-a` votes and does not answer, `!a` votes and has a fault, `~a` does not vote. */

@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../client/cluster-status.js'
+import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import { counted } from '../../model/count.js'
 import { lossOf, toleranceOf } from '../cluster/member-standing.js'
 

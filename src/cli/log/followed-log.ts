@@ -1,4 +1,4 @@
-import type { KnownLog, WitnessDemand } from '../../client/log-calls.js'
+import type { KnownLog, WitnessDemand } from '../../client/calls/log-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'

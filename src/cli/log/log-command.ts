@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { KnownLog, LogEntry, VersionToProve } from '../../client/log-calls.js'
+import type { KnownLog, LogEntry, VersionToProve } from '../../client/calls/log-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { verifyVersion } from '../../client/verify-version.js'
 import { LOCK_NAME, readLock } from '../../install/lock-file.js'

@@ -1,4 +1,4 @@
-import type { KnownLog } from '../../client/log-calls.js'
+import type { KnownLog } from '../../client/calls/log-calls.js'
 import { OpensslVerifier } from '../../trust/openssl-verifier.js'
 import { parseCheckpoint } from '../../trust/transparency/checkpoint.js'
 import { claimedCosignatures, cosignaturesBy } from '../../trust/transparency/cosignature.js'

@@ -1,6 +1,6 @@
 import { MarketplaceError } from '../../model/error.js'
-import { type FetchedResponse, proxyFetch } from '../../runtime/proxy-fetch.js'
-import { unknownCaHelp } from '../../runtime/proxy-settings.js'
+import { type FetchedResponse, proxyFetch } from '../../runtime/outbound/proxy-fetch.js'
+import { unknownCaHelp } from '../../runtime/outbound/proxy-settings.js'
 
 /** Why something could not be read from the registry that packages come from. It is no trouble of the own registry. */
 export class SourceTrouble extends MarketplaceError {}

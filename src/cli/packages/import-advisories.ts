@@ -1,5 +1,5 @@
-import { readOsvRecord } from '../../archive/osv-record.js'
-import type { AdvisoryCalls } from '../../client/advisory-calls.js'
+import { readOsvRecord } from '../../advisory/osv-record.js'
+import type { AdvisoryCalls } from '../../client/calls/advisory-calls.js'
 import type { Advisory, AdvisoryImport, Ecosystem } from '../../model/advisory.js'
 import { encodeAdvisory, encodeBatch } from '../../model/advisory-codec.js'
 import { MarketplaceError } from '../../model/error.js'

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises'
 import { join, relative, resolve } from 'node:path'
-import { GGEN_MANIFEST_NAMES } from '../../archive/ggen-manifest.js'
+import { GGEN_MANIFEST_NAMES } from '../../archive/ggen/ggen-manifest.js'
 import type { ManifestName } from '../../archive/manifest.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'

@@ -1,4 +1,4 @@
-import { type DebianIndex, debianMetadata, readDebianIndex } from '../../archive/debian-index.js'
+import { type DebianIndex, debianMetadata, readDebianIndex } from '../../archive/debian/debian-index.js'
 import { readMetadataRecord } from '../../archive/metadata-record.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { MarketplaceError } from '../../model/error.js'

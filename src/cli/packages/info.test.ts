@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { anna, metadataOf } from '../../../test/registry/signed-package.js'
-import { MarketplaceBuilder } from '../../marketplace-builder.js'
+import { MarketplaceBuilder } from '../../compose/marketplace-builder.js'
 import { parsePackageRef } from '../../model/package-id.js'
 import { run } from '../program.js'
 

@@ -8,9 +8,9 @@ import type { Clock } from '../../runtime/clock.js'
 import type { GatewayCaller } from '../callers.js'
 import { makeDocument, textOf } from '../document.js'
 import { Authorizer } from '../edge/authorizer.js'
-import { SharedDocuments } from '../shared-documents.js'
 import { ChangeFeed } from './change-feed.js'
 import { PackageAbsent, PackageCache } from './package-cache.js'
+import { SharedDocuments } from './shared-documents.js'
 
 const web = parsePackageRef('acme/web')
 const net = parsePackageRef('acme/net')

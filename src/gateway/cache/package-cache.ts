@@ -6,8 +6,8 @@ import type { WatchedChange } from '../../model/watched-change.js'
 import type { GatewayCaller } from '../callers.js'
 import type { Document } from '../document.js'
 import { orOwnCall } from '../gateway-error.js'
-import type { SharedDocuments } from '../shared-documents.js'
 import type { ChangeFeed } from './change-feed.js'
+import type { SharedDocuments } from './shared-documents.js'
 
 /** Something about a package that is worth caching. */
 export interface Cached {

@@ -1,10 +1,10 @@
-import type { UpstreamPackage } from '../../client/upstream-calls.js'
+import type { UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import type { Found } from '../cache/package-cache.js'
+import { whyIncomplete } from '../cache/upstream-shelf.js'
 import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import type { Archive } from '../package-file.js'
-import { whyIncomplete } from '../upstream-shelf.js'
 import { INDEX_TYPE } from './index-file.js'
 
 /** A crate of another registry behind this one. */

@@ -1,5 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { NamedCalls, NamedService } from '../../client/named-call.js'
+import type { NamedCalls, NamedService } from '../../client/calls/named-call.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { MessageForm, NamedMethod } from '../../rpc/named-method.js'
 import type { Message } from '../../rpc/proto-json.js'

@@ -1,6 +1,6 @@
 import type { AccessMode } from '../../access/mode.js'
 import { includesRole } from '../../access/role.js'
-import type { WhoAmI } from '../../client/access-answers.js'
+import type { WhoAmI } from '../../client/calls/access-answers.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { Consistency } from '../../model/read-demand.js'

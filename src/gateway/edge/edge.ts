@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteHandlerMethod } from 'fastify'
-import type { ForeignProof } from '../../client/caller.js'
+import type { ForeignProof } from '../../client/transport/caller.js'
 import { assert, defined } from '../../model/assert.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { Consistency } from '../../model/read-demand.js'

@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify'
-import type { ForeignProof } from '../../client/caller.js'
+import type { ForeignProof } from '../../client/transport/caller.js'
 import { PACKAGE_MANAGERS } from '../../format/format.js'
 import type { Door } from '../../model/door.js'
 import type { MarketplaceError } from '../../model/error.js'

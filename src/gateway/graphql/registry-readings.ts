@@ -1,6 +1,6 @@
 import { ACCESS_MODES } from '../../access/mode.js'
 import { ROLES } from '../../access/role.js'
-import type { ShownRole } from '../../client/access-answers.js'
+import type { ShownRole } from '../../client/calls/access-answers.js'
 import { defined } from '../../model/assert.js'
 import { versionIn } from '../rest/package-path.js'
 import { shownTime } from '../rest/package-shape.js'

@@ -1,7 +1,7 @@
 import { graphql } from 'graphql'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
-import { MarketplaceBuilder } from '../../marketplace-builder.js'
+import { MarketplaceBuilder } from '../../compose/marketplace-builder.js'
 import { parsePackageId } from '../../model/package-id.js'
 import { MemoryMetrics } from '../../runtime/memory-metrics.js'
 import { Ed25519Signer } from '../../trust/signer.js'

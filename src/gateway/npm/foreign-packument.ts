@@ -1,4 +1,4 @@
-import type { KeptUpstreamVersion, UpstreamPackage } from '../../client/upstream-calls.js'
+import type { KeptUpstreamVersion, UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import { LATEST_TAG } from '../../model/tag-name.js'
 import { compareVersionParts, splitVersion } from '../../model/version.js'
 import { abbreviated } from './abbreviated-version.js'

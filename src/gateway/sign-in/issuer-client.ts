@@ -1,7 +1,7 @@
 import type { Configuration, CustomFetch } from 'openid-client'
-import type { ShownIssuer } from '../../client/access-answers.js'
+import type { ShownIssuer } from '../../client/calls/access-answers.js'
 import type { Clock } from '../../runtime/clock.js'
-import type { Outbound } from '../../runtime/outbound.js'
+import type { Outbound } from '../../runtime/outbound/outbound.js'
 
 /** What an issuer says about itself is asked again after this long. */
 const FRESH_MS = 10 * 60_000

@@ -1,13 +1,13 @@
 import type { KeyValueSnapshot } from '../../state/key-value-store.js'
-import { writeSnapshot } from '../../state/snapshot.js'
-import { type SnapshotHeader, snapshotHeader } from '../../state/snapshot-header.js'
+import { writeSnapshot } from '../../state/snapshot/snapshot.js'
+import { type SnapshotHeader, snapshotHeader } from '../../state/snapshot/snapshot-header.js'
 import { checkNotRemoved } from '../node-fault.js'
 import type { ReplicatedState, ViewOptions } from '../replicated-state.js'
 
 /** A whole state at one index, as a stream. Keeps the state frozen until the caller disposes of it. */
 export interface ExportedState extends AsyncDisposable {
   readonly header: SnapshotHeader
-  /** Chunks of at most LIMITS.chunkBytesMax, whose values are checked on the way. Can be read once; see state/snapshot.ts. */
+  /** Chunks of at most LIMITS.chunkBytesMax, whose values are checked on the way. Can be read once; see state/snapshot/snapshot.ts. */
   readonly body: AsyncIterable<Uint8Array>
 }
 

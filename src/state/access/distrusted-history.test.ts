@@ -8,7 +8,7 @@ import type { Command } from '../../model/command.js'
 import { parsePackageId } from '../../model/package-id.js'
 import type { Entry } from '../../raft/entry.js'
 import { TABLE } from '../key-layout.js'
-import { readSnapshot, writeSnapshot } from '../snapshot.js'
+import { readSnapshot, writeSnapshot } from '../snapshot/snapshot.js'
 import { StateMachine } from '../state-machine.js'
 import { StateView } from '../state-view.js'
 

@@ -4,7 +4,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { OpensslVerifier } from '../../trust/openssl-verifier.js'
 import { verifyStatement } from '../../trust/statement.js'
 import type { ApplyContext } from '../apply-context.js'
-import { checkAge } from '../change.js'
+import { checkAge } from '../package/change.js'
 
 /** All verifiers give the same verdict, so members may use different ones. */
 const verifier = new OpensslVerifier()

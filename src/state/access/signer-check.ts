@@ -5,8 +5,8 @@ import { EVERYWHERE } from '../../access/policy-scope.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import { type RefusedResult, refusalOf, refused } from '../command-result.js'
-import { checkKeyId, notOwner, type Ownership } from '../ownership.js'
-import { readPolicy } from '../policies.js'
+import { checkKeyId, notOwner, type Ownership } from '../package/ownership.js'
+import { readPolicy } from '../policy/policies.js'
 import type { StateReader } from '../stored-value.js'
 
 /**

@@ -26,7 +26,7 @@ import { foldedKey, type PackageRef } from '../../model/package-id.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
-import { checkKeyId, keepKey, readOwners } from '../ownership.js'
+import { checkKeyId, keepKey, readOwners } from '../package/ownership.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter, stateCorrupt } from '../stored-value.js'
 import { decodeIdentities, decodeIssuers, encodeIdentities, encodeIssuers } from './identity-codec.js'
 

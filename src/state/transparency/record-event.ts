@@ -7,10 +7,10 @@ import { keyIdOf } from '../../trust/public-key.js'
 import { proofOfSignature, type RegistryEvent } from '../../trust/transparency/registry-event.js'
 import type { ApplyContext } from '../apply-context.js'
 import { type AuditRecord, readAudit } from '../audit.js'
-import { readPackage } from '../packages.js'
-import type { PurgeRule } from '../policies.js'
+import { readPackage } from '../package/packages.js'
+import { readShownVersion } from '../package/versions.js'
+import type { PurgeRule } from '../policy/policies.js'
 import type { StateReader } from '../stored-value.js'
-import { readShownVersion } from '../versions.js'
 
 /** The first cluster version with a transparency tree. Every accepted change since then is a leaf of its own. */
 export const TREE_CLUSTER_VERSION = 3

@@ -6,11 +6,11 @@ import {
   type UpstreamVersionId,
 } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
-import { addBlobReference } from '../blob-references.js'
+import { addBlobReference } from '../blob/blob-references.js'
+import { checkHolders } from '../blob/holders.js'
+import { checkNotCollected } from '../blob/shared-garbage.js'
 import { type CommandResult, refused } from '../command-result.js'
-import { checkHolders } from '../holders.js'
 import { keys } from '../key-layout.js'
-import { checkNotCollected } from '../shared-garbage.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 
 /** A version of another registry that is kept here, as stored. */

@@ -6,7 +6,7 @@ import type { IndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import { keys } from '../key-layout.js'
-import { readPackage } from '../packages.js'
+import { readPackage } from '../package/packages.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 import { readUpstreamSettings } from './upstream-settings.js'
 

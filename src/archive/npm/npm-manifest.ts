@@ -1,0 +1,129 @@
+import { posix } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import normalizePackageData from 'normalize-package-data'
+import { dependencyTexts, readBin, readBundled } from '../manifest-facts.js'
+import { asTable, entryOf, type Table, tableOf, textOf } from '../plain-value.js'
+import { dependencyEntries } from './package-json.js'
+
+/** Far more than any tool writes, and far less than what `JSON.stringify` can take. */
+const DEPTH_MAX = 64
+
+/** What only the registry can say. A publisher who could set `_npmUser` or `dist` could claim provenance. */
+const REGISTRY_FIELDS: ReadonlySet<string> = new Set([
+  ...['name', 'version', '_id', 'dist', 'deprecated', 'maintainers', '_npmUser'],
+  ...['hasInstallScript', '_hasShrinkwrap'],
+])
+
+/** What changes an install. Only the archive is signed, so only it can have these. */
+const INSTALL_FIELDS: ReadonlySet<string> = new Set([
+  ...['dependencies', 'optionalDependencies', 'peerDependencies', 'peerDependenciesMeta', 'dependenciesMeta'],
+  ...['acceptDependencies', 'bundleDependencies', 'bundledDependencies', 'workspaces', 'preferUnplugged'],
+  ...['scripts', 'gypfile', 'bin', 'directories', 'engines', 'os', 'cpu', 'libc'],
+])
+
+/** What npm's own library writes in one form, such as `user/repo` as an address. */
+const DESCRIBING_FIELDS = ['repository', 'bugs', 'homepage', 'author', 'contributors', 'keywords', 'man']
+
+/**
+ * Returns the fields of a version in npm's documents, as JSON: those of its package.json, with what `npm publish` corrects and adds.
+ * @param files paths of all files in the package
+ * @param requested the version as the publish request or another registry has it, as JSON. It adds fields such as `gitHead`. Where the
+ *   archive has a field too, it can only spell the same value in another way.
+ * @returns undefined if package.json is nested too deeply
+ */
+export function npmManifestOf(
+  packageJson: Table,
+  files: readonly string[],
+  requested?: string,
+): string | undefined {
+  if (!isWithinDepth(packageJson, DEPTH_MAX)) return undefined
+  const request = requested === undefined ? undefined : readRequest(requested)
+  // Not every tool adds the script for a binding.gyp. Where one has sent the archive's scripts unchanged, adding it would change lock files.
+  const isVerbatim = request?.scripts !== undefined && isDeepStrictEqual(request.scripts, packageJson.scripts)
+  const own = normalized(packageJson, isVerbatim ? files.filter((path) => path !== 'binding.gyp') : files)
+  const fields = new Map(Object.entries(own))
+  if (request !== undefined) {
+    const meant = normalized({ ...request, name: packageJson.name }, [])
+    for (const name of new Set([...fields.keys(), ...Object.keys(request)])) {
+      const value = entryOf(request, name)
+      const isSame = isDeepStrictEqual(entryOf(meant, name), entryOf(own, name))
+      const isAdded =
+        value !== undefined &&
+        !Object.hasOwn(packageJson, name) &&
+        (!INSTALL_FIELDS.has(name) || (isDeepStrictEqual(value, {}) && !fields.has(name)))
+      if (isSame || isAdded) fields.set(name, value)
+    }
+    // Fields change what others mean: an optional dependency hides a normal one.
+    const merged = normalized({ ...Object.fromEntries(fields), name: packageJson.name }, [])
+    for (const name of ['dependencies', 'bundleDependencies'])
+      if (!isDeepStrictEqual(merged[name], own[name])) fields.set(name, own[name])
+  }
+  return JSON.stringify(Object.fromEntries([...fields].filter(([name]) => !REGISTRY_FIELDS.has(name))))
+}
+
+/** A request that cannot be read adds nothing: the archive has all that an install needs. */
+function readRequest(text: string): Table | undefined {
+  try {
+    const request = asTable(JSON.parse(text))
+    return isWithinDepth(request, DEPTH_MAX) ? request : undefined
+  } catch {
+    return undefined
+  }
+}
+
+function normalized(given: Table, files: readonly string[]): Table {
+  const optional = dependenciesIn(given, 'optionalDependencies')
+  const dependencies = dependenciesIn(given, 'dependencies')
+  const bundled = readBundled(given, dependencyTexts(given, 'dependencies'))
+  const bin = readBin(entryOf(given, 'bin') ?? filesIn(given, 'bin', files), textOf(given, 'name') ?? '')
+  const scripts = tableOf(given, 'scripts')
+  const isBuilt =
+    files.includes('binding.gyp') && given.gypfile !== false && !scripts?.install && !scripts?.preinstall
+  return {
+    ...given,
+    ...described(given),
+    dependencies:
+      dependencies &&
+      Object.fromEntries(
+        Object.entries(dependencies).filter(([name]) => entryOf(optional, name) === undefined),
+      ),
+    optionalDependencies: optional,
+    peerDependencies: dependenciesIn(given, 'peerDependencies'),
+    bundleDependencies: bundled.length === 0 ? undefined : bundled,
+    bundledDependencies: undefined,
+    bin: bin.length === 0 ? undefined : Object.fromEntries(bin.map(({ name, value }) => [name, value])),
+    ...(isBuilt && { scripts: { ...scripts, install: 'node-gyp rebuild' }, gypfile: true }),
+  }
+}
+
+function dependenciesIn(given: Table, section: string): Table | undefined {
+  const value = entryOf(given, section)
+  if (value === undefined) return undefined
+  return Object.fromEntries(dependencyEntries(value).filter(([, range]) => typeof range === 'string'))
+}
+
+/** Returns the files below a folder that `directories` names, without hidden ones. */
+function filesIn(given: Table, kind: string, files: readonly string[]): readonly string[] | undefined {
+  const folder = textOf(tableOf(given, 'directories'), kind)
+  if (folder === undefined) return undefined
+  const prefix = posix.join('/', folder.replaceAll('\\', '/'), '/').slice(1)
+  return files.filter((path) => path.startsWith(prefix) && !/(^|\/)\./.test(path.slice(prefix.length)))
+}
+
+function described(given: Table): Table {
+  const pick = (from: Table) =>
+    Object.fromEntries(DESCRIBING_FIELDS.flatMap((name) => (name in from ? [[name, from[name]]] : [])))
+  const copy = structuredClone(pick(given))
+  try {
+    normalizePackageData(copy)
+  } catch {
+    // It throws on values of unexpected types. Those stay as they are.
+    return {}
+  }
+  return pick(copy)
+}
+
+function isWithinDepth(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object' || value === null) return true
+  return depth > 0 && Object.values(value).every((each) => isWithinDepth(each, depth - 1))
+}

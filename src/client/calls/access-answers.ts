@@ -1,0 +1,200 @@
+import type { TokenRole } from '../../access/access-change.js'
+import type { AccessMode } from '../../access/mode.js'
+import type { Role } from '../../access/role.js'
+import type { IdentityUse } from '../../access/trusted-identity.js'
+import type { Reflected } from '../../interface/answer.js'
+import type { ChainLink } from '../../interface/trust-chain.js'
+import type { KeyId } from '../../model/metadata.js'
+import type { ClusterId } from '../../model/node-id.js'
+import type { PackageId } from '../../model/package-id.js'
+import { type Received, textOrAbsent } from '../../wire/message.js'
+
+export interface ShownRole {
+  readonly role: Role
+  /** `acme/web`, `zlib`, `acme/` for a namespace, or `*` for the whole registry. */
+  readonly scope: string
+  /** Absent: it has no end. */
+  readonly untilMs?: number | undefined
+}
+
+export interface ShownToken {
+  readonly role: TokenRole
+  readonly scope: string
+  readonly label: string
+}
+
+/** Who the caller is to a registry. */
+export interface WhoAmI extends Reflected {
+  readonly clusterId: ClusterId
+  readonly mode: AccessMode
+  /** Whether the registry has an admin. Until then, everybody can do everything. */
+  readonly claimed: boolean
+  readonly account?: string | undefined
+  readonly keyId?: KeyId | undefined
+  readonly roles: readonly ShownRole[]
+  readonly token?: ShownToken | undefined
+  /** End of the key. Absent: it has no end, or the caller is not known by a key. */
+  readonly keyUntilMs?: number | undefined
+}
+
+export interface ShownAccountKey {
+  readonly keyId: KeyId
+  readonly addedAtMs: number
+  readonly untilMs?: number | undefined
+  readonly token?: ShownToken | undefined
+  /** Hour of the last use. Absent: it was never used. */
+  readonly lastUsedMs?: number | undefined
+  /** How it was used then: `grpc`, `npm`, `cargo` or `http`. */
+  readonly lastDoor?: string | undefined
+}
+
+/** What a caller wrote, or was refused. */
+export interface ShownWrite {
+  /** Log index. */
+  readonly index: number
+  readonly writtenAtMs: number
+  /** Such as `publish`, `yank` or `grantRole`. */
+  readonly action: string
+  /** `acme/web@1.2.0`, `acme/web`, `acme/` for a namespace, or `*` for the whole registry. */
+  readonly scope?: string | undefined
+  /** The account that the write is about. */
+  readonly about?: string | undefined
+  /** The key that signed it. Absent if nothing was signed. */
+  readonly keyId?: KeyId | undefined
+  /** The account of the key at that time. */
+  readonly account?: string | undefined
+  /** `grpc`, `npm`, `cargo` or `http`. */
+  readonly door: string
+  /** `ok`, or the reason of the refusal. */
+  readonly outcome: string
+}
+
+/** A service that says who somebody is. */
+export interface ShownIssuer {
+  /** Address, exactly as its tokens name it. */
+  readonly issuer: string
+  readonly title: string
+  /** What the tokens of builds must name. Absent: builds cannot sign in. */
+  readonly audience?: string | undefined
+  /** What the tokens of people must name. Absent: people cannot sign in. */
+  readonly clientId?: string | undefined
+  readonly privateNetwork: boolean
+}
+
+/** An identity at an issuer, with the account that also acts through it. */
+export interface ShownIdentity {
+  readonly account: string
+  readonly use: IdentityUse
+  readonly issuer: string
+  readonly claims: Readonly<Record<string, string>>
+  readonly scope: string
+  /** Log index of the change that added it. */
+  readonly index: number
+}
+
+/** A person or a team. */
+export interface ShownAccount {
+  readonly name: string
+  readonly kind: string
+  readonly roles: readonly ShownRole[]
+  readonly keys: readonly ShownAccountKey[]
+  readonly identities: readonly ShownIdentity[]
+  readonly ended: boolean
+}
+
+/** A change to access as it was signed. */
+export interface ShownAccessChange {
+  readonly index: number
+  readonly changedAtMs: number
+  /** JSON. */
+  readonly text: string
+  readonly publicKey: Uint8Array
+  readonly signature: Uint8Array
+}
+
+/** Who allowed the signers of a version to publish it. `client.crypto.verifyTrust` checks it. */
+export interface TrustChain extends Reflected {
+  readonly clusterId: ClusterId
+  /** From the claim of the registry to the role of a signer, oldest first. */
+  readonly links: readonly ChainLink[]
+  /** The signers, if no signed change proves that one of them could publish. Then `links` is empty. */
+  readonly ownerKeyIds: readonly KeyId[]
+}
+
+/** What a revocation would end, besides the key itself. */
+export interface RevocationPreview extends Reflected {
+  /** Whether the registry knows the key: it belongs to an account, has signed something, or was revoked. */
+  readonly known: boolean
+  /** Versions that nobody else signed, newest first. At most 1000. */
+  readonly versions: readonly PackageId[]
+  /** Number of all such versions. */
+  readonly versionCount: number
+  /** Names of the accounts that were added with the key, or with a key that was. */
+  readonly accounts: readonly string[]
+  /** Keys and tokens that were added in the same way. */
+  readonly keys: readonly ShownAccountKey[]
+  readonly roles: readonly (ShownRole & { readonly account: string })[]
+  readonly identities: readonly ShownIdentity[]
+}
+
+export function accountFromMessage(message: Received<'Account'>): ShownAccount {
+  return {
+    name: message.name,
+    kind: message.kind,
+    roles: message.roles.map(roleFromMessage),
+    keys: message.keys.map(keyFromMessage),
+    identities: message.identities.map(identityFromMessage),
+    ended: message.ended,
+  }
+}
+
+export function identityFromMessage(message: Received<'AccountIdentity'>): ShownIdentity {
+  const { account, use, issuer, claims, scope, index } = message
+  return { account, use: use as IdentityUse, issuer, claims, scope, index }
+}
+
+export function issuerFromMessage(message: Received<'Issuer'>): ShownIssuer {
+  const { issuer, title, audience, clientId, privateNetwork } = message
+  return {
+    issuer,
+    title,
+    audience: textOrAbsent(audience),
+    clientId: textOrAbsent(clientId),
+    privateNetwork,
+  }
+}
+
+export function keyFromMessage(message: Received<'Account'>['keys'][number]): ShownAccountKey {
+  const { keyId, addedAtMs, untilMs, token, lastUsedMs, lastDoor } = message
+  return {
+    keyId: keyId as KeyId,
+    addedAtMs,
+    untilMs: untilMs || undefined,
+    token: token === null ? undefined : tokenFromMessage(token),
+    lastUsedMs: lastUsedMs || undefined,
+    lastDoor: textOrAbsent(lastDoor),
+  }
+}
+
+export function writeFromMessage(message: Received<'WriteRecord'>): ShownWrite {
+  const { index, writtenAtMs, action, door, outcome } = message
+  return {
+    index,
+    writtenAtMs,
+    action,
+    scope: textOrAbsent(message.scope),
+    about: textOrAbsent(message.about),
+    keyId: textOrAbsent(message.keyId) as KeyId | undefined,
+    account: textOrAbsent(message.account),
+    door,
+    outcome,
+  }
+}
+
+export function roleFromMessage({ role, scope, untilMs }: Received<'GrantedRole'>): ShownRole {
+  return { role: role as Role, scope, untilMs: untilMs || undefined }
+}
+
+export function tokenFromMessage({ role, scope, label }: Received<'Token'>): ShownToken {
+  return { role: role as TokenRole, scope, label }
+}

@@ -1,0 +1,388 @@
+import { type AccessChange, accessArguments } from '../../access/access-change.js'
+import { parseAccessScope } from '../../access/access-scope.js'
+import { type AccountName, toAccountName } from '../../access/account-name.js'
+import type { FinishedLogin } from '../../access/finished-logins.js'
+import type { AccessMode } from '../../access/mode.js'
+import type { WebhookSettings } from '../../access/webhook.js'
+import type { ListOptions, Page, Reflected } from '../../interface/answer.js'
+import type { Signer } from '../../interface/crypto-verifier.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { KeyId } from '../../model/metadata.js'
+import type { ClusterId } from '../../model/node-id.js'
+import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
+import { portableSigner } from '../../trust/portable-signer.js'
+import { sha256Hex } from '../../trust/sha256.js'
+import { signStatement } from '../../trust/statement.js'
+import { type Received, textOrAbsent } from '../../wire/message.js'
+import { toBuffer } from '../../wire/metadata-message.js'
+import { packageIdFromMessage, packageQueryToMessage } from '../../wire/package-id-message.js'
+import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
+import { statementToMessage } from '../../wire/statement-message.js'
+import { passwordKeys, passwordRecord, type Scrypt, unsealSeed } from '../password.js'
+import type { Caller } from '../transport/caller.js'
+import { newRequestId } from '../transport/request-id.js'
+import {
+  accountFromMessage,
+  identityFromMessage,
+  issuerFromMessage,
+  keyFromMessage,
+  type RevocationPreview,
+  roleFromMessage,
+  type ShownAccessChange,
+  type ShownAccount,
+  type ShownIdentity,
+  type ShownIssuer,
+  type ShownWrite,
+  type TrustChain,
+  tokenFromMessage,
+  type WhoAmI,
+  writeFromMessage,
+} from './access-answers.js'
+
+const NO_BYTES = new Uint8Array(0)
+const PASSWORD_LABEL = 'password'
+/** A password does not end by itself. */
+const PASSWORD_MS = 100 * 365 * 24 * 3_600_000
+
+const MODES: Readonly<Record<string, AccessMode>> = {
+  ACCESS_MODE_OPEN: 'open',
+  ACCESS_MODE_GUARDED: 'guarded',
+  ACCESS_MODE_PRIVATE: 'private',
+}
+
+/** Who may do what in a cluster. Available as `client.access`. */
+export class AccessCalls {
+  constructor(private readonly cluster: () => Promise<Caller>) {}
+
+  /** Returns who this client is to the registry. */
+  async whoAmI(): Promise<WhoAmI> {
+    const answer = await (await this.cluster()).unary<Received<'WhoAmIResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.whoAmI({}, ...rest),
+    )
+    return {
+      clusterId: answer.clusterId as ClusterId,
+      mode: MODES[answer.mode] ?? 'open',
+      claimed: answer.claimed,
+      account: textOrAbsent(answer.account),
+      keyId: textOrAbsent(answer.keyId) as KeyId | undefined,
+      roles: answer.roles.map(roleFromMessage),
+      token: answer.token === null ? undefined : tokenFromMessage(answer.token),
+      keyUntilMs: answer.keyUntilMs || undefined,
+      index: answer.index,
+      historyId: answer.historyId,
+    }
+  }
+
+  /**
+   * Signs a change to access and makes it. Repeating a change succeeds and changes nothing.
+   * @param claimSecret only for the action `claimRegistry`: the content of the file `claim-secret` of a node
+   * @throws NOT_ALLOWED, KEY_REVOKED, ACCOUNT_UNKNOWN, ACCOUNT_EXISTS, LAST_ADMIN, REGISTRY_CLAIMED, LIMIT_EXCEEDED, INVALID_ARGUMENT,
+   *   SIGNATURE_STALE
+   */
+  async change(
+    signer: Signer,
+    change: AccessChange,
+    claimSecret = '',
+  ): Promise<Reflected & { readonly changed: boolean }> {
+    return this.#send(signer, change, { claimSecret })
+  }
+
+  /**
+   * Makes a change that names the hash of some bytes, and sends these beside it.
+   * @throws the reason why it is refused
+   */
+  changeWith(
+    signer: Signer,
+    change: AccessChange,
+    attachment: Uint8Array,
+  ): Promise<Reflected & { readonly changed: boolean }> {
+    return this.#send(signer, change, { attachment })
+  }
+
+  async #send(
+    signer: Signer,
+    change: AccessChange,
+    {
+      claimSecret = '',
+      password = NO_BYTES,
+      attachment = NO_BYTES,
+      identityToken = '',
+    }: {
+      readonly claimSecret?: string
+      readonly password?: Uint8Array
+      readonly attachment?: Uint8Array
+      readonly identityToken?: string
+    },
+  ): Promise<Reflected & { readonly changed: boolean }> {
+    const { clusterId } = await this.whoAmI()
+    const caller = await this.cluster()
+    const requestId = newRequestId(caller.random)
+    const statement = signStatement(signer, 'change', {
+      action: change.action,
+      arguments: accessArguments(change),
+      clusterId,
+      requestId,
+      signedAtMs: Math.floor(caller.clock.wallMs()),
+    })
+    const request = {
+      statement: statementToMessage(statement),
+      claimSecret,
+      password: toBuffer(password),
+      attachment: toBuffer(attachment),
+      identityToken,
+      requestId: requestIdToMessage(requestId),
+    }
+    const answer = await caller.unary<Received<'ChangeAccessResponse'>>('write', ({ trust }, ...rest) =>
+      trust.changeAccess(request, ...rest),
+    )
+    return { changed: answer.changed, index: answer.index, historyId: answer.historyId }
+  }
+
+  /** Lists the issuers whose tokens can sign somebody in. */
+  async issuers(): Promise<readonly ShownIssuer[]> {
+    const answer = await (await this.cluster()).unary<Received<'ListIssuersResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.listIssuers({}, ...rest),
+    )
+    return answer.issuers.map(issuerFromMessage)
+  }
+
+  /** Returns the identities that a token of an issuer proves. @throws CALLER_UNKNOWN, UNREACHABLE */
+  async identitiesOf(identityToken: string): Promise<readonly ShownIdentity[]> {
+    const answer = await (await this.cluster()).unary<Received<'FindIdentitiesResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.findIdentities({ identityToken }, ...rest),
+    )
+    return answer.identities.map(identityFromMessage)
+  }
+
+  /**
+   * Signs in: gives a new key to the account of an identity, for 15 minutes (a build) or 12 hours (a person). The token counts once.
+   * @param signer the new key. The token of a person names it: its nonce is the base64url SHA-256 of the public key
+   * @throws CALLER_UNKNOWN, NOT_ALLOWED, UNREACHABLE
+   */
+  async signIn(
+    signer: Signer,
+    { account, use, issuer, claims, scope }: ShownIdentity,
+    identityToken: string,
+  ): Promise<Reflected> {
+    const identity = { name: toAccountName(account), use, issuer, claims, scope: parseAccessScope(scope) }
+    return this.#send(signer, { action: 'signIn', ...identity }, { identityToken })
+  }
+
+  /**
+   * Sets the password of an account. It only obtains tokens: `logIn` gives a key that can make them.
+   * @throws NOT_ALLOWED unless the signer is a key of the account
+   */
+  async setPassword(signer: Signer, account: AccountName, password: string): Promise<Reflected> {
+    const { clusterId } = await this.whoAmI()
+    const { random, clock } = await this.cluster()
+    await this.removePassword(signer, account)
+    const seed = random.bytes(32)
+    const record = passwordRecord(await passwordKeys(clusterId, account, password), seed)
+    const untilMs = Math.floor(clock.wallMs()) + PASSWORD_MS
+    const token = { role: 'reader', scope: {}, label: PASSWORD_LABEL, purpose: 'login', untilMs } as const
+    const { publicKey } = portableSigner(seed)
+    await this.change(signer, { action: 'createToken', name: account, publicKey, ...token })
+    const recordSha256 = sha256Hex(record)
+    return this.#send(signer, { action: 'setPassword', name: account, recordSha256 }, { password: record })
+  }
+
+  /** Removes the password of an account, and ends its login token. Tokens that it obtained stay. */
+  async removePassword(
+    signer: Signer,
+    account: AccountName,
+  ): Promise<Reflected & { readonly changed: boolean }> {
+    const { keys } = await this.account(account)
+    for (const { keyId, token } of keys)
+      if (token?.label === PASSWORD_LABEL) await this.change(signer, { action: 'revokeKey', keyId })
+    return this.change(signer, { action: 'setPassword', name: account })
+  }
+
+  /**
+   * Returns the login token of an account, which can make other tokens for it.
+   * @param scrypt derives keys from the password. Default: that of Node, in this process.
+   * @throws CALLER_UNKNOWN if account or password is wrong, OVERLOADED after too many wrong ones
+   */
+  async logIn(account: string, password: string, scrypt?: Scrypt): Promise<Signer> {
+    const { clusterId } = await this.whoAmI()
+    const keys = await passwordKeys(clusterId, account, password, scrypt)
+    const request = { account, proof: toBuffer(keys.proof) }
+    const answer = await (await this.cluster()).unary<Received<'LogInResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.logIn(request, ...rest),
+    )
+    const seed = unsealSeed(keys, answer.sealedSeed)
+    if (seed !== undefined) return portableSigner(seed)
+    throw new MarketplaceError({
+      reason: 'VERIFICATION_FAILED',
+      field: 'password',
+      message: `the registry sent a login token that the password of ${account} does not unseal`,
+      help: 'set the password again: ggen-market access password',
+    })
+  }
+
+  /** For gateways: leaves the encrypted token of a login with the nodes. @returns false if the login has another one already */
+  async finishLogin(id: string, sealedToken: Uint8Array): Promise<boolean> {
+    const { accepted } = await (await this.cluster()).unary<Received<'FinishLoginResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.finishLogin({ id, sealedToken: toBuffer(sealedToken) }, ...rest),
+    )
+    return accepted
+  }
+
+  /** For gateways: returns a login that has its token, or undefined. */
+  async findLogin(id: string): Promise<FinishedLogin | undefined> {
+    const { finished, sealedToken } = await (await this.cluster()).unary<Received<'FindLoginResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.findLogin({ id }, ...rest),
+    )
+    if (!finished) return undefined
+    return sealedToken.length === 0 ? {} : { sealedToken }
+  }
+
+  /**
+   * Adds a webhook, or changes one of the same scope.
+   * @param secret 24 to 64 random bytes
+   * @throws NOT_ALLOWED, NAME_TAKEN, LIMIT_EXCEEDED, INVALID_ARGUMENT
+   */
+  setWebhook(signer: Signer, settings: WebhookSettings, secret: Uint8Array): Promise<Reflected> {
+    const change = { action: 'setWebhook', ...settings, secretSha256: sha256Hex(secret) } as const
+    return this.changeWith(signer, change, secret)
+  }
+
+  /** Returns one account with its keys. @throws ACCOUNT_UNKNOWN */
+  async account(name: string, demand: ReadDemand = {}): Promise<ShownAccount> {
+    const { entries } = await this.#accounts(name, demand)
+    const [found] = entries
+    if (found !== undefined) return found
+    throw new MarketplaceError({
+      reason: 'ACCOUNT_UNKNOWN',
+      field: 'name',
+      message: `there is no account ${name}`,
+      help: 'list them with `ggen-market access list`',
+    })
+  }
+
+  /** Lists accounts by name. */
+  accounts(options: ListOptions = {}): Promise<Page<ShownAccount>> {
+    return this.#accounts('', options)
+  }
+
+  async #accounts(
+    name: string,
+    { pageSize = 0, pageToken = '', ...demand }: ListOptions,
+  ): Promise<Page<ShownAccount>> {
+    const request = { name, pageSize, pageToken, ...readDemandToMessage(demand) }
+    const answer = await (await this.cluster()).unary<Received<'ListAccountsResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.listAccounts(request, ...rest),
+    )
+    return { ...pageOf(answer), entries: answer.accounts.map(accountFromMessage) }
+  }
+
+  /** Lists the signed changes to access, oldest first. */
+  async changes({
+    pageSize = 0,
+    pageToken = '',
+    ...demand
+  }: ListOptions = {}): Promise<Page<ShownAccessChange>> {
+    const request = { pageSize, pageToken, ...readDemandToMessage(demand) }
+    const answer = await (await this.cluster()).unary<Received<'ListAccessChangesResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.listAccessChanges(request, ...rest),
+    )
+    return {
+      ...pageOf(answer),
+      entries: answer.changes.flatMap(({ index, changedAtMs, statement }) =>
+        statement === null ? [] : [{ index, changedAtMs, ...statement }],
+      ),
+    }
+  }
+
+  /**
+   * Lists what callers wrote, newest first, also what was refused. Only admins can call it.
+   * @param account only what this account wrote, and what others wrote about it
+   */
+  async writes({
+    account = '',
+    pageSize = 0,
+    pageToken = '',
+    ...demand
+  }: ListOptions & { readonly account?: string | undefined } = {}): Promise<Page<ShownWrite>> {
+    const request = { account, pageSize, pageToken, ...readDemandToMessage(demand) }
+    const answer = await (await this.cluster()).unary<Received<'ListWritesResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.listWrites(request, ...rest),
+    )
+    return { ...pageOf(answer), entries: answer.writes.map(writeFromMessage) }
+  }
+
+  /** Returns why a key must not be used any more, or undefined if it may be. */
+  async whyRevoked(keyId: KeyId, demand: ReadDemand = {}): Promise<string | undefined> {
+    const answer = await (await this.cluster()).unary<Received<'IsRevokedResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.isRevoked({ keyId, ...readDemandToMessage(demand) }, ...rest),
+    )
+    return answer.revoked ? answer.reason : undefined
+  }
+
+  /**
+   * Returns what a revocation would distrust if somebody else has had the key since a time. Changes nothing.
+   * @throws INVALID_ARGUMENT, DEADLINE
+   */
+  async previewRevocation(
+    keyId: KeyId,
+    compromisedSinceMs: number,
+    demand: ReadDemand = {},
+  ): Promise<RevocationPreview> {
+    const request = { keyId, compromisedSinceMs, ...readDemandToMessage(demand) }
+    const answer = await (await this.cluster()).unary<Received<'PreviewRevocationResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.previewRevocation(request, ...rest),
+    )
+    return {
+      known: answer.known,
+      versions: answer.versions.map((id, at) => packageIdFromMessage(id, `versions[${at}]`)),
+      versionCount: answer.versionCount,
+      accounts: answer.accounts,
+      keys: answer.keys.map(keyFromMessage),
+      roles: answer.roles.flatMap(({ account, role }) =>
+        role === null ? [] : [{ account, ...roleFromMessage(role) }],
+      ),
+      identities: answer.identities.map(identityFromMessage),
+      index: answer.index,
+      historyId: answer.historyId,
+    }
+  }
+
+  /**
+   * Returns who allowed the signers of a version to publish it.
+   * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, ALL_YANKED, LIMIT_EXCEEDED; UNSUPPORTED if the nodes are of an older release
+   */
+  async trustChain(query: PackageQuery, demand: ReadDemand = {}): Promise<TrustChain> {
+    const request = { id: packageQueryToMessage(query), ...readDemandToMessage(demand) }
+    const answer = await (await this.cluster()).unary<Received<'GetTrustChainResponse'>>(
+      'read',
+      ({ trust }, ...rest) => trust.getTrustChain(request, ...rest),
+    )
+    return {
+      clusterId: answer.clusterId as ClusterId,
+      links: answer.changes.flatMap(({ index, changedAtMs, statement }) =>
+        statement === null ? [] : [{ index, changedAtMs, statement }],
+      ),
+      ownerKeyIds: answer.ownerKeyIds as KeyId[],
+      index: answer.index,
+      historyId: answer.historyId,
+    }
+  }
+}
+
+function pageOf({
+  index,
+  historyId,
+  nextPageToken,
+}: Pick<Received<'ListAccountsResponse'>, 'index' | 'historyId' | 'nextPageToken'>) {
+  return { index, historyId, nextPageToken: textOrAbsent(nextPageToken) }
+}

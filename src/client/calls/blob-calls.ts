@@ -1,0 +1,61 @@
+import type { Reflected } from '../../interface/answer.js'
+import type { ContentHash } from '../../model/content-hash.js'
+import type { Received } from '../../wire/message.js'
+import { contentHashToMessage } from '../../wire/package-id-message.js'
+import type { Caller } from '../transport/caller.js'
+
+/** Result of a garbage collection on one node. */
+export interface CompactReceipt extends Reflected {
+  readonly nodeId: string
+  readonly examined: number
+  readonly removed: number
+  readonly removedBytes: number
+  /** Unreferenced blobs that are kept because their lease is still running. */
+  readonly leased: number
+}
+
+/** Maintenance of package files on the nodes of a cluster. Available as `client.blobs`. */
+export class BlobCalls {
+  constructor(private readonly cluster: () => Promise<Caller>) {}
+
+  /**
+   * Deletes an unreferenced blob from all nodes.
+   * @throws BLOB_REFERENCED if a version references it or its lease is still running
+   */
+  async delete(contentHash: ContentHash): Promise<Reflected> {
+    const request = { contentHash: contentHashToMessage(contentHash) }
+    const { index, historyId } = await (await this.cluster()).unary<Received<'DeleteResponse'>>(
+      'write',
+      ({ store }, ...rest) => store.delete(request, ...rest),
+    )
+    return { index, historyId }
+  }
+
+  /**
+   * Copies a blob to a member (given by its id) or to a store. A store is a folder named in the settings of the
+   * answering node.
+   * @throws MEMBER_UNKNOWN, STORE_UNKNOWN, BLOB_NOT_FOUND, STORAGE_FAILED
+   */
+  async copyTo(
+    contentHash: ContentHash,
+    target: string | { readonly store: string },
+  ): Promise<Reflected & { readonly sizeBytes: number }> {
+    const where = typeof target === 'string' ? { nodeId: target } : target
+    const request = { contentHash: contentHashToMessage(contentHash), ...where }
+    const { index, historyId, sizeBytes } = await (await this.cluster()).unary<Received<'CopyToResponse'>>(
+      'write',
+      ({ store }, ...rest) => store.copyTo(request, ...rest),
+    )
+    return { index, historyId, sizeBytes }
+  }
+
+  /** Deletes unreferenced blobs from the node that answers. */
+  async compact(): Promise<CompactReceipt> {
+    const answer = await (await this.cluster()).unary<Received<'CompactResponse'>>(
+      'write',
+      ({ store }, ...rest) => store.compact({}, ...rest),
+    )
+    const { index, historyId, nodeId, examined, removed, removedBytes, leased } = answer
+    return { index, historyId, nodeId, examined, removed, removedBytes, leased }
+  }
+}

@@ -1,0 +1,89 @@
+import { MarketplaceError } from '../../model/error.js'
+import { appendLeaf, type CompactRange, EMPTY_RANGE, rootOf } from '../../trust/transparency/compact-range.js'
+import { decodeEvent, type RegistryEvent } from '../../trust/transparency/registry-event.js'
+import { TILE_WIDTH } from '../../trust/transparency/tile.js'
+import { leafHash, nodeHash } from '../../trust/transparency/tree-hash.js'
+import type { TreeHead } from '../../trust/transparency/tree-proof.js'
+import type { Received } from '../../wire/message.js'
+import type { Caller } from '../transport/caller.js'
+
+/** One leaf of the transparency log. */
+export interface LogEntry {
+  readonly position: number
+  readonly event: RegistryEvent
+}
+
+/**
+ * Yields the entries from a position on to the end of a tree whose head is known. They are checked when the last one has come: until then, the
+ * caller must not rely on them.
+ * @throws VERIFICATION_FAILED at the end, if they are not the ones of this tree
+ */
+export async function* readEntries(
+  cluster: Caller,
+  from: number,
+  head: TreeHead,
+): AsyncGenerator<LogEntry, void, undefined> {
+  let range = await edgeAt(cluster, from)
+  while (range.size < head.size) {
+    const { leaves } = await cluster.unary<Received<'ListLeavesResponse'>>(
+      'read',
+      ({ transparency }, ...rest) =>
+        transparency.listLeaves(
+          { position: range.size, limit: Math.min(head.size - range.size, 10_000) },
+          ...rest,
+        ),
+    )
+    if (leaves.length === 0) throw notTheTree(head, `it ends after ${range.size} entries`)
+    for (const leaf of leaves) {
+      const position = range.size
+      range = appendLeaf(range, leafHash(leaf)).range
+      yield { position, event: decodeEvent(leaf) }
+    }
+  }
+  if (Buffer.compare(rootOf(range), head.root) !== 0)
+    throw notTheTree(head, 'an entry was changed, added or left out')
+}
+
+/** Returns the right edge of a tree of this size. It proves nothing by itself: the root that follows from it does. */
+async function edgeAt(cluster: Caller, size: number): Promise<CompactRange> {
+  if (size === 0) return EMPTY_RANGE
+  const hashes: Uint8Array[] = []
+  for (let level = Math.floor(Math.log2(size)), from = 0; level >= 0; level--) {
+    const width = 2 ** level
+    if (Math.floor(size / width) % 2 === 0) continue
+    hashes.push(await subtreeRoot(cluster, level, from / width))
+    from += width
+  }
+  return { size, hashes }
+}
+
+/** Asks for the tile below the root of a full subtree, and hashes its way up. */
+async function subtreeRoot(cluster: Caller, level: number, number: number): Promise<Uint8Array> {
+  const tileLevel = Math.floor(level / 8)
+  const count = 2 ** (level % 8)
+  const first = number * count
+  const at = first % TILE_WIDTH
+  const { hashes } = await cluster.unary<Received<'GetTileResponse'>>('read', ({ transparency }, ...rest) =>
+    transparency.getTile(
+      { level: tileLevel, number: Math.floor(first / TILE_WIDTH), width: at + count },
+      ...rest,
+    ),
+  )
+  let row = Array.from({ length: count }, (_, place) =>
+    hashes.subarray((at + place) * 32, (at + place + 1) * 32),
+  )
+  while (row.length > 1)
+    row = Array.from({ length: row.length / 2 }, (_, pair) =>
+      Buffer.from(nodeHash(row[2 * pair] as Uint8Array, row[2 * pair + 1] as Uint8Array)),
+    )
+  return row[0] as Uint8Array
+}
+
+function notTheTree({ size }: TreeHead, why: string): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'VERIFICATION_FAILED',
+    field: 'log',
+    message: `this node does not show the transparency log with ${size} entries that its members signed: ${why}`,
+    help: 'ask another node with --endpoint, and tell an admin of the registry',
+  })
+}

@@ -1,0 +1,122 @@
+import type { PolicyChange } from '../../access/policy-change.js'
+import { type PolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
+import { toNameRule } from '../../access/publish-rules.js'
+import type { Reflected } from '../../interface/answer.js'
+import type { Signer } from '../../interface/crypto-verifier.js'
+import type { PackageMetadata } from '../../model/metadata.js'
+import type { PackageId } from '../../model/package-id.js'
+import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import type { ReadDemand } from '../../model/read-demand.js'
+import { type Received, required } from '../../wire/message.js'
+import { metadataToMessage } from '../../wire/metadata-message.js'
+import { packageIdFromMessage } from '../../wire/package-id-message.js'
+import { readDemandToMessage } from '../../wire/request-options.js'
+import type { Caller } from '../transport/caller.js'
+import type { AccessCalls } from './access-calls.js'
+
+/** The rules of a namespace. */
+export interface NamespacePolicy {
+  /** Undefined stands for all packages without a namespace, and `*` for the whole registry. */
+  readonly namespace: PolicyScope
+  /** After this many days, pre-releases that nothing needs are purged. 0: never. */
+  readonly purgePrereleasesDays: number
+  /** How many people must sign a version: 1 or 2. */
+  readonly signersMin: number
+  /** SPDX identifiers. One of them must be enough to use a new version. Empty: any license. */
+  readonly licenses: readonly string[]
+  /** The name of a new package must fit one of these, such as `web-*`. Empty: any name. */
+  readonly names: readonly string[]
+  /** What a new version must have, such as `readme`. */
+  readonly required: readonly string[]
+  /** For each dependency of a new version, a version of this age must fit. 0: no such rule. */
+  readonly minDependencyAgeDays: number
+}
+
+/** Some rules of a namespace. What is absent stays as it is, and an empty list removes a rule. */
+export interface NewPolicy extends Omit<PolicyChange, 'action' | 'names'> {
+  readonly names?: readonly string[] | undefined
+}
+
+/** What a rule would purge now. */
+export interface PurgePreview extends Reflected {
+  /** At most 1,000, by package. */
+  readonly versions: readonly {
+    readonly id: PackageId
+    readonly sizeBytes: number
+    readonly publishedAtMs: number
+  }[]
+  /** Of all that would go, listed or not. */
+  readonly versionCount: number
+  readonly sizeBytes: number
+}
+
+/** Rules of namespaces. Available as `client.policies`. */
+export class PolicyCalls {
+  constructor(
+    private readonly cluster: () => Promise<Caller>,
+    private readonly access: AccessCalls,
+  ) {}
+
+  /**
+   * Changes the rules of a namespace. Owners may set all of them but `signersMin`, which needs an admin.
+   * @throws NOT_ALLOWED, INVALID_ARGUMENT, INVALID_NAME, MEMBERS_OUTDATED
+   */
+  async set(
+    signer: Signer,
+    { names, ...change }: NewPolicy,
+  ): Promise<Reflected & { readonly changed: boolean }> {
+    const checked = names?.map((name) => toNameRule(name, 'names'))
+    return this.access.change(signer, { action: 'setPolicy', ...change, names: checked })
+  }
+
+  /**
+   * Judges a version as a publish would, whether it exists or not. Changes nothing.
+   * @throws PUBLISH_REFUSED, UPSTREAM_FAILED
+   */
+  async check(metadata: PackageMetadata, demand: ReadDemand = {}): Promise<Reflected> {
+    const request = { metadata: metadataToMessage(metadata), ...readDemandToMessage(demand) }
+    const { index, historyId } = await (await this.cluster()).unary<Received<'CheckVersionResponse'>>(
+      'read',
+      ({ policies }, ...rest) => policies.checkVersion(request, ...rest),
+    )
+    return { index, historyId }
+  }
+
+  /** Lists the namespaces that have rules. */
+  async list(
+    demand: ReadDemand = {},
+  ): Promise<Reflected & { readonly policies: readonly NamespacePolicy[] }> {
+    const answer = await (await this.cluster()).unary<Received<'ListPoliciesResponse'>>(
+      'read',
+      ({ policies }, ...rest) => policies.listPolicies(readDemandToMessage(demand), ...rest),
+    )
+    const { index, historyId, policies } = answer
+    const read = policies.map((each) => ({ ...each, namespace: parsePolicyScope(each.namespace) }))
+    return { policies: read, index, historyId }
+  }
+
+  /**
+   * Returns what would be purged now. Changes nothing.
+   * @param days how long pre-releases would be kept. Absent: as the rule in force says
+   * @throws DEADLINE
+   */
+  async preview(namespace: QuotaScope, days = 0, demand: ReadDemand = {}): Promise<PurgePreview> {
+    const request = {
+      namespace: formatQuotaScope(namespace),
+      purgePrereleasesDays: days,
+      ...readDemandToMessage(demand),
+    }
+    const answer = await (await this.cluster()).unary<Received<'PreviewPurgeResponse'>>(
+      'read',
+      ({ policies }, ...rest) => policies.previewPurge(request, ...rest),
+    )
+    const { versions, versionCount, sizeBytes, index, historyId } = answer
+    return {
+      versions: versions.map(({ id, ...rest }, at) => ({
+        ...rest,
+        id: packageIdFromMessage(required(id, 'id'), `versions[${at}].id`),
+      })),
+      ...{ versionCount, sizeBytes, index, historyId },
+    }
+  }
+}

@@ -1,0 +1,231 @@
+import type { UpstreamDemand } from '../../access/upstream.js'
+import type { Reflected } from '../../interface/answer.js'
+import type { Digest } from '../../model/content-hash.js'
+import { LIMITS } from '../../model/limit.js'
+import { type PackageRef, packageKey } from '../../model/package-id.js'
+import type { ReadDemand } from '../../model/read-demand.js'
+import type { SharedName, UpstreamProtocol } from '../../model/upstream-package.js'
+import { type Received, textOrAbsent } from '../../wire/message.js'
+import { readDemandToMessage } from '../../wire/request-options.js'
+import type { Caller } from '../transport/caller.js'
+import { deadlineAfter } from '../transport/endpoint.js'
+import { readInParts } from './document-parts.js'
+
+/** A registry behind this one. Its token is never shown. */
+export interface ShownUpstream {
+  readonly name: string
+  readonly protocol: UpstreamProtocol
+  readonly url: string
+  /** Names that are asked for there, such as `@types/*`. */
+  readonly packages: readonly string[]
+  readonly mayBePrivate: boolean
+  readonly hasToken: boolean
+  /** Other servers that have its archives. */
+  readonly archiveOrigins: readonly string[]
+}
+
+export interface ShownUpstreamRule {
+  readonly name: string
+  /** Absent: all. */
+  readonly protocol: UpstreamProtocol | undefined
+  readonly packages: string
+  /** Absent: all. */
+  readonly versions: string | undefined
+  readonly demand: UpstreamDemand
+  readonly comment: string | undefined
+}
+
+export interface ShownUpstreams extends Reflected {
+  readonly upstreams: readonly ShownUpstream[]
+  /** Names that are never asked for outside. */
+  readonly reserved: readonly string[]
+  readonly rules: readonly ShownUpstreamRule[]
+  /** Old addresses of cargo indexes that mean this registry. */
+  readonly indexAliases: readonly string[]
+}
+
+/** What an upstream says about a package. */
+export interface UpstreamPackage {
+  readonly revision: string
+  /** Compressed with gzip. npm: the document, without `dist.tarball`. cargo: the file of the index. Absent if the upstream did not answer. */
+  readonly document: Uint8Array | undefined
+  /** Versions that are held back. `rule` is the name of a rule, or the id of a malware advisory. */
+  readonly hidden: readonly { readonly version: string; readonly rule: string }[]
+  /** Versions that are kept here and are not in the document: all, if the upstream did not answer. */
+  readonly kept: readonly KeptUpstreamVersion[]
+  /** Versions that the upstream has withdrawn, and that are kept here for lock files. */
+  readonly withdrawn: readonly string[]
+  /** Whether the upstream did not answer. */
+  readonly stale: boolean
+  /** Set if the upstream failed, and says how. Then the document is its last one. Without a document, versions may be missing. */
+  readonly failure?: string | undefined
+}
+
+export interface KeptUpstreamVersion {
+  readonly version: string
+  /** npm: its part of the document, as JSON. cargo: its line of the index. */
+  readonly manifest: string
+  /** Absent: not known. */
+  readonly publishedAtMs: number | undefined
+}
+
+export interface FetchedUpstreamVersion {
+  readonly sha256: Digest
+  readonly sizeBytes: number
+  /** What people who install this should know, such as that the upstream has withdrawn it. */
+  readonly notice: string | undefined
+  /** The archive itself, if it is small and has just been fetched. It is stored a moment later. */
+  readonly archive: Uint8Array | undefined
+}
+
+/** What a node found when it tried an upstream. */
+export interface UpstreamTrial {
+  /** `unknown`: a server answers, and nothing shows whether it is a registry. */
+  readonly outcome: 'works' | 'unknown' | 'fails'
+  /** What is wrong, and what to do. Empty if it works. */
+  readonly message: string
+}
+
+/** A large package from a slow registry takes this long. */
+const FETCH_MS = 10 * 60_000
+
+/** Packages of other registries that come through this one. Available as `client.upstreams`. */
+export class UpstreamCalls {
+  constructor(private readonly cluster: () => Promise<Caller>) {}
+
+  /** Lists the registries behind this one, with their rules. `client.access.change` changes them. */
+  async list(demand: ReadDemand = {}): Promise<ShownUpstreams> {
+    const answer = await (await this.cluster()).unary<Received<'ListUpstreamsResponse'>>(
+      'read',
+      ({ upstreams }, ...rest) => upstreams.listUpstreams(readDemandToMessage(demand), ...rest),
+    )
+    return {
+      upstreams: answer.upstreams.map((each) => ({ ...each, protocol: each.protocol as UpstreamProtocol })),
+      reserved: answer.reserved,
+      rules: answer.rules.map(ruleFromMessage),
+      indexAliases: answer.indexAliases,
+      index: answer.index,
+      historyId: answer.historyId,
+    }
+  }
+
+  /** Returns those of some packages whose names an upstream is for. No upstream learns of them. */
+  async sharedNames(refs: readonly PackageRef[], demand: ReadDemand = {}): Promise<SharedName[]> {
+    const found: SharedName[] = []
+    for (let from = 0; from < refs.length; from += LIMITS.pageEntriesMax) {
+      const packages = refs.slice(from, from + LIMITS.pageEntriesMax).map(packageKey)
+      const answer = await (await this.cluster()).unary<Received<'ListUpstreamsResponse'>>(
+        'read',
+        ({ upstreams }, ...rest) =>
+          upstreams.listUpstreams({ packages, ...readDemandToMessage(demand) }, ...rest),
+      )
+      found.push(...answer.sharedNames)
+    }
+    return found
+  }
+
+  /**
+   * Returns what an upstream says about a package.
+   * @param knownRevision of the answer that the caller has
+   * @param minIndex of the log, which the node must have applied before it asks outside. Default: every acknowledged write
+   * @returns undefined if that is still right
+   * @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED
+   */
+  async find(
+    protocol: UpstreamProtocol,
+    name: string,
+    knownRevision = '',
+    minIndex = 0,
+  ): Promise<UpstreamPackage | undefined> {
+    const found = await readInParts((documentOffset) => {
+      const request = { protocol, name, knownRevision, minIndex, acceptsParts: true, documentOffset }
+      return this.#patient<Received<'FindUpstreamPackageResponse'>>(({ upstreams }, ...rest) =>
+        upstreams.findUpstreamPackage(request, ...rest),
+      )
+    })
+    if (found.unchanged) return undefined
+    const { revision, document, hidden, kept, withdrawn, stale, failure } = found
+    return {
+      revision,
+      document: document.length === 0 ? undefined : document,
+      hidden,
+      kept: kept.map((each) => ({ ...each, publishedAtMs: each.publishedAtMs || undefined })),
+      withdrawn,
+      stale,
+      ...(failure !== '' && { failure }),
+    }
+  }
+
+  /**
+   * Makes sure that the registry keeps the archive of a version. `client.download` returns its bytes.
+   * @param minIndex as for {@link find}
+   * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH
+   */
+  async fetch(
+    protocol: UpstreamProtocol,
+    name: string,
+    version: string,
+    minIndex = 0,
+  ): Promise<FetchedUpstreamVersion> {
+    const request = { protocol, name, version, minIndex }
+    const { sha256, sizeBytes, notice, archive } = await this.#patient<
+      Received<'FetchUpstreamVersionResponse'>
+    >(({ upstreams }, ...rest) => upstreams.fetchUpstreamVersion(request, ...rest))
+    return {
+      ...{ sha256: sha256 as Digest, sizeBytes, notice: textOrAbsent(notice) },
+      archive: archive.length === 0 ? undefined : archive,
+    }
+  }
+
+  /** Lets a node try the address and the token of an upstream. @throws INVALID_ARGUMENT; UNSUPPORTED from nodes of earlier releases */
+  async try(name: string): Promise<UpstreamTrial> {
+    const { outcome, message } = await this.#patient<Received<'TryUpstreamResponse'>>(
+      ({ upstreams }, ...rest) => upstreams.tryUpstream({ name }, ...rest),
+    )
+    return { outcome: outcome as UpstreamTrial['outcome'], message }
+  }
+
+  /** Returns the keys with which upstreams sign for npm, as npm registries list them. */
+  async npmKeys(): Promise<readonly object[]> {
+    const { npmKeys } = await this.#patient<Received<'ListUpstreamKeysResponse'>>(({ upstreams }, ...rest) =>
+      upstreams.listUpstreamKeys({}, ...rest),
+    )
+    return npmKeys.map((text) => JSON.parse(text) as object)
+  }
+
+  /** Returns the provenance statements of a version, as JSON. @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_FAILED */
+  async npmAttestations(name: string, version: string): Promise<Uint8Array> {
+    const { document } = await this.#patient<Received<'GetUpstreamAttestationsResponse'>>(
+      ({ upstreams }, ...rest) => upstreams.getUpstreamAttestations({ name, version }, ...rest),
+    )
+    return document
+  }
+
+  /** Makes a call that may wait for a server outside. The node sets the limits for that. */
+  async #patient<T>(invoke: Parameters<Caller['unary']>[1]): Promise<T> {
+    const caller = await this.cluster()
+    return caller.attempts('write', (endpoint) =>
+      endpoint.unary<T>((callback) => {
+        const deadline = deadlineAfter(Date.now(), FETCH_MS)
+        return invoke(endpoint, caller.metadata(), { deadline }, callback as never)
+      }),
+    )
+  }
+}
+
+function ruleFromMessage(rule: Received<'UpstreamRule'>): ShownUpstreamRule {
+  const { name, protocol, packages, versions, comment } = rule
+  return {
+    name,
+    protocol: textOrAbsent(protocol) as UpstreamProtocol | undefined,
+    packages,
+    versions: textOrAbsent(versions),
+    demand: demandFromMessage(rule),
+    comment: textOrAbsent(comment),
+  }
+}
+
+function demandFromMessage({ verdict, licenses, minimumAgeDays }: Received<'UpstreamRule'>): UpstreamDemand {
+  if (verdict === 'block' || verdict === 'allow') return { kind: verdict }
+  return licenses.length > 0 ? { kind: 'licenses', licenses } : { kind: 'minimumAge', days: minimumAgeDays }
+}

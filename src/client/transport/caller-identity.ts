@@ -1,0 +1,132 @@
+import { InterceptingCall, type Interceptor, type Metadata, type MethodDefinition } from '@grpc/grpc-js'
+import { METHOD_ACCESS, methodOfPath } from '../../access/method-access.js'
+import type { Signer } from '../../interface/crypto-verifier.js'
+import { defined } from '../../model/assert.js'
+import { DOOR_HEADER, type Door } from '../../model/door.js'
+import type { ClusterId } from '../../model/node-id.js'
+import { type ServiceDefinitions, serviceDefinition } from '../../rpc/services.js'
+import type { Clock } from '../../runtime/clock.js'
+import type { Random } from '../../runtime/random.js'
+import { authorizationText } from '../../trust/authorization.js'
+import { signStatement } from '../../trust/statement.js'
+import { signedArguments } from '../../wire/signed-arguments.js'
+import { newRequestId } from './request-id.js'
+
+/** A proof is used again for this long. Nodes accept it for five minutes. */
+const PROOF_MS = 2 * 60_000
+
+/** What the identity needs to know about a connection. */
+export interface ProvenConnection {
+  /** SHA-256 of the certificate that the node showed, in hex. Undefined on a connection in plain text. */
+  readonly certificate: () => string | undefined
+  /** Asks the node which registry it belongs to. Undefined if it has an older release, which asks for no proof. */
+  readonly clusterId: () => Promise<ClusterId | undefined>
+}
+
+/** Proves to nodes who makes a call. The key itself never leaves this process. */
+export class CallerIdentity {
+  /** By certificate. */
+  readonly #proofs = new Map<string | undefined, { readonly text: string; readonly endMs: number }>()
+  #clusterId: Promise<ClusterId | undefined> | undefined
+
+  /**
+   * @param clusterId the registry that the key is for. Default: the one that answers first.
+   * @param door the protocol through which the caller reached a gateway, for the audit
+   */
+  constructor(
+    readonly signer: Signer,
+    private readonly clock: Clock,
+    private readonly random: Random,
+    clusterId?: ClusterId,
+    private readonly door?: Door | undefined,
+  ) {
+    this.#clusterId = clusterId === undefined ? undefined : Promise.resolve(clusterId)
+  }
+
+  /** Adds an authorization to every call over a connection. Calls that need an admin are signed themselves. */
+  interceptor(connection: ProvenConnection): Interceptor {
+    return (options, nextCall) => {
+      const { path, requestStream } = options.method_definition
+      const method = methodOfPath(path)
+      const signsCall = method !== undefined && METHOD_ACCESS[method] === 'administer'
+      const authorize = async (metadata: Metadata, message: unknown) => {
+        const clusterId = await this.#registry(connection)
+        if (clusterId === undefined) return
+        const certificate = connection.certificate()
+        if (this.door !== undefined) metadata.set(DOOR_HEADER, this.door)
+        metadata.set(
+          'authorization',
+          signsCall
+            ? this.#call(clusterId, certificate, method, message)
+            : this.#proof(clusterId, certificate),
+        )
+      }
+      if (!signsCall || requestStream)
+        return new InterceptingCall(nextCall(options), {
+          start: (metadata, listener, next) => {
+            void authorize(metadata, undefined).finally(() => next(metadata, listener))
+          },
+        })
+      // The arguments are part of the signature, so the call starts only when they are known.
+      let begin = (_message: unknown) => {}
+      return new InterceptingCall(nextCall(options), {
+        start: (metadata, listener, next) => {
+          begin = (message) => void authorize(metadata, message).finally(() => next(metadata, listener))
+        },
+        sendMessage: (message, next) => {
+          begin(asReceived(path, message))
+          next(message)
+        },
+      })
+    }
+  }
+
+  #registry(connection: ProvenConnection): Promise<ClusterId | undefined> {
+    this.#clusterId ??= connection.clusterId().catch(() => {
+      this.#clusterId = undefined
+      return undefined
+    })
+    return this.#clusterId
+  }
+
+  #proof(clusterId: ClusterId, certificate: string | undefined): string {
+    const nowMs = this.clock.wallMs()
+    const known = this.#proofs.get(certificate)
+    if (known !== undefined && nowMs < known.endMs) return known.text
+    const statement = signStatement(this.signer, 'proof', {
+      action: 'identify',
+      clusterId,
+      certificate,
+      signedAtMs: Math.floor(nowMs),
+    })
+    const text = authorizationText({ kind: 'proof', statement })
+    this.#proofs.set(certificate, { text, endMs: nowMs + PROOF_MS })
+    return text
+  }
+
+  #call(clusterId: ClusterId, certificate: string | undefined, method: string, message: unknown): string {
+    const statement = signStatement(this.signer, 'call', {
+      action: method,
+      arguments: signedArguments(message),
+      clusterId,
+      certificate,
+      requestId: newRequestId(this.random),
+      signedAtMs: Math.floor(this.clock.wallMs()),
+    })
+    return authorizationText({ kind: 'call', statement })
+  }
+}
+
+/** Returns a request as the node decodes it, since both sides must see the same arguments. */
+function asReceived(path: string, message: unknown): unknown {
+  const [, service = '', name = ''] = path.split('/')
+  const methods = Object.values(serviceDefinition(service as keyof ServiceDefinitions)) as MethodDefinition<
+    unknown,
+    unknown
+  >[]
+  const method = defined(
+    methods.find((each) => each.path === path),
+    name,
+  )
+  return method.requestDeserialize(method.requestSerialize(message))
+}

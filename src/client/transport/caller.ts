@@ -1,0 +1,143 @@
+import { Metadata } from '@grpc/grpc-js'
+import type { Signer } from '../../interface/crypto-verifier.js'
+import { DOOR_HEADER, type Door } from '../../model/door.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { Clock } from '../../runtime/clock.js'
+import type { Random } from '../../runtime/random.js'
+import { deadlineAfter, type Endpoint, type EndpointPool } from './endpoint.js'
+import { isCurable, NothingSent, withRetry } from './retry.js'
+import type { Session } from './session.js'
+
+/** Time limits of calls. The defaults are in client-builder.ts. */
+export interface CallTimes {
+  /** For connecting to one node. */
+  readonly connectMs: number
+  /** For one attempt of a unary call. */
+  readonly attemptMs: number
+  /** For all attempts of one read. */
+  readonly readTotalMs: number
+  /** For all attempts of one write. Must be below the 15 minutes for which the registry remembers request ids. */
+  readonly writeTotalMs: number
+  /** A stream that transfers nothing for this long is cancelled. */
+  readonly stallMs: number
+  /** For all calls of the client together, counted from its creation. No call runs longer. Default: no limit. */
+  readonly allMs?: number | undefined
+  /**
+   * Calls that follow each other within this time share one stream, which costs far less. It keeps the process from exiting for as long, unless the
+   * client is closed. From 50, the default, to two minutes.
+   */
+  readonly idleMs?: number | undefined
+}
+
+/** The last attempt may exceed the total by this, so that it has time to succeed. */
+const LAST_ATTEMPT_MS = 1_000
+/** No attempt starts with less than this left of `allMs`. */
+const ATTEMPT_MS_MIN = 100
+
+/** One attempt of a unary call. */
+export type Invoke<T> = (
+  endpoint: Endpoint,
+  metadata: Metadata,
+  options: { deadline: number },
+  callback: (error: Error | null, value?: T) => void,
+) => unknown
+
+/** A proof that somebody else signed, and the protocol through which it came. */
+export interface ForeignProof {
+  /** Value of the header `authorization`. */
+  readonly authorization: string
+  readonly door: Door
+}
+
+/** Runs the calls of a client, with its nodes, time limits and retries. */
+export class Caller {
+  /** When `allMs` is over. */
+  readonly #overMs: number
+
+  constructor(
+    readonly pool: EndpointPool,
+    readonly session: Session,
+    readonly clock: Clock,
+    readonly random: Random,
+    readonly times: CallTimes,
+    /** Signs changes that only an admin may make. Absent if the client does not prove who it is. */
+    readonly signer?: Signer | undefined,
+    private readonly proof?: ForeignProof | undefined,
+  ) {
+    this.#overMs = clock.monotonicMs() + (times.allMs ?? Number.POSITIVE_INFINITY)
+  }
+
+  /** Returns a caller for the same nodes that proves what somebody else signed. A gateway needs it: it cannot sign for them. */
+  withProof(proof: ForeignProof): Caller {
+    const { pool, session, clock, random, times } = this
+    return new Caller(pool, session, clock, random, times, undefined, proof)
+  }
+
+  /** Returns the metadata for a call that is not made by {@link unary}. */
+  metadata(): Metadata {
+    const metadata = new Metadata()
+    if (this.proof === undefined) return metadata
+    metadata.set('authorization', this.proof.authorization)
+    metadata.set(DOOR_HEADER, this.proof.door)
+    return metadata
+  }
+
+  /** Runs a unary call on one node after the other until one answers or refuses. */
+  unary<T>(kind: 'read' | 'write', invoke: Invoke<T>): Promise<T> {
+    const { clock, times } = this
+    const endMs = clock.monotonicMs() + this.#totalMs(kind)
+    return this.attempts(kind, async (endpoint) => {
+      try {
+        return await endpoint.unary<T>((callback) => {
+          const leftMs = this.#allowed(Math.max(LAST_ATTEMPT_MS, endMs - clock.monotonicMs()))
+          const deadline = deadlineAfter(clock.wallMs(), Math.min(times.attemptMs, leftMs))
+          return invoke(endpoint, this.metadata(), { deadline }, callback)
+        })
+      } catch (error) {
+        throw this.proof === undefined ? error : withCertificate(error, endpoint.certificate)
+      }
+    })
+  }
+
+  /** Runs any call on one node after the other. Each attempt must settle by itself: nothing here cancels it. */
+  async attempts<T>(kind: 'read' | 'write', attempt: (endpoint: Endpoint) => Promise<T>): Promise<T> {
+    const { clock, random, times, pool } = this
+    const totalMs = this.#totalMs(kind)
+    try {
+      return await withRetry({ clock, random, nodes: pool.size, totalMs, kind }, async () => {
+        const endpoint = pool.current
+        try {
+          await endpoint.connected(this.#allowed(times.connectMs))
+          return await attempt(endpoint)
+        } catch (error) {
+          if (error instanceof NothingSent || (error instanceof MarketplaceError && isCurable(error)))
+            pool.leave(endpoint)
+          throw error
+        }
+      })
+    } catch (error) {
+      if (error instanceof MarketplaceError) this.session.met(error)
+      throw error
+    }
+  }
+
+  #totalMs(kind: 'read' | 'write'): number {
+    const totalMs = kind === 'read' ? this.times.readTotalMs : this.times.writeTotalMs
+    return Math.min(totalMs, Math.max(0, this.#overMs - this.clock.monotonicMs() - ATTEMPT_MS_MIN))
+  }
+
+  /** Caps a time at what is left of `allMs`. */
+  #allowed(ms: number): number {
+    return Math.max(0, Math.min(ms, this.#overMs - this.clock.monotonicMs()))
+  }
+}
+
+/** Only the gateway sees which certificate a node shows, so whoever signed for another one must learn it from the error. */
+function withCertificate(error: unknown, certificate: string | undefined): unknown {
+  if (!(error instanceof MarketplaceError) || error.field !== 'authorization.certificate') return error
+  const { reason, field, message, help, details } = error
+  return new MarketplaceError({
+    ...{ reason, field, message, help, cause: error },
+    details: { ...details, ...(certificate !== undefined && { certificate }) },
+  })
+}

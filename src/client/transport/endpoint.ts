@@ -1,0 +1,262 @@
+import {
+  type ChannelCredentials,
+  type ChannelOptions,
+  type Client,
+  connectivityState,
+  InterceptingCall,
+  type Interceptor,
+} from '@grpc/grpc-js'
+import { isLoopback, isSocketFile } from '../../model/address.js'
+import { CLUSTER_VERSION } from '../../model/command.js'
+import { MarketplaceError } from '../../model/error.js'
+import { NAMES_HEADER } from '../../model/names-header.js'
+import type { ClusterId } from '../../model/node-id.js'
+import { createServiceClient, type ServiceClients, serviceDefinition, targetOf } from '../../rpc/services.js'
+import type { Clock } from '../../runtime/clock.js'
+import type { Received } from '../../wire/message.js'
+import { CallCarrier } from './call-carrier.js'
+import { fromCallError, refusedPlainText, unreachable } from './call-error.js'
+import type { CallerIdentity, ProvenConnection } from './caller-identity.js'
+import { ClientTls } from './client-tls.js'
+import type { ProgramTracer } from './program-tracer.js'
+import { NothingSent } from './retry.js'
+import { webClock } from './web-runtime.js'
+
+type ServiceName =
+  | 'ggen.marketplace.v1.RegistryService'
+  | 'ggen.marketplace.v1.PackageStoreService'
+  | 'ggen.marketplace.v1.SearchService'
+  | 'ggen.marketplace.v1.ClusterService'
+  | 'ggen.marketplace.v1.TrustService'
+  | 'ggen.marketplace.v1.WebhookService'
+  | 'ggen.marketplace.v1.UpstreamService'
+  | 'ggen.marketplace.v1.AdvisoryService'
+  | 'ggen.marketplace.v1.PolicyService'
+  | 'ggen.marketplace.v1.TransparencyService'
+
+const CHANNEL_OPTIONS: ChannelOptions = {
+  // grpc-js would wait up to two minutes between attempts to connect. A restarted node is back in one or two seconds.
+  'grpc.initial_reconnect_backoff_ms': 100,
+  'grpc.max_reconnect_backoff_ms': 1_000,
+  // The same holds for looking up its name: in a container it comes back with another address.
+  'grpc.dns_min_time_between_resolutions_ms': 1_000,
+  'grpc.keepalive_time_ms': 20_000,
+  'grpc.keepalive_timeout_ms': 10_000,
+}
+
+/** grpc-js keeps deadlines in 32-bit timers, and its servers first round them up to whole seconds. */
+const DEADLINE_MS_MAX = 2 ** 31 - 1_000
+
+/** Returns the deadline for grpc-js. Waits of more than 24 days get no deadline, since they overflow its timers. */
+export function deadlineAfter(nowMs: number, waitMs: number): number {
+  return waitMs > DEADLINE_MS_MAX ? Number.POSITIVE_INFINITY : nowMs + waitMs
+}
+
+/** A client's connection to one node, shared by all services. */
+export class Endpoint {
+  readonly #clients = new Map<ServiceName, Client>()
+  readonly #carrier: CallCarrier
+
+  constructor(
+    readonly address: string,
+    private readonly credentials: ChannelCredentials,
+    clock: Clock = webClock,
+    private readonly identity?: CallerIdentity | undefined,
+    private readonly tracer?: ProgramTracer | undefined,
+    idleMs?: number | undefined,
+  ) {
+    this.#carrier = new CallCarrier(clock, tracer, idleMs)
+  }
+
+  get registry(): ServiceClients['ggen.marketplace.v1.RegistryService'] {
+    return this.#client('ggen.marketplace.v1.RegistryService')
+  }
+
+  get store(): ServiceClients['ggen.marketplace.v1.PackageStoreService'] {
+    return this.#client('ggen.marketplace.v1.PackageStoreService')
+  }
+
+  get search(): ServiceClients['ggen.marketplace.v1.SearchService'] {
+    return this.#client('ggen.marketplace.v1.SearchService')
+  }
+
+  get cluster(): ServiceClients['ggen.marketplace.v1.ClusterService'] {
+    return this.#client('ggen.marketplace.v1.ClusterService')
+  }
+
+  get trust(): ServiceClients['ggen.marketplace.v1.TrustService'] {
+    return this.#client('ggen.marketplace.v1.TrustService')
+  }
+
+  get webhooks(): ServiceClients['ggen.marketplace.v1.WebhookService'] {
+    return this.#client('ggen.marketplace.v1.WebhookService')
+  }
+
+  get upstreams(): ServiceClients['ggen.marketplace.v1.UpstreamService'] {
+    return this.#client('ggen.marketplace.v1.UpstreamService')
+  }
+
+  get advisories(): ServiceClients['ggen.marketplace.v1.AdvisoryService'] {
+    return this.#client('ggen.marketplace.v1.AdvisoryService')
+  }
+
+  get policies(): ServiceClients['ggen.marketplace.v1.PolicyService'] {
+    return this.#client('ggen.marketplace.v1.PolicyService')
+  }
+
+  get transparency(): ServiceClients['ggen.marketplace.v1.TransparencyService'] {
+    return this.#client('ggen.marketplace.v1.TransparencyService')
+  }
+
+  /** Resolves once the node is connected. @throws NothingSent if connecting fails or takes longer than `waitMs` */
+  async connected(waitMs: number): Promise<void> {
+    const channel = this.registry.getChannel()
+    const deadline = deadlineAfter(Date.now(), waitMs)
+    let before = channel.getConnectivityState(false)
+    if (before !== connectivityState.READY) this.#carrier.disconnected()
+    for (;;) {
+      // This call can connect or fail at once, since channels to the same address share their connection. It returns
+      // the state from before, and watching for a change from that state would miss the new one.
+      channel.getConnectivityState(true)
+      const state = channel.getConnectivityState(false)
+      if (state === connectivityState.READY) return
+      // Report only a new failure. If the channel had failed before, wait for its next attempt to connect.
+      if (state === connectivityState.TRANSIENT_FAILURE && before !== state)
+        throw this.#unconnected('no connection could be made')
+      if (Date.now() >= deadline) throw this.#unconnected(`no connection within ${waitMs} ms`)
+      await new Promise<void>((resolve) => channel.watchConnectivityState(state, deadline, () => resolve()))
+      before = state
+    }
+  }
+
+  /** Whether the last attempt to connect failed and the next one has not started. */
+  get isDown(): boolean {
+    const registry = this.#clients.get('ggen.marketplace.v1.RegistryService')
+    return registry?.getChannel().getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE
+  }
+
+  /** SHA-256 of the certificate that the node showed last, in hex. Undefined on a connection in plain text. */
+  get certificate(): string | undefined {
+    const { credentials, address } = this
+    return credentials instanceof ClientTls ? credentials.certificateAt(address) : undefined
+  }
+
+  /** Runs a unary call and returns its answer as a promise. */
+  unary<T>(call: (callback: (error: Error | null, value?: T) => void) => unknown): Promise<T> {
+    return new Promise((resolve, reject) => {
+      call((error, value) => {
+        const plain = refusedPlainText(error, this.address)
+        if (plain !== undefined) reject(new NothingSent(plain, true))
+        else if (error !== null || value === undefined) reject(fromCallError(error, this.address))
+        else resolve(value)
+      })
+    })
+  }
+
+  close(): void {
+    this.#carrier.close()
+    for (const client of this.#clients.values()) client.close()
+    this.#clients.clear()
+  }
+
+  #unconnected(why: string): NothingSent {
+    const target = this.registry.getChannel().getTarget()
+    const proxy = target === targetOf(this.address) ? undefined : target.replace(/^dns:/, '')
+    const refused =
+      this.credentials instanceof ClientTls ? this.credentials.failureAt(this.address) : undefined
+    const error = unreachable(this.address, refused?.why ?? why, proxy, refused?.help)
+    return new NothingSent(error, refused?.help !== undefined)
+  }
+
+  #client<Name extends ServiceName>(name: Name): ServiceClients[Name] {
+    let client = this.#clients.get(name)
+    if (client === undefined) {
+      const interceptors = this.identity === undefined ? [] : [this.identity.interceptor(this.#proven())]
+      if (this.tracer !== undefined) interceptors.push(sendingTrace(this.tracer))
+      const definition = serviceDefinition(name)
+      client = this.#carrier.carry(this.#create(name, interceptors), definition, this.identity !== undefined)
+      this.#clients.set(name, client)
+    }
+    return client as ServiceClients[Name]
+  }
+
+  #create<Name extends ServiceName>(name: Name, interceptors: Interceptor[]): ServiceClients[Name] {
+    return createServiceClient(name, this.address, this.credentials, {
+      ...CHANNEL_OPTIONS,
+      // Addresses other than loopback go through the proxy of the environment, unless no_proxy lists them.
+      'grpc.enable_http_proxy': isSocketFile(this.address) || isLoopback(this.address) ? 0 : 1,
+      interceptors,
+      callInvocationTransformer: (call) => {
+        call.metadata.set(NAMES_HEADER, String(CLUSTER_VERSION))
+        return call
+      },
+    })
+  }
+
+  #proven(): ProvenConnection {
+    return {
+      certificate: () => this.certificate,
+      clusterId: async () => {
+        const trust = this.#create('ggen.marketplace.v1.TrustService', [])
+        try {
+          const { clusterId } = await this.unary<Received<'WhoAmIResponse'>>((callback) =>
+            trust.whoAmI({}, callback),
+          )
+          return clusterId as ClusterId
+        } catch (error) {
+          if (error instanceof MarketplaceError && error.reason === 'UNSUPPORTED') return undefined
+          throw error
+        } finally {
+          trust.close()
+        }
+      },
+    }
+  }
+}
+
+/** Adds the header `traceparent` to each call that belongs to a trace. */
+function sendingTrace(tracer: ProgramTracer): Interceptor {
+  return (options, nextCall) => {
+    const traceparent = tracer.traceparent()
+    return new InterceptingCall(nextCall(options), {
+      start: (metadata, listener, next) => {
+        if (traceparent !== undefined) metadata.set('traceparent', traceparent)
+        next(metadata, listener)
+      },
+    })
+  }
+}
+
+/** The nodes of one cluster. Calls keep using the same node as long as it answers. */
+export class EndpointPool {
+  readonly #endpoints: readonly Endpoint[]
+  #current: number
+
+  /** @param first index of the first node to use; random, so that clients spread over the nodes */
+  constructor(endpoints: readonly Endpoint[], first: number) {
+    this.#endpoints = endpoints
+    this.#current = first % endpoints.length
+  }
+
+  get size(): number {
+    return this.#endpoints.length
+  }
+
+  get current(): Endpoint {
+    return this.#endpoints[this.#current] as Endpoint
+  }
+
+  /**
+   * Moves on from a failed endpoint to the next one that is not down, if there is one. Does nothing if another call has
+   * already moved on.
+   */
+  leave(endpoint: Endpoint): void {
+    if (this.current !== endpoint) return
+    const others = this.#endpoints.map((_, i) => (this.#current + 1 + i) % this.size).slice(0, -1)
+    this.#current = others.find((at) => !this.#endpoints[at]?.isDown) ?? others[0] ?? this.#current
+  }
+
+  close(): void {
+    for (const endpoint of this.#endpoints) endpoint.close()
+  }
+}

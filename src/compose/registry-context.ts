@@ -1,0 +1,179 @@
+import type { BlobStore } from '../blob/blob-store.js'
+import { CopyFolders } from '../blob/copy-folders.js'
+import { GarbageCollector } from '../blob/garbage-collector.js'
+import type { KeptBlobStore } from '../blob/kept-blob-store.js'
+import { QuorumBlobStore, type QuorumBlobStoreOptions } from '../blob/quorum-blob-store.js'
+import { votersBut } from '../blob/voter-sets.js'
+import type { Digest } from '../model/content-hash.js'
+import { LIMITS } from '../model/limit.js'
+import type { ReplicatedState } from '../node/replicated-state.js'
+import { PluginHost } from '../plugin/plugin-host.js'
+import type { RegistryContext } from '../registry/context.js'
+import { PinnedPlugins } from '../registry/policy/pinned-plugins.js'
+import { DistrustedContent } from '../registry/publish/distrusted-content.js'
+import { LookAlikes } from '../registry/publish/look-alikes.js'
+import { ManifestReader } from '../registry/publish/manifest-reader.js'
+import { makeRequestId } from '../registry/publish/register.js'
+import { WaitingUploads } from '../registry/publish/waiting-uploads.js'
+import { PopularSearches } from '../registry/search/popular-searches.js'
+import { PopularityFeed } from '../registry/search/popularity-feed.js'
+import { SearchFeed } from '../registry/search/search-feed.js'
+import { DownloadCounter } from '../registry/statistics/download-counter.js'
+import { UsualDependencies } from '../registry/statistics/usual-dependencies.js'
+import { ChangeHub } from '../registry/watch/change-hub.js'
+import type { DependencySolver } from '../resolver/solver.js'
+import type { PeerTransport } from '../rpc/peer-transport.js'
+import type { Closers } from '../runtime/closers.js'
+import type { FileSystem } from '../runtime/file-system.js'
+import type { Logger } from '../runtime/logger.js'
+import type { MetricsCollector } from '../runtime/metrics.js'
+import { loadNativeModule } from '../runtime/native-module.js'
+import { nodeClock } from '../runtime/node-clock.js'
+import { nodeRandom } from '../runtime/node-random.js'
+import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
+import { Semaphore } from '../runtime/semaphore.js'
+import { SideThread } from '../runtime/side-thread.js'
+import type { SearchIndex } from '../search/search-index.js'
+import { NativeVerifier } from '../trust/native-verifier.js'
+import { UpstreamClient } from '../upstream/upstream-client.js'
+import { DOCUMENT_FUNCTIONS, UpstreamDocuments } from '../upstream/upstream-documents.js'
+
+/** What the blob store of a registry needs. */
+export interface BlobParts {
+  readonly state: ReplicatedState
+  /** The blobs that this process keeps itself. */
+  readonly ownDisk: KeptBlobStore
+  readonly transport: PeerTransport
+  /** Holds packages that no node keeps on its disk any more. */
+  readonly behind?: Pick<BlobStore, 'info' | 'read'> | undefined
+  readonly bring?: QuorumBlobStoreOptions['bring']
+  readonly logger: Logger
+  readonly metrics: MetricsCollector
+}
+
+/** What differs between a node, a registry in a folder, one in memory and one in a shared store. */
+export interface ContextParts
+  extends Pick<BlobParts, 'state' | 'logger' | 'metrics'>,
+    Pick<RegistryContext, 'blobs' | 'garbage' | 'signForNpm' | 'log' | 'isMirror'> {
+  readonly search: SearchIndex
+  readonly solver: DependencySolver
+  /** Folders that packages can be copied to, by name; default: none. */
+  readonly stores?: ReadonlyMap<string, FileSystem> | undefined
+}
+
+/** A context whose parts are not started yet. The caller of {@link makeRegistryContext} starts them. */
+export interface MadeContext extends RegistryContext {
+  readonly searchFeed: SearchFeed
+  readonly popularityFeed: PopularityFeed
+  /** Close it before the state, because closing writes the last counts to the state. */
+  readonly downloads: DownloadCounter
+}
+
+/** Makes the blob store that spans all members. The caller closes it. */
+export function replicatedBlobs(parts: BlobParts): QuorumBlobStore {
+  const { state, ownDisk, transport, behind, bring, logger, metrics } = parts
+  return new QuorumBlobStore({
+    self: state.nodeId,
+    ownDisk,
+    transport,
+    behind,
+    bring,
+    clock: nodeClock,
+    random: nodeRandom,
+    quorum: { voters: () => state.voterSets() },
+    // Log time stands still while the log is idle. A lease counted from it could end before the entry that needs it gets its timestamp.
+    logTimeMs: () => Math.max(state.applied.logTimeMs, Math.floor(nodeClock.wallMs())),
+    logger,
+    metrics,
+  })
+}
+
+/**
+ * Makes what removes unreferenced blobs from this process's own disk. The caller starts it.
+ * @param wanted called with each blob that this process may have to fetch from another member
+ */
+export function ownGarbage(
+  { state, ownDisk, transport, logger, metrics }: BlobParts,
+  closers: Closers,
+  wanted: (digest: Digest) => void = () => {},
+): GarbageCollector {
+  const clock = nodeClock
+  const random = nodeRandom
+  const garbage = new GarbageCollector({
+    self: state.nodeId,
+    ownDisk,
+    // Stale is enough: a lease ends by the log time of the same view that lacks the reference.
+    referrer: () => state.view({ consistency: 'stale' }),
+    tick: async () => {
+      const { index } = await state.propose({ type: 'tick', requestId: makeRequestId(random) })
+      // The next stale view must show the new log time, and views show only what has landed.
+      await using _ = await state.view({ consistency: 'stale', minIndex: index })
+    },
+    wanted,
+    peers: () => votersBut(state.voterSets(), state.nodeId),
+    transport,
+    clock,
+    random,
+    logger,
+    metrics,
+  })
+  closers.add('garbage', () => garbage[Symbol.asyncDispose]())
+  return garbage
+}
+
+/** Makes the context that the registry's operations need, for every kind of registry. */
+export function makeRegistryContext(sources: ContextParts, closers: Closers): MadeContext {
+  const { state, blobs, garbage, search, logger, metrics } = sources
+  const clock = nodeClock
+  const random = nodeRandom
+  const searchFeed = new SearchFeed({ state, index: search, clock, logger })
+  closers.add('search feed', () => searchFeed[Symbol.asyncDispose]())
+  const popularityFeed = new PopularityFeed({ state, index: search, clock, logger })
+  closers.add('popularity feed', () => popularityFeed[Symbol.asyncDispose]())
+  const outbound = new NodeOutbound()
+  closers.add('requests to other servers', () => outbound.close())
+  const upstreamClient = new UpstreamClient({ outbound, clock, random, logger, metrics })
+  closers.add('retries at upstream registries', () => upstreamClient.close())
+  const thread = new SideThread(DOCUMENT_FUNCTIONS)
+  closers.add('thread for large documents', () => thread[Symbol.asyncDispose]())
+  const plugins = new PluginHost({ logger })
+  closers.add('plugins', () => plugins[Symbol.asyncDispose]())
+  const pinnedPlugins = new PinnedPlugins({ state, blobs, plugins, logger })
+  closers.add('list of plugins', async () => pinnedPlugins[Symbol.dispose]())
+  return {
+    state,
+    blobs,
+    verifier: new NativeVerifier(loadNativeModule),
+    search,
+    searchFeed,
+    popularityFeed,
+    searches: new PopularSearches(clock),
+    solver: sources.solver,
+    resolutions: new Semaphore(LIMITS.resolutionsMax, {
+      clock,
+      waitingMax: LIMITS.resolutionsWaitingMax,
+      what: 'resolution',
+    }),
+    garbage,
+    uploads: new WaitingUploads(state),
+    stores: new CopyFolders(sources.stores ?? new Map(), random),
+    downloads: new DownloadCounter({ state, clock, random, logger }),
+    changes: new ChangeHub({ state, clock }),
+    lookAlikes: new LookAlikes({ state, clock, logger }),
+    manifests: new ManifestReader({ blobs, logger }),
+    usualDependencies: new UsualDependencies(),
+    distrustedContent: new DistrustedContent(),
+    signForNpm: sources.signForNpm,
+    log: sources.log,
+    isMirror: sources.isMirror,
+    outbound,
+    upstreamClient,
+    upstreamDocuments: new UpstreamDocuments({ client: upstreamClient, clock, thread }),
+    plugins,
+    pinnedPlugins,
+    pluginTrials: new Semaphore(2, { clock, waitingMax: 16, what: 'resolution' }),
+    clock,
+    random,
+    logger,
+  }
+}

@@ -1,0 +1,46 @@
+import { type FileHandle, open } from 'node:fs/promises'
+import type { Readable } from 'node:stream'
+import { BlobPaths } from '../../blob/blob-path.js'
+import type { Digest } from '../../model/content-hash.js'
+import type { ByteRange } from '../byte-range.js'
+
+/** A file up to this size is read at once, which is faster than a stream. */
+const WHOLE_BYTES_MAX = 256 * 1024
+const CHUNK_BYTES = 256 * 1024
+
+/** The packages on the disk of the node beside the gateway. Reading them there spares the node the work. */
+export class LocalPackages {
+  readonly #paths: BlobPaths
+
+  /** @param folder of the node's packages */
+  constructor(folder: string) {
+    this.#paths = new BlobPaths(folder)
+  }
+
+  /** Returns some bytes of a package, or undefined if this node does not have it. Clients check the hash. */
+  async read(
+    sha256: Digest,
+    sizeBytes: number,
+    { from, to }: ByteRange = { from: 0, to: sizeBytes },
+  ): Promise<Buffer | Readable | undefined> {
+    const file = await this.#open(sha256)
+    if (file === undefined) return undefined
+    const { size } = await file.stat()
+    if (size === sizeBytes && size > WHOLE_BYTES_MAX)
+      return file.createReadStream({ highWaterMark: CHUNK_BYTES, start: from, end: to - 1 })
+    try {
+      return size === sizeBytes ? (await file.readFile()).subarray(from, to) : undefined
+    } finally {
+      await file.close()
+    }
+  }
+
+  async #open(sha256: Digest): Promise<FileHandle | undefined> {
+    try {
+      return await open(this.#paths.blob(sha256))
+    } catch {
+      // The other nodes have it, or the node will say what is wrong.
+      return undefined
+    }
+  }
+}

@@ -1,0 +1,180 @@
+import type { Account, AccountKey } from '../../access/access-book.js'
+import { holderOf } from '../../access/authority.js'
+import { assert } from '../../model/assert.js'
+import type { AccessCommand, RequestId, SignedStatement } from '../../model/command.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import type { KeyId } from '../../model/metadata.js'
+import { quoted } from '../../model/quoted.js'
+import type { KeyUse } from '../../state/access/key-use.js'
+import type { RecordedChange } from '../../state/access/recorded-change.js'
+import { refusalError, refusalOf } from '../../state/command-result.js'
+import type { StateView } from '../../state/state-view.js'
+import { requirePublicKey, SIGNATURE_BYTES } from '../../trust/public-key.js'
+import { verifyStatement } from '../../trust/statement.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { requireRequestId } from '../package/change.js'
+import type { ListDemand } from '../package/listing.js'
+import { type Page, type PlaceCodec, requestedPage } from '../page.js'
+import { openView } from '../read-view.js'
+import { withDoor } from './caller-door.js'
+
+export interface AccessChanged {
+  readonly index: number
+  /** False if everything was as requested already. */
+  readonly changed: boolean
+}
+
+/**
+ * Changes accounts, keys, tokens, roles, quotas or the access mode. Idempotent.
+ * @throws SIGNATURE_INVALID, SIGNATURE_STALE, INVALID_ARGUMENT, INVALID_NAME, LIMIT_EXCEEDED, NOT_ALLOWED, KEY_REVOKED, ACCOUNT_UNKNOWN,
+ *   ACCOUNT_EXISTS, LAST_ADMIN, REGISTRY_CLAIMED, MEMBERS_OUTDATED, NOT_PROPOSED, OUTCOME_UNKNOWN
+ */
+export async function changeAccess(
+  { state, verifier }: Pick<RegistryContext, 'state' | 'verifier'>,
+  statement: SignedStatement,
+  givenId: RequestId | undefined,
+  {
+    password,
+    attachment,
+    usedToken,
+    ...options
+  }: CallOptions & Pick<AccessCommand, 'password' | 'attachment' | 'usedToken'> = {},
+): Promise<AccessChanged> {
+  const requestId = requireRequestId(givenId)
+  checkStatementSize(statement)
+  // The members verify it again. This only keeps what cannot be valid out of the log.
+  verifyStatement('change', statement, verifier)
+  const command = { type: 'access', requestId, statement, password, attachment, usedToken } as const
+  const { result } = await state.propose(withDoor(command, options, state), {
+    deadlineMs: options.deadlineMs,
+  })
+  if (result.type === 'refused') throw await withReason(state, refusalError(result))
+  assert(result.type === 'accessChanged', () => `an access command had the unexpected result ${result.type}`)
+  return { index: result.index, changed: result.changed }
+}
+
+/**
+ * Says that an admin is missing, if nobody has claimed the registry. The members store the text of their refusal, so that one cannot
+ * change, and it only says that everybody can do everything.
+ */
+async function withReason(
+  state: RegistryContext['state'],
+  refusal: MarketplaceError,
+): Promise<MarketplaceError> {
+  if (refusal.reason !== 'NOT_ALLOWED' || refusal.field !== undefined) return refusal
+  // Stale is enough: the only refusal without a field is that of a registry that had no admin.
+  await using view = await state.view({ consistency: 'stale' })
+  if (view.accessFacts().book.settings !== undefined) return refusal
+  return new MarketplaceError({
+    reason: 'NOT_ALLOWED',
+    message: 'this needs an admin, and the registry has none yet',
+    help: 'make yourself the first one, on the machine of a node: ggen-market access claim YOUR-NAME --data FOLDER-OF-THE-NODE',
+    cause: refusal,
+  })
+}
+
+/** @throws LIMIT_EXCEEDED */
+export function checkStatementSize({ text, publicKey, signature }: SignedStatement): void {
+  requirePublicKey(publicKey, 'statement.public_key')
+  if (text.length <= LIMITS.statementLengthMax && signature.length === SIGNATURE_BYTES) return
+  throw new MarketplaceError({
+    reason: 'LIMIT_EXCEEDED',
+    field: 'statement',
+    message: `the signed text has ${text.length} characters and the signature ${signature.length} bytes`,
+    help: `sign at most ${LIMITS.statementLengthMax} characters, and send ${SIGNATURE_BYTES} bytes of signature`,
+  })
+}
+
+/** A key with its last use. */
+export interface ListedKey extends AccountKey {
+  readonly use: KeyUse | undefined
+}
+
+/** An account with its keys and tokens. */
+export interface ListedAccount {
+  readonly account: Account
+  readonly keys: readonly ListedKey[]
+}
+
+/** Lists accounts by name. @throws PAGE_TOKEN_INVALID, LIMIT_EXCEEDED, ACCOUNT_UNKNOWN */
+export async function listAccounts(
+  context: Pick<RegistryContext, 'state'>,
+  name: string,
+  demand: ListDemand,
+  options: CallOptions = {},
+): Promise<Page<ListedAccount>> {
+  const query = { method: 'ListAccounts', arguments: [] }
+  const page = requestedPage(context, query, demand.page, accountPlace)
+  await using view = await openView(context, demand, options)
+  if (name !== '') {
+    const found = view.accessFacts().book.account(name as Account['name'])
+    if (found === undefined) throw noAccount(name)
+    return { index: view.appliedIndex, entries: [withKeys(view, found)], nextPageToken: '' }
+  }
+  const found = await view.access.listAccounts(page.after, page.size + 1)
+  const entries = found.slice(0, page.size)
+  return {
+    index: view.appliedIndex,
+    entries: entries.map((account) => withKeys(view, account)),
+    nextPageToken: page.tokenAfter(found.length > page.size ? entries.at(-1)?.name : undefined),
+  }
+}
+
+const accountPlace: PlaceCodec<string> = {
+  write: (out, name) => {
+    out.text(name)
+  },
+  read: (input) => input.text(),
+}
+
+function withKeys(view: StateView, account: Account): ListedAccount {
+  const { book } = view.accessFacts()
+  const keys = [...account.keyIds, ...account.tokenIds].map((keyId) => book.key(keyId))
+  const known = keys.filter((key) => key !== undefined)
+  return { account, keys: known.map((key) => ({ ...key, use: view.access.keyUse(key.keyId) })) }
+}
+
+/** Lists signed changes to access, oldest first. @throws PAGE_TOKEN_INVALID, LIMIT_EXCEEDED */
+export async function listAccessChanges(
+  context: Pick<RegistryContext, 'state'>,
+  demand: ListDemand,
+  options: CallOptions = {},
+): Promise<Page<RecordedChange>> {
+  const query = { method: 'ListAccessChanges', arguments: [] }
+  const page = requestedPage(context, query, demand.page, indexPlace)
+  await using view = await openView(context, demand, options)
+  const found = await view.access.listAccessChanges(page.after ?? 0, page.size + 1)
+  const entries = found.slice(0, page.size)
+  const last = found.length > page.size ? entries.at(-1)?.index : undefined
+  return { index: view.appliedIndex, entries, nextPageToken: page.tokenAfter(last) }
+}
+
+const indexPlace: PlaceCodec<number> = {
+  write: (out, index) => {
+    out.uint(index)
+  },
+  read: (input) => input.uint(),
+}
+
+/** Returns why a key must not be used any more, or undefined if it may be. */
+export async function whyRevoked(
+  context: Pick<RegistryContext, 'state' | 'clock'>,
+  keyId: KeyId,
+  demand: ListDemand,
+  options: CallOptions = {},
+): Promise<{ readonly index: number; readonly reason: string | undefined }> {
+  await using view = await openView(context, demand, options)
+  const facts = view.accessFacts(Math.max(view.logTimeMs, context.clock.wallMs()))
+  const ended = refusalOf(() => void holderOf(facts, keyId))
+  return { index: view.appliedIndex, reason: ended?.message }
+}
+
+function noAccount(name: string): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'ACCOUNT_UNKNOWN',
+    field: 'name',
+    message: `there is no account ${quoted(name)}`,
+    help: 'list them with `ggen-market access list`',
+  })
+}

@@ -1,0 +1,129 @@
+import { createHash } from 'node:crypto'
+import type { AccountIdentity } from '../../access/access-book.js'
+import type { AccountName } from '../../access/account-name.js'
+import type { Issuer } from '../../access/issuer.js'
+import { readSignedChange } from '../../access/signed-change.js'
+import { hasClaims, type TrustedIdentity, untrustedEvent } from '../../access/trusted-identity.js'
+import type { RequestId, SignedStatement } from '../../model/command.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { openView } from '../read-view.js'
+import { type AccessChanged, changeAccess, checkStatementSize } from './access.js'
+import { IdentityTokens, type VerifiedToken } from './identity-tokens.js'
+import { IssuerKeys } from './issuer-keys.js'
+
+export interface FoundIdentity extends AccountIdentity {
+  readonly account: AccountName
+}
+
+/** Signs in builds and people whom an issuer knows. */
+export class SignIns {
+  readonly #tokens: IdentityTokens
+
+  constructor(private readonly context: Pick<RegistryContext, 'state' | 'verifier' | 'clock' | 'outbound'>) {
+    const { state, clock } = context
+    const issuers = () => state.applied.access?.issuers ?? []
+    this.#tokens = new IdentityTokens({ keys: new IssuerKeys(context), clock, issuers })
+  }
+
+  /** Returns the listed issuers. */
+  async issuers(
+    options: CallOptions = {},
+  ): Promise<{ readonly index: number; readonly issuers: readonly Issuer[] }> {
+    await using view = await openView(this.context, {}, options)
+    return { index: view.appliedIndex, issuers: view.accessFacts().book.settings?.issuers ?? [] }
+  }
+
+  /** Returns the identities that a token proves, with their accounts. @throws CALLER_UNKNOWN, UNREACHABLE */
+  async find(
+    token: string,
+    options: CallOptions = {},
+  ): Promise<{ readonly index: number; readonly found: readonly FoundIdentity[] }> {
+    // Programs sign in right after the identity was added, and this node may not have applied that yet.
+    await using view = await openView(this.context, {}, options)
+    const verified = await this.#tokens.verify(token)
+    const { issuer, use, claims } = verified
+    const names = new Set<AccountName>()
+    for (const claim of claims)
+      for (const name of await view.access.identityAccounts(
+        issuer,
+        claim.join('='),
+        LIMITS.identityAccountsMax,
+      ))
+        names.add(name)
+    const { book } = view.accessFacts()
+    const matching = [...names].flatMap((name) => {
+      const account = book.account(name)
+      if (account === undefined || account.endedIndex !== undefined) return []
+      const identities = account.identities ?? []
+      return identities
+        .filter((each) => each.issuer === issuer && each.use === use && hasClaims(each, claims))
+        .map((each) => ({ ...each, account: name }))
+    })
+    const found = matching.filter((each) => untrustedEvent(each, claims) === undefined)
+    if (found.length === 0) for (const each of matching) checkEvent(each, verified)
+    return { index: view.appliedIndex, found }
+  }
+
+  /**
+   * Gives the key that signed the statement to an account, if the token proves the identity that the statement names.
+   * @throws CALLER_UNKNOWN, UNREACHABLE, INVALID_ARGUMENT, and the errors of {@link changeAccess}
+   */
+  async signIn(
+    token: string,
+    statement: SignedStatement,
+    requestId: RequestId | undefined,
+    options: CallOptions = {},
+  ): Promise<AccessChanged> {
+    checkStatementSize(statement)
+    const { change } = readSignedChange(statement.text, this.context.state.clusterId)
+    if (change.action !== 'signIn')
+      throw new MarketplaceError({
+        reason: 'INVALID_ARGUMENT',
+        field: 'identity_token',
+        message: `an identity token is for the action signIn, not for ${change.action}`,
+        help: 'leave it out',
+      })
+    // The issuer may have been listed a moment ago, and this node may not have applied that yet.
+    await this.issuers(options)
+    const verified = await this.#tokens.verify(token)
+    const isProven =
+      change.issuer === verified.issuer && change.use === verified.use && hasClaims(change, verified.claims)
+    if (!isProven) throw otherIdentity()
+    checkEvent(change, verified)
+    if (change.use === 'person') checkNonce(verified, statement.publicKey)
+    return changeAccess(this.context, statement, requestId, { ...options, usedToken: verified.used })
+  }
+}
+
+function checkEvent(identity: TrustedIdentity, { claims }: VerifiedToken): void {
+  const event = untrustedEvent(identity, claims)
+  if (event === undefined) return
+  throw new MarketplaceError({
+    reason: 'CALLER_UNKNOWN',
+    field: 'identity_token',
+    message: `the identity token is from a job of the event ${event}, which a pull request of anybody can start`,
+    help: `publish from another event, such as push or release; or allow this one: ggen-market access trust … --claim event_name=${event}`,
+  })
+}
+
+/** The token of a person names the key that it is for. So nobody between the person and this node can put another one in its place. */
+function checkNonce({ claims }: VerifiedToken, publicKey: Uint8Array): void {
+  if (claims.get('nonce') === createHash('sha256').update(publicKey).digest('base64url')) return
+  throw new MarketplaceError({
+    reason: 'CALLER_UNKNOWN',
+    field: 'identity_token',
+    message: 'the identity token was made for another key',
+    help: 'ask the issuer for a token whose nonce is the base64url SHA-256 of the public key',
+  })
+}
+
+function otherIdentity(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'CALLER_UNKNOWN',
+    field: 'identity_token',
+    message: 'the identity token does not prove the identity that was signed',
+    help: 'sign one of those that FindIdentities returns for it',
+  })
+}

@@ -1,0 +1,115 @@
+import type { DatedChange } from '../../access/distrust.js'
+import { RoleHistory } from '../../access/role-history.js'
+import { readSignedChange } from '../../access/signed-change.js'
+import type { ChainLink, SigningClaim } from '../../interface/trust-chain.js'
+import { bytesEqual } from '../../model/codec.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import type { KeyId, PackageVersion } from '../../model/metadata.js'
+import type { ClusterId } from '../../model/node-id.js'
+import { formatPackageId } from '../../model/package-id.js'
+import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
+import type { RecordedChange } from '../../state/access/recorded-change.js'
+import type { StateView } from '../../state/state-view.js'
+import { verifyChain } from '../../trust/chain.js'
+import { keyIdOf } from '../../trust/public-key.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { findVersion, signersOf } from '../package/lookup.js'
+import { openView } from '../read-view.js'
+
+/** Changes read from the state at once. */
+const BATCH = 1_000
+
+/** Who allowed the signers of a version to publish it. */
+export interface FoundChain {
+  /** Log index that the answer reflects. */
+  readonly index: number
+  /** Signed changes from the claim of the registry to the role of a signer, oldest first. */
+  readonly changes: readonly RecordedChange[]
+  /** The signers, if no signed change proves that one of them could publish. */
+  readonly ownerKeyIds: readonly KeyId[]
+}
+
+/** Finds the chains of trust of published versions. */
+export class TrustChains {
+  readonly #history = new RoleHistory(keyIdOf)
+  /** Log index of the newest change in the history. */
+  #readIndex = 0
+
+  /** @param linksMax signed changes in one answer */
+  constructor(
+    private readonly context: Pick<RegistryContext, 'state'>,
+    private readonly linksMax: number = LIMITS.trustChainSentMax,
+  ) {}
+
+  /** @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, ALL_YANKED, LIMIT_EXCEEDED */
+  async find(query: PackageQuery, demand: ReadDemand, options: CallOptions = {}): Promise<FoundChain> {
+    await using view = await openView(this.context, demand, options)
+    const version = findVersion(view, query)
+    await this.#readUpTo(view)
+    const signers = signersOf(view, version)
+    const keyIds = signers.map(({ keyId }) => keyId)
+    const indexes = this.#history.deciding(version.metadata.id, keyIds, version.publishedIndex)
+    if (indexes.length > this.linksMax) throw tooLong(version, indexes.length, this.linksMax)
+    const found = await Promise.all(indexes.map((index) => view.access.listAccessChanges(index - 1, 1)))
+    const changes = found.flat()
+    const { publishedIndex, publishedAtMs, metadata } = version
+    const signing = { clusterId: this.#clusterId, package: metadata.id, publishedIndex, publishedAtMs }
+    const isProven = signers.some(({ publicKey }) => proves(changes, { ...signing, publicKey }))
+    const { appliedIndex: index } = view
+    return isProven ? { index, changes, ownerKeyIds: [] } : { index, changes: [], ownerKeyIds: keyIds }
+  }
+
+  get #clusterId(): ClusterId {
+    return this.context.state.clusterId
+  }
+
+  /** Calls may do this at the same time: each adds only what comes after the newest known change. */
+  async #readUpTo(view: StateView): Promise<void> {
+    for (;;) {
+      const batch = await view.access.listAccessChanges(this.#readIndex, BATCH)
+      for (const recorded of batch) {
+        if (recorded.index <= this.#readIndex) continue
+        this.#readIndex = recorded.index
+        const past = this.#parse(recorded)
+        if (past !== undefined) this.#history.add(past)
+      }
+      if (batch.length < BATCH) return
+    }
+  }
+
+  /** Returns undefined for a change from before a restore into a cluster with another id, which proves nothing here. */
+  #parse({ index, changedAtMs, statement }: RecordedChange): DatedChange | undefined {
+    try {
+      const { change } = readSignedChange(statement.text, this.#clusterId)
+      return { index, changedAtMs, signer: keyIdOf(statement.publicKey), change }
+    } catch (error) {
+      if (error instanceof MarketplaceError) return undefined
+      throw error
+    }
+  }
+}
+
+/**
+ * Whether an installer will accept these changes. An owner by key has no signed change, and what such an owner grants cannot be proven. The signatures
+ * were verified when the changes were applied.
+ */
+function proves(changes: readonly ChainLink[], claim: SigningClaim): boolean {
+  const [first] = changes
+  if (first === undefined) return false
+  const verdict = verifyChain(changes, claim, {
+    verify: () => true,
+    isRoot: (publicKey) => bytesEqual(publicKey, first.statement.publicKey),
+    isRevokedAt: () => false,
+  })
+  return verdict.trusted
+}
+
+function tooLong({ metadata }: PackageVersion, count: number, limit: number): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'LIMIT_EXCEEDED',
+    field: 'id',
+    message: `${count} signed changes led to the role of the signer of ${formatPackageId(metadata.id)}, the limit is ${limit}`,
+    help: 'let an admin grant the role directly, and publish a new version',
+  })
+}

@@ -1,0 +1,66 @@
+import { expect, test } from 'vitest'
+import { runFor } from '../../../test/sim/run-until.js'
+import { SimClock } from '../../../test/sim/sim-clock.js'
+import { register, sha256 } from '../../../test/state/history.js'
+import type { ClusterId, HistoryId, NodeId } from '../../model/node-id.js'
+import { MemoryState } from '../../node/memory-state.js'
+import { silentLogger } from '../../runtime/logger.js'
+import { MemoryKeyValueStore } from '../../storage/memory/memory-key-value-store.js'
+import { BlobFeed } from './blob-feed.js'
+
+/** A feed whose next reads of the state fail. The state has two entries. */
+async function makeFeed(failures = 0) {
+  const clock = new SimClock()
+  const state = await MemoryState.open({
+    clusterId: 'c1'.repeat(16) as ClusterId,
+    historyId: 'a0'.repeat(16) as HistoryId,
+    nodeId: 'node-1' as NodeId,
+    store: new MemoryKeyValueStore(),
+    clock: clock.forNode(),
+  })
+  const seen = { reads: 0, warnings: [] as string[], wanted: [] as unknown[] }
+  const view = state.view.bind(state)
+  state.view = async (options) => {
+    if (++seen.reads <= failures) throw new Error('the disk fails')
+    return await view(options)
+  }
+  const logger = { ...silentLogger, warn: (_: object, message: string) => void seen.warnings.push(message) }
+  const feed = new BlobFeed({
+    state,
+    clock: clock.forNode(),
+    logger,
+    fromIndex: 0,
+    wanted: (digests, index) => void seen.wanted.push([index, digests]),
+    missed: () => {},
+  })
+  feed.start()
+  return { clock, feed, seen, state }
+}
+
+test('what lands is handed on, without reading the state', async () => {
+  const { clock, feed, seen, state } = await makeFeed()
+  await runFor(clock, 500)
+  const readme = sha256('readme')
+  await state.propose(register('acme/plain@1.0.0', { content: undefined }))
+  await state.propose(register('acme/web@1.0.0', { content: 'web', metadata: { readmeSha256: readme } }))
+  expect([seen.reads, feed.behind, feed.toldIndex]).toEqual([1, false, 4])
+  expect(seen.wanted).toEqual([[4, [sha256('web'), readme]]])
+})
+
+test('after a failed read, the missed changes are read again without a new change', async () => {
+  const { clock, feed, seen } = await makeFeed(2)
+  await runFor(clock, 500)
+  expect([seen.reads, feed.behind, feed.toldIndex]).toEqual([1, true, 0])
+  await runFor(clock, 5_000)
+  expect([seen.reads, feed.behind, feed.toldIndex]).toEqual([3, false, 2])
+  expect(seen.warnings).toEqual(Array(2).fill(expect.stringContaining('trying again')))
+})
+
+test('a stopped feed does not try again', async () => {
+  const { clock, feed, seen } = await makeFeed(Number.POSITIVE_INFINITY)
+  await runFor(clock, 500)
+  feed.stop()
+  expect(clock.pending).toBe(0)
+  await runFor(clock, 5_000)
+  expect([seen.reads, seen.warnings.length]).toEqual([1, 1])
+})

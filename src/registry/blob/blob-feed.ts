@@ -1,0 +1,140 @@
+import type { Digest } from '../../model/content-hash.js'
+import type { Landing, ReplicatedState } from '../../node/replicated-state.js'
+import type { Clock, Timer } from '../../runtime/clock.js'
+import type { Logger } from '../../runtime/logger.js'
+import type { ReferencedBlob } from '../../state/state-view.js'
+
+/** Most log indexes that one read of the change feed returns. */
+const FEED_INDEXES_MAX = 1_000
+/** Pause after a failed read before the next attempt. */
+const RETRY_MS = 1_000
+
+export interface BlobFeedParts {
+  readonly state: ReplicatedState
+  readonly clock: Clock
+  readonly logger: Logger
+  /**
+   * Log index after which the feed starts. The first scrub finds the blobs that were referenced
+   * before.
+   */
+  readonly fromIndex: number
+  /** Called with the digests that a publish at this log index refers to. */
+  wanted(digests: readonly Digest[], index: number): void
+  /**
+   * Called if the feed no longer contains the position. All referenced blobs must then be checked.
+   */
+  missed(): void
+}
+
+/**
+ * Tells the blob repair which blobs each applied publish refers to. So a member that missed an
+ * upload fetches it immediately. It reads the state only for what landed before it listened, or
+ * came in a received state.
+ */
+export class BlobFeed {
+  #position: number
+  #reading = false
+  #behind = false
+  #stopped = false
+  #unlisten: (() => void) | undefined
+  #retry: Timer | undefined
+
+  constructor(private readonly parts: BlobFeedParts) {
+    this.#position = parts.fromIndex
+  }
+
+  start(): void {
+    this.#unlisten = this.parts.state.onLanded((landing) => this.#landed(landing))
+    this.#wake()
+  }
+
+  /** Whether the repair does not know all landed changes yet. */
+  get behind(): boolean {
+    return this.#behind || this.#reading
+  }
+
+  /** The repair knows all blobs that the state referred to at this log index. */
+  get toldIndex(): number {
+    return this.#position
+  }
+
+  stop(): void {
+    this.#unlisten?.()
+    this.#retry?.cancel()
+    this.#behind = false
+    this.#stopped = true
+  }
+
+  #landed({ after, through, changes }: Landing): void {
+    if (through <= this.#position) return
+    if (this.#reading || changes === undefined || after !== this.#position) return this.#wake()
+    for (const { index, blobs } of changes) if (blobs.length > 0) this.parts.wanted(blobs, index)
+    this.#position = through
+  }
+
+  #wake(): void {
+    this.#behind = true
+    if (this.#reading) return
+    this.#reading = true
+    this.#read().then(
+      () => {
+        this.#reading = false
+        if (this.#behind) this.#wake()
+      },
+      (error: unknown) => {
+        // The state may have been closed during the read.
+        if (this.#stopped) return
+        this.parts.logger.warn(
+          { error: String(error) },
+          'could not read which blobs are newly referenced; trying again',
+        )
+        this.#retry = this.parts.clock.after(RETRY_MS, () => {
+          this.#reading = false
+          this.#wake()
+        })
+      },
+    )
+  }
+
+  async #read(): Promise<void> {
+    this.#behind = false
+    if (this.#stopped) return
+    // Stale is enough: each later flush wakes the feed.
+    await using view = await this.parts.state.view({ consistency: 'stale' })
+    while (this.#position < view.appliedIndex) {
+      const changes = await view.changes.after(this.#position, FEED_INDEXES_MAX)
+      if (changes === undefined) this.parts.missed()
+      for (const { index, records } of changes ?? []) {
+        const digests: Digest[] = []
+        for (const record of records) {
+          if (record.kind !== 'published') continue
+          const version = view.version(record.id)
+          if (version?.content !== undefined) digests.push(version.content.sha256)
+          if (version?.metadata.readmeSha256 !== undefined) digests.push(version.metadata.readmeSha256)
+        }
+        if (digests.length > 0) this.parts.wanted(digests, index)
+      }
+      const last = changes?.at(-1)?.index
+      this.#position = changes?.length === FEED_INDEXES_MAX && last !== undefined ? last : view.appliedIndex
+    }
+  }
+}
+
+/**
+ * Yields all blobs that the applied state refers to, ordered by digest. Each page has its own view,
+ * so none stays open for long.
+ */
+export async function* referencedBlobs(
+  state: Pick<ReplicatedState, 'view'>,
+  after: Digest | undefined,
+): AsyncIterable<ReferencedBlob> {
+  const pageEntries = 1_000
+  for (let last = after; ; ) {
+    // Stale is enough: the feed reports the blobs of later flushes.
+    await using view = await state.view({ consistency: 'stale' })
+    const page = await view.blobs.list(last, pageEntries)
+    yield* page
+    last = page.at(-1)?.digest
+    if (page.length < pageEntries) return
+  }
+}

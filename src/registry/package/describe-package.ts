@@ -1,0 +1,107 @@
+import { CARGO } from '../../format/cargo.js'
+import { NO_FACTS } from '../../model/manifest-facts.js'
+import type { DescribedVersion, PackageDemand, PackageHead } from '../../model/package-description.js'
+import type { PackageRef } from '../../model/package-id.js'
+import { changedAtMsOf, changedIndexOf } from '../../state/package/packages.js'
+import { tagsOf } from '../../state/package/tags.js'
+import type { StateView } from '../../state/state-view.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { openView } from '../read-view.js'
+import { requirePackage } from './lookup.js'
+
+/** Versions in one part. A version has some kilobytes, so a part is well below the limit of a message. */
+const PART_VERSIONS = 64
+/** The manifests of a part, unless it has only one. */
+const PART_MANIFEST_BYTES_MAX = 1024 * 1024
+/** A larger one would not fit into a message. */
+const MANIFEST_BYTES_MAX = 3 * 1024 * 1024
+/** Versions whose archives are read at once. */
+const READS_MAX = 8
+
+/** A part of the description of a package. Every part repeats the head. */
+export interface PackagePart extends PackageHead {
+  readonly index: number
+  readonly versions: readonly DescribedVersion[]
+}
+
+/**
+ * Yields everything about a package at one log index, in one or more parts.
+ * @throws PACKAGE_NOT_FOUND
+ */
+export async function* describePackage(
+  context: RegistryContext,
+  ref: PackageRef,
+  demand: PackageDemand,
+  options: CallOptions = {},
+): AsyncGenerator<PackagePart, void, undefined> {
+  await using view = await openView(context, demand, options)
+  const record = requirePackage(view, ref)
+  const head: PackageHead = {
+    ref: record.ref,
+    changedIndex: changedIndexOf(record),
+    changedAtMs: changedAtMsOf(record),
+    tags: tagsOf(record),
+    owners: ownersOf(view, record.ref),
+    ...movedOf(view, record.ref),
+  }
+  const shown = record.versions.filter(({ unpublished }) => !unpublished)
+  let [versions, manifestBytes]: [DescribedVersion[], number] = [[], 0]
+  let hasReadArchives = false
+  const readArchive: ReadArchive = (sha256) => {
+    hasReadArchives = true
+    return context.manifests.read(sha256)
+  }
+  for (let from = 0; from < shown.length; from += READS_MAX) {
+    const ids = shown.slice(from, from + READS_MAX).map(({ version }) => ({ ...record.ref, version }))
+    for (const next of await Promise.all(ids.map((id) => describeVersion(view, id, demand, readArchive)))) {
+      if (next === undefined) continue
+      const bytes = Buffer.byteLength(next.npmManifest ?? '')
+      // Archives take long to read, and a client gives up on a silent node.
+      const isDue = hasReadArchives || manifestBytes + bytes > PART_MANIFEST_BYTES_MAX
+      if (versions.length === PART_VERSIONS || (versions.length > 0 && isDue)) {
+        yield { index: view.appliedIndex, ...head, versions }
+        ;[versions, manifestBytes, hasReadArchives] = [[], 0, false]
+      }
+      versions.push(next)
+      manifestBytes += bytes
+    }
+  }
+  yield { index: view.appliedIndex, ...head, versions }
+}
+
+type ReadArchive = RegistryContext['manifests']['read']
+
+function movedOf(
+  { upstreams }: StateView,
+  ref: PackageRef,
+): Pick<PackageHead, 'indexAliases' | 'isUnhidden'> {
+  const indexAliases = CARGO.hasName(ref)
+    ? [...new Set([...upstreams.indexAliases(), ...upstreams.indexAliases(ref)])]
+    : []
+  return {
+    ...(indexAliases.length > 0 && { indexAliases }),
+    ...(upstreams.isUnhidden(ref) && { isUnhidden: true }),
+  }
+}
+
+function ownersOf(view: StateView, ref: PackageRef): PackageHead['owners'] {
+  const { book } = view.accessFacts()
+  const keyIds = view.owners.of(ref)?.keyIds ?? []
+  return keyIds.map((keyId) => ({ keyId, account: book.key(keyId)?.account }))
+}
+
+async function describeVersion(
+  view: StateView,
+  id: Parameters<StateView['version']>[0],
+  { npmManifests = false }: PackageDemand,
+  readArchive: ReadArchive,
+): Promise<DescribedVersion | undefined> {
+  const version = view.version(id)
+  if (version === undefined) return undefined
+  const derive = async () => version.content && readArchive(version.content.sha256)
+  const facts = view.facts(id) ?? (await derive())?.facts ?? NO_FACTS
+  const described = { version: view.dated(version), facts, npmSignature: facts.npm && view.npmSignature(id) }
+  if (!npmManifests || facts.npm === undefined) return described
+  const npmManifest = view.npmManifest(id) ?? (await derive())?.npmManifest
+  return Buffer.byteLength(npmManifest ?? '') > MANIFEST_BYTES_MAX ? described : { ...described, npmManifest }
+}

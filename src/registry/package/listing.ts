@@ -1,0 +1,210 @@
+import { assert } from '../../model/assert.js'
+import { sha256Hash } from '../../model/content-hash.js'
+import { logTimeOf } from '../../model/metadata.js'
+import { foldName, type Namespace, type PackageRef } from '../../model/package-id.js'
+import type { ReadDemand } from '../../model/read-demand.js'
+import type { PackageSummary, VersionSummary } from '../../model/summary.js'
+import { compareVersions, type Version } from '../../model/version.js'
+import { foldAuthor } from '../../state/package/authors.js'
+import { type PackageRecord, shownOf } from '../../state/package/packages.js'
+import type { StateView } from '../../state/state-view.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { type Page, type PlaceCodec, packagePlace, requestedPage } from '../page.js'
+import { type ListingQuery, PageBudget, type PageDemand } from '../page-token.js'
+import { openView } from '../read-view.js'
+import { requirePackage, shownVersion, summarizeVersion } from './lookup.js'
+
+export type ListDemand = ReadDemand & { readonly page: PageDemand }
+
+/**
+ * Lists packages ordered by namespace, then by name. Packages without a namespace come first.
+ * @throws PAGE_TOKEN_INVALID, LIMIT_EXCEEDED
+ */
+export function listPackages(
+  context: RegistryContext,
+  namespace: Namespace | undefined,
+  demand: ListDemand,
+  options: CallOptions = {},
+): Promise<Page<PackageSummary>> {
+  const query = { method: 'ListPackages', arguments: namespace === undefined ? [] : [namespace] }
+  return pageOfPackages(context, query, demand, options, async (view, after, limit) => {
+    const found = await view.listPackages({
+      ...(namespace === undefined ? {} : { namespace }),
+      ...(after === undefined ? {} : { after }),
+      limit,
+    })
+    return found.map(shown)
+  })
+}
+
+/**
+ * Lists packages with at least one version by this author. The text must equal the whole author
+ * entry. For an entry `Name <mail>`, the name or the mail address alone also matches. ASCII case is
+ * ignored.
+ */
+export function listByAuthor(
+  context: RegistryContext,
+  author: string,
+  demand: ListDemand,
+  options: CallOptions = {},
+): Promise<Page<PackageSummary>> {
+  const query = { method: 'ListByAuthor', arguments: [foldAuthor(author)] }
+  return pageOfPackages(context, query, demand, options, async (view, after, limit) => {
+    const found = await view.listByAuthor(author, { ...(after === undefined ? {} : { after }), limit })
+    return found.map(shown)
+  })
+}
+
+/**
+ * Lists packages whose latest version depends on this package, even if this package does not exist.
+ * A page can have fewer entries than requested, and still not be the last one.
+ */
+export function listDependents(
+  context: RegistryContext,
+  on: PackageRef,
+  demand: ListDemand,
+  options: CallOptions = {},
+): Promise<Page<PackageSummary>> {
+  const query = { method: 'ListDependents', arguments: [on.namespace ?? '', foldName(on.name)] }
+  return pageOfPackages(context, query, demand, options, async (view, after, limit) => {
+    const found = await view.listDependents(on, { ...(after === undefined ? {} : { after }), limit })
+    return found.map(({ record, latestDepends }) => ({ record, isShown: latestDepends }))
+  })
+}
+
+/** Lists all versions of a package, highest first. @throws PACKAGE_NOT_FOUND */
+export async function listVersions(
+  context: RegistryContext,
+  ref: PackageRef,
+  demand: ListDemand,
+  options: CallOptions = {},
+): Promise<Page<VersionSummary>> {
+  const query = { method: 'ListVersions', arguments: [ref.namespace ?? '', foldName(ref.name)] }
+  const { size, after, tokenAfter } = requestedPage(context, query, demand.page, versionPlace)
+  await using view = await openView(context, demand, options)
+  const record = requirePackage(view, ref)
+  const descending = record.versions.toReversed()
+  const from =
+    after === undefined ? 0 : descending.findIndex((each) => compareVersions(each.version, after) < 0)
+  const page = from < 0 ? [] : descending.slice(from, from + size)
+  const last = page.at(-1)
+  const more = last !== undefined && from + page.length < descending.length
+  return {
+    index: view.appliedIndex,
+    entries: page.map(({ version }) => summarizeVersion(view, { ...record.ref, version })),
+    nextPageToken: tokenAfter(more ? last.version : undefined),
+  }
+}
+
+const versionPlace: PlaceCodec<Version> = {
+  write: (out, version) => {
+    out.text(version)
+  },
+  read: (input) => input.text() as Version,
+}
+
+/**
+ * Lists versions by time of publish, newest first. Versions that are published meanwhile do not
+ * shift later pages. A page can have fewer entries than requested, and still not be the last one.
+ */
+export async function listRecent(
+  context: RegistryContext,
+  demand: ListDemand,
+  options: CallOptions = {},
+): Promise<Page<VersionSummary>> {
+  const query = { method: 'ListRecent', arguments: [] }
+  const { size, after, tokenAfter } = requestedPage(context, query, demand.page, indexPlace)
+  await using view = await openView(context, demand, options)
+  const found = await view.listRecent(after, size + 1)
+  const page = found.slice(0, size)
+  const summaries = page.map(({ id }) => summarizeVersion(view, id))
+  return {
+    index: view.appliedIndex,
+    entries: summaries.filter((each) => !view.distrusted.has(each.id, logTimeOf(each))),
+    nextPageToken: tokenAfter(found.length > size ? page.at(-1)?.publishedIndex : undefined),
+  }
+}
+
+const indexPlace: PlaceCodec<number> = {
+  write: (out, index) => {
+    out.uint(index)
+  },
+  read: (input) => input.uint(),
+}
+
+/**
+ * Returns the summary of a package: that of its latest version, or of the highest if all are
+ * yanked.
+ */
+export function summarizePackage(view: StateView, record: PackageRecord): PackageSummary {
+  const listing = shownOf(record)
+  assert(listing !== undefined, 'a package has at least one version')
+  const id = { ...record.ref, version: listing.version }
+  const { metadata, content, publishedAtMs, yanked, deprecated } = view.dated(shownVersion(view, id))
+  return {
+    id: metadata.id,
+    kind: metadata.kind,
+    description: metadata.description,
+    license: metadata.license,
+    keywords: metadata.keywords,
+    publishedAtMs,
+    contentHash: content === undefined ? undefined : sha256Hash(content.sha256),
+    yanked,
+    deprecated,
+  }
+}
+
+/** Most batches that one call reads to fill a page. */
+const BATCHES_MAX = 4
+
+/**
+ * A package that was read for a listing. The next page continues after it, even if it is not shown.
+ */
+interface Listed {
+  readonly record: PackageRecord
+  readonly isShown: boolean
+}
+
+function shown(record: PackageRecord): Listed {
+  return { record, isShown: record.versions.length > 0 }
+}
+
+async function pageOfPackages(
+  context: RegistryContext,
+  query: ListingQuery,
+  demand: ListDemand,
+  options: CallOptions,
+  list: (view: StateView, after: PackageRef | undefined, limit: number) => Promise<readonly Listed[]>,
+): Promise<Page<PackageSummary>> {
+  const { size, after: start, tokenAfter } = requestedPage(context, query, demand.page, packagePlace)
+  let after = start
+  await using view = await openView(context, demand, options)
+  const entries: PackageSummary[] = []
+  const budget = new PageBudget()
+  let full = false
+  let more = true
+  for (let batch = 0; batch < BATCHES_MAX && more && !full; batch++) {
+    const wanted = size - entries.length
+    const found = await list(view, after, wanted + 1)
+    more = found.length > wanted
+    for (const { record, isShown } of found.slice(0, wanted)) {
+      if (isShown) {
+        const summary = summarizePackage(view, record)
+        if (!budget.takes(textsOf(summary))) {
+          full = true
+          more = true
+          break
+        }
+        entries.push(summary)
+      }
+      after = record.ref
+    }
+    full ||= entries.length >= size
+  }
+  return { index: view.appliedIndex, entries, nextPageToken: tokenAfter(more ? after : undefined) }
+}
+
+/** Returns the texts of a summary that can be long. */
+export function textsOf(summary: PackageSummary): readonly (string | undefined)[] {
+  return [summary.description, summary.license, summary.deprecated, ...summary.keywords]
+}

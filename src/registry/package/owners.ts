@@ -1,0 +1,106 @@
+import { assert } from '../../model/assert.js'
+import type { OwnerCommand, VerifiedKey } from '../../model/command.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { OwnerScope } from '../../model/owner-scope.js'
+import type { ReadDemand } from '../../model/read-demand.js'
+import type { SignedOwnerChange } from '../../model/signed-write.js'
+import { stateCorrupt } from '../../state/stored-value.js'
+import { keyIdOf, requirePublicKey } from '../../trust/public-key.js'
+import { verifyOwnerChange } from '../../trust/signature-check.js'
+import { withDoor } from '../access/caller-door.js'
+import { changeRefusal } from '../access/signing-time.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { openView } from '../read-view.js'
+import { checkTime, requireRequestId } from './change.js'
+import { requirePackage } from './lookup.js'
+
+export type { SignedOwnerChange } from '../../model/signed-write.js'
+
+export interface OwnersChanged {
+  readonly index: number
+  /** False if the owners were already as requested. */
+  readonly changed: boolean
+}
+
+/**
+ * Changes the owners of a package or a namespace. Idempotent.
+ * @throws INVALID_ARGUMENT, LIMIT_EXCEEDED, SIGNATURE_MISSING, SIGNATURE_INVALID, SIGNATURE_STALE,
+ *   NOT_OWNER, LAST_OWNER, PACKAGE_NOT_FOUND, NOT_PROPOSED, OUTCOME_UNKNOWN
+ */
+export async function changeOwners(
+  context: Pick<RegistryContext, 'state' | 'verifier'>,
+  request: SignedOwnerChange,
+  options: CallOptions = {},
+): Promise<OwnersChanged> {
+  const { action, scope, owner, signedAtMs, signature } = request
+  const requestId = requireRequestId(request.requestId)
+  checkTime(signedAtMs)
+  if ('publicKey' in owner) requirePublicKey(owner.publicKey, 'owner_public_key')
+  const { clusterId } = context.state
+  const verifiedKey = verifyOwnerChange(
+    { action, scope, owner, clusterId, requestId, signedAtMs },
+    signature,
+    request.publicKey,
+    context.verifier,
+  )
+  assert(signature !== undefined, 'a verified change has a signature')
+  const command: OwnerCommand = {
+    type: action,
+    requestId,
+    scope,
+    owner:
+      'keyId' in owner
+        ? { keyId: owner.keyId }
+        : { keyId: keyIdOf(owner.publicKey), publicKey: owner.publicKey },
+    signedAtMs,
+    verifiedKey,
+    signature: signature.value,
+  }
+  const { result } = await context.state.propose(withDoor(command, options, context.state), {
+    deadlineMs: options.deadlineMs,
+  })
+  if (result.type === 'refused') throw changeRefusal(result, signedAtMs)
+  assert(result.type === 'ownersChanged', () => `${action} had the unexpected result ${result.type}`)
+  return { index: result.index, changed: result.changed }
+}
+
+export interface Owners {
+  readonly index: number
+  /** In the order in which they were added. */
+  readonly owners: readonly VerifiedKey[]
+  /** What they own: the package itself, or its namespace. */
+  readonly scope: OwnerScope
+}
+
+/**
+ * Returns the keys that own a package or a namespace. A package that was published with a role only has none.
+ * @throws PACKAGE_NOT_FOUND
+ */
+export async function listOwners(
+  context: RegistryContext,
+  scope: OwnerScope,
+  demand: ReadDemand,
+  options: CallOptions = {},
+): Promise<Owners> {
+  await using view = await openView(context, demand, options)
+  const ownership =
+    scope.name === undefined
+      ? view.owners.ofNamespace(scope.namespace)
+      : (view.owners.of(requirePackage(view, scope).ref) ?? { keyIds: [], scope })
+  if (ownership === undefined) throw nobody(scope)
+  const owners = ownership.keyIds.map((keyId) => {
+    const key = view.key(keyId)
+    if (key === undefined) throw stateCorrupt(`the key ${keyId} of an owner is missing`)
+    return { keyId, publicKey: key.publicKey }
+  })
+  return { index: view.appliedIndex, owners, scope: ownership.scope }
+}
+
+function nobody(scope: OwnerScope): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    field: 'scope',
+    message: `nobody has published into namespace ${scope.namespace}`,
+    help: 'check the name. The first publish into a namespace makes its signers the owners',
+  })
+}

@@ -1,0 +1,104 @@
+import { isReserved, isUpstreamPackageName, upstreamFor } from '../../access/upstream-names.js'
+import { counted } from '../../model/count.js'
+import { quoted } from '../../model/quoted.js'
+import { parseRequirement, requirementMatcher } from '../../model/requirement.js'
+import { splitVersion, type Version } from '../../model/version.js'
+import type { StateView } from '../../state/state-view.js'
+import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
+import type { RegistryContext } from '../context.js'
+import { ownPackageNamed } from '../upstream/upstream-names.js'
+import type { WantedPackage } from '../upstream/wanted-packages.js'
+
+const DAY_MS = 86_400_000
+/** Packages that upstream registries are asked about at once. */
+const QUESTIONS_MAX = 16
+
+/** A package that only an upstream registry can have. */
+export interface UpstreamQuestion {
+  readonly wanted: WantedPackage
+  readonly upstream: StoredUpstream
+}
+
+export interface AgeFindings {
+  /** One text for each dependency that is too young, such as `@acme/kit ^1.2.0: no version …`. */
+  readonly young: readonly string[]
+  readonly questions: readonly UpstreamQuestion[]
+}
+
+/** Looks for a version of each package that is old enough, in this registry and among what it keeps of others. */
+export async function findYoung(
+  view: StateView,
+  all: readonly WantedPackage[],
+  days: number,
+  nowMs: number,
+): Promise<AgeFindings> {
+  const young: string[] = []
+  const questions: UpstreamQuestion[] = []
+  const { upstreams, reserved } = view.upstreams.settings
+  for (const wanted of all) {
+    if (wanted.requirement === undefined) {
+      young.push(`${quoted(wanted.name)} comes from an address, and nobody knows its age`)
+      continue
+    }
+    const own = ownPackageNamed(view, wanted)
+    if (own !== undefined) {
+      const offered = own.versions.filter(({ yanked, unpublished }) => !yanked && !unpublished)
+      if (!hasOldEnough(offered, wanted, days, nowMs)) young.push(tooYoung(wanted, days))
+      continue
+    }
+    if (isReserved(reserved, wanted.name) || !isUpstreamPackageName(wanted.protocol, wanted.name)) {
+      young.push(notHere(wanted))
+      continue
+    }
+    const kept = await view.upstreams.versions(wanted)
+    const offered = kept.filter(({ withdrawn }) => !withdrawn)
+    if (hasOldEnough(offered, wanted, days, nowMs)) continue
+    const upstream = upstreamFor(upstreams, wanted.protocol, wanted.name)
+    if (upstream !== undefined) questions.push({ wanted, upstream })
+    else young.push(notHere(wanted))
+  }
+  return { young, questions }
+}
+
+/** Asks upstream registries for the rest. @throws UPSTREAM_FAILED if one does not answer */
+export async function askForAges(
+  { upstreamDocuments }: Pick<RegistryContext, 'upstreamDocuments'>,
+  questions: readonly UpstreamQuestion[],
+  days: number,
+  nowMs: number,
+): Promise<readonly string[]> {
+  const young: string[] = []
+  const ask = async ({ wanted, upstream }: UpstreamQuestion) => {
+    const heard = await upstreamDocuments.find(upstream, wanted.name)
+    if (heard.kind === 'away') throw heard.error
+    const offered = heard.kind === 'document' ? heard.versions : []
+    if (!hasOldEnough(offered, wanted, days, nowMs)) young.push(tooYoung(wanted, days))
+  }
+  for (let at = 0; at < questions.length; at += QUESTIONS_MAX)
+    await Promise.all(questions.slice(at, at + QUESTIONS_MAX).map(ask))
+  return young
+}
+
+/** A version whose time nobody knows may be from today. */
+function hasOldEnough(
+  offered: readonly { readonly version: string; readonly publishedAtMs?: number | undefined }[],
+  { requirement = '*' }: WantedPackage,
+  days: number,
+  nowMs: number,
+): boolean {
+  const fits = requirementMatcher(parseRequirement(requirement))
+  return offered.some(
+    ({ version, publishedAtMs = nowMs }) =>
+      nowMs - publishedAtMs >= days * DAY_MS &&
+      splitVersion(version) !== undefined &&
+      fits(version as Version),
+  )
+}
+
+export function notHere({ name }: WantedPackage): string {
+  return `${quoted(name)} is not in this registry, so nobody knows its age`
+}
+
+function tooYoung({ name, requirement }: WantedPackage, days: number): string {
+  return `no version of ${quoted(name)} that fits ${requirement} is ${counted(days, 'day')} old`
+}

@@ -1,0 +1,158 @@
+import { EVERYWHERE } from '../../access/policy-scope.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { ManifestFacts } from '../../model/manifest-facts.js'
+import type { PackageMetadata } from '../../model/metadata.js'
+import { checkMetadata } from '../../model/metadata-rules.js'
+import type { ReadDemand } from '../../model/read-demand.js'
+import type { SignedVersion } from '../../model/signed-write.js'
+import type { StateView } from '../../state/state-view.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { openView } from '../read-view.js'
+import { wantedPackages } from '../upstream/wanted-packages.js'
+import { type BrokenRule, brokenRules, publishRefused } from './broken-rules.js'
+import { askForAges, findYoung, notHere } from './dependency-age.js'
+import { newVersionFor } from './plugin-input.js'
+
+export type JudgeContext = Pick<
+  RegistryContext,
+  'state' | 'upstreamDocuments' | 'plugins' | 'pinnedPlugins' | 'clock'
+>
+
+interface JudgeOptions {
+  /** What the archive says beside the metadata, once it was read. */
+  readonly facts?: ManifestFacts | undefined
+  /** Whether a version that exists is judged too. Default false. */
+  readonly again?: boolean | undefined
+  /** Whether the state may lack the newest reserved names. Then no upstream is asked, and a version that needs one is refused. Default false. */
+  readonly mayBeBehind?: boolean | undefined
+}
+
+/** What is known when a version is judged. */
+export interface KnownBefore extends Pick<JudgeOptions, 'facts'> {
+  readonly sizeBytes?: number | undefined
+  /** The rules are at least as new as this log index. */
+  readonly minIndex?: number | undefined
+  /** What an earlier judgement returned. Plugins are not asked again unless something has changed since. */
+  readonly askedIndex?: number | undefined
+}
+
+/**
+ * Judges a new version by the rules for publishes, those of its namespace and those for the whole registry, and then by plugins.
+ * @returns the log index of the newest change to the rules, which the command carries; 0 if there never were any
+ * @throws PUBLISH_REFUSED; UPSTREAM_FAILED if nobody can say how old a dependency is; INTERNAL if a plugin fails; OVERLOADED
+ */
+export async function judgeVersion(
+  context: JudgeContext,
+  version: SignedVersion,
+  known: KnownBefore = {},
+): Promise<number> {
+  const { state, plugins } = context
+  const { facts, sizeBytes, minIndex } = known
+  let { askedIndex } = known
+  let answer: Promise<void> | undefined
+  const askPlugins = async (rulesIndex: number) => {
+    if (rulesIndex !== askedIndex)
+      answer = plugins.isEmpty ? undefined : plugins.beforePublish(newVersionFor(version, sizeBytes))
+    askedIndex = rulesIndex
+    await answer
+  }
+  if (state.applied.rulesIndex === 0) {
+    await askPlugins(0)
+    return 0
+  }
+  const judgeIn = async (view: StateView, { mayBeBehind }: JudgeOptions = {}) => {
+    const options = { facts, mayBeBehind }
+    const { rulesIndex, isThere, refusal } = await judge(context, view, version.metadata, options)
+    if (refusal !== undefined) throw refusal
+    if (!isThere) await askPlugins(rulesIndex)
+    return rulesIndex
+  }
+  const early = await state.view({ consistency: 'stale', minIndex })
+  try {
+    return await judgeIn(early, { mayBeBehind: true })
+  } catch (error) {
+    if (!(error instanceof MarketplaceError)) throw error
+    // This node may not know yet that a rule or a plugin has gone.
+    return judgeIn(await state.view())
+  }
+}
+
+/**
+ * Judges a version as a publish would, whether it exists or not. Changes nothing.
+ * @throws PUBLISH_REFUSED, UPSTREAM_FAILED; those of invalid metadata; INTERNAL if a plugin fails; OVERLOADED
+ */
+export async function checkVersion(
+  context: JudgeContext,
+  metadata: PackageMetadata,
+  demand: ReadDemand,
+  options: CallOptions = {},
+): Promise<{ readonly index: number }> {
+  checkMetadata(metadata)
+  const view = await openView(context, demand, options)
+  const { refusal, index } = await judge(context, view, metadata, { again: true })
+  if (refusal !== undefined) throw refusal
+  const { plugins } = context
+  if (!plugins.isEmpty) await plugins.beforePublish(newVersionFor({ metadata, signatures: [] }))
+  return { index }
+}
+
+/** What one frozen state says about a version. */
+interface Judgement {
+  readonly index: number
+  readonly rulesIndex: number
+  /** Whether the version exists. */
+  readonly isThere: boolean
+  readonly refusal: MarketplaceError | undefined
+}
+
+/** Judges by one frozen state. Closes it before it asks anybody outside. */
+async function judge(
+  context: JudgeContext,
+  frozen: StateView,
+  metadata: PackageMetadata,
+  options: JudgeOptions,
+): Promise<Judgement> {
+  const nowMs = Math.max(frozen.logTimeMs, context.clock.wallMs())
+  const { admins, broken, ages, ...read } = await readRules(context, frozen, metadata, options, nowMs)
+  const asked = options.mayBeBehind
+    ? ages?.questions.map(({ wanted }) => notHere(wanted))
+    : ages && (await askForAges(context, ages.questions, ages.days, nowMs))
+  const young = [...(ages?.young ?? []), ...(asked ?? [])].map(
+    (message): BrokenRule => ({
+      ...{ scope: ages?.scope, message },
+      ...{ rule: 'min-dependency-age', field: 'metadata.dependencies' },
+    }),
+  )
+  const [first, ...others] = [...broken, ...young]
+  const refusal = first && publishRefused(metadata.id, [first, ...others], admins)
+  return { ...read, refusal }
+}
+
+async function readRules(
+  { pinnedPlugins }: JudgeContext,
+  frozen: StateView,
+  metadata: PackageMetadata,
+  { facts, again = false }: JudgeOptions,
+  nowMs: number,
+) {
+  await using view = frozen
+  pinnedPlugins.follow(view)
+  const { id } = metadata
+  const isThere = view.version(id) !== undefined
+  const policies = isThere && !again ? [] : [view.policies.in(EVERYWHERE), view.policies.in(id.namespace)]
+  const isNewPackage = view.package(id) === undefined
+  // Of two ages, the longer one includes the other.
+  const [oldest] = policies
+    .map(({ scope, publish }) => ({ scope, days: publish.minDependencyAgeDays }))
+    .filter(({ days }) => days > 0)
+    .sort((one, other) => other.days - one.days)
+  const wanted = oldest && wantedPackages(metadata, facts ?? (isThere ? view.facts(id) : undefined))
+  return {
+    index: view.appliedIndex,
+    rulesIndex: view.policies.rulesIndex,
+    isThere,
+    admins: view.accessFacts().book.settings?.admins ?? [],
+    broken: policies.flatMap((policy) => brokenRules(policy, metadata, isNewPackage)),
+    ages: wanted && { ...oldest, ...(await findYoung(view, wanted, oldest.days, nowMs)) },
+  }
+}

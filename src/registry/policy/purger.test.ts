@@ -1,0 +1,130 @@
+import { beforeEach, expect, test } from 'vitest'
+import { runFor } from '../../../test/sim/run-until.js'
+import { SimClock } from '../../../test/sim/sim-clock.js'
+import { access, realKey } from '../../../test/state/access.js'
+import { NOON_MS, raise, register } from '../../../test/state/history.js'
+import { Replica } from '../../../test/state/replica.js'
+import type { Command } from '../../model/command.js'
+import { parsePackageRef, toNamespace } from '../../model/package-id.js'
+import type { ViewOptions } from '../../node/replicated-state.js'
+import { silentLogger } from '../../runtime/logger.js'
+import { Purger } from './purger.js'
+
+const DAY_MS = 86_400_000
+const HOUR_MS = 3_600_000
+const anna = { verifiedKeys: [realKey('anna')], leaseEndMs: Number.MAX_SAFE_INTEGER }
+const namespace = toNamespace('acme')
+
+let simulated: SimClock
+let replica: Replica
+let leader: string
+let proposed: { readonly by: string; readonly command: Command }[]
+/** Called before each proposal is applied. */
+let onPropose: () => void
+
+const nowMs = () => NOON_MS + Math.floor(simulated.now)
+const keepFor = (purgePrereleasesDays: number) =>
+  replica.apply(
+    access({ action: 'setPolicy', namespace, purgePrereleasesDays }, 'anna', { signedAtMs: nowMs() }),
+    nowMs(),
+  )
+
+/** @param view default: the newest state */
+function node(id: string, view = (_options: ViewOptions) => replica.view()): Purger {
+  const sim = simulated.forNode()
+  const clock = { wallMs: nowMs, monotonicMs: () => sim.monotonicMs(), after: sim.after.bind(sim) }
+  const state = {
+    status: () => ({ role: leader === id ? 'leader' : 'follower' }),
+    view: async (options: ViewOptions) => view(options),
+    propose: async (command: Command) => {
+      onPropose()
+      proposed.push({ by: id, command })
+      return { result: await replica.apply(command, nowMs()), index: replica.machine.appliedIndex }
+    },
+  }
+  const random = { bytes: (count: number) => new Uint8Array(count), below: () => 0 }
+  const purger = new Purger({ state, clock, random, logger: silentLogger } as never)
+  purger.start()
+  return purger
+}
+
+async function left(name: string): Promise<string[]> {
+  await using view = replica.view()
+  const { versions } = view.package(parsePackageRef(name)) ?? { versions: [] }
+  return versions.filter(({ unpublished }) => !unpublished).map(({ version }) => version)
+}
+
+beforeEach(async () => {
+  simulated = new SimClock()
+  replica = await Replica.open()
+  leader = 'one'
+  proposed = []
+  onPropose = () => {}
+  await replica.apply(raise(3))
+})
+
+test('old pre-releases go within minutes of a new policy, and others when they are old enough', async () => {
+  for (const id of ['acme/web@1.0.0-rc.1', 'acme/web@1.0.0', 'other/web@1.0.0-rc.1', 'other/web@1.0.0'])
+    await replica.apply(register(id, anna))
+  node('one')
+  node('two')
+  await runFor(simulated, 2 * DAY_MS)
+  expect(proposed).toEqual([])
+  await replica.apply(register('acme/web@1.1.0-rc.1', anna), nowMs())
+  await replica.apply(register('acme/web@1.1.0', anna), nowMs())
+  await keepFor(1)
+  await runFor(simulated, 2 * 60_000)
+  expect(await left('acme/web')).toEqual(['1.0.0', '1.1.0-rc.1', '1.1.0'])
+  await runFor(simulated, DAY_MS + HOUR_MS)
+  expect(await left('acme/web')).toEqual(['1.0.0', '1.1.0'])
+  expect(await left('other/web')).toHaveLength(2)
+  expect(proposed.map(({ by }) => by)).toEqual(['one', 'one'])
+})
+
+test('a pre-release stays while any version of another package admits it', async () => {
+  const dependsOn = (requirement: string) => ({
+    dependencies: [{ ...parsePackageRef('acme/web'), requirement, kind: 'dev' as const }],
+  })
+  for (const version of ['1.0.0-rc.1', '1.0.0-rc.2', '1.1.0-rc.1', '2.0.0-rc.1', '2.0.0'])
+    await replica.apply(register(`acme/web@${version}`, anna))
+  await replica.apply(register('app@1.0.0', { ...anna, metadata: dependsOn('^1.0.0-rc.2') }))
+  await replica.apply(register('app@2.0.0', { ...anna, metadata: dependsOn('^2.0.0') }))
+  await replica.apply(register('imported@1.0.0', { ...anna, metadata: dependsOn('=2.0.0-rc.1') }))
+  await keepFor(1)
+  node('one')
+  await runFor(simulated, 2 * DAY_MS)
+  expect(await left('acme/web')).toEqual(['1.0.0-rc.2', '2.0.0-rc.1', '2.0.0'])
+})
+
+test('the next leader goes on where the last one stopped, in small steps', async () => {
+  const count = 120
+  for (let at = 1; at <= count; at++) await replica.apply(register(`acme/web@1.0.0-rc.${at}`, anna))
+  await replica.apply(register('acme/web@1.0.0', anna))
+  await keepFor(1)
+  onPropose = () => {
+    if (proposed.length === 1) leader = 'two'
+  }
+  node('one')
+  node('two')
+  await runFor(simulated, 2 * DAY_MS)
+  expect(await left('acme/web')).toEqual(['1.0.0'])
+  expect(proposed.map(({ by }) => by)).toEqual(['one', 'one', 'two'])
+  await using view = replica.view()
+  expect(view.quotas.use(namespace)).toMatchObject({ versions: count + 1 })
+  const { length } = proposed
+  await runFor(simulated, DAY_MS)
+  expect(proposed).toHaveLength(length)
+})
+
+test('each batch sees the one before, however late the node flushes', async () => {
+  const flushed = await Replica.open()
+  await flushed.apply(raise(3))
+  const versions = [...Array.from({ length: 60 }, (_, at) => `1.0.0-rc.${at}`), '1.0.0']
+  const policy = access({ action: 'setPolicy', namespace, purgePrereleasesDays: 1 }, 'anna')
+  for (const command of [...versions.map((version) => register(`acme/web@${version}`, anna)), policy])
+    for (const each of [replica, flushed]) await each.apply(command, nowMs())
+  await runFor(simulated, 2 * DAY_MS)
+  node('one', ({ minIndex = 0 }) => (minIndex > flushed.machine.appliedIndex ? replica : flushed).view())
+  await runFor(simulated, 2 * 60_000)
+  expect(await left('acme/web')).toEqual(['1.0.0'])
+})

@@ -1,0 +1,149 @@
+import { EVERYWHERE } from '../../access/policy-scope.js'
+import { bytesToHex } from '../../model/codec.js'
+import type { RequestId } from '../../model/command.js'
+import { MarketplaceError } from '../../model/error.js'
+import { formatPackageId, type PackageId, type PackageRef } from '../../model/package-id.js'
+import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import type { ReplicatedState } from '../../node/replicated-state.js'
+import { type Clock, pause, type Timer } from '../../runtime/clock.js'
+import type { Logger } from '../../runtime/logger.js'
+import type { Random } from '../../runtime/random.js'
+import type { Policy, PurgeRule } from '../../state/policy/policies.js'
+import { LongWork } from '../long-work.js'
+import { outdatedPackages, type PurgeSearch, purgeableVersions } from './purge-search.js'
+
+/** How often the leader looks whether a policy changed. */
+const LOOK_MS = 60_000
+/** How often it looks for versions that have become old enough. */
+const ROUND_MS = 60 * 60_000
+/** Versions in one log entry, the time to look for them, and the pause after it. */
+const VERSIONS_MAX = 50
+const BATCH_MS = 200
+const CALM_MS = 1_000
+
+export interface PurgerParts {
+  readonly state: Pick<ReplicatedState, 'propose' | 'status' | 'view'>
+  readonly clock: Clock
+  readonly random: Random
+  readonly logger: Logger
+}
+
+/**
+ * Purges old pre-releases as the policies of their namespaces say, while this node leads. The next leader begins again: what has gone is
+ * not found any more.
+ */
+export class Purger implements AsyncDisposable {
+  #timer: Timer | undefined
+  #looking: Promise<void> | undefined
+  readonly #ended = new AbortController()
+  /** The policies of the last complete round, and when it began. */
+  #done: { readonly policies: string; readonly atMs: number } | undefined
+
+  constructor(private readonly parts: PurgerParts) {}
+
+  start(): void {
+    this.#timer = this.parts.clock.after(LOOK_MS, () => {
+      this.#looking = this.#look().finally(() => {
+        if (!this.#ended.signal.aborted) this.start()
+      })
+    })
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#ended.abort()
+    this.#timer?.cancel()
+    await this.#looking
+  }
+
+  get #leads(): boolean {
+    return !this.#ended.signal.aborted && this.parts.state.status().role === 'leader'
+  }
+
+  async #look(): Promise<void> {
+    if (!this.#leads) {
+      this.#done = undefined
+      return
+    }
+    const { state, clock, logger } = this.parts
+    const atMs = clock.monotonicMs()
+    try {
+      const found = await (async () => {
+        // Stale is enough: apply checks the policy again, and the next look sees a new one.
+        await using view = await state.view({ consistency: 'stale' })
+        return await view.policies.list()
+      })()
+      const policies = JSON.stringify(found)
+      if (this.#done?.policies === policies && atMs - this.#done.atMs < ROUND_MS) return
+      for (const policy of found) await this.#purge(policy)
+      if (this.#leads) this.#done = { policies, atMs }
+    } catch (error) {
+      if (!(error instanceof MarketplaceError)) throw error
+      logger.debug({ reason: error.reason }, 'could not purge old pre-releases; trying again')
+    }
+  }
+
+  async #purge({ scope, purge: rule }: Policy): Promise<void> {
+    if (rule === undefined || scope === EVERYWHERE) return
+    const { state, random, clock, logger } = this.parts
+    let left = await this.#outdated(scope, rule)
+    let count = 0
+    let lastFirst: string | undefined
+    let purgedIndex = 0
+    while (left.length > 0 && this.#leads) {
+      const { seenIndex, ids, done } = await this.#nextBatch(left, rule, purgedIndex)
+      const first = ids[0] && formatPackageId(ids[0])
+      if (first !== undefined && first === lastFirst) {
+        // Apply left it out, because somebody wrote too much at the same time. The next round finds it again.
+        left = left.slice(Math.max(done, 1))
+        continue
+      }
+      left = left.slice(done)
+      if (first === undefined) continue
+      lastFirst = first
+      const requestId = bytesToHex(random.bytes(16)) as RequestId
+      purgedIndex = (await state.propose({ type: 'purge', requestId, seenIndex, ids })).index
+      count += ids.length
+      await pause(clock, CALM_MS)
+    }
+    if (count > 0)
+      logger.info({ namespace: formatQuotaScope(scope), versions: count }, 'purged old pre-releases')
+  }
+
+  async #outdated(scope: QuotaScope, rule: PurgeRule): Promise<readonly PackageRef[]> {
+    const found: PackageRef[] = []
+    // Stale is enough: the next round finds the rest.
+    await using view = await this.parts.state.view({ consistency: 'stale' })
+    for await (const { ref } of outdatedPackages(view, scope, this.#search(rule))) found.push(ref)
+    return found
+  }
+
+  /**
+   * Finds what to purge in the next packages, in a new view, so that apply has little to look at. A stale view is enough, because apply
+   * checks each version again. It must have the batch before, at `minIndex`. `done` is how many of these packages have nothing more.
+   */
+  async #nextBatch(refs: readonly PackageRef[], rule: PurgeRule, minIndex: number) {
+    const { state, clock } = this.parts
+    await using view = await state.view({ consistency: 'stale', minIndex })
+    const endMs = clock.monotonicMs() + BATCH_MS
+    const search = this.#search(rule)
+    const ids: PackageId[] = []
+    let done = 0
+    for (const ref of refs) {
+      const record = view.package(ref)
+      const found = record === undefined ? [] : await purgeableVersions(view, record, search)
+      const room = VERSIONS_MAX - ids.length
+      ids.push(...found.slice(0, room).map(({ id }) => id))
+      if (found.length > room) break
+      done++
+      if (ids.length === VERSIONS_MAX || clock.monotonicMs() >= endMs) break
+    }
+    return { seenIndex: view.appliedIndex, ids, done }
+  }
+
+  #search({ days }: PurgeRule): PurgeSearch {
+    const { clock } = this.parts
+    const { signal } = this.#ended
+    const work = new LongWork(clock, 'the search for old pre-releases', ROUND_MS, { signal })
+    return { days, nowMs: clock.wallMs(), work }
+  }
+}

@@ -1,0 +1,117 @@
+import type { VerifiedKey } from '../../model/command.js'
+import { MarketplaceError } from '../../model/error.js'
+import { checkMetadata } from '../../model/metadata-rules.js'
+import { formatPackageId } from '../../model/package-id.js'
+import type { SignedVersion } from '../../model/signed-write.js'
+import { refusalError } from '../../state/command-result.js'
+import { checkQuota } from '../../state/policy/quota.js'
+import type { StateView } from '../../state/state-view.js'
+import { type PublishVerdict, publishClaims } from '../../trust/signature-check.js'
+import type { KnownCaller } from '../access/caller-check.js'
+import type { Caller, RegistryContext } from '../context.js'
+import { type JudgeContext, judgeVersion } from '../policy/judge-version.js'
+import { checkReadme } from './readme.js'
+
+export interface AdmitOptions {
+  /** Size of the content, if it is known. Default 0. */
+  readonly sizeBytes?: number
+  /**
+   * Verifies signatures on other threads, if there are any. This is faster only for many versions
+   * at once. Default false.
+   */
+  readonly onThreadPool?: boolean
+  /** Who sends the version. */
+  readonly caller?: Caller | undefined
+}
+
+/** What was found out about a version before its content is read. */
+export interface Admission extends PublishVerdict {
+  /** See {@link judgeVersion}. */
+  readonly rulesIndex: number
+}
+
+/**
+ * Checks a version before its content is stored and its command is proposed: metadata, signatures
+ * and, if there is something to store, owner and quota. Then rules and plugins judge it. The state machine checks owner and quota
+ * again, and its result is the one that counts.
+ * @throws LIMIT_EXCEEDED, INVALID_ARGUMENT, INVALID_REQUIREMENT, SELF_DEPENDENCY, HASH_MISMATCH,
+ *   SIGNATURE_MISSING, SIGNATURE_INVALID, NOT_OWNER, SECOND_SIGNATURE_MISSING, QUOTA_EXCEEDED, and the errors of {@link judgeVersion}
+ */
+export async function admitVersion(
+  context: Pick<RegistryContext, 'verifier' | 'log'> & JudgeContext,
+  version: SignedVersion,
+  { sizeBytes = 0, onThreadPool = false, caller }: AdmitOptions = {},
+): Promise<Admission> {
+  const { metadata, contentHash, signatures, publicKeys, readme } = version
+  checkMetadata(metadata)
+  checkReadme(metadata, readme)
+  const { claims, verdict } = publishClaims({ metadata, contentHash, signatures, publicKeys })
+  const { verifier } = context
+  for (const { publicKey, bytes, signature, refusal } of claims) {
+    const isValid =
+      onThreadPool && verifier.verifyAside !== undefined
+        ? await verifier.verifyAside(publicKey, bytes, signature)
+        : verifier.verify(publicKey, bytes, signature)
+    if (!isValid) throw refusal()
+  }
+  context.log?.admitted(verdict)
+  const sender = caller?.known && senderAmong(verdict, caller.known, version)
+  if (contentHash !== undefined || metadata.readmeSha256 !== undefined || sender !== undefined)
+    await checkOwnerAndQuota(context, version, verdict.verifiedKeys, sender, sizeBytes)
+  return { ...verdict, rulesIndex: await judgeVersion(context, version, { sizeBytes }) }
+}
+
+/**
+ * Unless the registry is open, whoever sends a version must have signed it and be allowed to publish it. Otherwise anybody could copy
+ * signed versions from another registry.
+ * @throws NOT_ALLOWED
+ */
+function senderAmong(
+  { verifiedKeys }: PublishVerdict,
+  { keyId }: KnownCaller,
+  { metadata }: SignedVersion,
+): readonly VerifiedKey[] {
+  const sender = verifiedKeys.filter((key) => key.keyId === keyId)
+  if (sender.length > 0) return sender
+  throw new MarketplaceError({
+    reason: 'NOT_ALLOWED',
+    field: 'signatures',
+    message: `${formatPackageId(metadata.id)} was not signed by key ${keyId}, which sends it`,
+    help: 'sign the version with the key that you are logged in with',
+  })
+}
+
+/** Above this, content taken in vain costs more than asking the other nodes for an up-to-date view. */
+const STALE_CHECK_BYTES_MAX = 1024 * 1024
+
+/**
+ * Checks owner and quota of small content in a stale view first. This node may not have applied a new
+ * owner or a raised quota yet, so it refuses a version only if an up-to-date view refuses it too.
+ * Large content is checked in an up-to-date view at once: a stale one could let it in for nothing.
+ */
+async function checkOwnerAndQuota(
+  { state }: Pick<RegistryContext, 'state'>,
+  version: SignedVersion,
+  signers: readonly VerifiedKey[],
+  sender: readonly VerifiedKey[] | undefined,
+  sizeBytes: number,
+): Promise<void> {
+  const { id } = version.metadata
+  const refusalIn = (view: StateView) =>
+    view.owners.refusal(id, sender ?? signers) ??
+    (view.version(id) === undefined
+      ? (view.owners.signerCountRefusal(id, signers) ?? checkQuota(view.quotas.use(id.namespace), sizeBytes))
+      : undefined)
+  if (sizeBytes <= STALE_CHECK_BYTES_MAX) {
+    await using view = await state.view({ consistency: 'stale' })
+    if (refusalIn(view) === undefined) return
+  }
+  await using newest = await state.view()
+  const refusal = refusalIn(newest)
+  if (refusal === undefined) return
+  // Apply cannot say this, since its texts never change.
+  const hides = '. That hides any package of this name in the upstream'
+  throw refusalError(
+    refusal.reason === 'NAME_NOT_RESERVED' ? { ...refusal, help: `${refusal.help}${hides}` } : refusal,
+  )
+}

@@ -1,0 +1,314 @@
+import type { BlobInfo } from '../../blob/blob-store.js'
+import { type ContentHash, type Digest, sha256Hash } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import { checkBlobSize } from '../../model/metadata-rules.js'
+import { formatPackageId } from '../../model/package-id.js'
+import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
+import type { BlobUsage } from '../../state/state-view.js'
+import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
+import type { ListDemand } from '../package/listing.js'
+import { findVersion, refuseGone } from '../package/lookup.js'
+import { type Page, type PlaceCodec, requestedPage } from '../page.js'
+import { openView } from '../read-view.js'
+import { exactly } from './publish.js'
+
+export interface DownloadDemand extends ReadDemand {
+  /** Optional if `id` is given. */
+  readonly contentHash?: ContentHash | undefined
+  /** The version whose content is downloaded. Its downloads are counted. */
+  readonly id?: PackageQuery | undefined
+  readonly offset: number
+  /** 0: up to the end. */
+  readonly length: number
+  /** Whether a hash is enough for content that only distrusted versions have. A backup needs all content. */
+  readonly withDistrusted?: boolean | undefined
+}
+
+export interface Download {
+  readonly index: number
+  readonly info: BlobInfo
+  readonly yanked: boolean
+  readonly yankReason?: string | undefined
+  readonly body: AsyncIterable<Uint8Array>
+  /**
+   * Call this once, after the last byte is sent. It counts the download if it names a version and
+   * reached the end of the blob. If the stream breaks after that, before the client has everything,
+   * the client's retry is counted again. No node can know that it is the same download.
+   */
+  readonly sent: () => void
+}
+
+/**
+ * Opens a blob from this node, or from another member that has it.
+ * @throws INVALID_ARGUMENT, PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, VERSION_DISTRUSTED, PURGED, NO_CONTENT, HASH_MISMATCH,
+ *   BLOB_NOT_FOUND, BLOB_CORRUPT
+ */
+export async function download(
+  context: RegistryContext,
+  demand: DownloadDemand,
+  options: CallOptions = {},
+): Promise<Download> {
+  const target = await locate(context, demand, options)
+  const info = await context.blobs.info(target.digest)
+  if (info === undefined) throw blobNotFound(target.digest)
+  const end = demand.length === 0 ? info.sizeBytes : demand.offset + demand.length
+  if (demand.offset > info.sizeBytes || end > info.sizeBytes) throw outside(demand, info)
+  const whole = demand.offset === 0 && end === info.sizeBytes
+  const { body } = await context.blobs.read(
+    target.digest,
+    whole ? undefined : { offset: demand.offset, lengthBytes: end - demand.offset },
+  )
+  const { id } = target
+  return {
+    index: target.index,
+    info,
+    yanked: target.yanked,
+    yankReason: target.yankReason,
+    body,
+    sent: () => {
+      // A client that already has every byte may ask for the rest. It gets nothing, and was counted
+      // before.
+      const sentLast = end === info.sizeBytes && demand.offset < end
+      if (id !== undefined && sentLast) context.downloads.count(id)
+    },
+  }
+}
+
+async function locate(context: RegistryContext, demand: DownloadDemand, options: CallOptions) {
+  await using view = await openView(context, demand, options)
+  const index = view.appliedIndex
+  if (demand.id === undefined) {
+    if (demand.contentHash === undefined) throw nothingNamed()
+    const { digest } = demand.contentHash
+    const refusal = demand.withDistrusted ? undefined : await context.distrustedContent.refusal(view, digest)
+    if (refusal !== undefined) throw refusal
+    if (context.isMirror && !demand.withDistrusted && !view.blobs.isReferenced(digest))
+      throw unreferenced(digest)
+    return { index, digest, yanked: false }
+  }
+  const version = findVersion(view, demand.id)
+  refuseGone(version)
+  const { id } = version.metadata
+  const digest = version.content?.sha256
+  if (digest === undefined) throw noContent(formatPackageId(id))
+  const asked = demand.contentHash?.digest
+  if (asked !== undefined && asked !== digest) {
+    throw new MarketplaceError({
+      reason: 'HASH_MISMATCH',
+      field: 'content_hash',
+      message: `the content of ${formatPackageId(id)} has sha256 ${digest}, but the request names ${asked}`,
+      help: 'send the hash of this version, or leave out content_hash or id',
+      details: { found: digest, expected: asked },
+    })
+  }
+  return { index, digest, id, yanked: version.yanked, yankReason: version.yankReason }
+}
+
+/** The bytes of a withdrawn version stay on the disks for another day. Uploads that wait for their version are read at the members. */
+function unreferenced(digest: Digest): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'BLOB_NOT_FOUND',
+    field: 'content_hash',
+    message: `no version has content with sha256 ${digest}, and a mirror serves nothing else`,
+    help: 'check the hash. If the version is new, or not registered yet, ask a member that is no mirror',
+  })
+}
+
+export interface Uploaded extends ReplicatedBlob {
+  /** Log index that this node had applied after the upload. */
+  readonly index: number
+}
+
+/**
+ * Stores a blob on a majority, so that a later `register` can refer to it. If none does, it is
+ * deleted after its lease ends.
+ * @throws LIMIT_EXCEEDED, INVALID_ARGUMENT, HASH_MISMATCH, SIZE_MISMATCH, UPLOAD_INCOMPLETE,
+ *   NO_QUORUM
+ */
+export async function upload(
+  context: RegistryContext,
+  contentHash: ContentHash,
+  sizeBytes: number,
+  source: AsyncIterable<Uint8Array>,
+  { caller }: CallOptions = {},
+): Promise<Uploaded> {
+  checkBlobSize(sizeBytes)
+  await context.uploads.check(caller, sizeBytes)
+  const { digest } = contentHash
+  const held = await context.blobs.write(exactly(source, sizeBytes, digest), { digest, sizeBytes })
+  context.uploads.add(caller, [held])
+  return { ...held, index: context.state.status().appliedIndex }
+}
+
+/** Returns digest and size of a blob, or undefined if no reachable member has it. */
+export async function describeBlob(
+  context: RegistryContext,
+  contentHash: ContentHash,
+  demand: ReadDemand,
+  options: CallOptions = {},
+): Promise<{ readonly index: number; readonly info: BlobInfo | undefined }> {
+  const index = await indexOf(context, demand, options)
+  return { index, info: await context.blobs.info(contentHash.digest) }
+}
+
+/** @throws BLOB_NOT_FOUND */
+export function requireBlob(info: BlobInfo | undefined, contentHash: ContentHash): BlobInfo {
+  if (info !== undefined) return info
+  throw blobNotFound(contentHash.digest)
+}
+
+/** Lists the blobs on this node, ordered by digest. */
+export async function listBlobs(
+  context: RegistryContext,
+  demand: ListDemand,
+  options: CallOptions = {},
+): Promise<Page<BlobInfo>> {
+  // Nodes can have different blobs, but the order of digests is the same, so a page token works on
+  // every node.
+  const query = { method: 'ListBlobs', arguments: [] }
+  const page = requestedPage(context, query, demand.page, digestPlace)
+  const index = await indexOf(context, demand, options)
+  const entries: BlobInfo[] = []
+  let last: Digest | undefined
+  for await (const info of context.blobs.list(page.after)) {
+    if (entries.length === page.size) {
+      last = entries.at(-1)?.digest
+      break
+    }
+    entries.push(info)
+  }
+  return { index, entries, nextPageToken: page.tokenAfter(last) }
+}
+
+const digestPlace: PlaceCodec<Digest> = {
+  write: (out, digest) => {
+    out.hex(digest, 32)
+  },
+  read: (input) => input.hex(32) as Digest,
+}
+
+export async function blobStats(
+  context: RegistryContext,
+  demand: ReadDemand,
+  options: CallOptions = {},
+): Promise<{
+  readonly index: number
+  readonly blobs: number
+  readonly bytes: number
+  /** The blobs that versions of the whole registry refer to. */
+  readonly usage: BlobUsage
+}> {
+  await using view = await openView(context, demand, options)
+  const usage = await view.blobs.usage()
+  return { index: view.appliedIndex, ...(await context.blobs.stats()), usage }
+}
+
+/** Progress of a check of this node's blobs. */
+export interface IntegrityProgress {
+  readonly checked: number
+  /** Damaged blobs found since the previous report. */
+  readonly damaged: readonly ContentHash[]
+  readonly done: boolean
+}
+
+/** Number of blobs checked between two reports. */
+const REPORT_BLOBS = 100
+
+/**
+ * Reads the blobs of this node and checks their hashes. Damaged ones are set aside, and the repair
+ * fetches them again.
+ * @throws BLOB_NOT_FOUND if the request names a blob that this node does not have
+ */
+export async function* verifyIntegrity(
+  context: RegistryContext,
+  contentHash: ContentHash | undefined,
+): AsyncGenerator<IntegrityProgress, void, undefined> {
+  let checked = 0
+  let damaged: ContentHash[] = []
+  for await (const info of blobsToVerify(context, contentHash)) {
+    checked++
+    if (!(await context.blobs.verify(info.digest))) {
+      damaged.push(sha256Hash(info.digest))
+      context.logger.error(
+        { digest: info.digest },
+        'set a damaged blob aside: its content does not match its sha256',
+      )
+    }
+    if (checked % REPORT_BLOBS !== 0) continue
+    yield { checked, damaged, done: false }
+    damaged = []
+  }
+  yield { checked, damaged, done: true }
+}
+
+async function* blobsToVerify(
+  context: RegistryContext,
+  contentHash: ContentHash | undefined,
+): AsyncIterable<BlobInfo> {
+  if (contentHash === undefined) {
+    yield* context.blobs.list()
+    return
+  }
+  for await (const info of context.blobs.list(predecessor(contentHash.digest))) {
+    if (info.digest !== contentHash.digest) break
+    yield info
+    return
+  }
+  throw blobNotFound(contentHash.digest)
+}
+
+/**
+ * Returns the next lower digest, so that a listing after it starts with this one. Undefined for the
+ * lowest digest.
+ */
+function predecessor(digest: Digest): Digest | undefined {
+  const value = BigInt(`0x${digest}`)
+  return value === 0n ? undefined : ((value - 1n).toString(16).padStart(64, '0') as Digest)
+}
+
+/** Waits until this node meets the demand of a read, and returns the log index that it has then. */
+export async function indexOf(
+  context: Pick<RegistryContext, 'state'>,
+  demand: ReadDemand,
+  options: CallOptions,
+): Promise<number> {
+  await using view = await openView(context, demand, options)
+  return view.appliedIndex
+}
+
+function nothingNamed(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'content_hash',
+    message: 'neither content_hash nor id is given',
+    help: 'set content_hash to the hash of the content, id to a version, or both',
+  })
+}
+
+function noContent(what: string): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'NO_CONTENT',
+    field: 'id',
+    message: `${what} is a metadata-only version: it has no content to download, and never will`,
+    help: 'choose another version',
+  })
+}
+
+function blobNotFound(digest: Digest): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'BLOB_NOT_FOUND',
+    field: 'content_hash',
+    message: `no reachable node holds a blob with sha256 ${digest}`,
+    help: 'check the hash. If a version refers to it, try again when all nodes are up',
+  })
+}
+
+function outside(demand: DownloadDemand, info: BlobInfo): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: demand.offset > info.sizeBytes ? 'offset' : 'length',
+    message: `the range from byte ${demand.offset} to ${demand.length === 0 ? 'the end' : demand.offset + demand.length} is outside blob ${info.digest}, which has ${info.sizeBytes} bytes`,
+    help: 'choose a range inside the blob. Length 0 means up to its end',
+    details: { sizeBytes: String(info.sizeBytes) },
+  })
+}

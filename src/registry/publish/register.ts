@@ -1,0 +1,202 @@
+import { type InspectedPackage, inspectPackage } from '../../archive/inspect-package.js'
+import { assert } from '../../model/assert.js'
+import { bytesToHex } from '../../model/codec.js'
+import type { RegisterCommand, RequestId } from '../../model/command.js'
+import type { ContentHash } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import { encodeFacts } from '../../model/manifest-facts.js'
+import type { NpmSignature } from '../../model/npm-signature.js'
+import type { PackageId, PackageRef } from '../../model/package-id.js'
+import type { SignedVersion } from '../../model/signed-write.js'
+import type { Random } from '../../runtime/random.js'
+import { isAboutCopies } from '../../state/blob/holders.js'
+import { type CommandResult, refusalError } from '../../state/command-result.js'
+import { FACTS_CLUSTER_VERSION, NPM_MANIFEST_CLUSTER_VERSION } from '../../state/package/facts.js'
+import { isAboutRules } from '../../state/policy/rules-index.js'
+import { npmSignedText } from '../../trust/npm-signature.js'
+import { withDoor } from '../access/caller-door.js'
+import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
+import { type JudgeContext, judgeVersion } from '../policy/judge-version.js'
+import { newVersionFor } from '../policy/plugin-input.js'
+import { viewAfterWrite } from '../view-after-write.js'
+import { type Admission, admitVersion } from './admit-version.js'
+import { storeReadme } from './readme.js'
+
+export type { SignedVersion } from '../../model/signed-write.js'
+
+/**
+ * Most proposals of one version. A proposal is refused if the members changed and too few of the
+ * current ones hold the blobs. One change of members has two steps, so it can cause this twice. It is
+ * also refused if a rule for publishes changed meanwhile.
+ */
+const TRIES_MAX = 4
+
+export interface Registered {
+  /** Log index at which the version was published. */
+  readonly index: number
+  readonly id: PackageId
+  readonly contentHash?: ContentHash | undefined
+  /** False if the same version with the same content existed already. */
+  readonly created: boolean
+  /**
+   * Popular packages of other owners whose names are very similar. Empty unless the package is new.
+   */
+  readonly resembles: readonly PackageRef[]
+}
+
+/**
+ * Publishes a version without content, or one whose content was uploaded before.
+ * @throws the errors of {@link admitVersion}; BLOB_MISSING, ARCHIVE_INVALID, MANIFEST_MISMATCH;
+ *   refusals of the state machine
+ */
+export async function register(
+  context: RegistryContext,
+  version: SignedVersion,
+  options: CallOptions = {},
+): Promise<Registered> {
+  return registerAdmitted(context, version, await admitVersion(context, version, options), options)
+}
+
+/**
+ * Does the same for a version that {@link admitVersion} has already checked.
+ * @throws BLOB_MISSING, ARCHIVE_INVALID, MANIFEST_MISMATCH; refusals of the state machine
+ */
+export async function registerAdmitted(
+  context: RegistryContext,
+  version: SignedVersion,
+  verdict: Admission,
+  options: CallOptions = {},
+): Promise<Registered> {
+  const { metadata, contentHash } = version
+  const readme = await storeReadme(context, metadata, version.readme)
+  if (contentHash === undefined)
+    return proposeVersion(context, version, verdict, undefined, blobsOf(readme), options)
+  const content = await context.blobs.ensure(contentHash.digest)
+  const { body } = await context.blobs.read(contentHash.digest)
+  const inspected = await inspectPackage(body, metadata, contentHash.digest, version.npmManifest)
+  return proposeVersion(context, version, verdict, inspected, blobsOf(content, readme), options)
+}
+
+/**
+ * Judges the version by the rules in force, proposes the command and waits for its result. Call it only after a majority holds the blobs.
+ * @throws PUBLISH_REFUSED, NO_QUORUM, NOT_PROPOSED, OUTCOME_UNKNOWN, OVERLOADED; refusals of the state machine
+ */
+export async function proposeVersion(
+  context: Pick<RegistryContext, 'random' | 'blobs' | 'uploads' | 'lookAlikes' | 'signForNpm'> & JudgeContext,
+  version: SignedVersion,
+  verdict: Admission,
+  inspected: InspectedPackage | undefined,
+  blobs: readonly ReplicatedBlob[],
+  options: CallOptions,
+): Promise<Registered> {
+  const request = {
+    type: 'register',
+    requestId: version.requestId ?? makeRequestId(context.random),
+    metadata: version.metadata,
+    signatures: version.signatures,
+    verifiedKeys: verdict.verifiedKeys,
+    signedFormSha256: verdict.signedFormSha256,
+    content: inspected?.digests,
+    tagging: version.tagging,
+    facts: inspected && storedFacts(context, inspected),
+    npmManifest: inspected && storedNpmManifest(context, inspected),
+    npmSignature: inspected && npmSignatureOf(context, version.metadata.id, inspected),
+  } as const
+  context.uploads.add(options.caller, blobs)
+  let result: CommandResult
+  let copies = blobs
+  let { rulesIndex } = verdict
+  const sizeBytes = inspected?.digests.sizeBytes
+  const judgeAgain = async (minIndex: number) => {
+    const known = { facts: inspected?.facts, sizeBytes, minIndex, askedIndex: rulesIndex }
+    rulesIndex = await judgeVersion(context, version, known)
+  }
+  // The archive may tell more about the version than its metadata.
+  if (inspected !== undefined) await judgeAgain(rulesIndex)
+  for (let tries = 1; ; tries++) {
+    const held =
+      copies.length === 0 ? { holders: [], leaseEndMs: 0 } : await context.blobs.findCommonHolders(copies)
+    const judged = { ...request, ...held, rulesIndex: rulesIndex === 0 ? undefined : rulesIndex }
+    const command: RegisterCommand = withDoor(judged, options, context.state)
+    const applied = await context.state.propose(command, { deadlineMs: options.deadlineMs })
+    result = applied.result
+    if (tries === TRIES_MAX) break
+    if (isAboutRules(result)) await judgeAgain(applied.index)
+    // Without holders, the blobs are copied to a majority of the current members.
+    else if (isAboutCopies(result)) copies = blobs.map((blob) => ({ ...blob, holders: [] }))
+    else break
+  }
+  if (result.type === 'refused') throw refusalError(result)
+  assert(result.type === 'registered', () => `a register command had the unexpected result ${result.type}`)
+  context.uploads.remove(blobs.map(({ digest }) => digest))
+  if (result.created && !context.plugins.isEmpty)
+    context.plugins.afterPublish(newVersionFor(version, sizeBytes))
+  return {
+    index: result.index,
+    id: result.id,
+    contentHash: version.contentHash,
+    created: result.created,
+    resembles: result.created ? await resembledByNew(context, result.id, result.index) : [],
+  }
+}
+
+/**
+ * Returns what the state keeps of the manifest. Nothing in clusters that cannot store it yet, or if it is too large: then it is read from
+ * the package again when somebody asks.
+ */
+function storedFacts(
+  { state }: Pick<RegistryContext, 'state'>,
+  { facts }: InspectedPackage,
+): Uint8Array | undefined {
+  if (state.applied.clusterVersion < FACTS_CLUSTER_VERSION) return undefined
+  try {
+    return encodeFacts(facts)
+  } catch (error) {
+    if (error instanceof MarketplaceError) return undefined
+    throw error
+  }
+}
+
+/** The same for the fields of npm's documents. Without them, what only the request had is lost. */
+function storedNpmManifest(
+  { state }: Pick<RegistryContext, 'state'>,
+  { npmManifest }: InspectedPackage,
+): string | undefined {
+  if (npmManifest === undefined || state.applied.clusterVersion < NPM_MANIFEST_CLUSTER_VERSION)
+    return undefined
+  return Buffer.byteLength(npmManifest) <= LIMITS.npmManifestBytesMax ? npmManifest : undefined
+}
+
+/** Signs a version that npm can install. */
+function npmSignatureOf(
+  { state, signForNpm }: Pick<RegistryContext, 'state' | 'signForNpm'>,
+  id: PackageId,
+  { facts, digests }: InspectedPackage,
+): NpmSignature | undefined {
+  if (facts.npm === undefined || state.applied.clusterVersion < FACTS_CLUSTER_VERSION) return undefined
+  return signForNpm?.(npmSignedText(id, digests))
+}
+
+/**
+ * Returns the popular packages with similar names. Only for the first version of a package;
+ * otherwise none.
+ */
+async function resembledByNew(
+  { state, lookAlikes }: Pick<RegistryContext, 'state' | 'lookAlikes'>,
+  id: PackageId,
+  index: number,
+): Promise<readonly PackageRef[]> {
+  if (!(await lookAlikes.mayResemble(id))) return []
+  await using view = await viewAfterWrite(state, index)
+  return view.versions(id)?.length === 1 ? await lookAlikes.resembledBy(view, id) : []
+}
+
+export function blobsOf(...blobs: readonly (ReplicatedBlob | undefined)[]): ReplicatedBlob[] {
+  return blobs.filter((blob) => blob !== undefined)
+}
+
+/** Makes a request id, for a request that came without one. */
+export function makeRequestId(random: Random): RequestId {
+  return bytesToHex(random.bytes(16)) as RequestId
+}

@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest'
+import {
+  archiveOf,
+  inChunks,
+  metadataOf,
+  signedPublish,
+  signedVersion,
+} from '../../../test/registry/signed-package.js'
+import { openTestRegistry } from '../../../test/registry/test-registry.js'
+import { sha256Hash, toDigest } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import { sha256Hex } from '../../trust/sha256.js'
+import { upload } from './content.js'
+import { publish } from './publish.js'
+import { register } from './register.js'
+import { WaitingUploads } from './waiting-uploads.js'
+
+const GIB = 1024 ** 3
+const one = { address: '10.0.0.1:5000' }
+const sameMachine = { address: '10.0.0.1:6000' }
+const other = { address: '10.0.0.2:5000' }
+
+/** @param name in hex */
+function blob(name: string, sizeBytes: number, leaseEndMs = 10) {
+  return { digest: toDigest(name.padStart(64, '0')), sizeBytes, holders: [], leaseEndMs }
+}
+
+/** A state in which log time is `nowMs` and these blobs have a package. Stale views lack the packages. */
+function uploads({ nowMs = 0, registered = [] as string[] } = {}) {
+  const view = {
+    logTimeMs: nowMs,
+    blobs: { isReferenced: (digest: string) => registered.some((text) => blob(text, 0).digest === digest) },
+    [Symbol.asyncDispose]: async () => {},
+  }
+  const stale = { ...view, blobs: { isReferenced: () => false } }
+  return new WaitingUploads({
+    view: async ({ consistency } = {}) => (consistency === 'stale' ? stale : view) as never,
+  })
+}
+
+async function reasonOf(work: Promise<unknown>): Promise<string | undefined> {
+  const error = await work.catch((thrown: unknown) => thrown)
+  return error instanceof MarketplaceError ? error.reason : undefined
+}
+
+test('a machine may let 2 GiB wait for packages, and not a byte more', async () => {
+  const waiting = uploads()
+  waiting.add(one, [blob('a', GIB)])
+  expect(await reasonOf(waiting.check(sameMachine, GIB))).toBeUndefined()
+  expect(await reasonOf(waiting.check(sameMachine, GIB + 1))).toBe('QUOTA_EXCEEDED')
+  expect(await reasonOf(waiting.check(other, GIB + 1))).toBeUndefined()
+  expect(LIMITS.waitingBytesMax).toBe(2 * GIB)
+})
+
+test('a blob counts no longer once a package refers to it, or once its lease has ended', async () => {
+  for (const waiting of [uploads({ registered: ['a'] }), uploads({ nowMs: 11 })]) {
+    waiting.add(one, [blob('a', 2 * GIB)])
+    expect(await reasonOf(waiting.check(one, 1))).toBeUndefined()
+    expect(waiting.bytesOf(one)).toBe(0)
+  }
+})
+
+test('many small blobs have a limit too', async () => {
+  const waiting = uploads()
+  const small = Array.from({ length: (2 * GIB) / 16_384 }, (_, at) => blob(at.toString(16), 1))
+  waiting.add(one, small)
+  expect(await reasonOf(waiting.check(one, 1))).toBe('QUOTA_EXCEEDED')
+})
+
+test('uploads wait until their package is registered, and a publish leaves nothing that waits', async () => {
+  await using registry = await openTestRegistry()
+  const { context } = registry
+  const metadata = metadataOf('acme/web@1.0.0')
+  const bytes = await archiveOf(metadata)
+  const digest = toDigest(sha256Hex(bytes))
+  await upload(context, sha256Hash(digest), bytes.length, inChunks(bytes), { caller: one })
+  expect(context.uploads.bytesOf(one)).toBeGreaterThan(0)
+  await register(context, signedVersion(metadata, { contentHash: sha256Hash(digest) }), { caller: one })
+  expect(context.uploads.bytesOf(one)).toBe(0)
+  const next = metadataOf('acme/web@1.1.0')
+  const content = await archiveOf(next)
+  await publish(context, signedPublish(next, content), inChunks(content), { caller: one })
+  expect(context.uploads.bytesOf(one)).toBe(0)
+})

@@ -1,0 +1,103 @@
+import type { Digest } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import type { StateView } from '../../state/state-view.js'
+import type { Caller, RegistryContext, ReplicatedBlob } from '../context.js'
+
+/** A blob counts as at least this much, so that many small ones have a limit too. */
+const BLOB_BYTES_MIN = 16 * 1024
+/** Blobs that are remembered. The one that came first is forgotten first. */
+const BLOBS_MAX = 250_000
+/** Blobs of one caller that are checked again before an upload is refused. */
+const CHECKED_MAX = 1_000
+
+interface WaitingBlob {
+  readonly caller: string
+  readonly bytes: number
+  /** In log time. Garbage collection removes the blob after it. */
+  readonly leaseEndMs: number
+}
+
+/**
+ * Counts the uploaded bytes that no package refers to yet, for each caller and on this node only. A caller is a key, or a machine if the call
+ * does not depend on a key. Uploads in progress do not count, because most of them become a package at once.
+ */
+export class WaitingUploads {
+  readonly #blobs = new Map<Digest, WaitingBlob>()
+  readonly #bytes = new Map<string, number>()
+
+  constructor(private readonly state: Pick<RegistryContext['state'], 'view'>) {}
+
+  /**
+   * Checks that a caller may upload more. Packages that were registered through other nodes are noticed here.
+   * @throws QUOTA_EXCEEDED, NO_LEADER
+   */
+  async check(caller: Caller | undefined, sizeBytes: number): Promise<void> {
+    if (caller === undefined) return
+    const name = nameOf(caller)
+    const isTooMuch = () => this.bytesOf(caller) + sizeBytes > LIMITS.waitingBytesMax
+    if (!isTooMuch()) return
+    // Linearizable: a stale view would count a blob whose package was just registered.
+    await using view = await this.state.view()
+    this.#release(name, view)
+    if (!isTooMuch()) return
+    throw new MarketplaceError({
+      reason: 'QUOTA_EXCEEDED',
+      field: 'size_bytes',
+      message: `${name} has uploaded ${this.bytesOf(caller)} bytes that no package refers to; with these ${sizeBytes} it would be more than the limit of ${LIMITS.waitingBytesMax}`,
+      help: 'register the packages of these uploads first, or wait: what no package refers to is removed after a day',
+      details: { limit: String(LIMITS.waitingBytesMax) },
+    })
+  }
+
+  /** Uploaded bytes of a caller that wait for a package. */
+  bytesOf(caller: Caller): number {
+    return this.#bytes.get(nameOf(caller)) ?? 0
+  }
+
+  /** Counts blobs that a caller has uploaded. */
+  add(caller: Caller | undefined, blobs: readonly ReplicatedBlob[]): void {
+    if (caller === undefined) return
+    for (const { digest, sizeBytes, leaseEndMs } of blobs) {
+      this.remove([digest])
+      const blob = { caller: nameOf(caller), bytes: Math.max(sizeBytes, BLOB_BYTES_MIN), leaseEndMs }
+      this.#blobs.set(digest, blob)
+      this.#bytes.set(blob.caller, (this.#bytes.get(blob.caller) ?? 0) + blob.bytes)
+    }
+    const [first] = this.#blobs.keys()
+    if (this.#blobs.size > BLOBS_MAX && first !== undefined) this.remove([first])
+  }
+
+  /** Stops counting blobs that a package refers to now. */
+  remove(digests: readonly Digest[]): void {
+    for (const digest of digests) {
+      const blob = this.#blobs.get(digest)
+      if (blob === undefined) continue
+      this.#blobs.delete(digest)
+      const left = (this.#bytes.get(blob.caller) ?? 0) - blob.bytes
+      if (left > 0) this.#bytes.set(blob.caller, left)
+      else this.#bytes.delete(blob.caller)
+    }
+  }
+
+  /** Checks the blobs of a caller that were not checked for longest. */
+  #release(caller: string, view: Pick<StateView, 'blobs' | 'logTimeMs'>): void {
+    const checked: [Digest, WaitingBlob][] = []
+    for (const each of this.#blobs) {
+      if (each[1].caller === caller) checked.push(each)
+      if (checked.length === CHECKED_MAX) break
+    }
+    for (const [digest, blob] of checked) {
+      if (blob.leaseEndMs < view.logTimeMs || view.blobs.isReferenced(digest)) this.remove([digest])
+      else {
+        this.#blobs.delete(digest)
+        this.#blobs.set(digest, blob)
+      }
+    }
+  }
+}
+
+function nameOf({ address, known }: Caller): string {
+  if (known !== undefined) return `key ${known.keyId}`
+  return `machine ${address.slice(0, address.lastIndexOf(':'))}`
+}

@@ -1,0 +1,311 @@
+import { assert } from '../../model/assert.js'
+import { MarketplaceError } from '../../model/error.js'
+import { type PackageKey, type PackageRef, packageKey } from '../../model/package-id.js'
+import type { Landing, ReplicatedState } from '../../node/replicated-state.js'
+import { type Clock, pause, type Timer } from '../../runtime/clock.js'
+import type { Logger } from '../../runtime/logger.js'
+import type { SearchChange, SearchDocument, SearchIndex } from '../../search/search-index.js'
+import type { ChangesAtIndex } from '../../state/change-feed.js'
+import type { StateView } from '../../state/state-view.js'
+import { publishedSince } from '../policy/published-since.js'
+import { searchDocument } from './search-document.js'
+
+/** Most log indexes that one read of the change feed returns. */
+const FEED_INDEXES_MAX = 500
+/**
+ * Pause after each update of the index. Changes that land meanwhile share one view and one message
+ * to the index, which cost more than the changes themselves. A search that waits for an index ends
+ * the pause.
+ */
+const GATHER_MS = 100
+/** Most packages whose changes are remembered until the next update. */
+const NEWS_MAX = 4_096
+/** Pause after a failed update before the next attempt. */
+const RETRY_MS = 1_000
+/** The index commits by itself, later. Until it has, the feed looks this often whether that failed. */
+const COMMIT_CHECK_MS = 1_000
+
+export interface SearchFeedParts {
+  readonly state: ReplicatedState
+  readonly index: SearchIndex
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+/** A caller that waits for a rebuild. */
+interface WantedRebuild {
+  readonly progress: ((documents: number) => void) | undefined
+  readonly resolve: (index: number) => void
+  readonly reject: (error: unknown) => void
+}
+
+/** The packages that changed after one log index and up to another. */
+interface News {
+  readonly after: number
+  readonly through: number
+  readonly refs: Map<PackageKey, PackageRef>
+}
+
+/**
+ * Keeps the search index up to date with the state. The state hands on which packages changed. What
+ * it did not hand on is read from the change feed, from the position of the index. If the old index
+ * was discarded, or the feed no longer contains its position, it rebuilds the index from one view.
+ * Changes that land during a rebuild are added afterwards.
+ */
+export class SearchFeed implements AsyncDisposable {
+  #position: number
+  #mustRebuild: boolean
+  #running: Promise<void> | undefined
+  #behind = false
+  #stopped = false
+  #unlisten: (() => void) | undefined
+  #news: News | undefined
+  /** Log indexes that searches wait for. */
+  readonly #awaited = new Set<{ readonly index: number }>()
+  #endPause: () => void = () => {}
+  #commitCheck: Timer | undefined
+  readonly #wanted: WantedRebuild[] = []
+
+  constructor(private readonly parts: SearchFeedParts) {
+    const { opened } = parts.index
+    this.#position = opened.appliedIndex
+    const { reason = 'absent', message: error } = opened.discarded ?? {}
+    this.#mustRebuild = reason !== 'absent'
+    if (this.#mustRebuild) parts.logger.warn({ reason, error }, 'rebuilding the search index')
+  }
+
+  start(): void {
+    this.#unlisten = this.parts.state.onLanded((landing) => this.#landed(landing))
+    this.#wake()
+  }
+
+  /**
+   * Rebuilds the search index. Searches use the old content until the new one is durable. Resolves
+   * with the log index that the new content reflects.
+   */
+  rebuild(progress?: (documents: number) => void): Promise<number> {
+    return new Promise((resolve, reject) => {
+      if (this.#stopped) throw ended()
+      this.#wanted.push({ progress, resolve, reject })
+      this.#wake()
+    })
+  }
+
+  /** Waits until searches reflect a log index. @throws INDEX_NOT_REACHED */
+  async reach(index: number, waitMs: number): Promise<void> {
+    const waiting = { index }
+    this.#awaited.add(waiting)
+    this.#hurry()
+    try {
+      await this.parts.index.waitFor(index, waitMs)
+    } catch (error) {
+      if (needsRebuild(error)) this.#repair(error.message)
+      throw error
+    } finally {
+      this.#awaited.delete(waiting)
+    }
+  }
+
+  /** Reads all files of the index. If they are damaged, it says how, and begins a rebuild. */
+  async verify(): Promise<string | undefined> {
+    const damage = await this.parts.index.findDamage?.()
+    if (damage !== undefined) this.#repair(damage)
+    return damage
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stopped = true
+    this.#endPause()
+    this.#commitCheck?.cancel()
+    this.#unlisten?.()
+    await this.#idle()
+    for (const { reject } of this.#wanted.splice(0)) reject(ended())
+  }
+
+  #repair(error: string): void {
+    if (this.#mustRebuild) return
+    this.parts.logger.warn({ reason: 'damaged', error }, 'rebuilding the search index')
+    this.#mustRebuild = true
+    this.#wake()
+  }
+
+  #landed({ after, through, changes }: Landing): void {
+    const before = this.#news
+    this.#news = undefined
+    if (changes !== undefined && (before?.refs.size ?? 0) < NEWS_MAX) {
+      const refs: News['refs'] = before?.through === after ? before.refs : new Map()
+      addRefs(refs, changes)
+      this.#news = { after: before?.through === after ? before.after : after, through, refs }
+    }
+    this.#wake()
+    this.#hurry()
+  }
+
+  /** Ends the pause if a search waits for what comes after it. */
+  #hurry(): void {
+    for (const { index } of this.#awaited) if (index > this.#position) return this.#endPause()
+  }
+
+  /** Waits for {@link GATHER_MS}, or until {@link #endPause} is called. */
+  #pause(): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.parts.clock.after(GATHER_MS, () => resolve())
+      this.#endPause = () => {
+        timer.cancel()
+        resolve()
+      }
+      this.#hurry()
+    })
+  }
+
+  #wake(): void {
+    this.#behind = true
+    if (this.#running !== undefined || this.#stopped) return
+    this.#running = this.#catchUp().then(
+      async () => {
+        if (!this.#stopped) await this.#pause()
+        this.#ended()
+      },
+      async (error: unknown) => {
+        this.parts.logger.error({ error }, 'could not update the search index; trying again')
+        if (needsRebuild(error)) this.#mustRebuild = true
+        await pause(this.parts.clock, RETRY_MS)
+        this.#behind = true
+        this.#ended()
+      },
+    )
+  }
+
+  #ended(): void {
+    this.#running = undefined
+    if (this.#stopped) return
+    if (this.#behind) this.#wake()
+    else this.#checkCommitLater()
+  }
+
+  /** Without further writes, no update would notice that a commit has failed. */
+  #checkCommitLater(): void {
+    this.#commitCheck ??= this.parts.clock.after(COMMIT_CHECK_MS, () => {
+      this.#commitCheck = undefined
+      const { appliedIndex, failure } = this.parts.index.stats()
+      if (failure !== undefined) this.#repair(failure)
+      else if (appliedIndex < this.#position) this.#checkCommitLater()
+    })
+  }
+
+  async #idle(): Promise<void> {
+    while (this.#running !== undefined) await this.#running
+  }
+
+  async #catchUp(): Promise<void> {
+    this.#behind = false
+    // A requested rebuild runs between two steps. While writes continue, the steps would never end.
+    do {
+      if (this.#mustRebuild || this.#wanted.length > 0) await this.#rebuild()
+    } while (!this.#stopped && (await this.#step()))
+  }
+
+  /** Adds the next changes to the index. Returns whether there are more. */
+  async #step(): Promise<boolean> {
+    // Stale is enough: each later flush wakes the feed.
+    await using view = await this.parts.state.view({ consistency: 'stale' })
+    if (view.appliedIndex <= this.#position) return false
+    const news = this.#news
+    this.#news = undefined
+    const handedOn = news?.after === this.#position && news.through === view.appliedIndex
+    const read = handedOn ? news : await this.#read(view)
+    if (read === undefined) {
+      await this.#rebuild()
+      return true
+    }
+    const { refs, through } = read
+    await addDistrusted(refs, view, this.#position, through)
+    assert(through > this.#position, 'each step advances the position in the feed')
+    await this.parts.index.apply(
+      [...refs].map(([key, ref]) => changeOf(view, key, ref)),
+      through,
+    )
+    this.#position = through
+    return through < view.appliedIndex
+  }
+
+  /** Reads the next changes from the feed. Returns undefined if it no longer contains the position. */
+  async #read(view: StateView): Promise<Omit<News, 'after'> | undefined> {
+    const changes = await view.changes.after(this.#position, FEED_INDEXES_MAX)
+    if (changes === undefined) return undefined
+    const whole = changes.length < FEED_INDEXES_MAX
+    const refs: News['refs'] = new Map()
+    addRefs(refs, changes)
+    return { through: whole ? view.appliedIndex : (changes.at(-1)?.index ?? 0), refs }
+  }
+
+  /**
+   * Rebuilds the index. Then all callers that requested a rebuild before it started get its result
+   * or its error.
+   */
+  async #rebuild(): Promise<void> {
+    const wanted = this.#wanted.splice(0)
+    try {
+      // Stale is enough: the feed goes on from the index of this view.
+      await using view = await this.parts.state.view({ consistency: 'stale' })
+      const tell = (documents: number) => {
+        for (const { progress } of wanted) progress?.(documents)
+      }
+      await this.parts.index.rebuild(allDocuments(view), view.appliedIndex, tell)
+      this.#position = view.appliedIndex
+      this.#mustRebuild = false
+    } catch (error) {
+      for (const { reject } of wanted) reject(error)
+      throw error
+    }
+    for (const { resolve } of wanted) resolve(this.#position)
+  }
+}
+
+function addRefs(refs: News['refs'], changes: readonly ChangesAtIndex[]): void {
+  for (const { records } of changes) {
+    // Changes of owners and tags are skipped, because they are not in the search index.
+    for (const record of records) {
+      if ('id' in record) refs.set(packageKey(record.id), record.id)
+      else if (record.kind === 'timesChanged') refs.set(packageKey(record.scope), record.scope)
+    }
+  }
+}
+
+/** Adds the packages whose versions became distrusted between two log indexes. The change feed does not have them. */
+async function addDistrusted(
+  refs: News['refs'],
+  view: StateView,
+  after: number,
+  through: number,
+): Promise<void> {
+  const { times } = view.distrusted
+  if (times === undefined || times.changedIndex <= after || times.changedIndex > through) return
+  for await (const { id, publishedAtMs } of publishedSince(view, times.fromMs))
+    if (view.distrusted.has(id, publishedAtMs)) refs.set(packageKey(id), id)
+}
+
+async function* allDocuments(view: StateView): AsyncIterable<SearchDocument> {
+  for await (const batch of view.documents()) {
+    for (const document of batch) yield searchDocument(document)
+  }
+}
+
+function changeOf(view: StateView, key: PackageKey, ref: PackageRef): SearchChange {
+  const document = view.document(ref)
+  return document === undefined
+    ? { type: 'remove', key }
+    : { type: 'upsert', document: searchDocument(document) }
+}
+
+function needsRebuild(error: unknown): error is MarketplaceError {
+  return error instanceof MarketplaceError && error.reason === 'SEARCH_REBUILD_NEEDED'
+}
+
+function ended(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'SHUTTING_DOWN',
+    message: 'this node is shutting down and no longer updates its search index',
+    help: 'send the request to another node',
+  })
+}

@@ -1,0 +1,187 @@
+import { LIMITS } from '../../model/limit.js'
+import { type PackageId, type PackageKey, packageKey, parsePackageRef } from '../../model/package-id.js'
+import type { ReadDemand } from '../../model/read-demand.js'
+import { SEARCH_FACETS } from '../../model/search-facet.js'
+import type { Highlight, ScoreParts } from '../../model/search-hit.js'
+import type { PackageSummary } from '../../model/summary.js'
+import { highlightName, highlightText, soughtWords } from '../../search/highlight.js'
+import { type QueryText, withQualifiers } from '../../search/query-text.js'
+import type { SearchCursor, SearchFilter } from '../../search/search-index.js'
+import { latestOf } from '../../state/package/packages.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { summarizePackage, textsOf } from '../package/listing.js'
+import { findMisspelledName } from '../package/misspelled-name.js'
+import { type PlaceCodec, requestedPage } from '../page.js'
+import { type ListingQuery, PageBudget, type PageDemand } from '../page-token.js'
+import { checkHistory, checkIndex, openView } from '../read-view.js'
+import { checkSearch, readCheckedText } from './search-request.js'
+
+export interface SearchDemand extends ReadDemand {
+  readonly text: string
+  readonly filter?: SearchFilter | undefined
+  readonly page: PageDemand
+  /** Whether each hit has the parts of its score. */
+  readonly explain?: boolean | undefined
+  /** Whether each hit says what matched in its name and description. */
+  readonly highlight?: boolean | undefined
+}
+
+export interface FoundPackage {
+  /** The latest version of the package. */
+  readonly id: PackageId
+  readonly score: number
+  readonly summary: PackageSummary
+  /** Absent if it was not asked for, and if this node's search index ranks without parts. */
+  readonly scoreParts?: ScoreParts | undefined
+  readonly highlight?: Highlight | undefined
+}
+
+export interface SearchPage {
+  /** Log index that the search index reflects. */
+  readonly index: number
+  /**
+   * Log index that the state of this node reflects. If the search index is behind it, hits can be
+   * missing.
+   */
+  readonly stateIndex: number
+  readonly hits: readonly FoundPackage[]
+  /** Number of matching packages on all pages together. */
+  readonly total: number
+  readonly nextPageToken: string
+  readonly relaxed: boolean
+  /** The text with the words that were probably meant. Absent if every word was read as typed. */
+  readonly read?: string | undefined
+}
+
+/**
+ * Returns packages by relevance. By default, it searches the last committed search index. With
+ * `minIndex`, it waits until the search index reflects that log index, and makes it commit early. A
+ * linearizable search waits until it reflects every write acknowledged before the call. The summary
+ * of a hit comes from the state, which is never behind the search index. Packages that were yanked
+ * since are left out.
+ * @throws INDEX_NOT_REACHED, OVERLOADED, PAGE_TOKEN_INVALID, LIMIT_EXCEEDED, HISTORY_MISMATCH
+ */
+export async function search(
+  context: RegistryContext,
+  demand: SearchDemand,
+  options: CallOptions = {},
+): Promise<SearchPage> {
+  checkSearch(demand.text, demand.filter)
+  const { size, after, tokenAfter } = requestedPage(context, listingQuery(demand), demand.page, searchPlace)
+  await catchUp(context, demand, options)
+  const query = readCheckedText(demand.text)
+  const { words: text, conditions } = query
+  const { filter, explain } = demand
+  const found = await findMisspelledName(text, (words) =>
+    context.search.search({ text: words, filter, conditions, limit: size, after, explain }),
+  )
+  const read = found.read === undefined ? undefined : withQualifiers(found.read, query)
+  if (after === undefined && found.total > 0 && !found.relaxed)
+    context.searches.count(read ?? withQualifiers(text, query))
+  const highlight = demand.highlight === true ? highlighter(query, found.read) : undefined
+  await using view = await openView(context, { consistency: 'stale', minIndex: found.appliedIndex }, options)
+  const hits: FoundPackage[] = []
+  const budget = new PageBudget()
+  let { next } = found
+  let before: SearchCursor | undefined = after
+  for (const hit of found.hits) {
+    const record = view.package(parsePackageRef(hit.key))
+    if (record !== undefined && latestOf(record) !== undefined) {
+      const summary = summarizePackage(view, record)
+      if (!budget.takes(textsOf(summary))) {
+        next = before
+        break
+      }
+      hits.push({
+        id: summary.id,
+        score: hit.score,
+        summary,
+        ...(hit.parts && { scoreParts: hit.parts }),
+        ...(highlight && { highlight: highlight(summary) }),
+      })
+    }
+    before = hit
+  }
+  return {
+    index: found.appliedIndex,
+    stateIndex: view.appliedIndex,
+    hits,
+    total: found.total,
+    nextPageToken: tokenAfter(next && { ...next, generation: found.generation }),
+    relaxed: found.relaxed,
+    read,
+  }
+}
+
+/** Returns a function that marks what a search matched in a package. */
+function highlighter({ words, conditions }: QueryText, read: string | undefined) {
+  const anywhere = read === undefined ? [words] : [words, read]
+  const inText = soughtWords(anywhere)
+  const inName = soughtWords([...anywhere, ...(conditions?.required.nameWords ?? [])])
+  return ({ id, description = '' }: PackageSummary): Highlight => ({
+    name: highlightName(packageKey(id), inName),
+    description: highlightText(description, inText),
+  })
+}
+
+/** Position and size of this node's search index. */
+export interface SearchIndexStats {
+  readonly index: number
+  readonly documents: number
+  readonly segments: number
+  readonly pendingChanges: number
+  readonly generation: number
+  readonly rebuilding: boolean
+}
+
+/** @throws INDEX_NOT_REACHED, HISTORY_MISMATCH */
+export async function searchStats(
+  context: RegistryContext,
+  demand: ReadDemand,
+  options: CallOptions = {},
+): Promise<SearchIndexStats> {
+  await catchUp(context, demand, options)
+  const { appliedIndex, documents, segments, pendingChanges, generation, rebuilding } = context.search.stats()
+  return { index: appliedIndex, documents, segments, pendingChanges, generation, rebuilding }
+}
+
+/** Waits until the search index meets the demand of a read. */
+export async function catchUp(
+  context: RegistryContext,
+  demand: ReadDemand,
+  options: CallOptions,
+): Promise<void> {
+  if (demand.historyId !== undefined) checkHistory(demand.historyId, context.state.historyId, 'history_id')
+  let wanted = demand.minIndex ?? 0
+  checkIndex(wanted, 'min_index')
+  if (demand.consistency === 'linearizable') {
+    await using view = await openView(context, demand, options)
+    wanted = view.appliedIndex
+  }
+  if (wanted > 0) await context.searchFeed.reach(wanted, options.deadlineMs ?? LIMITS.indexWaitMs)
+}
+
+function listingQuery(demand: SearchDemand): ListingQuery {
+  const filter = demand.filter ?? {}
+  const lists = SEARCH_FACETS.map((name) => (filter[name] ?? []).map((value) => value.toLowerCase()).sort())
+  const counted = lists.flatMap((list) => [String(list.length), ...list])
+  return { method: 'Search', arguments: [demand.text, ...counted] }
+}
+
+/**
+ * A place among the hits. The generation of the search index is only there to debug pages that do
+ * not fit together.
+ */
+const searchPlace: PlaceCodec<SearchCursor & { readonly generation: number }> = {
+  write: (out, { generation, score, key }) => {
+    const bytes = new Uint8Array(8)
+    new DataView(bytes.buffer).setFloat64(0, score)
+    out.uint(generation).raw(bytes).text(key)
+  },
+  read: (input) => {
+    const generation = input.uint()
+    const bytes = input.raw(8)
+    const score = new DataView(bytes.buffer, bytes.byteOffset, 8).getFloat64(0)
+    return { generation, score, key: input.text() as PackageKey }
+  },
+}

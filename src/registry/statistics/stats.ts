@@ -1,0 +1,82 @@
+import { MarketplaceError } from '../../model/error.js'
+import type { PackageRef } from '../../model/package-id.js'
+import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
+import type { Version } from '../../model/version.js'
+import type { StateView } from '../../state/state-view.js'
+import { formatDay } from '../../state/statistics/download-days.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { findVersion, requirePackage } from '../package/lookup.js'
+import { openView } from '../read-view.js'
+
+export interface RegistryStats {
+  readonly index: number
+  readonly packages: number
+  /** Includes yanked versions. */
+  readonly versions: number
+  readonly downloads: number
+  /**
+   * Downloads per day, newest first, from today back to the first day with downloads, at most 90
+   * days. Days are in UTC and by log time: today is the day of the newest log entry, not that of
+   * the clock of a node or client.
+   */
+  readonly days: readonly { readonly date: string; readonly downloads: number }[]
+  /** Downloads per version, highest version first. Only in the statistics of one package. */
+  readonly versionDownloads: readonly { readonly version: Version; readonly downloads: number }[]
+}
+
+/** Returns the statistics of the whole registry, or of one package. @throws PACKAGE_NOT_FOUND */
+export async function getStats(
+  context: RegistryContext,
+  ref: PackageRef | undefined,
+  demand: ReadDemand,
+  options: CallOptions = {},
+): Promise<RegistryStats> {
+  await using view = await openView(context, demand, options)
+  const index = view.appliedIndex
+  if (ref === undefined) return { index, ...view.stats, days: daysOf(view), versionDownloads: [] }
+  const record = requirePackage(view, ref)
+  return {
+    index,
+    packages: 1,
+    versions: record.versions.length,
+    downloads: view.downloads.ofPackage(record.ref),
+    days: daysOf(view, record.ref),
+    versionDownloads: record.versions.toReversed().map(({ version }) => ({
+      version,
+      downloads: view.downloads.ofVersion({ ...record.ref, version }),
+    })),
+  }
+}
+
+function daysOf(view: StateView, ref?: PackageRef): RegistryStats['days'] {
+  return view.downloads.days(ref).map(({ day, downloads }) => ({ date: formatDay(day), downloads }))
+}
+
+/**
+ * Counts a download that did not go through this registry. Returns before the count is durable.
+ * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND
+ */
+export async function recordDownload(
+  context: RegistryContext,
+  query: PackageQuery,
+  options: CallOptions = {},
+): Promise<number> {
+  try {
+    return await countIn(context, query, { consistency: 'stale' }, options)
+  } catch (error) {
+    // This node may be behind: the client may have installed from another node.
+    if (!(error instanceof MarketplaceError) || error.code !== 'NOT_FOUND') throw error
+    return countIn(context, query, { consistency: 'linearizable' }, options)
+  }
+}
+
+async function countIn(
+  context: RegistryContext,
+  query: PackageQuery,
+  demand: ReadDemand,
+  options: CallOptions,
+): Promise<number> {
+  await using view = await openView(context, demand, options)
+  context.downloads.count(findVersion(view, query).metadata.id)
+  return view.appliedIndex
+}

@@ -1,0 +1,299 @@
+import { hash } from 'node:crypto'
+import { gunzipped } from '../../archive/gunzipped.js'
+import { inspectArchive } from '../../archive/inspect.js'
+import type { UpstreamCommand } from '../../model/command.js'
+import type { Digest } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import { checkBlobSize } from '../../model/metadata-rules.js'
+import type { KeptVersion, UpstreamVersionId } from '../../model/upstream-package.js'
+import { pause } from '../../runtime/clock.js'
+import { Semaphore } from '../../runtime/semaphore.js'
+import { isAboutCopies } from '../../state/blob/holders.js'
+import { refusalError } from '../../state/command-result.js'
+import { strongestHash, withHash } from '../../upstream/integrity.js'
+import type { OfferedVersion } from '../../upstream/npm-document.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
+import type { ReachedUpstream } from '../../upstream/upstream-client.js'
+import { UpstreamFailure, unexpectedStatus } from '../../upstream/upstream-failure.js'
+import type { ReplicatedBlob } from '../context.js'
+import { makeRequestId } from '../publish/register.js'
+import type { UpstreamContext } from './upstream-packages.js'
+
+/** Of what is kept beside an archive. It is part of the log. */
+const MANIFEST_BYTES_MAX = 256 * 1024
+/** Archives that one node fetches at the same time. */
+const FETCHES_MAX = 24
+const WAITING_MAX = 10_000
+/** No client waits longer. */
+const WAIT_MS = 5 * 60_000
+/** Most proposals of one version: members may change meanwhile, as for a publish. */
+const COPIES_TRIES_MAX = 4
+
+/** A larger archive goes to the disk of this node before anybody gets it. */
+const SMALL_BYTES_MAX = 2 * 1024 * 1024
+/** Archives that are stored at the same time. More would take the disks and processors that installs need. */
+const STORES_MAX = 1
+/** Thousands of them may take their time. */
+const STORE_WAIT_MS = 6 * 60 * 60_000
+/** After each one, the others get this multiple of its time. */
+const STORE_PAUSE_RATIO = 2
+/** Small archives that are only in memory. Beyond this, they go to the disk of this node too. */
+const UNSTORED_BYTES_MAX = 64 * 1024 * 1024
+/** An install is over if nobody has fetched anything for so long: tools unpack for a while. Storing waits for that … */
+const REST_MS = 10_000
+/** … but no longer than this. */
+const STORE_WITHIN_MS = 120_000
+const LOOK_MS = 500
+/** So few archives are stored at once. */
+const FEW = 16
+
+interface Fetched {
+  readonly kept: KeptVersion
+  /** Set if the archive is small. */
+  readonly archive?: Uint8Array
+  /** Settles when the version is kept on a majority, or if that failed. */
+  readonly stored: Promise<void>
+}
+
+/**
+ * Fetches archives from upstream registries, once for all who want one, and keeps them on a majority. They are handed on as soon as their hash is
+ * right, because an install has to wait for the network, but not for three disks.
+ */
+export class UpstreamFetches {
+  readonly #underWay = new Map<string, Promise<Fetched>>()
+  readonly #fetches: Semaphore
+  readonly #stores: Semaphore
+  #unstoredBytes = 0
+  #fetching = 0
+  #unstored = 0
+  #fetchedMs = Number.NEGATIVE_INFINITY
+
+  constructor(private readonly context: UpstreamContext) {
+    this.#fetches = new Semaphore(FETCHES_MAX, {
+      clock: context.clock,
+      waitingMax: WAITING_MAX,
+      what: 'resolution',
+    })
+    this.#stores = new Semaphore(STORES_MAX, {
+      clock: context.clock,
+      waitingMax: WAITING_MAX,
+      what: 'resolution',
+    })
+  }
+
+  /**
+   * @param document in which the version is
+   * @throws UPSTREAM_FAILED, HASH_MISMATCH; for large archives the errors of the own disk, such as DISK_FULL
+   */
+  fetch(
+    upstream: ReachedUpstream,
+    id: UpstreamVersionId,
+    document: Uint8Array,
+    offered: OfferedVersion,
+  ): Promise<Fetched> {
+    const key = `${id.protocol} ${id.name} ${id.version}`
+    const known = this.#underWay.get(key)
+    if (known !== undefined) return known
+    this.#fetching++
+    const fetching = this.#fetches
+      .run(() => this.#fetch(upstream, id, document, offered), WAIT_MS)
+      .finally(() => {
+        this.#fetching--
+        this.#fetchedMs = this.context.clock.monotonicMs()
+      })
+    this.#underWay.set(key, fetching)
+    fetching
+      .then(({ stored }) => stored)
+      .catch(() => {})
+      .finally(() => this.#underWay.delete(key))
+    return fetching
+  }
+
+  async #fetch(
+    upstream: ReachedUpstream,
+    id: UpstreamVersionId,
+    document: Uint8Array,
+    offered: OfferedVersion,
+  ): Promise<Fetched> {
+    const what = `${id.name}@${id.version}`
+    const source = await this.context.upstreamDocuments.sourceOf(upstream, document, id.version)
+    if (source === undefined) throw new UpstreamFailure(upstream, `it does not say where ${what} is`)
+    const { url, needsToken, integrity, manifest } = source
+    if (Buffer.byteLength(manifest) > MANIFEST_BYTES_MAX)
+      throw new UpstreamFailure(upstream, `its manifest of ${what} has more than ${MANIFEST_BYTES_MAX} bytes`)
+    const expected = strongestHash(integrity)
+    if (expected === undefined) throw new UpstreamFailure(upstream, `it names no hash for ${what}`)
+    // Without the header, every coding is acceptable (RFC 9110 §12.5.3).
+    const headers = { accept: '*/*', 'accept-encoding': 'identity' }
+    const request = { url, needsToken, headers }
+    const mismatch = (found: string) => otherHash(upstream, what, integrity, found)
+    let isEncoded = false
+    const download = (decode: (body: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>) =>
+      this.context.upstreamClient.get(upstream, request, async ({ status, headers, body }) => {
+        if (status !== 200) throw unexpectedStatus(upstream, `the archive of ${what}`, status)
+        isEncoded = headers['content-encoding'] === 'gzip'
+        return this.#receive(id, manifest, offered, withHash(withinLimit(decode(body)), expected, mismatch))
+      })
+    // Some servers say gzip of the archive itself, and others compress it once more. Only the hash can tell.
+    return download((body) => body).catch((error: unknown) => {
+      if (!isEncoded || !(error instanceof MarketplaceError) || error.reason !== 'HASH_MISMATCH') throw error
+      // An error of zlib means that the bytes are wrong either way.
+      return download(gunzipped).catch((next) =>
+        Promise.reject(next instanceof MarketplaceError ? next : error),
+      )
+    })
+  }
+
+  /** @param archive throws at its end if its hash is wrong */
+  async #receive(
+    id: UpstreamVersionId,
+    manifest: string,
+    { publishedAtMs, license }: OfferedVersion,
+    archive: AsyncGenerator<Uint8Array, void, undefined>,
+  ): Promise<Fetched> {
+    const { start, rest } = await readStart(archive, SMALL_BYTES_MAX)
+    const known = {
+      ...{ protocol: id.protocol, name: id.name, version: id.version },
+      manifest,
+      publishedAtMs,
+    }
+    const licenseIn = async (open: () => Promise<AsyncIterable<Uint8Array>>) =>
+      license ??
+      (UPSTREAM_ADAPTERS[id.protocol].licenseIn === 'archive' ? licenseOf(await open()) : undefined)
+    const { blobs } = this.context
+    if (rest === undefined && this.#unstoredBytes + start.length <= UNSTORED_BYTES_MAX) {
+      const content = { digest: hash('sha256', start) as Digest, sizeBytes: start.length }
+      const kept = {
+        ...{ ...known, sha256: content.digest, sizeBytes: start.length },
+        license: await licenseIn(async () => once(start)),
+      }
+      this.#unstoredBytes += start.length
+      const stored = this.#store(kept, () => blobs.write(once(start), content)).finally(() => {
+        this.#unstoredBytes -= start.length
+      })
+      return { kept, archive: start, stored }
+    }
+    const { digest: sha256, sizeBytes } = await (rest === undefined
+      ? blobs.hold(once(start), { sizeBytes: start.length })
+      : blobs.hold(rest))
+    const kept = {
+      ...{ ...known, sha256, sizeBytes },
+      license: await licenseIn(async () => (await blobs.read(sha256)).body),
+    }
+    return { kept, stored: this.#store(kept, () => blobs.ensure(sha256)) }
+  }
+
+  /** Stores an archive that somebody has already got. A failure is logged: then the upstream still has it. */
+  async #store(kept: KeptVersion, write: () => Promise<ReplicatedBlob>): Promise<void> {
+    const { clock } = this.context
+    const endMs = clock.monotonicMs() + STORE_WITHIN_MS
+    this.#unstored++
+    try {
+      await this.#rest(endMs)
+      const store = async () => {
+        const beganMs = clock.monotonicMs()
+        await this.#propose(kept, await write())
+        await pause(clock, STORE_PAUSE_RATIO * (clock.monotonicMs() - beganMs))
+      }
+      await this.#stores.run(store, STORE_WAIT_MS)
+    } catch (error) {
+      const { name, version } = kept
+      this.context.logger.warn(
+        { package: `${name}@${version}`, error: String(error) },
+        'could not keep a version of an upstream registry; it is fetched again when somebody wants it',
+      )
+    } finally {
+      this.#unstored--
+    }
+  }
+
+  /** Waits until an install is over. */
+  async #rest(endMs: number): Promise<void> {
+    const { clock } = this.context
+    for (;;) {
+      const nowMs = clock.monotonicMs()
+      const isBusy = this.#fetching > 0 || nowMs - this.#fetchedMs < REST_MS
+      if (!isBusy || this.#unstored <= FEW || nowMs >= endMs) return
+      await pause(clock, LOOK_MS)
+    }
+  }
+
+  /** Repeats the proposal if the members change. */
+  async #propose(kept: KeptVersion, blob: ReplicatedBlob): Promise<void> {
+    const { state, blobs, random } = this.context
+    const requestId = makeRequestId(random)
+    for (let tries = 1; ; tries++) {
+      const { holders, leaseEndMs } = await blobs.findCommonHolders([
+        tries === 1 ? blob : { ...blob, holders: [] },
+      ])
+      const command: UpstreamCommand = { type: 'upstream', requestId, kept: { ...kept, holders, leaseEndMs } }
+      const { result } = await state.propose(command)
+      if (result.type !== 'refused') return
+      if (!isAboutCopies(result) || tries === COPIES_TRIES_MAX) throw refusalError(result)
+    }
+  }
+}
+
+/** Undefined if the archive does not say it in a way that this registry reads. */
+async function licenseOf(archive: AsyncIterable<Uint8Array>): Promise<string | undefined> {
+  try {
+    return (await inspectArchive(archive)).manifest.metadata.license
+  } catch (error) {
+    if (error instanceof MarketplaceError) return undefined
+    throw error
+  }
+}
+
+async function* once(bytes: Uint8Array): AsyncIterable<Uint8Array> {
+  yield bytes
+}
+
+/**
+ * Reads the begin of a stream.
+ * @returns `start` alone if that is everything; else `rest` with all bytes, also those of the start
+ */
+async function readStart(
+  source: AsyncGenerator<Uint8Array, void, undefined>,
+  bytesMax: number,
+): Promise<{ readonly start: Uint8Array; readonly rest?: AsyncIterable<Uint8Array> }> {
+  const chunks: Uint8Array[] = []
+  let bytes = 0
+  for (;;) {
+    const next = await source.next()
+    if (next.done === true) return { start: Buffer.concat(chunks) }
+    chunks.push(next.value)
+    bytes += next.value.length
+    if (bytes > bytesMax) return { start: new Uint8Array(), rest: withStart(chunks, source) }
+  }
+}
+
+async function* withStart(
+  start: readonly Uint8Array[],
+  source: AsyncGenerator<Uint8Array, void, undefined>,
+): AsyncIterable<Uint8Array> {
+  yield* start
+  yield* source
+}
+
+async function* withinLimit(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  let bytes = 0
+  for await (const chunk of source) {
+    bytes += chunk.length
+    checkBlobSize(bytes)
+    yield chunk
+  }
+}
+
+function otherHash(
+  { url }: ReachedUpstream,
+  what: string,
+  integrity: string,
+  found: string,
+): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'HASH_MISMATCH',
+    field: 'version',
+    message: `${url} gives an archive of ${what} with the hash ${found}, and promises ${integrity}`,
+    help: 'nothing was kept. Try again, and tell whoever runs that registry if it stays so',
+  })
+}

@@ -1,0 +1,57 @@
+import { isReserved, upstreamFor } from '../../access/upstream-names.js'
+import { FORMATS, upstreamNameOf } from '../../format/format.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import { type PackageRef, parsePackageRef } from '../../model/package-id.js'
+import type { SharedName, UpstreamVersionId } from '../../model/upstream-package.js'
+import type { PackageRecord } from '../../state/package/packages.js'
+import type { StateView } from '../../state/state-view.js'
+
+/** Finds the package of this registry that the tools know by the same name as one of an upstream. */
+export function ownPackageNamed(
+  view: StateView,
+  { protocol, name }: Omit<UpstreamVersionId, 'version'>,
+): PackageRecord | undefined {
+  const ref = refOf(protocol, name)
+  const own = ref && view.package(ref)
+  return own === undefined || view.upstreams.isUnhidden(own.ref) ? undefined : own
+}
+
+/**
+ * Returns those of some packages whose names an upstream is for. It asks no upstream: the names may be secret.
+ * @param packages such as `acme/web`
+ * @throws INVALID_NAME, LIMIT_EXCEEDED
+ */
+export async function sharedNames(view: StateView, packages: readonly string[]): Promise<SharedName[]> {
+  if (packages.length > LIMITS.pageEntriesMax)
+    throw new MarketplaceError({
+      reason: 'LIMIT_EXCEEDED',
+      field: 'packages',
+      message: `there are ${packages.length} packages, the limit is ${LIMITS.pageEntriesMax}`,
+      help: 'ask in several calls',
+    })
+  const { upstreams, reserved } = view.upstreams.settings
+  const found: SharedName[] = []
+  for (const text of packages) {
+    const of = upstreamNameOf(parsePackageRef(text, 'packages'))
+    const { protocol, name } = of
+    const upstream = upstreamFor(upstreams, protocol, name)?.upstream
+    if (upstream === undefined) continue
+    const cached = await view.upstreams.versions({ protocol, name: FORMATS[protocol].canonicalName(name) }, 1)
+    found.push({
+      ...{ package: text, name, upstream, isOwn: ownPackageNamed(view, of) !== undefined },
+      ...{ isReserved: isReserved(reserved, name), isCached: cached.length > 0 },
+    })
+  }
+  return found
+}
+
+/** Undefined if no package of this registry can have the name. */
+function refOf(protocol: UpstreamVersionId['protocol'], name: string): PackageRef | undefined {
+  try {
+    return parsePackageRef(FORMATS[protocol].qualifiedName(name))
+  } catch (error) {
+    if (error instanceof MarketplaceError) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,346 @@
+import { hash } from 'node:crypto'
+import { isReserved, isUpstreamPackageName, upstreamFor } from '../../access/upstream-names.js'
+import { FORMATS } from '../../format/format.js'
+import type { PackageAdvisory } from '../../model/advisory.js'
+import { MarketplaceError } from '../../model/error.js'
+import { quoted } from '../../model/quoted.js'
+import type { KeptVersion, UpstreamVersionId } from '../../model/upstream-package.js'
+import type { StateView } from '../../state/state-view.js'
+import type { StoredVersion } from '../../state/upstream/kept-versions.js'
+import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
+import type { OfferedVersion } from '../../upstream/npm-document.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
+import type { FindOptions, Heard } from '../../upstream/upstream-documents.js'
+import { UpstreamFailure } from '../../upstream/upstream-failure.js'
+import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
+import type { RegistryContext } from '../context.js'
+import { makeRequestId } from '../publish/register.js'
+import { UpstreamFetches } from './upstream-fetches.js'
+import { ownPackageNamed } from './upstream-names.js'
+
+export type UpstreamContext = Pick<
+  RegistryContext,
+  'state' | 'blobs' | 'upstreamClient' | 'upstreamDocuments' | 'clock' | 'random' | 'logger'
+>
+
+type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
+
+/** What decides about the versions of one package. */
+interface PackageSettings extends UpstreamSettings {
+  readonly malware: readonly PackageAdvisory[]
+}
+
+/** What this registry tells about a package of an upstream. */
+export interface FoundUpstreamPackage {
+  /** Changes with everything else here. */
+  readonly revision: string
+  /** Compressed with gzip. Absent if the upstream did not answer. */
+  readonly document?: Uint8Array | undefined
+  readonly hidden: readonly { readonly version: string; readonly rule: string }[]
+  /** Versions that are kept here and are not in the document. */
+  readonly kept: readonly StoredVersion[]
+  /** Versions that the upstream has withdrawn, and that are kept here for lock files. */
+  readonly withdrawn: readonly string[]
+  /** Set if the upstream failed. Then the document is its last one. Without a document, versions may be missing. */
+  readonly failure?: string | undefined
+}
+
+/** A version whose archive is here. */
+export interface FetchedVersion extends Pick<KeptVersion, 'sha256' | 'sizeBytes'> {
+  readonly notice?: string | undefined
+  /** Set if it is small and was just fetched. It is stored a moment later. */
+  readonly archive?: Uint8Array | undefined
+}
+
+/** Packages of other registries, as far as the rules allow them. What was installed once can be installed again, with the upstream gone. */
+export class UpstreamPackages {
+  readonly #fetches: UpstreamFetches
+
+  constructor(private readonly context: UpstreamContext) {
+    this.#fetches = new UpstreamFetches(context)
+  }
+
+  /** @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED, INDEX_NOT_REACHED */
+  async find(of: UpstreamPackageId, minIndex = 0): Promise<FoundUpstreamPackage> {
+    const { settings, kept } = await this.#look(of, (view) => view.upstreams.versions(of), minIndex)
+    const judge = (version: Parameters<typeof verdictOn>[2]) =>
+      verdictOn(settings.rules, of, version, this.context.clock.wallMs(), settings.malware)
+    const heard = await this.#askWithNews(settings, of, kept)
+    if (heard.kind === 'away') {
+      const shown = kept.filter((each) => isShown(each, judge(each)))
+      if (shown.length === 0 || !mayListCached(of, heard.error)) throw heard.error
+      const withdrawn = kept.filter((each) => each.withdrawn).map(({ version }) => version)
+      const failure = heard.error instanceof UpstreamFailure ? heard.error.message : undefined
+      return withRevision({ hidden: [], kept: shown, withdrawn, failure })
+    }
+    const offered = versionsOf(heard)
+    const failure = staleBecause(heard)?.message
+    if (isCertain(heard)) this.#noteWithdrawn(kept, offered)
+    const isGone = (each: StoredVersion) => !offered.has(each.version) && (isCertain(heard) || each.withdrawn)
+    const shown = kept.filter((each) => {
+      const now = offered.get(each.version)
+      // A version never changes, so the first content counts, also if the upstream has published another one since.
+      if (now !== undefined) return now.hash !== UPSTREAM_ADAPTERS[of.protocol].hashIn(each.manifest)
+      // Another node may have fetched a version that is newer than a stale document.
+      return failure === undefined ? judge(each).isAllowed : isShown(each, judge(each))
+    })
+    if (heard.kind === 'absent' && shown.length === 0) throw packageMissing(of, settings)
+    const withdrawn = kept.filter(isGone).map(({ version }) => version)
+    const licenses = new Map(kept.map(({ version, license }) => [version, license]))
+    const hidden = [...offered.values()].flatMap((each) => {
+      const known = { ...each, license: each.license ?? licenses.get(each.version) }
+      const { refusedBy, malware } = this.#judgeOffer(settings, of, known, licenses.has(each.version))
+      const rule = malware?.id ?? refusedBy?.rule
+      return rule === undefined ? [] : [{ version: each.version, rule }]
+    })
+    const document = heard.kind === 'document' ? heard.document : undefined
+    return withRevision({ document, hidden, kept: shown, withdrawn, failure })
+  }
+
+  /** @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, NO_QUORUM, DISK_FULL, INDEX_NOT_REACHED */
+  async fetch(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
+    const { settings, kept } = await this.#look(id, async (view) => view.upstreams.version(id), minIndex)
+    if (kept !== undefined) return this.#allowed(settings, kept, kept)
+    let heard = await this.#ask(settings, id)
+    // It may have been published after the answer that is remembered.
+    if (heard.kind !== 'away' && !versionsOf(heard).has(id.version))
+      heard = await this.#ask(settings, id, { isNew: true })
+    const offered = versionsOf(heard).get(id.version)
+    if (heard.kind !== 'document' || offered === undefined) {
+      const newest = await this.#newest(id)
+      if (newest !== undefined) return this.#allowed(settings, newest, newest)
+      if (heard.kind === 'away') throw heard.error
+      throw heard.kind === 'absent'
+        ? packageMissing(id, settings)
+        : (staleBecause(heard) ?? versionMissing(id))
+    }
+    refuseIfHeldBack({ ...offered, ...id }, this.#judgeOffer(settings, id, offered, false))
+    const upstream = upstreamFor(settings.upstreams, id.protocol, id.name)
+    if (upstream === undefined) throw packageMissing(id)
+    const { kept: fetched, archive } = await this.#fetches.fetch(upstream, id, heard.document, offered)
+    return { ...this.#allowed(settings, { ...fetched, withdrawn: false }, fetched), archive }
+  }
+
+  /** A crate says its license only in its archive. Until that is here, no rule for licenses holds it back. */
+  #judgeOffer(
+    { rules, malware }: PackageSettings,
+    of: UpstreamPackageId,
+    offered: OfferedVersion,
+    isKept: boolean,
+  ): Verdict {
+    const isKnown =
+      UPSTREAM_ADAPTERS[of.protocol].licenseIn === 'document' || isKept || offered.license !== undefined
+    const applying = isKnown ? rules : rules.filter(({ demand }) => demand.kind !== 'licenses')
+    return verdictOn(applying, of, offered, this.context.clock.wallMs(), malware)
+  }
+
+  #allowed(
+    settings: PackageSettings,
+    version: StoredVersion,
+    { sha256, sizeBytes }: KeptVersion,
+  ): FetchedVersion {
+    const verdict = verdictOn(settings.rules, version, version, this.context.clock.wallMs(), settings.malware)
+    refuseIfHeldBack(version, verdict)
+    const notice = version.withdrawn && !verdict.isAllowed ? noticeOf(version) : undefined
+    return { sha256, sizeBytes, notice }
+  }
+
+  /**
+   * Reads the state once.
+   * @param minIndex 0 for a linearizable read
+   * @throws PACKAGE_NOT_FOUND if the name belongs to this registry
+   */
+  async #look<T>(
+    of: UpstreamPackageId,
+    read: (view: StateView) => Promise<T>,
+    minIndex: number,
+  ): Promise<{ readonly settings: PackageSettings; readonly kept: T }> {
+    if (!isUpstreamPackageName(of.protocol, of.name)) throw packageMissing(of)
+    await using view = await this.context.state.view(minIndex === 0 ? {} : { consistency: 'stale', minIndex })
+    const { settings } = view.upstreams
+    if (isReserved(settings.reserved, of.name)) throw reserved(of)
+    if (ownPackageNamed(view, of) !== undefined) throw own(of)
+    const ecosystem = FORMATS[of.protocol].osvEcosystem
+    const malware = view.advisories.of({ ecosystem, name: of.name }).filter(isMalware)
+    return { settings: { ...settings, malware }, kept: await read(view) }
+  }
+
+  /** Reads a version that another node may have fetched a moment ago. */
+  async #newest(id: UpstreamVersionId): Promise<StoredVersion | undefined> {
+    try {
+      await using view = await this.context.state.view()
+      return view.upstreams.version(id)
+    } catch (error) {
+      // Without a majority, this node says what it knows.
+      if (error instanceof MarketplaceError) return undefined
+      throw error
+    }
+  }
+
+  /** Asks again if what is remembered does not fit what other nodes have kept or noted since. */
+  async #askWithNews(
+    settings: UpstreamSettings,
+    of: UpstreamPackageId,
+    kept: readonly StoredVersion[],
+  ): Promise<Heard> {
+    const heard = await this.#ask(settings, of, { hasFallback: kept.length > 0 })
+    if (!isCertain(heard) || changedSince(kept, versionsOf(heard)).length === 0) return heard
+    return this.#ask(settings, of, { isNew: true })
+  }
+
+  async #ask(settings: UpstreamSettings, of: UpstreamPackageId, options?: FindOptions): Promise<Heard> {
+    const upstream = upstreamFor(settings.upstreams, of.protocol, of.name)
+    // What was kept while there was one can still be installed.
+    if (upstream === undefined) return { kind: 'away', error: packageMissing(of) }
+    return this.context.upstreamDocuments.find(upstream, of.name, options)
+  }
+
+  /** Notes on all nodes which kept versions the upstream no longer has, so that they also know while it is away. */
+  #noteWithdrawn(kept: readonly StoredVersion[], offered: ReadonlyMap<string, unknown>): void {
+    const withdrawn = changedSince(kept, offered).map(({ protocol, name, version }) => ({
+      protocol,
+      name,
+      version,
+      withdrawn: !offered.has(version),
+    }))
+    if (withdrawn.length === 0) return
+    const { state, random, logger } = this.context
+    state
+      .propose({ type: 'upstream', requestId: makeRequestId(random), withdrawn })
+      .catch((error: unknown) =>
+        logger.warn({ error: String(error) }, 'could not note which versions an upstream withdrew'),
+      )
+  }
+}
+
+function versionsOf(heard: Heard): ReadonlyMap<string, OfferedVersion> {
+  return new Map(heard.kind === 'document' ? heard.versions.map((each) => [each.version, each]) : [])
+}
+
+function staleBecause(heard: Heard): Error | undefined {
+  return heard.kind === 'document' ? (heard.staleBecause as Error | undefined) : undefined
+}
+
+/** Whether a version that the answer lacks is known to be withdrawn. */
+function isCertain(heard: Heard): boolean {
+  if (heard.kind === 'absent') return heard.isDoubtful !== true
+  return heard.kind === 'document' && heard.staleBecause === undefined
+}
+
+/** Whether the cached versions may be listed in place of a document. */
+function mayListCached({ protocol }: UpstreamPackageId, error: unknown): boolean {
+  // No upstream is for the name any more.
+  if (error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND') return true
+  return error instanceof UpstreamFailure && UPSTREAM_ADAPTERS[protocol].listsCachedAfter(error.kind)
+}
+
+/** The kept versions that the upstream has withdrawn, or offers again, since that was noted last. */
+function changedSince(
+  kept: readonly StoredVersion[],
+  offered: ReadonlyMap<string, unknown>,
+): readonly StoredVersion[] {
+  return kept.filter((each) => each.withdrawn === offered.has(each.version))
+}
+
+/** Without its upstream, a version can be chosen unless it was withdrawn. */
+function isShown({ withdrawn }: StoredVersion, { refusedBy, malware, isAllowed }: Verdict): boolean {
+  return isAllowed || (refusedBy === undefined && malware === undefined && !withdrawn)
+}
+
+/** Digests of documents, which stay in memory for a while. */
+const digests = new WeakMap<Uint8Array, string>()
+
+function withRevision(found: Omit<FoundUpstreamPackage, 'revision'>): FoundUpstreamPackage {
+  const { document, hidden, kept, withdrawn, failure } = found
+  const digest = document && (digests.get(document) ?? hash('sha256', document, 'base64url'))
+  if (document !== undefined && digest !== undefined) digests.set(document, digest)
+  const lists = [hidden.map(({ version }) => version), kept.map(({ version }) => version), withdrawn]
+  const parts = [digest, ...lists, failure === undefined]
+  return { ...found, revision: hash('sha256', JSON.stringify(parts), 'base64url').slice(0, 27) }
+}
+
+function refuseIfHeldBack(
+  { name, version, publishedAtMs }: UpstreamVersionId & Pick<OfferedVersion, 'publishedAtMs'>,
+  { refusedBy, malware }: Verdict,
+): void {
+  const allow = `ggen-market upstream rule NAME --packages ${name} --versions ${version} --allow`
+  if (malware !== undefined)
+    throw new MarketplaceError({
+      reason: 'UPSTREAM_REFUSED',
+      field: 'version',
+      message: `${quoted(`${name}@${version}`)} is malware, says the advisory ${malware.id} (${malware.url})`,
+      help: `choose another version, and check the machines that have installed it. If the advisory is wrong, an admin can allow it: ${allow}`,
+      details: { rule: malware.id },
+    })
+  if (refusedBy === undefined) return
+  const { rule, comment, demand } = refusedBy
+  if (demand.kind === 'minimumAge' && publishedAtMs === undefined)
+    throw new MarketplaceError({
+      reason: 'UPSTREAM_REFUSED',
+      field: 'version',
+      message: `the rule ${rule} holds ${quoted(`${name}@${version}`)} back: its upstream does not say when it was published, so waiting does not help`,
+      help: `ask an admin to limit the rule with --npm, --cargo or --packages, or to allow the version: ${allow}`,
+      details: { rule },
+    })
+  const why = {
+    minimumAge: demand.kind === 'minimumAge' ? `it must be at least ${demand.days} days old` : '',
+    licenses: 'its license is not among the allowed ones',
+    block: 'it is blocked',
+    allow: '',
+  }[demand.kind]
+  throw new MarketplaceError({
+    reason: 'UPSTREAM_REFUSED',
+    field: 'version',
+    message: `the rule ${rule} holds ${quoted(`${name}@${version}`)} back: ${comment ?? why}`,
+    help: `choose another version, or ask an admin to allow it: ${allow}`,
+    details: { rule },
+  })
+}
+
+function noticeOf({ name, version }: UpstreamVersionId): string {
+  return `${name}@${version} was withdrawn by the registry that it came from. It is kept here for lock files: look for another version.`
+}
+
+/** @param answered if an upstream said so. With a wrong address, it says so of every name */
+function packageMissing(
+  { name, protocol }: UpstreamPackageId,
+  answered?: UpstreamSettings,
+): MarketplaceError {
+  const asked = answered && upstreamFor(answered.upstreams, protocol, name)
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    field: 'name',
+    message: `neither this registry nor an upstream has the ${FORMATS[protocol].noun} ${quoted(name)}`,
+    help:
+      asked === undefined
+        ? 'check the name'
+        : `check the name. The upstream ${asked.upstream} was asked, at ${asked.url}${asked.token === undefined ? '' : '. It may also answer so if its token has expired'}`,
+  })
+}
+
+function versionMissing({ name, version }: UpstreamVersionId): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'VERSION_NOT_FOUND',
+    field: 'version',
+    message: `the upstream registry has no version ${quoted(version)} of ${quoted(name)}`,
+    help: 'check the version. If it was there once, the upstream has withdrawn it',
+  })
+}
+
+function reserved({ name }: UpstreamPackageId): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    field: 'name',
+    message: `there is no package ${quoted(name)} here. Its name is reserved for this registry, so no other one is asked`,
+    help: 'publish it here first',
+  })
+}
+
+function own({ name }: UpstreamPackageId): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    field: 'name',
+    message: `${quoted(name)} is a package of this registry, so no other one is asked`,
+    help: 'read it as a package of this registry',
+  })
+}

@@ -1,0 +1,31 @@
+import type { OwnerScope } from '../../model/owner-scope.js'
+import { namespaceRuleOf, type PackageId, toFirstPackageName, toRefName } from '../../model/package-id.js'
+import { parseVersion } from '../../model/version.js'
+import type { ApplyContext } from '../apply-context.js'
+import { type RefusedResult, refusalOf } from '../command-result.js'
+
+/** The first cluster version that takes the names of npm which begin with `-`, and inside a namespace with `_`. */
+const NPM_NAMES_CLUSTER_VERSION = 3
+
+/**
+ * Refuses ids that do not parse. Nodes refuse them before they propose; this check keeps later comparisons safe in any
+ * case.
+ */
+export function checkPackageId(context: ApplyContext, id: PackageId): RefusedResult | undefined {
+  return refusalOf(() => {
+    checkNames(context, id, 'id')
+    parseVersion(id.version, 'id.version')
+  })
+}
+
+/** Refuses a scope whose names do not parse. */
+export function checkScopeNames(context: ApplyContext, scope: OwnerScope): RefusedResult | undefined {
+  return refusalOf(() => checkNames(context, scope, 'ref'))
+}
+
+function checkNames({ clusterVersion }: ApplyContext, { namespace, name }: OwnerScope, field: string): void {
+  if (namespace !== undefined) namespaceRuleOf(clusterVersion)(namespace, `${field}.namespace`)
+  if (name === undefined) return
+  if (clusterVersion < NPM_NAMES_CLUSTER_VERSION) toFirstPackageName(name, `${field}.name`)
+  else toRefName(name, namespace, `${field}.name`)
+}

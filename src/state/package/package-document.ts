@@ -1,0 +1,16 @@
+import type { PackageVersion } from '../../model/metadata.js'
+import type { PackageRef } from '../../model/package-id.js'
+import type { PackageRecord } from './packages.js'
+
+/** What the search index holds of a package. */
+export interface PackageDocument {
+  readonly ref: PackageRef
+  readonly latest: PackageVersion
+  /** Log index of the first publish of any version. It identifies the package, is the same on every node and never changes. */
+  readonly firstIndex: number
+}
+
+/** See {@link PackageDocument.firstIndex}. */
+export function firstIndexOf(versions: PackageRecord['versions']): number {
+  return versions.reduce((min, { publishedIndex }) => Math.min(min, publishedIndex), Number.POSITIVE_INFINITY)
+}

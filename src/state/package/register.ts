@@ -1,0 +1,232 @@
+import { claimantsOf } from '../../access/authority.js'
+import type { RegisterCommand } from '../../model/command.js'
+import type { Digest } from '../../model/content-hash.js'
+import { LIMITS } from '../../model/limit.js'
+import type { PackageVersion } from '../../model/metadata.js'
+import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
+import { checkSignerCount, checkSigners } from '../access/signer-check.js'
+import { type ApplyContext, accessFacts } from '../apply-context.js'
+import { addBlobReference } from '../blob/blob-references.js'
+import { checkHolders } from '../blob/holders.js'
+import { checkNotCollected } from '../blob/shared-garbage.js'
+import { appendChanges } from '../change-feed.js'
+import { type CommandResult, type RefusedResult, refusalOf, refused } from '../command-result.js'
+import { checkQuota, countVersion, QUOTA_CLUSTER_VERSION, readUse } from '../policy/quota.js'
+import { checkRulesIndex } from '../policy/rules-index.js'
+import { recordPublish } from '../transparency/record-event.js'
+import { isUnhidden } from '../upstream/moved-packages.js'
+import { checkNameIsOwn } from '../upstream/own-names.js'
+import { indexAuthors } from './authors.js'
+import { indexDependents } from './dependents.js'
+import { checkFacts, writeFacts, writeNpmManifest } from './facts.js'
+import { checkPackageId } from './name-check.js'
+import { checkNpmSignature, writeNpmSignature } from './npm-signatures.js'
+import { claim, keepKey, readOwnership, readOwnershipOfNew } from './ownership.js'
+import { recordTagging, type TaggedRecord, withPublishedTag } from './package-change.js'
+import {
+  type PackageRecord,
+  readPackage,
+  type VersionListing,
+  withVersion,
+  writePackage,
+} from './packages.js'
+import { indexRecent } from './recent.js'
+import { readVersion, writeVersion } from './versions.js'
+
+/**
+ * Creates one version. Checks replicated facts only, by point reads, in this order: name and version syntax, spelling
+ * (NAME_TAKEN), a name of an upstream (NAME_NOT_RESERVED), ownership (NOT_OWNER), existence (the same content succeeds and changes nothing, other content is
+ * VERSION_EXISTS), rules that judged it (RULES_CHANGED), number of signers (SECOND_SIGNATURE_MISSING), blob holders (BLOB_MISSING), lease (LEASE_EXPIRED), versions per package and
+ * size of the manifest's facts (LIMIT_EXCEEDED), sizes of the signature for npm, quota of the namespace (QUOTA_EXCEEDED), the tag that the
+ * publish sets. A refused tag refuses the whole publish.
+ */
+export function applyRegister(context: ApplyContext, command: RegisterCommand): CommandResult {
+  const { writer } = context
+  const { id } = command.metadata
+  const badId = checkPackageId(context, id)
+  if (badId !== undefined) return badId
+  const before = readPackage(writer, id)
+  const ownership = before === undefined ? readOwnershipOfNew(writer, id) : readOwnership(writer, id)
+  // The node that took an upload checked the key when it began.
+  const uploadMs = command.content === undefined ? 0 : LIMITS.uploadMs
+  const facts = { ...accessFacts(context), uploadMs }
+  const refusal =
+    checkSpelling(before, id) ??
+    (before === undefined || isUnhidden(writer, id) ? checkNameIsOwn(writer, id) : undefined) ??
+    checkSigners(writer, facts, id, command.verifiedKeys, ownership)
+  if (refusal !== undefined) return refusal
+  const existing = before === undefined ? undefined : readVersion(writer, id)
+  if (existing !== undefined) return answerExisting(existing, command)
+  const blocked =
+    checkRulesIndex(context, command) ??
+    checkSignerCount(writer, facts, id, command.verifiedKeys, ownership) ??
+    (blobsOf(command).length === 0 ? undefined : checkHolders(context, command)) ??
+    checkNotCollected(
+      context,
+      blobsOf(command).map(([digest]) => digest),
+      command.leaseEndMs,
+    ) ??
+    checkVersionCount(context, before, id) ??
+    checkFacts(command.facts) ??
+    checkNpmSignature(command.npmSignature) ??
+    checkNamespaceQuota(context, command)
+  if (blocked !== undefined) return blocked
+  const existed = before ?? { ref: id, versions: [] }
+  let next: TaggedRecord = { record: withVersion(existed, listingOf(context, command)) }
+  const badTag = refusalOf(() => {
+    next = withPublishedTag(context, command, existed, next.record)
+  })
+  if (badTag !== undefined) return badTag
+  if (ownership === undefined && (context.access === undefined || context.access.mode === 'open'))
+    claim(
+      context,
+      id,
+      claimantsOf(
+        facts.book,
+        command.verifiedKeys.map(({ keyId }) => keyId),
+      ),
+    )
+  return store(context, command, next, before === undefined)
+}
+
+function checkSpelling(before: PackageRecord | undefined, id: PackageId): RefusedResult | undefined {
+  if (before === undefined || before.ref.name === id.name) return undefined
+  const existing = packageKey(before.ref)
+  return refused({
+    reason: 'NAME_TAKEN',
+    field: 'metadata.id.name',
+    message: `${packageKey(id)} reads like ${existing}, which exists`,
+    help: `publish as ${existing}, or choose a name that differs in more than case, - and _`,
+    details: { existing },
+  })
+}
+
+function answerExisting(existing: PackageVersion, command: RegisterCommand): CommandResult {
+  const id = existing.metadata.id
+  if (existing.unpublished !== undefined)
+    return refused({
+      reason: 'VERSION_EXISTS',
+      field: 'metadata.id.version',
+      message: `${formatPackageId(id)} was ${existing.unpublished.purged ? 'purged' : 'unpublished'}, and its number is never given again`,
+      help: 'publish a higher one',
+    })
+  const sameContent =
+    existing.signedFormSha256 === command.signedFormSha256 &&
+    existing.content?.sha256 === command.content?.sha256
+  if (sameContent) {
+    return {
+      type: 'registered',
+      created: false,
+      id,
+      index: existing.publishedIndex,
+      publishedAtMs: existing.publishedAtMs,
+    }
+  }
+  const stored = existing.content?.sha256 ?? 'none'
+  const offered = command.content?.sha256 ?? 'none'
+  const what = existing.content === undefined ? 'as metadata only' : `with sha256 ${stored}`
+  return refused({
+    reason: 'VERSION_EXISTS',
+    field: 'metadata.id.version',
+    message: `version ${formatPackageId(id)} already exists ${what}; offered: sha256 ${offered}, signed form ${command.signedFormSha256} (stored ${existing.signedFormSha256})`,
+    help: 'versions never change: publish a higher one',
+    details: {
+      storedSha256: stored,
+      offeredSha256: offered,
+      storedSignedFormSha256: existing.signedFormSha256,
+      offeredSignedFormSha256: command.signedFormSha256,
+    },
+  })
+}
+
+function checkNamespaceQuota(
+  { writer, clusterVersion }: ApplyContext,
+  { metadata, content }: RegisterCommand,
+): RefusedResult | undefined {
+  if (clusterVersion < QUOTA_CLUSTER_VERSION) return undefined
+  return checkQuota(readUse(writer, metadata.id.namespace), content?.sizeBytes ?? 0)
+}
+
+function checkVersionCount(
+  context: ApplyContext,
+  before: PackageRecord | undefined,
+  id: PackageId,
+): RefusedResult | undefined {
+  const limit = context.settings.versionsPerPackageMax
+  if ((before?.versions.length ?? 0) < limit) return undefined
+  return refused({
+    reason: 'LIMIT_EXCEEDED',
+    field: 'metadata.id',
+    message: `${packageKey(id)} has ${limit} versions, the limit`,
+    help: 'go on under another name',
+  })
+}
+
+function listingOf(
+  { index, counters }: ApplyContext,
+  { metadata, content }: RegisterCommand,
+): VersionListing {
+  return {
+    version: metadata.id.version,
+    kind: metadata.kind,
+    publishedIndex: index,
+    publishedAtMs: counters.logTimeMs,
+    yanked: false,
+    deprecated: false,
+    hasContent: content !== undefined,
+  }
+}
+
+function store(
+  context: ApplyContext,
+  command: RegisterCommand,
+  { record, tagging }: TaggedRecord,
+  isNew: boolean,
+): CommandResult {
+  const { writer, counters, index, clusterVersion } = context
+  const { metadata, content } = command
+  const { id } = metadata
+  const publishedAtMs = counters.logTimeMs
+  const version: PackageVersion = {
+    metadata,
+    signatures: command.signatures,
+    content,
+    publishedAtMs,
+    publishedIndex: index,
+    yanked: false,
+    signedFormSha256: command.signedFormSha256,
+  }
+  writeVersion(writer, version)
+  if (command.facts !== undefined) writeFacts(writer, id, command.facts)
+  if (command.npmManifest !== undefined) writeNpmManifest(writer, id, command.npmManifest)
+  if (command.npmSignature !== undefined) writeNpmSignature(writer, id, command.npmSignature)
+  writePackage(writer, record)
+  for (const key of command.verifiedKeys) keepKey(writer, key, { index, logTimeMs: publishedAtMs })
+  indexAuthors(writer, id, metadata.authors, isNew)
+  indexDependents(context, id, metadata.dependencies, isNew)
+  indexRecent(writer, id, index)
+  const blobs = blobsOf(command)
+  for (const [digest, sizeBytes] of blobs) addBlobReference(writer, digest, sizeBytes)
+  appendChanges(
+    context,
+    [
+      { kind: 'published', id },
+      ...(tagging === undefined ? [] : [{ kind: 'tagsChanged' as const, scope: record.ref }]),
+    ],
+    blobs.map(([digest]) => digest),
+  )
+  if (clusterVersion >= QUOTA_CLUSTER_VERSION) countVersion(writer, id.namespace, content?.sizeBytes ?? 0)
+  recordPublish(context, version)
+  if (tagging !== undefined) recordTagging(context, record.ref, tagging)
+  if (isNew) counters.packages++
+  counters.versions++
+  return { type: 'registered', created: true, id, index, publishedAtMs }
+}
+
+/** Digests of the version's content and readme, with their sizes; 0 for a readme, whose size is not known. */
+export function blobsOf(command: RegisterCommand): readonly (readonly [Digest, number])[] {
+  const blobs: [Digest, number][] = []
+  if (command.content !== undefined) blobs.push([command.content.sha256, command.content.sizeBytes])
+  if (command.metadata.readmeSha256 !== undefined) blobs.push([command.metadata.readmeSha256, 0])
+  return blobs
+}

@@ -1,0 +1,164 @@
+import type { Decoder } from '../../model/codec.js'
+import type { Quota, QuotaCommand } from '../../model/command.js'
+import { decodePackageId } from '../../model/metadata-codec.js'
+import { type Namespace, namespaceRuleOf } from '../../model/package-id.js'
+import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import type { ApplyContext } from '../apply-context.js'
+import { type CommandResult, type RefusedResult, refusalOf, refused } from '../command-result.js'
+import { keys, ranges, successor, TABLE } from '../key-layout.js'
+import { readVersion } from '../package/versions.js'
+import type { RangeReader } from '../range-reader.js'
+import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+
+/** What a namespace uses, and its quota. */
+export interface NamespaceUse extends Quota {
+  readonly scope: QuotaScope
+  /** Total size of the versions' contents. Content that versions share counts once for each of them. */
+  readonly bytes: number
+  readonly versions: number
+}
+
+/** The first cluster version that counts use. */
+export const QUOTA_CLUSTER_VERSION = 2
+
+const NOTHING = { bytes: 0, versions: 0 } as const
+
+export function readUse(reader: StateReader, scope: QuotaScope): NamespaceUse {
+  return readBody(reader, keys.namespaceUse(scope), decodeUse) ?? { scope, ...NOTHING }
+}
+
+function decodeUse(input: Decoder): NamespaceUse {
+  return {
+    scope: input.optional(() => input.text() as Namespace),
+    bytes: input.uint(),
+    versions: input.uint(),
+    bytesMax: input.optional(() => input.uint()),
+    versionsMax: input.optional(() => input.uint()),
+  }
+}
+
+function writeUse(writer: StateWriter, use: NamespaceUse): void {
+  const { scope } = use
+  const out = bodyEncoder()
+  out
+    .optional(scope, (namespace) => out.text(namespace))
+    .uint(use.bytes)
+    .uint(use.versions)
+  out.optional(use.bytesMax, (max) => out.uint(max)).optional(use.versionsMax, (max) => out.uint(max))
+  writer.put(keys.namespaceUse(scope), out.view())
+}
+
+/** Refuses one more version of this size if it would exceed the quota of its namespace (QUOTA_EXCEEDED). */
+export function checkQuota(use: NamespaceUse, sizeBytes: number): RefusedResult | undefined {
+  const { scope, bytes, versions, bytesMax, versionsMax } = use
+  const exceeds = (unit: string, used: number, offered: number, limit: number | undefined) =>
+    limit === undefined || used + offered <= limit
+      ? undefined
+      : exceeded(scope, { unit, used, offered, limit })
+  return exceeds('versions', versions, 1, versionsMax) ?? exceeds('bytes', bytes, sizeBytes, bytesMax)
+}
+
+/** Counts one more version in the namespace. */
+export function countVersion(writer: StateWriter, scope: QuotaScope, sizeBytes: number): void {
+  const before = readUse(writer, scope)
+  writeUse(writer, {
+    ...before,
+    bytes: before.bytes + sizeBytes,
+    versions: before.versions + 1,
+  })
+}
+
+/** Counts the content of a version no longer. The version itself still counts: its record stays. */
+export function releaseBytes(writer: StateWriter, scope: QuotaScope, sizeBytes: number): void {
+  const before = readUse(writer, scope)
+  writeUse(writer, { ...before, bytes: before.bytes - sizeBytes })
+}
+
+/**
+ * Counts everything published up to an index. Runs once, when the cluster rises to the version that counts use. Takes a
+ * few microseconds for each log index.
+ */
+export function countAll(writer: StateWriter, lastIndex: number): void {
+  const uses = new Map<QuotaScope, { readonly bytes: number; readonly versions: number }>()
+  for (let index = 1; index <= lastIndex; index++) {
+    const id = readBody(writer, keys.recent(index), decodePackageId)
+    if (id === undefined) continue
+    const sizeBytes = readVersion(writer, id)?.content?.sizeBytes ?? 0
+    const { bytes, versions } = uses.get(id.namespace) ?? NOTHING
+    uses.set(id.namespace, { bytes: bytes + sizeBytes, versions: versions + 1 })
+  }
+  for (const [scope, use] of uses) writeUse(writer, { scope, ...use })
+}
+
+/** Sets a quota that nobody signed. Once the registry has an admin, only an admin's signature sets one. */
+export function applyQuota(
+  { writer, index, access, clusterVersion }: ApplyContext,
+  command: QuotaCommand,
+): CommandResult {
+  const { namespace, quota } = command
+  const refusal =
+    namespace === undefined ? undefined : refusalOf(() => namespaceRuleOf(clusterVersion)(namespace))
+  if (refusal !== undefined) return refusal
+  if (access !== undefined) return unsigned(access.admins)
+  return { type: 'quotaSet', changed: writeQuota(writer, namespace, quota), index }
+}
+
+/**
+ * Sets the quota of a namespace, which may still be empty. Existing versions stay, even if they exceed the quota.
+ * @returns whether it was another one before
+ */
+export function writeQuota(writer: StateWriter, scope: QuotaScope, quota: Quota): boolean {
+  const { bytes, versions, bytesMax, versionsMax } = readUse(writer, scope)
+  const changed = bytesMax !== quota.bytesMax || versionsMax !== quota.versionsMax
+  if (changed) writeUse(writer, { scope, bytes, versions, ...quota })
+  return changed
+}
+
+function unsigned(admins: readonly string[]): RefusedResult {
+  return refused({
+    reason: 'NOT_ALLOWED',
+    field: 'signature',
+    message: 'only an admin can set a quota, and this request is not signed',
+    help: `ask an admin: ${admins.join(', ')}`,
+    details: { role: 'admin', admins: admins.join(',') },
+  })
+}
+
+function exceeded(
+  scope: QuotaScope,
+  figures: {
+    readonly unit: string
+    readonly used: number
+    readonly offered: number
+    readonly limit: number
+  },
+): RefusedResult {
+  const { unit, used, offered, limit } = figures
+  const whose = scope === undefined ? 'the packages without a namespace' : `namespace ${scope}`
+  return refused({
+    reason: 'QUOTA_EXCEEDED',
+    field: 'metadata.id.namespace',
+    message: `this version exceeds the quota of ${whose}: ${used} of ${limit} ${unit} are in use, and it needs ${offered} more`,
+    help: `ask the operator of the cluster to raise it: ggen-market cluster quota ${formatQuotaScope(scope)} --${unit} N`,
+    details: { unit, used: String(used), offered: String(offered), limit: String(limit) },
+  })
+}
+
+/** Reads the use and the quota of namespaces in one frozen state. */
+export class StoredQuotas {
+  constructor(
+    private readonly reader: StateReader,
+    private readonly ranges: RangeReader,
+  ) {}
+
+  /** Use and quota of each namespace after the given one. Packages without a namespace come first, as one entry. */
+  list(after: { scope: QuotaScope } | undefined, limit: number): Promise<NamespaceUse[]> {
+    const table = ranges.table(TABLE.namespaceUse)
+    const from = after === undefined ? table.from : successor(keys.namespaceUse(after.scope))
+    return this.ranges.list({ ...table, from, limit }, (key, body) => decodeBody(key, body, decodeUse))
+  }
+
+  use(scope: QuotaScope): NamespaceUse {
+    return readUse(this.reader, scope)
+  }
+}
