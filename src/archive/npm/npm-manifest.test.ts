@@ -36,6 +36,22 @@ test('the files of directories.bin are commands, unless there is a bin', () => {
   expect(manifest({ directories, bin: { x: 'x' } }, undefined, files).bin).toEqual({ x: 'x' })
 })
 
+test('a moved version gains no commands from directories.bin, and loses none of its bin', () => {
+  const directories = { bin: 'tools' }
+  expect(manifest({ directories }, { directories }, ['tools/a']).bin).toEqual({ a: 'tools/a' })
+  expect(manifest({ directories }, { directories, bin: null }, ['tools/a'])).toEqual({ directories })
+  expect(manifest({ bin: { x: 'x' } }, { bin: null }, ['x']).bin).toEqual({ x: 'x' })
+})
+
+test('scripts of a request that differ only in empty ones are the same scripts', () => {
+  const [archive, request] = [
+    { '== lint ==': '', lint: 'x' },
+    { '= lint =': '', lint: 'x' },
+  ]
+  expect(manifest({ scripts: archive }, { scripts: request }).scripts).toEqual(request)
+  expect(manifest({ scripts: archive }, { scripts: { ...request, lint: '' } }).scripts).toEqual(archive)
+})
+
 test('a binding.gyp is built, unless the package does that itself or forbids it', () => {
   const scripts = (archive: object) => manifest(archive, web, ['binding.gyp']).scripts
   expect(scripts({})).toEqual({ install: 'node-gyp rebuild' })

@@ -28,7 +28,7 @@ const DESCRIBING_FIELDS = ['repository', 'bugs', 'homepage', 'author', 'contribu
  * Returns the fields of a version in npm's documents, as JSON: those of its package.json, with what `npm publish` corrects and adds.
  * @param files paths of all files in the package
  * @param requested the version as the publish request or another registry has it, as JSON. It adds fields such as `gitHead`. Where the
- *   archive has a field too, it can only spell the same value in another way.
+ *   archive has a field too, it can only spell the same value in another way. `bin: null` says that the files of `directories.bin` are no commands.
  * @returns undefined if package.json is nested too deeply
  */
 export function npmManifestOf(
@@ -40,13 +40,18 @@ export function npmManifestOf(
   const request = requested === undefined ? undefined : readRequest(requested)
   // Not every tool adds the script for a binding.gyp. Where one has sent the archive's scripts unchanged, adding it would change lock files.
   const isVerbatim = request?.scripts !== undefined && isDeepStrictEqual(request.scripts, packageJson.scripts)
-  const own = normalized(packageJson, isVerbatim ? files.filter((path) => path !== 'binding.gyp') : files)
+  const commands = request?.bin === null ? (filesIn(packageJson, 'bin', files) ?? []) : []
+  const ignored = new Set(isVerbatim ? [...commands, 'binding.gyp'] : commands)
+  const own = normalized(
+    packageJson,
+    files.filter((path) => !ignored.has(path)),
+  )
   const fields = new Map(Object.entries(own))
   if (request !== undefined) {
     const meant = normalized({ ...request, name: packageJson.name }, [])
     for (const name of new Set([...fields.keys(), ...Object.keys(request)])) {
-      const value = entryOf(request, name)
-      const isSame = isDeepStrictEqual(entryOf(meant, name), entryOf(own, name))
+      const value = name === 'bin' ? (request.bin ?? undefined) : entryOf(request, name)
+      const isSame = isDeepStrictEqual(meaningOf(meant, name), meaningOf(own, name))
       const isAdded =
         value !== undefined &&
         !Object.hasOwn(packageJson, name) &&
@@ -59,6 +64,13 @@ export function npmManifestOf(
       if (!isDeepStrictEqual(merged[name], own[name])) fields.set(name, own[name])
   }
   return JSON.stringify(Object.fromEntries([...fields].filter(([name]) => !REGISTRY_FIELDS.has(name))))
+}
+
+/** Scripts without a command do nothing. Packages use them as comments. */
+function meaningOf(manifest: Table, name: string): unknown {
+  const scripts = name === 'scripts' ? tableOf(manifest, name) : undefined
+  if (scripts === undefined) return entryOf(manifest, name)
+  return Object.fromEntries(Object.entries(scripts).filter(([, command]) => command !== ''))
 }
 
 /** A request that cannot be read adds nothing: the archive has all that an install needs. */

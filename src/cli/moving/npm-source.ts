@@ -73,7 +73,8 @@ export class NpmSource implements Source {
           publishedAtMs: timeOf(entryOf(times, version)),
           deprecated: deprecationOf(entryOf(each, 'deprecated')),
           yanked: false,
-          npmManifest: JSON.stringify({ ...each, readme: undefined }),
+          // Commands that the other registry does not list would change lock files.
+          npmManifest: JSON.stringify({ bin: null, ...each, readme: undefined }),
           hasTrustEvidence: hasTrustEvidence(each),
         }
       },
