@@ -1,5 +1,5 @@
 import { FORMATS, type FormatId, PACKAGE_MANAGERS } from '../src/format/format.js'
-import type { ManifestFacts } from '../src/model/manifest-facts.js'
+import type { ManifestFacts } from '../src/model/index-metadata.js'
 import type { PackageId } from '../src/model/package-id.js'
 
 /** How one adds a package to a project. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ManifestFacts } from '../src/model/manifest-facts.js'
+import type { ManifestFacts } from '../src/model/index-metadata.js'
 import { parsePackageId, parsePackageRef } from '../src/model/package-id.js'
 import { installLines } from './install-lines.js'
 import { facetText, packagePage, qualified, searchPage } from './site.js'

@@ -25,7 +25,7 @@ import { listenForPeers } from './server/peers.js'
 import { loadPlugins } from './server/plugins.js'
 import { startPurger } from './server/purger.js'
 import type { ServerParts, StartupContext } from './server/startup.js'
-import { openStoreBehind, startDiskLimit, startStoreBehind } from './server/store-behind.js'
+import { openStoreBehind, startDiskLimit, startStoreBehind } from './server/tiered-storage.js'
 import { openTracer } from './server/tracing.js'
 import { startWebhooks } from './server/webhooks.js'
 

@@ -1,7 +1,7 @@
 import { MarketplaceError } from '../model/error.js'
-import { type AccessFacts, type AccessSettings, isClaimable } from './access-book.js'
 import type { AccessChange } from './access-change.js'
 import { type AccessScope, formatAccessScope, isWholeRegistry } from './access-scope.js'
+import { type AccessFacts, type AccessSettings, isClaimable } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { governs, isAdmin, type KeyHolder } from './authority.js'
 import { policyScope } from './policy-change.js'

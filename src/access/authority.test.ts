@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import type { KeyId } from '../model/metadata.js'
 import { parsePackageRef } from '../model/package-id.js'
-import type { AccessFacts, AccountKey } from './access-book.js'
 import { parseAccessScope } from './access-scope.js'
+import type { AccessFacts, AccountKey } from './access-store.js'
 import { toAccountName } from './account-name.js'
 import { canRead, governs, holderOf, isAdmin, publishes } from './authority.js'
-import { MemoryLedger } from './memory-ledger.js'
+import { MemoryLedger } from './memory-access-store.js'
 import { ACCESS_MODES, type AccessMode } from './mode.js'
 import type { Role } from './role.js'
 

@@ -1,8 +1,8 @@
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
-import type { AccessBook, AccessFacts, Account, AccountKey, GrantedRole } from './access-book.js'
 import { type AccessScope, coversScope, isWholeRegistry } from './access-scope.js'
+import type { AccessBook, AccessFacts, Account, AccountKey, GrantedRole } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { includesRole, lesserRole, type Role } from './role.js'
 

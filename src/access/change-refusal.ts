@@ -1,5 +1,5 @@
 import { MarketplaceError } from '../model/error.js'
-import type { AccountKey } from './access-book.js'
+import type { AccountKey } from './access-store.js'
 import type { AccountName } from './account-name.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.

@@ -1,6 +1,6 @@
 import type { KeyId } from '../model/metadata.js'
-import type { AccessBook, AccessLedger, Account, AccountKey } from './access-book.js'
 import type { AccessChange } from './access-change.js'
+import type { AccessBook, AccessLedger, Account, AccountKey } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { hasLastingAdmin } from './authority.js'
 import { type ChangeTime, lastAdmin, without } from './make-change.js'

@@ -7,8 +7,8 @@ import type {
   sendUnaryData,
 } from '@grpc/grpc-js'
 import { type ApiMethod, METHOD_ACCESS } from '../access/method-access.js'
+import { DOOR_HEADER, toDoor } from '../model/client-protocol.js'
 import { OwnDiskFull } from '../model/disk-full.js'
-import { DOOR_HEADER, toDoor } from '../model/door.js'
 import { type ErrorReason, MarketplaceError } from '../model/error.js'
 import type { CallerCheck, Credentials } from '../registry/access/caller-check.js'
 import type { Caller, CallOptions } from '../registry/context.js'

@@ -1,7 +1,7 @@
 import { formatPolicyScope } from '../access/policy-scope.js'
 import { parseQuotaScope } from '../model/quota-scope.js'
 import type { RegistryContext } from '../registry/context.js'
-import { checkVersion } from '../registry/policy/judge-version.js'
+import { checkVersion } from '../registry/policy/evaluate-policies.js'
 import { listPolicies, previewPurge } from '../registry/policy/policies.js'
 import type { PolicyServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PolicyService.js'
 import { type Received, required } from '../wire/message.js'

@@ -1,7 +1,7 @@
 import { timingSafeEqual } from 'node:crypto'
-import type { AccountKey } from '../access/access-book.js'
-import { isClaimable } from '../access/access-book.js'
 import { formatAccessScope } from '../access/access-scope.js'
+import type { AccountKey } from '../access/access-store.js'
+import { isClaimable } from '../access/access-store.js'
 import type { AccessMode } from '../access/mode.js'
 import { MarketplaceError } from '../model/error.js'
 import {

@@ -1,7 +1,7 @@
 import { PACKAGE_MANAGERS } from '../format/format.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
-import type { ManifestFacts } from '../model/manifest-facts.js'
+import type { ManifestFacts } from '../model/index-metadata.js'
 import type { ContentDigests, PackageMetadata } from '../model/metadata.js'
 import { packageKey } from '../model/package-id.js'
 import { compareManifest } from './compare-manifest.js'

@@ -1,10 +1,11 @@
 import { assert } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
-import type { ManifestFacts } from '../model/manifest-facts.js'
+import type { ManifestFacts } from '../model/index-metadata.js'
 import type { ContentDigests } from '../model/metadata.js'
 import { ArchiveReader } from './archive-reader.js'
 import { archiveInvalid } from './entry-path.js'
+import { factsOf } from './index-metadata.js'
 import {
   chosenManifest,
   MANIFEST_NAMES,
@@ -14,7 +15,6 @@ import {
   manifestsAmong,
   readManifest,
 } from './manifest.js'
-import { factsOf } from './manifest-facts.js'
 import { fitReadme, isReadmeName, namedReadme, preferredReadme } from './readme.js'
 
 /** The content of a valid archive, which was read to its end. Its manifests are not checked yet. */

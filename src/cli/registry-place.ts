@@ -1,7 +1,7 @@
 import { DEFAULT_TIMES } from '../client/client-builder.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import { readAuthority } from '../client/transport/authority.js'
-import type { CallTimes } from '../client/transport/caller.js'
+import type { CallTimes } from '../client/transport/rpc-client.js'
 import { MarketplaceBuilder } from '../compose/marketplace-builder.js'
 import type { Ed25519Signer } from '../trust/signer.js'
 import type { Output } from './output.js'

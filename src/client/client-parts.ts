@@ -7,7 +7,7 @@ import { ClusterPackageStore } from './cluster/cluster-package-store.js'
 import { ClusterRegistry } from './cluster/cluster-registry.js'
 import { ClusterReplication } from './cluster/cluster-replication.js'
 import { ClusterSearch } from './cluster/cluster-search.js'
-import type { Caller } from './transport/caller.js'
+import type { Caller } from './transport/rpc-client.js'
 import { VerifiedStore } from './verified-store.js'
 
 /** The parts of a client, as chosen by its builder. */

@@ -17,7 +17,7 @@ import {
 } from '../wire/metadata-message.js'
 import { ClientBuilder } from './client-builder.js'
 import type { MarketplaceClient } from './marketplace-client.js'
-import type { CallTimes } from './transport/caller.js'
+import type { CallTimes } from './transport/rpc-client.js'
 import { verifyVersion } from './verify-version.js'
 
 const HISTORY = '0a'.repeat(16)

@@ -50,7 +50,6 @@ import { type Promotion, type PromotionRequest, promote } from './promotion.js'
 import { SessionRegistry } from './session-registry.js'
 import { signVersion } from './sign-version.js'
 import { SignedChanges } from './signed-changes.js'
-import type { Caller } from './transport/caller.js'
 import type {
   ChangeReceipt,
   NewVersion,
@@ -63,6 +62,7 @@ import type {
 } from './transport/exchange.js'
 import type { ProgramTracer } from './transport/program-tracer.js'
 import { newRequestId } from './transport/request-id.js'
+import type { Caller } from './transport/rpc-client.js'
 import type { Session } from './transport/session.js'
 import { verifyVersion } from './verify-version.js'
 

@@ -1,6 +1,6 @@
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { Signer } from '../interface/crypto-verifier.js'
-import type { Door } from '../model/door.js'
+import type { Door } from '../model/client-protocol.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { Ed25519Signer } from '../trust/signer.js'

@@ -15,7 +15,7 @@ import {
   provesAbandoned,
   showLife,
 } from './claim.js'
-import { archivePath, dropKept, holdsArchives, keepArchives, takeKept } from './kept-downloads.js'
+import { archivePath, dropKept, holdsArchives, keepArchives, takeKept } from './download-cache.js'
 
 /** Prefix of a staging folder, followed by the process id. No package can have such a name. */
 const PREFIX = '.unpacking-'

@@ -1,4 +1,5 @@
 import { assert, assertNever } from './assert.js'
+import { decodeDoor, encodeDoor } from './client-protocol.js'
 import { DecodeError, Decoder, Encoder } from './codec.js'
 import {
   type ChangeCommand,
@@ -9,7 +10,6 @@ import {
 } from './command.js'
 import { decodeTail, encodeTail, tailClusterVersion } from './command-tail.js'
 import type { Digest } from './content-hash.js'
-import { decodeDoor, encodeDoor } from './door.js'
 import type { KeyId } from './metadata.js'
 import { decodePackageId, encodePackageId } from './metadata-codec.js'
 import type { NodeId } from './node-id.js'

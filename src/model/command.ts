@@ -1,5 +1,5 @@
+import type { Door } from './client-protocol.js'
 import type { Digest } from './content-hash.js'
-import type { Door } from './door.js'
 import type { ContentDigests, KeyId, PackageMetadata, Signature } from './metadata.js'
 import type { NodeId } from './node-id.js'
 import type { NpmSignature } from './npm-signature.js'
@@ -42,7 +42,7 @@ export interface RegisterCommand extends CallersCommand {
   /** A signed change that sets a tag to this version, in the same entry. Since cluster version 3. */
   readonly tagging?: SignedStatement | undefined
   /**
-   * What package managers need to know of the manifest (`manifest-facts.ts`), as the node that took the call computed it from the archive.
+   * What package managers need to know of the manifest (`index-metadata.ts`), as the node that took the call computed it from the archive.
    * Since cluster version 3.
    */
   readonly facts?: Uint8Array | undefined

@@ -1,4 +1,4 @@
-import type { ManifestFacts } from './manifest-facts.js'
+import type { ManifestFacts } from './index-metadata.js'
 import type { KeyId, PackageVersion } from './metadata.js'
 import type { NpmSignature } from './npm-signature.js'
 import type { PackageRef } from './package-id.js'

@@ -1,6 +1,7 @@
 import { assert, assertNever } from '../model/assert.js'
 import type { NodeId } from '../model/node-id.js'
 import { type Breach, breachOf, breachOfSnapshot, isFatal, TERM_LEAP_MAX } from './breach.js'
+import { News } from './change-reporter.js'
 import type { Effect } from './effect.js'
 import {
   answerPreVote,
@@ -17,7 +18,6 @@ import { entryBytes, type RecoveredState, sameMark } from './log.js'
 import { RaftMember } from './member.js'
 import type { MembershipChange } from './membership-change.js'
 import { isFromLeader, isQuestionAboutLater, type Message } from './message.js'
-import { News } from './news.js'
 import { completeRaftOptions, type RaftOptions } from './options.js'
 import type { ChangeResult, ProposeResult } from './proposal-result.js'
 import { ForwardedReads, type ReadWish } from './read-index.js'

@@ -1,4 +1,4 @@
-import { isClaimable } from '../access/access-book.js'
+import { isClaimable } from '../access/access-store.js'
 import type { ClusterParts } from '../api/cluster-service.js'
 import { HealthService } from '../api/health.js'
 import { addReflection } from '../api/reflection.js'

@@ -1,6 +1,6 @@
-import type { AccessFacts, AccessSettings } from '../access/access-book.js'
+import type { AccessFacts, AccessSettings } from '../access/access-store.js'
 import type { Configuration } from '../raft/configuration.js'
-import { StateBook } from './access/state-book.js'
+import { StateBook } from './access/state-access-store.js'
 import type { AppliedChanges } from './change-feed.js'
 import type { Counters, StateSettings } from './meta.js'
 import type { StateWriter } from './stored-value.js'

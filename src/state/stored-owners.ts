@@ -1,4 +1,4 @@
-import type { AccessFacts } from '../access/access-book.js'
+import type { AccessFacts } from '../access/access-store.js'
 import type { VerifiedKey } from '../model/command.js'
 import type { Namespace, PackageRef } from '../model/package-id.js'
 import { checkSignerCount, checkSigners } from './access/signer-check.js'

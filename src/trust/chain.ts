@@ -5,7 +5,7 @@ import type { AccountName } from '../access/account-name.js'
 import { holderOf, publishes } from '../access/authority.js'
 import { type DatedChange, distrust, distrustedBy } from '../access/distrust.js'
 import { isBookChange, makeChange } from '../access/make-change.js'
-import { MemoryLedger } from '../access/memory-ledger.js'
+import { MemoryLedger } from '../access/memory-access-store.js'
 import { readSignedChange, type SignedAccessChange } from '../access/signed-change.js'
 import type {
   ChainLink,

@@ -1,4 +1,4 @@
-import type { CargoDependency, CargoFacts, ManifestFacts, NpmFacts } from '../model/manifest-facts.js'
+import type { CargoDependency, CargoFacts, ManifestFacts, NpmFacts } from '../model/index-metadata.js'
 import type { DescribedVersion } from '../model/package-description.js'
 import { type Received, required, type Sent, textOrAbsent, toEnum } from './message.js'
 import { packageVersionFromMessage, packageVersionToMessage, toBuffer } from './metadata-message.js'

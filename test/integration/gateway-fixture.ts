@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { packTarGz } from '../../src/archive/tar-writer.js'
-import type { CallTimes } from '../../src/client/transport/caller.js'
+import type { CallTimes } from '../../src/client/transport/rpc-client.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { Gateway, type GatewayOptions } from '../../src/gateway/gateway.js'
 import type { Logger } from '../../src/runtime/logger.js'

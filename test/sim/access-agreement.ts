@@ -1,4 +1,4 @@
-import type { AccessSettings } from '../../src/access/access-book.js'
+import type { AccessSettings } from '../../src/access/access-store.js'
 
 /**
  * The access settings that nodes decide by, beside those in their state: after one change they are the same on all, and who has applied a change

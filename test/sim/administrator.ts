@@ -1,6 +1,6 @@
-import type { AccessSettings } from '../../src/access/access-book.js'
 import { type AccessChange, accessArguments } from '../../src/access/access-change.js'
 import { type AccessScope, WHOLE_REGISTRY } from '../../src/access/access-scope.js'
+import type { AccessSettings } from '../../src/access/access-store.js'
 import { type AccountName, toAccountName } from '../../src/access/account-name.js'
 import { assertNever } from '../../src/model/assert.js'
 import { bytesToHex } from '../../src/model/codec.js'

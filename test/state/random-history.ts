@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { CLUSTER_VERSION, type Command } from '../../src/model/command.js'
 import { clusterVersionOf, decodeCommand, encodeCommand } from '../../src/model/command-codec.js'
-import { encodeFacts, NO_FACTS } from '../../src/model/manifest-facts.js'
+import { encodeFacts, NO_FACTS } from '../../src/model/index-metadata.js'
 import type { NodeId } from '../../src/model/node-id.js'
 import { parsePackageId } from '../../src/model/package-id.js'
 import { encodeConfiguration } from '../../src/raft/configuration.js'

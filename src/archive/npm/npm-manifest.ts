@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import normalizePackageData from 'normalize-package-data'
-import { dependencyTexts, readBin, readBundled } from '../manifest-facts.js'
+import { dependencyTexts, readBin, readBundled } from '../index-metadata.js'
 import { asTable, entryOf, type Table, tableOf, textOf } from '../plain-value.js'
 import { dependencyEntries } from './package-json.js'
 

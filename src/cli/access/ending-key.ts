@@ -1,7 +1,7 @@
 import type { ShownToken, WhoAmI } from '../../client/calls/access-answers.js'
 import { LIMITS } from '../../model/limit.js'
 import type { CommandContext } from '../command-context.js'
-import { shownDay } from './shown-role.js'
+import { shownDay } from './format-role.js'
 
 const WARNED_DAYS = 7
 const DAY_MS = 24 * 3_600_000

@@ -3,7 +3,7 @@ import { decodeFileText } from '../../model/file-text.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import { type CommandContext, signerOfToken } from '../command-context.js'
 import { warnOfEnd } from './ending-key.js'
-import { shownRoles } from './shown-role.js'
+import { shownRoles } from './format-role.js'
 
 /** `ggen-market login` */
 export const loginCommand: AddCommand = (parent, context) => {

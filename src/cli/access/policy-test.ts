@@ -6,10 +6,10 @@ import type { PackageMetadata } from '../../model/metadata.js'
 import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { shownId } from '../packages/format-version.js'
 import { addManifestFlags, type ManifestFlags, manifestOptionsOf } from '../packages/manifest-flags.js'
 import { parseNameAndVersion } from '../packages/package-argument.js'
 import { prepare } from '../packages/publish.js'
-import { shownId } from '../packages/shown-version.js'
 import { sha256Of } from '../sha256.js'
 
 /** `ggen-market policy test [WHAT]` */

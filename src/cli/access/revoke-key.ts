@@ -6,7 +6,7 @@ import type { KeyId } from '../../model/metadata.js'
 import { formatPackageId } from '../../model/package-id.js'
 import type { CommandContext } from '../command-context.js'
 import { isKeyId } from '../public-key-argument.js'
-import { shownRoles } from './shown-role.js'
+import { shownRoles } from './format-role.js'
 import { parseSince } from './until.js'
 
 /** Versions that the list names. `--json` has up to 1000. */
@@ -49,7 +49,7 @@ export async function revokeKey(context: CommandContext, id: string, options: Re
 
 async function shownPreview(preview: RevocationPreview): Promise<string[]> {
   // Other commands for keys do not need it, nor the client that it comes with.
-  const { identityLine } = await import('./shown-identity.js')
+  const { identityLine } = await import('./format-identity.js')
   const { versions, versionCount, accounts, keys, roles, identities } = preview
   const hidden = versionCount - Math.min(versions.length, VERSIONS_SHOWN)
   const lines = [

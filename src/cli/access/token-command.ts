@@ -4,10 +4,10 @@ import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { warnOfEnd } from './ending-key.js'
+import { shownDay, shownUse } from './format-role.js'
 import { createToken, noAccount } from './new-token.js'
 import { compromisedOption, revokeKey } from './revoke-key.js'
 import { parseScopeArgument } from './scope-argument.js'
-import { shownDay, shownUse } from './shown-role.js'
 import { parseUntil } from './until.js'
 
 /** `ggen-market token …` */

@@ -6,7 +6,7 @@ import { foldKey } from '../../install/resolution.js'
 import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { shownId } from '../packages/shown-version.js'
+import { shownId } from '../packages/format-version.js'
 import { findInstallation } from './installation-place.js'
 
 interface ListOptions {

@@ -1,6 +1,6 @@
 import type { MovedPackage } from '../../install/rearrange.js'
 import { formatPackageId } from '../../model/package-id.js'
-import { shownId } from '../packages/shown-version.js'
+import { shownId } from '../packages/format-version.js'
 
 /** Returns the JSON field for packages that changed their folder, or no field if none did. */
 export function shownMoved(moved: readonly MovedPackage[]): Record<string, unknown> {

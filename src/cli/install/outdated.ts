@@ -8,7 +8,7 @@ import { formatPackageId, type PackageId, packageKey } from '../../model/package
 import { compareVersions } from '../../model/version.js'
 import { type AddCommand, example, GLOBAL, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
-import { shownId } from '../packages/shown-version.js'
+import { shownId } from '../packages/format-version.js'
 import { findInstallation } from './installation-place.js'
 
 interface OutdatedOptions extends StaleOption {

@@ -16,7 +16,7 @@ import { formatPackageId, type PackageRef, packageKey } from '../../model/packag
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { shownId } from '../packages/shown-version.js'
+import { shownId } from '../packages/format-version.js'
 import { findInstallation } from './installation-place.js'
 import { movedLines, shownMoved } from './moved-package.js'
 import { notInstalled } from './update.js'

@@ -4,7 +4,7 @@ import { formatPackageId } from '../../model/package-id.js'
 import type { ResolvedDependency, ResolvedPackage } from '../../model/resolution.js'
 import { type AddCommand, example, REQUESTED, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
-import { shownHash, shownId } from '../packages/shown-version.js'
+import { shownHash, shownId } from '../packages/format-version.js'
 
 interface ResolveCommandOptions extends StaleOption {
   readonly optional?: boolean

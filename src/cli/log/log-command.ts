@@ -21,7 +21,7 @@ import type { RegistryEvent } from '../../trust/transparency/registry-event.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { followLog, logOf } from './followed-log.js'
-import { linesOf, shownWitnesses } from './shown-witnesses.js'
+import { linesOf, shownWitnesses } from './format-witnesses.js'
 
 /** Pause between two questions for new entries. */
 const WATCH_MS = 2_000

@@ -1,6 +1,6 @@
 import { isOwnIndex } from '../../gateway/cargo/index-file.js'
 import { isAliased } from '../../model/index-alias.js'
-import type { CargoDependency } from '../../model/manifest-facts.js'
+import type { CargoDependency } from '../../model/index-metadata.js'
 import type { PackageDescription } from '../../model/package-description.js'
 import { versionIdentity } from '../../model/version.js'
 import type { SourcePackage } from './source.js'

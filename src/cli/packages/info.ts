@@ -4,10 +4,10 @@ import { packageKey } from '../../model/package-id.js'
 import { isPrerelease } from '../../model/version.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
+import { describeMerit, shownMerit } from './format-quality.js'
+import { describeVersion, shownHash, shownVersion } from './format-version.js'
 import { parseNameAndVersion } from './package-argument.js'
 import { noteResemblance, shownResemblance } from './resemblance.js'
-import { describeMerit, shownMerit } from './shown-quality.js'
-import { describeVersion, shownHash, shownVersion } from './shown-version.js'
 
 /** Number of packages that are shown as used together with this one. */
 const TOGETHER_SHOWN = 5

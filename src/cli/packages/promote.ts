@@ -11,8 +11,8 @@ import type { CommandContext } from '../command-context.js'
 import { startProgress } from '../progress.js'
 import type { ClusterPlace } from '../registry-place.js'
 import { TIMEOUT_SECONDS_DEFAULT } from '../time-limit.js'
+import { shownHash, shownId } from './format-version.js'
 import { parseExactId } from './package-argument.js'
-import { shownHash, shownId } from './shown-version.js'
 
 interface PromoteOptions {
   readonly from: string

@@ -27,10 +27,10 @@ import { startProgress } from '../progress.js'
 import { sha256Of } from '../sha256.js'
 import { looksLikeCredentials } from './credential-name.js'
 import { fileLines, type ListedFile } from './file-list.js'
+import { shownHash, shownId } from './format-version.js'
 import { refusePrivate } from './kept-private.js'
 import { addManifestFlags, type ManifestFlags, manifestOptionsOf } from './manifest-flags.js'
 import { noteResemblance, shownResemblance } from './resemblance.js'
-import { shownHash, shownId } from './shown-version.js'
 
 export interface PublishOptions extends ManifestFlags {
   readonly key?: string

@@ -7,8 +7,8 @@ import { bareNamespace } from '../../model/typed-namespace.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { numberOption } from '../number-option.js'
+import { shownId } from './format-version.js'
 import { pipedSearch, terminalSearch } from './search-lines.js'
-import { shownId } from './shown-version.js'
 
 interface SearchOptions extends StaleOption {
   readonly kind?: string[]

@@ -4,7 +4,7 @@ import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { numberOption } from '../number-option.js'
-import { shownId } from './shown-version.js'
+import { shownId } from './format-version.js'
 
 interface TrendingOptions extends StaleOption {
   readonly category?: string

@@ -1,8 +1,8 @@
 import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { shownId } from './format-version.js'
 import { parseExactId } from './package-argument.js'
-import { shownId } from './shown-version.js'
 
 interface UnyankOptions {
   readonly key?: string

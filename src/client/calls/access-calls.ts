@@ -19,8 +19,8 @@ import { packageIdFromMessage, packageQueryToMessage } from '../../wire/package-
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { statementToMessage } from '../../wire/statement-message.js'
 import { passwordKeys, passwordRecord, type Scrypt, unsealSeed } from '../password.js'
-import type { Caller } from '../transport/caller.js'
 import { newRequestId } from '../transport/request-id.js'
+import type { Caller } from '../transport/rpc-client.js'
 import {
   accountFromMessage,
   identityFromMessage,

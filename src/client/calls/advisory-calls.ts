@@ -5,7 +5,7 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import type { Received } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** Packages in one request. A busy node answers it well within the time for one attempt. */

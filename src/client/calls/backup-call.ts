@@ -4,9 +4,9 @@ import type { ClusterId, HistoryId } from '../../model/node-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { Received } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/caller.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { MessageStream } from '../transport/message-stream.js'
+import type { Caller } from '../transport/rpc-client.js'
 
 /** The complete state of the registry, streamed by one node. The caller must dispose of it. */
 export interface StateStream extends AsyncDisposable {

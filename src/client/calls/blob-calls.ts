@@ -2,7 +2,7 @@ import type { Reflected } from '../../interface/answer.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import type { Received } from '../../wire/message.js'
 import { contentHashToMessage } from '../../wire/package-id-message.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 
 /** Result of a garbage collection on one node. */
 export interface CompactReceipt extends Reflected {

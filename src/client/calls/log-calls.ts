@@ -20,7 +20,7 @@ import { entryTile, TILE_WIDTH, type TileId } from '../../trust/transparency/til
 import type { TreeHead } from '../../trust/transparency/tree-proof.js'
 import { type Received, required } from '../../wire/message.js'
 import { packageIdToMessage } from '../../wire/package-id-message.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 import { type LogEntry, readEntries } from './log-events.js'
 
 export type { WitnessDemand } from '../../trust/transparency/cosignature.js'

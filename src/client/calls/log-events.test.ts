@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { members, ShownLog } from '../../../test/state/shown-log.js'
 import { hashTile, TILE_WIDTH } from '../../trust/transparency/tile.js'
 import { rootAt } from '../../trust/transparency/tree-proof.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 import { readEntries } from './log-events.js'
 
 const versions = Array.from({ length: 700 }, (_, at) => `1.${at}.0`)

@@ -5,7 +5,7 @@ import { TILE_WIDTH } from '../../trust/transparency/tile.js'
 import { leafHash, nodeHash } from '../../trust/transparency/tree-hash.js'
 import type { TreeHead } from '../../trust/transparency/tree-proof.js'
 import type { Received } from '../../wire/message.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 
 /** One leaf of the transparency log. */
 export interface LogEntry {

@@ -4,9 +4,9 @@ import type { NamedMethod } from '../../rpc/named-method.js'
 import type { Message } from '../../rpc/proto-json.js'
 import { requestIdToMessage } from '../../wire/request-options.js'
 import { fromCallError } from '../transport/call-error.js'
-import type { Caller, Invoke } from '../transport/caller.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { newRequestId } from '../transport/request-id.js'
+import type { Caller, Invoke } from '../transport/rpc-client.js'
 
 /** Services of the client API, and the part of an endpoint that calls them. */
 export const NAMED_SERVICES = {

@@ -6,8 +6,8 @@ import { type Received, required } from '../../wire/message.js'
 import { signatureToMessage, toBuffer } from '../../wire/metadata-message.js'
 import { keyIdFromMessage, ownerScopeFromMessage, ownerScopeToMessage } from '../../wire/owner-message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/caller.js'
 import { newRequestId } from '../transport/request-id.js'
+import type { Caller } from '../transport/rpc-client.js'
 
 /** Sends a signed change of owners. It takes effect once, even if it is retried. */
 export async function changeOwners(caller: Caller, change: SignedOwnerChange): Promise<OwnersReceipt> {

@@ -19,9 +19,9 @@ import { keyIdFromMessage } from '../../wire/owner-message.js'
 import { packageRefFromMessage, packageRefToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { statementToMessage } from '../../wire/statement-message.js'
-import type { Caller } from '../transport/caller.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { MessageStream } from '../transport/message-stream.js'
+import type { Caller } from '../transport/rpc-client.js'
 
 /** Returns everything about a package. If a node fails in the middle, the next one starts again. */
 export function getPackage(caller: Caller, ref: PackageRef, demand: PackageDemand): Promise<PackageAnswer> {

@@ -7,7 +7,7 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { packageIdFromMessage, packageIdToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** How a plugin is run. */

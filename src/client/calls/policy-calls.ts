@@ -11,7 +11,7 @@ import { type Received, required } from '../../wire/message.js'
 import { metadataToMessage } from '../../wire/metadata-message.js'
 import { packageIdFromMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** The rules of a namespace. */

@@ -4,8 +4,8 @@ import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../../model/
 import type { ReadDemand } from '../../model/read-demand.js'
 import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/caller.js'
 import { newRequestId } from '../transport/request-id.js'
+import type { Caller } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** Usage and quota of a namespace. An absent bound means no limit. */

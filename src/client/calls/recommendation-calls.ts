@@ -5,7 +5,7 @@ import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { packageIdFromMessage, packageRefToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { packageSummaryFromMessage } from '../../wire/summary-message.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 
 /** Returns packages that are often used together with this one. */
 export async function listUsedTogether(

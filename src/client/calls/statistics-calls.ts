@@ -17,7 +17,7 @@ import {
 } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { packageSummaryFromMessage, versionSummaryFromMessage } from '../../wire/summary-message.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 
 /** Returns the counts of the registry or of one package. */
 export async function getStats(

@@ -7,8 +7,8 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import type { SharedName, UpstreamProtocol } from '../../model/upstream-package.js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/caller.js'
 import { deadlineAfter } from '../transport/endpoint.js'
+import type { Caller } from '../transport/rpc-client.js'
 import { readInParts } from './document-parts.js'
 
 /** A registry behind this one. Its token is never shown. */

@@ -1,8 +1,8 @@
 import { Metadata } from '@grpc/grpc-js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
-import type { Caller } from '../transport/caller.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { MessageStream } from '../transport/message-stream.js'
+import type { Caller } from '../transport/rpc-client.js'
 
 /** A problem found on a node. */
 export interface VerifyFinding {

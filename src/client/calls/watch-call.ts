@@ -7,10 +7,10 @@ import { changeFromMessage, changeKindToMessage } from '../../wire/change-messag
 import type { Received } from '../../wire/message.js'
 import { packageRefToMessage } from '../../wire/package-id-message.js'
 import { versionSummaryFromMessage } from '../../wire/summary-message.js'
-import type { Caller } from '../transport/caller.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { MessageStream } from '../transport/message-stream.js'
 import { isCurable } from '../transport/retry.js'
+import type { Caller } from '../transport/rpc-client.js'
 
 /** Progress events that can be missed before the node counts as dead. */
 const MISSED_MARKS_MAX = 3

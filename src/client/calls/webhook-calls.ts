@@ -4,8 +4,8 @@ import type { Signer } from '../../interface/crypto-verifier.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/caller.js'
 import { newRequestId } from '../transport/request-id.js'
+import type { Caller } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** An event for a webhook, and its last try. */

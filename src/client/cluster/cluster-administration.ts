@@ -15,7 +15,7 @@ import { type BackupToRestore, type RestoreAnswer, sendBackup } from '../calls/r
 import { UpstreamCalls } from '../calls/upstream-calls.js'
 import { type Verification, verifyCluster } from '../calls/verify-call.js'
 import { WebhookCalls } from '../calls/webhook-calls.js'
-import type { Caller, ForeignProof, Invoke } from '../transport/caller.js'
+import type { Caller, ForeignProof, Invoke } from '../transport/rpc-client.js'
 import {
   type MembersAnswer,
   membersAnswerFromMessage,

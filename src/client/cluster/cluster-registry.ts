@@ -49,8 +49,8 @@ import { getQuality, listUsedTogether } from '../calls/recommendation-calls.js'
 import { registerMany } from '../calls/register-many.js'
 import { checkUpdates, getStats, listTrending } from '../calls/statistics-calls.js'
 import { watch } from '../calls/watch-call.js'
-import type { Caller, Invoke } from '../transport/caller.js'
 import { newRequestId } from '../transport/request-id.js'
+import type { Caller, Invoke } from '../transport/rpc-client.js'
 
 /**
  * A {@link Registry} on a cluster's RegistryService. Every call is retried on one node after the other until one

@@ -1,7 +1,7 @@
 import type { Reflected } from '../../interface/answer.js'
 import type { ReplicaRole, Replication } from '../../interface/replication.js'
 import type { SignedVersion } from '../../model/signed-write.js'
-import type { Caller } from '../transport/caller.js'
+import type { Caller } from '../transport/rpc-client.js'
 import { ClusterAdministration } from './cluster-administration.js'
 import { ClusterRegistry } from './cluster-registry.js'
 

@@ -17,8 +17,8 @@ import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { packageIdFromMessage, packageRefToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { packageSummaryFromMessage } from '../../wire/summary-message.js'
-import type { Caller } from '../transport/caller.js'
 import { MessageStream } from '../transport/message-stream.js'
+import type { Caller } from '../transport/rpc-client.js'
 import { listToMessage, reflected } from './cluster-registry.js'
 
 /** A {@link SearchEngine} on a cluster's SearchService. Each node has its own index. */

@@ -2,7 +2,7 @@ import { InterceptingCall, type Interceptor, type Metadata, type MethodDefinitio
 import { METHOD_ACCESS, methodOfPath } from '../../access/method-access.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { defined } from '../../model/assert.js'
-import { DOOR_HEADER, type Door } from '../../model/door.js'
+import { DOOR_HEADER, type Door } from '../../model/client-protocol.js'
 import type { ClusterId } from '../../model/node-id.js'
 import { type ServiceDefinitions, serviceDefinition } from '../../rpc/services.js'
 import type { Clock } from '../../runtime/clock.js'

@@ -1,8 +1,8 @@
 import type { ClientReadableStream } from '@grpc/grpc-js'
 import { stalled } from '../calls/publish-call.js'
 import { fromCallError } from './call-error.js'
-import type { Caller } from './caller.js'
 import type { Endpoint } from './endpoint.js'
+import type { Caller } from './rpc-client.js'
 import { StallGuard } from './stall-guard.js'
 
 /** Reads the messages that one node streams over one call. If the node goes silent, the call is cancelled. */

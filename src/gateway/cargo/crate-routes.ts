@@ -4,16 +4,16 @@ import { CRATES_NAMESPACE } from '../../format/cargo.js'
 import { packageKey } from '../../model/package-id.js'
 import { parseVersion } from '../../model/version.js'
 import { readNewest } from '../cache/quorum-watch.js'
-import { findOnEitherSide } from '../cache/upstream-shelf.js'
+import { findOnEitherSide } from '../cache/upstream-cache.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest } from '../gateway-error.js'
 import { findArchive, sendArchive } from '../package-file.js'
 import { publishArchive } from '../publish-archive.js'
 import { inTimeForCargo } from './answer-time.js'
 import { checkFolder, parseCrateName } from './crate-name.js'
-import { ForeignCrate } from './foreign-crate.js'
 import { isOwnIndex } from './index-file.js'
 import { type PublishedDependency, readPublishBody } from './publish-body.js'
+import { ForeignCrate } from './upstream-crate.js'
 
 const SEARCH_SIZE = { default: 10, max: 100 } as const
 /** Hits that one search of the registry returns. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { factsOf } from '../../archive/manifest-facts.js'
-import { NO_FACTS } from '../../model/manifest-facts.js'
+import { factsOf } from '../../archive/index-metadata.js'
+import { NO_FACTS } from '../../model/index-metadata.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { DescribedVersion } from '../../model/package-description.js'
 import { indexFileOf, isOwnIndex } from './index-file.js'

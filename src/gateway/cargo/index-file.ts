@@ -1,5 +1,5 @@
 import { isAliased } from '../../model/index-alias.js'
-import type { CargoDependency, CargoFacts } from '../../model/manifest-facts.js'
+import type { CargoDependency, CargoFacts } from '../../model/index-metadata.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { DescribedVersion, PackageDescription } from '../../model/package-description.js'
 

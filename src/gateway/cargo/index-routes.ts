@@ -2,14 +2,14 @@ import type { FastifyInstance } from 'fastify'
 import type { MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { Found } from '../cache/package-cache.js'
-import { findOnEitherSide } from '../cache/upstream-shelf.js'
+import { findOnEitherSide } from '../cache/upstream-cache.js'
 import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, sendDocument } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { HttpError, isAccessRefusal, notFound } from '../gateway-error.js'
 import { crateAtIndexPath, isSameCrate } from './crate-name.js'
-import { ForeignCrate } from './foreign-crate.js'
 import { INDEX_TYPE, indexFileOf } from './index-file.js'
+import { ForeignCrate } from './upstream-crate.js'
 
 /** The file of a crate in the index. */
 interface IndexFile extends Document {

@@ -1,6 +1,6 @@
 import { verify } from 'node:crypto'
 import type { PackageAnswer } from '../../interface/registry.js'
-import type { NamedText, NpmFacts } from '../../model/manifest-facts.js'
+import type { NamedText, NpmFacts } from '../../model/index-metadata.js'
 import type { ContentDigests, PackageMetadata, PackageVersion } from '../../model/metadata.js'
 import type { NpmSignature } from '../../model/npm-signature.js'
 import type { DescribedVersion } from '../../model/package-description.js'

@@ -1,6 +1,6 @@
 import type { Owner, PackageAnswer, VersionAnswer } from '../../interface/registry.js'
 import { type ContentHash, sha256Hash } from '../../model/content-hash.js'
-import type { NamedText } from '../../model/manifest-facts.js'
+import type { NamedText } from '../../model/index-metadata.js'
 import type { Dependency } from '../../model/metadata.js'
 import type { DescribedVersion } from '../../model/package-description.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'

@@ -1,4 +1,4 @@
-import type { Account, AccountKey } from '../../access/access-book.js'
+import type { Account, AccountKey } from '../../access/access-store.js'
 import { holderOf } from '../../access/authority.js'
 import { assert } from '../../model/assert.js'
 import type { AccessCommand, RequestId, SignedStatement } from '../../model/command.js'
@@ -17,7 +17,7 @@ import { requireRequestId } from '../package/change.js'
 import type { ListDemand } from '../package/listing.js'
 import { type Page, type PlaceCodec, requestedPage } from '../page.js'
 import { openView } from '../read-view.js'
-import { withDoor } from './caller-door.js'
+import { withDoor } from './caller-protocol.js'
 
 export interface AccessChanged {
   readonly index: number

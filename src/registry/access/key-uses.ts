@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache'
+import type { Door } from '../../model/client-protocol.js'
 import type { KeyUsesCommand } from '../../model/command.js'
-import type { Door } from '../../model/door.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { Timer } from '../../runtime/clock.js'

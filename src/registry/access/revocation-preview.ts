@@ -1,4 +1,4 @@
-import type { AccountKey, GrantedRole } from '../../access/access-book.js'
+import type { AccountKey, GrantedRole } from '../../access/access-store.js'
 import { distrustedBy } from '../../access/distrust.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'

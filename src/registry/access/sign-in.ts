@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { AccountIdentity } from '../../access/access-book.js'
+import type { AccountIdentity } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
 import type { Issuer } from '../../access/issuer.js'
 import { readSignedChange } from '../../access/signed-change.js'

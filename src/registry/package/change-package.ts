@@ -3,7 +3,7 @@ import type { RequestId, SignedStatement } from '../../model/command.js'
 import { refusalError } from '../../state/command-result.js'
 import { verifyStatement } from '../../trust/statement.js'
 import { checkStatementSize } from '../access/access.js'
-import { withDoor } from '../access/caller-door.js'
+import { withDoor } from '../access/caller-protocol.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { requireRequestId } from './change.js'
 

@@ -5,7 +5,7 @@ import { LIMITS } from '../../model/limit.js'
 import type { PackageId } from '../../model/package-id.js'
 import type { SignedChange } from '../../model/signed-write.js'
 import { verifyChange } from '../../trust/signature-check.js'
-import { withDoor } from '../access/caller-door.js'
+import { withDoor } from '../access/caller-protocol.js'
 import { changeRefusal } from '../access/signing-time.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 

@@ -1,5 +1,5 @@
 import { CARGO } from '../../format/cargo.js'
-import { NO_FACTS } from '../../model/manifest-facts.js'
+import { NO_FACTS } from '../../model/index-metadata.js'
 import type { DescribedVersion, PackageDemand, PackageHead } from '../../model/package-description.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { changedAtMsOf, changedIndexOf } from '../../state/package/packages.js'

@@ -15,7 +15,7 @@ import { resolveDependencies } from '../package/resolve-dependencies.js'
 import { publish } from '../publish/publish.js'
 import { register } from '../publish/register.js'
 import { getQuality } from '../statistics/package-quality.js'
-import { checkVersion } from './judge-version.js'
+import { checkVersion } from './evaluate-policies.js'
 import { tryPlugin } from './try-plugin.js'
 
 const RULE = parsePackageId('acme/rule@1.0.0')

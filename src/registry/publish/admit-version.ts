@@ -9,7 +9,7 @@ import type { StateView } from '../../state/state-view.js'
 import { type PublishVerdict, publishClaims } from '../../trust/signature-check.js'
 import type { KnownCaller } from '../access/caller-check.js'
 import type { Caller, RegistryContext } from '../context.js'
-import { type JudgeContext, judgeVersion } from '../policy/judge-version.js'
+import { type JudgeContext, judgeVersion } from '../policy/evaluate-policies.js'
 import { checkReadme } from './readme.js'
 
 export interface AdmitOptions {

@@ -1,6 +1,6 @@
 import { translateNpmRange } from '../../archive/npm/npm-range.js'
 import { hasNpmName, upstreamNameOf } from '../../format/format.js'
-import type { ManifestFacts } from '../../model/manifest-facts.js'
+import type { ManifestFacts } from '../../model/index-metadata.js'
 import type { Dependency, PackageMetadata } from '../../model/metadata.js'
 import { UNRESOLVABLE } from '../../model/metadata-rules.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'

@@ -25,7 +25,7 @@ import { changePassword, removePassword } from './passwords.js'
 import { keepStatement } from './recorded-change.js'
 import { checkToken, rememberSignIn } from './sign-ins.js'
 import { verifiedChange } from './signed-statement.js'
-import { readAccessSettings, StateLedger, writeAccessSettings } from './state-book.js'
+import { readAccessSettings, StateLedger, writeAccessSettings } from './state-access-store.js'
 import { removeWebhook, setWebhook } from './webhooks.js'
 
 /**

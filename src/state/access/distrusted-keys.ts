@@ -13,7 +13,7 @@ import { removeDistrustedMove } from '../upstream/moved-packages.js'
 import { removeDistrustedUpstreams } from '../upstream/upstream-settings.js'
 import { removePassword } from './passwords.js'
 import { changesSince, type RecordedChange } from './recorded-change.js'
-import type { StateLedger } from './state-book.js'
+import type { StateLedger } from './state-access-store.js'
 import { removeDistrusted } from './webhooks.js'
 
 /** No distrusted key signed anything outside these log times. Most versions are from before or after, so nobody has to read who signed them. */

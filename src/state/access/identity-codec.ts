@@ -1,5 +1,5 @@
-import type { AccountIdentity } from '../../access/access-book.js'
 import { formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
+import type { AccountIdentity } from '../../access/access-store.js'
 import type { Issuer } from '../../access/issuer.js'
 import { IDENTITY_USES, type IdentityUse } from '../../access/trusted-identity.js'
 import type { Decoder, Encoder } from '../../model/codec.js'

@@ -1,11 +1,11 @@
+import { type Door, decodeDoor, encodeDoor } from '../../model/client-protocol.js'
 import type { KeyUsesCommand } from '../../model/command.js'
-import { type Door, decodeDoor, encodeDoor } from '../../model/door.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { TickedResult } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import type { Counters } from '../meta.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
-import { readAccountKey } from './state-book.js'
+import { readAccountKey } from './state-access-store.js'
 
 const HOUR_MS = 3_600_000
 

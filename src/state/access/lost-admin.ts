@@ -1,7 +1,7 @@
 import { keys } from '../key-layout.js'
 import type { KeyValueStore } from '../key-value-store.js'
 import { seal, snapshotReader } from '../stored-value.js'
-import { encodeAccessSettings, readAccessSettings } from './state-book.js'
+import { encodeAccessSettings, readAccessSettings } from './state-access-store.js'
 
 /** Lets somebody claim a restored registry again, because the keys of all its admins are lost. Its mode, accounts and other roles stay. */
 export async function releaseClaim(store: KeyValueStore): Promise<void> {

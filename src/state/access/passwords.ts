@@ -7,7 +7,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { sha256 } from '../chain-hash.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
-import { readAccessSettings, writeAccessSettings } from './state-book.js'
+import { readAccessSettings, writeAccessSettings } from './state-access-store.js'
 
 type PasswordChange = Extract<AccessChange, { action: 'setPassword' }>
 

@@ -5,7 +5,7 @@ import type { KeyId } from '../../model/metadata.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateWriter } from '../stored-value.js'
-import { readAccountKey } from './state-book.js'
+import { readAccountKey } from './state-access-store.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 

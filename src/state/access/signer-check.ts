@@ -1,5 +1,5 @@
-import type { AccessFacts } from '../../access/access-book.js'
 import { formatAccessScope } from '../../access/access-scope.js'
+import type { AccessFacts } from '../../access/access-store.js'
 import { holderOf, publishes } from '../../access/authority.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import type { VerifiedKey } from '../../model/command.js'

@@ -1,4 +1,4 @@
-import type { Account } from '../../access/access-book.js'
+import type { Account } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
 import type { Decoder } from '../../model/codec.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -10,7 +10,7 @@ import { decodeBody, type StateReader } from '../stored-value.js'
 import { type KeyUse, readKeyUse } from './key-use.js'
 import { readPassword } from './passwords.js'
 import { changesSince, decodeRecordedChange, type RecordedChange } from './recorded-change.js'
-import { decodeAccount } from './state-book.js'
+import { decodeAccount } from './state-access-store.js'
 import { decodeWrite, type ListedWrite } from './write-record.js'
 
 /** Reads accounts, signed changes to access and the audit of one frozen state. */

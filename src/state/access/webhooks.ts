@@ -21,7 +21,7 @@ import { sha256 } from '../chain-hash.js'
 import type { TickedResult } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
-import { readAccessSettings } from './state-book.js'
+import { readAccessSettings } from './state-access-store.js'
 
 type WebhookChange = Extract<AccessChange, { action: 'setWebhook' }>
 type WebhookRemoval = Extract<AccessChange, { action: 'removeWebhook' }>

@@ -1,6 +1,6 @@
 import type { AccountName } from '../../access/account-name.js'
+import { type Door, decodeDoor, encodeDoor } from '../../model/client-protocol.js'
 import { DecodeError, type Decoder } from '../../model/codec.js'
-import { type Door, decodeDoor, encodeDoor } from '../../model/door.js'
 import { type ErrorReason, isErrorReason } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -13,7 +13,7 @@ import { isAboutRules } from '../policy/rules-index.js'
 import type { RememberedCommand } from '../request-table.js'
 import { bodyEncoder, type StateWriter } from '../stored-value.js'
 import { noteKeyUse } from './key-use.js'
-import { readAccountKey } from './state-book.js'
+import { readAccountKey } from './state-access-store.js'
 import { signerOf, subjectOf } from './write-subject.js'
 
 /** The first cluster version that records what callers write. */

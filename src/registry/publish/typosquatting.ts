@@ -4,7 +4,7 @@ import type { ReplicatedState } from '../../node/replicated-state.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
 import type { StateView } from '../../state/state-view.js'
-import { isNearMiss } from './near-miss.js'
+import { isNearMiss } from './confusable-names.js'
 
 /** Popularity is measured by the downloads of this many days. */
 const POPULAR_DAYS = 90

@@ -1,7 +1,7 @@
 import { bytesEqual } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
-import type { AccessLedger, AccessSettings, Account, AccountKey } from './access-book.js'
+import type { AccessLedger, AccessSettings, Account, AccountKey } from './access-store.js'
 import type { AccountName } from './account-name.js'
 
 /** Accounts, keys and roles in memory, for whoever checks signed changes without the replicated state. No package has owners here. */

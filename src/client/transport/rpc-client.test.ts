@@ -5,9 +5,9 @@ import { SimClock } from '../../../test/sim/sim-clock.js'
 import { MarketplaceError } from '../../model/error.js'
 import { pause } from '../../runtime/clock.js'
 import { DEFAULT_TIMES } from '../client-builder.js'
-import { Caller } from './caller.js'
 import type { Endpoint, EndpointPool } from './endpoint.js'
 import { NothingSent } from './retry.js'
+import { Caller } from './rpc-client.js'
 import { Session } from './session.js'
 
 /** Two nodes: one has no connection to give, however long it is asked; the other answers nothing before the deadline. */

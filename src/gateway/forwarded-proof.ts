@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify'
-import type { ForeignProof } from '../client/transport/caller.js'
+import type { ForeignProof } from '../client/transport/rpc-client.js'
 import { readAuthorization } from '../trust/authorization.js'
 import { verifyStatement } from '../trust/statement.js'
 import type { GatewayCaller } from './callers.js'

@@ -19,7 +19,7 @@ import type { CommandResult } from './command-result.js'
 import { applyPurge } from './policy/purge.js'
 import { applyDownloads } from './statistics/downloads.js'
 import { applyCheckpointNote, applySigners } from './transparency/log-signers.js'
-import { applyUpstream } from './upstream/kept-versions.js'
+import { applyUpstream } from './upstream/cached-versions.js'
 
 /** What nodes note by themselves. */
 type RepeatableCommand =

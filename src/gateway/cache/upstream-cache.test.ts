@@ -7,7 +7,7 @@ import type { Clock } from '../../runtime/clock.js'
 import { GatewayCaller } from '../callers.js'
 import { ArchiveCache } from './archive-cache.js'
 import { PackageAbsent } from './package-cache.js'
-import { findOnEitherSide, UpstreamShelf } from './upstream-shelf.js'
+import { findOnEitherSide, UpstreamShelf } from './upstream-cache.js'
 
 let nowMs = 0
 const clock: Clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) }

@@ -16,7 +16,7 @@ import { parsePackageRef, toNamespace } from '../../model/package-id.js'
 import { publish } from '../publish/publish.js'
 import { register } from '../publish/register.js'
 import { registerMany } from '../publish/register-many.js'
-import { checkVersion } from './judge-version.js'
+import { checkVersion } from './evaluate-policies.js'
 
 const DAY_MS = 86_400_000
 const acme = toNamespace('acme')

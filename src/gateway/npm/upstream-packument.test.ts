@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { foreignPackumentOf } from './foreign-packument.js'
+import { foreignPackumentOf } from './upstream-packument.js'
 
 const manifest = (version: string, more: object = {}) => ({ name: '@a.b/Web', version, ...more })
 const document = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { foreignIndexOf } from './foreign-crate.js'
+import { foreignIndexOf } from './upstream-crate.js'
 
 const line = (vers: string, yanked = false) => JSON.stringify({ name: 'a', vers, cksum: 'c', yanked })
 const text = `${line('1.0.0')}\n${line('1.1.0')}\n`

@@ -1,6 +1,6 @@
 import { Metadata } from '@grpc/grpc-js'
 import type { Signer } from '../../interface/crypto-verifier.js'
-import { DOOR_HEADER, type Door } from '../../model/door.js'
+import { DOOR_HEADER, type Door } from '../../model/client-protocol.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Random } from '../../runtime/random.js'

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { DecodeError } from '../model/codec.js'
-import { decodeFacts, encodeFacts, type ManifestFacts } from '../model/manifest-facts.js'
+import { decodeFacts, encodeFacts, type ManifestFacts } from '../model/index-metadata.js'
+import { factsOf } from './index-metadata.js'
 import type { ManifestName } from './manifest.js'
-import { factsOf } from './manifest-facts.js'
 
 function facts(files: Partial<Record<ManifestName, string>>, ...beside: string[]): ManifestFacts {
   const encoder = new TextEncoder()

@@ -1,12 +1,12 @@
 import type { UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import type { Found } from '../cache/package-cache.js'
-import { whyIncomplete } from '../cache/upstream-shelf.js'
+import { whyIncomplete } from '../cache/upstream-cache.js'
 import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { notFound } from '../gateway-error.js'
 import type { Archive } from '../package-file.js'
-import { foreignPackumentOf, foreignTarballName, highestOf } from './foreign-packument.js'
+import { foreignPackumentOf, foreignTarballName, highestOf } from './upstream-packument.js'
 
 type Parts = Pick<GatewayParts, 'upstreams' | 'url'>
 

@@ -1,6 +1,6 @@
 import { DecodeError } from '../../model/codec.js'
+import { decodeFacts, type ManifestFacts } from '../../model/index-metadata.js'
 import { LIMITS } from '../../model/limit.js'
-import { decodeFacts, type ManifestFacts } from '../../model/manifest-facts.js'
 import type { PackageId } from '../../model/package-id.js'
 import { type RefusedResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'

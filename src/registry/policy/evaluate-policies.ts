@@ -1,6 +1,6 @@
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { ManifestFacts } from '../../model/manifest-facts.js'
+import type { ManifestFacts } from '../../model/index-metadata.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { checkMetadata } from '../../model/metadata-rules.js'
 import type { ReadDemand } from '../../model/read-demand.js'

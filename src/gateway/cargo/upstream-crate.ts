@@ -1,6 +1,6 @@
 import type { UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import type { Found } from '../cache/package-cache.js'
-import { whyIncomplete } from '../cache/upstream-shelf.js'
+import { whyIncomplete } from '../cache/upstream-cache.js'
 import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'

@@ -1,10 +1,3 @@
-import type {
-  AccessBook,
-  AccessLedger,
-  AccessSettings,
-  Account,
-  AccountKey,
-} from '../../access/access-book.js'
 import {
   ACCOUNT_KINDS,
   type AccountKind,
@@ -13,6 +6,13 @@ import {
   type TokenRole,
 } from '../../access/access-change.js'
 import { type AccessScope, formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
+import type {
+  AccessBook,
+  AccessLedger,
+  AccessSettings,
+  Account,
+  AccountKey,
+} from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
 import { ACCESS_MODES } from '../../access/mode.js'
 import { ROLES, type Role } from '../../access/role.js'

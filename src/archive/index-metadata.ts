@@ -5,7 +5,7 @@ import type {
   ManifestFacts,
   NamedText,
   NpmFacts,
-} from '../model/manifest-facts.js'
+} from '../model/index-metadata.js'
 import type { ManifestName } from './manifest.js'
 import { decodeManifest, parseJson, parseToml } from './manifest-text.js'
 import { dependencyEntries } from './npm/package-json.js'

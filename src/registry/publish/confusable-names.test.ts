@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parsePackageRef } from '../../model/package-id.js'
-import { isNearMiss } from './near-miss.js'
+import { isNearMiss } from './confusable-names.js'
 
 describe('a near miss', () => {
   it.each([

@@ -6,7 +6,7 @@ import { SimClock } from '../../../test/sim/sim-clock.js'
 import { LIMITS } from '../../model/limit.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Received } from '../../wire/message.js'
-import { CALLS_ALONE_MAX } from './call-carrier.js'
+import { CALLS_ALONE_MAX } from './call-multiplexer.js'
 import { CALL_BYTES_MAX, CALL_STREAM_TIMES } from './call-stream.js'
 import { Endpoint } from './endpoint.js'
 

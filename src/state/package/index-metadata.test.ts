@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { raise, register } from '../../../test/state/history.js'
 import { Replica } from '../../../test/state/replica.js'
-import { encodeFacts, NO_FACTS } from '../../model/manifest-facts.js'
+import { encodeFacts, NO_FACTS } from '../../model/index-metadata.js'
 import { parsePackageId } from '../../model/package-id.js'
 
 const FACTS = {
