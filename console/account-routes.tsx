@@ -2,10 +2,10 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
 import type { ProvenCalls } from '../src/client/cluster/cluster-administration.js'
 import type { GatewayCaller } from '../src/gateway/callers.js'
-import { foreignProofIn } from '../src/gateway/forwarded-proof.js'
+import { forwardedProofIn } from '../src/gateway/forwarded-proof.js'
 import type { GatewayParts } from '../src/gateway/gateway.js'
 import { httpStatusOf } from '../src/gateway/gateway-error.js'
-import { refuseForeignForm, refuseOpenToken } from '../src/gateway/request-guard.js'
+import { refuseCrossOriginForm, refuseOpenToken } from '../src/gateway/request-guard.js'
 import { sessionCookies, sessionIn } from '../src/gateway/session-cookie.js'
 import { nameOfToken } from '../src/gateway/token-name.js'
 import { MarketplaceError } from '../src/model/error.js'
@@ -87,7 +87,7 @@ export function accountRoutes(app: FastifyInstance, { gateway, path, show }: Acc
   )
 
   app.register(async (forms) => {
-    forms.addHook('onRequest', async (request) => refuseForeignForm(request))
+    forms.addHook('onRequest', async (request) => refuseCrossOriginForm(request))
 
     forms.post<{ Body: URLSearchParams }>('/account', async (request, reply) => {
       const next = returnPath(request.body.get('next') ?? undefined)
@@ -140,7 +140,7 @@ async function readSigned<Answer>(
   read: (calls: ProvenCalls) => Promise<Answer>,
 ): Promise<Answer | MarketplaceError | undefined> {
   try {
-    const proof = foreignProofIn(request, anonymous, request.headers[SIGNED_CALL_HEADER]?.toString())
+    const proof = forwardedProofIn(request, anonymous, request.headers[SIGNED_CALL_HEADER]?.toString())
     return proof && (await read(anonymous.client.withProof(proof)))
   } catch (error) {
     if (!(error instanceof MarketplaceError)) throw error

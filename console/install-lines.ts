@@ -1,5 +1,5 @@
 import { FORMATS, type FormatId, PACKAGE_MANAGERS } from '../src/format/format.js'
-import type { ManifestFacts } from '../src/model/index-metadata.js'
+import type { IndexMetadata } from '../src/model/index-metadata.js'
 import type { PackageId } from '../src/model/package-id.js'
 
 /** How one adds a package to a project. */
@@ -19,7 +19,7 @@ const COMMANDS: Record<FormatId, (name: string, at: string) => Record<string, st
 }
 
 /** Returns the command for each tool that can install a version, the usual one first. */
-export function installLines(id: PackageId, facts: ManifestFacts, isLatest: boolean): InstallLine[] {
+export function installLines(id: PackageId, facts: IndexMetadata, isLatest: boolean): InstallLine[] {
   return [...PACKAGE_MANAGERS.filter((each) => facts[each] !== undefined), 'ggen' as const]
     .map((format) => COMMANDS[format](FORMATS[format].nativeName(id), isLatest ? '' : `@${id.version}`))
     .flatMap((byTool) => Object.entries(byTool).map(([tool, rest]) => ({ tool, command: `${tool} ${rest}` })))

@@ -4,7 +4,7 @@ import { ArchiveCache } from '../src/gateway/cache/archive-cache.js'
 import type { Digest } from '../src/model/content-hash.js'
 import type { ReadmeJob } from './readme-worker.js'
 
-const KEPT_BYTES_MAX = 32 * 1024 * 1024
+const CACHED_BYTES_MAX = 32 * 1024 * 1024
 /** Longer than any readme takes that was written to be read. */
 const FORMAT_MS = 5_000
 const HEAP_MIB_MAX = 256
@@ -14,7 +14,7 @@ const HEAP_MIB_MAX = 256
  * serving. What takes too long is shown as it was written.
  */
 export class Readmes implements AsyncDisposable {
-  readonly #kept = new ArchiveCache(KEPT_BYTES_MAX)
+  readonly #kept = new ArchiveCache(CACHED_BYTES_MAX)
   readonly #underWay = new Map<Digest, Promise<string>>()
   #last: Promise<unknown> = Promise.resolve()
   #worker: Promise<Worker> | undefined

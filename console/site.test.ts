@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ManifestFacts } from '../src/model/index-metadata.js'
+import type { IndexMetadata } from '../src/model/index-metadata.js'
 import { parsePackageId, parsePackageRef } from '../src/model/package-id.js'
 import { installLines } from './install-lines.js'
 import { facetText, packagePage, qualified, searchPage } from './site.js'
@@ -24,11 +24,11 @@ it('a link to a value finds it again', () => {
 })
 
 it('each tool that can install a package has its command', () => {
-  const tools = (id: string, facts: Partial<ManifestFacts>) =>
-    installLines(parsePackageId(id), facts as ManifestFacts, false).map(({ command }) => command)
-  const npm = { npm: {} as ManifestFacts['npm'] }
+  const tools = (id: string, facts: Partial<IndexMetadata>) =>
+    installLines(parsePackageId(id), facts as IndexMetadata, false).map(({ command }) => command)
+  const npm = { npm: {} as IndexMetadata['npm'] }
   expect(tools('acme/web@1.2.0', npm)[0]).toBe('npm install @acme/web@1.2.0')
-  expect(tools('crates/hello@1.2.0', { cargo: {} as ManifestFacts['cargo'] })).toEqual([
+  expect(tools('crates/hello@1.2.0', { cargo: {} as IndexMetadata['cargo'] })).toEqual([
     'cargo add hello@1.2.0 --registry ggen-market',
     'ggen-market add crates/hello@=1.2.0',
   ])

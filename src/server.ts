@@ -25,7 +25,7 @@ import { listenForPeers } from './server/peers.js'
 import { loadPlugins } from './server/plugins.js'
 import { startPurger } from './server/purger.js'
 import type { ServerParts, StartupContext } from './server/startup.js'
-import { openStoreBehind, startDiskLimit, startStoreBehind } from './server/tiered-storage.js'
+import { openTieredStorage, startDiskLimit, startTieredStorage } from './server/tiered-storage.js'
 import { openTracer } from './server/tracing.js'
 import { startWebhooks } from './server/webhooks.js'
 
@@ -89,7 +89,7 @@ async function start(startup: StartupContext): Promise<RunningServer> {
   const waiting = new WaitingNodes(nodeClock)
   const transport = await listenForPeers(startup, folder, { members, waiting, refusals }, () => core)
 
-  const behind = await openStoreBehind(startup, folder.identity.clusterId)
+  const behind = await openTieredStorage(startup, folder.identity.clusterId)
   let exchange: Exchange | undefined
   core = await openServerNode(startup, folder, members, transport, {
     behind,
@@ -108,7 +108,7 @@ async function start(startup: StartupContext): Promise<RunningServer> {
   closers.add('operator services', () => operator.stop())
   startWebhooks(startup, core.node)
   startPurger(startup, core.node)
-  if (behind !== undefined) copier = startStoreBehind(startup, core, behind)
+  if (behind !== undefined) copier = startTieredStorage(startup, core, behind)
   startDiskLimit(startup, core, behind)
   exchange = await startExchange(startup, core)
   if (config.mirror !== undefined) mirror = startMirror(startup, core.node)

@@ -1,7 +1,7 @@
 import { MarketplaceError } from '../model/error.js'
 import type { AccessChange } from './access-change.js'
 import { type AccessScope, formatAccessScope, isWholeRegistry } from './access-scope.js'
-import { type AccessFacts, type AccessSettings, isClaimable } from './access-store.js'
+import { type AccessContext, type AccessSettings, isClaimable } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { governs, isAdmin, type KeyHolder } from './authority.js'
 import { policyScope } from './policy-change.js'
@@ -15,16 +15,16 @@ const OF_ACCOUNT: ReadonlySet<AccessChange['action']> = new Set([
 ])
 
 /** Checks that a holder may make a change. @throws NOT_ALLOWED, REGISTRY_CLAIMED */
-export function checkMay(facts: AccessFacts, holder: KeyHolder, change: AccessChange): void {
-  const { settings } = facts.book
+export function checkMay(context: AccessContext, holder: KeyHolder, change: AccessChange): void {
+  const { settings } = context.book
   if (change.action === 'claimRegistry') {
     if (settings !== undefined && !isClaimable(settings)) throw alreadyClaimed(settings.admins)
     return
   }
-  if (change.action === 'revokeKey' && isOwnKey(facts, holder, change)) return
+  if (change.action === 'revokeKey' && isOwnKey(context, holder, change)) return
   if (settings === undefined) {
     // Nobody has accounts yet, but a namespace has owners.
-    if (change.action === 'setPolicy' && governs(facts, holder, policyScope(change))) return
+    if (change.action === 'setPolicy' && governs(context, holder, policyScope(change))) return
     throw notClaimed()
   }
   // The token of the issuer allows it.
@@ -36,12 +36,12 @@ export function checkMay(facts: AccessFacts, holder: KeyHolder, change: AccessCh
   }
   const setsPassword = change.action === 'setPassword' && change.recordSha256 !== undefined
   if (setsPassword && !isAccountItself(holder, change.name)) throw notItsPassword(change.name)
-  if (isAdmin(facts, holder)) return
+  if (isAdmin(context, holder)) return
   if (OF_ACCOUNT.has(change.action) && 'name' in change && isAccountItself(holder, change.name)) return
   if (change.action === 'setPolicy') {
     const scope = policyScope(change)
     if (change.signersMin !== undefined || isWholeRegistry(scope)) throw needs(settings, 'admin', {})
-    if (!governs(facts, holder, scope)) throw needs(settings, 'owner', scope)
+    if (!governs(context, holder, scope)) throw needs(settings, 'owner', scope)
     return
   }
   const isOfWebhook = change.action === 'setWebhook' || change.action === 'removeWebhook'
@@ -50,12 +50,12 @@ export function checkMay(facts: AccessFacts, holder: KeyHolder, change: AccessCh
   if (change.action === 'setWebhook' && change.mayBePrivate) throw needs(settings, 'admin', {})
   const { scope } = change
   if (isWholeRegistry(scope)) throw needs(settings, 'admin', scope)
-  if (!governs(facts, holder, scope)) throw needs(settings, 'owner', scope)
+  if (!governs(context, holder, scope)) throw needs(settings, 'owner', scope)
 }
 
 /** Everybody can end their own keys and tokens. After that, only an admin can say since when one was stolen. */
 function isOwnKey(
-  { book }: AccessFacts,
+  { book }: AccessContext,
   holder: KeyHolder,
   { keyId, compromisedSinceMs }: Extract<AccessChange, { action: 'revokeKey' }>,
 ): boolean {

@@ -83,7 +83,7 @@ export interface AccessSettings {
 }
 
 /** What decisions about access depend on: in the replicated state, or proven by signed changes. */
-export interface AccessBook {
+export interface AccessReader {
   /** Undefined: nobody has claimed the registry. */
   readonly settings: AccessSettings | undefined
   account(name: AccountName): Account | undefined
@@ -93,7 +93,7 @@ export interface AccessBook {
 }
 
 /** A book that can be changed. */
-export interface AccessLedger extends AccessBook {
+export interface AccessStore extends AccessReader {
   writeSettings(settings: AccessSettings): void
   writeAccount(account: Account): void
   writeKey(key: AccountKey): void
@@ -104,8 +104,8 @@ export interface AccessLedger extends AccessBook {
 }
 
 /** Where a decision is made: a book at a time. */
-export interface AccessFacts {
-  readonly book: AccessBook
+export interface AccessContext {
+  readonly book: AccessReader
   /** Log time, or the node's clock if that is later. */
   readonly nowMs: number
   /** How long before that time an upload may have begun. The key of a build counts if it was in force then. Absent: there is none. */

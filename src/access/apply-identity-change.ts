@@ -2,7 +2,7 @@ import { assertNever } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
-import type { AccessLedger, AccessSettings, Account } from './access-store.js'
+import type { AccessSettings, AccessStore, Account } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { accountUnknown, keyTaken, tooMany } from './change-refusal.js'
 import type { IdentityChange } from './identity-change.js'
@@ -18,7 +18,7 @@ import { identityText, sameIdentity, type TrustedIdentity } from './trusted-iden
  * @throws ACCOUNT_UNKNOWN, KEY_REVOKED, LIMIT_EXCEEDED, NOT_ALLOWED
  */
 export function changeIdentities(
-  ledger: AccessLedger,
+  store: AccessStore,
   change: IdentityChange,
   signer: KeyId,
   at: ChangeTime,
@@ -26,67 +26,67 @@ export function changeIdentities(
   switch (change.action) {
     case 'setIssuer': {
       const { action: _, ...issuer } = change
-      return setIssuer(ledger, issuer, at)
+      return setIssuer(store, issuer, at)
     }
     case 'removeIssuer': {
-      const { issuers = [] } = ledger.settings ?? {}
+      const { issuers = [] } = store.settings ?? {}
       const others = issuers.filter(({ issuer }) => issuer !== change.issuer)
-      return others.length < issuers.length && changed(ledger, at, { issuers: others })
+      return others.length < issuers.length && changed(store, at, { issuers: others })
     }
     case 'trustIdentity':
-      return trust(ledger, change, at)
+      return trust(store, change, at)
     case 'distrustIdentity': {
-      const account = accountOf(ledger, change.name)
+      const account = accountOf(store, change.name)
       const { identities = [] } = account
       const others = identities.filter((each) => !sameIdentity(each, change))
       if (others.length === identities.length) return false
-      ledger.writeAccount({ ...account, identities: others })
-      return changed(ledger, at)
+      store.writeAccount({ ...account, identities: others })
+      return changed(store, at)
     }
     case 'signIn':
-      return signIn(ledger, change, signer, at)
+      return signIn(store, change, signer, at)
     default:
       return assertNever(change, 'change to identities')
   }
 }
 
-function setIssuer(ledger: AccessLedger, issuer: Issuer, at: ChangeTime): boolean {
-  const { issuers = [] } = ledger.settings ?? {}
+function setIssuer(store: AccessStore, issuer: Issuer, at: ChangeTime): boolean {
+  const { issuers = [] } = store.settings ?? {}
   const before = issuers.find((each) => each.issuer === issuer.issuer)
-  const facts = ({ title, audience, clientId, network }: Issuer) =>
+  const context = ({ title, audience, clientId, network }: Issuer) =>
     JSON.stringify([title, audience, clientId, network])
-  if (before !== undefined && facts(before) === facts(issuer)) return false
+  if (before !== undefined && context(before) === context(issuer)) return false
   if (before === undefined && issuers.length >= LIMITS.issuersMax)
     throw tooMany('the registry', 'issuers', LIMITS.issuersMax)
-  return changed(ledger, at, { issuers: [...issuers.filter((each) => each !== before), issuer] })
+  return changed(store, at, { issuers: [...issuers.filter((each) => each !== before), issuer] })
 }
 
 function trust(
-  ledger: AccessLedger,
+  store: AccessStore,
   { name, use, issuer, claims, scope }: TrustedIdentity & { readonly name: AccountName },
   at: ChangeTime,
 ): boolean {
-  const account = accountOf(ledger, name)
+  const account = accountOf(store, name)
   const identity = { use, issuer, claims, scope }
-  checkListed(ledger, identity)
+  checkListed(store, identity)
   const { identities = [] } = account
   if (identities.some((each) => sameIdentity(each, identity))) return false
   if (identities.length >= LIMITS.accountIdentitiesMax)
     throw tooMany(name, 'identities', LIMITS.accountIdentitiesMax)
-  ledger.writeAccount({ ...account, identities: [...identities, { ...identity, index: at.index }] })
-  return changed(ledger, at)
+  store.writeAccount({ ...account, identities: [...identities, { ...identity, index: at.index }] })
+  return changed(store, at)
 }
 
 /** Gives the signer to the account, for a short time. What others may do stays the same, so nothing that was decided about them is void. */
 function signIn(
-  ledger: AccessLedger,
+  store: AccessStore,
   identity: TrustedIdentity & { readonly name: AccountName },
   keyId: KeyId,
   { index, logTimeMs }: ChangeTime,
 ): boolean {
   const { name, use, scope } = identity
-  const account = accountOf(ledger, name)
-  checkListed(ledger, identity)
+  const account = accountOf(store, name)
+  checkListed(store, identity)
   const trusted = account.identities?.find((each) => sameIdentity(each, identity))
   if (trusted === undefined)
     throw new MarketplaceError({
@@ -95,7 +95,7 @@ function signIn(
       message: `${name} does not trust ${identityText(identity)}`,
       help: `an admin, or ${name} itself, can change that: ggen-market access trust ${name}`,
     })
-  if (trusted.index <= (ledger.settings?.restoredIndex ?? 0))
+  if (trusted.index <= (store.settings?.restoredIndex ?? 0))
     throw new MarketplaceError({
       reason: 'NOT_ALLOWED',
       field: 'arguments.claims',
@@ -103,10 +103,10 @@ function signIn(
         'nobody can sign in: the registry was restored from a backup, and no admin has confirmed the tokens',
       help: 'an admin can do that: ggen-market access restored',
     })
-  const known = ledger.key(keyId)
+  const known = store.key(keyId)
   if (known !== undefined) throw keyTaken(known)
   const isBuild = use === 'build'
-  ledger.writeKey({
+  store.writeKey({
     keyId,
     account: name,
     addedIndex: index,
@@ -118,7 +118,7 @@ function signIn(
   return true
 }
 
-function checkListed({ settings }: AccessLedger, { issuer, use }: TrustedIdentity): void {
+function checkListed({ settings }: AccessStore, { issuer, use }: TrustedIdentity): void {
   const listed = settings?.issuers?.find((each) => each.issuer === issuer)
   if ((use === 'build' ? listed?.audience : listed?.clientId) !== undefined) return
   throw new MarketplaceError({
@@ -130,14 +130,14 @@ function checkListed({ settings }: AccessLedger, { issuer, use }: TrustedIdentit
 }
 
 /** @throws ACCOUNT_UNKNOWN */
-function accountOf(ledger: AccessLedger, name: AccountName): Account {
-  const account = ledger.account(name)
+function accountOf(store: AccessStore, name: AccountName): Account {
+  const account = store.account(name)
   if (account === undefined || account.endedIndex !== undefined) throw accountUnknown(name)
   return account
 }
 
-function changed(ledger: AccessLedger, { index }: ChangeTime, next: Partial<AccessSettings> = {}): true {
-  const { settings } = ledger
-  if (settings !== undefined) ledger.writeSettings({ ...settings, ...next, changedIndex: index })
+function changed(store: AccessStore, { index }: ChangeTime, next: Partial<AccessSettings> = {}): true {
+  const { settings } = store
+  if (settings !== undefined) store.writeSettings({ ...settings, ...next, changedIndex: index })
   return true
 }

@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest'
 import type { KeyId } from '../model/metadata.js'
 import { parsePackageRef } from '../model/package-id.js'
 import { parseAccessScope } from './access-scope.js'
-import type { AccessFacts, AccountKey } from './access-store.js'
+import type { AccessContext, AccountKey } from './access-store.js'
 import { toAccountName } from './account-name.js'
 import { canRead, governs, holderOf, isAdmin, publishes } from './authority.js'
-import { MemoryLedger } from './memory-access-store.js'
+import { MemoryAccessStore } from './memory-access-store.js'
 import { ACCESS_MODES, type AccessMode } from './mode.js'
 import type { Role } from './role.js'
 
@@ -54,8 +54,8 @@ function factsOf(
   scope: string,
   key: Partial<AccountKey>,
   untilMs?: number,
-): AccessFacts {
-  const book = new MemoryLedger(() => keyId)
+): AccessContext {
+  const book = new MemoryAccessStore(() => keyId)
   book.writeSettings({ mode, claimedIndex: 1, changedIndex: 1, admins: [], members: [] })
   const roles = role === undefined ? [] : [{ role, scope: parseAccessScope(scope), index: 1, untilMs }]
   book.writeAccount({ name, kind: 'person', keyIds: [], tokenIds: [], roles })
@@ -63,14 +63,14 @@ function factsOf(
   return { book, nowMs: NOW_MS }
 }
 
-function rightsOf(facts: AccessFacts, isOwned = true): string {
-  const holder = holderOf(facts, keyId)
+function rightsOf(context: AccessContext, isOwned = true): string {
+  const holder = holderOf(context, keyId)
   const owners = isOwned ? { keyIds: ['0000000000000002' as KeyId], areSeparate: false } : undefined
   const rights = [
-    canRead(facts, holder),
-    publishes(facts, holder, web, owners),
-    governs(facts, holder, web),
-    isAdmin(facts, holder),
+    canRead(context, holder),
+    publishes(context, holder, web, owners),
+    governs(context, holder, web),
+    isAdmin(context, holder),
   ]
   return rights.map((has, at) => (has ? 'rpga'[at] : '-')).join('')
 }

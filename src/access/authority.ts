@@ -2,7 +2,7 @@ import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
 import { type AccessScope, coversScope, isWholeRegistry } from './access-scope.js'
-import type { AccessBook, AccessFacts, Account, AccountKey, GrantedRole } from './access-store.js'
+import type { AccessContext, AccessReader, Account, AccountKey, GrantedRole } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { includesRole, lesserRole, type Role } from './role.js'
 
@@ -14,7 +14,7 @@ export interface KeyHolder {
 }
 
 /** Returns the holder of a key. @throws KEY_REVOKED if the key must not be used any more */
-export function holderOf({ book, nowMs, uploadMs = 0 }: AccessFacts, keyId: KeyId): KeyHolder {
+export function holderOf({ book, nowMs, uploadMs = 0 }: AccessContext, keyId: KeyId): KeyHolder {
   const key = book.key(keyId)
   if (key === undefined) return { keyId, key, account: undefined }
   const account = key.account === undefined ? undefined : book.account(key.account)
@@ -40,7 +40,11 @@ export function holderOf({ book, nowMs, uploadMs = 0 }: AccessFacts, keyId: KeyI
 }
 
 /** The highest role that a holder has in a scope, by its roles there and above. Ownership by key is not part of it. */
-export function grantedRole({ nowMs }: AccessFacts, holder: KeyHolder, scope: AccessScope): Role | undefined {
+export function grantedRole(
+  { nowMs }: AccessContext,
+  holder: KeyHolder,
+  scope: AccessScope,
+): Role | undefined {
   const roles = (holder.account?.roles ?? []).filter(
     (each) => coversScope(each.scope, scope) && isInForce(each, nowMs),
   )
@@ -48,19 +52,19 @@ export function grantedRole({ nowMs }: AccessFacts, holder: KeyHolder, scope: Ac
 }
 
 /** Whether a holder can read: any role anywhere is enough. */
-export function canRead({ nowMs }: AccessFacts, { account }: KeyHolder): boolean {
+export function canRead({ nowMs }: AccessContext, { account }: KeyHolder): boolean {
   return account?.roles.some((role) => isInForce(role, nowMs)) ?? false
 }
 
-export function isAdmin(facts: AccessFacts, holder: KeyHolder): boolean {
-  return grantedRole(facts, holder, {}) === 'admin'
+export function isAdmin(context: AccessContext, holder: KeyHolder): boolean {
+  return grantedRole(context, holder, {}) === 'admin'
 }
 
 /** Whether a holder owns a scope, directly or from above. Owners change roles and owners there. */
-export function governs(facts: AccessFacts, holder: KeyHolder, scope: AccessScope): boolean {
+export function governs(context: AccessContext, holder: KeyHolder, scope: AccessScope): boolean {
   if (holder.key?.token !== undefined) return false
-  if (includesRole(grantedRole(facts, holder, scope), 'owner')) return true
-  const { book } = facts
+  if (includesRole(grantedRole(context, holder, scope), 'owner')) return true
+  const { book } = context
   const { namespace, name } = scope
   const own =
     name === undefined ? undefined : book.owners(namespace === undefined ? { name } : { namespace, name })
@@ -73,12 +77,12 @@ export function governs(facts: AccessFacts, holder: KeyHolder, scope: AccessScop
  * @param owners the keys that own the package, and whether they own it alone; undefined if it has no owner
  */
 export function publishes(
-  facts: AccessFacts,
+  context: AccessContext,
   holder: KeyHolder,
   ref: PackageRef,
   owners: { readonly keyIds: readonly KeyId[]; readonly areSeparate: boolean } | undefined,
 ): boolean {
-  const { book, nowMs } = facts
+  const { book, nowMs } = context
   if (!tokenCovers(holder, ref, 'publisher')) return false
   if (owners === undefined && (book.settings === undefined || book.settings.mode === 'open')) return true
   if (isOwner(book, owners?.keyIds, holder)) return true
@@ -93,7 +97,7 @@ export function publishes(
 
 /** Whether one of these keys belongs to the holder. All keys of an account count as one. */
 function isOwner(
-  book: AccessBook,
+  book: AccessReader,
   keyIds: readonly KeyId[] | undefined,
   { keyId, account }: KeyHolder,
 ): boolean {
@@ -129,7 +133,7 @@ function isInForce({ untilMs }: { readonly untilMs?: number | undefined }, nowMs
  * The keys that own a name which these signers claim. A token never owns: the keys of its account do. Nor does the key of a sign-in, if the
  * account has others.
  */
-export function claimantsOf(book: AccessBook, signers: readonly KeyId[]): KeyId[] {
+export function claimantsOf(book: AccessReader, signers: readonly KeyId[]): KeyId[] {
   return signers.flatMap((keyId) => {
     const key = book.key(keyId)
     if (key?.signedIn === 'person') {
@@ -143,7 +147,7 @@ export function claimantsOf(book: AccessBook, signers: readonly KeyId[]): KeyId[
 
 /** Whether somebody could still administer the registry: an account whose role and key have no end. */
 export function hasLastingAdmin(
-  book: AccessBook,
+  book: AccessReader,
   without: { readonly account?: AccountName; readonly keyId?: KeyId },
 ): boolean {
   const admins = (book.settings?.admins ?? []).filter((name) => name !== without.account)

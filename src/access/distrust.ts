@@ -1,6 +1,6 @@
 import type { KeyId } from '../model/metadata.js'
 import type { AccessChange } from './access-change.js'
-import type { AccessBook, AccessLedger, Account, AccountKey } from './access-store.js'
+import type { AccessReader, AccessStore, Account, AccountKey } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { hasLastingAdmin } from './authority.js'
 import { type ChangeTime, lastAdmin, without } from './make-change.js'
@@ -113,13 +113,13 @@ export function distrustedBy(
  * @throws LAST_ADMIN
  */
 export function distrust(
-  ledger: AccessLedger,
+  store: AccessStore,
   { keys, accounts, roles, identities }: Distrusted,
   at: ChangeTime,
 ): void {
   const revoked = { index: at.index, atMs: at.logTimeMs }
   const nextKeys = [...keys].map(([keyId, sinceMs]): AccountKey => {
-    const key = ledger.key(keyId) ?? { keyId, addedIndex: at.index, addedAtMs: at.logTimeMs }
+    const key = store.key(keyId) ?? { keyId, addedIndex: at.index, addedAtMs: at.logTimeMs }
     const isOrphan = key.account !== undefined && accounts.has(key.account)
     return {
       ...key,
@@ -134,7 +134,7 @@ export function distrust(
   const holders = nextKeys.flatMap(({ account }) => (account === undefined ? [] : [account]))
   const nextAccounts = new Map<AccountName, Account>()
   for (const name of new Set([...holders, ...[...roles, ...identities].map((each) => each.name)])) {
-    const account = accounts.has(name) ? undefined : ledger.account(name)
+    const account = accounts.has(name) ? undefined : store.account(name)
     if (account === undefined) continue
     nextAccounts.set(name, {
       ...account,
@@ -144,23 +144,23 @@ export function distrust(
       identities: account.identities?.filter(({ index }) => !indexes.has(index)),
     })
   }
-  const { settings } = ledger
+  const { settings } = store
   if (settings !== undefined) {
     const isAdmin = (name: AccountName) =>
       !accounts.has(name) &&
-      (nextAccounts.get(name) ?? ledger.account(name))?.roles.some(({ role }) => role === 'admin')
+      (nextAccounts.get(name) ?? store.account(name))?.roles.some(({ role }) => role === 'admin')
     const lost = settings.admins.filter((name) => isAdmin(name) !== true)
     const next = { ...lost.reduce(without, settings), changedIndex: at.index }
-    const book: AccessBook = {
+    const book: AccessReader = {
       settings: next,
-      account: (name) => nextAccounts.get(name) ?? ledger.account(name),
-      key: (keyId) => ledger.key(keyId),
-      owners: (scope) => ledger.owners(scope),
+      account: (name) => nextAccounts.get(name) ?? store.account(name),
+      key: (keyId) => store.key(keyId),
+      owners: (scope) => store.owners(scope),
     }
     if (!hasLastingAdmin(book, {})) throw lastAdmin()
-    ledger.writeSettings(next)
+    store.writeSettings(next)
   }
-  for (const name of accounts) if (ledger.account(name)?.endedIndex === undefined) ledger.removeAccount(name)
-  for (const account of nextAccounts.values()) ledger.writeAccount(account)
-  for (const key of nextKeys) ledger.writeKey(key)
+  for (const name of accounts) if (store.account(name)?.endedIndex === undefined) store.removeAccount(name)
+  for (const account of nextAccounts.values()) store.writeAccount(account)
+  for (const key of nextKeys) store.writeKey(key)
 }

@@ -5,7 +5,7 @@ import type { KeyId } from '../model/metadata.js'
 import type { NodeId } from '../model/node-id.js'
 import type { AccessChange } from './access-change.js'
 import { type AccessScope, formatAccessScope, isWholeRegistry, sameScope } from './access-scope.js'
-import type { AccessLedger, AccessSettings, Account, AccountKey } from './access-store.js'
+import type { AccessSettings, AccessStore, Account, AccountKey } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { changeIdentities } from './apply-identity-change.js'
 import type { ApprovedMember } from './approved-members.js'
@@ -32,9 +32,9 @@ const ELSEWHERE = [
 ] as const
 
 /** A change to accounts, keys, roles or the mode. */
-export type BookChange = Exclude<AccessChange, { action: (typeof ELSEWHERE)[number] }>
+export type AccessStoreChange = Exclude<AccessChange, { action: (typeof ELSEWHERE)[number] }>
 
-export function isBookChange(change: AccessChange): change is BookChange {
+export function isAccessStoreChange(change: AccessChange): change is AccessStoreChange {
   return !(ELSEWHERE as readonly string[]).includes(change.action)
 }
 
@@ -46,14 +46,14 @@ export function isBookChange(change: AccessChange): change is BookChange {
  * @throws ACCOUNT_UNKNOWN, ACCOUNT_EXISTS, KEY_REVOKED, LAST_ADMIN, LIMIT_EXCEEDED, INVALID_ARGUMENT, SIGNATURE_INVALID
  */
 export function makeChange(
-  ledger: AccessLedger,
-  change: BookChange,
+  store: AccessStore,
+  change: AccessStoreChange,
   signer: KeyId,
   at: ChangeTime,
   keyIdOf: (publicKey: Uint8Array) => KeyId,
   members: readonly ApprovedMember[] = [],
 ): boolean {
-  const maker = new ChangeMaker(ledger, at, keyIdOf)
+  const maker = new ChangeMaker(store, at, keyIdOf)
   switch (change.action) {
     case 'claimRegistry':
       return maker.claim(change.name, signer, members)
@@ -84,7 +84,7 @@ export function makeChange(
     case 'trustIdentity':
     case 'distrustIdentity':
     case 'signIn':
-      return changeIdentities(ledger, change, signer, at)
+      return changeIdentities(store, change, signer, at)
     default:
       return assertNever(change, 'access change')
   }
@@ -92,27 +92,27 @@ export function makeChange(
 
 class ChangeMaker {
   constructor(
-    private readonly ledger: AccessLedger,
+    private readonly store: AccessStore,
     private readonly at: ChangeTime,
     private readonly keyIdOf: (publicKey: Uint8Array) => KeyId,
   ) {}
 
   claim(name: AccountName, signer: KeyId, members: readonly ApprovedMember[]): boolean {
-    const { ledger } = this
+    const { store } = this
     const { index } = this.at
-    const { settings } = ledger
-    const existing = ledger.account(name)
-    const known = ledger.key(signer)
+    const { settings } = store
+    const existing = store.account(name)
+    const known = store.key(signer)
     if (existing !== undefined && known?.account !== name) throw accountExists(name)
     if (known !== undefined && known.account !== name) throw keyTaken(known)
     for (const admin of settings?.admins ?? []) this.#endAdmin(admin)
-    const { roles = [], ...account } = ledger.account(name) ?? {}
-    ledger.writeAccount({
+    const { roles = [], ...account } = store.account(name) ?? {}
+    store.writeAccount({
       ...{ name, kind: 'person', keyIds: [signer], tokenIds: [], ...account },
       roles: [...roles.filter(({ scope }) => !isWholeRegistry(scope)), { role: 'admin', scope: {}, index }],
     })
-    if (known === undefined) ledger.writeKey({ ...this.#newKey(signer), account: name })
-    ledger.writeSettings({
+    if (known === undefined) store.writeKey({ ...this.#newKey(signer), account: name })
+    store.writeSettings({
       mode: 'open',
       members,
       ...settings,
@@ -127,11 +127,11 @@ class ChangeMaker {
   #endAdmin(name: AccountName): void {
     const account = this.#account(name)
     const roles = account.roles.filter(({ role }) => role !== 'admin')
-    this.ledger.writeAccount({ ...account, roles })
+    this.store.writeAccount({ ...account, roles })
   }
 
-  changeMembers({ add, promote, remove }: Extract<BookChange, { action: 'changeMembers' }>): boolean {
-    const before = this.ledger.settings?.members ?? []
+  changeMembers({ add, promote, remove }: Extract<AccessStoreChange, { action: 'changeMembers' }>): boolean {
+    const before = this.store.settings?.members ?? []
     const kept = before.filter(({ id }) => id !== remove && id !== add?.id)
     const added = add && { ...add, voter: before.some(({ id, voter }) => id === add.id && voter) }
     const members = [...kept, ...(added === undefined ? [] : [added])].map((member) =>
@@ -149,17 +149,17 @@ class ChangeMaker {
   }
 
   setMode(mode: AccessSettings['mode']): boolean {
-    if (this.ledger.settings?.mode === mode) return false
+    if (this.store.settings?.mode === mode) return false
     return this.#changed((settings) => ({ ...settings, mode }))
   }
 
   confirmTokens(): boolean {
-    if (this.ledger.settings?.restoredIndex === undefined) return false
+    if (this.store.settings?.restoredIndex === undefined) return false
     return this.#changed((settings) => ({ ...settings, restoredIndex: undefined }))
   }
 
   addAccount(name: AccountName, kind: Account['kind'], publicKey: Uint8Array): boolean {
-    const existing = this.ledger.account(name)
+    const existing = this.store.account(name)
     if (existing?.endedIndex !== undefined) throw nameEnded(name)
     if (existing === undefined)
       return this.#add({ name, kind, keyIds: [], tokenIds: [], roles: [] }, publicKey, {})
@@ -168,11 +168,11 @@ class ChangeMaker {
   }
 
   endAccount(name: AccountName): boolean {
-    const account = this.ledger.account(name)
+    const account = this.store.account(name)
     if (account === undefined) throw accountUnknown(name)
     if (account.endedIndex !== undefined) return false
     this.#checkAdminsLeft({ account: name })
-    this.ledger.writeAccount({ ...account, roles: [], endedIndex: this.at.index })
+    this.store.writeAccount({ ...account, roles: [], endedIndex: this.at.index })
     return this.#changed((settings) => without(settings, name))
   }
 
@@ -181,22 +181,22 @@ class ChangeMaker {
   }
 
   revokeKey(keyId: KeyId): boolean {
-    const { ledger, at } = this
-    const key = ledger.key(keyId) ?? this.#newKey(keyId)
+    const { store, at } = this
+    const key = store.key(keyId) ?? this.#newKey(keyId)
     if (key.revoked !== undefined) return false
     this.#checkAdminsLeft({ keyId })
-    ledger.writeKey({ ...key, revoked: { index: at.index, atMs: at.logTimeMs } })
-    const account = key.account === undefined ? undefined : ledger.account(key.account)
+    store.writeKey({ ...key, revoked: { index: at.index, atMs: at.logTimeMs } })
+    const account = key.account === undefined ? undefined : store.account(key.account)
     if (account !== undefined) {
       const others = (list: readonly KeyId[]) => list.filter((each) => each !== keyId)
       const { keyIds, tokenIds } = account
-      ledger.writeAccount({ ...account, keyIds: others(keyIds), tokenIds: others(tokenIds) })
+      store.writeAccount({ ...account, keyIds: others(keyIds), tokenIds: others(tokenIds) })
     }
     return this.#changed((settings) => settings)
   }
 
   grant(name: AccountName, role: Role, scope: AccessScope, untilMs: number | undefined): boolean {
-    const { ledger, at } = this
+    const { store, at } = this
     const account = this.#account(name)
     checkPlace(role, scope)
     const before = account.roles.find((each) => sameScope(each.scope, scope))
@@ -205,11 +205,11 @@ class ChangeMaker {
     if (before?.role === 'admin' && !isLastingAdmin) this.#checkAdminsLeft({ account: name })
     if (before === undefined && account.roles.length >= LIMITS.accountRolesMax)
       throw tooMany(name, 'roles', LIMITS.accountRolesMax)
-    const admins = ledger.settings?.admins ?? []
+    const admins = store.settings?.admins ?? []
     if (role === 'admin' && !admins.includes(name) && admins.length >= LIMITS.adminsMax)
       throw tooMany('the registry', 'admins', LIMITS.adminsMax)
     const others = account.roles.filter((each) => each !== before)
-    ledger.writeAccount({ ...account, roles: [...others, { role, scope, untilMs, index: at.index }] })
+    store.writeAccount({ ...account, roles: [...others, { role, scope, untilMs, index: at.index }] })
     return this.#changed((settings) => {
       if (!isWholeRegistry(scope)) return settings
       const rest = without(settings, name)
@@ -222,37 +222,37 @@ class ChangeMaker {
     const before = account.roles.find((each) => sameScope(each.scope, scope))
     if (before === undefined) return false
     if (before.role === 'admin') this.#checkAdminsLeft({ account: name })
-    this.ledger.writeAccount({ ...account, roles: account.roles.filter((each) => each !== before) })
+    this.store.writeAccount({ ...account, roles: account.roles.filter((each) => each !== before) })
     return this.#changed((settings) => (before.role === 'admin' ? without(settings, name) : settings))
   }
 
   #add(account: Account, publicKey: Uint8Array, more: Pick<AccountKey, 'untilMs' | 'token'>): boolean {
-    const { ledger } = this
+    const { store } = this
     const { name } = account
     const keyId = this.keyIdOf(publicKey)
-    const known = ledger.key(keyId)
+    const known = store.key(keyId)
     if (known?.account === name && known.revoked === undefined) return false
     if (known !== undefined) throw keyTaken(known)
     const isToken = more.token !== undefined
     const list = isToken ? account.tokenIds : account.keyIds
     const max = isToken ? LIMITS.accountTokensMax : LIMITS.accountKeysMax
     if (list.length >= max) throw tooMany(name, isToken ? 'tokens' : 'keys', max)
-    ledger.keepPublicKey(publicKey)
-    ledger.writeKey({ ...this.#newKey(keyId), account: name, ...more })
-    ledger.writeAccount({ ...account, [isToken ? 'tokenIds' : 'keyIds']: [...list, keyId] })
+    store.keepPublicKey(publicKey)
+    store.writeKey({ ...this.#newKey(keyId), account: name, ...more })
+    store.writeAccount({ ...account, [isToken ? 'tokenIds' : 'keyIds']: [...list, keyId] })
     return this.#changed((settings) => settings)
   }
 
   /** @throws ACCOUNT_UNKNOWN */
   #account(name: AccountName): Account {
-    const account = this.ledger.account(name)
+    const account = this.store.account(name)
     if (account === undefined || account.endedIndex !== undefined) throw accountUnknown(name)
     return account
   }
 
   /** Without an admin whose role and key have no end, nobody could change access any more. @throws LAST_ADMIN */
   #checkAdminsLeft(leaving: { readonly account?: AccountName; readonly keyId?: KeyId }): void {
-    if (this.ledger.settings === undefined || hasLastingAdmin(this.ledger, leaving)) return
+    if (this.store.settings === undefined || hasLastingAdmin(this.store, leaving)) return
     throw lastAdmin()
   }
 
@@ -262,8 +262,8 @@ class ChangeMaker {
 
   /** Notes that something changed, if the registry is claimed. */
   #changed(next: (settings: AccessSettings) => AccessSettings): true {
-    const { settings } = this.ledger
-    if (settings !== undefined) this.ledger.writeSettings({ ...next(settings), changedIndex: this.at.index })
+    const { settings } = this.store
+    if (settings !== undefined) this.store.writeSettings({ ...next(settings), changedIndex: this.at.index })
     return true
   }
 }

@@ -1,11 +1,11 @@
 import { bytesEqual } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
-import type { AccessLedger, AccessSettings, Account, AccountKey } from './access-store.js'
+import type { AccessSettings, AccessStore, Account, AccountKey } from './access-store.js'
 import type { AccountName } from './account-name.js'
 
 /** Accounts, keys and roles in memory, for whoever checks signed changes without the replicated state. No package has owners here. */
-export class MemoryLedger implements AccessLedger {
+export class MemoryAccessStore implements AccessStore {
   settings: AccessSettings | undefined
   readonly #accounts = new Map<AccountName, Account>()
   readonly #keys = new Map<KeyId, AccountKey>()

@@ -110,8 +110,8 @@ export function sameIdentity(one: TrustedIdentity, other: TrustedIdentity): bool
 
 /** Such as `builds with repository_id=74 from https://gitlab.com`. Stored refusals contain it. */
 export function identityText({ use, issuer, claims }: TrustedIdentity): string {
-  const facts = Object.entries(claims).map(([name, value]) => `${name}=${value}`)
-  return `${use === 'build' ? 'builds' : 'a person'} with ${facts.join(', ')} from ${issuer}`
+  const context = Object.entries(claims).map(([name, value]) => `${name}=${value}`)
+  return `${use === 'build' ? 'builds' : 'a person'} with ${context.join(', ')} from ${issuer}`
 }
 
 /** Whether a token with these claims proves an identity. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { storageFailure } from '../blob/blob-error.js'
-import type { Caller } from '../registry/context.js'
+import type { Principal } from '../registry/context.js'
 import { FileError } from '../runtime/file-system.js'
 import { type Logger, silentLogger } from '../runtime/logger.js'
 import { MemoryMetrics } from '../runtime/memory-metrics.js'
@@ -12,7 +12,7 @@ test('the handler gets the caller, and the log names it if the call fails unexpe
   const logger: Logger = { ...silentLogger, error: (fields) => void logged.push(fields) }
   const api = { clock: nodeClock, logger, metrics: new MemoryMetrics() }
   const bug = new Error('bug')
-  let caller: Caller | undefined
+  let caller: Principal | undefined
   const handle = unary(api, 'Get', async (_request, options) => {
     caller = options.caller
     throw bug

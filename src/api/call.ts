@@ -7,11 +7,11 @@ import type {
   sendUnaryData,
 } from '@grpc/grpc-js'
 import { type ApiMethod, METHOD_ACCESS } from '../access/method-access.js'
-import { DOOR_HEADER, toDoor } from '../model/client-protocol.js'
+import { PROTOCOL_HEADER, parseClientProtocol } from '../model/client-protocol.js'
 import { OwnDiskFull } from '../model/disk-full.js'
 import { type ErrorReason, MarketplaceError } from '../model/error.js'
 import type { CallerCheck, Credentials } from '../registry/access/caller-check.js'
-import type { Caller, CallOptions } from '../registry/context.js'
+import type { CallOptions, Principal } from '../registry/context.js'
 import type { Clock, Timer } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
 import type { MetricsCollector } from '../runtime/metrics.js'
@@ -103,7 +103,7 @@ export function callOptions(call: TimedCall, clock: Clock): CallOptions {
 const NO_DEADLINE: CallOptions = {}
 
 /** Returns the options of a long call. They compute the remaining time whenever it is read. */
-function streamOptions(call: TimedCall, caller: Caller, clock: Clock): CallOptions {
+function streamOptions(call: TimedCall, caller: Principal, clock: Clock): CallOptions {
   return {
     caller,
     get deadlineMs() {
@@ -128,7 +128,7 @@ function pass<Result>(
 ): void {
   const { clock, logger, metrics, tracer, callers } = context
   const startMs = clock.monotonicMs()
-  let caller: Caller = { address: call.getPeer() }
+  let caller: Principal = { address: call.getPeer() }
   const answer = async () => {
     try {
       if (callers !== undefined) caller = await admittedCaller(callers, clock, method, call)
@@ -190,13 +190,13 @@ async function admittedCaller(
   clock: Clock,
   method: ApiMethod,
   call: IncomingCall,
-): Promise<Caller> {
+): Promise<Principal> {
   const isUpload = method === 'Publish' || method === 'Upload'
   const credentials = new CallCredentials(call, clock.wallMs(), isUpload)
   let decidedIndex = callers.changedIndex
   const admitted = callers.admit(method, credentials)
   let known = admitted instanceof Promise ? await admitted : admitted
-  const door = toDoor(call.metadata.get(DOOR_HEADER)[0])
+  const door = parseClientProtocol(call.metadata.get(PROTOCOL_HEADER)[0])
   callers.count(known, credentials.machine, door)
   const confirm = async () => {
     const { changedIndex } = callers

@@ -63,8 +63,8 @@ export function clusterService(
   return {
     ...quotaMethods(registry, api),
     Status: unary(api, 'Status', async (_request: Received<'StatusRequest'>, { caller }) => {
-      const isStranger = caller !== undefined && caller.known?.reads !== true
-      if (isStranger && state.applied.access?.mode === 'private')
+      const isAnonymous = caller !== undefined && caller.known?.reads !== true
+      if (isAnonymous && state.applied.access?.mode === 'private')
         return { historyId: state.historyId, clusterId: state.clusterId, configuration: {} }
       const status = await cluster.read()
       return {

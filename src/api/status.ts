@@ -1,7 +1,7 @@
 import { Metadata, type ServiceError, type StatusObject, type status } from '@grpc/grpc-js'
 import { type ErrorReason, MarketplaceError } from '../model/error.js'
 import { startOfText } from '../model/quoted.js'
-import type { Caller } from '../registry/context.js'
+import type { Principal } from '../registry/context.js'
 import { messageType } from '../rpc/services.js'
 import type { Logger } from '../runtime/logger.js'
 import { raiseCoreFailure } from '../runtime/stray-errors.js'
@@ -29,7 +29,12 @@ export class PrescribedStatus extends MarketplaceError {
 }
 
 /** Converts anything that a handler can throw into a gRPC failure. Only this function maps errors to statuses. */
-export function toCallFailure(error: unknown, method: string, logger: Logger, caller?: Caller): CallFailure {
+export function toCallFailure(
+  error: unknown,
+  method: string,
+  logger: Logger,
+  caller?: Principal,
+): CallFailure {
   const known = error instanceof MarketplaceError ? error : unexpected(error, method, logger, caller)
   const code = known instanceof PrescribedStatus ? known.prescribed : STATUS_NUMBER[known.code]
   for (const lengthMax of TEXT_LENGTHS_MAX) {
@@ -56,7 +61,7 @@ export function unexpected(
   error: unknown,
   method: string,
   logger: Logger,
-  caller?: Caller,
+  caller?: Principal,
 ): MarketplaceError {
   raiseCoreFailure(error)
   logger.error({ error, method, caller: caller?.address }, 'a call failed with an unexpected error')

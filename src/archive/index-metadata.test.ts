@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { DecodeError } from '../model/codec.js'
-import { decodeFacts, encodeFacts, type ManifestFacts } from '../model/index-metadata.js'
+import { decodeIndexMetadata, encodeIndexMetadata, type IndexMetadata } from '../model/index-metadata.js'
 import { factsOf } from './index-metadata.js'
 import type { ManifestName } from './manifest.js'
 
-function facts(files: Partial<Record<ManifestName, string>>, ...beside: string[]): ManifestFacts {
+function facts(files: Partial<Record<ManifestName, string>>, ...beside: string[]): IndexMetadata {
   const encoder = new TextEncoder()
   const entries = Object.entries(files).map(
     ([name, text]) => [name as ManifestName, encoder.encode(text)] as const,
@@ -197,10 +197,10 @@ describe('encoded facts', () => {
 
   it('decode to the same', () => {
     for (const each of [all, facts({ 'package.toml': '' })])
-      expect(decodeFacts(encodeFacts(each))).toEqual(each)
-    const bytes = encodeFacts(all)
+      expect(decodeIndexMetadata(encodeIndexMetadata(each))).toEqual(each)
+    const bytes = encodeIndexMetadata(all)
     for (const wrong of [[], [9, ...bytes.slice(1)], [...bytes, 0]])
-      expect(() => decodeFacts(Uint8Array.from(wrong))).toThrow(DecodeError)
+      expect(() => decodeIndexMetadata(Uint8Array.from(wrong))).toThrow(DecodeError)
   })
 
   it('have a limit', () => {
@@ -208,6 +208,6 @@ describe('encoded facts', () => {
       '\n',
     )
     const large = facts({ 'Cargo.toml': `[package]\nname = "a"\n[features]\n${features}` })
-    expect(() => encodeFacts(large)).toThrow(/the limit is 131072/)
+    expect(() => encodeIndexMetadata(large)).toThrow(/the limit is 131072/)
   })
 })

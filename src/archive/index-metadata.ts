@@ -1,10 +1,10 @@
 import { posix } from 'node:path'
 import type {
   CargoDependency,
-  CargoFacts,
-  ManifestFacts,
+  CargoIndexMetadata,
+  IndexMetadata,
   NamedText,
-  NpmFacts,
+  NpmIndexMetadata,
 } from '../model/index-metadata.js'
 import type { ManifestName } from './manifest.js'
 import { decodeManifest, parseJson, parseToml } from './manifest-text.js'
@@ -15,7 +15,7 @@ import { asTable, asText, entryOf, type Table, tableOf, textOf, textsOf } from '
 const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall']
 
 /** What the facts need to know of a package beside its manifests. */
-export interface PackageFiles extends Pick<NpmFacts, 'fileCount' | 'unpackedBytes'> {
+export interface PackageFiles extends Pick<NpmIndexMetadata, 'fileCount' | 'unpackedBytes'> {
   /** Names of the other files in the top folder. */
   readonly beside: ReadonlySet<string>
 }
@@ -28,7 +28,7 @@ export interface PackageFiles extends Pick<NpmFacts, 'fileCount' | 'unpackedByte
 export function factsOf(
   manifests: ReadonlyMap<ManifestName, Uint8Array>,
   files: PackageFiles,
-): ManifestFacts {
+): IndexMetadata {
   const read = (file: ManifestName) => {
     const bytes = manifests.get(file)
     return bytes && decodeManifest(file, bytes)
@@ -36,10 +36,10 @@ export function factsOf(
   const [packageJson, cargoToml] = [read('package.json'), read('Cargo.toml')]
   const npm = packageJson === undefined ? undefined : asTable(parseJson('package.json', packageJson))
   const cargo = cargoToml === undefined ? undefined : parseToml('Cargo.toml', cargoToml)
-  return { npm: npm && npmFacts(npm, files), cargo: cargo && cargoFacts(cargo) }
+  return { npm: npm && npmIndexMetadata(npm, files), cargo: cargo && cargoIndexMetadata(cargo) }
 }
 
-function npmFacts(root: Table, { beside, fileCount, unpackedBytes }: PackageFiles): NpmFacts {
+function npmIndexMetadata(root: Table, { beside, fileCount, unpackedBytes }: PackageFiles): NpmIndexMetadata {
   const scripts = tableOf(root, 'scripts')
   // npm builds a package with a binding.gyp, unless the manifest forbids it or has scripts of its own.
   const isBuilt = beside.has('binding.gyp') && entryOf(root, 'gypfile') !== false
@@ -108,7 +108,7 @@ function inside(path: string): string {
   return posix.join('/', path.replaceAll('\\', '/')).slice(1)
 }
 
-function cargoFacts(root: Table): CargoFacts {
+function cargoIndexMetadata(root: Table): CargoIndexMetadata {
   const own = tableOf(root, 'package')
   const features = Object.entries(tableOf(root, 'features') ?? {}).map(([name, enables]) => ({
     name,

@@ -1,7 +1,7 @@
 import { PACKAGE_MANAGERS } from '../format/format.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
-import type { ManifestFacts } from '../model/index-metadata.js'
+import type { IndexMetadata } from '../model/index-metadata.js'
 import type { ContentDigests, PackageMetadata } from '../model/metadata.js'
 import { packageKey } from '../model/package-id.js'
 import { compareManifest } from './compare-manifest.js'
@@ -12,7 +12,7 @@ import { asTable } from './plain-value.js'
 
 /** What package managers need to know of the manifests of an archive. */
 export interface PackageManifests {
-  readonly facts: ManifestFacts
+  readonly facts: IndexMetadata
   /** The fields of the version in npm's documents, as JSON. */
   readonly npmManifest?: string | undefined
 }

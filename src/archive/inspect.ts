@@ -1,7 +1,7 @@
 import { assert } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
-import type { ManifestFacts } from '../model/index-metadata.js'
+import type { IndexMetadata } from '../model/index-metadata.js'
 import type { ContentDigests } from '../model/metadata.js'
 import { ArchiveReader } from './archive-reader.js'
 import { archiveInvalid } from './entry-path.js'
@@ -25,7 +25,7 @@ export interface ArchiveContents {
   /** Reads one manifest; undefined if the package lacks it. @throws ARCHIVE_INVALID; every error of {@link readManifest} */
   readonly manifestFor: (options: ManifestOptions) => Manifest | undefined
   /** Reads the manifests once more, for what package managers need to know of them. Skips those that cannot be read. */
-  readonly readFacts: () => ManifestFacts
+  readonly readFacts: () => IndexMetadata
   /** The package.json in the top folder, if there is one. */
   readonly packageJson: Uint8Array | undefined
   readonly entryCount: number

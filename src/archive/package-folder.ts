@@ -25,7 +25,7 @@ import {
 import { decodeManifest, parseToml } from './manifest-text.js'
 import { fitReadme, namedReadme, preferredReadme } from './readme.js'
 import { type PackedFile, packTarGz } from './tar-writer.js'
-import { type ReadForeignManifest, translateManifest } from './translated-manifest.js'
+import { type ReadPluginManifest, translateManifest } from './translated-manifest.js'
 
 /** A folder on disk, read as a package. */
 export interface PackageFolder {
@@ -48,7 +48,7 @@ export interface FolderOptions extends ManifestOptions {
    */
   readonly ignoreFiles?: boolean
   /** Reads the manifest of a folder that has none of the known ones. `readManifest` of a plugin fits. */
-  readonly readForeign?: ReadForeignManifest | undefined
+  readonly readForeign?: ReadPluginManifest | undefined
 }
 
 /** Archives up to this size stay in memory, which takes less time than a temporary file. */

@@ -11,7 +11,7 @@ import { manifestInvalid } from './raw-manifest.js'
  * Reads a manifest of a form that the registry does not know. Returns a record as `info --json` prints it, or undefined if it does not know the
  * file either.
  */
-export type ReadForeignManifest = (file: {
+export type ReadPluginManifest = (file: {
   readonly name: string
   readonly text: string
 }) => Promise<Readonly<Record<string, unknown>> | undefined>
@@ -23,7 +23,7 @@ export type ReadForeignManifest = (file: {
  */
 export async function translateManifest(
   folder: string,
-  read: ReadForeignManifest,
+  read: ReadPluginManifest,
 ): Promise<Uint8Array | undefined> {
   for (const name of (await readdir(folder)).sort()) {
     const path = join(folder, name)

@@ -96,7 +96,7 @@ function settingsOf(
         key,
         variable: isClientKey(key) ? CLIENT_SOURCES[key].variable : variableOf(key),
         ...(value !== undefined && { value }),
-        source: shownSource(source, userFile),
+        source: formatSource(source, userFile),
         ...(setting.default !== undefined && { default: setting.default }),
         help: setting.help,
       }
@@ -108,7 +108,7 @@ function isClientKey(key: string): key is ClientKey {
   return key in CLIENT_SETTINGS
 }
 
-function shownSource({ kind, name }: ReadSetting['source'], userFile: string | undefined): ShownSource {
+function formatSource({ kind, name }: ReadSetting['source'], userFile: string | undefined): ShownSource {
   if (kind === 'default') return { kind }
   return { kind: kind !== 'file' ? kind : name === userFile ? 'user file' : 'project file', name }
 }

@@ -90,7 +90,7 @@ interface NewKeyFlags {
 async function keysGenerate(context: CommandContext, options: NewKeyFlags): Promise<void> {
   const passphrase = options.passphrase === true ? await context.passphrases.choose() : undefined
   const key = await context.keys.generate({ makeDefault: options.default, passphrase })
-  context.output.result(shownKey(key), [
+  context.output.result(formatKey(key), [
     `created key ${key.keyId}${key.isDefault ? ', your default key' : ''}`,
     `saved in ${key.path}, readable only by you; back it up`,
   ])
@@ -100,7 +100,7 @@ async function keysGenerate(context: CommandContext, options: NewKeyFlags): Prom
 async function keysImport(context: CommandContext, file: string, options: NewKeyFlags): Promise<void> {
   const path = resolve(context.shell.workFolder, file)
   const key = await context.keys.import(path, { makeDefault: options.default })
-  context.output.result(shownKey(key), [
+  context.output.result(formatKey(key), [
     `added key ${key.keyId}${key.isDefault ? ', your default key' : ''}`,
     `saved in ${key.path}, ${key.isEncrypted ? 'encrypted with the same pass phrase' : 'readable only by you'}`,
   ])
@@ -110,7 +110,7 @@ async function keysImport(context: CommandContext, file: string, options: NewKey
 async function keysList(context: CommandContext): Promise<void> {
   const keys = await context.keys.list()
   const trusted = [...(await context.trustedRoots.read())]
-  context.output.result({ keys: keys.map(shownKey), trusted }, [
+  context.output.result({ keys: keys.map(formatKey), trusted }, [
     ...(keys.length === 0 ? ['you have no keys yet; create one with `ggen-market keys generate`'] : []),
     ...keys.map((key) => `${key.keyId}  ${key.path}${marks(key)}`),
     ...trusted.map((keyId) => `${keyId}  (trusted)`),
@@ -149,6 +149,6 @@ function marks({ isDefault, isEncrypted }: ListedKey): string {
   return found.length === 0 ? '' : `  (${found.join(', ')})`
 }
 
-function shownKey({ keyId, publicKey, path, isDefault, isEncrypted }: ListedKey): Record<string, unknown> {
+function formatKey({ keyId, publicKey, path, isDefault, isEncrypted }: ListedKey): Record<string, unknown> {
   return { keyId, publicKey: bytesToHex(publicKey), file: path, default: isDefault, encrypted: isEncrypted }
 }

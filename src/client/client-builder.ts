@@ -5,7 +5,7 @@ import type { Registry } from '../interface/registry.js'
 import type { Replication } from '../interface/replication.js'
 import type { SearchEngine } from '../interface/search-engine.js'
 import { toEndpoint } from '../model/address.js'
-import type { Door } from '../model/client-protocol.js'
+import type { ClientProtocol } from '../model/client-protocol.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { ClusterId } from '../model/node-id.js'
@@ -20,7 +20,7 @@ import { CallerIdentity } from './transport/caller-identity.js'
 import { ClientTls } from './transport/client-tls.js'
 import { Endpoint, EndpointPool } from './transport/endpoint.js'
 import { ProgramTracer } from './transport/program-tracer.js'
-import { Caller, type CallTimes } from './transport/rpc-client.js'
+import { type CallTimes, RpcClient } from './transport/rpc-client.js'
 import { Session } from './transport/session.js'
 import { webClock, webRandom } from './transport/web-runtime.js'
 
@@ -50,7 +50,7 @@ export class ClientBuilder {
   #search: SearchEngine | undefined
   #replication: Replication | undefined
   #identity: { readonly signer: Signer; readonly clusterId: ClusterId | undefined } | undefined
-  #door: Door | undefined
+  #door: ClientProtocol | undefined
   #metrics: MetricsCollector | undefined
   #crypto: CryptoVerifier = new PortableCrypto(webRandom)
 
@@ -113,7 +113,7 @@ export class ClientBuilder {
   }
 
   /** For gateways: names the protocol through which their caller came, so that the audit shows it. Use it with {@link withIdentity}. */
-  withDoor(door: Door): this {
+  withDoor(door: ClientProtocol): this {
     this.#door = door
     return this
   }
@@ -212,7 +212,7 @@ export class ClientBuilder {
     return async () => callerParts(caller, search)
   }
 
-  #caller(session: Session, tracer: ProgramTracer | undefined): Caller {
+  #caller(session: Session, tracer: ProgramTracer | undefined): RpcClient {
     if (this.#endpoints.length === 0 || this.#endpoints.length > ENDPOINTS_MAX) {
       throw new MarketplaceError({
         reason: 'CONFIG_INVALID',
@@ -234,7 +234,7 @@ export class ClientBuilder {
       (address) => new Endpoint(address, this.#credentials, webClock, identity, tracer, this.#times.idleMs),
     )
     const pool = new EndpointPool(endpoints, this.#random.below(endpoints.length))
-    return new Caller(pool, session, this.#clock, this.#random, this.#times, this.#identity?.signer)
+    return new RpcClient(pool, session, this.#clock, this.#random, this.#times, this.#identity?.signer)
   }
 }
 

@@ -7,7 +7,7 @@ import { ClusterPackageStore } from './cluster/cluster-package-store.js'
 import { ClusterRegistry } from './cluster/cluster-registry.js'
 import { ClusterReplication } from './cluster/cluster-replication.js'
 import { ClusterSearch } from './cluster/cluster-search.js'
-import type { Caller } from './transport/rpc-client.js'
+import type { RpcClient } from './transport/rpc-client.js'
 import { VerifiedStore } from './verified-store.js'
 
 /** The parts of a client, as chosen by its builder. */
@@ -22,12 +22,12 @@ export interface ClientParts {
    */
   readonly storesContentItself: boolean
   /** Only for a cluster. */
-  readonly caller?: Caller | undefined
+  readonly caller?: RpcClient | undefined
   close(): Promise<void>
 }
 
 /** The parts of a client for a cluster. */
-export function callerParts(caller: Caller, search: SearchEngine | undefined): ClientParts {
+export function callerParts(caller: RpcClient, search: SearchEngine | undefined): ClientParts {
   return {
     registry: new ClusterRegistry(caller),
     store: new ClusterPackageStore(caller),

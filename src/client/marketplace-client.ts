@@ -62,7 +62,7 @@ import type {
 } from './transport/exchange.js'
 import type { ProgramTracer } from './transport/program-tracer.js'
 import { newRequestId } from './transport/request-id.js'
-import type { Caller } from './transport/rpc-client.js'
+import type { RpcClient } from './transport/rpc-client.js'
 import type { Session } from './transport/session.js'
 import { verifyVersion } from './verify-version.js'
 
@@ -400,7 +400,7 @@ export class MarketplaceClient extends ClusterAdministration implements AsyncDis
     return this.close()
   }
 
-  protected override async cluster(): Promise<Caller> {
+  protected override async cluster(): Promise<RpcClient> {
     const { caller } = await this.#calls.ready()
     if (caller === undefined) throw noCluster()
     return caller

@@ -13,7 +13,7 @@ import { PinnedPlugins } from '../registry/policy/pinned-plugins.js'
 import { DistrustedContent } from '../registry/publish/distrusted-content.js'
 import { ManifestReader } from '../registry/publish/manifest-reader.js'
 import { makeRequestId } from '../registry/publish/register.js'
-import { LookAlikes } from '../registry/publish/typosquatting.js'
+import { TyposquatDetector } from '../registry/publish/typosquatting.js'
 import { WaitingUploads } from '../registry/publish/waiting-uploads.js'
 import { PopularSearches } from '../registry/search/popular-searches.js'
 import { PopularityFeed } from '../registry/search/popularity-feed.js'
@@ -159,7 +159,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     stores: new CopyFolders(sources.stores ?? new Map(), random),
     downloads: new DownloadCounter({ state, clock, random, logger }),
     changes: new ChangeHub({ state, clock }),
-    lookAlikes: new LookAlikes({ state, clock, logger }),
+    lookAlikes: new TyposquatDetector({ state, clock, logger }),
     manifests: new ManifestReader({ blobs, logger }),
     usualDependencies: new UsualDependencies(),
     distrustedContent: new DistrustedContent(),

@@ -4,7 +4,7 @@ import { closed } from '../client/client-refusals.js'
 import { ClusterRegistry } from '../client/cluster/cluster-registry.js'
 import { Endpoint, EndpointPool } from '../client/transport/endpoint.js'
 import { NothingSent } from '../client/transport/retry.js'
-import { Caller, type CallTimes } from '../client/transport/rpc-client.js'
+import { type CallTimes, RpcClient } from '../client/transport/rpc-client.js'
 import { Session } from '../client/transport/session.js'
 import type { EmbeddedRegistry } from '../embedded.js'
 import type { WatchEvent, WatchOptions } from '../interface/watch.js'
@@ -47,7 +47,7 @@ export class SharedRegistry implements EmbeddedRegistry {
   ) {
     this.#endpoint = new HolderEndpoint(socketEndpoint(socket.path), () => this.#enter())
     const pool = new EndpointPool([this.#endpoint], 0)
-    const caller = new Caller(pool, new Session(), nodeClock, nodeRandom, TIMES)
+    const caller = new RpcClient(pool, new Session(), nodeClock, nodeRandom, TIMES)
     this.#served = {
       ...callerParts(caller, undefined),
       registry: new ServedRegistry(caller, this.#closing.signal),
@@ -111,7 +111,7 @@ export class SharedRegistry implements EmbeddedRegistry {
 /** The registry of the program that has it open. Its watches end if this program closes its own. */
 class ServedRegistry extends ClusterRegistry {
   constructor(
-    caller: Caller,
+    caller: RpcClient,
     private readonly closing: AbortSignal,
   ) {
     super(caller)

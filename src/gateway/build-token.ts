@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import type { AccessScope } from '../access/access-scope.js'
 import { buildIdentity } from '../client/build-identity.js'
-import type { Door } from '../model/client-protocol.js'
+import type { ClientProtocol } from '../model/client-protocol.js'
 import { LIMITS } from '../model/limit.js'
 import { Ed25519Signer } from '../trust/signer.js'
 import { formatToken } from '../trust/token-text.js'
@@ -22,7 +22,7 @@ export interface BuildToken {
 export async function newBuildToken(
   { connect, clock }: Pick<GatewayParts, 'connect' | 'clock'>,
   identityToken: string,
-  door: Door,
+  door: ClientProtocol,
   about?: AccessScope,
 ): Promise<BuildToken> {
   const seed = randomBytes(32)

@@ -1,6 +1,6 @@
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { Signer } from '../interface/crypto-verifier.js'
-import type { Door } from '../model/client-protocol.js'
+import type { ClientProtocol } from '../model/client-protocol.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { Ed25519Signer } from '../trust/signer.js'
@@ -8,7 +8,7 @@ import { parseToken } from '../trust/token-text.js'
 import { HttpError } from './gateway-error.js'
 
 /** Clients that are kept while nobody uses them. The one that was idle longest goes first. */
-const KEPT_MAX = 1_000
+const IDLE_CLIENTS_MAX = 1_000
 /**
  * How long a gateway waits for the registry. No attempt starts after `readTotalMs`; then reads are answered from what is known. A node that does not
  * reach an index says so after `indexWaitMs`, and an attempt lasts until that arrives. Installers pause between their requests, and the stream of
@@ -56,7 +56,7 @@ export function tokenMissing(): HttpError {
 }
 
 /** Returns a client that proves to have the key, or proves nothing. Nodes note the door through which the caller came. */
-export type Connect = (signer: Signer | undefined, door: Door) => MarketplaceClient
+export type Connect = (signer: Signer | undefined, door: ClientProtocol) => MarketplaceClient
 
 /** Turns tokens into callers. The key of a token is derived in memory, and nothing but its signatures goes further. */
 export class Callers implements AsyncDisposable {
@@ -70,7 +70,11 @@ export class Callers implements AsyncDisposable {
    * @param onNew called if the token needs a new client
    * @throws CALLER_UNKNOWN if it is no token
    */
-  enter(authorization: string | undefined, door: Door, onNew: () => void = () => {}): GatewayCaller {
+  enter(
+    authorization: string | undefined,
+    door: ClientProtocol,
+    onNew: () => void = () => {},
+  ): GatewayCaller {
     const token = tokenOf(authorization)
     const key = keyOf(token, door)
     const known = this.#callers.get(key)
@@ -84,7 +88,7 @@ export class Callers implements AsyncDisposable {
   }
 
   /** Returns the caller of a request if it has a client already. */
-  peek(authorization: string | undefined, door: Door): GatewayCaller | undefined {
+  peek(authorization: string | undefined, door: ClientProtocol): GatewayCaller | undefined {
     return this.#callers.get(keyOf(tokenOf(authorization), door))
   }
 
@@ -98,13 +102,13 @@ export class Callers implements AsyncDisposable {
     this.#callers.clear()
   }
 
-  #meet(token: string, door: Door): GatewayCaller {
+  #meet(token: string, door: ClientProtocol): GatewayCaller {
     const signer = token === '' ? undefined : Ed25519Signer.fromSeed(seedOf(token))
     return new GatewayCaller(this.connect(signer, door), signer, keyOf(token, door))
   }
 
   #forgetIdle(): void {
-    if (this.#callers.size <= KEPT_MAX) return
+    if (this.#callers.size <= IDLE_CLIENTS_MAX) return
     for (const caller of this.#callers.values()) {
       if (caller.uses > 0) continue
       this.#forget(caller)
@@ -119,7 +123,7 @@ export class Callers implements AsyncDisposable {
 }
 
 /** Nodes note the protocol only for calls with a key, so all anonymous callers share a client. */
-function keyOf(token: string, door: Door): string {
+function keyOf(token: string, door: ClientProtocol): string {
   return token === '' ? '' : `${door} ${token}`
 }
 

@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify'
-import type { ForeignProof } from '../client/transport/rpc-client.js'
+import type { ForwardedProof } from '../client/transport/rpc-client.js'
 import { readAuthorization } from '../trust/authorization.js'
 import { verifyStatement } from '../trust/statement.js'
 import type { GatewayCaller } from './callers.js'
@@ -11,11 +11,11 @@ import { refuseOpenToken } from './request-guard.js'
  * @param authorization instead of the header of the request, if the proof is elsewhere
  * @throws SIGNATURE_INVALID, NOT_ALLOWED
  */
-export function foreignProofIn(
+export function forwardedProofIn(
   request: Pick<FastifyRequest, 'headers' | 'protocol' | 'ip'>,
   { client: { crypto } }: GatewayCaller,
   authorization = request.headers.authorization,
-): ForeignProof | undefined {
+): ForwardedProof | undefined {
   const found = authorization === undefined ? undefined : readAuthorization(authorization)
   if (authorization === undefined || found === undefined) return undefined
   refuseOpenToken(request)

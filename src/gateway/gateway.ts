@@ -20,7 +20,7 @@ import { ChangeFeed } from './cache/change-feed.js'
 import { LocalPackages } from './cache/local-packages.js'
 import { PackageCache } from './cache/package-cache.js'
 import { SharedDocuments } from './cache/shared-documents.js'
-import { UpstreamShelf } from './cache/upstream-cache.js'
+import { UpstreamCache } from './cache/upstream-cache.js'
 import { Callers, type Connect, type GatewayCaller } from './callers.js'
 import { cargoRoutes } from './cargo/cargo-routes.js'
 import { connectRoutes } from './connect/connect-routes.js'
@@ -73,7 +73,7 @@ export interface GatewayParts {
   url(path: string): string
   readonly changes: ChangeFeed
   readonly packages: PackageCache
-  readonly upstreams: UpstreamShelf
+  readonly upstreams: UpstreamCache
   readonly logger: Logger
   readonly clock: Clock
   readonly local: LocalPackages | undefined
@@ -158,7 +158,7 @@ export class Gateway implements AsyncDisposable {
       ...{ changes, archives, anonymous, logger, clock },
       url: (path) => `${publicUrl()}${path}`,
       packages: new PackageCache(changes, GATEWAY_LIMITS.documentBytesMax, documents),
-      upstreams: new UpstreamShelf(clock, GATEWAY_LIMITS.upstreamDocumentBytesMax, archives, changes),
+      upstreams: new UpstreamCache(clock, GATEWAY_LIMITS.upstreamDocumentBytesMax, archives, changes),
       connect: options.connect,
       local: options.packages === undefined ? undefined : new LocalPackages(options.packages),
       stopping: connections.stopping,

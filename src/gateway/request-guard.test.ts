@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { refuseForeign, refuseForeignForm, refuseOpenToken } from './request-guard.js'
+import { refuseCrossOrigin, refuseCrossOriginForm, refuseOpenToken } from './request-guard.js'
 
 const HOST = 'packages.example.org'
 const request = (hostname = HOST, method = 'GET', headers = {}) => ({ hostname, method, headers })
@@ -7,21 +7,25 @@ const request = (hostname = HOST, method = 'GET', headers = {}) => ({ hostname, 
 describe('a request', () => {
   test('is answered under the public name, localhost and addresses only', () => {
     for (const host of [HOST, 'Packages.Example.ORG', 'localhost', '10.0.0.7', '[::1]'])
-      expect(() => refuseForeign(request(host), HOST)).not.toThrow()
-    expect(() => refuseForeign(request('evil.example'), HOST)).toThrow(/does not answer for "evil.example"/)
+      expect(() => refuseCrossOrigin(request(host), HOST)).not.toThrow()
+    expect(() => refuseCrossOrigin(request('evil.example'), HOST)).toThrow(
+      /does not answer for "evil.example"/,
+    )
   })
 
   test('that changes something does not come from a page of another site', () => {
-    const from = (origin = '') => refuseForeign(request(HOST, 'PUT', { origin }), HOST)
+    const from = (origin = '') => refuseCrossOrigin(request(HOST, 'PUT', { origin }), HOST)
     expect(() => from(`https://${HOST}`)).not.toThrow()
     for (const origin of ['https://evil.example', 'null']) expect(() => from(origin)).toThrow(/another site/)
-    expect(() => refuseForeign(request(HOST, 'GET', { origin: 'https://evil.example' }), HOST)).not.toThrow()
+    expect(() =>
+      refuseCrossOrigin(request(HOST, 'GET', { origin: 'https://evil.example' }), HOST),
+    ).not.toThrow()
   })
 })
 
 test('a form comes from a page of the gateway itself, not only of the same machine', () => {
   const from = (headers: object) => () =>
-    refuseForeignForm({ headers: { host: 'localhost:7701', ...headers } })
+    refuseCrossOriginForm({ headers: { host: 'localhost:7701', ...headers } })
   expect(from({ 'sec-fetch-site': 'same-origin', origin: `https://${HOST}` })).not.toThrow()
   for (const site of ['same-site', 'cross-site', 'none'])
     expect(from({ 'sec-fetch-site': site })).toThrow(/another site/)

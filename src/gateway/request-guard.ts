@@ -8,7 +8,7 @@ import { HttpError } from './gateway-error.js'
  * @param publicHost the name by which clients know the gateway
  * @throws NOT_ALLOWED
  */
-export function refuseForeign(
+export function refuseCrossOrigin(
   { hostname, headers, method }: Pick<FastifyRequest, 'hostname' | 'headers' | 'method'>,
   publicHost: string,
 ): void {
@@ -35,7 +35,7 @@ export function refuseForeign(
  * Refuses a form that a page of another origin sends, also from another port of the same machine. It could sign somebody in as somebody else.
  * @throws NOT_ALLOWED
  */
-export function refuseForeignForm({ headers }: Pick<FastifyRequest, 'headers'>): void {
+export function refuseCrossOriginForm({ headers }: Pick<FastifyRequest, 'headers'>): void {
   const { 'sec-fetch-site': site, origin, host } = headers
   const isOwn = origin === undefined || (URL.canParse(origin) && new URL(origin).host === host)
   // All current browsers say where a form comes from. Behind a proxy, only that is reliable.

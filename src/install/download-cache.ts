@@ -13,7 +13,7 @@ export function archivePath(stagingFolder: string, sha256: Digest): string {
 }
 
 /** Moves the bytes that an earlier run kept of an archive into the staging folder, if there are any. Only one process gets them. */
-export function takeKept(packagesFolder: string, stagingFolder: string, sha256: Digest): void {
+export function takeCached(packagesFolder: string, stagingFolder: string, sha256: Digest): void {
   const path = archivePath(stagingFolder, sha256)
   if (!moved(join(packagesFolder, FOLDER, sha256), path)) return
   // A download must only write to a regular file, never through a link to another place.
@@ -33,7 +33,7 @@ export function keepArchives(packagesFolder: string, stagingFolder: string): voi
 }
 
 /** Deletes all kept archives. */
-export function dropKept(packagesFolder: string): void {
+export function dropCached(packagesFolder: string): void {
   rmSync(join(packagesFolder, FOLDER), { recursive: true, force: true })
 }
 

@@ -15,7 +15,7 @@ import {
   provesAbandoned,
   showLife,
 } from './claim.js'
-import { archivePath, dropKept, holdsArchives, keepArchives, takeKept } from './download-cache.js'
+import { archivePath, dropCached, holdsArchives, keepArchives, takeCached } from './download-cache.js'
 
 /** Prefix of a staging folder, followed by the process id. No package can have such a name. */
 const PREFIX = '.unpacking-'
@@ -60,7 +60,7 @@ export class Staging implements AsyncDisposable {
   /** Returns the path to download an archive into. The file may already contain bytes from an earlier run. */
   async archive(sha256: Digest): Promise<string> {
     const folder = await this.#open()
-    takeKept(this.packagesFolder, folder, sha256)
+    takeCached(this.packagesFolder, folder, sha256)
     return archivePath(folder, sha256)
   }
 
@@ -173,7 +173,7 @@ export class Staging implements AsyncDisposable {
     this.#takeBack()
     if (this.#folder === undefined) return
     if (this.#archives === 'keep') keepArchives(this.packagesFolder, this.#folder)
-    if (this.#archives === 'drop all') dropKept(this.packagesFolder)
+    if (this.#archives === 'drop all') dropCached(this.packagesFolder)
     // Another thread may still be writing a file, hence the retries.
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 })
     this.#claim?.release()

@@ -2,24 +2,24 @@ import { PACKAGE_MANAGERS } from '../format/format.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
 
 /** The protocols through which callers reach a node. One is stored as its position in this list, so new formats follow the first four. */
-const DOORS = [...new Set(['grpc', 'npm', 'cargo', 'http', ...PACKAGE_MANAGERS] as const)]
-export type Door = (typeof DOORS)[number]
+const CLIENT_PROTOCOLS = [...new Set(['grpc', 'npm', 'cargo', 'http', ...PACKAGE_MANAGERS] as const)]
+export type ClientProtocol = (typeof CLIENT_PROTOCOLS)[number]
 
 /** Header in which a gateway names the door of its caller. */
-export const DOOR_HEADER = 'ggen-door'
+export const PROTOCOL_HEADER = 'ggen-door'
 
 /** Returns the door that a header names. A call without one came as it is, over gRPC. */
-export function toDoor(text: unknown): Door {
-  return DOORS.find((door) => door === text) ?? 'grpc'
+export function parseClientProtocol(text: unknown): ClientProtocol {
+  return CLIENT_PROTOCOLS.find((door) => door === text) ?? 'grpc'
 }
 
-export function encodeDoor(out: Encoder, door: Door): Encoder {
-  return out.byte(DOORS.indexOf(door))
+export function encodeClientProtocol(out: Encoder, door: ClientProtocol): Encoder {
+  return out.byte(CLIENT_PROTOCOLS.indexOf(door))
 }
 
 /** @throws DecodeError */
-export function decodeDoor(input: Decoder): Door {
-  const door = DOORS[input.byte()]
+export function decodeClientProtocol(input: Decoder): ClientProtocol {
+  const door = CLIENT_PROTOCOLS[input.byte()]
   if (door === undefined) throw new DecodeError('door')
   return door
 }

@@ -1,5 +1,5 @@
 import { assert, assertNever } from './assert.js'
-import { decodeDoor, encodeDoor } from './client-protocol.js'
+import { decodeClientProtocol, encodeClientProtocol } from './client-protocol.js'
 import { DecodeError, Decoder, Encoder } from './codec.js'
 import {
   type ChangeCommand,
@@ -61,11 +61,11 @@ const TYPE_CODE = {
 /** A publish with parts that the first form cannot hold. The first form stays in use for all others. */
 const EXTENDED_REGISTER_CODE = 16
 /** A publish that says by which rules it was judged. */
-const JUDGED_REGISTER_CODE = 30
+const EVALUATED_REGISTER_CODE = 30
 const REGISTER_CODE = {
   first: TYPE_CODE.register,
   extended: EXTENDED_REGISTER_CODE,
-  judged: JUDGED_REGISTER_CODE,
+  judged: EVALUATED_REGISTER_CODE,
 } as const
 /** A signed change to access that brings a password record along. */
 const PASSWORD_CODE = 18
@@ -74,9 +74,9 @@ const ATTACHMENT_CODE = 25
 /** A sign-in with the token of an issuer. */
 const SIGN_IN_CODE = 26
 /** A command with its door. The code of the command itself comes after the door. */
-const DOOR_CODE = 20
+const PROTOCOL_CODE = 20
 /** Where that is: after version, code, request id and door. */
-const CODE_BEHIND_DOOR_AT = 19
+const CODE_AFTER_PROTOCOL_AT = 19
 /** Any command with a tagged tail. Before its body come its own code and the cluster version of the tail, a byte each. */
 const TAIL_CODE = 34
 /** Where they are if there is no door: after version, code and request id. */
@@ -115,10 +115,10 @@ const SINCE_OF_CODE = new Map<number, number>([
     ([type, code]) => [code, SINCE_CLUSTER_VERSION[type as Command['type']]] as const,
   ),
   [EXTENDED_REGISTER_CODE, 3],
-  [JUDGED_REGISTER_CODE, 3],
+  [EVALUATED_REGISTER_CODE, 3],
   [PASSWORD_CODE, 3],
   [ATTACHMENT_CODE, 3],
-  [DOOR_CODE, 3],
+  [PROTOCOL_CODE, 3],
   [SIGN_IN_CODE, 3],
   [TAIL_CODE, 4],
 ])
@@ -136,14 +136,14 @@ export function clusterVersionOf(bytes: Uint8Array): number {
 
 /** Returns the code of a command, also if it comes with its door or a tail. Does not decode the rest. */
 function codeIn(bytes: Uint8Array): number | undefined {
-  return bytes[tailedCodeAt(bytes) ?? (bytes[1] === DOOR_CODE ? CODE_BEHIND_DOOR_AT : 1)]
+  return bytes[tailedCodeAt(bytes) ?? (bytes[1] === PROTOCOL_CODE ? CODE_AFTER_PROTOCOL_AT : 1)]
 }
 
 /** Returns where a command with a tail has its own code; undefined if it has no tail. */
 function tailedCodeAt(bytes: Uint8Array): number | undefined {
   if (bytes[1] === TAIL_CODE) return BEHIND_REQUEST_ID_AT
-  return bytes[1] === DOOR_CODE && bytes[CODE_BEHIND_DOOR_AT] === TAIL_CODE
-    ? CODE_BEHIND_DOOR_AT + 1
+  return bytes[1] === PROTOCOL_CODE && bytes[CODE_AFTER_PROTOCOL_AT] === TAIL_CODE
+    ? CODE_AFTER_PROTOCOL_AT + 1
     : undefined
 }
 
@@ -155,8 +155,8 @@ export function encodeCommand(command: Command): Uint8Array {
   const code = tailVersion === 0 ? codeOf(command) : TAIL_CODE
   const door = 'door' in command ? command.door : undefined
   const out = scratch.reset().byte(COMMAND_VERSION)
-  out.byte(door === undefined ? code : DOOR_CODE).hex(command.requestId, 16)
-  if (door !== undefined) encodeDoor(out, door).byte(code)
+  out.byte(door === undefined ? code : PROTOCOL_CODE).hex(command.requestId, 16)
+  if (door !== undefined) encodeClientProtocol(out, door).byte(code)
   if (code === TAIL_CODE) out.byte(codeOf(command)).byte(tailVersion)
   switch (command.type) {
     case 'register':
@@ -205,7 +205,7 @@ export function encodeCommand(command: Command): Uint8Array {
       out.uint(command.fromIndex)
       break
     case 'keyUses':
-      out.list(command.uses, (use) => encodeDoor(out.hex(use.keyId, 8), use.door))
+      out.list(command.uses, (use) => encodeClientProtocol(out.hex(use.keyId, 8), use.door))
       break
     case 'webhookDeliveries':
       out.list(command.updates, (update) => encodeUpdate(out, update))
@@ -254,7 +254,7 @@ export function decodeCommand(bytes: Uint8Array): Command {
     throw new DecodeError(`command version ${version}; this build supports ${COMMAND_VERSION}`)
   const code = input.byte()
   const requestId = input.hex(16) as RequestId
-  const door = code === DOOR_CODE ? decodeDoor(input) : undefined
+  const door = code === PROTOCOL_CODE ? decodeClientProtocol(input) : undefined
   const inner = door === undefined ? code : input.byte()
   const command = inner === TAIL_CODE ? decodeWithTail(input, requestId) : decodeBody(input, inner, requestId)
   input.end()
@@ -294,7 +294,7 @@ function decodeBody(input: Decoder, code: number, requestId: RequestId): Command
       return decodeRegister(input, requestId, 'first')
     case EXTENDED_REGISTER_CODE:
       return decodeRegister(input, requestId, 'extended')
-    case JUDGED_REGISTER_CODE:
+    case EVALUATED_REGISTER_CODE:
       return decodeRegister(input, requestId, 'judged')
     case TYPE_CODE.yank:
       return decodeChange(input, 'yank', requestId)
@@ -343,7 +343,7 @@ function decodeBody(input: Decoder, code: number, requestId: RequestId): Command
     case TYPE_CODE.backfillTree:
       return { type: 'backfillTree', requestId, fromIndex: input.uint() }
     case TYPE_CODE.keyUses: {
-      const uses = input.list(() => ({ keyId: input.hex(8) as KeyId, door: decodeDoor(input) }))
+      const uses = input.list(() => ({ keyId: input.hex(8) as KeyId, door: decodeClientProtocol(input) }))
       return { type: 'keyUses', requestId, uses }
     }
     case TYPE_CODE.webhookDeliveries:

@@ -1,11 +1,11 @@
-import type { Door } from './client-protocol.js'
+import type { ClientProtocol } from './client-protocol.js'
 import type { Digest } from './content-hash.js'
 import type { ContentDigests, KeyId, PackageMetadata, Signature } from './metadata.js'
 import type { NodeId } from './node-id.js'
 import type { NpmSignature } from './npm-signature.js'
 import type { OwnerScope } from './owner-scope.js'
 import type { Namespace, PackageId } from './package-id.js'
-import type { KeptVersion, UpstreamVersionId } from './upstream-package.js'
+import type { CachedVersion, UpstreamVersionId } from './upstream-package.js'
 import type { WebhookUpdate } from './webhook-delivery.js'
 
 /** 32 hex digits (16 bytes). The client makes one for each logical write and keeps it for retries. */
@@ -22,7 +22,7 @@ export interface VerifiedKey {
 interface CallersCommand {
   readonly requestId: RequestId
   /** How the call came. Absent: over gRPC. Apply uses it for the audit only. Since cluster version 3. */
-  readonly door?: Door | undefined
+  readonly door?: ClientProtocol | undefined
 }
 
 /** Creates one version. Signatures are verified before the command is proposed; apply checks replicated facts only. */
@@ -177,7 +177,7 @@ export interface BackfillTreeCommand {
 export interface KeyUsesCommand {
   readonly type: 'keyUses'
   readonly requestId: RequestId
-  readonly uses: readonly { readonly keyId: KeyId; readonly door: Door }[]
+  readonly uses: readonly { readonly keyId: KeyId; readonly door: ClientProtocol }[]
 }
 
 /**
@@ -197,7 +197,7 @@ export interface UpstreamCommand {
   readonly type: 'upstream'
   readonly requestId: RequestId
   /** A version whose archive was fetched, compared with the hash that the upstream names, and stored on a majority. */
-  readonly kept?: (KeptVersion & Pick<RegisterCommand, 'holders' | 'leaseEndMs'>) | undefined
+  readonly kept?: (CachedVersion & Pick<RegisterCommand, 'holders' | 'leaseEndMs'>) | undefined
   /** Kept versions that the upstream no longer has, or has again. */
   readonly withdrawn?: readonly (UpstreamVersionId & { readonly withdrawn: boolean })[] | undefined
   /** Keys with which an upstream signs for npm: JSON texts. */

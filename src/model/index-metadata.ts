@@ -10,7 +10,7 @@ export interface NamedText {
 }
 
 /** What npm clients read from a version's document, beside the metadata of this registry. */
-export interface NpmFacts {
+export interface NpmIndexMetadata {
   /** Packages and requirements as written: also aliases, tags and addresses, which the metadata of this registry cannot express. */
   readonly dependencies: readonly NamedText[]
   readonly optionalDependencies: readonly NamedText[]
@@ -58,7 +58,7 @@ const CARGO_DEPENDENCY_KINDS = ['normal', 'dev', 'build'] as const
 export type CargoDependencyKind = (typeof CARGO_DEPENDENCY_KINDS)[number]
 
 /** What cargo reads from a crate's line in the index, beside the metadata of this registry. */
-export interface CargoFacts {
+export interface CargoIndexMetadata {
   readonly dependencies: readonly CargoDependency[]
   readonly features: readonly { readonly name: string; readonly enables: readonly string[] }[]
   /** Name of the native library that the crate links to. Only one crate in a build may have it. */
@@ -70,20 +70,22 @@ export interface CargoFacts {
  * What package managers need to know of a manifest before they fetch the package. It follows from the signed archive, so it is not signed
  * itself. A package may have a manifest for both.
  */
-export interface ManifestFacts extends Readonly<Record<PackageManager, unknown>> {
-  readonly npm: NpmFacts | undefined
-  readonly cargo: CargoFacts | undefined
+export interface IndexMetadata extends Readonly<Record<PackageManager, unknown>> {
+  readonly npm: NpmIndexMetadata | undefined
+  readonly cargo: CargoIndexMetadata | undefined
 }
 
-type NoFacts = Record<PackageManager, undefined>
-export const NO_FACTS = Object.fromEntries(PACKAGE_MANAGERS.map((id) => [id, undefined])) as NoFacts
+type NoIndexMetadata = Record<PackageManager, undefined>
+export const NO_INDEX_METADATA = Object.fromEntries(
+  PACKAGE_MANAGERS.map((id) => [id, undefined]),
+) as NoIndexMetadata
 
 /** First byte of the encoded facts. A log may hold those of a newer version only from a new cluster version on. */
-const FACTS_VERSION = 1
+const INDEX_METADATA_VERSION = 1
 
 /** @throws LIMIT_EXCEEDED */
-export function encodeFacts({ npm, cargo }: ManifestFacts): Uint8Array {
-  const out = new Encoder(1_024).byte(FACTS_VERSION)
+export function encodeIndexMetadata({ npm, cargo }: IndexMetadata): Uint8Array {
+  const out = new Encoder(1_024).byte(INDEX_METADATA_VERSION)
   const text = (value: string) => out.text(value)
   const named = ({ name, value }: NamedText) => out.text(name).text(value)
   out.optional(npm, (facts) => {
@@ -136,10 +138,10 @@ function decodeCargoDependency(input: Decoder): CargoDependency {
 }
 
 /** @throws DecodeError */
-export function decodeFacts(bytes: Uint8Array): ManifestFacts {
+export function decodeIndexMetadata(bytes: Uint8Array): IndexMetadata {
   const input = new Decoder(bytes)
   const version = input.byte()
-  if (version !== FACTS_VERSION) throw new DecodeError(`facts of version ${version}`)
+  if (version !== INDEX_METADATA_VERSION) throw new DecodeError(`facts of version ${version}`)
   const text = () => input.text()
   const named = () => ({ name: input.text(), value: input.text() })
   const facts = {

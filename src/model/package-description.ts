@@ -1,4 +1,4 @@
-import type { ManifestFacts } from './index-metadata.js'
+import type { IndexMetadata } from './index-metadata.js'
 import type { KeyId, PackageVersion } from './metadata.js'
 import type { NpmSignature } from './npm-signature.js'
 import type { PackageRef } from './package-id.js'
@@ -21,7 +21,7 @@ export interface PackageOwner {
 /** A version, with what package managers need to know of its manifests. */
 export interface DescribedVersion {
   readonly version: PackageVersion
-  readonly facts: ManifestFacts
+  readonly facts: IndexMetadata
   /** Absent if npm cannot install the version, and for one from before cluster version 3. */
   readonly npmSignature?: NpmSignature | undefined
   /** All fields of package.json as npm's documents have them, as JSON. Absent unless it was asked for, and if it cannot be read now. */

@@ -1,12 +1,17 @@
 import type { Decoder, Encoder } from './codec.js'
 import type { RequestId, UpstreamCommand } from './command.js'
 import type { NodeId } from './node-id.js'
-import { decodeKeptVersion, decodeVersionId, encodeKeptVersion, encodeVersionId } from './upstream-package.js'
+import {
+  decodeCachedVersion,
+  decodeVersionId,
+  encodeCachedVersion,
+  encodeVersionId,
+} from './upstream-package.js'
 
 /** Writes what follows the request id of the command. */
 export function encodeUpstream(out: Encoder, { kept, withdrawn = [], npmKeys = [] }: UpstreamCommand): void {
   out.optional(kept, (version) => {
-    encodeKeptVersion(out, version)
+    encodeCachedVersion(out, version)
     out.list(version.holders, (holder) => out.text(holder)).uint(version.leaseEndMs)
   })
   out.list(withdrawn, (each) => encodeVersionId(out, each).bool(each.withdrawn))
@@ -16,7 +21,7 @@ export function encodeUpstream(out: Encoder, { kept, withdrawn = [], npmKeys = [
 /** @throws DecodeError */
 export function decodeUpstream(input: Decoder, requestId: RequestId): UpstreamCommand {
   const kept = input.optional(() => ({
-    ...decodeKeptVersion(input),
+    ...decodeCachedVersion(input),
     holders: input.list(() => input.text() as NodeId),
     leaseEndMs: input.uint(),
   }))

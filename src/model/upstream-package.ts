@@ -14,7 +14,7 @@ export interface UpstreamVersionId {
 }
 
 /** A version of another registry whose archive is kept here. */
-export interface KeptVersion extends UpstreamVersionId {
+export interface CachedVersion extends UpstreamVersionId {
   readonly sha256: Digest
   readonly sizeBytes: number
   /** npm: its part of the document, as JSON, without `dist.tarball`. cargo: its line of the index. */
@@ -36,7 +36,7 @@ export function decodeVersionId(input: Decoder): UpstreamVersionId {
   return { protocol, name: input.text(), version: input.text() }
 }
 
-export function encodeKeptVersion(out: Encoder, kept: KeptVersion): Encoder {
+export function encodeCachedVersion(out: Encoder, kept: CachedVersion): Encoder {
   encodeVersionId(out, kept).hex(kept.sha256, 32).uint(kept.sizeBytes).text(kept.manifest)
   return out
     .optional(kept.publishedAtMs, (ms) => out.uint(ms))
@@ -44,7 +44,7 @@ export function encodeKeptVersion(out: Encoder, kept: KeptVersion): Encoder {
 }
 
 /** @throws DecodeError */
-export function decodeKeptVersion(input: Decoder): KeptVersion {
+export function decodeCachedVersion(input: Decoder): CachedVersion {
   return {
     ...decodeVersionId(input),
     sha256: input.hex(32) as Digest,

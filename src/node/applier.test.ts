@@ -32,7 +32,7 @@ async function setUp() {
   const { held, waiting } = gated(store)
   const machine = await StateMachine.open(held)
   const applied: number[] = []
-  const landed: number[] = []
+  const flushed: number[] = []
   const faults: unknown[] = []
   const checkpoints: unknown[] = []
   const clock = new SimClock()
@@ -44,7 +44,7 @@ async function setUp() {
       isStoreOpen: () => true,
       machine: () => machine,
       onApplied: (entries) => applied.push(...entries.map((entry) => entry.index)),
-      onLanded: ({ lastIndex }) => landed.push(lastIndex),
+      onLanded: ({ lastIndex }) => flushed.push(lastIndex),
       onCheckpoint: (index) => checkpoints.push([index, machine.landedIndex, store.getSync(keys.applied())]),
       onFault: (error) => faults.push(error),
     },
@@ -66,7 +66,7 @@ async function setUp() {
     store,
     waiting,
     applied,
-    landed,
+    flushed,
     faults,
     checkpoints,
     give,
@@ -79,7 +79,7 @@ async function setUp() {
 
 describe('Applier', () => {
   test('at a checkpoint the store holds everything up to it and nothing after, however much is queued', async () => {
-    const { store, waiting, applied, landed, checkpoints, giveAll, settled, gathered } = await setUp()
+    const { store, waiting, applied, flushed, checkpoints, giveAll, settled, gathered } = await setUp()
     giveAll([
       register('acme/a@1.0.0'),
       { type: 'checkpoint', requestId: requestId(90) },
@@ -88,7 +88,7 @@ describe('Applier', () => {
     ])
     await settled()
     // Entry 3 is the checkpoint: later entries are not even applied before it has landed.
-    expect([applied, landed, checkpoints]).toEqual([[1, 2, 3], [], []])
+    expect([applied, flushed, checkpoints]).toEqual([[1, 2, 3], [], []])
     waiting.shift()?.go()
     await settled()
     const frozen = checkpoints[0] as [number, number, Uint8Array]
@@ -97,12 +97,12 @@ describe('Applier', () => {
     await settled()
     waiting.shift()?.go()
     await settled()
-    expect([landed, checkpoints.length]).toEqual([[3, 5], 1])
+    expect([flushed, checkpoints.length]).toEqual([[3, 5], 1])
     expect(store.getSync(keys.applied())).not.toEqual(frozen[2])
   })
 
   test('results are out at once, and what was applied meanwhile lands together', async () => {
-    const { waiting, applied, landed, give, settled, gathered } = await setUp()
+    const { waiting, applied, flushed, give, settled, gathered } = await setUp()
     give(1)
     give(2)
     expect([applied, waiting]).toEqual([[1, 2], []])
@@ -112,16 +112,16 @@ describe('Applier', () => {
     expect(applied).toEqual([1, 2, 3])
     waiting.shift()?.go()
     await settled()
-    expect([landed, waiting]).toEqual([[2], []])
+    expect([flushed, waiting]).toEqual([[2], []])
     gathered()
     await settled()
     waiting.shift()?.go()
     await settled()
-    expect(landed).toEqual([2, 3])
+    expect(flushed).toEqual([2, 3])
   })
 
   test('entries whose results nobody awaits are applied together, and land at once', async () => {
-    const { applier, waiting, applied, landed, give, settled, gathered, waiters } = await setUp()
+    const { applier, waiting, applied, flushed, give, settled, gathered, waiters } = await setUp()
     waiters.are = false
     give(1)
     give(2)
@@ -132,32 +132,32 @@ describe('Applier', () => {
     give(3)
     waiting.shift()?.go()
     await settled()
-    expect([applied, landed]).toEqual([[1, 2], [2]])
+    expect([applied, flushed]).toEqual([[1, 2], [2]])
     applier.hurry()
     await settled()
     waiting.shift()?.go()
     await settled()
-    expect([applied, landed]).toEqual([
+    expect([applied, flushed]).toEqual([
       [1, 2, 3],
       [2, 3],
     ])
   })
 
   test('a full group lands without waiting; with one landing and the next one full, entries wait', async () => {
-    const { waiting, applied, landed, give, settled } = await setUp()
+    const { waiting, applied, flushed, give, settled } = await setUp()
     for (const index of [1, 2, 3, 4, 5, 6, 7]) give(index)
     await settled()
     expect([applied, waiting.length]).toEqual([[1, 2, 3, 4, 5, 6], 1])
     waiting.shift()?.go()
     await settled()
-    expect([applied, landed, waiting.length]).toEqual([[1, 2, 3, 4, 5, 6, 7], [3], 1])
+    expect([applied, flushed, waiting.length]).toEqual([[1, 2, 3, 4, 5, 6, 7], [3], 1])
     waiting.shift()?.go()
     await settled()
-    expect(landed).toEqual([3, 6])
+    expect(flushed).toEqual([3, 6])
   })
 
   test('whoever needs an entry does not wait for others to land with it', async () => {
-    const { applier, waiting, landed, give, settled } = await setUp()
+    const { applier, waiting, flushed, give, settled } = await setUp()
     applier.hurry()
     give(1)
     await settled()
@@ -171,11 +171,11 @@ describe('Applier', () => {
     // The second was wanted while the first was landing, so it follows at once.
     waiting.shift()?.go()
     await settled()
-    expect(landed).toEqual([1, 2])
+    expect(flushed).toEqual([1, 2])
   })
 
   test('a pause resolves when everything applied has landed, and nothing is applied until it is over', async () => {
-    const { applier, waiting, applied, landed, give, settled, gathered } = await setUp()
+    const { applier, waiting, applied, flushed, give, settled, gathered } = await setUp()
     give(1)
     gathered()
     give(2)
@@ -190,14 +190,14 @@ describe('Applier', () => {
     expect(paused).toBe(false)
     waiting.shift()?.go()
     await pausing
-    expect(landed).toEqual([1, 2])
+    expect(flushed).toEqual([1, 2])
     expect(applied).toEqual([1, 2])
     applier.resume()
     expect(applied).toEqual([1, 2, 3])
   })
 
   test('a failed write is one fault, and nothing after it lands or is applied', async () => {
-    const { waiting, applied, landed, faults, give, settled, gathered } = await setUp()
+    const { waiting, applied, flushed, faults, give, settled, gathered } = await setUp()
     give(1)
     gathered()
     give(2)
@@ -207,7 +207,7 @@ describe('Applier', () => {
     give(3)
     await settled()
     expect(faults).toHaveLength(1)
-    expect(landed).toEqual([])
+    expect(flushed).toEqual([])
     expect(applied).toEqual([1, 2])
   })
 })

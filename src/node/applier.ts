@@ -3,7 +3,7 @@ import { isCheckpoint } from '../model/command-codec.js'
 import type { Entry } from '../raft/entry.js'
 import type { Clock, Timer } from '../runtime/clock.js'
 import type { WriteOperation } from '../state/key-value-store.js'
-import type { AppliedEntry, StateMachine, UnlandedGroup } from '../state/state-machine.js'
+import type { AppliedEntry, StateMachine, UnflushedGroup } from '../state/state-machine.js'
 import type { WriteTraces } from './write/write-traces.js'
 
 export interface ApplierOptions {
@@ -33,7 +33,7 @@ export interface ApplierParts {
   /** What the store keeps in the same batch as a group that ends at this index, beside the replicated state. */
   beside?(lastIndex: number): readonly WriteOperation[]
   /** Called when a group has landed: it is in the store and synced. */
-  onLanded(group: UnlandedGroup): void
+  onLanded(group: UnflushedGroup): void
   /** Called at a checkpoint. Until this returns, the store holds everything up to the checkpoint and nothing after it. */
   onCheckpoint(index: number): void
   /** Called once if the state machine or its store fails. Nothing is applied after that. */
@@ -54,7 +54,7 @@ export class Applier {
   /** The open group lands as soon as the one before it has. */
   #due = false
   #timer: Timer | undefined
-  #landing: Promise<void> | undefined
+  #flushing: Promise<void> | undefined
   #paused = false
   /** The last applied entry is a checkpoint: no later entry is applied until it has landed. */
   #checkpoint = false
@@ -86,7 +86,7 @@ export class Applier {
   async pause(): Promise<void> {
     this.#paused = true
     this.hurry()
-    while (this.#landing !== undefined) await this.#landing
+    while (this.#flushing !== undefined) await this.#flushing
   }
 
   /** Continues, but skips entries that an installed state already holds. */
@@ -111,7 +111,7 @@ export class Applier {
         }
         this.#apply(entries)
       }
-    } while (this.#land() && this.#queue.length > 0)
+    } while (this.#flush() && this.#queue.length > 0)
   }
 
   #apply(entries: readonly Entry[]): void {
@@ -131,14 +131,14 @@ export class Applier {
   }
 
   /** Lands the open group if it is time and no other one is landing. Returns whether it does. */
-  #land(): boolean {
+  #flush(): boolean {
     if (this.#open === 0) this.#due = false
     if (this.#open === 0 || this.#faulty) return false
     if (!this.#due && !this.#checkpoint) {
       this.#gather()
       return false
     }
-    if (this.#landing !== undefined) return false
+    if (this.#flushing !== undefined) return false
     this.#timer?.cancel()
     this.#timer = undefined
     this.#due = false
@@ -149,7 +149,7 @@ export class Applier {
       const cut = machine.cut()
       const beside = this.parts.beside?.(cut.lastIndex) ?? []
       const group = beside.length === 0 ? cut : { ...cut, operations: [...cut.operations, ...beside] }
-      this.#landing = this.#landed(machine.land(group), group)
+      this.#flushing = this.#flushed(machine.land(group), group)
       return true
     } catch (error) {
       this.#fail(error)
@@ -164,15 +164,15 @@ export class Applier {
     })
   }
 
-  async #landed(landing: Promise<void>, group: UnlandedGroup): Promise<void> {
+  async #flushed(flushing: Promise<void>, group: UnflushedGroup): Promise<void> {
     try {
-      await landing
+      await flushing
     } catch (error) {
-      this.#landing = undefined
+      this.#flushing = undefined
       this.#fail(error)
       return
     }
-    this.#landing = undefined
+    this.#flushing = undefined
     if (this.#checkpoint && this.#open === 0) {
       this.#checkpoint = false
       this.parts.onCheckpoint(group.lastIndex)

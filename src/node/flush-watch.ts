@@ -2,7 +2,7 @@ import { inWords } from '../model/duration.js'
 import { MarketplaceError } from '../model/error.js'
 import type { Clock } from '../runtime/clock.js'
 import type { AppliedChanges } from '../state/change-feed.js'
-import type { Landing } from './replicated-state.js'
+import type { Flush } from './replicated-state.js'
 
 interface Waiting {
   readonly index: number
@@ -12,20 +12,20 @@ interface Waiting {
 }
 
 /** Lets callers wait until an index has landed in the store, and calls listeners after every landing. */
-export class LandingWatch {
-  #landed = 0
+export class FlushWatch {
+  #flushed = 0
   readonly #waiting = new Set<Waiting>()
-  readonly #listeners = new Set<(landing: Landing) => void>()
+  readonly #listeners = new Set<(flush: Flush) => void>()
 
   constructor(private readonly clock: Clock) {}
 
-  get landed(): number {
-    return this.#landed
+  get flushed(): number {
+    return this.#flushed
   }
 
   /** Waits until index has landed. @throws INDEX_NOT_REACHED */
   reach(index: number, deadlineMs: number): Promise<void> {
-    if (index <= this.#landed) return Promise.resolve()
+    if (index <= this.#flushed) return Promise.resolve()
     return new Promise((resolve, reject) => {
       const timer = this.clock.after(deadlineMs, () => {
         this.#waiting.delete(waiting)
@@ -47,8 +47,8 @@ export class LandingWatch {
    * @param changes those of the group; undefined for a received state
    */
   advance(index: number, changes?: readonly AppliedChanges[]): void {
-    const after = this.#landed
-    this.#landed = index
+    const after = this.#flushed
+    this.#flushed = index
     for (const waiting of this.#waiting) {
       if (waiting.index > index) continue
       this.#waiting.delete(waiting)
@@ -58,7 +58,7 @@ export class LandingWatch {
     for (const listener of this.#listeners) listener({ after, through: index, changes })
   }
 
-  listen(listener: (landing: Landing) => void): () => void {
+  listen(listener: (flush: Flush) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
@@ -81,9 +81,9 @@ export class LandingWatch {
     return new MarketplaceError({
       reason: 'INDEX_NOT_REACHED',
       field: 'min_index',
-      message: `this node has applied index ${this.#landed} and did not reach ${index} within ${inWords(deadlineMs)}`,
+      message: `this node has applied index ${this.#flushed} and did not reach ${index} within ${inWords(deadlineMs)}`,
       help: 'try again, ask another node, or ask for a lower min_index',
-      details: { applied: String(this.#landed), wanted: String(index) },
+      details: { applied: String(this.#flushed), wanted: String(index) },
     })
   }
 }

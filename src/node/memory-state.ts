@@ -11,7 +11,7 @@ import { StateMachine, type StateMachineOptions } from '../state/state-machine.j
 import { StateView } from '../state/state-view.js'
 import { raiseTo } from './identity/cluster-version.js'
 import type { NodeStatus } from './node-status.js'
-import type { Applied, Landing, ReplicatedState, ViewOptions } from './replicated-state.js'
+import type { Applied, Flush, ReplicatedState, ViewOptions } from './replicated-state.js'
 import { soleStatus } from './sole-status.js'
 
 export interface SoleStateOptions {
@@ -29,7 +29,7 @@ export interface SoleStateOptions {
  * Used for registries in memory, and in the store of a plugin.
  */
 export class MemoryState implements ReplicatedState {
-  readonly #listeners = new Set<(landing: Landing) => void>()
+  readonly #listeners = new Set<(flush: Flush) => void>()
 
   protected constructor(
     private readonly options: SoleStateOptions,
@@ -99,7 +99,7 @@ export class MemoryState implements ReplicatedState {
     return soleStatus(this.nodeId, this.machine.landedIndex, this.#configuration)
   }
 
-  onLanded(listener: (landing: Landing) => void): () => void {
+  onLanded(listener: (flush: Flush) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
@@ -112,8 +112,8 @@ export class MemoryState implements ReplicatedState {
     const entry: Entry = { term, index, type, stampMs: this.options.clock.wallMs(), payload }
     const group = machine.apply([entry])
     await machine.land(group)
-    const landing = { after: index - 1, through: index, changes: group.changes }
-    for (const listener of this.#listeners) listener(landing)
+    const flush = { after: index - 1, through: index, changes: group.changes }
+    for (const listener of this.#listeners) listener(flush)
     return defined(group.results[0], 'result of an entry')
   }
 }

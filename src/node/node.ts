@@ -10,14 +10,14 @@ import type { ChangeResult } from '../raft/raft.js'
 import type { Lane } from '../rpc/peer-transport.js'
 import { encodeMessage } from '../rpc/raft-codec.js'
 import { isOutOfSpace } from '../runtime/file-system.js'
-import type { AppliedEntry, UnlandedGroup } from '../state/state-machine.js'
+import type { AppliedEntry, UnflushedGroup } from '../state/state-machine.js'
 import type { StateView } from '../state/state-view.js'
 import { Applier } from './applier.js'
 import { BreachReport, faultOf } from './breach-report.js'
 import { CheckpointKeeper } from './checkpoint-keeper.js'
 import { CommitNotices } from './commit-notices.js'
 import { CoreLoop } from './core-loop.js'
-import { LandingWatch } from './flush-watch.js'
+import { FlushWatch } from './flush-watch.js'
 import { FullPeers } from './full-peers.js'
 import { handOver } from './hand-over.js'
 import { removed } from './identity/member-list.js'
@@ -29,7 +29,7 @@ import { condemnState, isDamage, nodeFault, stopping } from './node-fault.js'
 import type { NodeParts } from './node-parts.js'
 import { type NodeStatus, nodeStatus } from './node-status.js'
 import { ReadBarrier } from './read-barrier.js'
-import type { Applied, Landing, ReplicatedState, ViewOptions } from './replicated-state.js'
+import type { Applied, Flush, ReplicatedState, ViewOptions } from './replicated-state.js'
 import { SnapshotTransfer } from './snapshot/snapshot-transfer.js'
 import { StateConfirmation } from './snapshot/state-confirmation.js'
 import { StateCheck } from './state-check.js'
@@ -48,7 +48,7 @@ export class Node implements ReplicatedState {
   readonly #proposals: ProposalQueue
   readonly #reads: ReadBarrier
   readonly #applier: Applier
-  readonly #landing: LandingWatch
+  readonly #flushWatch: FlushWatch
   readonly #breaches: BreachReport
   readonly #gossip: MemberGossip
   readonly #notices: CommitNotices
@@ -99,7 +99,7 @@ export class Node implements ReplicatedState {
       options.proposals,
     )
     this.#reads = new ReadBarrier({ raft, clock, schedule }, options.reads)
-    this.#landing = new LandingWatch(clock)
+    this.#flushWatch = new FlushWatch(clock)
     this.#breaches = new BreachReport(parts)
     this.#gossip = new MemberGossip(
       {
@@ -133,7 +133,7 @@ export class Node implements ReplicatedState {
         traces: parts.traces,
         machine: () => parts.holder.machine,
         isStoreOpen: () => parts.holder.isOpen,
-        isAwaited: () => this.#proposals.waiting > 0 || this.#landing.isAwaited(Number.POSITIVE_INFINITY),
+        isAwaited: () => this.#proposals.waiting > 0 || this.#flushWatch.isAwaited(Number.POSITIVE_INFINITY),
         onApplied: (entries) => this.#onApplied(entries),
         onLanded: (group) => coreStep(() => this.#onLanded(group)),
         onCheckpoint: (index) => this.checkpoints.freeze(index),
@@ -156,7 +156,7 @@ export class Node implements ReplicatedState {
       compactor: this.compactor,
       logger: parts.logger,
       halted: () => this.#fault ?? (this.#stopped ? stopping() : undefined),
-      onInstalled: (index) => this.#landing.advance(index),
+      onInstalled: (index) => this.#flushWatch.advance(index),
       onFault: (error) => this.#fail('a received snapshot could not be installed', error),
       schedule,
     })
@@ -167,7 +167,7 @@ export class Node implements ReplicatedState {
     this.#connections = new MemberConnections(parts)
     this.#inbox = new Inbox(parts.id, raft, this.#proposals, this.#gossip, this.#breaches)
     this.#fullPeers = new FullPeers(parts, (refusal) => this.#refuseWaiting(refusal))
-    this.#views = new ViewOpener(parts, this.#reads, this.#applier, this.#landing, () => this.#refusal)
+    this.#views = new ViewOpener(parts, this.#reads, this.#applier, this.#flushWatch, () => this.#refusal)
     this.#confirmation = new StateConfirmation(parts)
     this.#transfer = new SnapshotTransfer(
       {
@@ -204,7 +204,7 @@ export class Node implements ReplicatedState {
   /** Starts taking part in the cluster. */
   start(): void {
     const { transport, holder } = this.#parts
-    this.#landing.advance(holder.machine.appliedIndex)
+    this.#flushWatch.advance(holder.machine.appliedIndex)
     this.#followMembers()
     this.#confirmation.serve()
     this.#transfer.serve()
@@ -253,8 +253,8 @@ export class Node implements ReplicatedState {
     return this.#parts.holder.machine
   }
 
-  onLanded(listener: (landing: Landing) => void): () => void {
-    return this.#landing.listen(listener)
+  onLanded(listener: (flush: Flush) => void): () => void {
+    return this.#flushWatch.listen(listener)
   }
 
   /** State hash at an index, if this node still remembers it. */
@@ -264,7 +264,7 @@ export class Node implements ReplicatedState {
 
   status(): NodeStatus {
     const { id, raft, disk } = this.#parts
-    return nodeStatus(id, raft.status(), this.#landing.landed, this.#fault ?? disk.refusal, this.#stopped)
+    return nodeStatus(id, raft.status(), this.#flushWatch.flushed, this.#fault ?? disk.refusal, this.#stopped)
   }
 
   /** This node's state is known to be wrong: the node stops serving, and its next start fetches another state. */
@@ -291,7 +291,7 @@ export class Node implements ReplicatedState {
     await this.compactor.hold()
     await this.stateCheck.stop()
     this.checkpoints.giveUp()
-    this.#landing.stop(stopping())
+    this.#flushWatch.stop(stopping())
   }
 
   // — inputs —
@@ -404,12 +404,12 @@ export class Node implements ReplicatedState {
 
   #onApplied(entries: readonly AppliedEntry[]): void {
     for (const entry of entries) this.#proposals.onApplied(entry)
-    if (this.#landing.isAwaited(entries.at(-1)?.index ?? 0)) this.#applier.hurry()
+    if (this.#flushWatch.isAwaited(entries.at(-1)?.index ?? 0)) this.#applier.hurry()
   }
 
-  #onLanded({ lastIndex, changes }: UnlandedGroup): void {
+  #onLanded({ lastIndex, changes }: UnflushedGroup): void {
     if (this.#stopped) return
-    this.#landing.advance(lastIndex, changes)
+    this.#flushWatch.advance(lastIndex, changes)
     if (this.#fault !== undefined) return
     this.#parts.raft.applied(lastIndex)
     this.compactor.consider()
@@ -444,7 +444,7 @@ export class Node implements ReplicatedState {
   }
 
   #refuseWaiting(refusal: MarketplaceError): void {
-    for (const waits of [this.#proposals, this.#reads, this.#landing]) waits.refuse(refusal)
+    for (const waits of [this.#proposals, this.#reads, this.#flushWatch]) waits.refuse(refusal)
   }
 
   #end(): void {

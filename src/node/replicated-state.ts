@@ -22,7 +22,7 @@ export interface ViewOptions {
 }
 
 /** Entries that views show from now on. */
-export interface Landing {
+export interface Flush {
   /** The index up to which everything had landed before. */
   readonly after: number
   /** The index up to which everything has landed now. */
@@ -54,5 +54,5 @@ export interface ReplicatedState {
   readonly applied: Pick<StateMachine, 'logTimeMs' | 'access' | 'clusterVersion' | 'rulesIndex'>
   status(): NodeStatus
   /** Calls the listener after each group has landed. Returns a function that removes it. */
-  onLanded(listener: (landing: Landing) => void): () => void
+  onLanded(listener: (flush: Flush) => void): () => void
 }

@@ -3,7 +3,7 @@ import type { ClusterId, HistoryId, NodeId } from '../model/node-id.js'
 import type { Tracer } from '../runtime/tracer.js'
 import type { StateView } from '../state/state-view.js'
 import type { NodeStatus } from './node-status.js'
-import type { Applied, Landing, ReplicatedState, ViewOptions } from './replicated-state.js'
+import type { Applied, Flush, ReplicatedState, ViewOptions } from './replicated-state.js'
 
 /** Records how long calls wait for the replicated state: to write to it, and until they may read it. */
 export class TracedState implements ReplicatedState {
@@ -47,7 +47,7 @@ export class TracedState implements ReplicatedState {
     return this.state.status()
   }
 
-  onLanded(listener: (landing: Landing) => void): () => void {
+  onLanded(listener: (flush: Flush) => void): () => void {
     return this.state.onLanded(listener)
   }
 }

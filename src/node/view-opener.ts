@@ -3,7 +3,7 @@ import type { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { StateView } from '../state/state-view.js'
 import type { Applier } from './applier.js'
-import type { LandingWatch } from './flush-watch.js'
+import type { FlushWatch } from './flush-watch.js'
 import { isDamage } from './node-fault.js'
 import type { NodeParts } from './node-parts.js'
 import type { ReadBarrier } from './read-barrier.js'
@@ -15,7 +15,7 @@ export class ViewOpener {
     private readonly parts: Pick<NodeParts, 'clock' | 'holder' | 'disk'>,
     private readonly reads: ReadBarrier,
     private readonly applier: Applier,
-    private readonly landing: LandingWatch,
+    private readonly flushWatch: FlushWatch,
     /** Why this node cannot learn of newer entries now; undefined if it can. */
     private readonly refusal: () => MarketplaceError | undefined,
   ) {}
@@ -32,10 +32,10 @@ export class ViewOpener {
       if (refusal !== undefined) throw refusal
       wanted = Math.max(wanted, await this.reads.index(left()))
     }
-    if (wanted > this.landing.landed) {
+    if (wanted > this.flushWatch.flushed) {
       if (disk.refusal !== undefined) throw disk.refusal
       this.applier.hurry()
-      await this.landing.reach(wanted, left())
+      await this.flushWatch.reach(wanted, left())
     }
     const view = await holder.view()
     assert(

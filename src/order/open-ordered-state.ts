@@ -47,13 +47,13 @@ export async function openOrderedState(parts: OpenOrderedStateParts): Promise<Op
   const known = await openKnown(parts, disk)
   const holder = known.holder ?? (await renew(parts, disk))
   try {
-    const landed = await placeOf(holder)
+    const flushed = await placeOf(holder)
     const facts = () => ({ ...parts.facts(), index: holder.machine.landedIndex })
     const presence = new Presence(id, facts, order, clock, logger)
     await presence.checkIn()
     const { onFault } = parts
     const state = new OrderedState({
-      ...{ id, order, holder, disk, landed, presence, clock, random, logger },
+      ...{ id, order, holder, disk, flushed, presence, clock, random, logger },
       onFault,
     })
     try {

@@ -15,14 +15,14 @@ export class OrderTail {
   constructor(
     private readonly order: Pick<CommandOrder, 'read'>,
     /** Where the state ends. */
-    landed: OrderMark,
+    flushed: OrderMark,
     /** The term of all entries: nobody is elected. A registry that moved in keeps the one that it had. */
     readonly term: number,
     private readonly deliver: (entries: readonly Entry[]) => void,
     /** Resolves once there is room for more entries. */
     private readonly room: (end: number) => Promise<void>,
   ) {
-    this.#end = landed
+    this.#end = flushed
   }
 
   /** The place of the last entry that was handed on. */
@@ -45,7 +45,7 @@ export class OrderTail {
   }
 
   /** Returns the place of an entry that is landing, and forgets those before it. */
-  landing(index: number): OrderMark {
+  flushing(index: number): OrderMark {
     const at = this.#places.findIndex((place) => place.index === index)
     const place = this.#places[at]
     assert(place !== undefined, () => `entry ${index} was handed on and has not landed`)

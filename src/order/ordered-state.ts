@@ -6,12 +6,12 @@ import { LIMITS } from '../model/limit.js'
 import type { ClusterId, HistoryId, NodeId } from '../model/node-id.js'
 import { Applier } from '../node/applier.js'
 import type { DiskWait } from '../node/disk-wait.js'
-import { LandingWatch } from '../node/flush-watch.js'
+import { FlushWatch } from '../node/flush-watch.js'
 import { backfillTreeFrom, membersOutdated, raiseTo } from '../node/identity/cluster-version.js'
 import { nodeFault, stopping } from '../node/node-fault.js'
 import { NODE_DEFAULTS } from '../node/node-options.js'
 import type { NodeStatus } from '../node/node-status.js'
-import type { Applied, Landing, ReplicatedState, ViewOptions } from '../node/replicated-state.js'
+import type { Applied, Flush, ReplicatedState, ViewOptions } from '../node/replicated-state.js'
 import { soleStatus } from '../node/sole-status.js'
 import type { StateHolder } from '../node/state-holder.js'
 import { type Configuration, encodeConfiguration } from '../raft/configuration.js'
@@ -42,7 +42,7 @@ export interface OrderedStateParts {
   readonly holder: StateHolder
   /** The holder waits in it while the disk is full. */
   readonly disk: DiskWait
-  readonly landed: OrderMark
+  readonly flushed: OrderMark
   readonly presence: Presence
   readonly clock: Clock
   readonly random: Random
@@ -53,7 +53,7 @@ export interface OrderedStateParts {
 
 /** The state of a registry whose commands a shared store puts in order. Any number of nodes can have one. */
 export class OrderedState implements ReplicatedState {
-  readonly #landing: LandingWatch
+  readonly #flushWatch: FlushWatch
   readonly #applier: Applier
   readonly #tail: OrderTail
   readonly #writer: OrderWriter
@@ -69,21 +69,21 @@ export class OrderedState implements ReplicatedState {
 
   constructor(private readonly parts: OrderedStateParts) {
     const { order, holder, clock, logger, presence } = parts
-    this.#landing = new LandingWatch(clock)
-    this.#landing.advance(parts.landed.index)
+    this.#flushWatch = new FlushWatch(clock)
+    this.#flushWatch.advance(parts.flushed.index)
     this.#applier = new Applier(
       {
         clock,
         machine: () => holder.machine,
         isStoreOpen: () => holder.isOpen,
-        isAwaited: () => this.#writer.waiting > 0 || this.#landing.isAwaited(Number.POSITIVE_INFINITY),
+        isAwaited: () => this.#writer.waiting > 0 || this.#flushWatch.isAwaited(Number.POSITIVE_INFINITY),
         onApplied: (entries) => {
           for (const entry of entries) this.#writer.onApplied(entry)
-          if (this.#landing.isAwaited(entries.at(-1)?.index ?? 0)) this.#applier.hurry()
+          if (this.#flushWatch.isAwaited(entries.at(-1)?.index ?? 0)) this.#applier.hurry()
         },
-        beside: (index) => [placeRecord(this.#tail.landing(index))],
+        beside: (index) => [placeRecord(this.#tail.flushing(index))],
         onLanded: ({ lastIndex, changes }) => {
-          this.#landing.advance(lastIndex, changes)
+          this.#flushWatch.advance(lastIndex, changes)
           this.#checkHistory()
         },
         onCheckpoint: () => {},
@@ -93,10 +93,10 @@ export class OrderedState implements ReplicatedState {
     )
     this.#tail = new OrderTail(
       order,
-      parts.landed,
+      parts.flushed,
       Math.max(1, holder.machine.appliedTerm),
       (entries) => this.#applier.enqueue(entries),
-      (end) => this.#landing.reach(end - QUEUED_MAX, ROOM_MS),
+      (end) => this.#flushWatch.reach(end - QUEUED_MAX, ROOM_MS),
     )
     this.#writer = new OrderWriter({
       order,
@@ -109,7 +109,7 @@ export class OrderedState implements ReplicatedState {
           STORE,
           presence.nodes.filter((node) => (node.version ?? 0) < version).map(({ id }) => id),
         ),
-      reach: (index) => this.#landing.reach(index, ROOM_MS),
+      reach: (index) => this.#flushWatch.reach(index, ROOM_MS),
     })
     this.#lastPlace = new LastPlace(order)
     this.#saver = new StateSaver({ order, holder, logger })
@@ -156,7 +156,7 @@ export class OrderedState implements ReplicatedState {
     this.parts.disk.start({
       onFull: (refusal) => {
         this.#writer.refuse(refusal)
-        this.#landing.refuse(refusal)
+        this.#flushWatch.refuse(refusal)
       },
       onRoom: () => void this.#look(),
     })
@@ -181,11 +181,11 @@ export class OrderedState implements ReplicatedState {
       if (this.#refusal !== undefined) throw this.#refusal
       wanted = Math.max(wanted, (await this.#inTime(this.#lastPlace.ask(), endMs)).index)
     }
-    if (wanted > this.#landing.landed) {
+    if (wanted > this.#flushWatch.flushed) {
       if (this.#refusal !== undefined) throw this.#refusal
       if (wanted > this.#tail.end.index) void this.#look()
       this.#applier.hurry()
-      await this.#landing.reach(wanted, Math.max(0, endMs - clock.monotonicMs()))
+      await this.#flushWatch.reach(wanted, Math.max(0, endMs - clock.monotonicMs()))
     }
     return holder.view()
   }
@@ -199,17 +199,17 @@ export class OrderedState implements ReplicatedState {
     const leader = this.#isStoreHere ? presence.first : undefined
     const isFine = this.#refusal === undefined && !this.#stopped
     return {
-      ...soleStatus(id, this.#landing.landed, this.#known),
+      ...soleStatus(id, this.#flushWatch.flushed, this.#known),
       role: isFine && leader === id ? 'leader' : 'follower',
       leader,
-      commitIndex: Math.max(this.#tail.end.index, this.#landing.landed),
+      commitIndex: Math.max(this.#tail.end.index, this.#flushWatch.flushed),
       fault: this.#refusal,
       hasQuorum: isFine && this.#isStoreHere,
     }
   }
 
-  onLanded(listener: (landing: Landing) => void): () => void {
-    return this.#landing.listen(listener)
+  onLanded(listener: (flush: Flush) => void): () => void {
+    return this.#flushWatch.listen(listener)
   }
 
   /** Ends every wait, and lets the last group land. The caller closes the order and the state. */
@@ -219,7 +219,7 @@ export class OrderedState implements ReplicatedState {
     this.#quiet()
     await this.#applier.pause()
     await this.#saver.stop()
-    this.#landing.stop(stopping())
+    this.#flushWatch.stop(stopping())
   }
 
   async #caughtUp(): Promise<Configuration> {

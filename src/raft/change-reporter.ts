@@ -4,7 +4,7 @@ import type { Leader } from './leader.js'
 import type { RaftMember } from './member.js'
 
 /** Reports each change of the role and of the members once. What a start recovers is not reported. */
-export class News {
+export class ChangeReporter {
   #role: { readonly role: Role; readonly term: number; readonly leader: NodeId | undefined }
   #members: {
     readonly index: number

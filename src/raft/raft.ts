@@ -1,7 +1,7 @@
 import { assert, assertNever } from '../model/assert.js'
 import type { NodeId } from '../model/node-id.js'
 import { type Breach, breachOf, breachOfSnapshot, isFatal, TERM_LEAP_MAX } from './breach.js'
-import { News } from './change-reporter.js'
+import { ChangeReporter } from './change-reporter.js'
 import type { Effect } from './effect.js'
 import {
   answerPreVote,
@@ -45,7 +45,7 @@ export class Raft {
   #installing: SnapshotMark | undefined
   /** A fatal breach was found: every input is ignored from then on. */
   #broken = false
-  readonly #news: News
+  readonly #reporter: ChangeReporter
 
   constructor(options: RaftOptions, recovered: RecoveredState) {
     const complete = completeRaftOptions(options)
@@ -53,7 +53,7 @@ export class Raft {
     this.#forwarded = new ForwardedReads(complete.random(2 ** 31) * 2 ** 21)
     // With leases, a start counts as having just heard a leader: this node may have heard one right before it stopped.
     this.#sinceLeader = complete.lease === undefined ? complete.electionTicks : 0
-    this.#news = new News(this.#member)
+    this.#reporter = new ChangeReporter(this.#member)
     this.#restartTimer()
   }
 
@@ -246,7 +246,7 @@ export class Raft {
       this.#becomeFollower(this.#member.term, undefined)
     }
     const effects: Effect[] = []
-    this.#news.tellRole(this.#member, effects)
+    this.#reporter.tellRole(this.#member, effects)
     effects.push(...outbox.drain(this.#member.hardState, log))
     for (;;) {
       const entries = this.#installing === undefined ? log.deliver(options.applyBytesMax) : []
@@ -254,7 +254,7 @@ export class Raft {
       effects.push({ type: 'apply', entries })
     }
     // Last, because a node that finds itself removed takes no part after this effect.
-    this.#news.tellMembers(this.#member, this.#leader, effects)
+    this.#reporter.tellMembers(this.#member, this.#leader, effects)
     return effects
   }
 

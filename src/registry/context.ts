@@ -1,7 +1,7 @@
 import type { BlobInfo, BlobRange, BlobStore } from '../blob/blob-store.js'
 import type { CopyFolders } from '../blob/copy-folders.js'
 import type { GarbageCollector } from '../blob/garbage-collector.js'
-import type { Door } from '../model/client-protocol.js'
+import type { ClientProtocol } from '../model/client-protocol.js'
 import type { Digest } from '../model/content-hash.js'
 import type { NodeId } from '../model/node-id.js'
 import type { NpmSignature } from '../model/npm-signature.js'
@@ -23,7 +23,7 @@ import type { KnownCaller } from './access/caller-check.js'
 import type { PinnedPlugins } from './policy/pinned-plugins.js'
 import type { DistrustedContent } from './publish/distrusted-content.js'
 import type { ManifestReader } from './publish/manifest-reader.js'
-import type { LookAlikes } from './publish/typosquatting.js'
+import type { TyposquatDetector } from './publish/typosquatting.js'
 import type { WaitingUploads } from './publish/waiting-uploads.js'
 import type { PopularSearches } from './search/popular-searches.js'
 import type { SearchFeed } from './search/search-feed.js'
@@ -104,7 +104,7 @@ export interface RegistryContext {
   readonly downloads: DownloadTally
   /** Passes landed changes to watches. */
   readonly changes: ChangeHub
-  readonly lookAlikes: LookAlikes
+  readonly lookAlikes: TyposquatDetector
   readonly manifests: ManifestReader
   readonly usualDependencies: UsualDependencies
   readonly distrustedContent: DistrustedContent
@@ -129,13 +129,13 @@ export interface RegistryContext {
 }
 
 /** Who makes a call. */
-export interface Caller {
+export interface Principal {
   /** Address of the connection, as host:port. Behind a proxy this is the proxy's. */
   readonly address: string
   /** The key that it proved to have. Absent if the call does not depend on it. */
   readonly known?: KnownCaller | undefined
   /** How the call came. Default `grpc`. */
-  readonly door?: Door | undefined
+  readonly door?: ClientProtocol | undefined
   /** Checks again whether the call is allowed, if access has changed or a right has expired since. Throws the refusal. */
   readonly confirm?: (() => Promise<void>) | undefined
 }
@@ -143,7 +143,7 @@ export interface Caller {
 /** Options of one call. */
 export interface CallOptions {
   /** Absent for calls within this process. */
-  readonly caller?: Caller | undefined
+  readonly caller?: Principal | undefined
   /** How long the caller waits at most. If absent, each step has its own default. */
   readonly deadlineMs?: number | undefined
   /** Aborts when the client cancels the call. Only some calls set it. */

@@ -93,7 +93,7 @@ class LateStore implements BlobStore, AsyncDisposable {
  * the newest packages.
  * @throws CONFIG_INVALID, FOLDER_FOREIGN
  */
-export async function openStoreBehind(
+export async function openTieredStorage(
   { config, logger, metrics, closers }: StartupContext,
   clusterId: ClusterId,
 ): Promise<BlobStore | undefined> {
@@ -112,7 +112,7 @@ export async function openStoreBehind(
 }
 
 /** Begins to copy packages to the store while this node leads, and to remove unused ones there. */
-export function startStoreBehind(
+export function startTieredStorage(
   { logger, closers }: StartupContext,
   { node, context }: NodeCore,
   behind: BlobStore,

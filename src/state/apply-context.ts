@@ -1,6 +1,6 @@
-import type { AccessFacts, AccessSettings } from '../access/access-store.js'
+import type { AccessContext, AccessSettings } from '../access/access-store.js'
 import type { Configuration } from '../raft/configuration.js'
-import { StateBook } from './access/state-access-store.js'
+import { StateAccessReader } from './access/state-access-store.js'
 import type { AppliedChanges } from './change-feed.js'
 import type { Counters, StateSettings } from './meta.js'
 import type { StateWriter } from './stored-value.js'
@@ -25,6 +25,6 @@ export interface ApplyContext {
 }
 
 /** What decisions about access depend on, at this index. */
-export function accessFacts({ writer, access, counters }: ApplyContext): AccessFacts {
-  return { book: new StateBook(writer, access), nowMs: counters.logTimeMs }
+export function accessFacts({ writer, access, counters }: ApplyContext): AccessContext {
+  return { book: new StateAccessReader(writer, access), nowMs: counters.logTimeMs }
 }

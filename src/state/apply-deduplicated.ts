@@ -7,10 +7,10 @@ import { applyOwnerChange } from './package/owner-change.js'
 import { applyPackageChange } from './package/package-change.js'
 import { applyRegister } from './package/register.js'
 import { applyQuota } from './policy/quota.js'
-import type { RememberedCommand } from './request-table.js'
+import type { DeduplicatedCommand } from './request-table.js'
 
 /** Applies a command whose result is remembered. */
-export function applyRemembered(context: ApplyContext, command: RememberedCommand): CommandResult {
+export function applyDeduplicated(context: ApplyContext, command: DeduplicatedCommand): CommandResult {
   switch (command.type) {
     case 'register':
       return applyRegister(context, command)

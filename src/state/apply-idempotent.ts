@@ -22,7 +22,7 @@ import { applyCheckpointNote, applySigners } from './transparency/log-signers.js
 import { applyUpstream } from './upstream/cached-versions.js'
 
 /** What nodes note by themselves. */
-type RepeatableCommand =
+type IdempotentCommand =
   | DownloadsCommand
   | KeyUsesCommand
   | WebhookDeliveriesCommand
@@ -34,7 +34,7 @@ type RepeatableCommand =
   | CheckpointNoteCommand
 
 /** Applies a command that changes nothing if it is repeated, so its result need not be remembered. */
-export function applyRepeatable(context: ApplyContext, command: RepeatableCommand): CommandResult {
+export function applyIdempotent(context: ApplyContext, command: IdempotentCommand): CommandResult {
   const { writer, counters } = context
   switch (command.type) {
     case 'downloads':

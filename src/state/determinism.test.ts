@@ -272,7 +272,7 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
 
 /** A state machine whose disk writes one group at a time, each on request. */
 class SlowDisk {
-  readonly #landing: Promise<void>[] = []
+  readonly #flushing: Promise<void>[] = []
 
   private constructor(
     public store: MemoryKeyValueStore,
@@ -288,11 +288,11 @@ class SlowDisk {
   apply(entries: readonly Entry[], size: number): void {
     const from = this.machine.appliedIndex
     if (from >= entries.length) return
-    this.#landing.push(this.machine.land(this.machine.apply(entries.slice(from, from + size))))
+    this.#flushing.push(this.machine.land(this.machine.apply(entries.slice(from, from + size))))
   }
 
   async landOne(): Promise<void> {
-    const oldest = this.#landing.shift()
+    const oldest = this.#flushing.shift()
     if (oldest === undefined) return
     await settle(() => this.store.held.length > 0)
     expect(this.store.held).toHaveLength(1)
@@ -316,7 +316,7 @@ class SlowDisk {
 
   async #continueOn(store: MemoryKeyValueStore): Promise<void> {
     const after = await SlowDisk.open(store)
-    this.#landing.length = 0
+    this.#flushing.length = 0
     this.store = after.store
     this.machine = after.machine
   }

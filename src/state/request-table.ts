@@ -22,7 +22,7 @@ import { isAboutRules } from './policy/rules-index.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter, stateCorrupt } from './stored-value.js'
 
 /** The commands whose results are remembered. Counters and ticks are safe to repeat without that. */
-export type RememberedCommand =
+export type DeduplicatedCommand =
   | RegisterCommand
   | ChangeCommand
   | OwnerCommand
@@ -30,7 +30,7 @@ export type RememberedCommand =
   | AccessCommand
   | PackageCommand
 
-export function isRemembered(command: Command): command is RememberedCommand {
+export function isDeduplicated(command: Command): command is DeduplicatedCommand {
   switch (command.type) {
     case 'tick':
     case 'checkpoint':
@@ -62,7 +62,7 @@ export const EXPIRIES_PER_ENTRY = 4
  * Hashes what the client sent, without what the node that took the call added (holders, lease). So a retry through
  * another node is the same request. The signed form covers metadata and content hash.
  */
-export function requestFingerprint(command: RememberedCommand): Uint8Array {
+export function requestFingerprint(command: DeduplicatedCommand): Uint8Array {
   const out = bodyEncoder().text(command.type)
   switch (command.type) {
     case 'register':

@@ -55,7 +55,7 @@ describe('StateMachine', () => {
     const log = new Log().configuration().command(register('acme/web@1.0.0', { request: 1 }))
     log.command(register('acme/Web@1.0.0', { request: 2 }), change('yank', 'acme/web@1.0.0', { request: 3 }))
     const groups = log.entries.map((entry) => machine.apply([entry]))
-    const landing = groups.map((group) => machine.land(group))
+    const flushing = groups.map((group) => machine.land(group))
     expect(groups[2]?.results[0]?.result).toMatchObject({ reason: 'NAME_TAKEN' })
     expect(groups[3]?.results[0]?.result).toMatchObject({ type: 'changed', changed: true })
     expect([machine.appliedIndex, machine.landedIndex]).toEqual([4, 0])
@@ -64,7 +64,7 @@ describe('StateMachine', () => {
       store.held.shift()?.()
       await Promise.resolve()
     }
-    await Promise.all(landing)
+    await Promise.all(flushing)
     expect(machine.landedIndex).toBe(4)
     const yankAgain = new Log().configuration().empty().empty().empty()
     yankAgain.command(change('unyank', 'acme/web@1.0.0', { request: 4 }))

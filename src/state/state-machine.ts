@@ -17,8 +17,8 @@ import type { Entry } from '../raft/entry.js'
 import { readAccessSettings, writeAccessSettings } from './access/state-access-store.js'
 import { recordWrite } from './access/write-record.js'
 import type { ApplyContext } from './apply-context.js'
-import { applyRemembered } from './apply-deduplicated.js'
-import { applyRepeatable } from './apply-idempotent.js'
+import { applyDeduplicated } from './apply-deduplicated.js'
+import { applyIdempotent } from './apply-idempotent.js'
 import { firstChainHash, keepChainHash, nextChainHash, readChainHash } from './chain-hash.js'
 import type { AppliedChanges } from './change-feed.js'
 import type { CommandResult } from './command-result.js'
@@ -48,8 +48,8 @@ import {
   checkRoom,
   expireRequests,
   FIRST_REQUEST_TABLE_MAX,
+  isDeduplicated,
   isForGood,
-  isRemembered,
   recallResult,
   rememberResult,
   requestFingerprint,
@@ -87,7 +87,7 @@ export interface AppliedEntry {
 }
 
 /** The writes of applied entries that have to land together. */
-export interface UnlandedGroup {
+export interface UnflushedGroup {
   readonly firstIndex: number
   readonly lastIndex: number
   readonly lastTerm: number
@@ -100,7 +100,7 @@ export interface UnlandedGroup {
 }
 
 /** Entries applied together, as a group of their own. */
-export interface AppliedGroup extends UnlandedGroup {
+export interface AppliedGroup extends UnflushedGroup {
   readonly results: readonly AppliedEntry[]
 }
 
@@ -134,8 +134,8 @@ export class StateMachine {
   #cutIndex: number
   #landedIndex: number
   #landedTerm: number
-  #nextToLand = 0
-  #landing: Promise<void> = Promise.resolve()
+  #nextToFlush = 0
+  #flushing: Promise<void> = Promise.resolve()
   #failure: unknown
   /** A ring of recent hashes, by index modulo its length. */
   readonly #recentHashes: (AppliedMark | undefined)[] = new Array(LIMITS.stateHashesKept)
@@ -287,7 +287,7 @@ export class StateMachine {
   }
 
   /** Ends the group of the entries applied since the last cut; there is at least one. The caller must land the groups in order. */
-  cut(): UnlandedGroup {
+  cut(): UnflushedGroup {
     this.#checkRunning()
     const firstIndex = this.#cutIndex + 1
     const { index: lastIndex, term: lastTerm } = this.#applied
@@ -306,23 +306,23 @@ export class StateMachine {
    * Makes a group durable, and resolves once it is. The next group may be passed while earlier ones are landing:
    * batches are written one after another. After a failed write, every later call rejects with the same error.
    */
-  land(group: UnlandedGroup): Promise<void> {
+  land(group: UnflushedGroup): Promise<void> {
     assert(
-      group.sequence === this.#nextToLand,
-      () => `group ${group.sequence} is to land, but ${this.#nextToLand} is next`,
+      group.sequence === this.#nextToFlush,
+      () => `group ${group.sequence} is to land, but ${this.#nextToFlush} is next`,
     )
-    this.#nextToLand++
-    const landed = this.#landing.then(async () => {
+    this.#nextToFlush++
+    const flushed = this.#flushing.then(async () => {
       await this.store.write(group.operations, { sync: true })
-      this.#working.landed(group.sequence)
+      this.#working.flushed(group.sequence)
       this.#landedIndex = group.lastIndex
       this.#landedTerm = group.lastTerm
     })
-    this.#landing = landed
-    landed.catch((error: unknown) => {
+    this.#flushing = flushed
+    flushed.catch((error: unknown) => {
       this.#failure ??= error
     })
-    return landed
+    return flushed
   }
 
   #applyEntry(entry: Entry): AppliedEntry {
@@ -400,13 +400,13 @@ export class StateMachine {
       tree: this.#tree,
       changes: this.#changes,
     }
-    if (!isRemembered(command)) return applyRepeatable(context, command)
+    if (!isDeduplicated(command)) return applyIdempotent(context, command)
     const fingerprint = requestFingerprint(command)
     const settled =
       recallResult(writer, command.requestId, fingerprint) ??
       checkRoom(counters, settings, context.clusterVersion)
     if (settled !== undefined) return settled
-    const result = applyRemembered(context, command)
+    const result = applyDeduplicated(context, command)
     if (command.type === 'access') this.#access = readAccessSettings(writer)
     if (isForGood(result)) rememberResult(writer, counters, command.requestId, fingerprint, result)
     recordWrite(context, command, result)

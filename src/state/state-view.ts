@@ -1,6 +1,6 @@
-import type { AccessFacts } from '../access/access-store.js'
+import type { AccessContext } from '../access/access-store.js'
 import type { MarketplaceError } from '../model/error.js'
-import type { ManifestFacts } from '../model/index-metadata.js'
+import type { IndexMetadata } from '../model/index-metadata.js'
 import type { Dependency, KeyId, PackageVersion } from '../model/metadata.js'
 import { decodePackageId } from '../model/metadata-codec.js'
 import type { NpmSignature } from '../model/npm-signature.js'
@@ -8,7 +8,7 @@ import { foldedKey, type PackageId, type PackageRef } from '../model/package-id.
 import type { Version } from '../model/version.js'
 import type { Configuration } from '../raft/configuration.js'
 import { decodeRecordedChange, type RecordedChange } from './access/recorded-change.js'
-import { StateBook } from './access/state-access-store.js'
+import { StateAccessReader } from './access/state-access-store.js'
 import { StoredAccess } from './access/stored-access.js'
 import { StoredWebhooks } from './access/webhooks.js'
 import { type AuditRecord, readAudit } from './audit.js'
@@ -19,7 +19,7 @@ import { type AppliedMark, type Counters, readApplied, readConfiguration, readCo
 import { foldAuthor } from './package/authors.js'
 import { countDependents, type Dependent, type DependentCount } from './package/dependents.js'
 import { DistrustedVersions } from './package/distrusted-versions.js'
-import { readFacts, readNpmManifest } from './package/index-metadata.js'
+import { readIndexMetadata, readNpmManifest } from './package/index-metadata.js'
 import { readNpmKeys, readNpmSignature } from './package/npm-signatures.js'
 import { type DatedVersion, withOrigin } from './package/origins.js'
 import { firstIndexOf, type PackageDocument } from './package/package-document.js'
@@ -135,8 +135,8 @@ export class StateView implements AsyncDisposable {
   }
 
   /** What package managers need to know of the version's manifest; undefined if it is not stored. */
-  facts(id: PackageId): ManifestFacts | undefined {
-    return readFacts(this.#reader, id)
+  facts(id: PackageId): IndexMetadata | undefined {
+    return readIndexMetadata(this.#reader, id)
   }
 
   npmManifest(id: PackageId): string | undefined {
@@ -166,8 +166,8 @@ export class StateView implements AsyncDisposable {
   }
 
   /** What decisions about access depend on. @param nowMs log time, or the clock of this node if that is later */
-  accessFacts(nowMs = this.logTimeMs): AccessFacts {
-    return { book: new StateBook(this.#reader), nowMs }
+  accessFacts(nowMs = this.logTimeMs): AccessContext {
+    return { book: new StateAccessReader(this.#reader), nowMs }
   }
 
   /** Accounts and their keys, signed changes to access, and what callers did. */

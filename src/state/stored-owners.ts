@@ -1,4 +1,4 @@
-import type { AccessFacts } from '../access/access-store.js'
+import type { AccessContext } from '../access/access-store.js'
 import type { VerifiedKey } from '../model/command.js'
 import type { Namespace, PackageRef } from '../model/package-id.js'
 import { checkSignerCount, checkSigners } from './access/signer-check.js'
@@ -12,7 +12,7 @@ import { checkNameIsOwn } from './upstream/own-names.js'
 export class StoredOwners {
   constructor(
     private readonly reader: StateReader,
-    private readonly accessFacts: () => AccessFacts,
+    private readonly accessFacts: () => AccessContext,
   ) {}
 
   /** The owners who may publish and change the package; undefined if its name or namespace has none yet. */

@@ -34,7 +34,7 @@ test('a value that is too long for the cache does not leave the one before it th
     working.put(key, new Uint8Array(length))
     const { group, operations } = working.endGroup()
     for (const each of operations) if (each.type === 'put') store.overwrite(each.key, each.value)
-    working.landed(group)
+    working.flushed(group)
     expect(working.get(key)).toHaveLength(length)
   }
 })

@@ -21,7 +21,7 @@ export class WorkingSet implements StateWriter {
   /** The newest unlanded write of every key. */
   readonly #pending = new Map<string, KeyWrite>()
   /** Caches landed values that are read often; a read of the store costs ten times as much. */
-  readonly #landed = new LRUCache<string, KnownState>({
+  readonly #flushed = new LRUCache<string, KnownState>({
     max: CACHE_ENTRIES_MAX,
     maxEntrySize: CACHED_BODY_BYTES_MAX,
     sizeCalculation: ({ body }) => body?.length || 1,
@@ -44,11 +44,11 @@ export class WorkingSet implements StateWriter {
     const name = nameOf(key)
     const pending = this.#pending.get(name)
     if (pending !== undefined) return pending.stored && bodyOf(pending.stored)
-    const known = this.#landed.get(name)
+    const known = this.#flushed.get(name)
     if (known !== undefined) return known.body
     const stored = this.store.getSync(key)
     const body = stored === undefined ? undefined : unseal(key, stored)
-    if (isReadAgain(key)) this.#landed.set(name, { body })
+    if (isReadAgain(key)) this.#flushed.set(name, { body })
     return body
   }
 
@@ -84,14 +84,14 @@ export class WorkingSet implements StateWriter {
   }
 
   /** Releases the memory of a group that is now in the store. */
-  landed(group: number): void {
+  flushed(group: number): void {
     const writes = this.#groups.get(group)
     assert(writes !== undefined, () => `group ${group} landed twice or never existed`)
     this.#groups.delete(group)
     for (const write of writes) {
       const { key, name, stored } = write
       // Copied: the cut bytes would keep their whole piece of memory alive.
-      if (isReadAgain(key)) this.#landed.set(name, { body: stored && bodyOf(stored).slice() })
+      if (isReadAgain(key)) this.#flushed.set(name, { body: stored && bodyOf(stored).slice() })
       if (this.#pending.get(name) === write) this.#pending.delete(name)
     }
   }

@@ -27,7 +27,7 @@ let clock: SimClock
 let voters: readonly NodeId[]
 let network: SimNetwork
 /** Whether new signers are missing in the next view. On a real node, entries land a moment after they were applied. */
-let landsLate: boolean
+let flushesLate: boolean
 let nodes: {
   state: MemoryState
   log: TransparencyLog
@@ -66,7 +66,7 @@ function publish(id: string, by = 'anna'): Command {
 beforeEach(async () => {
   clock = new SimClock()
   voters = ids.slice(0, 3)
-  landsLate = false
+  flushesLate = false
   const random = new SeededRandom(1)
   network = new SimNetwork({ clock, random: random.fork('network') })
   nodes = []
@@ -96,7 +96,7 @@ beforeEach(async () => {
       status: () => ({ ...state.status(), role: id === ids[0] ? 'leader' : 'follower' }),
       onLanded: (listener) => state.onLanded(listener),
       propose: async (command) => {
-        const before = landsLate && command.type === 'signers' ? await state.view() : undefined
+        const before = flushesLate && command.type === 'signers' ? await state.view() : undefined
         const applied = await apply(command)
         earlier = before
         return applied
@@ -189,7 +189,7 @@ test.each([false, true])(
   'members that will leave sign for those who stay (landing late: %s)',
   async (isLate) => {
     await runFor(clock, 5_000)
-    landsLate = isLate
+    flushesLate = isLate
     await settle(node(1).duties.handOver(ids.slice(0, 1)))
     voters = ids.slice(0, 1)
     await using view = await node(1).state.view()

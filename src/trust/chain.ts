@@ -4,8 +4,8 @@ import { coversScope, formatAccessScope, isWholeRegistry, sameScope } from '../a
 import type { AccountName } from '../access/account-name.js'
 import { holderOf, publishes } from '../access/authority.js'
 import { type DatedChange, distrust, distrustedBy } from '../access/distrust.js'
-import { isBookChange, makeChange } from '../access/make-change.js'
-import { MemoryLedger } from '../access/memory-access-store.js'
+import { isAccessStoreChange, makeChange } from '../access/make-change.js'
+import { MemoryAccessStore } from '../access/memory-access-store.js'
 import { readSignedChange, type SignedAccessChange } from '../access/signed-change.js'
 import type {
   ChainLink,
@@ -52,7 +52,7 @@ export function verifyChain(chain: readonly ChainLink[], claim: SigningClaim, ke
 }
 
 class ChainReplay {
-  readonly #ledger = new MemoryLedger(keyIdOf)
+  readonly #store = new MemoryAccessStore(keyIdOf)
   readonly #requestIds = new Set<string>()
   /** What was replayed so far. A revocation can say that a part of it does not count. */
   readonly #made: DatedChange[] = []
@@ -83,9 +83,9 @@ class ChainReplay {
     const keyId = keyIdOf(publicKey)
     const what = packageKey(claim.package)
     if (keys.isRevokedAt(keyId, publishedAtMs)) return untrusted('revoked', `key ${keyId} was revoked here`)
-    const facts = { book: this.#ledger, nowMs: publishedAtMs, uploadMs: LIMITS.uploadMs }
+    const facts = { book: this.#store, nowMs: publishedAtMs, uploadMs: LIMITS.uploadMs }
     try {
-      this.#ledger.keepPublicKey(publicKey)
+      this.#store.keepPublicKey(publicKey)
       const holder = holderOf(facts, keyId)
       const account = holder.account?.name
       if (keys.isRoot(publicKey) || publishes(facts, holder, claim.package, NO_OWNERS))
@@ -95,7 +95,7 @@ class ChainReplay {
     } catch (error) {
       return this.#refusal(error)
     }
-    const account = this.#ledger.key(keyId)?.account
+    const account = this.#store.key(keyId)?.account
     const unproven = account && this.#unproven.get(account)
     return unproven ?? untrusted('missingLink', `nothing in the chain allows key ${keyId} to publish ${what}`)
   }
@@ -138,7 +138,7 @@ class ChainReplay {
 
   #replay({ index, changedAtMs, statement }: ChainLink, change: AccessChange): Distrust | undefined {
     const { keys } = this
-    const ledger = this.#ledger
+    const store = this.#store
     const keyId = keyIdOf(statement.publicKey)
     if (change.action === 'claimRegistry' && !keys.isRoot(statement.publicKey))
       return untrusted(
@@ -148,11 +148,11 @@ class ChainReplay {
       )
     if (keys.isRevokedAt(keyId, changedAtMs))
       return untrusted('revoked', `change ${index} was signed by key ${keyId}, which was revoked here`, index)
-    if (ledger.settings === undefined && change.action !== 'claimRegistry' && change.action !== 'revokeKey')
+    if (store.settings === undefined && change.action !== 'claimRegistry' && change.action !== 'revokeKey')
       return untrusted('missingLink', `change ${index} comes before anybody claimed the registry`, index)
-    const facts = { book: ledger, nowMs: changedAtMs }
+    const facts = { book: store, nowMs: changedAtMs }
     try {
-      ledger.keepPublicKey(statement.publicKey)
+      store.keepPublicKey(statement.publicKey)
       const holder = holderOf(facts, keyId)
       const refused = refusalOf(() => checkMay(facts, holder, change))
       if (refused !== undefined) {
@@ -166,9 +166,9 @@ class ChainReplay {
       const { action } = change
       const at = { index, logTimeMs: changedAtMs }
       if (action === 'revokeKey' && change.compromisedSinceMs !== undefined)
-        distrust(ledger, distrustedBy(this.#made, change.keyId, change.compromisedSinceMs, keyIdOf), at)
-      else if (isBookChange(change) && action !== 'changeMembers')
-        makeChange(ledger, change, keyId, at, keyIdOf)
+        distrust(store, distrustedBy(this.#made, change.keyId, change.compromisedSinceMs, keyIdOf), at)
+      else if (isAccessStoreChange(change) && action !== 'changeMembers')
+        makeChange(store, change, keyId, at, keyIdOf)
       this.#made.push({ index, changedAtMs, signer: keyId, change })
       return undefined
     } catch (error) {
@@ -184,9 +184,9 @@ class ChainReplay {
     if (change.action !== 'grantRole' && change.action !== 'withdrawRole') return false
     const { name, scope } = change
     if (isWholeRegistry(scope)) return false
-    const account = this.#ledger.account(name)
+    const account = this.#store.account(name)
     if (account !== undefined)
-      this.#ledger.writeAccount({
+      this.#store.writeAccount({
         ...account,
         roles: account.roles.filter((role) => !sameScope(role.scope, scope)),
       })
@@ -199,9 +199,9 @@ class ChainReplay {
 
   /** Says how a key has ended. Undefined: the error is about a key that was to be added. */
   #endOf(keyId: KeyId | undefined): DistrustReason {
-    const key = keyId && this.#ledger.key(keyId)
+    const key = keyId && this.#store.key(keyId)
     if (key === undefined) return 'statementInvalid'
-    const account = key.account && this.#ledger.account(key.account)
+    const account = key.account && this.#store.account(key.account)
     return key.revoked !== undefined || account?.endedIndex !== undefined ? 'revoked' : 'expired'
   }
 

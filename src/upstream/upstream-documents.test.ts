@@ -47,12 +47,12 @@ test('a document is read on the side thread, and asked for once', async () => {
     packages: [toNamePattern('*')],
     mayBePrivate: true,
   } as const
-  const heard = await Promise.all([documents.find(upstream, 'x'), documents.find(upstream, 'x')])
+  const outcome = await Promise.all([documents.find(upstream, 'x'), documents.find(upstream, 'x')])
   outbound.close()
   server.close()
-  expect(heard[0]).toBe(heard[1])
-  expect(heard[0]).toMatchObject({ kind: 'document', versions: [{ version: '1.0.0' }] })
-  const { document } = heard[0] as { document: Uint8Array }
+  expect(outcome[0]).toBe(outcome[1])
+  expect(outcome[0]).toMatchObject({ kind: 'document', versions: [{ version: '1.0.0' }] })
+  const { document } = outcome[0] as { document: Uint8Array }
   expect(JSON.parse(gunzipSync(document).toString()).versions).toEqual(versions)
   // Its length is what counts towards the limit of memory.
   expect(document.buffer.byteLength).toBe(document.length)

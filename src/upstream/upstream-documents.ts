@@ -38,7 +38,7 @@ export const DOCUMENT_LIMITS = {
 } as const
 
 /** What an upstream says about a package: a document, that it has none, or nothing at all. */
-export type Heard =
+export type UpstreamResponse =
   | ({
       readonly kind: 'document'
       /** Set if the upstream failed, and this is its last whole document. */
@@ -53,7 +53,7 @@ export type Heard =
   | { readonly kind: 'away'; readonly error: unknown }
 
 interface Known {
-  readonly heard: Exclude<Heard, { kind: 'away' }>
+  readonly outcome: Exclude<UpstreamResponse, { kind: 'away' }>
   readonly askedMs: number
   /** Header with which the upstream says whether the document has changed. */
   readonly etag?: string | undefined
@@ -82,27 +82,29 @@ export class UpstreamDocuments {
     // A larger document is cached too, alone.
     sizeCalculation: (known) => Math.min(sizeOf(known), DOCUMENT_LIMITS.cachedBytesMax),
   })
-  readonly #asking = new Map<string, Promise<Heard>>()
+  readonly #asking = new Map<string, Promise<UpstreamResponse>>()
   readonly #cargoSettings = new Map<string, CargoSettings & { readonly askedMs: number }>()
   readonly #reduced = new WeakMap<Uint8Array, Uint8Array>()
 
   constructor(private readonly parts: DocumentParts) {}
 
-  async find(upstream: ReachedUpstream, name: string, options: FindOptions = {}): Promise<Heard> {
+  async find(upstream: ReachedUpstream, name: string, options: FindOptions = {}): Promise<UpstreamResponse> {
     const { client, clock } = this.parts
     const key = `${upstream.protocol} ${upstream.url} ${name}`
     const known = this.#known.get(key)
-    const freshMs = known?.heard.kind === 'absent' ? DOCUMENT_LIMITS.absentMs : DOCUMENT_LIMITS.freshMs
+    const freshMs = known?.outcome.kind === 'absent' ? DOCUMENT_LIMITS.absentMs : DOCUMENT_LIMITS.freshMs
     if (options.isNew !== true && known !== undefined && clock.monotonicMs() - known.askedMs < freshMs)
-      return known.heard
-    const stale = known?.heard.kind === 'document' ? known.heard : undefined
+      return known.outcome
+    const stale = known?.outcome.kind === 'document' ? known.outcome : undefined
     // Who asks anew has found the cached document of no use, and needs all retries.
     const canUseStale = stale !== undefined && options.isNew !== true
     const asking = this.#asking.get(key) ?? this.#ask(upstream, name, key, canUseStale)
     this.#asking.set(key, asking)
     const isBrief = client.isDown(upstream) && (stale !== undefined || options.hasFallback === true)
-    const heard = await this.#within(upstream, asking, isBrief ? 'waitWhileDownMs' : 'waitMs')
-    return heard.kind === 'away' && stale !== undefined ? { ...stale, staleBecause: heard.error } : heard
+    const outcome = await this.#within(upstream, asking, isBrief ? 'waitWhileDownMs' : 'waitMs')
+    return outcome.kind === 'away' && stale !== undefined
+      ? { ...stale, staleBecause: outcome.error }
+      : outcome
   }
 
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
@@ -122,9 +124,9 @@ export class UpstreamDocuments {
 
   #within(
     upstream: ReachedUpstream,
-    asking: Promise<Heard>,
+    asking: Promise<UpstreamResponse>,
     limit: 'waitMs' | 'waitWhileDownMs',
-  ): Promise<Heard> {
+  ): Promise<UpstreamResponse> {
     return new Promise((resolve) => {
       const timer = this.parts.clock.after(DOCUMENT_LIMITS[limit], () => {
         const error = this.parts.client.lastFailure(upstream) ?? tooSlow(upstream, DOCUMENT_LIMITS[limit])
@@ -134,11 +136,16 @@ export class UpstreamDocuments {
     })
   }
 
-  async #ask(upstream: ReachedUpstream, name: string, key: string, canUseStale: boolean): Promise<Heard> {
+  async #ask(
+    upstream: ReachedUpstream,
+    name: string,
+    key: string,
+    canUseStale: boolean,
+  ): Promise<UpstreamResponse> {
     try {
       const next = await this.#read(upstream, name, this.#known.get(key), canUseStale)
       this.#known.set(key, { ...next, askedMs: this.parts.clock.monotonicMs() })
-      return next.heard
+      return next.outcome
     } catch (error) {
       return { kind: 'away', error }
     } finally {
@@ -165,7 +172,7 @@ export class UpstreamDocuments {
       if (status === 304 && before !== undefined) return before
       // Cargo registries may also say so with 410 and 451.
       if (status === 404 || status === 410 || status === 451)
-        return { heard: { kind: 'absent', isDoubtful: status === 404 && upstream.token !== undefined } }
+        return { outcome: { kind: 'absent', isDoubtful: status === 404 && upstream.token !== undefined } }
       if (status !== 200) throw unexpectedStatus(upstream, name, status)
       const body = await readBody(upstream, response, DOCUMENT_LIMITS.bodyBytesMax)
       const encoding = String(headers['content-encoding'] ?? 'identity')
@@ -176,9 +183,9 @@ export class UpstreamDocuments {
           throw new UpstreamFailure(upstream, why, { cause })
         })
       // A package that was taken back as a whole still has a document, without versions.
-      const heard: Known['heard'] =
+      const outcome: Known['outcome'] =
         document.versions.length === 0 ? { kind: 'absent' } : { kind: 'document', ...document }
-      return { heard, etag: typeof headers.etag === 'string' ? headers.etag : undefined }
+      return { outcome, etag: typeof headers.etag === 'string' ? headers.etag : undefined }
     })
   }
 
@@ -194,9 +201,9 @@ export class UpstreamDocuments {
 
 const ENTRY_BYTES = 200
 
-function sizeOf({ heard }: Known): number {
-  if (heard.kind === 'absent') return ENTRY_BYTES
-  return heard.document.length + heard.versions.length * ENTRY_BYTES
+function sizeOf({ outcome }: Known): number {
+  if (outcome.kind === 'absent') return ENTRY_BYTES
+  return outcome.document.length + outcome.versions.length * ENTRY_BYTES
 }
 
 /** It may work, so this is no outage. */

@@ -1,4 +1,9 @@
-import type { CargoDependency, CargoFacts, ManifestFacts, NpmFacts } from '../model/index-metadata.js'
+import type {
+  CargoDependency,
+  CargoIndexMetadata,
+  IndexMetadata,
+  NpmIndexMetadata,
+} from '../model/index-metadata.js'
 import type { DescribedVersion } from '../model/package-description.js'
 import { type Received, required, type Sent, textOrAbsent, toEnum } from './message.js'
 import { packageVersionFromMessage, packageVersionToMessage, toBuffer } from './metadata-message.js'
@@ -24,7 +29,7 @@ export function describedVersionToMessage({
 /** @throws INVALID_ARGUMENT and other reasons, if the server sent something that this build does not understand */
 export function describedVersionFromMessage(message: Received<'DescribedVersion'>): DescribedVersion {
   const { npm, cargo } = message
-  const facts: ManifestFacts = {
+  const facts: IndexMetadata = {
     npm: npm ?? undefined,
     cargo: cargo === null ? undefined : cargoFromMessage(cargo),
   }
@@ -36,7 +41,7 @@ export function describedVersionFromMessage(message: Received<'DescribedVersion'
   }
 }
 
-function npmToMessage(npm: NpmFacts): Sent<'NpmManifest'> {
+function npmToMessage(npm: NpmIndexMetadata): Sent<'NpmManifest'> {
   return {
     ...npm,
     dependencies: [...npm.dependencies],
@@ -65,7 +70,12 @@ const KIND_OF = new Map<string, CargoDependency['kind']>([
   [KINDS.build, 'build'],
 ])
 
-function cargoToMessage({ dependencies, features, links, rustVersion }: CargoFacts): Sent<'CargoManifest'> {
+function cargoToMessage({
+  dependencies,
+  features,
+  links,
+  rustVersion,
+}: CargoIndexMetadata): Sent<'CargoManifest'> {
   return {
     dependencies: dependencies.map((each) => ({
       ...each,
@@ -81,7 +91,7 @@ function cargoToMessage({ dependencies, features, links, rustVersion }: CargoFac
   }
 }
 
-function cargoFromMessage(message: Received<'CargoManifest'>): CargoFacts {
+function cargoFromMessage(message: Received<'CargoManifest'>): CargoIndexMetadata {
   return {
     dependencies: message.dependencies.map((each) => ({
       ...each,

@@ -7,7 +7,7 @@ import { credentials } from '@grpc/grpc-js'
 import { DEFAULT_TIMES } from '../../src/client/client-builder.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { Endpoint, EndpointPool } from '../../src/client/transport/endpoint.js'
-import { Caller } from '../../src/client/transport/rpc-client.js'
+import { RpcClient } from '../../src/client/transport/rpc-client.js'
 import { Session } from '../../src/client/transport/session.js'
 import { webClock, webRandom } from '../../src/client/transport/web-runtime.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
@@ -210,9 +210,9 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** What a client is made of; to be closed by closing its pool. */
-  caller(): Caller {
+  caller(): RpcClient {
     const endpoints = this.endpoints.map((address) => new Endpoint(address, credentials.createInsecure()))
-    return new Caller(new EndpointPool(endpoints, 0), new Session(), webClock, webRandom, DEFAULT_TIMES)
+    return new RpcClient(new EndpointPool(endpoints, 0), new Session(), webClock, webRandom, DEFAULT_TIMES)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -432,8 +432,8 @@ export const FAULTS = [
     name: 'a publisher grants roles',
     runner: ['vitest', 'run', 'src/state/access'],
     file: 'src/access/authority.ts',
-    find: "if (includesRole(grantedRole(facts, holder, scope), 'owner')) return true",
-    replace: "if (includesRole(grantedRole(facts, holder, scope), 'reader')) return true",
+    find: "if (includesRole(grantedRole(context, holder, scope), 'owner')) return true",
+    replace: "if (includesRole(grantedRole(context, holder, scope), 'reader')) return true",
   },
   {
     name: 'the last admin can go',

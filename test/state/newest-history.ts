@@ -7,7 +7,7 @@ import { encodeAdvisory, encodeBatch } from '../../src/model/advisory-codec.js'
 import type { Command } from '../../src/model/command.js'
 import type { Digest } from '../../src/model/content-hash.js'
 import { toIndexAlias } from '../../src/model/index-alias.js'
-import { encodeFacts, NO_FACTS } from '../../src/model/index-metadata.js'
+import { encodeIndexMetadata, NO_INDEX_METADATA } from '../../src/model/index-metadata.js'
 import type { HistoryId, NodeId } from '../../src/model/node-id.js'
 import { parsePackageId, parsePackageRef, toNamespace } from '../../src/model/package-id.js'
 import { encodePassword } from '../../src/model/password-record.js'
@@ -28,8 +28,8 @@ const password = encodePassword({
   proofSha256: new Uint8Array(32).fill(1),
   sealedSeed: new Uint8Array(48).fill(2),
 })
-const facts = encodeFacts({
-  ...NO_FACTS,
+const facts = encodeIndexMetadata({
+  ...NO_INDEX_METADATA,
   npm: {
     dependencies: [{ name: 'kit', value: 'npm:@acme/kit@^1' }],
     optionalDependencies: [{ name: 'fast', value: '*' }],

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { CLUSTER_VERSION, type Command } from '../../src/model/command.js'
 import { clusterVersionOf, decodeCommand, encodeCommand } from '../../src/model/command-codec.js'
-import { encodeFacts, NO_FACTS } from '../../src/model/index-metadata.js'
+import { encodeIndexMetadata, NO_INDEX_METADATA } from '../../src/model/index-metadata.js'
 import type { NodeId } from '../../src/model/node-id.js'
 import { parsePackageId } from '../../src/model/package-id.js'
 import { encodeConfiguration } from '../../src/raft/configuration.js'
@@ -40,8 +40,8 @@ const KEY = { anna: realKey('anna'), bert: realKey('bert') }
 const request = fc.nat(40)
 
 /** Publishes with these have the newest form of the command. */
-const FACTS = encodeFacts({
-  ...NO_FACTS,
+const FACTS = encodeIndexMetadata({
+  ...NO_INDEX_METADATA,
   cargo: {
     dependencies: [],
     features: [{ name: 'std', enables: ['alloc'] }],

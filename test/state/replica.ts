@@ -29,19 +29,19 @@ export class Replica {
   async apply(command: Command, stampMs?: number): Promise<CommandResult> {
     if (stampMs !== undefined) this.log.stampMs = stampMs
     this.log.command(command)
-    const result = await this.#land()
+    const result = await this.#flush()
     if (result === undefined) throw new Error('a command has a result')
     return result
   }
 
   async configure(of: Configuration): Promise<void> {
     this.log.configuration(of)
-    await this.#land()
+    await this.#flush()
   }
 
   async empty(): Promise<void> {
     this.log.empty()
-    await this.#land()
+    await this.#flush()
   }
 
   /** Opens the state again from what has landed. */
@@ -53,7 +53,7 @@ export class Replica {
     return StateView.open(this.store)
   }
 
-  async #land(): Promise<CommandResult | undefined> {
+  async #flush(): Promise<CommandResult | undefined> {
     const group = this.machine.apply(this.log.entries.slice(-1))
     await this.machine.land(group)
     return group.results[0]?.result

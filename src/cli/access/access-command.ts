@@ -15,7 +15,7 @@ import type { CommandContext } from '../command-context.js'
 import { findPublicKey, PUBLIC_KEY } from '../public-key-argument.js'
 import { addAuditCommand } from './audit-command.js'
 import { identityLine } from './format-identity.js'
-import { shownDay, shownRoles, shownUse } from './format-role.js'
+import { formatDay, formatRoles, formatUse } from './format-role.js'
 import { addIssuerCommand } from './issuer-command.js'
 import { passwordCommand } from './password-command.js'
 import { addRestoredCommand } from './restored-command.js'
@@ -182,7 +182,7 @@ async function grant(
   const shown = { role, scope: formatAccessScope(scope), ...(untilMs !== undefined && { untilMs }) }
   const keyId = publicKey && keyIdOf(publicKey)
   context.output.result({ account: name, ...shown, ...(keyId && { keyId }), changed, index }, [
-    `${name}: ${shownRoles([{ ...shown, role }])}${changed ? '' : ' (nothing changed)'}`,
+    `${name}: ${formatRoles([{ ...shown, role }])}${changed ? '' : ' (nothing changed)'}`,
   ])
   if (scope.namespace === undefined && scope.name !== undefined && !context.output.json)
     context.output.note(`${scope.name} is one package. If you mean a namespace, write it with @`)
@@ -249,12 +249,12 @@ async function allAccounts(access: MarketplaceClient['access']): Promise<ShownAc
 function accountLines({ name, kind, roles, keys, identities, ended }: ShownAccount): string[] {
   if (ended) return [`${name}: ended`]
   return [
-    `${name}${kind === 'team' ? ' (team)' : ''}: ${shownRoles(roles)}`,
+    `${name}${kind === 'team' ? ' (team)' : ''}: ${formatRoles(roles)}`,
     ...keys.map(({ keyId, untilMs, token, ...use }) => {
-      const until = untilMs === undefined ? '' : ` until ${shownDay(untilMs)}`
+      const until = untilMs === undefined ? '' : ` until ${formatDay(untilMs)}`
       const what =
         token === undefined ? 'key' : `token ${JSON.stringify(token.label)}, ${token.role} in ${token.scope}`
-      return `  ${keyId}  ${what}${until}, ${shownUse(use)}`
+      return `  ${keyId}  ${what}${until}, ${formatUse(use)}`
     }),
     ...identities.map((identity) => `  trusts ${identityLine(identity)}`),
   ]

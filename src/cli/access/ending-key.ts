@@ -1,7 +1,7 @@
 import type { ShownToken, WhoAmI } from '../../client/calls/access-answers.js'
 import { LIMITS } from '../../model/limit.js'
 import type { CommandContext } from '../command-context.js'
-import { shownDay } from './format-role.js'
+import { formatDay } from './format-role.js'
 
 const WARNED_DAYS = 7
 const DAY_MS = 24 * 3_600_000
@@ -16,7 +16,7 @@ export function warnOfEnd({ output }: CommandContext, me: WhoAmI | undefined): v
   if (token?.label === 'build' && leftMs <= LIMITS.buildKeyMs) return
   const command = token === undefined ? 'ggen-market keys generate' : commandForToken(token)
   const what = token === undefined ? 'key' : 'token'
-  output.note(`warning: your ${what} ${keyId} ends on ${shownDay(keyUntilMs)}; make a new one: ${command}`)
+  output.note(`warning: your ${what} ${keyId} ends on ${formatDay(keyUntilMs)}; make a new one: ${command}`)
 }
 
 function commandForToken({ label, role, scope }: ShownToken): string {

@@ -1,22 +1,25 @@
 import type { ShownAccountKey, ShownRole } from '../../client/calls/access-answers.js'
 
 /** Returns roles as text, such as `admin; publisher in acme/ until 2027-01-31`. */
-export function shownRoles(roles: readonly ShownRole[]): string {
+export function formatRoles(roles: readonly ShownRole[]): string {
   if (roles.length === 0) return 'no role'
   return roles
     .map(({ role, scope, untilMs }) => {
       const where = scope === '*' ? '' : ` in ${scope}`
-      return `${role}${where}${untilMs === undefined ? '' : ` until ${shownDay(untilMs)}`}`
+      return `${role}${where}${untilMs === undefined ? '' : ` until ${formatDay(untilMs)}`}`
     })
     .join('; ')
 }
 
-export function shownDay(ms: number): string {
+export function formatDay(ms: number): string {
   return new Date(ms).toISOString().slice(0, 10)
 }
 
 /** Returns the last use of a key as text, such as `last used 2027-01-31 14:00 UTC (npm)`. */
-export function shownUse({ lastUsedMs, lastDoor }: Pick<ShownAccountKey, 'lastUsedMs' | 'lastDoor'>): string {
+export function formatUse({
+  lastUsedMs,
+  lastDoor,
+}: Pick<ShownAccountKey, 'lastUsedMs' | 'lastDoor'>): string {
   if (lastUsedMs === undefined) return 'never used'
   const hour = new Date(lastUsedMs).toISOString().slice(0, 16).replace('T', ' ')
   return `last used ${hour} UTC (${lastDoor})`

@@ -3,7 +3,7 @@ import { decodeFileText } from '../../model/file-text.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import { type CommandContext, signerOfToken } from '../command-context.js'
 import { warnOfEnd } from './ending-key.js'
-import { shownRoles } from './format-role.js'
+import { formatRoles } from './format-role.js'
 
 /** `ggen-market login` */
 export const loginCommand: AddCommand = (parent, context) => {
@@ -46,7 +46,7 @@ async function login(
             ? [`an admin can add you: ggen-market access grant NAME ROLE --key ${hex(signer.publicKey)}`]
             : ['this registry has no admin, so everybody can do everything']),
         ]
-      : [`logged in as ${me.account}: ${shownRoles(me.roles)}`],
+      : [`logged in as ${me.account}: ${formatRoles(me.roles)}`],
   )
 }
 
@@ -90,7 +90,7 @@ async function whoami(context: CommandContext): Promise<void> {
     },
     [
       who,
-      ...(roles.length === 0 ? [] : [`  ${shownRoles(roles)}`]),
+      ...(roles.length === 0 ? [] : [`  ${formatRoles(roles)}`]),
       ...(token === undefined ? [] : [`  with a token: at most ${token.role} in ${token.scope}`]),
       claimed ? `the registry is ${mode}` : 'the registry has no admin, so everybody can do everything',
     ],

@@ -6,7 +6,7 @@ import type { PackageMetadata } from '../../model/metadata.js'
 import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { shownId } from '../packages/format-version.js'
+import { formatId } from '../packages/format-version.js'
 import { addManifestFlags, type ManifestFlags, manifestOptionsOf } from '../packages/manifest-flags.js'
 import { parseNameAndVersion } from '../packages/package-argument.js'
 import { prepare } from '../packages/publish.js'
@@ -36,7 +36,7 @@ async function test(context: CommandContext, what: string, flags: ManifestFlags)
     const found = isFile ? await metadataIn(path, flags, context) : await publishedMetadata(client, what)
     return { metadata: found, ...(await client.policies.check(found)) }
   })
-  context.output.result({ id: shownId(metadata.id), allowed: true, index }, [
+  context.output.result({ id: formatId(metadata.id), allowed: true, index }, [
     `the rules allow ${formatPackageId(metadata.id)}`,
   ])
 }

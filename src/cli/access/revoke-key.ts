@@ -6,7 +6,7 @@ import type { KeyId } from '../../model/metadata.js'
 import { formatPackageId } from '../../model/package-id.js'
 import type { CommandContext } from '../command-context.js'
 import { isKeyId } from '../public-key-argument.js'
-import { shownRoles } from './format-role.js'
+import { formatRoles } from './format-role.js'
 import { parseSince } from './until.js'
 
 /** Versions that the list names. `--json` has up to 1000. */
@@ -36,7 +36,7 @@ export async function revokeKey(context: CommandContext, id: string, options: Re
     if (!found.known) throw unknownKey(keyId)
     const distrusted = compromisedSinceMs === undefined ? undefined : found
     if (!context.output.json && distrusted !== undefined)
-      for (const line of await shownPreview(distrusted)) context.output.note(line)
+      for (const line of await formatPreview(distrusted)) context.output.note(line)
     if (options.yes !== true && (await context.confirm(`Revoke ${keyId} for ever?`)) !== true)
       throw notAgreed(keyId)
     const { changed, index } = await access.change(signer, { action: 'revokeKey', keyId, compromisedSinceMs })
@@ -47,7 +47,7 @@ export async function revokeKey(context: CommandContext, id: string, options: Re
   })
 }
 
-async function shownPreview(preview: RevocationPreview): Promise<string[]> {
+async function formatPreview(preview: RevocationPreview): Promise<string[]> {
   // Other commands for keys do not need it, nor the client that it comes with.
   const { identityLine } = await import('./format-identity.js')
   const { versions, versionCount, accounts, keys, roles, identities } = preview
@@ -59,7 +59,7 @@ async function shownPreview(preview: RevocationPreview): Promise<string[]> {
     ...keys.map(({ keyId, token }) =>
       token ? `  token ${keyId} ${token.label}`.trimEnd() : `  key ${keyId}`,
     ),
-    ...roles.map(({ account, ...role }) => `  role of ${account}: ${shownRoles([role])}`),
+    ...roles.map(({ account, ...role }) => `  role of ${account}: ${formatRoles([role])}`),
     ...identities.map((identity) => `  trust of ${identity.account}: ${identityLine(identity)}`),
   ]
   return lines.length === 0

@@ -4,7 +4,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { warnOfEnd } from './ending-key.js'
-import { shownDay, shownUse } from './format-role.js'
+import { formatDay, formatUse } from './format-role.js'
 import { createToken, noAccount } from './new-token.js'
 import { compromisedOption, revokeKey } from './revoke-key.js'
 import { parseScopeArgument } from './scope-argument.js'
@@ -70,7 +70,7 @@ async function create(context: CommandContext, label: string, options: CreateOpt
   )
   if (!context.output.json)
     context.output.note(
-      `token ${keyId}: ${role} in ${formatAccessScope(scope)} until ${shownDay(untilMs)}; it is not shown again`,
+      `token ${keyId}: ${role} in ${formatAccessScope(scope)} until ${formatDay(untilMs)}; it is not shown again`,
     )
 }
 
@@ -87,7 +87,7 @@ async function list(context: CommandContext): Promise<void> {
     tokens.length === 0
       ? ['you have no tokens']
       : tokens.map(({ token, untilMs = 0, ...key }) =>
-          `${key.keyId}  ${token?.role} in ${token?.scope} until ${shownDay(untilMs)}, ${shownUse(key)}  ${token?.label}`.trimEnd(),
+          `${key.keyId}  ${token?.role} in ${token?.scope} until ${formatDay(untilMs)}, ${formatUse(key)}  ${token?.label}`.trimEnd(),
         ),
   )
 }

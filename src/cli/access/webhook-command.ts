@@ -96,11 +96,11 @@ async function list(context: CommandContext, name?: string): Promise<void> {
     { webhooks },
     webhooks.length === 0
       ? ['there are no webhooks in scopes that you own']
-      : webhooks.flatMap((webhook) => shownWebhook(webhook, nowMs)),
+      : webhooks.flatMap((webhook) => formatWebhook(webhook, nowMs)),
   )
 }
 
-function shownWebhook(
+function formatWebhook(
   { name, scope, url, events, suspended, waiting, deliveries }: ShownWebhook,
   nowMs: number,
 ): string[] {

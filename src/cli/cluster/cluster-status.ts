@@ -18,22 +18,22 @@ export const clusterStatusCommand: AddCommand = (parent, context) => {
 
 async function clusterStatus(context: CommandContext): Promise<void> {
   const status = await context.withCluster((client) => client.clusterStatus())
-  const isStranger = status.nodes.length === 0
+  const isAnonymous = status.nodes.length === 0
   context.output.result(
-    shownStatus(status),
-    isStranger
+    formatStatus(status),
+    isAnonymous
       ? [`cluster ${status.clusterId}`, 'it is private: run `ggen-market login` to see its nodes']
       : clusterLines(status),
   )
 }
 
-function shownStatus(status: ClusterStatus): Record<string, unknown> {
+function formatStatus(status: ClusterStatus): Record<string, unknown> {
   const { leader, nodes, waiting, clusterId, historyId, configuration, clusterVersion } = status
   const committed = committedIndex(status)
   const idsOf = (voter: boolean) => nodes.filter((node) => node.voter === voter).map((node) => node.id)
   return {
     ...(leader !== undefined && { leader }),
-    nodes: nodes.map((node) => shownNode(node, committed)),
+    nodes: nodes.map((node) => formatNode(node, committed)),
     configuration: { ...configuration, voters: idsOf(true), learners: idsOf(false) },
     clusterId,
     historyId,
@@ -43,7 +43,7 @@ function shownStatus(status: ClusterStatus): Record<string, unknown> {
 }
 
 /** `address` is the client address. It is null if the node that answered does not know it. */
-function shownNode(node: NodeState, committed: number): Record<string, unknown> {
+function formatNode(node: NodeState, committed: number): Record<string, unknown> {
   const { stateHash, leaving, trouble, ...rest } = node
   const address = node.address ?? null
   if (!node.reachable) return { ...rest, address, ...(leaving && { leaving }), ...(trouble && { trouble }) }

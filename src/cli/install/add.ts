@@ -7,10 +7,10 @@ import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { formatTrustPath } from '../../trust/trust-path.js'
 import { type AddCommand, example, REQUESTED } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { shownId } from '../packages/format-version.js'
+import { formatId } from '../packages/format-version.js'
 import { findInstallation } from './installation-place.js'
 import { installFor } from './installer.js'
-import { movedLines, shownMoved } from './moved-package.js'
+import { formatMoved, movedLines } from './moved-package.js'
 
 interface AddOptions {
   readonly global?: boolean
@@ -48,14 +48,14 @@ async function add(context: CommandContext, names: readonly string[], options: A
   output.result(
     {
       installed: installed.map(({ locked, path, allowedBy }) => ({
-        id: shownId(locked.id),
+        id: formatId(locked.id),
         contentHash: locked.contentHash,
         keyIds: locked.keyIds,
         ...(allowedBy.length > 0 && { allowedBy }),
         path,
       })),
-      ...(removed.length > 0 && { removed: removed.map(shownId) }),
-      ...shownMoved(moved),
+      ...(removed.length > 0 && { removed: removed.map(formatId) }),
+      ...formatMoved(moved),
       project: place.folder,
       index: Math.max(0, ...installed.map(({ index }) => index)),
     },

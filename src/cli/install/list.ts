@@ -6,7 +6,7 @@ import { foldKey } from '../../install/resolution.js'
 import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { shownId } from '../packages/format-version.js'
+import { formatId } from '../packages/format-version.js'
 import { findInstallation } from './installation-place.js'
 
 interface ListOptions {
@@ -62,7 +62,7 @@ async function list(context: CommandContext, options: ListOptions): Promise<void
   context.output.result(
     {
       packages: packages.map(({ id, requirement, optional, leftOut, ...rest }) => ({
-        id: shownId(id),
+        id: formatId(id),
         ...(requirement !== undefined && { requirement }),
         ...(optional === true && { optional }),
         ...rest,

@@ -1,11 +1,11 @@
 import type { MovedPackage } from '../../install/rearrange.js'
 import { formatPackageId } from '../../model/package-id.js'
-import { shownId } from '../packages/format-version.js'
+import { formatId } from '../packages/format-version.js'
 
 /** Returns the JSON field for packages that changed their folder, or no field if none did. */
-export function shownMoved(moved: readonly MovedPackage[]): Record<string, unknown> {
+export function formatMoved(moved: readonly MovedPackage[]): Record<string, unknown> {
   if (moved.length === 0) return {}
-  return { moved: moved.map(({ id, from, path }) => ({ id: shownId(id), from, path })) }
+  return { moved: moved.map(({ id, from, path }) => ({ id: formatId(id), from, path })) }
 }
 
 /** Returns the same as lines of text, with the reason. */

@@ -8,7 +8,7 @@ import { formatPackageId, type PackageId, packageKey } from '../../model/package
 import { compareVersions } from '../../model/version.js'
 import { type AddCommand, example, GLOBAL, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
-import { shownId } from '../packages/format-version.js'
+import { formatId } from '../packages/format-version.js'
 import { findInstallation } from './installation-place.js'
 
 interface OutdatedOptions extends StaleOption {
@@ -100,7 +100,7 @@ function shown(
 ): Record<string, unknown> {
   const direct = lock.requirements.find((each) => foldKey(each) === foldKey(id))
   return {
-    id: shownId(id),
+    id: formatId(id),
     ...(direct !== undefined && { requirement: direct.requirement }),
     ...(wanted !== undefined && { wanted: wanted.id.version }),
     ...(latest !== undefined && { latest: latest.id.version }),

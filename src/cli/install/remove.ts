@@ -16,9 +16,9 @@ import { formatPackageId, type PackageRef, packageKey } from '../../model/packag
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { shownId } from '../packages/format-version.js'
+import { formatId } from '../packages/format-version.js'
 import { findInstallation } from './installation-place.js'
-import { movedLines, shownMoved } from './moved-package.js'
+import { formatMoved, movedLines } from './moved-package.js'
 import { notInstalled } from './update.js'
 
 interface RemoveOptions {
@@ -75,7 +75,7 @@ async function remove(
     return { removed: unneeded, moved: changed }
   })
   context.output.result(
-    { removed: removed.map(({ id }) => shownId(id)), ...shownMoved(moved), project: place.folder },
+    { removed: removed.map(({ id }) => formatId(id)), ...formatMoved(moved), project: place.folder },
     [
       ...removed.map(({ id }) =>
         refs.some((ref) => foldKey(ref) === foldKey(id))

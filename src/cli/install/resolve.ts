@@ -4,7 +4,7 @@ import { formatPackageId } from '../../model/package-id.js'
 import type { ResolvedDependency, ResolvedPackage } from '../../model/resolution.js'
 import { type AddCommand, example, REQUESTED, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
-import { shownHash, shownId } from '../packages/format-version.js'
+import { formatHash, formatId } from '../packages/format-version.js'
 
 interface ResolveCommandOptions extends StaleOption {
   readonly optional?: boolean
@@ -37,32 +37,32 @@ async function resolve(
   const roots = wanted.flatMap(({ ref }) => chosenOf(packages, ref) ?? [])
   const [root] = roots
   const graph = {
-    ...(root !== undefined && { root: shownRoot(root) }),
-    roots: roots.map(shownRoot),
-    packages: packages.map(shownPackage),
+    ...(root !== undefined && { root: formatRoot(root) }),
+    roots: roots.map(formatRoot),
+    packages: packages.map(formatPackage),
   }
   context.output.result({ graph, index }, packages.flatMap(describe))
 }
 
-function shownRoot({ version }: ResolvedPackage) {
-  return { id: shownId(version.id), ...shownHash(version.contentHash) }
+function formatRoot({ version }: ResolvedPackage) {
+  return { id: formatId(version.id), ...formatHash(version.contentHash) }
 }
 
-function shownPackage({ version, requiredBy, dependencies, choice, reason, circular }: ResolvedPackage) {
+function formatPackage({ version, requiredBy, dependencies, choice, reason, circular }: ResolvedPackage) {
   return {
-    id: shownId(version.id),
-    ...shownHash(version.contentHash),
+    id: formatId(version.id),
+    ...formatHash(version.contentHash),
     ...(version.deprecated !== undefined && { deprecated: version.deprecated }),
     choice,
     reason,
     ...(circular && { circular }),
-    requiredBy: requiredBy.map(shownDependency),
-    dependencies: dependencies.map(shownDependency),
+    requiredBy: requiredBy.map(formatDependency),
+    dependencies: dependencies.map(formatDependency),
   }
 }
 
-function shownDependency({ id, requirement, kind }: ResolvedDependency) {
-  return { ...(id !== undefined && { id: shownId(id) }), requirement, ...(kind !== undefined && { kind }) }
+function formatDependency({ id, requirement, kind }: ResolvedDependency) {
+  return { ...(id !== undefined && { id: formatId(id) }), requirement, ...(kind !== undefined && { kind }) }
 }
 
 function describe({ version, reason }: ResolvedPackage): string[] {

@@ -6,10 +6,10 @@ import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { shownId } from '../packages/format-version.js'
+import { formatId } from '../packages/format-version.js'
 import { findInstallation } from './installation-place.js'
 import { installFor } from './installer.js'
-import { movedLines, shownMoved } from './moved-package.js'
+import { formatMoved, movedLines } from './moved-package.js'
 
 interface UpdateOptions {
   readonly global?: boolean
@@ -65,11 +65,11 @@ async function update(
   context.output.result(
     {
       updated: updated.map(({ from, to }) => ({
-        ...(from !== undefined && { from: shownId(from) }),
-        to: shownId(to),
+        ...(from !== undefined && { from: formatId(from) }),
+        to: formatId(to),
       })),
-      removed: done.removed.map(shownId),
-      ...shownMoved(done.moved),
+      removed: done.removed.map(formatId),
+      ...formatMoved(done.moved),
       project: place.folder,
       index: Math.max(lock.index, ...done.installed.map(({ index }) => index)),
     },

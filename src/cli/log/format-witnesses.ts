@@ -13,7 +13,7 @@ interface ShownWitness {
   readonly isVerified: boolean
 }
 
-export function shownWitnesses(context: CommandContext, { note }: KnownLog): readonly ShownWitness[] {
+export function formatWitnesses(context: CommandContext, { note }: KnownLog): readonly ShownWitness[] {
   const checkpoint = parseCheckpoint(note)
   if (checkpoint === undefined) return []
   const { witnesses = [] } = context.witnessDemand() ?? {}

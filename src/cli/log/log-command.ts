@@ -21,7 +21,7 @@ import type { RegistryEvent } from '../../trust/transparency/registry-event.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { followLog, logOf } from './followed-log.js'
-import { linesOf, shownWitnesses } from './format-witnesses.js'
+import { formatWitnesses, linesOf } from './format-witnesses.js'
 
 /** Pause between two questions for new entries. */
 const WATCH_MS = 2_000
@@ -86,7 +86,7 @@ async function verify(context: CommandContext): Promise<void> {
     const log = await newest(context, client)
     let count = 0
     for await (const _ of client.log.entries(log)) count++
-    return { entries: count, witnesses: shownWitnesses(context, log) }
+    return { entries: count, witnesses: formatWitnesses(context, log) }
   })
   output.result({ entries, packages: packages.length, witnesses }, [
     `${counted(entries, 'entry', 'entries')} of the log are as the members signed them`,
@@ -132,7 +132,7 @@ async function watch(context: CommandContext, name: string | undefined): Promise
       size = sizeOf(log)
       for (const { position, event } of entries)
         if (namespace === undefined || namespaceOf(event) === namespace)
-          output.result(shownEntry(position, event), [lineOf(event)])
+          output.result(formatEntry(position, event), [lineOf(event)])
     }
   })
 }
@@ -160,7 +160,7 @@ function showCheckpoint(context: CommandContext, log: KnownLog): void {
   const signed = signersAmong(checkpoint, signers, new OpensslVerifier())
   const { origin, head } = checkpoint
   const keys = signers.map(({ id, publicKey }) => verifierKey(signerName(origin, id), publicKey))
-  const witnesses = shownWitnesses(context, log)
+  const witnesses = formatWitnesses(context, log)
   context.output.result({ origin, size: head.size, signed, witnesses, keys, note }, [
     `${counted(head.size, 'entry', 'entries')}, signed by ${signed.join(', ')}`,
     ...linesOf(witnesses),
@@ -189,7 +189,7 @@ function subjectOf(event: RegistryEvent): string {
   return 'signers' in event ? event.signers.map(({ id }) => id).join(' ') : event.change
 }
 
-function shownEntry(position: number, event: RegistryEvent) {
+function formatEntry(position: number, event: RegistryEvent) {
   const { action, index, logTimeMs, keyIds } = event
   const at = logTimeMs === undefined ? undefined : new Date(logTimeMs).toISOString()
   return { position, index, at, action, subject: subjectOf(event), keyIds }

@@ -5,7 +5,7 @@ import { packageKey } from '../../model/package-id.js'
 const ADVICE_MAX = 3
 
 /** Returns the quality of a package and what it is used with, as `info --json` shows them. What the registry does not know is left out. */
-export function shownMerit(
+export function formatMerit(
   quality: QualityAnswer | undefined,
   together: UsedTogetherAnswer | undefined,
 ): Record<string, unknown> {

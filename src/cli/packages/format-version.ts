@@ -4,7 +4,7 @@ import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import { formatBytes } from '../../model/size.js'
 
 /** Returns an id as JSON output shows it. */
-export function shownId(id: PackageId): Record<string, string> {
+export function formatId(id: PackageId): Record<string, string> {
   return {
     ...(id.namespace !== undefined && { namespace: id.namespace }),
     name: id.name,
@@ -12,16 +12,16 @@ export function shownId(id: PackageId): Record<string, string> {
   }
 }
 
-export function shownHash(hash: ContentHash | undefined): Record<string, unknown> {
+export function formatHash(hash: ContentHash | undefined): Record<string, unknown> {
   return hash === undefined ? {} : { contentHash: { algorithm: hash.algorithm, digest: hash.digest } }
 }
 
 /** Returns a version as `info --json` shows it, without the log index. */
-export function shownVersion(version: PackageVersion): Record<string, unknown> {
+export function formatVersionJson(version: PackageVersion): Record<string, unknown> {
   const { metadata, content } = version
   return {
-    ...shownMetadata(metadata),
-    ...shownHash(content && { algorithm: 'sha256', digest: content.sha256 }),
+    ...formatMetadata(metadata),
+    ...formatHash(content && { algorithm: 'sha256', digest: content.sha256 }),
     ...(content !== undefined && {
       sizeBytes: content.sizeBytes,
       sha1: content.sha1,
@@ -38,9 +38,9 @@ export function shownVersion(version: PackageVersion): Record<string, unknown> {
   }
 }
 
-function shownMetadata(metadata: PackageMetadata): Record<string, unknown> {
+function formatMetadata(metadata: PackageMetadata): Record<string, unknown> {
   const { id, dependencies, ...rest } = metadata
-  return { id: shownId(id), ...rest, dependencies: dependencies.map((each) => ({ ...each })) }
+  return { id: formatId(id), ...rest, dependencies: dependencies.map((each) => ({ ...each })) }
 }
 
 /** Returns a version as lines of text. */

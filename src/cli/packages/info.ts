@@ -4,10 +4,10 @@ import { packageKey } from '../../model/package-id.js'
 import { isPrerelease } from '../../model/version.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
-import { describeMerit, shownMerit } from './format-quality.js'
-import { describeVersion, shownHash, shownVersion } from './format-version.js'
+import { describeMerit, formatMerit } from './format-quality.js'
+import { describeVersion, formatHash, formatVersionJson } from './format-version.js'
 import { parseNameAndVersion } from './package-argument.js'
-import { noteResemblance, shownResemblance } from './resemblance.js'
+import { formatResemblance, noteResemblance } from './resemblance.js'
 
 /** Number of packages that are shown as used together with this one. */
 const TOGETHER_SHOWN = 5
@@ -46,7 +46,7 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
       {
         versions: versions.map(({ id, contentHash, yanked }) => ({
           version: id.version,
-          ...shownHash(contentHash),
+          ...formatHash(contentHash),
           yanked,
         })),
         index,
@@ -75,13 +75,16 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
     return { answer, quality, together }
   })
   noteResemblance(context.output, answer.version.metadata.id, answer.resembles)
-  const resembles = shownResemblance(answer.resembles)
-  const merit = shownMerit(quality, together)
-  context.output.result({ ...shownVersion(answer.version), ...resembles, ...merit, index: answer.index }, [
-    ...describeVersion(answer.version),
-    ...describeMerit(quality, together),
-    ...howToInstall(answer.version, query.version !== undefined),
-  ])
+  const resembles = formatResemblance(answer.resembles)
+  const merit = formatMerit(quality, together)
+  context.output.result(
+    { ...formatVersionJson(answer.version), ...resembles, ...merit, index: answer.index },
+    [
+      ...describeVersion(answer.version),
+      ...describeMerit(quality, together),
+      ...howToInstall(answer.version, query.version !== undefined),
+    ],
+  )
 }
 
 /** Nodes of earlier releases do not have every call. */

@@ -116,7 +116,7 @@ async function ownerList(context: CommandContext, name: string, options: StaleOp
   const nobody = `no key owns ${formatOwnerScope(scope)}; \`ggen-market access list\` shows who has a role there`
   context.output.result(
     {
-      scope: shownScope(answer.scope),
+      scope: formatScope(answer.scope),
       owners: answer.owners.map(({ keyId, publicKey }) => ({ keyId, publicKey: bytesToHex(publicKey) })),
       index: answer.index,
     },
@@ -144,7 +144,7 @@ async function change(
     })
     .catch((error: unknown) => toldOfScope(scope, error))
   context.output.result(
-    { scope: shownScope(scope), owner, owners, changed: receipt.changed, index: receipt.index },
+    { scope: formatScope(scope), owner, owners, changed: receipt.changed, index: receipt.index },
     [
       `owners of ${formatOwnerScope(scope)}: ${owners.join(', ')}${receipt.changed ? '' : ' (nothing changed)'}`,
     ],
@@ -176,7 +176,7 @@ function parseScope(text: string): OwnerScope {
     : { namespace: toNamespace(namespace, 'SCOPE') }
 }
 
-function shownScope(scope: OwnerScope): Record<string, string> {
+function formatScope(scope: OwnerScope): Record<string, string> {
   return {
     ...(scope.namespace !== undefined && { namespace: scope.namespace }),
     ...(scope.name !== undefined && { name: scope.name }),

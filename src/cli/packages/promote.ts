@@ -11,7 +11,7 @@ import type { CommandContext } from '../command-context.js'
 import { startProgress } from '../progress.js'
 import type { ClusterPlace } from '../registry-place.js'
 import { TIMEOUT_SECONDS_DEFAULT } from '../time-limit.js'
-import { shownHash, shownId } from './format-version.js'
+import { formatHash, formatId } from './format-version.js'
 import { parseExactId } from './package-argument.js'
 
 interface PromoteOptions {
@@ -71,15 +71,15 @@ async function promote(context: CommandContext, name: string, options: PromoteOp
   const shown = formatPackageId(receipt.id)
   output.result(
     {
-      id: shownId(receipt.id),
-      ...shownHash(sha256 && sha256Hash(sha256)),
+      id: formatId(receipt.id),
+      ...formatHash(sha256 && sha256Hash(sha256)),
       signers: receipt.signers,
       created: receipt.created,
       index: receipt.index,
     },
     [
       receipt.created
-        ? `promoted ${shown}, signed by ${receipt.signers.map(shownSigner).join(', ')}`
+        ? `promoted ${shown}, signed by ${receipt.signers.map(formatSigner).join(', ')}`
         : `${shown} is already published with the same content; nothing changed`,
     ],
   )
@@ -106,10 +106,10 @@ function foundLines({ id, sha256, sizeBytes, signers }: Promotable, from: string
   const what = sha256 === undefined ? 'metadata only' : `${formatBytes(sizeBytes)}, sha256 ${sha256}`
   return [
     `${formatPackageId(id)} from ${from}: ${what}`,
-    `signed there by ${signers.map(shownSigner).join(', ')}`,
+    `signed there by ${signers.map(formatSigner).join(', ')}`,
   ]
 }
 
-function shownSigner({ keyId, account }: KnownSigner): string {
+function formatSigner({ keyId, account }: KnownSigner): string {
   return account === undefined ? `key ${keyId}` : `${account} (key ${keyId})`
 }

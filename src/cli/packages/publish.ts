@@ -27,10 +27,10 @@ import { startProgress } from '../progress.js'
 import { sha256Of } from '../sha256.js'
 import { looksLikeCredentials } from './credential-name.js'
 import { fileLines, type ListedFile } from './file-list.js'
-import { shownHash, shownId } from './format-version.js'
+import { formatHash, formatId } from './format-version.js'
 import { refusePrivate } from './kept-private.js'
 import { addManifestFlags, type ManifestFlags, manifestOptionsOf } from './manifest-flags.js'
-import { noteResemblance, shownResemblance } from './resemblance.js'
+import { formatResemblance, noteResemblance } from './resemblance.js'
 
 export interface PublishOptions extends ManifestFlags {
   readonly key?: string
@@ -109,11 +109,11 @@ async function publish(context: CommandContext, path: string, options: PublishOp
   const size = formatBytes(prepared.content.sizeBytes)
   output.result(
     {
-      id: shownId(receipt.id),
-      ...shownHash(receipt.contentHash),
+      id: formatId(receipt.id),
+      ...formatHash(receipt.contentHash),
       index: receipt.index,
       created: receipt.created,
-      ...shownResemblance(receipt.resembles),
+      ...formatResemblance(receipt.resembles),
     },
     [
       receipt.created
@@ -136,8 +136,8 @@ async function tellWhatWouldBe(
   const { digests } = await inspectPackage(content.read(), metadata, content.sha256)
   output.result(
     {
-      id: shownId(metadata.id),
-      ...shownHash({ algorithm: 'sha256', digest: digests.sha256 }),
+      id: formatId(metadata.id),
+      ...formatHash({ algorithm: 'sha256', digest: digests.sha256 }),
       sizeBytes: content.sizeBytes,
       manifest: manifest.file,
       files,

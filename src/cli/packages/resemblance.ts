@@ -11,6 +11,6 @@ export function noteResemblance(output: Output, ref: PackageRef, resembles: read
 }
 
 /** Returns the JSON field with these packages, or no field if there are none. */
-export function shownResemblance(resembles: readonly PackageRef[]): Record<string, unknown> {
+export function formatResemblance(resembles: readonly PackageRef[]): Record<string, unknown> {
   return resembles.length === 0 ? {} : { resembles: resembles.map(packageKey) }
 }

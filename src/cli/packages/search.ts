@@ -7,7 +7,7 @@ import { bareNamespace } from '../../model/typed-namespace.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { numberOption } from '../number-option.js'
-import { shownId } from './format-version.js'
+import { formatId } from './format-version.js'
 import { pipedSearch, terminalSearch } from './search-lines.js'
 
 interface SearchOptions extends StaleOption {
@@ -95,7 +95,7 @@ async function search(
   context.output.result(
     {
       hits: hits.map(({ id, score, scoreParts }) => ({
-        id: shownId(id),
+        id: formatId(id),
         score,
         ...(scoreParts !== undefined && { scoreParts }),
       })),
@@ -105,7 +105,7 @@ async function search(
       ...(nextPageToken !== undefined && { nextPageToken }),
       ...(read !== undefined && { read }),
       // `didYouMean` is a word for another search, `didYouMeanId` the package itself.
-      ...(didYouMean !== undefined && { didYouMean: didYouMean.name, didYouMeanId: shownId(didYouMean) }),
+      ...(didYouMean !== undefined && { didYouMean: didYouMean.name, didYouMeanId: formatId(didYouMean) }),
     },
     terminal === undefined ? pipedSearch(shown) : terminalSearch(shown, { ...terminal, nowMs: Date.now() }),
   )

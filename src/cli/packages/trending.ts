@@ -4,7 +4,7 @@ import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { numberOption } from '../number-option.js'
-import { shownId } from './format-version.js'
+import { formatId } from './format-version.js'
 
 interface TrendingOptions extends StaleOption {
   readonly category?: string
@@ -41,7 +41,7 @@ async function trending(context: CommandContext, options: TrendingOptions): Prom
   const { entries, index } = await context.withClient((client) => client.trending(request))
   const within = days === 1 ? 'today' : `in ${days} days`
   context.output.result(
-    { packages: entries.map(({ summary, downloads }) => ({ id: shownId(summary.id), downloads })), index },
+    { packages: entries.map(({ summary, downloads }) => ({ id: formatId(summary.id), downloads })), index },
     entries.length === 0
       ? [`no downloads ${within}`]
       : entries.map(

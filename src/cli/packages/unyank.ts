@@ -1,7 +1,7 @@
 import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { shownId } from './format-version.js'
+import { formatId } from './format-version.js'
 import { parseExactId } from './package-argument.js'
 
 interface UnyankOptions {
@@ -24,7 +24,7 @@ async function unyank(context: CommandContext, name: string, options: UnyankOpti
   const { signer } = await context.signingKey(options.key, { make: false })
   const receipt = await context.withClient((client) => client.unyank(id, signer))
   context.output.result(
-    { id: shownId(receipt.id), yanked: false, changed: receipt.changed, index: receipt.index },
+    { id: formatId(receipt.id), yanked: false, changed: receipt.changed, index: receipt.index },
     [
       receipt.changed
         ? `${formatPackageId(receipt.id)} is available again`

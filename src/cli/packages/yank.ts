@@ -1,7 +1,7 @@
 import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { shownId } from './format-version.js'
+import { formatId } from './format-version.js'
 import { parseExactId } from './package-argument.js'
 
 interface YankOptions {
@@ -28,7 +28,7 @@ async function yank(context: CommandContext, name: string, options: YankOptions)
   const { signer } = await context.signingKey(options.key, { make: false })
   const receipt = await context.withClient((client) => client.yank(id, options.reason, signer))
   context.output.result(
-    { id: shownId(receipt.id), yanked: true, changed: receipt.changed, index: receipt.index },
+    { id: formatId(receipt.id), yanked: true, changed: receipt.changed, index: receipt.index },
     [
       receipt.changed
         ? `yanked ${formatPackageId(receipt.id)}; projects that have it in their lock file can still install it`

@@ -4,7 +4,7 @@ import { parseAccessScope } from '../../access/access-scope.js'
 import { LIMITS } from '../../model/limit.js'
 import type { Ed25519Signer } from '../../trust/signer.js'
 import { formatToken } from '../../trust/token-text.js'
-import { shownDay } from '../access/format-role.js'
+import { formatDay } from '../access/format-role.js'
 import { createToken } from '../access/new-token.js'
 import { type CommandContext, signerOfToken } from '../command-context.js'
 import type { Tool } from './tool-files.js'
@@ -76,7 +76,7 @@ export async function findToolToken(
     label: `${tool} on ${hostname()}`.slice(0, LIMITS.tokenLabelLengthMax),
     untilMs: nowMs + TOKEN_MS,
   })
-  const origin = `a new token of ${made.account}, until ${shownDay(nowMs + TOKEN_MS)}`
+  const origin = `a new token of ${made.account}, until ${formatDay(nowMs + TOKEN_MS)}`
   return { text: made.text, origin, isRenewal: standing !== undefined }
 }
 

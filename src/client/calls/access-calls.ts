@@ -20,7 +20,7 @@ import { readDemandToMessage, requestIdToMessage } from '../../wire/request-opti
 import { statementToMessage } from '../../wire/statement-message.js'
 import { passwordKeys, passwordRecord, type Scrypt, unsealSeed } from '../password.js'
 import { newRequestId } from '../transport/request-id.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import {
   accountFromMessage,
   identityFromMessage,
@@ -52,7 +52,7 @@ const MODES: Readonly<Record<string, AccessMode>> = {
 
 /** Who may do what in a cluster. Available as `client.access`. */
 export class AccessCalls {
-  constructor(private readonly cluster: () => Promise<Caller>) {}
+  constructor(private readonly cluster: () => Promise<RpcClient>) {}
 
   /** Returns who this client is to the registry. */
   async whoAmI(): Promise<WhoAmI> {

@@ -5,7 +5,7 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import type { Received } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** Packages in one request. A busy node answers it well within the time for one attempt. */
@@ -44,7 +44,7 @@ export interface AdvisedPackages {
 /** Known vulnerabilities of packages. Available as `client.advisories`. */
 export class AdvisoryCalls {
   constructor(
-    private readonly cluster: () => Promise<Caller>,
+    private readonly cluster: () => Promise<RpcClient>,
     private readonly access: AccessCalls,
   ) {}
 

@@ -6,7 +6,7 @@ import type { Received } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { MessageStream } from '../transport/message-stream.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /** The complete state of the registry, streamed by one node. The caller must dispose of it. */
 export interface StateStream extends AsyncDisposable {
@@ -26,12 +26,12 @@ export interface StateStream extends AsyncDisposable {
 }
 
 /** Opens a stream of the state on the first node that offers one. */
-export function openStateStream(caller: Caller, demand: ReadDemand | undefined): Promise<StateStream> {
+export function openStateStream(caller: RpcClient, demand: ReadDemand | undefined): Promise<StateStream> {
   return caller.attempts('read', (endpoint) => open(caller, endpoint, demand))
 }
 
 async function open(
-  caller: Caller,
+  caller: RpcClient,
   endpoint: Endpoint,
   demand: ReadDemand | undefined,
 ): Promise<StateStream> {

@@ -2,7 +2,7 @@ import type { Reflected } from '../../interface/answer.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import type { Received } from '../../wire/message.js'
 import { contentHashToMessage } from '../../wire/package-id-message.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /** Result of a garbage collection on one node. */
 export interface CompactReceipt extends Reflected {
@@ -16,7 +16,7 @@ export interface CompactReceipt extends Reflected {
 
 /** Maintenance of package files on the nodes of a cluster. Available as `client.blobs`. */
 export class BlobCalls {
-  constructor(private readonly cluster: () => Promise<Caller>) {}
+  constructor(private readonly cluster: () => Promise<RpcClient>) {}
 
   /**
    * Deletes an unreferenced blob from all nodes.

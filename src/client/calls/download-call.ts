@@ -10,7 +10,7 @@ import { readDemandToMessage } from '../../wire/request-options.js'
 import { fromCallError } from '../transport/call-error.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { backoffBoundMs } from '../transport/retry.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import { StallGuard } from '../transport/stall-guard.js'
 import { stalled } from './publish-call.js'
 
@@ -39,7 +39,7 @@ const FRUITLESS_MIN = 3
  * @throws VERIFICATION_FAILED if a node sends more than it announced or, at the end, if the hash does not match
  */
 export async function* downloadBlob(
-  caller: Caller,
+  caller: RpcClient,
   request: DownloadRequest,
   onProgress: (receivedBytes: number, sizeBytes: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
@@ -99,12 +99,12 @@ async function* chunksOf(
   }
 }
 
-function pause({ clock, random }: Caller, fruitless: number): Promise<void> {
+function pause({ clock, random }: RpcClient, fruitless: number): Promise<void> {
   return new Promise((resolve) => clock.after(random.below(backoffBoundMs(fruitless)) + 1, () => resolve()))
 }
 
 async function openDownload(
-  caller: Caller,
+  caller: RpcClient,
   endpoint: Endpoint,
   request: DownloadRequest,
   offset: number,

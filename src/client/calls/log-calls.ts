@@ -20,7 +20,7 @@ import { entryTile, TILE_WIDTH, type TileId } from '../../trust/transparency/til
 import type { TreeHead } from '../../trust/transparency/tree-proof.js'
 import { type Received, required } from '../../wire/message.js'
 import { packageIdToMessage } from '../../wire/package-id-message.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import { type LogEntry, readEntries } from './log-events.js'
 
 export type { WitnessDemand } from '../../trust/transparency/cosignature.js'
@@ -40,7 +40,7 @@ export class LogCalls {
 
   /** @param demand outside witnesses that must have signed what is accepted; default: none */
   constructor(
-    private readonly cluster: () => Promise<Caller>,
+    private readonly cluster: () => Promise<RpcClient>,
     private readonly demand?: WitnessDemand | undefined,
   ) {}
 
@@ -132,7 +132,7 @@ export class LogCalls {
   }
 
   async #proveSome(
-    cluster: Caller,
+    cluster: RpcClient,
     versions: readonly VersionToProve[],
     known: KnownLog | undefined,
   ): Promise<{ readonly log: KnownLog; readonly positions: readonly number[] }> {
@@ -158,7 +158,7 @@ export class LogCalls {
   }
 
   async #judge(
-    cluster: Caller,
+    cluster: RpcClient,
     known: KnownLog | undefined,
     offered: OfferedCheckpoint,
   ): Promise<{ readonly log: KnownLog; readonly head: TreeHead }> {

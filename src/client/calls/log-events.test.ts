@@ -2,13 +2,13 @@ import { expect, it } from 'vitest'
 import { members, ShownLog } from '../../../test/state/shown-log.js'
 import { hashTile, TILE_WIDTH } from '../../trust/transparency/tile.js'
 import { rootAt } from '../../trust/transparency/tree-proof.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import { readEntries } from './log-events.js'
 
 const versions = Array.from({ length: 700 }, (_, at) => `1.${at}.0`)
 
 /** A node that shows this log, some leaves at a time. */
-function nodeWith(log: ShownLog): Caller {
+function nodeWith(log: ShownLog): RpcClient {
   const transparency = {
     listLeaves: ({ position, limit }: { position: number; limit: number }) => ({
       leaves: log.leaves.slice(position, position + Math.min(limit, 100)),
@@ -19,7 +19,7 @@ function nodeWith(log: ShownLog): Caller {
     },
   }
   const unary = async (_kind: string, invoke: (endpoint: object) => unknown) => invoke({ transparency })
-  return { unary } as unknown as Caller
+  return { unary } as unknown as RpcClient
 }
 
 async function positions(log: ShownLog, from: number, head = headOf(log)) {

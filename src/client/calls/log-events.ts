@@ -5,7 +5,7 @@ import { TILE_WIDTH } from '../../trust/transparency/tile.js'
 import { leafHash, nodeHash } from '../../trust/transparency/tree-hash.js'
 import type { TreeHead } from '../../trust/transparency/tree-proof.js'
 import type { Received } from '../../wire/message.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /** One leaf of the transparency log. */
 export interface LogEntry {
@@ -19,7 +19,7 @@ export interface LogEntry {
  * @throws VERIFICATION_FAILED at the end, if they are not the ones of this tree
  */
 export async function* readEntries(
-  cluster: Caller,
+  cluster: RpcClient,
   from: number,
   head: TreeHead,
 ): AsyncGenerator<LogEntry, void, undefined> {
@@ -45,7 +45,7 @@ export async function* readEntries(
 }
 
 /** Returns the right edge of a tree of this size. It proves nothing by itself: the root that follows from it does. */
-async function edgeAt(cluster: Caller, size: number): Promise<CompactRange> {
+async function edgeAt(cluster: RpcClient, size: number): Promise<CompactRange> {
   if (size === 0) return EMPTY_RANGE
   const hashes: Uint8Array[] = []
   for (let level = Math.floor(Math.log2(size)), from = 0; level >= 0; level--) {
@@ -58,7 +58,7 @@ async function edgeAt(cluster: Caller, size: number): Promise<CompactRange> {
 }
 
 /** Asks for the tile below the root of a full subtree, and hashes its way up. */
-async function subtreeRoot(cluster: Caller, level: number, number: number): Promise<Uint8Array> {
+async function subtreeRoot(cluster: RpcClient, level: number, number: number): Promise<Uint8Array> {
   const tileLevel = Math.floor(level / 8)
   const count = 2 ** (level % 8)
   const first = number * count

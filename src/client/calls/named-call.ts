@@ -6,7 +6,7 @@ import { requestIdToMessage } from '../../wire/request-options.js'
 import { fromCallError } from '../transport/call-error.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { newRequestId } from '../transport/request-id.js'
-import type { Caller, Invoke } from '../transport/rpc-client.js'
+import type { Invoke, RpcClient } from '../transport/rpc-client.js'
 
 /** Services of the client API, and the part of an endpoint that calls them. */
 export const NAMED_SERVICES = {
@@ -26,7 +26,7 @@ export type NamedService = keyof typeof NAMED_SERVICES
 
 /** Makes the calls of other programs, which a gateway knows by the name of their method only. */
 export class NamedCalls {
-  constructor(private readonly cluster: () => Promise<Caller>) {}
+  constructor(private readonly cluster: () => Promise<RpcClient>) {}
 
   /** Calls a unary method. A write without a request id gets one, so that it takes effect once. @throws what the method throws */
   async unary(method: NamedMethod & { readonly service: NamedService }, request: Message): Promise<Message> {

@@ -7,10 +7,10 @@ import { signatureToMessage, toBuffer } from '../../wire/metadata-message.js'
 import { keyIdFromMessage, ownerScopeFromMessage, ownerScopeToMessage } from '../../wire/owner-message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { newRequestId } from '../transport/request-id.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /** Sends a signed change of owners. It takes effect once, even if it is retried. */
-export async function changeOwners(caller: Caller, change: SignedOwnerChange): Promise<OwnersReceipt> {
+export async function changeOwners(caller: RpcClient, change: SignedOwnerChange): Promise<OwnersReceipt> {
   const { action, owner, scope, signedAtMs, signature, publicKey } = change
   const requestId = change.requestId ?? newRequestId(caller.random)
   const shared = {
@@ -31,7 +31,7 @@ export async function changeOwners(caller: Caller, change: SignedOwnerChange): P
 }
 
 export async function listOwners(
-  caller: Caller,
+  caller: RpcClient,
   scope: OwnerScope,
   demand: ReadDemand,
 ): Promise<OwnersAnswer> {

@@ -21,15 +21,19 @@ import { readDemandToMessage, requestIdToMessage } from '../../wire/request-opti
 import { statementToMessage } from '../../wire/statement-message.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { MessageStream } from '../transport/message-stream.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /** Returns everything about a package. If a node fails in the middle, the next one starts again. */
-export function getPackage(caller: Caller, ref: PackageRef, demand: PackageDemand): Promise<PackageAnswer> {
+export function getPackage(
+  caller: RpcClient,
+  ref: PackageRef,
+  demand: PackageDemand,
+): Promise<PackageAnswer> {
   return caller.attempts('read', (endpoint) => readPackage(caller, endpoint, ref, demand))
 }
 
 async function readPackage(
-  caller: Caller,
+  caller: RpcClient,
   endpoint: Endpoint,
   ref: PackageRef,
   demand: PackageDemand,
@@ -73,7 +77,7 @@ async function readPackage(
 }
 
 export async function listChanges(
-  caller: Caller,
+  caller: RpcClient,
   afterIndex: number,
   demand: ReadDemand,
 ): Promise<ChangesAnswer> {
@@ -84,7 +88,7 @@ export async function listChanges(
   return { ...answer, changes: answer.changes.map(changeFromMessage) }
 }
 
-export function listNpmKeys(caller: Caller, demand: ReadDemand): Promise<NpmKeysAnswer> {
+export function listNpmKeys(caller: RpcClient, demand: ReadDemand): Promise<NpmKeysAnswer> {
   return caller.unary<Received<'ListNpmKeysResponse'>>('read', ({ registry }, ...rest) =>
     registry.listNpmKeys(readDemandToMessage(demand), ...rest),
   )
@@ -92,7 +96,7 @@ export function listNpmKeys(caller: Caller, demand: ReadDemand): Promise<NpmKeys
 
 /** Sends a signed change of tags, or an unpublish. It takes effect once, even if it is retried. */
 export async function changePackage(
-  caller: Caller,
+  caller: RpcClient,
   { statement, requestId }: SignedPackageChange,
 ): Promise<OwnersReceipt> {
   const request = { statement: statementToMessage(statement), requestId: requestIdToMessage(requestId) }

@@ -7,7 +7,7 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { packageIdFromMessage, packageIdToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** How a plugin is run. */
@@ -34,7 +34,7 @@ export interface PluginTrial extends Reflected {
 /** Plugins that all nodes run. Available as `client.plugins`. */
 export class PluginCalls {
   constructor(
-    private readonly cluster: () => Promise<Caller>,
+    private readonly cluster: () => Promise<RpcClient>,
     private readonly access: AccessCalls,
   ) {}
 

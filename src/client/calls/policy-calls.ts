@@ -11,7 +11,7 @@ import { type Received, required } from '../../wire/message.js'
 import { metadataToMessage } from '../../wire/metadata-message.js'
 import { packageIdFromMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** The rules of a namespace. */
@@ -53,7 +53,7 @@ export interface PurgePreview extends Reflected {
 /** Rules of namespaces. Available as `client.policies`. */
 export class PolicyCalls {
   constructor(
-    private readonly cluster: () => Promise<Caller>,
+    private readonly cluster: () => Promise<RpcClient>,
     private readonly access: AccessCalls,
   ) {}
 

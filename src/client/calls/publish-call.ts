@@ -7,7 +7,7 @@ import type { Received, Sent } from '../../wire/message.js'
 import { toBuffer } from '../../wire/metadata-message.js'
 import { fromCallError } from '../transport/call-error.js'
 import type { Endpoint } from '../transport/endpoint.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import { StallGuard } from '../transport/stall-guard.js'
 
 export type { Content } from '../../interface/package-store.js'
@@ -18,7 +18,7 @@ const INSPECTED_BYTES_PER_MS = 10 * 1024
 /** Publishes a version through one node. */
 export function sendPublish(
   endpoint: Endpoint,
-  caller: Caller,
+  caller: RpcClient,
   header: Sent<'PublishHeader'>,
   content: Content,
   onProgress: (sentBytes: number) => void,
@@ -31,7 +31,7 @@ export function sendPublish(
 /** Uploads to one node. */
 export function sendUpload(
   endpoint: Endpoint,
-  caller: Caller,
+  caller: RpcClient,
   header: Sent<'UploadHeader'>,
   content: Content,
 ): Promise<Received<'UploadResponse'>> {
@@ -48,7 +48,7 @@ export type OpenStream<Message, Response> = (
 /** Sends a header and the content to one node. */
 function sendContent<Header, Response>(
   endpoint: Endpoint,
-  caller: Caller,
+  caller: RpcClient,
   open: OpenCall<Header, Response>,
   header: Header,
   content: Content,
@@ -73,7 +73,7 @@ function sendContent<Header, Response>(
  */
 export async function sendStream<Message, Response>(
   endpoint: Endpoint,
-  caller: Caller,
+  caller: RpcClient,
   open: OpenStream<Message, Response>,
   messages: AsyncIterable<Message>,
   workMs: () => number,

@@ -5,7 +5,7 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { newRequestId } from '../transport/request-id.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** Usage and quota of a namespace. An absent bound means no limit. */
@@ -20,7 +20,7 @@ export interface NamespaceQuota extends Quota {
 /** Quotas of the namespaces of a cluster. Available as `client.quotas`. */
 export class QuotaCalls {
   constructor(
-    private readonly cluster: () => Promise<Caller>,
+    private readonly cluster: () => Promise<RpcClient>,
     private readonly access: AccessCalls,
   ) {}
 

@@ -5,11 +5,11 @@ import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { packageIdFromMessage, packageRefToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { packageSummaryFromMessage } from '../../wire/summary-message.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /** Returns packages that are often used together with this one. */
 export async function listUsedTogether(
-  caller: Caller,
+  caller: RpcClient,
   ref: PackageRef,
   { limit = 0, ...demand }: UsedTogetherOptions,
 ): Promise<UsedTogetherAnswer> {
@@ -26,7 +26,7 @@ export async function listUsedTogether(
 
 /** Returns the quality of a package. */
 export async function getQuality(
-  caller: Caller,
+  caller: RpcClient,
   ref: PackageRef,
   demand: ReadDemand,
 ): Promise<QualityAnswer> {

@@ -5,7 +5,7 @@ import type { Received, Sent } from '../../wire/message.js'
 import { fromCallError, unreachable } from '../transport/call-error.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { backoffBoundMs, isCurable } from '../transport/retry.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import { StallGuard } from '../transport/stall-guard.js'
 import { stalled } from './publish-call.js'
 
@@ -27,7 +27,7 @@ type Call = ClientDuplexStream<Sent<'RegisterManyRequest'>, Received<'RegisterMa
  *   unknown
  */
 export async function* registerMany(
-  caller: Caller,
+  caller: RpcClient,
   requests: AsyncIterator<Sent<'RegisterRequest'>>,
 ): AsyncGenerator<RegisterOutcome, void, undefined> {
   const pending = new Map<number, Sent<'RegisterRequest'>>()
@@ -82,12 +82,12 @@ function toOutcome(answer: Received<'RegisterManyResponse'>): RegisterOutcome {
   return { sequence, error: errorFromMessage(error as Received<'Error'>) }
 }
 
-function pauseFor(caller: Caller, attempt: number): Promise<void> {
+function pauseFor(caller: RpcClient, attempt: number): Promise<void> {
   const waitMs = caller.random.below(backoffBoundMs(attempt)) + 1
   return new Promise((resolve) => caller.clock.after(waitMs, resolve))
 }
 
-async function openStream(caller: Caller, endpoint: Endpoint): Promise<Stream> {
+async function openStream(caller: RpcClient, endpoint: Endpoint): Promise<Stream> {
   return new Stream(caller, endpoint, endpoint.registry.registerMany(new Metadata()) as Call)
 }
 
@@ -100,7 +100,7 @@ class Stream {
   #unanswered = 0
 
   constructor(
-    private readonly caller: Caller,
+    private readonly caller: RpcClient,
     readonly endpoint: Endpoint,
     private readonly call: Call,
   ) {

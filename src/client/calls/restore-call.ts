@@ -3,7 +3,7 @@ import type { Digest } from '../../model/content-hash.js'
 import type { Received, Sent } from '../../wire/message.js'
 import { toBuffer } from '../../wire/metadata-message.js'
 import { NothingSent } from '../transport/retry.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import type { StateStream } from './backup-call.js'
 import { chunked, sendStream } from './publish-call.js'
 
@@ -37,7 +37,7 @@ export interface RestoreAnswer {
  * Sends a backup to the client's current node. Makes a single attempt, since the backup can be read only once.
  * @throws UNREACHABLE, …
  */
-export async function sendBackup(caller: Caller, backup: BackupToRestore): Promise<RestoreAnswer> {
+export async function sendBackup(caller: RpcClient, backup: BackupToRestore): Promise<RestoreAnswer> {
   const endpoint = caller.pool.current
   await endpoint.connected(caller.times.connectMs).catch((error: unknown) => {
     throw error instanceof NothingSent ? error.reason : error

@@ -17,11 +17,11 @@ import {
 } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { packageSummaryFromMessage, versionSummaryFromMessage } from '../../wire/summary-message.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /** Returns the counts of the registry or of one package. */
 export async function getStats(
-  caller: Caller,
+  caller: RpcClient,
   ref: PackageRef | undefined,
   demand: ReadDemand,
 ): Promise<RegistryStatsAnswer> {
@@ -37,7 +37,10 @@ export async function getStats(
 }
 
 /** Returns one page of the packages with the most downloads. */
-export async function listTrending(caller: Caller, options: TrendingOptions): Promise<Page<TrendingPackage>> {
+export async function listTrending(
+  caller: RpcClient,
+  options: TrendingOptions,
+): Promise<Page<TrendingPackage>> {
   const { days = 0, category = '', pageSize = 0, pageToken = '', ...demand } = options
   const request = { days, category, pageSize, pageToken, ...readDemandToMessage(demand) }
   const answer = await caller.unary<Received<'ListTrendingResponse'>>('read', ({ registry }, ...rest) =>
@@ -62,7 +65,7 @@ const CHECKED_ENTRIES_MAX = 500
  * reflect at least that index.
  */
 export async function checkUpdates(
-  caller: Caller,
+  caller: RpcClient,
   installed: readonly InstalledVersion[],
   options: ReadDemand,
 ): Promise<UpdatesAnswer> {

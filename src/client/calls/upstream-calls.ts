@@ -8,7 +8,7 @@ import type { SharedName, UpstreamProtocol } from '../../model/upstream-package.
 import { type Received, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { deadlineAfter } from '../transport/endpoint.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import { readInParts } from './document-parts.js'
 
 /** A registry behind this one. Its token is never shown. */
@@ -91,7 +91,7 @@ const FETCH_MS = 10 * 60_000
 
 /** Packages of other registries that come through this one. Available as `client.upstreams`. */
 export class UpstreamCalls {
-  constructor(private readonly cluster: () => Promise<Caller>) {}
+  constructor(private readonly cluster: () => Promise<RpcClient>) {}
 
   /** Lists the registries behind this one, with their rules. `client.access.change` changes them. */
   async list(demand: ReadDemand = {}): Promise<ShownUpstreams> {
@@ -202,7 +202,7 @@ export class UpstreamCalls {
   }
 
   /** Makes a call that may wait for a server outside. The node sets the limits for that. */
-  async #patient<T>(invoke: Parameters<Caller['unary']>[1]): Promise<T> {
+  async #patient<T>(invoke: Parameters<RpcClient['unary']>[1]): Promise<T> {
     const caller = await this.cluster()
     return caller.attempts('write', (endpoint) =>
       endpoint.unary<T>((callback) => {

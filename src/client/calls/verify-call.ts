@@ -2,7 +2,7 @@ import { Metadata } from '@grpc/grpc-js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { MessageStream } from '../transport/message-stream.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /** A problem found on a node. */
 export interface VerifyFinding {
@@ -52,7 +52,7 @@ export interface Verification {
 
 /** Yields complete reports as the verification goes on. The last one is the result. */
 export async function* verifyCluster(
-  caller: Caller,
+  caller: RpcClient,
   bytesPerSecond: number,
 ): AsyncGenerator<Verification, void, undefined> {
   const open = await caller.attempts('read', (endpoint) => begin(caller, endpoint, bytesPerSecond))
@@ -63,7 +63,7 @@ export async function* verifyCluster(
   }
 }
 
-async function begin(caller: Caller, endpoint: Endpoint, bytesPerSecond: number) {
+async function begin(caller: RpcClient, endpoint: Endpoint, bytesPerSecond: number) {
   const call = endpoint.cluster.verify({ bytesPerSecond }, new Metadata())
   const stream = new MessageStream<Received<'VerifyResponse'>>(caller, endpoint, call)
   const next = () => stream.next(caller.times.stallMs)

@@ -10,7 +10,7 @@ import { versionSummaryFromMessage } from '../../wire/summary-message.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import { MessageStream } from '../transport/message-stream.js'
 import { isCurable } from '../transport/retry.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /** Progress events that can be missed before the node counts as dead. */
 const MISSED_MARKS_MAX = 3
@@ -22,7 +22,7 @@ const PROGRESS_MS_DEFAULT = 10_000
  * @throws COMPACTED (`firstRetained` in its details), HISTORY_MISMATCH, and any error that a retry cannot fix
  */
 export async function* watch(
-  caller: Caller,
+  caller: RpcClient,
   options: WatchOptions,
 ): AsyncGenerator<WatchEvent, void, undefined> {
   const { signal } = options
@@ -63,7 +63,7 @@ export async function* watch(
 
 /** Returns the position to start after, or undefined if the watch starts with a listing. */
 async function startOf(
-  caller: Caller,
+  caller: RpcClient,
   { from }: WatchOptions,
 ): Promise<{ readonly index: number; readonly historyId: string } | undefined> {
   if (from === 'existing') return undefined
@@ -82,7 +82,7 @@ interface OpenWatch {
 }
 
 async function open(
-  caller: Caller,
+  caller: RpcClient,
   endpoint: Endpoint,
   options: WatchOptions,
   position: { readonly index: number; readonly historyId: string } | undefined,

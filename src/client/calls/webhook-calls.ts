@@ -5,7 +5,7 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { newRequestId } from '../transport/request-id.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 
 /** An event for a webhook, and its last try. */
@@ -46,7 +46,7 @@ export interface ShownWebhook {
 /** Addresses that are told of changes. Available as `client.webhooks`. */
 export class WebhookCalls {
   constructor(
-    private readonly cluster: () => Promise<Caller>,
+    private readonly cluster: () => Promise<RpcClient>,
     private readonly access: AccessCalls,
   ) {}
 

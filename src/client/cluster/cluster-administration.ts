@@ -15,7 +15,7 @@ import { type BackupToRestore, type RestoreAnswer, sendBackup } from '../calls/r
 import { UpstreamCalls } from '../calls/upstream-calls.js'
 import { type Verification, verifyCluster } from '../calls/verify-call.js'
 import { WebhookCalls } from '../calls/webhook-calls.js'
-import type { Caller, ForeignProof, Invoke } from '../transport/rpc-client.js'
+import type { ForwardedProof, Invoke, RpcClient } from '../transport/rpc-client.js'
 import {
   type MembersAnswer,
   membersAnswerFromMessage,
@@ -36,7 +36,7 @@ export interface ProvenCalls {
 /** Calls about the nodes of a cluster. With any other registry, all of them throw UNSUPPORTED. */
 export abstract class ClusterAdministration {
   /** @throws UNSUPPORTED if the registry is not a cluster */
-  protected abstract cluster(): Promise<Caller>
+  protected abstract cluster(): Promise<RpcClient>
 
   /** Maintenance of package files. */
   readonly blobs = new BlobCalls(() => this.cluster())
@@ -68,7 +68,7 @@ export abstract class ClusterAdministration {
   readonly named = new NamedCalls(() => this.cluster())
 
   /** Returns calls in the name of somebody who signed a proof elsewhere. Only gateways need it. */
-  withProof(proof: ForeignProof): ProvenCalls {
+  withProof(proof: ForwardedProof): ProvenCalls {
     const cluster = async () => (await this.cluster()).withProof(proof)
     const access = new AccessCalls(cluster)
     return { access, webhooks: new WebhookCalls(cluster, access), named: new NamedCalls(cluster) }

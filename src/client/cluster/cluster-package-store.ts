@@ -18,7 +18,7 @@ import { downloadBlob } from '../calls/download-call.js'
 import { sendUpload, stalled } from '../calls/publish-call.js'
 import { fromCallError } from '../transport/call-error.js'
 import { newRequestId } from '../transport/request-id.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import { StallGuard } from '../transport/stall-guard.js'
 import { listToMessage } from './cluster-registry.js'
 
@@ -30,7 +30,7 @@ const ANY_NODE = readDemandToMessage(ANY_STATE)
 export class ClusterPackageStore implements PackageStore {
   readonly #upkeep: BlobCalls
 
-  constructor(private readonly caller: Caller) {
+  constructor(private readonly caller: RpcClient) {
     this.#upkeep = new BlobCalls(async () => caller)
   }
 

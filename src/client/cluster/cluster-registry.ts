@@ -50,14 +50,14 @@ import { registerMany } from '../calls/register-many.js'
 import { checkUpdates, getStats, listTrending } from '../calls/statistics-calls.js'
 import { watch } from '../calls/watch-call.js'
 import { newRequestId } from '../transport/request-id.js'
-import type { Caller, Invoke } from '../transport/rpc-client.js'
+import type { Invoke, RpcClient } from '../transport/rpc-client.js'
 
 /**
  * A {@link Registry} on a cluster's RegistryService. Every call is retried on one node after the other until one
  * answers or refuses. All attempts of a write carry the same request id, so that it takes effect once.
  */
 export class ClusterRegistry implements Registry {
-  constructor(private readonly caller: Caller) {}
+  constructor(private readonly caller: RpcClient) {}
 
   async identity(): Promise<RegistryIdentity> {
     const { clusterId, historyId } = await this.caller.unary<Received<'StatusResponse'>>(

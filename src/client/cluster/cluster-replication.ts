@@ -1,16 +1,16 @@
 import type { Reflected } from '../../interface/answer.js'
 import type { ReplicaRole, Replication } from '../../interface/replication.js'
 import type { SignedVersion } from '../../model/signed-write.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import { ClusterAdministration } from './cluster-administration.js'
 import { ClusterRegistry } from './cluster-registry.js'
 
 /** {@link Replication} on a cluster's ClusterService. */
 export class ClusterReplication extends ClusterAdministration implements Replication {
-  readonly #caller: Caller
+  readonly #caller: RpcClient
   readonly #registry: ClusterRegistry
 
-  constructor(caller: Caller) {
+  constructor(caller: RpcClient) {
     super()
     this.#caller = caller
     this.#registry = new ClusterRegistry(caller)
@@ -36,7 +36,7 @@ export class ClusterReplication extends ClusterAdministration implements Replica
     return { index, historyId }
   }
 
-  protected override async cluster(): Promise<Caller> {
+  protected override async cluster(): Promise<RpcClient> {
     return this.#caller
   }
 }

@@ -18,12 +18,12 @@ import { packageIdFromMessage, packageRefToMessage } from '../../wire/package-id
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { packageSummaryFromMessage } from '../../wire/summary-message.js'
 import { MessageStream } from '../transport/message-stream.js'
-import type { Caller } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 import { listToMessage, reflected } from './cluster-registry.js'
 
 /** A {@link SearchEngine} on a cluster's SearchService. Each node has its own index. */
 export class ClusterSearch implements SearchEngine {
-  constructor(private readonly caller: Caller) {}
+  constructor(private readonly caller: RpcClient) {}
 
   async search({ query, filter = {}, explain, highlight, ...options }: SearchRequest): Promise<SearchAnswer> {
     const narrowed = { query, filter: filterToMessage(filter), explain, highlight }

@@ -2,7 +2,7 @@ import { InterceptingCall, type Interceptor, type Metadata, type MethodDefinitio
 import { METHOD_ACCESS, methodOfPath } from '../../access/method-access.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { defined } from '../../model/assert.js'
-import { DOOR_HEADER, type Door } from '../../model/client-protocol.js'
+import { type ClientProtocol, PROTOCOL_HEADER } from '../../model/client-protocol.js'
 import type { ClusterId } from '../../model/node-id.js'
 import { type ServiceDefinitions, serviceDefinition } from '../../rpc/services.js'
 import type { Clock } from '../../runtime/clock.js'
@@ -38,7 +38,7 @@ export class CallerIdentity {
     private readonly clock: Clock,
     private readonly random: Random,
     clusterId?: ClusterId,
-    private readonly door?: Door | undefined,
+    private readonly door?: ClientProtocol | undefined,
   ) {
     this.#clusterId = clusterId === undefined ? undefined : Promise.resolve(clusterId)
   }
@@ -53,7 +53,7 @@ export class CallerIdentity {
         const clusterId = await this.#registry(connection)
         if (clusterId === undefined) return
         const certificate = connection.certificate()
-        if (this.door !== undefined) metadata.set(DOOR_HEADER, this.door)
+        if (this.door !== undefined) metadata.set(PROTOCOL_HEADER, this.door)
         metadata.set(
           'authorization',
           signsCall

@@ -15,7 +15,7 @@ import { createServiceClient, type ServiceClients, serviceDefinition, targetOf }
 import type { Clock } from '../../runtime/clock.js'
 import type { Received } from '../../wire/message.js'
 import { fromCallError, refusedPlainText, unreachable } from './call-error.js'
-import { CallCarrier } from './call-multiplexer.js'
+import { CallMultiplexer } from './call-multiplexer.js'
 import type { CallerIdentity, ProvenConnection } from './caller-identity.js'
 import { ClientTls } from './client-tls.js'
 import type { ProgramTracer } from './program-tracer.js'
@@ -55,7 +55,7 @@ export function deadlineAfter(nowMs: number, waitMs: number): number {
 /** A client's connection to one node, shared by all services. */
 export class Endpoint {
   readonly #clients = new Map<ServiceName, Client>()
-  readonly #carrier: CallCarrier
+  readonly #multiplexer: CallMultiplexer
 
   constructor(
     readonly address: string,
@@ -65,7 +65,7 @@ export class Endpoint {
     private readonly tracer?: ProgramTracer | undefined,
     idleMs?: number | undefined,
   ) {
-    this.#carrier = new CallCarrier(clock, tracer, idleMs)
+    this.#multiplexer = new CallMultiplexer(clock, tracer, idleMs)
   }
 
   get registry(): ServiceClients['ggen.marketplace.v1.RegistryService'] {
@@ -113,7 +113,7 @@ export class Endpoint {
     const channel = this.registry.getChannel()
     const deadline = deadlineAfter(Date.now(), waitMs)
     let before = channel.getConnectivityState(false)
-    if (before !== connectivityState.READY) this.#carrier.disconnected()
+    if (before !== connectivityState.READY) this.#multiplexer.disconnected()
     for (;;) {
       // This call can connect or fail at once, since channels to the same address share their connection. It returns
       // the state from before, and watching for a change from that state would miss the new one.
@@ -154,7 +154,7 @@ export class Endpoint {
   }
 
   close(): void {
-    this.#carrier.close()
+    this.#multiplexer.close()
     for (const client of this.#clients.values()) client.close()
     this.#clients.clear()
   }
@@ -174,7 +174,11 @@ export class Endpoint {
       const interceptors = this.identity === undefined ? [] : [this.identity.interceptor(this.#proven())]
       if (this.tracer !== undefined) interceptors.push(sendingTrace(this.tracer))
       const definition = serviceDefinition(name)
-      client = this.#carrier.carry(this.#create(name, interceptors), definition, this.identity !== undefined)
+      client = this.#multiplexer.carry(
+        this.#create(name, interceptors),
+        definition,
+        this.identity !== undefined,
+      )
       this.#clients.set(name, client)
     }
     return client as ServiceClients[Name]

@@ -2,7 +2,7 @@ import type { ClientReadableStream } from '@grpc/grpc-js'
 import { stalled } from '../calls/publish-call.js'
 import { fromCallError } from './call-error.js'
 import type { Endpoint } from './endpoint.js'
-import type { Caller } from './rpc-client.js'
+import type { RpcClient } from './rpc-client.js'
 import { StallGuard } from './stall-guard.js'
 
 /** Reads the messages that one node streams over one call. If the node goes silent, the call is cancelled. */
@@ -11,7 +11,7 @@ export class MessageStream<Message> {
   readonly #messages: AsyncIterator<Message>
 
   constructor(
-    caller: Pick<Caller, 'clock'>,
+    caller: Pick<RpcClient, 'clock'>,
     private readonly endpoint: Endpoint,
     private readonly call: ClientReadableStream<Message>,
   ) {

@@ -7,7 +7,7 @@ import { pause } from '../../runtime/clock.js'
 import { DEFAULT_TIMES } from '../client-builder.js'
 import type { Endpoint, EndpointPool } from './endpoint.js'
 import { NothingSent } from './retry.js'
-import { Caller } from './rpc-client.js'
+import { RpcClient } from './rpc-client.js'
 import { Session } from './session.js'
 
 /** Two nodes: one has no connection to give, however long it is asked; the other answers nothing before the deadline. */
@@ -38,7 +38,7 @@ function setUp(allMs: number | undefined, writeTotalMs = 5_000) {
     },
   } as unknown as EndpointPool
   const times = { ...DEFAULT_TIMES, writeTotalMs, ...(allMs !== undefined && { allMs }) }
-  const caller = new Caller(pool, new Session(), clock, new SeededRandom(7), times)
+  const caller = new RpcClient(pool, new Session(), clock, new SeededRandom(7), times)
   const deadlines: number[] = []
   const call = async () => {
     const work = caller.unary('write', async (_endpoint, _metadata, { deadline }) => {

@@ -1,6 +1,6 @@
 import { Metadata } from '@grpc/grpc-js'
 import type { Signer } from '../../interface/crypto-verifier.js'
-import { DOOR_HEADER, type Door } from '../../model/client-protocol.js'
+import { type ClientProtocol, PROTOCOL_HEADER } from '../../model/client-protocol.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Random } from '../../runtime/random.js'
@@ -43,14 +43,14 @@ export type Invoke<T> = (
 ) => unknown
 
 /** A proof that somebody else signed, and the protocol through which it came. */
-export interface ForeignProof {
+export interface ForwardedProof {
   /** Value of the header `authorization`. */
   readonly authorization: string
-  readonly door: Door
+  readonly door: ClientProtocol
 }
 
 /** Runs the calls of a client, with its nodes, time limits and retries. */
-export class Caller {
+export class RpcClient {
   /** When `allMs` is over. */
   readonly #overMs: number
 
@@ -62,15 +62,15 @@ export class Caller {
     readonly times: CallTimes,
     /** Signs changes that only an admin may make. Absent if the client does not prove who it is. */
     readonly signer?: Signer | undefined,
-    private readonly proof?: ForeignProof | undefined,
+    private readonly proof?: ForwardedProof | undefined,
   ) {
     this.#overMs = clock.monotonicMs() + (times.allMs ?? Number.POSITIVE_INFINITY)
   }
 
   /** Returns a caller for the same nodes that proves what somebody else signed. A gateway needs it: it cannot sign for them. */
-  withProof(proof: ForeignProof): Caller {
+  withProof(proof: ForwardedProof): RpcClient {
     const { pool, session, clock, random, times } = this
-    return new Caller(pool, session, clock, random, times, undefined, proof)
+    return new RpcClient(pool, session, clock, random, times, undefined, proof)
   }
 
   /** Returns the metadata for a call that is not made by {@link unary}. */
@@ -78,7 +78,7 @@ export class Caller {
     const metadata = new Metadata()
     if (this.proof === undefined) return metadata
     metadata.set('authorization', this.proof.authorization)
-    metadata.set(DOOR_HEADER, this.proof.door)
+    metadata.set(PROTOCOL_HEADER, this.proof.door)
     return metadata
   }
 

@@ -7,7 +7,7 @@ import type { Clock } from '../../runtime/clock.js'
 import { GatewayCaller } from '../callers.js'
 import { ArchiveCache } from './archive-cache.js'
 import { PackageAbsent } from './package-cache.js'
-import { findOnEitherSide, UpstreamShelf } from './upstream-cache.js'
+import { findOnEitherSide, UpstreamCache } from './upstream-cache.js'
 
 let nowMs = 0
 const clock: Clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) }
@@ -17,7 +17,7 @@ const web = { protocol: 'npm', name: 'web' } as const
 let asked: string[]
 let revision: string
 let refused: ErrorReason | undefined
-let shelf: UpstreamShelf
+let upstreamCache: UpstreamCache
 let minIndexes: number[]
 const own = { index: 0 }
 const upstreams = {
@@ -43,7 +43,7 @@ beforeEach(() => {
   own.index = 0
   revision = 'one'
   refused = undefined
-  shelf = new UpstreamShelf(clock, 100, new ArchiveCache(100), own)
+  upstreamCache = new UpstreamCache(clock, 100, new ArchiveCache(100), own)
 })
 
 function refusal(reason: ErrorReason): MarketplaceError {
@@ -52,7 +52,7 @@ function refusal(reason: ErrorReason): MarketplaceError {
 
 async function find(name = 'web', sizeBytes = 10): Promise<string> {
   const build = async (found: UpstreamPackage) => ({ sizeBytes, madeOf: found.revision })
-  return (await shelf.find('thing', { ...web, name }, ada, build)).item.madeOf
+  return (await upstreamCache.find('thing', { ...web, name }, ada, build)).item.madeOf
 }
 
 test('what was made serves while the nodes say that its revision is right', async () => {
@@ -71,26 +71,26 @@ test('above the limit, what was asked for longest ago goes', async () => {
 })
 
 test('one call fetches an archive for all who ask at the same time, and a refusal is not remembered', async () => {
-  await Promise.all([shelf.fetch(web, '1.0.0', ada), shelf.fetch(web, '1.0.0', ada)])
-  await shelf.fetch(web, '1.0.0', ada)
+  await Promise.all([upstreamCache.fetch(web, '1.0.0', ada), upstreamCache.fetch(web, '1.0.0', ada)])
+  await upstreamCache.fetch(web, '1.0.0', ada)
   expect(asked).toHaveLength(1)
   refused = 'UPSTREAM_REFUSED'
   nowMs += 3_000
   for (const _ of 'ab')
-    await expect(shelf.fetch(web, '1.0.0', ada)).rejects.toMatchObject({ reason: 'UPSTREAM_REFUSED' })
+    await expect(upstreamCache.fetch(web, '1.0.0', ada)).rejects.toMatchObject({ reason: 'UPSTREAM_REFUSED' })
   refused = undefined
-  await shelf.fetch(web, '1.0.0', ada)
+  await upstreamCache.fetch(web, '1.0.0', ada)
   expect(asked).toHaveLength(4)
 })
 
 test('a question about an archive is asked again after a write, and if its node does not answer', async () => {
   const stalled = { upstreams: { fetch: () => new Promise(() => {}) } } as unknown as MarketplaceClient
-  void shelf.fetch(web, '1.0.0', new GatewayCaller(stalled, undefined))
+  void upstreamCache.fetch(web, '1.0.0', new GatewayCaller(stalled, undefined))
   nowMs += 3_000
-  await shelf.fetch(web, '1.0.0', ada)
+  await upstreamCache.fetch(web, '1.0.0', ada)
   refused = 'PACKAGE_NOT_FOUND'
   own.index++
-  await expect(shelf.fetch(web, '1.0.0', ada)).rejects.toMatchObject({ reason: refused })
+  await expect(upstreamCache.fetch(web, '1.0.0', ada)).rejects.toMatchObject({ reason: refused })
 })
 
 const failing = (error: Error) => () => Promise.reject(error)
@@ -98,8 +98,11 @@ const failing = (error: Error) => () => Promise.reject(error)
 test.each([true, false])(
   'a name is found on the side that has it (cached as an own package: %s)',
   async (isCached) => {
-    const find = (own: () => Promise<string>, foreign: () => Promise<string>) =>
-      findOnEitherSide({ packages: { has: () => isCached }, clock }, parsePackageRef('web'), { own, foreign })
+    const find = (own: () => Promise<string>, upstream: () => Promise<string>) =>
+      findOnEitherSide({ packages: { has: () => isCached }, clock }, parsePackageRef('web'), {
+        own,
+        upstream,
+      })
     const absence = new PackageAbsent({ reason: 'PACKAGE_NOT_FOUND', message: 'absent', help: '' })
     const [missing, failed, old] = [
       refusal('PACKAGE_NOT_FOUND'),
@@ -117,7 +120,7 @@ test.each([true, false])(
 test('an upstream is not asked for a cached package of this registry', async () => {
   const parts = { packages: { has: () => true }, clock }
   const find = (own: () => Promise<string>) =>
-    findOnEitherSide(parts, parsePackageRef('web'), { own, foreign: async () => 'foreign' })
+    findOnEitherSide(parts, parsePackageRef('web'), { own, upstream: async () => 'foreign' })
   expect(await find(async () => 'own')).toBe('own')
   // Such as a package whose versions are all yanked.
   await expect(find(failing(refusal('PACKAGE_NOT_FOUND')))).rejects.toThrow()
@@ -128,7 +131,7 @@ test('a node must have applied what was written before a request, also if an ear
   own.index = 7
   await find()
   await earlier
-  await shelf.fetch(web, '1.0.0', ada)
+  await upstreamCache.fetch(web, '1.0.0', ada)
   expect(minIndexes).toEqual([0, 7, 7])
 })
 
@@ -139,14 +142,14 @@ test('if the question for an upstream takes long, only packages of the upstream 
   }
   const parts = { packages: { has: () => false }, clock: { ...clock, after } }
   let answer = (_: string) => {}
-  const foreign = () =>
+  const upstream = () =>
     new Promise<string>((resolve) => {
       answer = resolve
     })
-  expect(await findOnEitherSide(parts, undefined, { own: async () => 'own', foreign })).toBe('own')
+  expect(await findOnEitherSide(parts, undefined, { own: async () => 'own', upstream })).toBe('own')
   const absent = async () => {
     setImmediate(answer, 'foreign')
     throw new PackageAbsent({ reason: 'PACKAGE_NOT_FOUND', message: 'absent', help: '' })
   }
-  expect(await findOnEitherSide(parts, undefined, { own: absent, foreign })).toBe('foreign')
+  expect(await findOnEitherSide(parts, undefined, { own: absent, upstream })).toBe('foreign')
 })

@@ -17,16 +17,16 @@ const FETCHED_MS = 3_000
 /** Answers about archives that are remembered for {@link FETCHED_MS}. */
 const FETCHED_MAX = 10_000
 /** A question for an upstream may take minutes, also at a node that stands still. A package of this registry waits for it this long. */
-const FOREIGN_FIRST_MS = 1_000
+const UPSTREAM_FIRST_MS = 1_000
 
 /** A package of another registry, as that one writes its name. */
-export interface ForeignName {
+export interface UpstreamPackageName {
   readonly protocol: UpstreamProtocol
   readonly name: string
 }
 
 /** Something that was made from an answer of an upstream, and still serves while the revision is the same. */
-interface Made {
+interface CacheEntry {
   readonly revision: string
   readonly item: Cached
   readonly stale: boolean
@@ -39,9 +39,9 @@ interface Fetched {
 }
 
 /** Keeps what was made from the packages of upstream registries. The caller was allowed to read before. */
-export class UpstreamShelf {
-  readonly #made: LRUCache<string, Made>
-  readonly #making = new Map<string, Promise<Made>>()
+export class UpstreamCache {
+  readonly #entries: LRUCache<string, CacheEntry>
+  readonly #loading = new Map<string, Promise<CacheEntry>>()
   readonly #fetched = new LRUCache<string, Fetched>({ max: FETCHED_MAX })
 
   constructor(
@@ -50,7 +50,7 @@ export class UpstreamShelf {
     private readonly archives: Pick<ArchiveCache, 'put'>,
     private readonly own: Pick<ChangeFeed, 'index'>,
   ) {
-    this.#made = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ item }) => item.sizeBytes || 1 })
+    this.#entries = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ item }) => item.sizeBytes || 1 })
   }
 
   /**
@@ -60,7 +60,7 @@ export class UpstreamShelf {
    */
   async find<T extends Cached>(
     kind: string,
-    { protocol, name }: ForeignName,
+    { protocol, name }: UpstreamPackageName,
     { client }: GatewayCaller,
     build: (found: UpstreamPackage) => Promise<T>,
   ): Promise<Found<T>> {
@@ -68,15 +68,15 @@ export class UpstreamShelf {
     // A node that is behind could take a name of this registry for one of the upstream.
     const minIndex = this.own.index
     const question = `${key} ${minIndex}`
-    const make = () =>
-      this.#make(key, (revision) => client.upstreams.find(protocol, name, revision, minIndex), build)
-    const shared = this.#making.get(question)
-    const making = shared === undefined ? make() : orOwnCall(shared, make)
+    const load = () =>
+      this.#load(key, (revision) => client.upstreams.find(protocol, name, revision, minIndex), build)
+    const shared = this.#loading.get(question)
+    const loading = shared === undefined ? load() : orOwnCall(shared, load)
     if (shared === undefined) {
-      this.#making.set(question, making)
-      making.finally(() => this.#making.delete(question)).catch(() => {})
+      this.#loading.set(question, loading)
+      loading.finally(() => this.#loading.delete(question)).catch(() => {})
     }
-    const { item, stale, incomplete } = await making
+    const { item, stale, incomplete } = await loading
     return { item: item as T, stale, incomplete }
   }
 
@@ -85,7 +85,7 @@ export class UpstreamShelf {
    * @throws VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH
    */
   async fetch(
-    { protocol, name }: ForeignName,
+    { protocol, name }: UpstreamPackageName,
     version: string,
     { client }: GatewayCaller,
   ): Promise<Omit<FetchedUpstreamVersion, 'archive'>> {
@@ -116,24 +116,24 @@ export class UpstreamShelf {
     return answer
   }
 
-  async #make(
+  async #load(
     key: string,
     ask: (revision: string | undefined) => Promise<UpstreamPackage | undefined>,
     build: (found: UpstreamPackage) => Promise<Cached>,
-  ): Promise<Made> {
-    const known = this.#made.get(key)
+  ): Promise<CacheEntry> {
+    const known = this.#entries.get(key)
     const found = await ask(known?.revision)
-    const made = found === undefined ? known : await madeOf(found, build)
-    assert(made !== undefined, () => `${key} is unchanged, although no revision was named`)
-    this.#made.set(key, made)
-    return made
+    const entry = found === undefined ? known : await entryOf(found, build)
+    assert(entry !== undefined, () => `${key} is unchanged, although no revision was named`)
+    this.#entries.set(key, entry)
+    return entry
   }
 }
 
-async function madeOf(
+async function entryOf(
   found: UpstreamPackage,
   build: (found: UpstreamPackage) => Promise<Cached>,
-): Promise<Made> {
+): Promise<CacheEntry> {
   const { revision, stale } = found
   return { revision, stale, incomplete: whyIncomplete(found), item: await build(found) }
 }
@@ -146,7 +146,7 @@ export function whyIncomplete({ document, failure }: UpstreamPackage): string | 
 /** The two places where a package can be. */
 interface Sides<T> {
   readonly own: () => Promise<T>
-  readonly foreign: () => Promise<T>
+  readonly upstream: () => Promise<T>
 }
 
 /**
@@ -157,20 +157,20 @@ interface Sides<T> {
 export async function findOnEitherSide<T>(
   { packages, clock }: { readonly packages: Pick<PackageCache, 'has'>; readonly clock: Clock },
   ref: PackageRef | undefined,
-  { own, foreign }: Sides<T>,
+  { own, upstream }: Sides<T>,
 ): Promise<T> {
-  const askUpstream = async () => foreign()
+  const askUpstream = async () => upstream()
   // An install names hundreds of packages that this registry does not have. So the upstream comes first, unless the package is cached as an own one.
   // That is safe: nodes never ask outside for a name that belongs here.
-  const upstream = ref !== undefined && packages.has(ref) ? undefined : askUpstream()
-  if (upstream !== undefined) {
+  const asked = ref !== undefined && packages.has(ref) ? undefined : askUpstream()
+  if (asked !== undefined) {
     let timer: Timer | undefined
     // A hedged request. If it fails, the upstream's answer decides.
     const hedge = new Promise<T>((resolve) => {
-      timer = clock.after(FOREIGN_FIRST_MS, () => own().then(resolve, () => {}))
+      timer = clock.after(UPSTREAM_FIRST_MS, () => own().then(resolve, () => {}))
     })
     try {
-      return await Promise.race([upstream, hedge])
+      return await Promise.race([asked, hedge])
     } catch (error) {
       if (!hasReason(error, 'PACKAGE_NOT_FOUND') && !hasReason(error, 'UNSUPPORTED')) throw error
     } finally {
@@ -181,7 +181,7 @@ export async function findOnEitherSide<T>(
     return await own()
   } catch (absence) {
     if (!(absence instanceof PackageAbsent)) throw absence
-    return (upstream ?? askUpstream()).catch((error) => {
+    return (asked ?? askUpstream()).catch((error) => {
       // Nodes of earlier releases know no upstreams.
       throw hasReason(error, 'UNSUPPORTED') ? absence : error
     })

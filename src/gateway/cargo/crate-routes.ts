@@ -13,7 +13,7 @@ import { inTimeForCargo } from './answer-time.js'
 import { checkFolder, parseCrateName } from './crate-name.js'
 import { isOwnIndex } from './index-file.js'
 import { type PublishedDependency, readPublishBody } from './publish-body.js'
-import { ForeignCrate } from './upstream-crate.js'
+import { UpstreamCrate } from './upstream-crate.js'
 
 const SEARCH_SIZE = { default: 10, max: 100 } as const
 /** Hits that one search of the registry returns. */
@@ -55,7 +55,7 @@ export function crateRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const caller = parts.callerOf(request)
     const archive = await findOnEitherSide(parts, ref, {
       own: () => findArchive(parts, caller, ref, version),
-      foreign: () => new ForeignCrate(parts, name, caller).archive(version),
+      upstream: () => new UpstreamCrate(parts, name, caller).archive(version),
     })
     return sendArchive(parts, caller, archive, reply)
   })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { factsOf } from '../../archive/index-metadata.js'
-import { NO_FACTS } from '../../model/index-metadata.js'
+import { NO_INDEX_METADATA } from '../../model/index-metadata.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { DescribedVersion } from '../../model/package-description.js'
 import { indexFileOf, isOwnIndex } from './index-file.js'
@@ -125,7 +125,7 @@ test('each version has a line, yanked ones included, unless it is no crate or ha
     described(manifest, { yanked: true }),
     described(manifest),
     described(manifest, { content: undefined as never }),
-    { ...described(manifest), facts: NO_FACTS },
+    { ...described(manifest), facts: NO_INDEX_METADATA },
   ]
   const lines = indexFileOf({ versions }).split('\n')
   expect(lines).toHaveLength(3)

@@ -1,5 +1,5 @@
 import { isAliased } from '../../model/index-alias.js'
-import type { CargoDependency, CargoFacts } from '../../model/index-metadata.js'
+import type { CargoDependency, CargoIndexMetadata } from '../../model/index-metadata.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { DescribedVersion, PackageDescription } from '../../model/package-description.js'
 
@@ -37,7 +37,7 @@ function indexEntry({ version, facts: { cargo } }: DescribedVersion, aliases: re
 /** See the Cargo Book, "Index format". */
 function entryOf(
   { metadata: { id }, yanked, publishedAtMs }: PackageVersion,
-  facts: CargoFacts,
+  facts: CargoIndexMetadata,
   cksum: string,
   aliases: readonly string[],
 ) {
@@ -87,8 +87,8 @@ export function isOwnIndex(registryIndex: string): boolean {
 }
 
 /** Features with the newer syntax are apart, since cargo before 1.60 would refuse the whole line. */
-function featureEntries(features: CargoFacts['features']): object {
-  const isNew = ({ enables }: CargoFacts['features'][number]) =>
+function featureEntries(features: CargoIndexMetadata['features']): object {
+  const isNew = ({ enables }: CargoIndexMetadata['features'][number]) =>
     enables.some((each) => each.startsWith('dep:') || each.includes('?/'))
   const newer = features.filter(isNew)
   const older = features.filter((each) => !isNew(each))
@@ -96,7 +96,7 @@ function featureEntries(features: CargoFacts['features']): object {
   return { features: featureTable(older), features2: featureTable(newer), v: 2 }
 }
 
-function featureTable(features: CargoFacts['features']): Readonly<Record<string, readonly string[]>> {
+function featureTable(features: CargoIndexMetadata['features']): Readonly<Record<string, readonly string[]>> {
   return Object.fromEntries(features.map(({ name, enables }) => [name, enables]))
 }
 

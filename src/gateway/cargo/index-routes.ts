@@ -9,7 +9,7 @@ import type { GatewayParts } from '../gateway.js'
 import { HttpError, isAccessRefusal, notFound } from '../gateway-error.js'
 import { crateAtIndexPath, isSameCrate } from './crate-name.js'
 import { INDEX_TYPE, indexFileOf } from './index-file.js'
-import { ForeignCrate } from './upstream-crate.js'
+import { UpstreamCrate } from './upstream-crate.js'
 
 /** The file of a crate in the index. */
 interface IndexFile extends Document {
@@ -37,7 +37,7 @@ export function indexRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const caller = parts.callerOf(request)
     const found = await findOnEitherSide(parts, ref, {
       own: () => findIndexFile(parts, ref, caller),
-      foreign: () => new ForeignCrate(parts, ref.name, caller).indexFile(),
+      upstream: () => new UpstreamCrate(parts, ref.name, caller).indexFile(),
     })
     return sendDocument(request, reply, found)
   })

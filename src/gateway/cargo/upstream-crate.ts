@@ -8,7 +8,7 @@ import type { Archive } from '../package-file.js'
 import { INDEX_TYPE } from './index-file.js'
 
 /** A crate of another registry behind this one. */
-export class ForeignCrate {
+export class UpstreamCrate {
   readonly #id: { readonly protocol: 'cargo'; readonly name: string }
 
   constructor(
@@ -29,7 +29,7 @@ export class ForeignCrate {
         whyIncomplete(found) === undefined
           ? found.hidden
           : found.kept.map(({ version }) => ({ version, rule: '' }))
-      return makeDocument(INDEX_TYPE, foreignIndexOf(text, { hidden, kept: found.kept }))
+      return makeDocument(INDEX_TYPE, upstreamIndexOf(text, { hidden, kept: found.kept }))
     })
   }
 
@@ -44,7 +44,7 @@ export class ForeignCrate {
  * new projects do not get them, and lock files can still name them.
  * @param text the file of the upstream. Absent if it does not answer
  */
-export function foreignIndexOf(
+export function upstreamIndexOf(
   text: string | undefined,
   { hidden, kept }: Pick<UpstreamPackage, 'hidden' | 'kept'>,
 ): string {

@@ -1,17 +1,17 @@
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteHandlerMethod } from 'fastify'
-import type { ForeignProof } from '../../client/transport/rpc-client.js'
+import type { ForwardedProof } from '../../client/transport/rpc-client.js'
 import { assert, defined } from '../../model/assert.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { Consistency } from '../../model/read-demand.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
 import { type Callers, type GatewayCaller, tokenMissing } from '../callers.js'
-import { foreignProofIn } from '../forwarded-proof.js'
+import { forwardedProofIn } from '../forwarded-proof.js'
 import { badRequest, HttpError, isAccessRefusal } from '../gateway-error.js'
 import { BODY_BUDGET_BYTES, GATEWAY_LIMITS } from '../gateway-limits.js'
-import { refuseForeign } from '../request-guard.js'
+import { refuseCrossOrigin } from '../request-guard.js'
 import { sessionCookies } from '../session-cookie.js'
 import { type Authorizer, checkRole, type Grant } from './authorizer.js'
 import { setCacheControl } from './cache-control.js'
@@ -121,8 +121,8 @@ export class Edge {
       const waitMs = this.#throttle.charge(request.ip, 1)
       if (waitMs > 0) await this.#throttle.delay(waitMs)
     }
-    refuseForeign(request, publicUrl().hostname)
-    if (rule.takesProof) state.proof = foreignProofIn(request, this.parts.anonymous)
+    refuseCrossOrigin(request, publicUrl().hostname)
+    if (rule.takesProof) state.proof = forwardedProofIn(request, this.parts.anonymous)
     if (rule.role === 'anyone' || state.proof !== undefined) return
     if (rule.role !== 'reader') state.caller().requiredSigner
     try {
@@ -212,7 +212,7 @@ export class Edge {
     }
   }
 
-  async #checkProof(proof: ForeignProof): Promise<void> {
+  async #checkProof(proof: ForwardedProof): Promise<void> {
     const { mode, account } = await this.parts.anonymous.client.withProof(proof).access.whoAmI()
     if (mode === 'private' && account === undefined) throw tokenMissing()
   }

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify'
-import type { ForeignProof } from '../../client/transport/rpc-client.js'
+import type { ForwardedProof } from '../../client/transport/rpc-client.js'
 import { PACKAGE_MANAGERS } from '../../format/format.js'
-import type { Door } from '../../model/client-protocol.js'
+import type { ClientProtocol } from '../../model/client-protocol.js'
 import type { MarketplaceError } from '../../model/error.js'
 import type { Callers, GatewayCaller } from '../callers.js'
 import { refuseOpenToken } from '../request-guard.js'
@@ -20,7 +20,7 @@ export class RequestState {
   /** Why the caller may not read, if the route refuses in parts. */
   refusal: MarketplaceError | undefined
   /** What the request has instead of a token. */
-  proof: ForeignProof | undefined
+  proof: ForwardedProof | undefined
   #authorization: string | undefined
   /** By their authorization. A request can name a second token in its path or body. */
   readonly #callers = new Map<string | undefined, GatewayCaller>()
@@ -63,7 +63,7 @@ export class RequestState {
 
   /** Returns the caller if the gateway has a client for it. That costs nothing. */
   peekCaller(): GatewayCaller | undefined {
-    return this.parts.callers.peek(this.#authorization, doorOf(this.request))
+    return this.parts.callers.peek(this.#authorization, protocolOf(this.request))
   }
 
   /**
@@ -75,7 +75,7 @@ export class RequestState {
     const known = this.#callers.get(authorization)
     if (known !== undefined) return known
     if (authorization !== undefined) refuseOpenToken(this.request)
-    const caller = this.parts.callers.enter(authorization, doorOf(this.request), this.onNewToken)
+    const caller = this.parts.callers.enter(authorization, protocolOf(this.request), this.onNewToken)
     this.#callers.set(authorization, caller)
     return caller
   }
@@ -102,6 +102,6 @@ export class RequestState {
   }
 }
 
-function doorOf({ url }: FastifyRequest): Door {
+function protocolOf({ url }: FastifyRequest): ClientProtocol {
   return PACKAGE_MANAGERS.find((id) => url.startsWith(`/${id}/`)) ?? 'http'
 }

@@ -20,7 +20,7 @@ export function graphqlError(error: MarketplaceError, at?: GraphQLError): GraphQ
 }
 
 /** Returns what to tell a client about an error of any kind. */
-export function shownError(
+export function formatErrorJson(
   error: Readonly<GraphQLError | Error>,
   request: FastifyRequest,
   logger: Logger,

@@ -8,7 +8,7 @@ import { HttpError, httpStatusOf } from '../gateway-error.js'
 import { refusalOf } from '../refusal.js'
 import { compressed, nameState } from '../rest/json-answer.js'
 import { readDemandIn } from '../rest/read-demand.js'
-import { graphqlError, shownError } from './graphql-error.js'
+import { formatErrorJson, graphqlError } from './graphql-error.js'
 import { checkQuery } from './query-check.js'
 import { registrySchema } from './registry-schema.js'
 import { RequestReads } from './request-reads.js'
@@ -32,7 +32,7 @@ export function graphqlRoutes(parts: GatewayParts): FastifyPluginAsync {
         if ('refused' in checked) {
           const { refused, isChange } = checked
           if (method !== 'GET' || !isChange) return refused
-          const errors = refused.map((error) => shownError(error, request, parts.logger))
+          const errors = refused.map((error) => formatErrorJson(error, request, parts.logger))
           // The specification wants this status, whoever offers changes.
           return [JSON.stringify({ errors }), { status: 405, statusText: '', headers: CHANGE_HEADERS }]
         }
@@ -43,7 +43,7 @@ export function graphqlRoutes(parts: GatewayParts): FastifyPluginAsync {
       onOperation() {
         if (reads.reflected !== undefined) nameState(reply, reads.reflected)
       },
-      formatError: (error) => shownError(error, request, parts.logger),
+      formatError: (error) => formatErrorJson(error, request, parts.logger),
     })
     request.body &&= String(request.body)
     await handle.call(request.server, request, reply)

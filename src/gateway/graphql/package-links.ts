@@ -2,9 +2,9 @@ import { MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import {
   cargoShape,
+  formatVersionSummary,
   npmShape,
   type packageShape,
-  shownVersionSummary,
   versionSummaryShape,
 } from '../rest/package-shape.js'
 import type { ValueOf } from '../rest/schema.js'
@@ -60,7 +60,7 @@ function latestField(types: ShapeTypes): Field {
     extensions: { complexity: FIELD_COSTS.entry },
     async resolve(source, _given, reads) {
       const found = await reads.latest(packageOf(source) as unknown as PackageRef)
-      return found && shownVersionSummary(found)
+      return found && formatVersionSummary(found)
     },
   }
 }

@@ -3,7 +3,7 @@ import { ROLES } from '../../access/role.js'
 import type { ShownRole } from '../../client/calls/access-answers.js'
 import { defined } from '../../model/assert.js'
 import { versionIn } from '../rest/package-path.js'
-import { shownTime } from '../rest/package-shape.js'
+import { formatTime } from '../rest/package-shape.js'
 import { REST_ROUTES } from '../rest/rest-routes.js'
 import type { Reading, ReadingRoute } from '../rest/route.js'
 import { choice, count, flag, list, object, optional, type Schema, text, time } from '../rest/schema.js'
@@ -91,7 +91,7 @@ export const callerReading = reading({
   async read({ caller: { client } }) {
     const me = await client.access.whoAmI()
     const { index, historyId, account, keyId, keyUntilMs, roles, token, mode, claimed } = me
-    const shown = { account, keyId, keyUntil: instant(keyUntilMs), roles: roles.map(shownRole) }
+    const shown = { account, keyId, keyUntil: instant(keyUntilMs), roles: roles.map(formatRole) }
     return { index, historyId, body: { ...shown, token, mode, claimed } }
   },
 })
@@ -106,10 +106,10 @@ export const readmeReading = reading({
   },
 })
 
-function shownRole({ role, scope, untilMs }: ShownRole) {
+function formatRole({ role, scope, untilMs }: ShownRole) {
   return { role, scope, until: instant(untilMs) }
 }
 
 function instant(ms: number | undefined): string | undefined {
-  return ms === undefined ? undefined : shownTime(ms)
+  return ms === undefined ? undefined : formatTime(ms)
 }

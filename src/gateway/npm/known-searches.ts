@@ -2,7 +2,7 @@ import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../runtime/clock.js'
 
 /** Downloads move packages up and down without a change of any package. */
-const KEPT_MS = 10_000
+const TTL_MS = 10_000
 const ANSWERS_MAX = 512
 const TEXT_CHARS_MAX = 64 * 1024
 
@@ -30,6 +30,6 @@ export class KnownSearches {
     if (generation < this.#generation || text.length > TEXT_CHARS_MAX) return
     if (generation > this.#generation) this.#answers.clear()
     this.#generation = generation
-    this.#answers.set(search, { text, untilMs: this.clock.monotonicMs() + KEPT_MS })
+    this.#answers.set(search, { text, untilMs: this.clock.monotonicMs() + TTL_MS })
   }
 }

@@ -13,7 +13,7 @@ import { findArchive, sendArchive } from '../package-file.js'
 import { parseNpmName, versionInTarball } from './npm-name.js'
 import { isOwnerCommand, ownerNames, withMaintainers } from './owner-list.js'
 import { packumentOf } from './packument.js'
-import { ForeignPackage } from './upstream-package.js'
+import { UpstreamNpmPackage } from './upstream-package.js'
 
 const SHORT_TYPE = 'application/vnd.npm.install-v1+json'
 
@@ -39,7 +39,7 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
         const names = await ownerNames(parts, request, parseNpmName(name))
         return { ...own, item: await withMaintainers(own.item, names) }
       },
-      foreign: () => new ForeignPackage(parts, name, caller).document(typeOf(short), short),
+      upstream: () => new UpstreamNpmPackage(parts, name, caller).document(typeOf(short), short),
     })
     return sendDocument(request, reply, found)
   })
@@ -54,7 +54,7 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
       // A rule may hold it back, and then the refusal names it.
       await findOnEitherSide<unknown>(parts, ownRefOf(name), {
         own: () => findOwnDocument(parts, name, caller, false),
-        foreign: () => new ForeignPackage(parts, name, caller).check(version),
+        upstream: () => new UpstreamNpmPackage(parts, name, caller).check(version),
       })
       throw notFound(`${name} has no version or tag ${version}`, `\`npm view ${name}\` lists them`)
     }
@@ -75,7 +75,7 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
           throw notFound(`${npmNameOf(ref)} has no archive ${file}`, 'take the address from its document')
         return findArchive(parts, caller, ref, version)
       },
-      foreign: () => new ForeignPackage(parts, name, caller).archive(file),
+      upstream: () => new UpstreamNpmPackage(parts, name, caller).archive(file),
     })
     // npm prints it.
     if (archive.notice !== undefined) reply.header('npm-notice', archive.notice.replace(/[^ -~]+/g, ' '))
@@ -171,7 +171,7 @@ async function readmeOf(
 async function readPackument(parts: GatewayParts, caller: GatewayCaller, name: string): Promise<Packument> {
   const { item } = await findOnEitherSide(parts, ownRefOf(name), {
     own: () => findOwnDocument(parts, name, caller, false),
-    foreign: () => new ForeignPackage(parts, name, caller).document(typeOf(false), false),
+    upstream: () => new UpstreamNpmPackage(parts, name, caller).document(typeOf(false), false),
   })
   return JSON.parse(await textOf(item)) as Packument
 }

@@ -2,8 +2,8 @@ import { generateKeyPairSync, sign } from 'node:crypto'
 import { expect, test } from 'vitest'
 import type { PackageAnswer } from '../../interface/registry.js'
 import type { Digest } from '../../model/content-hash.js'
-import type { NpmFacts } from '../../model/index-metadata.js'
-import { NO_FACTS } from '../../model/index-metadata.js'
+import type { NpmIndexMetadata } from '../../model/index-metadata.js'
+import { NO_INDEX_METADATA } from '../../model/index-metadata.js'
 import type { KeyId, PackageMetadata, PackageVersion } from '../../model/metadata.js'
 import type { HistoryId } from '../../model/node-id.js'
 import { parsePackageId, parsePackageRef } from '../../model/package-id.js'
@@ -13,7 +13,7 @@ import { integrityOf } from '../../trust/npm-signature.js'
 import { packumentOf } from './packument.js'
 
 const SHA256 = 'a'.repeat(64) as Digest
-const EMPTY_NPM: NpmFacts = {
+const EMPTY_NPM: NpmIndexMetadata = {
   dependencies: [],
   optionalDependencies: [],
   peerDependencies: [],
@@ -31,7 +31,7 @@ const EMPTY_NPM: NpmFacts = {
 }
 
 interface Given {
-  readonly facts?: Partial<NpmFacts> | undefined
+  readonly facts?: Partial<NpmIndexMetadata> | undefined
   readonly metadata?: Partial<PackageMetadata>
   readonly version?: Partial<PackageVersion>
 }
@@ -41,7 +41,7 @@ function described(id: string, { facts = {}, metadata, version }: Given = {}) {
   const parsed = parsePackageId(id)
   const second = Number(parsed.version.split('.')[2]?.split('-')[0])
   return {
-    facts: { ...NO_FACTS, npm: { ...EMPTY_NPM, ...facts } },
+    facts: { ...NO_INDEX_METADATA, npm: { ...EMPTY_NPM, ...facts } },
     version: {
       metadata: {
         id: parsed,
@@ -210,7 +210,7 @@ test('a deprecated version says why', () => {
 })
 
 test('a package without a package.json, without content or with yanked versions alone is nothing for npm', () => {
-  const withoutFacts = { ...described('acme/web@1.0.1'), facts: NO_FACTS }
+  const withoutFacts = { ...described('acme/web@1.0.1'), facts: NO_INDEX_METADATA }
   const { content: _, ...recordOnly } = described('acme/web@1.0.2').version
   const yanked = described('acme/web@1.0.3', { version: { yanked: true } })
   const versions = [withoutFacts, { ...described('acme/web@1.0.2'), version: recordOnly }, yanked]

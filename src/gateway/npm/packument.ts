@@ -1,6 +1,6 @@
 import { verify } from 'node:crypto'
 import type { PackageAnswer } from '../../interface/registry.js'
-import type { NamedText, NpmFacts } from '../../model/index-metadata.js'
+import type { NamedText, NpmIndexMetadata } from '../../model/index-metadata.js'
 import type { ContentDigests, PackageMetadata, PackageVersion } from '../../model/metadata.js'
 import type { NpmSignature } from '../../model/npm-signature.js'
 import type { DescribedVersion } from '../../model/package-description.js'
@@ -18,7 +18,7 @@ interface NpmVersion {
   readonly version: PackageVersion
   /** The version without build metadata, which npm clients never ask for. */
   readonly key: string
-  readonly facts: NpmFacts
+  readonly facts: NpmIndexMetadata
   readonly content: ContentDigests
   readonly npmSignature: NpmSignature | undefined
   readonly npmManifest: string | undefined
@@ -137,7 +137,7 @@ function isValidForNpm(
 }
 
 /** What installers read about a version. */
-function installed(facts: NpmFacts): object {
+function installed(facts: NpmIndexMetadata): object {
   const optional = new Set(facts.optionalDependencies.map((each) => each.name))
   return {
     ...some('dependencies', byName(facts.dependencies.filter((each) => !optional.has(each.name)))),

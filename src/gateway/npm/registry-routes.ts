@@ -56,8 +56,8 @@ export function registryRoutes(app: FastifyInstance, parts: GatewayParts): void 
     const { registry, upstreams } = parts.callerOf(request).client
     const { publicKeys } = await readNewest((consistency) => registry.listNpmKeys({ consistency }))
     // Nodes of earlier releases know no upstreams. If one does not answer, the keys of this registry still help.
-    const foreignKeys = await upstreams.npmKeys().catch(() => [])
-    return { keys: [...publicKeys.map(keyDocument), ...foreignKeys] }
+    const upstreamKeys = await upstreams.npmKeys().catch(() => [])
+    return { keys: [...publicKeys.map(keyDocument), ...upstreamKeys] }
   })
 
   app.get<{ Params: { spec: string } }>('/-/npm/v1/attestations/:spec', async (request, reply) => {

@@ -6,12 +6,12 @@ import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { notFound } from '../gateway-error.js'
 import type { Archive } from '../package-file.js'
-import { foreignPackumentOf, foreignTarballName, highestOf } from './upstream-packument.js'
+import { highestOf, upstreamPackumentOf, upstreamTarballName } from './upstream-packument.js'
 
 type Parts = Pick<GatewayParts, 'upstreams' | 'url'>
 
 /** Packages of other npm registries that stand behind this one, as those write their names. */
-export class ForeignPackage {
+export class UpstreamNpmPackage {
   constructor(
     private readonly parts: Parts,
     private readonly name: string,
@@ -23,7 +23,7 @@ export class ForeignPackage {
     const { parts, name } = this
     return parts.upstreams.find(short ? 'short' : 'full', this.#id, this.caller, async (found) => {
       const text = found.document && (await textOf({ compressed: found.document }))
-      const document = foreignPackumentOf(name, found, { text, registryUrl: parts.url('/npm'), short })
+      const document = upstreamPackumentOf(name, found, { text, registryUrl: parts.url('/npm'), short })
       const shown = document ?? (await this.#refuseAll(found))
       // Nobody knows which version is the latest, so no tool may be told.
       const tags = whyIncomplete(found) !== undefined && { 'dist-tags': {} }
@@ -39,7 +39,7 @@ export class ForeignPackage {
   /** Returns the archive that has this name in the document. */
   async archive(file: string): Promise<Archive> {
     const { parts, name, caller } = this
-    const [begin = '', end = ''] = foreignTarballName(name, '\n').split('\n')
+    const [begin = '', end = ''] = upstreamTarballName(name, '\n').split('\n')
     if (!file.startsWith(begin) || !file.endsWith(end))
       throw notFound(`${name} has no archive ${file}`, 'take the address from its document')
     const version = file.slice(begin.length, -end.length)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { foreignPackumentOf } from './upstream-packument.js'
+import { upstreamPackumentOf } from './upstream-packument.js'
 
 const manifest = (version: string, more: object = {}) => ({ name: '@a.b/Web', version, ...more })
 const document = {
@@ -22,7 +22,7 @@ const options = { text: JSON.stringify(document), registryUrl: 'http://r/npm', s
 const none = { hidden: [], kept: [] }
 
 test('archives come from this registry, with the signatures of the other one', () => {
-  expect(foreignPackumentOf('@a.b/Web', none, options)).toMatchObject({
+  expect(upstreamPackumentOf('@a.b/Web', none, options)).toMatchObject({
     name: '@a.b/Web',
     readme: 'Read me',
     'dist-tags': document['dist-tags'],
@@ -41,7 +41,7 @@ test('archives come from this registry, with the signatures of the other one', (
 })
 
 test('the short document has what installers read', () => {
-  const short = foreignPackumentOf('@a.b/Web', none, { ...options, short: true })
+  const short = upstreamPackumentOf('@a.b/Web', none, { ...options, short: true })
   expect(short).not.toHaveProperty('readme')
   expect(short).toMatchObject({ versions: { '1.0.0': { hasInstallScript: true } }, time: document.time })
   expect(JSON.stringify(short)).not.toContain('scripts')
@@ -49,11 +49,11 @@ test('the short document has what installers read', () => {
 
 test('versions that rules hold back are left out, and tags lead to what is there', () => {
   const hidden = ['2.0.0', '3.0.0-rc.1'].map((version) => ({ version, rule: 'fresh' }))
-  const found = foreignPackumentOf('@a.b/Web', { ...none, hidden }, options) as typeof document
+  const found = upstreamPackumentOf('@a.b/Web', { ...none, hidden }, options) as typeof document
   expect(Object.keys(found.versions)).toEqual(['1.0.0', '1.10.0', '1.9.0'])
   expect(found['dist-tags']).toEqual({ latest: '1.10.0', old: '1.0.0' })
   const all = Object.keys(document.versions).map((version) => ({ version, rule: 'fresh' }))
-  expect(foreignPackumentOf('@a.b/Web', { ...none, hidden: all }, options)).toBeUndefined()
+  expect(upstreamPackumentOf('@a.b/Web', { ...none, hidden: all }, options)).toBeUndefined()
 })
 
 test('without a document, the versions that are kept here make one', () => {
@@ -62,7 +62,7 @@ test('without a document, the versions that are kept here make one', () => {
     manifest: JSON.stringify(manifest(version)),
     publishedAtMs: 1_000,
   }))
-  const found = foreignPackumentOf('@a.b/Web', { hidden: [], kept }, { ...options, text: undefined })
+  const found = upstreamPackumentOf('@a.b/Web', { hidden: [], kept }, { ...options, text: undefined })
   const time = '1970-01-01T00:00:01.000Z'
   expect(found).toMatchObject({
     name: '@a.b/Web',
@@ -81,7 +81,7 @@ test('for a latest version that is held back, a lower one stands in: if possible
     }
     const hidden = held.map((version) => ({ version, rule: 'fresh' }))
     const text = JSON.stringify({ ...document, versions })
-    return (foreignPackumentOf('@a.b/Web', { ...none, hidden }, { ...options, text }) as typeof document)[
+    return (upstreamPackumentOf('@a.b/Web', { ...none, hidden }, { ...options, text }) as typeof document)[
       'dist-tags'
     ].latest
   }

@@ -4,20 +4,20 @@ import { compareVersionParts, splitVersion } from '../../model/version.js'
 import { abbreviated } from './abbreviated-version.js'
 
 /** What another registry says about a version. Everything that is not named here is passed on. */
-interface ForeignVersion {
+interface UpstreamPackumentVersion {
   readonly dist?: Readonly<Record<string, unknown>>
   readonly [field: string]: unknown
 }
 
 /** What another registry says about a package. */
-interface ForeignDocument {
+interface UpstreamPackument {
   readonly 'dist-tags'?: Readonly<Record<string, string>>
-  readonly versions: Readonly<Record<string, ForeignVersion>>
+  readonly versions: Readonly<Record<string, UpstreamPackumentVersion>>
   readonly time?: Readonly<Record<string, string>>
   readonly [field: string]: unknown
 }
 
-export interface ForeignPackumentOptions {
+export interface UpstreamPackumentOptions {
   /** The document of the upstream. Absent if it does not answer. */
   readonly text: string | undefined
   /** Address of the npm registry, without a slash at the end. */
@@ -31,25 +31,25 @@ export interface ForeignPackumentOptions {
  * added.
  * @returns undefined if that leaves no version
  */
-export function foreignPackumentOf(
+export function upstreamPackumentOf(
   name: string,
   { hidden, kept }: Pick<UpstreamPackage, 'hidden' | 'kept'>,
-  { text, registryUrl, short }: ForeignPackumentOptions,
+  { text, registryUrl, short }: UpstreamPackumentOptions,
 ): object | undefined {
-  const document: ForeignDocument = text === undefined ? { versions: {} } : JSON.parse(text)
+  const document: UpstreamPackument = text === undefined ? { versions: {} } : JSON.parse(text)
   const { versions: given, time, 'dist-tags': tags, ...rest } = document
   const held = new Set(hidden.map(({ version }) => version))
   const all = [...Object.entries(given), ...kept.map(keptEntry)].filter(([version]) => !held.has(version))
   if (all.length === 0) return undefined
   const versions = Object.fromEntries(
     all.map(([version, manifest]) => {
-      const tarball = `${registryUrl}/${name}/-/${foreignTarballName(name, version)}`
+      const tarball = `${registryUrl}/${name}/-/${upstreamTarballName(name, version)}`
       const shown = { ...manifest, dist: { ...manifest.dist, tarball } }
       return [version, short ? abbreviated(shown) : shown]
     }),
   )
   const times = timesOf(time ?? {}, kept, held)
-  const shared = { name, 'dist-tags': shownTags(tags ?? {}, versions), versions }
+  const shared = { name, 'dist-tags': formatTags(tags ?? {}, versions), versions }
   // pnpm asks for the full document as well if the short one has no times.
   return short
     ? { ...shared, modified: times.modified, time: times }
@@ -57,12 +57,12 @@ export function foreignPackumentOf(
 }
 
 /** The name of an archive in its URL: without the scope. Clients make such addresses themselves. */
-export function foreignTarballName(name: string, version: string): string {
+export function upstreamTarballName(name: string, version: string): string {
   return `${name.slice(name.indexOf('/') + 1)}-${version}.tgz`
 }
 
-function keptEntry({ version, manifest }: KeptUpstreamVersion): [string, ForeignVersion] {
-  return [version, JSON.parse(manifest) as ForeignVersion]
+function keptEntry({ version, manifest }: KeptUpstreamVersion): [string, UpstreamPackumentVersion] {
+  return [version, JSON.parse(manifest) as UpstreamPackumentVersion]
 }
 
 function timesOf(
@@ -84,9 +84,9 @@ function timesOf(
 }
 
 /** Tags that lead to a version that is shown. There is always a latest one. */
-function shownTags(
+function formatTags(
   tags: Readonly<Record<string, string>>,
-  versions: Readonly<Record<string, ForeignVersion>>,
+  versions: Readonly<Record<string, UpstreamPackumentVersion>>,
 ): Readonly<Record<string, string>> {
   const shown = Object.fromEntries(
     Object.entries(tags).filter(([, version]) => Object.hasOwn(versions, version)),
@@ -95,7 +95,10 @@ function shownTags(
 }
 
 /** A higher version than the latest is one that its authors have not made the latest, so a lower one takes its place if there is any. */
-function insteadOf(latest: string | undefined, versions: Readonly<Record<string, ForeignVersion>>): string {
+function insteadOf(
+  latest: string | undefined,
+  versions: Readonly<Record<string, UpstreamPackumentVersion>>,
+): string {
   const limit = splitVersion(String(latest))
   const all = Object.keys(versions)
   const lower = all.filter((version) => {

@@ -4,25 +4,25 @@ import { badRequest, HttpError } from '../gateway-error.js'
 import { findArchive, sendArchive } from '../package-file.js'
 import { LATEST, NO_NAMESPACE, refIn, versionIn, versionPath } from './package-path.js'
 import {
+  formatId,
+  formatOwner,
+  formatPackage,
+  formatPackageSummary,
+  formatVersionJson,
+  formatVersionSummary,
   idShape,
   ownerShape,
   packageShape,
   packageSummaryShape,
-  shownId,
-  shownOwner,
-  shownPackage,
-  shownPackageSummary,
-  shownVersion,
-  shownVersionSummary,
   versionShape,
   versionSummaryShape,
 } from './package-shape.js'
-import { listOptions, PAGE_PARAMETERS, pageShape, shownPage } from './page.js'
+import { formatPage, listOptions, PAGE_PARAMETERS, pageShape } from './page.js'
 import { word } from './parameter.js'
 import { sendReadme } from './readme.js'
 import { type ReadCall, type RestCall, type Route, reading } from './route.js'
 import { choice, decimal, list, object, optional, text } from './schema.js'
-import { shownStats, statsShape } from './statistics-shape.js'
+import { formatStats, statsShape } from './statistics-shape.js'
 
 const PACKAGE = '/packages/{namespace}/{name}'
 const packages = pageShape('PackagePage', packageSummaryShape)
@@ -30,7 +30,7 @@ export const versionPageShape = pageShape('VersionPage', versionSummaryShape)
 
 async function readPackage({ caller, path, demand }: ReadCall<unknown>) {
   const found = await caller.client.getPackage(refIn(path), demand)
-  return { index: found.index, historyId: found.historyId, body: shownPackage(found) }
+  return { index: found.index, historyId: found.historyId, body: formatPackage(found) }
 }
 
 /** Reading packages and their versions. */
@@ -56,7 +56,7 @@ export const packageRoutes: readonly Route[] = [
               options,
             )
           : client.registry.listByAuthor(author, options)
-      return shownPage(await found, shownPackageSummary)
+      return formatPage(await found, formatPackageSummary)
     },
   }),
 
@@ -91,7 +91,7 @@ export const packageRoutes: readonly Route[] = [
     answer: versionShape,
     async read({ caller, path, demand }) {
       const found = await caller.client.get(versionIn(path), demand)
-      return { index: found.index, historyId: found.historyId, body: shownVersion(found) }
+      return { index: found.index, historyId: found.historyId, body: formatVersionJson(found) }
     },
   }),
 
@@ -137,7 +137,7 @@ export const packageRoutes: readonly Route[] = [
     answer: versionPageShape,
     async read({ caller, path, query, demand }) {
       const page = await caller.client.registry.listVersions(refIn(path), listOptions(query, demand))
-      return shownPage(page, shownVersionSummary)
+      return formatPage(page, formatVersionSummary)
     },
   }),
 
@@ -163,7 +163,7 @@ export const packageRoutes: readonly Route[] = [
     async read({ caller, path, demand }) {
       const { index, historyId, id, score, parts } = await caller.client.quality(refIn(path), demand)
       const shown = parts.map(({ name, score, weight, advice }) => ({ name, score, weight, advice }))
-      return { index, historyId, body: { id: shownId(id), score, parts: shown } }
+      return { index, historyId, body: { id: formatId(id), score, parts: shown } }
     },
   }),
 
@@ -179,7 +179,7 @@ export const packageRoutes: readonly Route[] = [
       // A package can be needed that is not in this registry. If nobody needs it either, its name is wrong.
       if (page.entries.length === 0 && page.nextPageToken === undefined && query.cursor === undefined)
         await registry.listVersions(refIn(path), { ...demand, pageSize: 1 })
-      return shownPage(page, shownPackageSummary)
+      return formatPage(page, formatPackageSummary)
     },
   }),
 
@@ -194,7 +194,7 @@ export const packageRoutes: readonly Route[] = [
     async read({ caller, path, demand }) {
       const { index, historyId, scope, owners } = await caller.client.listOwners(refIn(path), demand)
       const kind = scope.name === undefined ? 'namespace' : 'package'
-      return { index, historyId, body: { scope: kind, owners: owners.map(shownOwner) } }
+      return { index, historyId, body: { scope: kind, owners: owners.map(formatOwner) } }
     },
   }),
 
@@ -204,7 +204,7 @@ export const packageRoutes: readonly Route[] = [
     summary: 'Count the downloads of a package.',
     answer: statsShape,
     async read({ caller, path, demand }) {
-      return shownStats(await caller.client.stats(refIn(path), demand))
+      return formatStats(await caller.client.stats(refIn(path), demand))
     },
   }),
 ]

@@ -160,57 +160,57 @@ export const ownerShape = object('Owner', 'A key that may publish and change a p
 })
 
 /** JSON leaves out what is undefined. */
-export function shownRef({ namespace, name }: PackageRef): ValueOf<typeof refShape> {
+export function formatRef({ namespace, name }: PackageRef): ValueOf<typeof refShape> {
   return { namespace, name }
 }
 
-export function shownId({ namespace, name, version }: PackageId): ValueOf<typeof idShape> {
+export function formatId({ namespace, name, version }: PackageId): ValueOf<typeof idShape> {
   return { namespace, name, version }
 }
 
-export function shownHash(hash: ContentHash | undefined): ValueOf<typeof hashShape> | undefined {
+export function formatHash(hash: ContentHash | undefined): ValueOf<typeof hashShape> | undefined {
   return hash && { algorithm: hash.algorithm, digest: hash.digest }
 }
 
-export function shownTime(ms: number): string {
+export function formatTime(ms: number): string {
   return new Date(ms).toISOString()
 }
 
-export function shownOwner({ keyId, publicKey }: Owner): ValueOf<typeof ownerShape> {
+export function formatOwner({ keyId, publicKey }: Owner): ValueOf<typeof ownerShape> {
   return { keyId, publicKey: base64(publicKey) }
 }
 
-export function shownVersionSummary(summary: VersionSummary): ValueOf<typeof versionSummaryShape> {
+export function formatVersionSummary(summary: VersionSummary): ValueOf<typeof versionSummaryShape> {
   const { id, sizeBytes, publishedAtMs, registeredAtMs, yanked, yankReason, deprecated, contentHash } =
     summary
   return {
-    id: shownId(id),
+    id: formatId(id),
     sizeBytes,
-    contentHash: shownHash(contentHash),
-    publishedAt: shownTime(publishedAtMs),
-    registeredAt: registeredAtMs === undefined ? undefined : shownTime(registeredAtMs),
+    contentHash: formatHash(contentHash),
+    publishedAt: formatTime(publishedAtMs),
+    registeredAt: registeredAtMs === undefined ? undefined : formatTime(registeredAtMs),
     yanked,
     yankReason,
     deprecated,
   }
 }
 
-export function shownPackageSummary(summary: PackageSummary): ValueOf<typeof packageSummaryShape> {
+export function formatPackageSummary(summary: PackageSummary): ValueOf<typeof packageSummaryShape> {
   const { id, kind, description, license, keywords, publishedAtMs, contentHash, yanked, deprecated } = summary
   return {
-    id: shownId(id),
+    id: formatId(id),
     kind,
     description,
     license,
     keywords,
-    contentHash: shownHash(contentHash),
-    publishedAt: shownTime(publishedAtMs),
+    contentHash: formatHash(contentHash),
+    publishedAt: formatTime(publishedAtMs),
     yanked,
     deprecated,
   }
 }
 
-export function shownPackage({ ref, tags, owners, versions }: PackageAnswer): ValueOf<typeof packageShape> {
+export function formatPackage({ ref, tags, owners, versions }: PackageAnswer): ValueOf<typeof packageShape> {
   const latest = tags.find(({ name }) => name === 'latest')?.version
   const newest =
     versions.find(
@@ -219,7 +219,7 @@ export function shownPackage({ ref, tags, owners, versions }: PackageAnswer): Va
     ) ?? versions.at(-1)
   const metadata = newest?.version.metadata
   return {
-    ...shownRef(ref),
+    ...formatRef(ref),
     kind: metadata?.kind ?? 'library',
     description: metadata?.description,
     license: metadata?.license,
@@ -228,11 +228,11 @@ export function shownPackage({ ref, tags, owners, versions }: PackageAnswer): Va
     keywords: metadata?.keywords ?? [],
     tags: Object.fromEntries(tags.map(({ name, version }) => [name, version])),
     owners: owners.map(({ keyId, account }) => ({ keyId, account })),
-    versions: versions.map(shownPackageVersion).reverse(),
+    versions: versions.map(formatPackageVersion).reverse(),
   }
 }
 
-function shownPackageVersion({
+function formatPackageVersion({
   version,
   facts: { npm, cargo },
 }: DescribedVersion): ValueOf<typeof packageVersionShape> {
@@ -240,9 +240,9 @@ function shownPackageVersion({
   return {
     version: metadata.id.version,
     sizeBytes: content?.sizeBytes ?? 0,
-    contentHash: content && shownHash(sha256Hash(content.sha256)),
-    publishedAt: shownTime(publishedAtMs),
-    registeredAt: registeredAtMs === undefined ? undefined : shownTime(registeredAtMs),
+    contentHash: content && formatHash(sha256Hash(content.sha256)),
+    publishedAt: formatTime(publishedAtMs),
+    registeredAt: registeredAtMs === undefined ? undefined : formatTime(registeredAtMs),
     yanked,
     yankReason,
     deprecated,
@@ -263,7 +263,7 @@ function shownPackageVersion({
   }
 }
 
-export function shownVersion({
+export function formatVersionJson({
   version,
   publicKeys,
   resembles,
@@ -272,7 +272,7 @@ export function shownVersion({
     version
   const { id, dependencies, ...described } = metadata
   return {
-    id: shownId(id),
+    id: formatId(id),
     kind: described.kind,
     description: described.description,
     authors: described.authors,
@@ -283,22 +283,22 @@ export function shownVersion({
     categories: described.categories,
     language: described.language,
     capabilities: described.capabilities,
-    dependencies: dependencies.map(shownDependency),
+    dependencies: dependencies.map(formatDependency),
     readmeSha256: described.readmeSha256,
     sizeBytes: content?.sizeBytes ?? 0,
-    contentHash: content && shownHash(sha256Hash(content.sha256)),
-    publishedAt: shownTime(publishedAtMs),
-    registeredAt: registeredAtMs === undefined ? undefined : shownTime(registeredAtMs),
+    contentHash: content && formatHash(sha256Hash(content.sha256)),
+    publishedAt: formatTime(publishedAtMs),
+    registeredAt: registeredAtMs === undefined ? undefined : formatTime(registeredAtMs),
     yanked,
     yankReason,
     deprecated,
     signatures: signatures.map(({ keyId, algorithm, value }) => ({ keyId, algorithm, value: base64(value) })),
     publicKeys: publicKeys.map(base64),
-    resembles: resembles.map(shownRef),
+    resembles: resembles.map(formatRef),
   }
 }
 
-function shownDependency(dependency: Dependency): ValueOf<typeof dependencyShape> {
+function formatDependency(dependency: Dependency): ValueOf<typeof dependencyShape> {
   const { namespace, name, requirement, kind, originalRequirement } = dependency
   return { namespace, name, requirement, kind, originalRequirement }
 }

@@ -28,7 +28,7 @@ export function listOptions(
   return { ...demand, pageSize: limit, pageToken: cursor }
 }
 
-export function shownPage<Entry, Shown>(page: Page<Entry>, shown: (entry: Entry) => Shown) {
+export function formatPage<Entry, Shown>(page: Page<Entry>, shown: (entry: Entry) => Shown) {
   const { entries, nextPageToken, index, historyId } = page
   return { index, historyId, body: { entries: entries.map(shown), nextCursor: nextPageToken } }
 }

@@ -4,18 +4,18 @@ import { SEARCH_FACETS } from '../../model/search-facet.js'
 import type { TextPart } from '../../model/search-hit.js'
 import { versionPageShape } from './package-routes.js'
 import {
+  formatId,
+  formatPackageSummary,
+  formatVersionSummary,
   idShape,
   packageSummaryShape,
-  shownId,
-  shownPackageSummary,
-  shownVersionSummary,
   versionSummaryShape,
 } from './package-shape.js'
-import { listOptions, nextCursor, PAGE_PARAMETERS, pageShape, shownPage } from './page.js'
+import { formatPage, listOptions, nextCursor, PAGE_PARAMETERS, pageShape } from './page.js'
 import { choices, whole, word, words, yesNo } from './parameter.js'
 import { type Route, reading } from './route.js'
 import { choice, count, decimal, flag, list, object, optional, text, type ValueOf } from './schema.js'
-import { shownStats, statsShape } from './statistics-shape.js'
+import { formatStats, statsShape } from './statistics-shape.js'
 
 const partsShape = list(
   'The parts of the text. Joined, they are the text.',
@@ -71,7 +71,7 @@ export const registryRoutes: readonly Route[] = [
         facets.length === 0 ? undefined : client.facets({ ...demand, query: q, facets }),
       ])
       const hits = found.hits.map(({ score, summary, highlight: matched }) => ({
-        package: shownPackageSummary(summary),
+        package: formatPackageSummary(summary),
         score,
         highlight: matched && { name: matched.name.map(part), description: matched.description.map(part) },
       }))
@@ -114,12 +114,12 @@ export const registryRoutes: readonly Route[] = [
       const wanted = { roots, locked, optional: query.optional }
       const { index, historyId, packages } = await caller.client.resolveDependencies(wanted, demand)
       const shown = packages.map(({ version, choice, reason, circular, requiredBy, dependencies }) => ({
-        version: shownVersionSummary(version),
+        version: formatVersionSummary(version),
         choice,
         reason,
         circular,
-        requiredBy: requiredBy.map(shownRequirement),
-        dependencies: dependencies.map(shownRequirement),
+        requiredBy: requiredBy.map(formatRequirementJson),
+        dependencies: dependencies.map(formatRequirementJson),
       }))
       return { index, historyId, body: { packages: shown } }
     },
@@ -132,9 +132,9 @@ export const registryRoutes: readonly Route[] = [
     query: PAGE_PARAMETERS,
     answer: versionPageShape,
     async read({ caller, query, demand }) {
-      return shownPage(
+      return formatPage(
         await caller.client.registry.listRecent(listOptions(query, demand)),
-        shownVersionSummary,
+        formatVersionSummary,
       )
     },
   }),
@@ -157,8 +157,8 @@ export const registryRoutes: readonly Route[] = [
     ),
     async read({ caller, query: { days, category, ...page }, demand }) {
       const found = await caller.client.trending({ ...listOptions(page, demand), days, category })
-      return shownPage(found, ({ summary, downloads }) => ({
-        package: shownPackageSummary(summary),
+      return formatPage(found, ({ summary, downloads }) => ({
+        package: formatPackageSummary(summary),
         downloads,
       }))
     },
@@ -170,7 +170,7 @@ export const registryRoutes: readonly Route[] = [
     summary: 'Count packages, versions and downloads.',
     answer: statsShape,
     async read({ caller, demand }) {
-      return shownStats(await caller.client.stats(undefined, demand))
+      return formatStats(await caller.client.stats(undefined, demand))
     },
   }),
 ]
@@ -179,6 +179,10 @@ function part({ text, matched }: TextPart) {
   return { text, matched }
 }
 
-function shownRequirement({ id, requirement, kind }: ResolvedDependency): ValueOf<typeof requirementShape> {
-  return { id: id && shownId(id), requirement, kind }
+function formatRequirementJson({
+  id,
+  requirement,
+  kind,
+}: ResolvedDependency): ValueOf<typeof requirementShape> {
+  return { id: id && formatId(id), requirement, kind }
 }

@@ -18,6 +18,6 @@ export const statsShape = object('Stats', 'Counts of the registry or of one pack
   ),
 })
 
-export function shownStats({ index, historyId, ...stats }: RegistryStatsAnswer) {
+export function formatStats({ index, historyId, ...stats }: RegistryStatsAnswer) {
   return { index, historyId, body: stats }
 }

@@ -6,7 +6,7 @@ import { badRequest } from '../gateway-error.js'
 import { publishArchive } from '../publish-archive.js'
 import { nameState } from './json-answer.js'
 import { refIn, versionPath } from './package-path.js'
-import { hashShape, idShape, refShape, shownHash, shownId, shownRef } from './package-shape.js'
+import { formatHash, formatId, formatRef, hashShape, idShape, refShape } from './package-shape.js'
 import { word } from './parameter.js'
 import type { RestCall, Route } from './route.js'
 import { flag, list, object, optional, text, type ValueOf } from './schema.js'
@@ -52,7 +52,7 @@ export const writeRoutes: readonly Route[] = [
       if (receipt.created) reply.header('location', parts.url(`/api/v1${versionPath(receipt.id)}`))
       return nameState(reply, receipt)
         .code(receipt.created ? 201 : 200)
-        .send(shownReceipt(receipt))
+        .send(formatReceipt(receipt))
     },
   },
 
@@ -72,7 +72,7 @@ export const writeRoutes: readonly Route[] = [
     async handle({ caller, path, request, reply }: RestCall<unknown>) {
       const reason = reasonIn(bodyOf(request.body))
       const receipt = await caller.client.yank(idIn(path), reason, caller.requiredSigner)
-      return nameState(reply, receipt).send(shownChange(receipt))
+      return nameState(reply, receipt).send(formatChange(receipt))
     },
   },
 
@@ -85,7 +85,7 @@ export const writeRoutes: readonly Route[] = [
     answers: { 200: { description: 'Offered again.', type: 'application/json', schema: changeShape } },
     async handle({ caller, path, reply }: RestCall<unknown>) {
       const receipt = await caller.client.unyank(idIn(path), caller.requiredSigner)
-      return nameState(reply, receipt).send(shownChange(receipt))
+      return nameState(reply, receipt).send(formatChange(receipt))
     },
   },
 ]
@@ -114,11 +114,16 @@ function reasonIn(body: Buffer): string | undefined {
   throw badRequest('the body is no reason for a yank', 'send {"reason": "…"}, or no body', 'reason')
 }
 
-function shownReceipt(receipt: PublishReceipt): ValueOf<typeof receiptShape> {
+function formatReceipt(receipt: PublishReceipt): ValueOf<typeof receiptShape> {
   const { id, contentHash, created, resembles } = receipt
-  return { id: shownId(id), contentHash: shownHash(contentHash), created, resembles: resembles.map(shownRef) }
+  return {
+    id: formatId(id),
+    contentHash: formatHash(contentHash),
+    created,
+    resembles: resembles.map(formatRef),
+  }
 }
 
-function shownChange({ id, changed }: ChangeReceipt): ValueOf<typeof changeShape> {
-  return { id: shownId(id), changed }
+function formatChange({ id, changed }: ChangeReceipt): ValueOf<typeof changeShape> {
+  return { id: formatId(id), changed }
 }

@@ -4,7 +4,7 @@ import type { Command, RequestId } from '../../model/command.js'
 import type { MarketplaceError } from '../../model/error.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
-import { isForGood, isRemembered, requestFingerprint } from '../../state/request-table.js'
+import { isDeduplicated, isForGood, requestFingerprint } from '../../state/request-table.js'
 import type { AppliedEntry } from '../../state/state-machine.js'
 import type { Applied } from '../replicated-state.js'
 import { notProposed, outcomeUnknown } from './proposal-refusal.js'
@@ -245,7 +245,7 @@ function isAt(stage: Stage, { index, term }: AppliedEntry): boolean {
 }
 
 function isSameRequest(a: Command, b: Command): boolean {
-  return isRemembered(a) && isRemembered(b)
+  return isDeduplicated(a) && isDeduplicated(b)
     ? bytesEqual(requestFingerprint(a), requestFingerprint(b))
     : a.type === b.type
 }

@@ -33,7 +33,7 @@ export interface AccessChanged {
 export async function changeAccess(
   { state, verifier }: Pick<RegistryContext, 'state' | 'verifier'>,
   statement: SignedStatement,
-  givenId: RequestId | undefined,
+  parseIdInput: RequestId | undefined,
   {
     password,
     attachment,
@@ -41,7 +41,7 @@ export async function changeAccess(
     ...options
   }: CallOptions & Pick<AccessCommand, 'password' | 'attachment' | 'usedToken'> = {},
 ): Promise<AccessChanged> {
-  const requestId = requireRequestId(givenId)
+  const requestId = requireRequestId(parseIdInput)
   checkStatementSize(statement)
   // The members verify it again. This only keeps what cannot be valid out of the log.
   verifyStatement('change', statement, verifier)

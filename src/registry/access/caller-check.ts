@@ -1,10 +1,10 @@
 import { LRUCache } from 'lru-cache'
-import { type AccessFacts, isClaimable } from '../../access/access-store.js'
+import { type AccessContext, isClaimable } from '../../access/access-store.js'
 import { canRead, holderOf, isAdmin, type KeyHolder } from '../../access/authority.js'
 import { JsonFields } from '../../access/json-fields.js'
 import { type ApiMethod, METHOD_ACCESS, type Need } from '../../access/method-access.js'
 import type { AccessMode } from '../../access/mode.js'
-import type { Door } from '../../model/client-protocol.js'
+import type { ClientProtocol } from '../../model/client-protocol.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -104,7 +104,7 @@ export class CallerCheck {
   }
 
   /** Counts a call of a key, or of a machine, and notes the use of the key. @throws OVERLOADED */
-  count(known: KnownCaller | undefined, machine: string, door: Door = 'grpc'): void {
+  count(known: KnownCaller | undefined, machine: string, door: ClientProtocol = 'grpc'): void {
     this.#calls?.take(known === undefined ? machine : `key ${known.keyId}`)
     if (known?.holder.account !== undefined) this.parts.uses?.note(known.keyId, door)
   }
@@ -134,14 +134,14 @@ export class CallerCheck {
     if (method === 'ChangeAccess' && hasIdentityToken(credentials)) return undefined
     this.#checkContact()
     const { authorization } = credentials
-    if (authorization === undefined) return this.#admitStranger(need)
+    if (authorization === undefined) return this.#admitAnonymous(need)
     const known = this.#known.get(authorization)
     if (known !== undefined && need !== 'administer' && this.#isCurrent(known) && known.reads) return known
     return this.#decide(method, need, credentials)
   }
 
   /** The registry may have been opened a moment ago, and this node may not have applied that yet. @throws CALLER_UNKNOWN */
-  async #admitStranger(need: Need): Promise<undefined> {
+  async #admitAnonymous(need: Need): Promise<undefined> {
     const { state } = this.parts
     if (!isOpenFor(need, 'open') || !state.status().hasQuorum) throw notLoggedIn()
     await using view = await state.view()
@@ -304,7 +304,7 @@ function hasIdentityToken(credentials: Credentials): boolean {
 }
 
 /** The next time at which a role or key of the holder expires. */
-function nextEnd({ nowMs }: AccessFacts, { key, account }: KeyHolder): number {
+function nextEnd({ nowMs }: AccessContext, { key, account }: KeyHolder): number {
   const ends = [key?.untilMs, ...(account?.roles ?? []).map(({ untilMs }) => untilMs)]
   return ends.reduce<number>(
     (least, ms) => (ms !== undefined && ms > nowMs && ms < least ? ms : least),

@@ -1,17 +1,17 @@
 import type { ReplicatedState } from '../../node/replicated-state.js'
-import type { RememberedCommand } from '../../state/request-table.js'
+import type { DeduplicatedCommand } from '../../state/request-table.js'
 import type { CallOptions } from '../context.js'
 
 /** The first cluster version in which commands can name a door. */
-const DOOR_CLUSTER_VERSION = 3
+const PROTOCOL_CLUSTER_VERSION = 3
 
 /** Returns the command with the door of its caller, for the audit. */
-export function withDoor<Command extends RememberedCommand>(
+export function withDoor<Command extends DeduplicatedCommand>(
   command: Command,
   { caller }: CallOptions,
   { applied }: Pick<ReplicatedState, 'applied'>,
 ): Command {
   const { door = 'grpc' } = caller ?? {}
-  if (door === 'grpc' || applied.clusterVersion < DOOR_CLUSTER_VERSION) return command
+  if (door === 'grpc' || applied.clusterVersion < PROTOCOL_CLUSTER_VERSION) return command
   return { ...command, door }
 }

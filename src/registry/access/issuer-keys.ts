@@ -7,7 +7,7 @@ import type { Outbound } from '../../runtime/outbound/outbound.js'
 /** Keys that are older are fetched again, since an issuer may have withdrawn one. */
 const FRESH_MS = 10 * 60_000
 /** While an issuer cannot be reached, its last keys count for this long. */
-const KEPT_MS = 24 * 60 * 60_000
+const STALE_TTL_MS = 24 * 60 * 60_000
 /** Time between two requests to one issuer for keys, however many tokens name an unknown one. */
 const PAUSE_MS = 30_000
 const TIMEOUT_MS = 10_000
@@ -39,11 +39,11 @@ export class IssuerKeys {
     if (known !== undefined && known.keys !== after && ageMs < FRESH_MS) return known.keys
     const isPaused = clock.monotonicMs() - (this.#triedMs.get(name) ?? Number.NEGATIVE_INFINITY) < PAUSE_MS
     const underWay = this.#underWay.get(name)
-    if (known !== undefined && isPaused && underWay === undefined && ageMs < KEPT_MS) return known.keys
+    if (known !== undefined && isPaused && underWay === undefined && ageMs < STALE_TTL_MS) return known.keys
     try {
       return (await (underWay ?? this.#renew(name, issuer))).keys
     } catch (error) {
-      if (known !== undefined && ageMs < KEPT_MS) return known.keys
+      if (known !== undefined && ageMs < STALE_TTL_MS) return known.keys
       throw error
     }
   }

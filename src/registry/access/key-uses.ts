@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import type { Door } from '../../model/client-protocol.js'
+import type { ClientProtocol } from '../../model/client-protocol.js'
 import type { KeyUsesCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -22,14 +22,14 @@ export class KeyUses implements AsyncDisposable {
     max: KEYS_MAX,
     dispose: (_, keyId, reason) => reason === 'evict' && this.#waiting.delete(keyId),
   })
-  #waiting = new Map<KeyId, Door>()
+  #waiting = new Map<KeyId, ClientProtocol>()
   #timer: Timer | undefined
   #stopped = false
 
   constructor(private readonly context: Pick<RegistryContext, 'state' | 'clock' | 'random' | 'logger'>) {}
 
   /** @param keyId the key or token of an account */
-  note(keyId: KeyId, door: Door): void {
+  note(keyId: KeyId, door: ClientProtocol): void {
     const hourMs = hourOf(this.context.clock.wallMs())
     const before = this.#noted.get(keyId)
     if (this.#stopped || (before?.hourMs === hourMs && before.door === door)) return
@@ -66,7 +66,7 @@ export class KeyUses implements AsyncDisposable {
     await this.flush()
   }
 
-  async #unknown(waiting: ReadonlyMap<KeyId, Door>): Promise<KeyUsesCommand['uses']> {
+  async #unknown(waiting: ReadonlyMap<KeyId, ClientProtocol>): Promise<KeyUsesCommand['uses']> {
     if (waiting.size === 0) return []
     // Stale is enough: at worst, a use is noted twice.
     await using view = await this.context.state.view({ consistency: 'stale' })

@@ -1,5 +1,5 @@
 import type { Digest } from '../../model/content-hash.js'
-import type { Landing, ReplicatedState } from '../../node/replicated-state.js'
+import type { Flush, ReplicatedState } from '../../node/replicated-state.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
 import type { ReferencedBlob } from '../../state/state-view.js'
@@ -44,7 +44,7 @@ export class BlobFeed {
   }
 
   start(): void {
-    this.#unlisten = this.parts.state.onLanded((landing) => this.#landed(landing))
+    this.#unlisten = this.parts.state.onLanded((flush) => this.#flushed(flush))
     this.#wake()
   }
 
@@ -65,7 +65,7 @@ export class BlobFeed {
     this.#stopped = true
   }
 
-  #landed({ after, through, changes }: Landing): void {
+  #flushed({ after, through, changes }: Flush): void {
     if (through <= this.#position) return
     if (this.#reading || changes === undefined || after !== this.#position) return this.#wake()
     for (const { index, blobs } of changes) if (blobs.length > 0) this.parts.wanted(blobs, index)

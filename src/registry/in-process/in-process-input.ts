@@ -29,7 +29,7 @@ const DEPENDENCY_KINDS: readonly string[] = ['normal', 'optional', 'peer', 'buil
  * For reads. The name can also be `namespace/name`, or `@scope/name` as in npm.
  * @throws INVALID_NAME
  */
-export function givenRef({ namespace, name }: PackageRef, field = 'ref'): PackageRef {
+export function parseRefInput({ namespace, name }: PackageRef, field = 'ref'): PackageRef {
   if (isAbsent(namespace)) return parsePackageRef(name, `${field}.name`)
   return {
     namespace: toNamespace(namespace, `${field}.namespace`),
@@ -38,13 +38,13 @@ export function givenRef({ namespace, name }: PackageRef, field = 'ref'): Packag
 }
 
 /** An empty version counts as absent. @throws INVALID_NAME, INVALID_VERSION */
-export function givenQuery(query: PackageQuery, field = 'id'): PackageQuery {
-  const ref = givenRef(query, field)
+export function parseQueryInput(query: PackageQuery, field = 'id'): PackageQuery {
+  const ref = parseRefInput(query, field)
   return isAbsent(query.version) ? ref : { ...ref, version: parseVersion(query.version, `${field}.version`) }
 }
 
 /** @throws INVALID_NAME, INVALID_VERSION */
-function givenId({ namespace, name, version }: PackageId, field: string): PackageId {
+function parseIdInput({ namespace, name, version }: PackageId, field: string): PackageId {
   return {
     ...(isAbsent(namespace) ? {} : { namespace: toNamespace(namespace, `${field}.namespace`) }),
     name: toPackageName(name, `${field}.name`),
@@ -53,7 +53,7 @@ function givenId({ namespace, name, version }: PackageId, field: string): Packag
 }
 
 /** @throws INVALID_NAME, INVALID_ARGUMENT */
-export function givenScope({ namespace, name }: OwnerScope, field = 'scope'): OwnerScope {
+export function parseScopeInput({ namespace, name }: OwnerScope, field = 'scope'): OwnerScope {
   if (isAbsent(name)) {
     if (!isAbsent(namespace)) return { namespace: toNamespace(namespace, `${field}.namespace`) }
     throw new MarketplaceError({
@@ -70,21 +70,21 @@ export function givenScope({ namespace, name }: OwnerScope, field = 'scope'): Ow
 }
 
 /** @throws INVALID_NAME, INVALID_VERSION, INVALID_ARGUMENT */
-export function givenVersion<T extends SignedVersion>(version: T): T {
+export function parseVersionInput<T extends SignedVersion>(version: T): T {
   const { contentHash } = version
   return {
     ...version,
-    metadata: givenMetadata(version.metadata),
-    ...(contentHash === undefined ? {} : { contentHash: givenHash(contentHash) }),
+    metadata: parseMetadataInput(version.metadata),
+    ...(contentHash === undefined ? {} : { contentHash: parseHashInput(contentHash) }),
   }
 }
 
 /** Empty texts count as absent, as they do in the signed form. */
-function givenMetadata(metadata: PackageMetadata): PackageMetadata {
+function parseMetadataInput(metadata: PackageMetadata): PackageMetadata {
   const { description, license, repository, homepage, language, readmeSha256 } = metadata
   return {
     ...metadata,
-    id: givenId(metadata.id, 'metadata.id'),
+    id: parseIdInput(metadata.id, 'metadata.id'),
     description: textOrAbsent(description),
     license: textOrAbsent(license),
     repository: textOrAbsent(repository),
@@ -104,18 +104,18 @@ function givenMetadata(metadata: PackageMetadata): PackageMetadata {
   }
 }
 
-function givenHash({ algorithm, digest }: ContentHash): ContentHash {
+function parseHashInput({ algorithm, digest }: ContentHash): ContentHash {
   if (algorithm !== 'sha256') throw unknown('content_hash.algorithm', algorithm, ['sha256'])
   return { algorithm, digest: toDigest(digest, 'content_hash.digest') }
 }
 
 /** @throws INVALID_NAME, INVALID_VERSION */
-export function givenChange(change: SignedChange, action: SignedChange['action']): SignedChange {
-  return { ...change, action, id: givenId(change.id, 'id') }
+export function parseChangeInput(change: SignedChange, action: SignedChange['action']): SignedChange {
+  return { ...change, action, id: parseIdInput(change.id, 'id') }
 }
 
 /** @throws INVALID_NAME, INVALID_ARGUMENT */
-export function givenOwnerChange(
+export function parseOwnerChangeInput(
   change: SignedOwnerChange,
   action: SignedOwnerChange['action'],
 ): SignedOwnerChange {
@@ -127,21 +127,21 @@ export function givenOwnerChange(
     )
   if ('keyId' in owner && !/^[0-9a-f]{16}$/.test(owner.keyId))
     throw invalid('owner_key_id', `owner_key_id ${quoted(owner.keyId)} is not a key id`)
-  return { ...change, action, scope: givenScope(change.scope) }
+  return { ...change, action, scope: parseScopeInput(change.scope) }
 }
 
 /** @throws INVALID_NAME, INVALID_VERSION */
-export function givenRequest({ roots, locked = [], optional = false }: ResolveRequest): ResolveRequest {
+export function parseRequestInput({ roots, locked = [], optional = false }: ResolveRequest): ResolveRequest {
   return {
-    roots: roots.map((root, at) => ({ ...root, ref: givenRef(root.ref, `roots[${at}].ref`) })),
-    locked: locked.map((id, at) => givenId(id, `locked[${at}]`)),
+    roots: roots.map((root, at) => ({ ...root, ref: parseRefInput(root.ref, `roots[${at}].ref`) })),
+    locked: locked.map((id, at) => parseIdInput(id, `locked[${at}]`)),
     optional,
   }
 }
 
 /** @throws INVALID_NAME, INVALID_VERSION */
-export function givenInstalled(installed: readonly InstalledVersion[]): readonly InstalledVersion[] {
-  return installed.map((each, at) => ({ ...each, id: givenId(each.id, `installed[${at}].id`) }))
+export function parseInstalledInput(installed: readonly InstalledVersion[]): readonly InstalledVersion[] {
+  return installed.map((each, at) => ({ ...each, id: parseIdInput(each.id, `installed[${at}].id`) }))
 }
 
 function isAbsent(text: string | undefined): text is undefined {

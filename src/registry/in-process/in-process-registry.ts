@@ -49,14 +49,14 @@ import { listUsedTogether } from '../statistics/used-together.js'
 import { listChanges } from '../watch/recent-changes.js'
 import { watch } from '../watch/watch.js'
 import {
-  givenChange,
-  givenInstalled,
-  givenOwnerChange,
-  givenQuery,
-  givenRef,
-  givenRequest,
-  givenScope,
-  givenVersion,
+  parseChangeInput,
+  parseInstalledInput,
+  parseOwnerChangeInput,
+  parseQueryInput,
+  parseRefInput,
+  parseRequestInput,
+  parseScopeInput,
+  parseVersionInput,
 } from './in-process-input.js'
 
 /**
@@ -72,7 +72,7 @@ export class InProcessRegistry implements Registry {
   }
 
   async register(version: SignedVersion) {
-    return this.#reflecting(await register(this.context, givenVersion(version)))
+    return this.#reflecting(await register(this.context, parseVersionInput(version)))
   }
 
   async *registerMany(
@@ -88,12 +88,12 @@ export class InProcessRegistry implements Registry {
   async publish(version: SignedVersionWithContent, content: Content, options: PublishOptions = {}) {
     const { sizeBytes } = content
     const source = counted(bytesOf(content), options.onProgress)
-    return this.#reflecting(await publish(this.context, { ...givenVersion(version), sizeBytes }, source))
+    return this.#reflecting(await publish(this.context, { ...parseVersionInput(version), sizeBytes }, source))
   }
 
   async get(query: PackageQuery, options: ReadDemand & { readonly readme?: boolean | undefined } = {}) {
     const { readme: includeReadme = false, ...demand } = options
-    const found = await getVersion(this.context, givenQuery(query), { ...demand, includeReadme })
+    const found = await getVersion(this.context, parseQueryInput(query), { ...demand, includeReadme })
     const { index, version, keys, readme, resembles } = found
     const publicKeys = keys.map((key) => key.publicKey)
     return this.#reflecting({ index, version, publicKeys, readme, resembles })
@@ -101,7 +101,7 @@ export class InProcessRegistry implements Registry {
 
   async getPackage(ref: PackageRef, options: PackageDemand = {}): Promise<PackageAnswer> {
     let answer: PackagePart | undefined
-    for await (const part of describePackage(this.context, givenRef(ref), options))
+    for await (const part of describePackage(this.context, parseRefInput(ref), options))
       answer = { ...part, versions: [...(answer?.versions ?? []), ...part.versions] }
     return this.#reflecting(defined(answer, 'the first part of a package'))
   }
@@ -119,15 +119,15 @@ export class InProcessRegistry implements Registry {
   }
 
   async listVersions(ref: PackageRef, options: ListOptions = {}) {
-    return this.#page(await listVersions(this.context, givenRef(ref), listDemand(options)))
+    return this.#page(await listVersions(this.context, parseRefInput(ref), listDemand(options)))
   }
 
   async resolveVersion(ref: PackageRef, requirement: string, options: ReadDemand = {}) {
-    return this.#reflecting(await resolveVersion(this.context, givenRef(ref), requirement, options))
+    return this.#reflecting(await resolveVersion(this.context, parseRefInput(ref), requirement, options))
   }
 
   async resolveDependencies(request: ResolveRequest, options: ReadDemand = {}) {
-    return this.#reflecting(await resolveDependencies(this.context, givenRequest(request), options))
+    return this.#reflecting(await resolveDependencies(this.context, parseRequestInput(request), options))
   }
 
   updateMetadata(signed: SignedChange) {
@@ -143,7 +143,7 @@ export class InProcessRegistry implements Registry {
   }
 
   async isYanked(query: PackageQuery, options: ReadDemand = {}) {
-    return this.#reflecting(await isYanked(this.context, givenQuery(query), options))
+    return this.#reflecting(await isYanked(this.context, parseQueryInput(query), options))
   }
 
   addOwner(signed: SignedOwnerChange) {
@@ -159,7 +159,7 @@ export class InProcessRegistry implements Registry {
   }
 
   async listOwners(scope: OwnerScope, options: ReadDemand = {}) {
-    return this.#reflecting(await listOwners(this.context, givenScope(scope), options))
+    return this.#reflecting(await listOwners(this.context, parseScopeInput(scope), options))
   }
 
   async listPackages(namespace?: Namespace, options: ListOptions = {}) {
@@ -173,7 +173,7 @@ export class InProcessRegistry implements Registry {
   }
 
   async listDependents(on: PackageRef, options: ListOptions = {}) {
-    return this.#page(await listDependents(this.context, givenRef(on), listDemand(options)))
+    return this.#page(await listDependents(this.context, parseRefInput(on), listDemand(options)))
   }
 
   async listRecent(options: ListOptions = {}) {
@@ -185,19 +185,19 @@ export class InProcessRegistry implements Registry {
   }
 
   async listUsedTogether(ref: PackageRef, { limit = 0, ...demand }: UsedTogetherOptions = {}) {
-    return this.#reflecting(await listUsedTogether(this.context, givenRef(ref), { ...demand, limit }))
+    return this.#reflecting(await listUsedTogether(this.context, parseRefInput(ref), { ...demand, limit }))
   }
 
   async getQuality(ref: PackageRef, options: ReadDemand = {}) {
-    return this.#reflecting(await getQuality(this.context, givenRef(ref), options))
+    return this.#reflecting(await getQuality(this.context, parseRefInput(ref), options))
   }
 
   async checkUpdates(installed: readonly InstalledVersion[], options: ReadDemand = {}) {
-    return this.#reflecting(await checkUpdates(this.context, givenInstalled(installed), options))
+    return this.#reflecting(await checkUpdates(this.context, parseInstalledInput(installed), options))
   }
 
   async getStats(ref?: PackageRef, options: ReadDemand = {}) {
-    return this.#reflecting(await getStats(this.context, ref && givenRef(ref), options))
+    return this.#reflecting(await getStats(this.context, ref && parseRefInput(ref), options))
   }
 
   async *watch(options: WatchOptions = {}): AsyncGenerator<WatchEvent, void, undefined> {
@@ -211,7 +211,7 @@ export class InProcessRegistry implements Registry {
       historyId: start.historyId,
       includeExisting: from === 'existing',
       namespaces: namespaces.map((each, at) => toNamespace(each, `namespaces[${at}]`)),
-      packages: packages.map((each, at) => givenRef(each, `packages[${at}]`)),
+      packages: packages.map((each, at) => parseRefInput(each, `packages[${at}]`)),
       kinds: kinds.map((each, at) => toWatchedKind(each, `kinds[${at}]`)),
       progressMs,
     }
@@ -232,7 +232,7 @@ export class InProcessRegistry implements Registry {
   }
 
   async recordDownload(query: PackageQuery) {
-    return this.#reflecting({ index: await recordDownload(this.context, givenQuery(query)) })
+    return this.#reflecting({ index: await recordDownload(this.context, parseQueryInput(query)) })
   }
 
   async #now(): Promise<number> {
@@ -240,11 +240,11 @@ export class InProcessRegistry implements Registry {
   }
 
   async #change(signed: SignedChange, action: SignedChange['action']) {
-    return this.#reflecting(await change(this.context, givenChange(signed, action)))
+    return this.#reflecting(await change(this.context, parseChangeInput(signed, action)))
   }
 
   async #changeOwners(signed: SignedOwnerChange, action: SignedOwnerChange['action']) {
-    return this.#reflecting(await changeOwners(this.context, givenOwnerChange(signed, action)))
+    return this.#reflecting(await changeOwners(this.context, parseOwnerChangeInput(signed, action)))
   }
 
   #page<Entry>(page: Page<Entry>): Answer<Entry> {

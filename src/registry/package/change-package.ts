@@ -21,10 +21,10 @@ export interface PackageChanged {
 export async function changePackage(
   { state, verifier }: Pick<RegistryContext, 'state' | 'verifier'>,
   statement: SignedStatement,
-  givenId: RequestId | undefined,
+  parseIdInput: RequestId | undefined,
   options: CallOptions = {},
 ): Promise<PackageChanged> {
-  const requestId = requireRequestId(givenId)
+  const requestId = requireRequestId(parseIdInput)
   checkStatementSize(statement)
   // The members verify it again. This only keeps what cannot be valid out of the log.
   verifyStatement('change', statement, verifier)

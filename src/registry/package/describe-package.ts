@@ -1,5 +1,5 @@
 import { CARGO } from '../../format/cargo.js'
-import { NO_FACTS } from '../../model/index-metadata.js'
+import { NO_INDEX_METADATA } from '../../model/index-metadata.js'
 import type { DescribedVersion, PackageDemand, PackageHead } from '../../model/package-description.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { changedAtMsOf, changedIndexOf } from '../../state/package/packages.js'
@@ -99,7 +99,7 @@ async function describeVersion(
   const version = view.version(id)
   if (version === undefined) return undefined
   const derive = async () => version.content && readArchive(version.content.sha256)
-  const facts = view.facts(id) ?? (await derive())?.facts ?? NO_FACTS
+  const facts = view.facts(id) ?? (await derive())?.facts ?? NO_INDEX_METADATA
   const described = { version: view.dated(version), facts, npmSignature: facts.npm && view.npmSignature(id) }
   if (!npmManifests || facts.npm === undefined) return described
   const npmManifest = view.npmManifest(id) ?? (await derive())?.npmManifest

@@ -1,6 +1,6 @@
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { ManifestFacts } from '../../model/index-metadata.js'
+import type { IndexMetadata } from '../../model/index-metadata.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { checkMetadata } from '../../model/metadata-rules.js'
 import type { ReadDemand } from '../../model/read-demand.js'
@@ -13,14 +13,14 @@ import { type BrokenRule, brokenRules, publishRefused } from './broken-rules.js'
 import { askForAges, findYoung, notHere } from './dependency-age.js'
 import { newVersionFor } from './plugin-input.js'
 
-export type JudgeContext = Pick<
+export type EvaluationContext = Pick<
   RegistryContext,
   'state' | 'upstreamDocuments' | 'plugins' | 'pinnedPlugins' | 'clock'
 >
 
-interface JudgeOptions {
+interface EvaluationOptions {
   /** What the archive says beside the metadata, once it was read. */
-  readonly facts?: ManifestFacts | undefined
+  readonly facts?: IndexMetadata | undefined
   /** Whether a version that exists is judged too. Default false. */
   readonly again?: boolean | undefined
   /** Whether the state may lack the newest reserved names. Then no upstream is asked, and a version that needs one is refused. Default false. */
@@ -28,7 +28,7 @@ interface JudgeOptions {
 }
 
 /** What is known when a version is judged. */
-export interface KnownBefore extends Pick<JudgeOptions, 'facts'> {
+export interface KnownBefore extends Pick<EvaluationOptions, 'facts'> {
   readonly sizeBytes?: number | undefined
   /** The rules are at least as new as this log index. */
   readonly minIndex?: number | undefined
@@ -41,8 +41,8 @@ export interface KnownBefore extends Pick<JudgeOptions, 'facts'> {
  * @returns the log index of the newest change to the rules, which the command carries; 0 if there never were any
  * @throws PUBLISH_REFUSED; UPSTREAM_FAILED if nobody can say how old a dependency is; INTERNAL if a plugin fails; OVERLOADED
  */
-export async function judgeVersion(
-  context: JudgeContext,
+export async function evaluatePolicies(
+  context: EvaluationContext,
   version: SignedVersion,
   known: KnownBefore = {},
 ): Promise<number> {
@@ -60,7 +60,7 @@ export async function judgeVersion(
     await askPlugins(0)
     return 0
   }
-  const judgeIn = async (view: StateView, { mayBeBehind }: JudgeOptions = {}) => {
+  const evaluateIn = async (view: StateView, { mayBeBehind }: EvaluationOptions = {}) => {
     const options = { facts, mayBeBehind }
     const { rulesIndex, isThere, refusal } = await judge(context, view, version.metadata, options)
     if (refusal !== undefined) throw refusal
@@ -69,11 +69,11 @@ export async function judgeVersion(
   }
   const early = await state.view({ consistency: 'stale', minIndex })
   try {
-    return await judgeIn(early, { mayBeBehind: true })
+    return await evaluateIn(early, { mayBeBehind: true })
   } catch (error) {
     if (!(error instanceof MarketplaceError)) throw error
     // This node may not know yet that a rule or a plugin has gone.
-    return judgeIn(await state.view())
+    return evaluateIn(await state.view())
   }
 }
 
@@ -82,7 +82,7 @@ export async function judgeVersion(
  * @throws PUBLISH_REFUSED, UPSTREAM_FAILED; those of invalid metadata; INTERNAL if a plugin fails; OVERLOADED
  */
 export async function checkVersion(
-  context: JudgeContext,
+  context: EvaluationContext,
   metadata: PackageMetadata,
   demand: ReadDemand,
   options: CallOptions = {},
@@ -97,7 +97,7 @@ export async function checkVersion(
 }
 
 /** What one frozen state says about a version. */
-interface Judgement {
+interface Evaluation {
   readonly index: number
   readonly rulesIndex: number
   /** Whether the version exists. */
@@ -107,11 +107,11 @@ interface Judgement {
 
 /** Judges by one frozen state. Closes it before it asks anybody outside. */
 async function judge(
-  context: JudgeContext,
+  context: EvaluationContext,
   frozen: StateView,
   metadata: PackageMetadata,
-  options: JudgeOptions,
-): Promise<Judgement> {
+  options: EvaluationOptions,
+): Promise<Evaluation> {
   const nowMs = Math.max(frozen.logTimeMs, context.clock.wallMs())
   const { admins, broken, ages, ...read } = await readRules(context, frozen, metadata, options, nowMs)
   const asked = options.mayBeBehind
@@ -129,10 +129,10 @@ async function judge(
 }
 
 async function readRules(
-  { pinnedPlugins }: JudgeContext,
+  { pinnedPlugins }: EvaluationContext,
   frozen: StateView,
   metadata: PackageMetadata,
-  { facts, again = false }: JudgeOptions,
+  { facts, again = false }: EvaluationOptions,
   nowMs: number,
 ) {
   await using view = frozen

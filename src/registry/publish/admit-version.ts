@@ -8,8 +8,8 @@ import { checkQuota } from '../../state/policy/quota.js'
 import type { StateView } from '../../state/state-view.js'
 import { type PublishVerdict, publishClaims } from '../../trust/signature-check.js'
 import type { KnownCaller } from '../access/caller-check.js'
-import type { Caller, RegistryContext } from '../context.js'
-import { type JudgeContext, judgeVersion } from '../policy/evaluate-policies.js'
+import type { Principal, RegistryContext } from '../context.js'
+import { type EvaluationContext, evaluatePolicies } from '../policy/evaluate-policies.js'
 import { checkReadme } from './readme.js'
 
 export interface AdmitOptions {
@@ -21,12 +21,12 @@ export interface AdmitOptions {
    */
   readonly onThreadPool?: boolean
   /** Who sends the version. */
-  readonly caller?: Caller | undefined
+  readonly caller?: Principal | undefined
 }
 
 /** What was found out about a version before its content is read. */
 export interface Admission extends PublishVerdict {
-  /** See {@link judgeVersion}. */
+  /** See {@link evaluatePolicies}. */
   readonly rulesIndex: number
 }
 
@@ -35,10 +35,10 @@ export interface Admission extends PublishVerdict {
  * and, if there is something to store, owner and quota. Then rules and plugins judge it. The state machine checks owner and quota
  * again, and its result is the one that counts.
  * @throws LIMIT_EXCEEDED, INVALID_ARGUMENT, INVALID_REQUIREMENT, SELF_DEPENDENCY, HASH_MISMATCH,
- *   SIGNATURE_MISSING, SIGNATURE_INVALID, NOT_OWNER, SECOND_SIGNATURE_MISSING, QUOTA_EXCEEDED, and the errors of {@link judgeVersion}
+ *   SIGNATURE_MISSING, SIGNATURE_INVALID, NOT_OWNER, SECOND_SIGNATURE_MISSING, QUOTA_EXCEEDED, and the errors of {@link evaluatePolicies}
  */
 export async function admitVersion(
-  context: Pick<RegistryContext, 'verifier' | 'log'> & JudgeContext,
+  context: Pick<RegistryContext, 'verifier' | 'log'> & EvaluationContext,
   version: SignedVersion,
   { sizeBytes = 0, onThreadPool = false, caller }: AdmitOptions = {},
 ): Promise<Admission> {
@@ -58,7 +58,7 @@ export async function admitVersion(
   const sender = caller?.known && senderAmong(verdict, caller.known, version)
   if (contentHash !== undefined || metadata.readmeSha256 !== undefined || sender !== undefined)
     await checkOwnerAndQuota(context, version, verdict.verifiedKeys, sender, sizeBytes)
-  return { ...verdict, rulesIndex: await judgeVersion(context, version, { sizeBytes }) }
+  return { ...verdict, rulesIndex: await evaluatePolicies(context, version, { sizeBytes }) }
 }
 
 /**

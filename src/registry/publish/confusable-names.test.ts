@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parsePackageRef } from '../../model/package-id.js'
-import { isNearMiss } from './confusable-names.js'
+import { isConfusable } from './confusable-names.js'
 
 describe('a near miss', () => {
   it.each([
@@ -18,10 +18,10 @@ describe('a near miss', () => {
     ['acrne/web', 'acme/web', 'a namespace that reads alike'],
     ['acmee/web', 'acme/web', undefined],
   ])('%s and %s: %s', (name, popular, why) => {
-    const found = isNearMiss(parsePackageRef(name), parsePackageRef(popular))
+    const found = isConfusable(parsePackageRef(name), parsePackageRef(popular))
     // Names of four letters are too short to compare for typing errors.
     expect(found).toBe(why !== undefined)
-    expect(isNearMiss(parsePackageRef(popular), parsePackageRef(name))).toBe(found)
+    expect(isConfusable(parsePackageRef(popular), parsePackageRef(name))).toBe(found)
   })
 
   it.each([
@@ -35,6 +35,6 @@ describe('a near miss', () => {
     ['acme/lodash', 'other/lodash'],
     ['acme/lodash', 'other/lodahs'],
   ])('%s is not a near miss of %s', (name, popular) => {
-    expect(isNearMiss(parsePackageRef(name), parsePackageRef(popular))).toBe(false)
+    expect(isConfusable(parsePackageRef(name), parsePackageRef(popular))).toBe(false)
   })
 })

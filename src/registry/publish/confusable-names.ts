@@ -11,23 +11,23 @@ const LENGTH_MIN = 5
  * compares the namespaces, and only if the names are equal. Packages in the same namespace have the
  * same owners, so they are never near misses.
  */
-export function isNearMiss(a: PackageRef, b: PackageRef): boolean {
+export function isConfusable(a: PackageRef, b: PackageRef): boolean {
   const [name, other] = [foldName(a.name), foldName(b.name)]
-  if (a.namespace === b.namespace) return a.namespace === undefined && isNearMissText(name, other)
+  if (a.namespace === b.namespace) return a.namespace === undefined && isConfusableText(name, other)
   if (a.namespace === undefined || b.namespace === undefined) return false
   const [one, another] = [foldName(a.namespace), foldName(b.namespace)]
-  return name === other && (one === another || isNearMissText(one, another))
+  return name === other && (one === another || isConfusableText(one, another))
 }
 
 /** The same check for two texts. Both must be folded. */
-export function isNearMissText(a: string, b: string): boolean {
+export function isConfusableText(a: string, b: string): boolean {
   if (a === b) return false
-  if (Math.min(a.length, b.length) >= LENGTH_MIN && isOneSlipApart(a, b)) return true
+  if (Math.min(a.length, b.length) >= LENGTH_MIN && isOneTypoApart(a, b)) return true
   return looksOf(a) === looksOf(b) || wordsOf(a) === wordsOf(b)
 }
 
 /** Whether one letter was added, left out or replaced, or two neighbouring letters were swapped. */
-function isOneSlipApart(a: string, b: string): boolean {
+function isOneTypoApart(a: string, b: string): boolean {
   if (Math.abs(a.length - b.length) > 1) return false
   let start = 0
   while (start < a.length && start < b.length && a[start] === b[start]) start++

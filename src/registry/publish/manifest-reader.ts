@@ -6,7 +6,7 @@ import type { RegistryContext } from '../context.js'
 
 const CACHE_BYTES_MAX = 64 * 1024 * 1024
 /** About what the facts of a version occupy. */
-const FACTS_BYTES = 2_048
+const INDEX_METADATA_BYTES = 2_048
 
 /**
  * Reads from archives what the state does not have of their manifests: the facts of versions from before cluster version 3, the fields of
@@ -15,7 +15,7 @@ const FACTS_BYTES = 2_048
 export class ManifestReader {
   readonly #cache = new LRUCache<Digest, PackageManifests>({
     maxSize: CACHE_BYTES_MAX,
-    sizeCalculation: ({ npmManifest = '' }) => FACTS_BYTES + npmManifest.length,
+    sizeCalculation: ({ npmManifest = '' }) => INDEX_METADATA_BYTES + npmManifest.length,
     // A read goes on for those who wait for it, also if the cache has no room.
     ignoreFetchAbort: true,
     fetchMethod: async (sha256) => readManifests((await this.parts.blobs.read(sha256)).body, sha256),

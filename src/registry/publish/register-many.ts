@@ -1,7 +1,7 @@
 import { MarketplaceError } from '../../model/error.js'
 import type { SignedVersion } from '../../model/signed-write.js'
 import type { CallOptions, RegistryContext } from '../context.js'
-import { givenVersion } from '../in-process/in-process-input.js'
+import { parseVersionInput } from '../in-process/in-process-input.js'
 import { admitVersion } from './admit-version.js'
 import { type Registered, registerAdmitted } from './register.js'
 
@@ -64,7 +64,7 @@ export async function* registerMany(
   }
   const one = async (version: SignedVersion, position: number) => {
     try {
-      outcomes.push({ position, registered: await line.register(givenVersion(version)) })
+      outcomes.push({ position, registered: await line.register(parseVersionInput(version)) })
     } catch (error) {
       if (error instanceof MarketplaceError) outcomes.push({ position, error })
       else fail(error)

@@ -4,7 +4,7 @@ import { bytesToHex } from '../../model/codec.js'
 import type { RegisterCommand, RequestId } from '../../model/command.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
-import { encodeFacts } from '../../model/index-metadata.js'
+import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import { LIMITS } from '../../model/limit.js'
 import type { NpmSignature } from '../../model/npm-signature.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
@@ -12,12 +12,15 @@ import type { SignedVersion } from '../../model/signed-write.js'
 import type { Random } from '../../runtime/random.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
 import { type CommandResult, refusalError } from '../../state/command-result.js'
-import { FACTS_CLUSTER_VERSION, NPM_MANIFEST_CLUSTER_VERSION } from '../../state/package/index-metadata.js'
+import {
+  INDEX_METADATA_CLUSTER_VERSION,
+  NPM_MANIFEST_CLUSTER_VERSION,
+} from '../../state/package/index-metadata.js'
 import { isAboutRules } from '../../state/policy/rules-index.js'
 import { npmSignedText } from '../../trust/npm-signature.js'
 import { withDoor } from '../access/caller-protocol.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
-import { type JudgeContext, judgeVersion } from '../policy/evaluate-policies.js'
+import { type EvaluationContext, evaluatePolicies } from '../policy/evaluate-policies.js'
 import { newVersionFor } from '../policy/plugin-input.js'
 import { viewAfterWrite } from '../view-after-write.js'
 import { type Admission, admitVersion } from './admit-version.js'
@@ -83,7 +86,8 @@ export async function registerAdmitted(
  * @throws PUBLISH_REFUSED, NO_QUORUM, NOT_PROPOSED, OUTCOME_UNKNOWN, OVERLOADED; refusals of the state machine
  */
 export async function proposeVersion(
-  context: Pick<RegistryContext, 'random' | 'blobs' | 'uploads' | 'lookAlikes' | 'signForNpm'> & JudgeContext,
+  context: Pick<RegistryContext, 'random' | 'blobs' | 'uploads' | 'lookAlikes' | 'signForNpm'> &
+    EvaluationContext,
   version: SignedVersion,
   verdict: Admission,
   inspected: InspectedPackage | undefined,
@@ -99,7 +103,7 @@ export async function proposeVersion(
     signedFormSha256: verdict.signedFormSha256,
     content: inspected?.digests,
     tagging: version.tagging,
-    facts: inspected && storedFacts(context, inspected),
+    facts: inspected && storedIndexMetadata(context, inspected),
     npmManifest: inspected && storedNpmManifest(context, inspected),
     npmSignature: inspected && npmSignatureOf(context, version.metadata.id, inspected),
   } as const
@@ -108,12 +112,12 @@ export async function proposeVersion(
   let copies = blobs
   let { rulesIndex } = verdict
   const sizeBytes = inspected?.digests.sizeBytes
-  const judgeAgain = async (minIndex: number) => {
+  const evaluateAgain = async (minIndex: number) => {
     const known = { facts: inspected?.facts, sizeBytes, minIndex, askedIndex: rulesIndex }
-    rulesIndex = await judgeVersion(context, version, known)
+    rulesIndex = await evaluatePolicies(context, version, known)
   }
   // The archive may tell more about the version than its metadata.
-  if (inspected !== undefined) await judgeAgain(rulesIndex)
+  if (inspected !== undefined) await evaluateAgain(rulesIndex)
   for (let tries = 1; ; tries++) {
     const held =
       copies.length === 0 ? { holders: [], leaseEndMs: 0 } : await context.blobs.findCommonHolders(copies)
@@ -122,7 +126,7 @@ export async function proposeVersion(
     const applied = await context.state.propose(command, { deadlineMs: options.deadlineMs })
     result = applied.result
     if (tries === TRIES_MAX) break
-    if (isAboutRules(result)) await judgeAgain(applied.index)
+    if (isAboutRules(result)) await evaluateAgain(applied.index)
     // Without holders, the blobs are copied to a majority of the current members.
     else if (isAboutCopies(result)) copies = blobs.map((blob) => ({ ...blob, holders: [] }))
     else break
@@ -145,13 +149,13 @@ export async function proposeVersion(
  * Returns what the state keeps of the manifest. Nothing in clusters that cannot store it yet, or if it is too large: then it is read from
  * the package again when somebody asks.
  */
-function storedFacts(
+function storedIndexMetadata(
   { state }: Pick<RegistryContext, 'state'>,
   { facts }: InspectedPackage,
 ): Uint8Array | undefined {
-  if (state.applied.clusterVersion < FACTS_CLUSTER_VERSION) return undefined
+  if (state.applied.clusterVersion < INDEX_METADATA_CLUSTER_VERSION) return undefined
   try {
-    return encodeFacts(facts)
+    return encodeIndexMetadata(facts)
   } catch (error) {
     if (error instanceof MarketplaceError) return undefined
     throw error
@@ -174,7 +178,8 @@ function npmSignatureOf(
   id: PackageId,
   { facts, digests }: InspectedPackage,
 ): NpmSignature | undefined {
-  if (facts.npm === undefined || state.applied.clusterVersion < FACTS_CLUSTER_VERSION) return undefined
+  if (facts.npm === undefined || state.applied.clusterVersion < INDEX_METADATA_CLUSTER_VERSION)
+    return undefined
   return signForNpm?.(npmSignedText(id, digests))
 }
 

@@ -4,7 +4,7 @@ import type { ReplicatedState } from '../../node/replicated-state.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
 import type { StateView } from '../../state/state-view.js'
-import { isNearMiss } from './confusable-names.js'
+import { isConfusable } from './confusable-names.js'
 
 /** Popularity is measured by the downloads of this many days. */
 const POPULAR_DAYS = 90
@@ -17,7 +17,7 @@ const POPULAR_NAMES_MAX = 1_000
 /** Age at which the list of popular packages is read again. */
 const REFRESH_MS = 60_000
 /** Most cached answers. The cache is cleared when the list is read again. */
-const KEPT_ANSWERS_MAX = 10_000
+const CACHED_ANSWERS_MAX = 10_000
 /** Most similar packages that are reported for one name. */
 const RESEMBLED_MAX = 3
 
@@ -31,9 +31,9 @@ interface Popular {
  * accident or on purpose. It only flags them, because two honest packages can have similar names.
  * Names that differ only in case, `-` and `_` count as one name, which the state machine enforces.
  */
-export class LookAlikes {
+export class TyposquatDetector {
   #popular: readonly Popular[] = []
-  readonly #answers = new LRUCache<string, readonly Popular[]>({ max: KEPT_ANSWERS_MAX })
+  readonly #answers = new LRUCache<string, readonly Popular[]>({ max: CACHED_ANSWERS_MAX })
   #readAtMs: number | undefined
   #reading: Promise<void> | undefined
 
@@ -91,7 +91,7 @@ export class LookAlikes {
     const name = foldedKey(ref)
     const known = this.#answers.get(name)
     if (known !== undefined) return known
-    const found = this.#popular.filter((each) => isNearMiss(ref, each.ref))
+    const found = this.#popular.filter((each) => isConfusable(ref, each.ref))
     this.#answers.set(name, found)
     return found
   }

@@ -2,7 +2,7 @@ import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { StateView } from '../../state/state-view.js'
-import type { Caller, RegistryContext, ReplicatedBlob } from '../context.js'
+import type { Principal, RegistryContext, ReplicatedBlob } from '../context.js'
 
 /** A blob counts as at least this much, so that many small ones have a limit too. */
 const BLOB_BYTES_MIN = 16 * 1024
@@ -32,7 +32,7 @@ export class WaitingUploads {
    * Checks that a caller may upload more. Packages that were registered through other nodes are noticed here.
    * @throws QUOTA_EXCEEDED, NO_LEADER
    */
-  async check(caller: Caller | undefined, sizeBytes: number): Promise<void> {
+  async check(caller: Principal | undefined, sizeBytes: number): Promise<void> {
     if (caller === undefined) return
     const name = nameOf(caller)
     const isTooMuch = () => this.bytesOf(caller) + sizeBytes > LIMITS.waitingBytesMax
@@ -51,12 +51,12 @@ export class WaitingUploads {
   }
 
   /** Uploaded bytes of a caller that wait for a package. */
-  bytesOf(caller: Caller): number {
+  bytesOf(caller: Principal): number {
     return this.#bytes.get(nameOf(caller)) ?? 0
   }
 
   /** Counts blobs that a caller has uploaded. */
-  add(caller: Caller | undefined, blobs: readonly ReplicatedBlob[]): void {
+  add(caller: Principal | undefined, blobs: readonly ReplicatedBlob[]): void {
     if (caller === undefined) return
     for (const { digest, sizeBytes, leaseEndMs } of blobs) {
       this.remove([digest])
@@ -97,7 +97,7 @@ export class WaitingUploads {
   }
 }
 
-function nameOf({ address, known }: Caller): string {
+function nameOf({ address, known }: Principal): string {
   if (known !== undefined) return `key ${known.keyId}`
   return `machine ${address.slice(0, address.lastIndexOf(':'))}`
 }

@@ -1,7 +1,7 @@
 import { assert } from '../../model/assert.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type PackageKey, type PackageRef, packageKey } from '../../model/package-id.js'
-import type { Landing, ReplicatedState } from '../../node/replicated-state.js'
+import type { Flush, ReplicatedState } from '../../node/replicated-state.js'
 import { type Clock, pause, type Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
 import type { SearchChange, SearchDocument, SearchIndex } from '../../search/search-index.js'
@@ -40,7 +40,7 @@ interface WantedRebuild {
 }
 
 /** The packages that changed after one log index and up to another. */
-interface News {
+interface PendingChanges {
   readonly after: number
   readonly through: number
   readonly refs: Map<PackageKey, PackageRef>
@@ -59,7 +59,7 @@ export class SearchFeed implements AsyncDisposable {
   #behind = false
   #stopped = false
   #unlisten: (() => void) | undefined
-  #news: News | undefined
+  #pending: PendingChanges | undefined
   /** Log indexes that searches wait for. */
   readonly #awaited = new Set<{ readonly index: number }>()
   #endPause: () => void = () => {}
@@ -75,7 +75,7 @@ export class SearchFeed implements AsyncDisposable {
   }
 
   start(): void {
-    this.#unlisten = this.parts.state.onLanded((landing) => this.#landed(landing))
+    this.#unlisten = this.parts.state.onLanded((flush) => this.#flushed(flush))
     this.#wake()
   }
 
@@ -129,13 +129,13 @@ export class SearchFeed implements AsyncDisposable {
     this.#wake()
   }
 
-  #landed({ after, through, changes }: Landing): void {
-    const before = this.#news
-    this.#news = undefined
+  #flushed({ after, through, changes }: Flush): void {
+    const before = this.#pending
+    this.#pending = undefined
     if (changes !== undefined && (before?.refs.size ?? 0) < NEWS_MAX) {
-      const refs: News['refs'] = before?.through === after ? before.refs : new Map()
+      const refs: PendingChanges['refs'] = before?.through === after ? before.refs : new Map()
       addRefs(refs, changes)
-      this.#news = { after: before?.through === after ? before.after : after, through, refs }
+      this.#pending = { after: before?.through === after ? before.after : after, through, refs }
     }
     this.#wake()
     this.#hurry()
@@ -210,10 +210,10 @@ export class SearchFeed implements AsyncDisposable {
     // Stale is enough: each later flush wakes the feed.
     await using view = await this.parts.state.view({ consistency: 'stale' })
     if (view.appliedIndex <= this.#position) return false
-    const news = this.#news
-    this.#news = undefined
-    const handedOn = news?.after === this.#position && news.through === view.appliedIndex
-    const read = handedOn ? news : await this.#read(view)
+    const pending = this.#pending
+    this.#pending = undefined
+    const handedOn = pending?.after === this.#position && pending.through === view.appliedIndex
+    const read = handedOn ? pending : await this.#read(view)
     if (read === undefined) {
       await this.#rebuild()
       return true
@@ -230,11 +230,11 @@ export class SearchFeed implements AsyncDisposable {
   }
 
   /** Reads the next changes from the feed. Returns undefined if it no longer contains the position. */
-  async #read(view: StateView): Promise<Omit<News, 'after'> | undefined> {
+  async #read(view: StateView): Promise<Omit<PendingChanges, 'after'> | undefined> {
     const changes = await view.changes.after(this.#position, FEED_INDEXES_MAX)
     if (changes === undefined) return undefined
     const whole = changes.length < FEED_INDEXES_MAX
-    const refs: News['refs'] = new Map()
+    const refs: PendingChanges['refs'] = new Map()
     addRefs(refs, changes)
     return { through: whole ? view.appliedIndex : (changes.at(-1)?.index ?? 0), refs }
   }
@@ -262,7 +262,7 @@ export class SearchFeed implements AsyncDisposable {
   }
 }
 
-function addRefs(refs: News['refs'], changes: readonly ChangesAtIndex[]): void {
+function addRefs(refs: PendingChanges['refs'], changes: readonly ChangesAtIndex[]): void {
   for (const { records } of changes) {
     // Changes of owners and tags are skipped, because they are not in the search index.
     for (const record of records) {
@@ -274,7 +274,7 @@ function addRefs(refs: News['refs'], changes: readonly ChangesAtIndex[]): void {
 
 /** Adds the packages whose versions became distrusted between two log indexes. The change feed does not have them. */
 async function addDistrusted(
-  refs: News['refs'],
+  refs: PendingChanges['refs'],
   view: StateView,
   after: number,
   through: number,

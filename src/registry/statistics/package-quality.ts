@@ -11,7 +11,7 @@ import type { CallOptions, RegistryContext } from '../context.js'
 import { findVersion, requirePackage, signersOf } from '../package/lookup.js'
 import { storedVersionFor } from '../policy/plugin-input.js'
 import { openView } from '../read-view.js'
-import { DEPENDENTS_COUNTED, type QualityFacts, qualityOf } from './quality.js'
+import { DEPENDENTS_COUNTED, type QualitySignals, qualityOf } from './quality.js'
 
 /** Only this many dependencies of a version are checked. */
 const DEPENDENCIES_CHECKED = 100
@@ -37,7 +37,7 @@ async function readFacts(
   ref: PackageRef,
   demand: ReadDemand,
   options: CallOptions,
-): Promise<{ readonly index: number; readonly latest: PackageVersion; readonly facts: QualityFacts }> {
+): Promise<{ readonly index: number; readonly latest: PackageVersion; readonly facts: QualitySignals }> {
   await using view = await openView(context, demand, options)
   context.pinnedPlugins.follow(view)
   const latest = findVersion(view, { ...ref, version: undefined })

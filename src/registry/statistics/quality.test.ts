@@ -3,7 +3,7 @@ import { metadataOf } from '../../../test/registry/signed-package.js'
 import { debianVersion } from '../../archive/debian/debian-version.js'
 import type { Digest } from '../../model/content-hash.js'
 import type { PackageMetadata } from '../../model/metadata.js'
-import { ownQuality, type QualityFacts, qualityOf } from './quality.js'
+import { ownQuality, type QualitySignals, qualityOf } from './quality.js'
 
 const DAY_MS = 24 * 60 * 60_000
 const NOW_MS = 5_000 * DAY_MS
@@ -16,11 +16,11 @@ const complete: Partial<PackageMetadata> = {
   keywords: ['web'],
 }
 
-function publishedDaysAgo(...days: number[]): Pick<QualityFacts, 'publishedAtMs'> {
+function publishedDaysAgo(...days: number[]): Pick<QualitySignals, 'publishedAtMs'> {
   return { publishedAtMs: days.map((each) => NOW_MS - each * DAY_MS) }
 }
 
-const best: QualityFacts = {
+const best: QualitySignals = {
   latest: { metadata: metadataOf('acme/web@1.2.0', complete) },
   ...publishedDaysAgo(10, 110, 210, 310),
   logTimeMs: NOW_MS,
@@ -29,7 +29,7 @@ const best: QualityFacts = {
   dependents: 100,
 }
 
-function partOf(name: string, facts: Partial<QualityFacts>) {
+function partOf(name: string, facts: Partial<QualitySignals>) {
   return qualityOf({ ...best, ...facts }).parts.find((each) => each.name === name)
 }
 

@@ -4,7 +4,7 @@ import type { PackageQuality, QualityPart } from '../../model/package-quality.js
 import { isPrerelease, type Version } from '../../model/version.js'
 
 /** What the state knows about a package. All of it is replicated, so every node computes the same quality. */
-export interface QualityFacts {
+export interface QualitySignals {
   readonly latest: Pick<PackageVersion, 'metadata' | 'deprecated'>
   /** Log times of its versions that are not yanked. */
   readonly publishedAtMs: readonly number[]
@@ -54,7 +54,7 @@ const DEPENDENTS_STEPS = [1, 3, 10, 30, 100]
 export const DEPENDENTS_COUNTED = 100
 
 /** What the latest version says of itself. Nothing but a change of the package changes these parts. */
-const OWN_PARTS: readonly PartRule<QualityFacts['latest']>[] = [
+const OWN_PARTS: readonly PartRule<QualitySignals['latest']>[] = [
   {
     name: 'readme',
     points: 15,
@@ -101,7 +101,7 @@ const OWN_PARTS: readonly PartRule<QualityFacts['latest']>[] = [
 ]
 
 /** What changes with time, with owners and with other packages. */
-const OTHER_PARTS: readonly PartRule<QualityFacts>[] = [
+const OTHER_PARTS: readonly PartRule<QualitySignals>[] = [
   {
     name: 'signature',
     points: 5,
@@ -134,7 +134,7 @@ const OTHER_PARTS: readonly PartRule<QualityFacts>[] = [
 ]
 
 /** Returns the quality of a package, with what its owner can do to raise it. */
-export function qualityOf(facts: QualityFacts, given: readonly GivenScore[] = []): PackageQuality {
+export function qualityOf(facts: QualitySignals, given: readonly GivenScore[] = []): PackageQuality {
   const all = 1 + (given.length * PLUGIN_POINTS) / 100
   const parts = [
     ...OWN_PARTS.map((rule) => partOf(rule, facts.latest)),
@@ -152,7 +152,7 @@ export function qualityOf(facts: QualityFacts, given: readonly GivenScore[] = []
  * Returns the quality that the search index stores, from 0 to 1: only what the latest version says of itself. So it never becomes
  * outdated while the package stays as it is. Searches rank by age and popularity apart from it.
  */
-export function ownQuality(latest: QualityFacts['latest']): number {
+export function ownQuality(latest: QualitySignals['latest']): number {
   let [reached, all] = [0, 0]
   for (const { points, score } of OWN_PARTS) {
     reached += points * score(latest)
@@ -166,7 +166,7 @@ function isStable(version: Version): boolean {
   return isDebianVersion(version) || !(version.startsWith('0.') || isPrerelease(version))
 }
 
-function remainder({ deprecated }: QualityFacts['latest']): number {
+function remainder({ deprecated }: QualitySignals['latest']): number {
   return deprecated === undefined ? 1 : DEPRECATED_SHARE
 }
 
@@ -177,21 +177,21 @@ function partOf<Facts>({ name, points, score, advice }: PartRule<Facts>, facts: 
 }
 
 /** Two thirds for a recent version, one third for regular ones. */
-function maintenance(facts: QualityFacts): number {
+function maintenance(facts: QualitySignals): number {
   return (2 * recency(facts) + regularity(facts)) / 3
 }
 
-function recency(facts: QualityFacts): number {
+function recency(facts: QualitySignals): number {
   const days = Math.min(...agesInDays(facts), STALE_DAYS)
   return Math.min(1, (STALE_DAYS - days) / (STALE_DAYS - FRESH_DAYS))
 }
 
-function regularity(facts: QualityFacts): number {
+function regularity(facts: QualitySignals): number {
   const recent = agesInDays(facts).filter((days) => days < REGULAR_DAYS)
   return Math.min(1, new Set(recent.map((days) => Math.floor(days / QUARTER_DAYS))).size / REGULAR_QUARTERS)
 }
 
-function agesInDays({ publishedAtMs, logTimeMs }: QualityFacts): number[] {
+function agesInDays({ publishedAtMs, logTimeMs }: QualitySignals): number[] {
   return publishedAtMs.map((atMs) => Math.max(0, logTimeMs - atMs) / DAY_MS)
 }
 

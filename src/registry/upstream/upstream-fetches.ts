@@ -5,7 +5,7 @@ import type { UpstreamCommand } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
-import type { KeptVersion, UpstreamVersionId } from '../../model/upstream-package.js'
+import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
 import { pause } from '../../runtime/clock.js'
 import { Semaphore } from '../../runtime/semaphore.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
@@ -48,7 +48,7 @@ const LOOK_MS = 500
 const FEW = 16
 
 interface Fetched {
-  readonly kept: KeptVersion
+  readonly kept: CachedVersion
   /** Set if the archive is small. */
   readonly archive?: Uint8Array
   /** Settles when the version is kept on a majority, or if that failed. */
@@ -184,7 +184,7 @@ export class UpstreamFetches {
   }
 
   /** Stores an archive that somebody has already got. A failure is logged: then the upstream still has it. */
-  async #store(kept: KeptVersion, write: () => Promise<ReplicatedBlob>): Promise<void> {
+  async #store(kept: CachedVersion, write: () => Promise<ReplicatedBlob>): Promise<void> {
     const { clock } = this.context
     const endMs = clock.monotonicMs() + STORE_WITHIN_MS
     this.#unstored++
@@ -219,7 +219,7 @@ export class UpstreamFetches {
   }
 
   /** Repeats the proposal if the members change. */
-  async #propose(kept: KeptVersion, blob: ReplicatedBlob): Promise<void> {
+  async #propose(kept: CachedVersion, blob: ReplicatedBlob): Promise<void> {
     const { state, blobs, random } = this.context
     const requestId = makeRequestId(random)
     for (let tries = 1; ; tries++) {

@@ -4,13 +4,13 @@ import { FORMATS } from '../../format/format.js'
 import type { PackageAdvisory } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
-import type { KeptVersion, UpstreamVersionId } from '../../model/upstream-package.js'
+import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
 import type { OfferedVersion } from '../../upstream/npm-document.js'
 import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
-import type { FindOptions, Heard } from '../../upstream/upstream-documents.js'
+import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
@@ -46,7 +46,7 @@ export interface FoundUpstreamPackage {
 }
 
 /** A version whose archive is here. */
-export interface FetchedVersion extends Pick<KeptVersion, 'sha256' | 'sizeBytes'> {
+export interface FetchedVersion extends Pick<CachedVersion, 'sha256' | 'sizeBytes'> {
   readonly notice?: string | undefined
   /** Set if it is small and was just fetched. It is stored a moment later. */
   readonly archive?: Uint8Array | undefined
@@ -65,18 +65,19 @@ export class UpstreamPackages {
     const { settings, kept } = await this.#look(of, (view) => view.upstreams.versions(of), minIndex)
     const judge = (version: Parameters<typeof verdictOn>[2]) =>
       verdictOn(settings.rules, of, version, this.context.clock.wallMs(), settings.malware)
-    const heard = await this.#askWithNews(settings, of, kept)
-    if (heard.kind === 'away') {
+    const outcome = await this.#askWithNews(settings, of, kept)
+    if (outcome.kind === 'away') {
       const shown = kept.filter((each) => isShown(each, judge(each)))
-      if (shown.length === 0 || !mayListCached(of, heard.error)) throw heard.error
+      if (shown.length === 0 || !mayListCached(of, outcome.error)) throw outcome.error
       const withdrawn = kept.filter((each) => each.withdrawn).map(({ version }) => version)
-      const failure = heard.error instanceof UpstreamFailure ? heard.error.message : undefined
+      const failure = outcome.error instanceof UpstreamFailure ? outcome.error.message : undefined
       return withRevision({ hidden: [], kept: shown, withdrawn, failure })
     }
-    const offered = versionsOf(heard)
-    const failure = staleBecause(heard)?.message
-    if (isCertain(heard)) this.#noteWithdrawn(kept, offered)
-    const isGone = (each: StoredVersion) => !offered.has(each.version) && (isCertain(heard) || each.withdrawn)
+    const offered = versionsOf(outcome)
+    const failure = staleBecause(outcome)?.message
+    if (isCertain(outcome)) this.#noteWithdrawn(kept, offered)
+    const isGone = (each: StoredVersion) =>
+      !offered.has(each.version) && (isCertain(outcome) || each.withdrawn)
     const shown = kept.filter((each) => {
       const now = offered.get(each.version)
       // A version never changes, so the first content counts, also if the upstream has published another one since.
@@ -84,16 +85,16 @@ export class UpstreamPackages {
       // Another node may have fetched a version that is newer than a stale document.
       return failure === undefined ? judge(each).isAllowed : isShown(each, judge(each))
     })
-    if (heard.kind === 'absent' && shown.length === 0) throw packageMissing(of, settings)
+    if (outcome.kind === 'absent' && shown.length === 0) throw packageMissing(of, settings)
     const withdrawn = kept.filter(isGone).map(({ version }) => version)
     const licenses = new Map(kept.map(({ version, license }) => [version, license]))
     const hidden = [...offered.values()].flatMap((each) => {
       const known = { ...each, license: each.license ?? licenses.get(each.version) }
-      const { refusedBy, malware } = this.#judgeOffer(settings, of, known, licenses.has(each.version))
+      const { refusedBy, malware } = this.#evaluateOffer(settings, of, known, licenses.has(each.version))
       const rule = malware?.id ?? refusedBy?.rule
       return rule === undefined ? [] : [{ version: each.version, rule }]
     })
-    const document = heard.kind === 'document' ? heard.document : undefined
+    const document = outcome.kind === 'document' ? outcome.document : undefined
     return withRevision({ document, hidden, kept: shown, withdrawn, failure })
   }
 
@@ -101,28 +102,28 @@ export class UpstreamPackages {
   async fetch(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
     const { settings, kept } = await this.#look(id, async (view) => view.upstreams.version(id), minIndex)
     if (kept !== undefined) return this.#allowed(settings, kept, kept)
-    let heard = await this.#ask(settings, id)
+    let outcome = await this.#ask(settings, id)
     // It may have been published after the answer that is remembered.
-    if (heard.kind !== 'away' && !versionsOf(heard).has(id.version))
-      heard = await this.#ask(settings, id, { isNew: true })
-    const offered = versionsOf(heard).get(id.version)
-    if (heard.kind !== 'document' || offered === undefined) {
+    if (outcome.kind !== 'away' && !versionsOf(outcome).has(id.version))
+      outcome = await this.#ask(settings, id, { isNew: true })
+    const offered = versionsOf(outcome).get(id.version)
+    if (outcome.kind !== 'document' || offered === undefined) {
       const newest = await this.#newest(id)
       if (newest !== undefined) return this.#allowed(settings, newest, newest)
-      if (heard.kind === 'away') throw heard.error
-      throw heard.kind === 'absent'
+      if (outcome.kind === 'away') throw outcome.error
+      throw outcome.kind === 'absent'
         ? packageMissing(id, settings)
-        : (staleBecause(heard) ?? versionMissing(id))
+        : (staleBecause(outcome) ?? versionMissing(id))
     }
-    refuseIfHeldBack({ ...offered, ...id }, this.#judgeOffer(settings, id, offered, false))
+    refuseIfHeldBack({ ...offered, ...id }, this.#evaluateOffer(settings, id, offered, false))
     const upstream = upstreamFor(settings.upstreams, id.protocol, id.name)
     if (upstream === undefined) throw packageMissing(id)
-    const { kept: fetched, archive } = await this.#fetches.fetch(upstream, id, heard.document, offered)
+    const { kept: fetched, archive } = await this.#fetches.fetch(upstream, id, outcome.document, offered)
     return { ...this.#allowed(settings, { ...fetched, withdrawn: false }, fetched), archive }
   }
 
   /** A crate says its license only in its archive. Until that is here, no rule for licenses holds it back. */
-  #judgeOffer(
+  #evaluateOffer(
     { rules, malware }: PackageSettings,
     of: UpstreamPackageId,
     offered: OfferedVersion,
@@ -137,7 +138,7 @@ export class UpstreamPackages {
   #allowed(
     settings: PackageSettings,
     version: StoredVersion,
-    { sha256, sizeBytes }: KeptVersion,
+    { sha256, sizeBytes }: CachedVersion,
   ): FetchedVersion {
     const verdict = verdictOn(settings.rules, version, version, this.context.clock.wallMs(), settings.malware)
     refuseIfHeldBack(version, verdict)
@@ -182,13 +183,17 @@ export class UpstreamPackages {
     settings: UpstreamSettings,
     of: UpstreamPackageId,
     kept: readonly StoredVersion[],
-  ): Promise<Heard> {
-    const heard = await this.#ask(settings, of, { hasFallback: kept.length > 0 })
-    if (!isCertain(heard) || changedSince(kept, versionsOf(heard)).length === 0) return heard
+  ): Promise<UpstreamResponse> {
+    const outcome = await this.#ask(settings, of, { hasFallback: kept.length > 0 })
+    if (!isCertain(outcome) || changedSince(kept, versionsOf(outcome)).length === 0) return outcome
     return this.#ask(settings, of, { isNew: true })
   }
 
-  async #ask(settings: UpstreamSettings, of: UpstreamPackageId, options?: FindOptions): Promise<Heard> {
+  async #ask(
+    settings: UpstreamSettings,
+    of: UpstreamPackageId,
+    options?: FindOptions,
+  ): Promise<UpstreamResponse> {
     const upstream = upstreamFor(settings.upstreams, of.protocol, of.name)
     // What was kept while there was one can still be installed.
     if (upstream === undefined) return { kind: 'away', error: packageMissing(of) }
@@ -213,18 +218,18 @@ export class UpstreamPackages {
   }
 }
 
-function versionsOf(heard: Heard): ReadonlyMap<string, OfferedVersion> {
-  return new Map(heard.kind === 'document' ? heard.versions.map((each) => [each.version, each]) : [])
+function versionsOf(outcome: UpstreamResponse): ReadonlyMap<string, OfferedVersion> {
+  return new Map(outcome.kind === 'document' ? outcome.versions.map((each) => [each.version, each]) : [])
 }
 
-function staleBecause(heard: Heard): Error | undefined {
-  return heard.kind === 'document' ? (heard.staleBecause as Error | undefined) : undefined
+function staleBecause(outcome: UpstreamResponse): Error | undefined {
+  return outcome.kind === 'document' ? (outcome.staleBecause as Error | undefined) : undefined
 }
 
 /** Whether a version that the answer lacks is known to be withdrawn. */
-function isCertain(heard: Heard): boolean {
-  if (heard.kind === 'absent') return heard.isDoubtful !== true
-  return heard.kind === 'document' && heard.staleBecause === undefined
+function isCertain(outcome: UpstreamResponse): boolean {
+  if (outcome.kind === 'absent') return outcome.isDoubtful !== true
+  return outcome.kind === 'document' && outcome.staleBecause === undefined
 }
 
 /** Whether the cached versions may be listed in place of a document. */

@@ -1,6 +1,6 @@
 import { translateNpmRange } from '../../archive/npm/npm-range.js'
 import { hasNpmName, upstreamNameOf } from '../../format/format.js'
-import type { ManifestFacts } from '../../model/index-metadata.js'
+import type { IndexMetadata } from '../../model/index-metadata.js'
 import type { Dependency, PackageMetadata } from '../../model/metadata.js'
 import { UNRESOLVABLE } from '../../model/metadata-rules.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
@@ -17,7 +17,7 @@ export interface WantedPackage extends Omit<UpstreamVersionId, 'version'> {
  */
 export function wantedPackages(
   { dependencies }: Pick<PackageMetadata, 'dependencies'>,
-  facts: ManifestFacts | undefined,
+  facts: IndexMetadata | undefined,
 ): readonly WantedPackage[] {
   const npm = facts?.npm
   const inArchive = npm && [...npm.dependencies, ...npm.optionalDependencies, ...npm.peerDependencies]

@@ -1,5 +1,5 @@
 import { MarketplaceError } from '../../model/error.js'
-import type { Landing, ReplicatedState } from '../../node/replicated-state.js'
+import type { Flush, ReplicatedState } from '../../node/replicated-state.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { ChangesAtIndex } from '../../state/change-feed.js'
 import type { StateView } from '../../state/state-view.js'
@@ -7,7 +7,7 @@ import type { StateView } from '../../state/state-view.js'
 /** Most log indexes that one read of the feed returns. */
 const READ_INDEXES_MAX = 500
 /** Most log indexes kept in memory. They let any number of watches share one read of the state. */
-const KEPT_INDEXES_MAX = 4_096
+const CACHED_INDEXES_MAX = 4_096
 
 /** The next part of the feed. */
 export interface FeedPart {
@@ -36,7 +36,7 @@ export class ChangeHub {
   /** Registers a watch. Call {@link leave} when it ends. Without watches, the hub reads nothing. */
   enter(): void {
     this.#readers++
-    this.#unlisten ??= this.parts.state.onLanded((landing) => this.#landed(landing))
+    this.#unlisten ??= this.parts.state.onLanded((flush) => this.#flushed(flush))
   }
 
   leave(): void {
@@ -104,7 +104,7 @@ export class ChangeHub {
     for (const wake of [...this.#waiting]) wake()
   }
 
-  #landed({ after, through, changes }: Landing): void {
+  #flushed({ after, through, changes }: Flush): void {
     const window = this.#window
     if (window === undefined || through <= window.through) return
     if (this.#reading || changes === undefined || after !== window.through) return this.#catchUp()
@@ -153,7 +153,7 @@ function add(window: Window, changes: readonly ChangesAtIndex[], through: number
   // Versions of upstream registries are kept without a change to any package.
   window.kept.push(...changes.filter(({ records }) => records.length > 0))
   window.through = through
-  const excess = window.kept.length - KEPT_INDEXES_MAX
+  const excess = window.kept.length - CACHED_INDEXES_MAX
   if (excess <= 0) return
   const dropped = window.kept.splice(0, excess)
   window.after = dropped.at(-1)?.index ?? window.after

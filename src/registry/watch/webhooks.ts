@@ -65,7 +65,7 @@ export async function pingWebhook(
   const update = { webhook: name, addedIndex, handledIndex: 0, deliveries: [event] }
   const command = { type: 'webhookDeliveries', requestId, updates: [update] } as const
   const { index } = await state.propose(command, { deadlineMs: options.deadlineMs })
-  const ended = await firstAfterLanding(context, endMs, async () => {
+  const ended = await firstAfterFlush(context, endMs, async () => {
     await using view = await viewAfterWrite(state, index)
     const webhook = view.webhooks.find(name)
     const deliveries = webhook === undefined ? [] : view.webhooks.progress(webhook).deliveries
@@ -78,16 +78,16 @@ export async function pingWebhook(
 }
 
 /** Looks now and after every landing, until something is found. Undefined if that takes too long. */
-async function firstAfterLanding<T>(
+async function firstAfterFlush<T>(
   { state, clock }: Pick<RegistryContext, 'state' | 'clock'>,
   endMs: number,
   find: () => Promise<T | undefined>,
 ): Promise<T | undefined> {
-  let hasLanded = false
+  let hasFlushed = false
   let isOver = false
   let wake = () => {}
   const unlisten = state.onLanded(() => {
-    hasLanded = true
+    hasFlushed = true
     wake()
   })
   const timer = clock.after(Math.max(endMs - clock.monotonicMs(), 0), () => {
@@ -96,10 +96,10 @@ async function firstAfterLanding<T>(
   })
   try {
     for (;;) {
-      hasLanded = false
+      hasFlushed = false
       const found = await find()
       if (found !== undefined || isOver) return found
-      if (!hasLanded)
+      if (!hasFlushed)
         await new Promise<void>((resolve) => {
           wake = resolve
         })

@@ -25,7 +25,7 @@ import { changePassword, removePassword } from './passwords.js'
 import { keepStatement } from './recorded-change.js'
 import { checkToken, rememberSignIn } from './sign-ins.js'
 import { verifiedChange } from './signed-statement.js'
-import { readAccessSettings, StateLedger, writeAccessSettings } from './state-access-store.js'
+import { readAccessSettings, StateAccessStore, writeAccessSettings } from './state-access-store.js'
 import { removeWebhook, setWebhook } from './webhooks.js'
 
 /**
@@ -87,15 +87,15 @@ function makeSigned(
   if (change.action === 'importAdvisories')
     return importAdvisories(context, change, attachment) ? action : undefined
   const token = change.action === 'signIn' ? checkToken(context, usedToken) : undefined
-  const ledger = new StateLedger(context)
+  const store = new StateAccessStore(context)
   if (change.action === 'revokeKey' && change.compromisedSinceMs !== undefined) {
-    const isNew = distrustKey(context, ledger, change.keyId, change.compromisedSinceMs)
-    if (isNew) ledger.keepPublicKey(publicKey)
+    const isNew = distrustKey(context, store, change.keyId, change.compromisedSinceMs)
+    if (isNew) store.keepPublicKey(publicKey)
     return isNew ? action : undefined
   }
   const at = { index, logTimeMs: counters.logTimeMs }
   const changed = makeChange(
-    ledger,
+    store,
     change,
     holder.keyId,
     at,
@@ -103,7 +103,7 @@ function makeSigned(
     configuration === undefined ? [] : approvalOf(configuration),
   )
   if (change.action === 'endAccount') removePassword(writer, change.name)
-  if (changed) ledger.keepPublicKey(publicKey)
+  if (changed) store.keepPublicKey(publicKey)
   if (token !== undefined) rememberSignIn(context, token, holder.keyId)
   return changed ? action : undefined
 }

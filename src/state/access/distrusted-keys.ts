@@ -13,7 +13,7 @@ import { removeDistrustedMove } from '../upstream/moved-packages.js'
 import { removeDistrustedUpstreams } from '../upstream/upstream-settings.js'
 import { removePassword } from './passwords.js'
 import { changesSince, type RecordedChange } from './recorded-change.js'
-import type { StateLedger } from './state-access-store.js'
+import type { StateAccessStore } from './state-access-store.js'
 import { removeDistrusted } from './webhooks.js'
 
 /** No distrusted key signed anything outside these log times. Most versions are from before or after, so nobody has to read who signed them. */
@@ -41,18 +41,18 @@ export function readDistrustedTimes(reader: StateReader): DistrustedTimes | unde
  */
 export function distrustKey(
   context: ApplyContext,
-  ledger: StateLedger,
+  store: StateAccessStore,
   keyId: KeyId,
   sinceMs: number,
 ): boolean {
   const { writer, index, counters } = context
   const { logTimeMs } = counters
   if (sinceMs > logTimeMs) throw toCome(sinceMs, logTimeMs)
-  const knownMs = ledger.key(keyId)?.distrustedSinceMs
+  const knownMs = store.key(keyId)?.distrustedSinceMs
   if (knownMs !== undefined && knownMs <= sinceMs) return false
   const changes = changesSince(writer, sinceMs).map(datedChange)
   const distrusted = distrustedBy(changes, keyId, sinceMs, keyIdOf)
-  distrust(ledger, distrusted, { index, logTimeMs })
+  distrust(store, distrusted, { index, logTimeMs })
   for (const name of [...distrusted.passwords, ...distrusted.accounts]) removePassword(writer, name)
   for (const name of distrusted.webhooks) removeDistrusted(writer, name, distrusted.indexes)
   for (const scope of distrusted.policies) removeDistrustedRule(writer, scope, distrusted.keys)

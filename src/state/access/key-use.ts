@@ -1,4 +1,8 @@
-import { type Door, decodeDoor, encodeDoor } from '../../model/client-protocol.js'
+import {
+  type ClientProtocol,
+  decodeClientProtocol,
+  encodeClientProtocol,
+} from '../../model/client-protocol.js'
 import type { KeyUsesCommand } from '../../model/command.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { TickedResult } from '../command-result.js'
@@ -13,7 +17,7 @@ const HOUR_MS = 3_600_000
 export interface KeyUse {
   /** Begin of the hour, in log time. */
   readonly hourMs: number
-  readonly door: Door
+  readonly door: ClientProtocol
 }
 
 export function hourOf(timeMs: number): number {
@@ -24,7 +28,7 @@ export function hourOf(timeMs: number): number {
 export function readKeyUse(reader: StateReader, keyId: KeyId): KeyUse | undefined {
   return readBody(reader, keys.keyUse(keyId), (input) => ({
     hourMs: input.uint() * HOUR_MS,
-    door: decodeDoor(input),
+    door: decodeClientProtocol(input),
   }))
 }
 
@@ -40,9 +44,9 @@ export function applyKeyUses(
 }
 
 /** Notes that a key was used at this log time. The caller checks that it belongs to an account. */
-export function noteKeyUse(writer: StateWriter, keyId: KeyId, door: Door, logTimeMs: number): void {
+export function noteKeyUse(writer: StateWriter, keyId: KeyId, door: ClientProtocol, logTimeMs: number): void {
   const hourMs = hourOf(logTimeMs)
   const before = readKeyUse(writer, keyId)
   if (before?.hourMs === hourMs && before.door === door) return
-  writer.put(keys.keyUse(keyId), encodeDoor(bodyEncoder().uint(hourMs / HOUR_MS), door).view())
+  writer.put(keys.keyUse(keyId), encodeClientProtocol(bodyEncoder().uint(hourMs / HOUR_MS), door).view())
 }

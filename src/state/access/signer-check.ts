@@ -1,5 +1,5 @@
 import { formatAccessScope } from '../../access/access-scope.js'
-import type { AccessFacts } from '../../access/access-store.js'
+import type { AccessContext } from '../../access/access-store.js'
 import { holderOf, publishes } from '../../access/authority.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import type { VerifiedKey } from '../../model/command.js'
@@ -15,7 +15,7 @@ import type { StateReader } from '../stored-value.js'
  */
 export function checkSigners(
   reader: StateReader,
-  facts: AccessFacts,
+  facts: AccessContext,
   ref: PackageRef,
   signers: readonly VerifiedKey[],
   ownership: Ownership | undefined,
@@ -70,7 +70,7 @@ function ownersOf(ref: PackageRef, ownership: Ownership | undefined) {
  */
 export function checkSignerCount(
   reader: StateReader,
-  facts: AccessFacts,
+  facts: AccessContext,
   ref: PackageRef,
   signers: readonly VerifiedKey[],
   ownership: Ownership | undefined,

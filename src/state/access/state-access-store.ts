@@ -7,9 +7,9 @@ import {
 } from '../../access/access-change.js'
 import { type AccessScope, formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
 import type {
-  AccessBook,
-  AccessLedger,
+  AccessReader,
   AccessSettings,
+  AccessStore,
   Account,
   AccountKey,
 } from '../../access/access-store.js'
@@ -31,7 +31,7 @@ import { bodyEncoder, readBody, type StateReader, type StateWriter, stateCorrupt
 import { decodeIdentities, decodeIssuers, encodeIdentities, encodeIssuers } from './identity-codec.js'
 
 /** Accounts, keys and roles as the replicated state has them. */
-export class StateBook implements AccessBook {
+export class StateAccessReader implements AccessReader {
   /** @param settings those that were read last, to save reading them for every command */
   constructor(
     protected readonly reader: StateReader,
@@ -52,7 +52,7 @@ export class StateBook implements AccessBook {
 }
 
 /** The same while a command is applied, which may change it. */
-export class StateLedger extends StateBook implements AccessLedger {
+export class StateAccessStore extends StateAccessReader implements AccessStore {
   constructor(private readonly context: ApplyContext) {
     super(context.writer, context.access)
   }

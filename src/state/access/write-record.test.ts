@@ -4,7 +4,7 @@ import { NOON_MS, quota, raise, register, requestId } from '../../../test/state/
 import { MemoryKeyValueStore } from '../../../test/state/memory-key-value-store.js'
 import { packageChange, setTag } from '../../../test/state/package-change.js'
 import { Replica } from '../../../test/state/replica.js'
-import type { Door } from '../../model/client-protocol.js'
+import type { ClientProtocol } from '../../model/client-protocol.js'
 import { LIMITS } from '../../model/limit.js'
 import { ZERO_COUNTERS } from '../meta.js'
 import { WorkingSet } from '../working-set.js'
@@ -31,7 +31,7 @@ async function usedBy(replica: Replica, who: string) {
   return view.access.keyUse(realKey(who).keyId)
 }
 
-const uses = (who: string, door: Door) =>
+const uses = (who: string, door: ClientProtocol) =>
   ({
     type: 'keyUses',
     requestId: requestId(9_000),

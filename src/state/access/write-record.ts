@@ -1,5 +1,9 @@
 import type { AccountName } from '../../access/account-name.js'
-import { type Door, decodeDoor, encodeDoor } from '../../model/client-protocol.js'
+import {
+  type ClientProtocol,
+  decodeClientProtocol,
+  encodeClientProtocol,
+} from '../../model/client-protocol.js'
 import { DecodeError, type Decoder } from '../../model/codec.js'
 import { type ErrorReason, isErrorReason } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -10,7 +14,7 @@ import type { CommandResult } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import type { Counters } from '../meta.js'
 import { isAboutRules } from '../policy/rules-index.js'
-import type { RememberedCommand } from '../request-table.js'
+import type { DeduplicatedCommand } from '../request-table.js'
 import { bodyEncoder, type StateWriter } from '../stored-value.js'
 import { noteKeyUse } from './key-use.js'
 import { readAccountKey } from './state-access-store.js'
@@ -35,7 +39,7 @@ export interface WriteRecord {
   readonly keyId?: KeyId | undefined
   /** The account of the key at that time. */
   readonly account?: AccountName | undefined
-  readonly door: Door
+  readonly door: ClientProtocol
   readonly outcome: 'ok' | ErrorReason
 }
 
@@ -48,7 +52,11 @@ export interface ListedWrite extends WriteRecord {
  * Records a command in the audit, and when its key was used. Refusals about copies or changed rules are left out: the node that took the call repeats the
  * command by itself.
  */
-export function recordWrite(context: ApplyContext, command: RememberedCommand, result: CommandResult): void {
+export function recordWrite(
+  context: ApplyContext,
+  command: DeduplicatedCommand,
+  result: CommandResult,
+): void {
   const { writer, counters, index, clusterVersion, configuration } = context
   if (clusterVersion < AUDIT_CLUSTER_VERSION || isAboutCopies(result) || isAboutRules(result)) return
   const { door = 'grpc' } = command
@@ -81,7 +89,7 @@ export function keepWrite(writer: StateWriter, counters: Counters, record: Write
   const out = bodyEncoder().uint(record.index).uint(record.atMs).text(record.action)
   out.optional(record.scope, (text) => out.text(text)).optional(record.about, (name) => out.text(name))
   out.optional(record.keyId, (keyId) => out.hex(keyId, 8)).optional(record.account, (name) => out.text(name))
-  encodeDoor(out, record.door).text(record.outcome)
+  encodeClientProtocol(out, record.door).text(record.outcome)
   writer.put(keys.write(counters.writes), out.view())
   counters.writes++
   const surplus = counters.writes - LIMITS.auditWritesMax - 1
@@ -98,7 +106,7 @@ export function decodeWrite(input: Decoder): WriteRecord {
     about: input.optional(() => input.text()),
     keyId: input.optional(() => input.hex(8) as KeyId),
     account: input.optional(() => input.text() as AccountName),
-    door: decodeDoor(input),
+    door: decodeClientProtocol(input),
     outcome: outcomeOf(input.text()),
   }
 }

@@ -11,7 +11,7 @@ import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { formatQuotaScope } from '../../model/quota-scope.js'
 import type { PackageChange } from '../../trust/package-change.js'
 import { keyIdOf } from '../../trust/public-key.js'
-import type { RememberedCommand } from '../request-table.js'
+import type { DeduplicatedCommand } from '../request-table.js'
 import { accessReader, packageReader } from './change-readers.js'
 
 /** What a caller wrote, and about what. */
@@ -27,7 +27,7 @@ export interface WriteSubject {
 }
 
 /** The key that signed a command. Undefined if it contains no signature. */
-export function signerOf(command: RememberedCommand): KeyId | undefined {
+export function signerOf(command: DeduplicatedCommand): KeyId | undefined {
   switch (command.type) {
     case 'register':
       return command.verifiedKeys[0]?.keyId
@@ -42,7 +42,7 @@ export function signerOf(command: RememberedCommand): KeyId | undefined {
 }
 
 export function subjectOf(
-  command: RememberedCommand,
+  command: DeduplicatedCommand,
   clusterId: ClusterId | undefined,
   clusterVersion: number,
 ): WriteSubject {

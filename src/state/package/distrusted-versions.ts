@@ -3,7 +3,7 @@ import type { KeyId } from '../../model/metadata.js'
 import { formatPackageId, type PackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { Version } from '../../model/version.js'
 import { type DistrustedTimes, readDistrustedTimes } from '../access/distrusted-keys.js'
-import { StateBook } from '../access/state-access-store.js'
+import { StateAccessReader } from '../access/state-access-store.js'
 import type { StateReader } from '../stored-value.js'
 import { type PackageRecord, readPackage } from './packages.js'
 import { readSigners, type SignedVersion } from './versions.js'
@@ -20,7 +20,7 @@ interface StolenKey {
 export class DistrustedVersions {
   /** Undefined if no key is distrusted. */
   readonly times: DistrustedTimes | undefined
-  #book: StateBook | undefined
+  #book: StateAccessReader | undefined
 
   constructor(private readonly reader: StateReader) {
     this.times = readDistrustedTimes(reader)
@@ -73,7 +73,7 @@ export class DistrustedVersions {
   /** The first signer, if all of them were distrusted at the time. */
   #firstOf(version: SignedVersion | undefined): StolenKey | undefined {
     if (version === undefined || !this.#isWithin(version.publishedAtMs)) return undefined
-    this.#book ??= new StateBook(this.reader)
+    this.#book ??= new StateAccessReader(this.reader)
     const book = this.#book
     const found = version.signers.map((keyId) => ({ keyId, sinceMs: book.key(keyId)?.distrustedSinceMs }))
     const isDistrusted = found.every(

@@ -1,5 +1,5 @@
 import { DecodeError } from '../../model/codec.js'
-import { decodeFacts, type ManifestFacts } from '../../model/index-metadata.js'
+import { decodeIndexMetadata, type IndexMetadata } from '../../model/index-metadata.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageId } from '../../model/package-id.js'
 import { type RefusedResult, refused } from '../command-result.js'
@@ -7,7 +7,7 @@ import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 
 /** The first cluster version whose publishes bring along the facts of their manifests, and signatures for npm. */
-export const FACTS_CLUSTER_VERSION = 3
+export const INDEX_METADATA_CLUSTER_VERSION = 3
 /** The first cluster version whose publishes bring along all fields of npm's documents. */
 export const NPM_MANIFEST_CLUSTER_VERSION = 4
 
@@ -15,12 +15,12 @@ export const NPM_MANIFEST_CLUSTER_VERSION = 4
  * What package managers need to know of the manifest of a version. Undefined for a version without content, and for one from before
  * cluster version 3.
  */
-export function readFacts(reader: StateReader, id: PackageId): ManifestFacts | undefined {
+export function readIndexMetadata(reader: StateReader, id: PackageId): IndexMetadata | undefined {
   const bytes = reader.get(keys.facts(id, id.version))
-  return bytes && decodeFacts(bytes)
+  return bytes && decodeIndexMetadata(bytes)
 }
 
-export function writeFacts(writer: StateWriter, id: PackageId, facts: Uint8Array): void {
+export function writeIndexMetadata(writer: StateWriter, id: PackageId, facts: Uint8Array): void {
   writer.put(keys.facts(id, id.version), facts)
 }
 
@@ -34,13 +34,13 @@ export function writeNpmManifest(writer: StateWriter, id: PackageId, manifest: s
 }
 
 /** Removes all that was stored of the manifests of a version. */
-export function removeFacts(writer: StateWriter, id: PackageId): void {
+export function removeIndexMetadata(writer: StateWriter, id: PackageId): void {
   for (const key of [keys.facts(id, id.version), keys.npmManifest(id, id.version)])
     if (writer.get(key) !== undefined) writer.delete(key)
 }
 
 /** Nodes check the same before they propose. This protects readers of the state from a node that does not. */
-export function checkFacts(facts: Uint8Array | undefined): RefusedResult | undefined {
+export function checkIndexMetadata(facts: Uint8Array | undefined): RefusedResult | undefined {
   if (facts === undefined) return undefined
   if (facts.length > LIMITS.factsBytesMax)
     return refused({
@@ -50,7 +50,7 @@ export function checkFacts(facts: Uint8Array | undefined): RefusedResult | undef
       help: 'split the package, or name fewer features',
     })
   try {
-    decodeFacts(facts)
+    decodeIndexMetadata(facts)
     return undefined
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error

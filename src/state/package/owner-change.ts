@@ -8,7 +8,7 @@ import { packageKey } from '../../model/package-id.js'
 import { OpensslVerifier } from '../../trust/openssl-verifier.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { ownerChangeForm } from '../../trust/signed-form.js'
-import { StateBook } from '../access/state-access-store.js'
+import { StateAccessReader } from '../access/state-access-store.js'
 import { type ApplyContext, accessFacts } from '../apply-context.js'
 import { writeAudit } from '../audit.js'
 import { appendChanges } from '../change-feed.js'
@@ -154,7 +154,7 @@ function checkSigner(
 function checkNewKey(reader: StateReader, { owner }: OwnerCommand): RefusedResult | undefined {
   const { keyId, publicKey } = owner
   if (publicKey === undefined) return undefined
-  if (new StateBook(reader, undefined).key(keyId)?.token !== undefined)
+  if (new StateAccessReader(reader, undefined).key(keyId)?.token !== undefined)
     return refused({
       reason: 'INVALID_ARGUMENT',
       field: 'owner_public_key',

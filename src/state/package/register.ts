@@ -18,7 +18,7 @@ import { isUnhidden } from '../upstream/moved-packages.js'
 import { checkNameIsOwn } from '../upstream/own-names.js'
 import { indexAuthors } from './authors.js'
 import { indexDependents } from './dependents.js'
-import { checkFacts, writeFacts, writeNpmManifest } from './index-metadata.js'
+import { checkIndexMetadata, writeIndexMetadata, writeNpmManifest } from './index-metadata.js'
 import { checkPackageId } from './name-check.js'
 import { checkNpmSignature, writeNpmSignature } from './npm-signatures.js'
 import { claim, keepKey, readOwnership, readOwnershipOfNew } from './ownership.js'
@@ -67,7 +67,7 @@ export function applyRegister(context: ApplyContext, command: RegisterCommand): 
       command.leaseEndMs,
     ) ??
     checkVersionCount(context, before, id) ??
-    checkFacts(command.facts) ??
+    checkIndexMetadata(command.facts) ??
     checkNpmSignature(command.npmSignature) ??
     checkNamespaceQuota(context, command)
   if (blocked !== undefined) return blocked
@@ -197,7 +197,7 @@ function store(
     signedFormSha256: command.signedFormSha256,
   }
   writeVersion(writer, version)
-  if (command.facts !== undefined) writeFacts(writer, id, command.facts)
+  if (command.facts !== undefined) writeIndexMetadata(writer, id, command.facts)
   if (command.npmManifest !== undefined) writeNpmManifest(writer, id, command.npmManifest)
   if (command.npmSignature !== undefined) writeNpmSignature(writer, id, command.npmSignature)
   writePackage(writer, record)

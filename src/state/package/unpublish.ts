@@ -8,7 +8,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { removeBlobReference } from '../blob/blob-references.js'
 import { QUOTA_CLUSTER_VERSION, releaseBytes } from '../policy/quota.js'
 import { findDependent } from './dependents.js'
-import { removeFacts } from './index-metadata.js'
+import { removeIndexMetadata } from './index-metadata.js'
 import { removeNpmSignature } from './npm-signatures.js'
 import { removeOrigin } from './origins.js'
 import { type PackageRecord, withFlags } from './packages.js'
@@ -52,7 +52,7 @@ export function withoutContent(
       releaseBytes(writer, metadata.id.namespace, content.sizeBytes)
   }
   if (readmeSha256 !== undefined) removeBlobReference(writer, readmeSha256)
-  removeFacts(writer, metadata.id)
+  removeIndexMetadata(writer, metadata.id)
   removeNpmSignature(writer, metadata.id)
   removeOrigin(writer, metadata.id)
   const gone = { index, atMs: counters.logTimeMs, contentSha256: content?.sha256, readmeSha256 }

@@ -1,8 +1,8 @@
 import type { UpstreamCommand } from '../../model/command.js'
 import {
-  decodeKeptVersion,
-  encodeKeptVersion,
-  type KeptVersion,
+  type CachedVersion,
+  decodeCachedVersion,
+  encodeCachedVersion,
   type UpstreamVersionId,
 } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
@@ -14,7 +14,7 @@ import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 
 /** A version of another registry that is kept here, as stored. */
-export interface StoredVersion extends KeptVersion {
+export interface StoredVersion extends CachedVersion {
   /** Whether the upstream no longer has it. */
   readonly withdrawn: boolean
 }
@@ -29,9 +29,9 @@ export function applyUpstream(context: ApplyContext, command: UpstreamCommand): 
   const { writer } = context
   const { kept, withdrawn = [], npmKeys = [] } = command
   for (const id of withdrawn) {
-    const before = readKeptVersion(writer, id)
+    const before = readCachedVersion(writer, id)
     if (before !== undefined && before.withdrawn !== id.withdrawn)
-      writeKeptVersion(writer, { ...before, withdrawn: id.withdrawn })
+      writeCachedVersion(writer, { ...before, withdrawn: id.withdrawn })
   }
   if (npmKeys.length > 0) addNpmKeys(writer, npmKeys)
   return (kept && keep(context, kept)) ?? { type: 'ticked' }
@@ -39,29 +39,29 @@ export function applyUpstream(context: ApplyContext, command: UpstreamCommand): 
 
 function keep(context: ApplyContext, kept: Kept): CommandResult | undefined {
   const { writer, counters, index, changes } = context
-  const before = readKeptVersion(writer, kept)
+  const before = readCachedVersion(writer, kept)
   if (before !== undefined) return before.sha256 === kept.sha256 ? undefined : otherContent(before, kept)
   const missing = checkHolders(context, kept) ?? checkNotCollected(context, [kept.sha256], kept.leaseEndMs)
   if (missing !== undefined) return missing
-  writeKeptVersion(writer, { ...kept, withdrawn: false })
+  writeCachedVersion(writer, { ...kept, withdrawn: false })
   addBlobReference(writer, kept.sha256, kept.sizeBytes)
   // Members that missed the upload fetch it at once.
   changes.push({ index, logTimeMs: counters.logTimeMs, records: [], blobs: [kept.sha256] })
   return undefined
 }
 
-export function readKeptVersion(reader: StateReader, id: UpstreamVersionId): StoredVersion | undefined {
+export function readCachedVersion(reader: StateReader, id: UpstreamVersionId): StoredVersion | undefined {
   return readBody(reader, keys.upstreamVersion(id), decodeStoredVersion)
 }
 
-export function decodeStoredVersion(input: Parameters<typeof decodeKeptVersion>[0]): StoredVersion {
-  return { ...decodeKeptVersion(input), withdrawn: input.bool() }
+export function decodeStoredVersion(input: Parameters<typeof decodeCachedVersion>[0]): StoredVersion {
+  return { ...decodeCachedVersion(input), withdrawn: input.bool() }
 }
 
-function writeKeptVersion(writer: StateWriter, version: StoredVersion): void {
+function writeCachedVersion(writer: StateWriter, version: StoredVersion): void {
   writer.put(
     keys.upstreamVersion(version),
-    encodeKeptVersion(bodyEncoder(), version).bool(version.withdrawn).view(),
+    encodeCachedVersion(bodyEncoder(), version).bool(version.withdrawn).view(),
   )
 }
 

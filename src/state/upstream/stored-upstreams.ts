@@ -4,7 +4,7 @@ import type { UpstreamVersionId } from '../../model/upstream-package.js'
 import { ranges } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
 import { decodeBody, type StateReader } from '../stored-value.js'
-import { decodeStoredVersion, readKeptVersion, readNpmKeys, type StoredVersion } from './cached-versions.js'
+import { decodeStoredVersion, readCachedVersion, readNpmKeys, type StoredVersion } from './cached-versions.js'
 import { isUnhidden, readIndexAliases } from './moved-packages.js'
 import { readUpstreamSettings, type UpstreamSettings } from './upstream-settings.js'
 
@@ -38,7 +38,7 @@ export class StoredUpstreams {
   }
 
   version(id: UpstreamVersionId): StoredVersion | undefined {
-    return readKeptVersion(this.reader, id)
+    return readCachedVersion(this.reader, id)
   }
 
   /** All kept versions of a package, in the order of their texts. */
