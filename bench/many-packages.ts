@@ -17,7 +17,7 @@ import { registration } from './registration.js'
 const PACKAGES = 60_000
 const IN_FLIGHT = 256
 const RATE_MIN = 2_500
-/** For the search index to commit, the log to be compacted and followers to land what is left. */
+/** For the search index to commit, the log to be compacted and followers to flush what is left. */
 const SETTLE_MS = 5_000
 const IDLE_MS = 20_000
 /** After its start, a node reads the popularity of packages and prepares segments of its log. */

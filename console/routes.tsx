@@ -101,7 +101,7 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
     app.get('/cluster', (request, reply) =>
       show(request, reply, async ({ client }) => {
         const status = await client.clusterStatus()
-        // Strangers in a private registry learn nothing about the nodes.
+        // Anonymous callers in a private registry learn nothing about the nodes.
         if (status.nodes.length === 0) throw tokenMissing()
         return <ClusterPage status={status} />
       }),

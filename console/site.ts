@@ -12,7 +12,7 @@ export interface Site {
   /** Returns the path of a file that pages load. */
   asset(file: string): string
   readonly nowMs: number
-  /** Who reads the page. Absent: a stranger. */
+  /** Who reads the page. Absent: an anonymous caller. */
   readonly viewer?: string | undefined
 }
 

@@ -92,7 +92,7 @@ export interface AccessReader {
   owners(scope: OwnerScope): readonly KeyId[] | undefined
 }
 
-/** A book that can be changed. */
+/** A reader that also writes. */
 export interface AccessStore extends AccessReader {
   writeSettings(settings: AccessSettings): void
   writeAccount(account: Account): void
@@ -103,7 +103,7 @@ export interface AccessStore extends AccessReader {
   keepPublicKey(publicKey: Uint8Array): void
 }
 
-/** Where a decision is made: a book at a time. */
+/** Authorization context: a state at a time. */
 export interface AccessContext {
   readonly book: AccessReader
   /** Log time, or the node's clock if that is later. */

@@ -178,7 +178,7 @@ function failureToMessage(error: NonNullable<Failure>): CallFailure {
   return { code, message: details, details: typeof bytes === 'string' ? Buffer.alloc(0) : bytes }
 }
 
-/** Stands for a method that no stream carries. It passes the same door as all methods, so its calls are counted. */
+/** Stands for a method that no stream carries. It passes the same checks as all methods, so its calls are counted. */
 function refusing(api: ApiContext, name: string): CarriedMethod {
   const handle = unary(api, 'Calls', async () => {
     throw new MarketplaceError({

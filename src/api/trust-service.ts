@@ -53,7 +53,7 @@ export function trustService(
       const known = caller?.known
       const { key, account } = known?.holder ?? {}
       return {
-        // Strangers do not learn how much happens in a private registry.
+        // Anonymous callers do not learn how much happens in a private registry.
         index: access?.mode === 'private' && account === undefined ? 0 : state.status().appliedIndex,
         historyId,
         clusterId: state.clusterId,

@@ -48,7 +48,7 @@ const described = (event: WatchEvent) =>
     : []
 
 describe('a watch', () => {
-  test('brings changes as they land, each with its index, kind and version', async () => {
+  test('brings changes as they flush, each with its index, kind and version', async () => {
     const events = watch({ from: 'beginning' })
     expect((await events.next()).value).toMatchObject({ type: 'progress', index: 0 })
     const { index } = await publish('acme/web@1.0.0')

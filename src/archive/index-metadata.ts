@@ -14,7 +14,7 @@ import { asTable, asText, entryOf, type Table, tableOf, textOf, textsOf } from '
 /** Scripts that npm runs when it installs a package. */
 const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall']
 
-/** What the facts need to know of a package beside its manifests. */
+/** What index metadata needs to know of a package beside its manifests. */
 export interface PackageFiles extends Pick<NpmIndexMetadata, 'fileCount' | 'unpackedBytes'> {
   /** Names of the other files in the top folder. */
   readonly beside: ReadonlySet<string>

@@ -22,7 +22,7 @@ const readForeign = async ({ name, text }: { name: string; text: string }) => {
   return { id: `${id}@${version}`, license: 'MIT', dependencies }
 }
 
-test('a folder with a foreign manifest becomes a package that every node can check', async () => {
+test('a folder with a plugin manifest becomes a package that every node can check', async () => {
   await writeFile(join(folder, 'PACKAGE'), 'acme/web 1.0.0\n')
   await writeFile(join(folder, 'A.bin'), Uint8Array.of(0, 255))
   const { manifest, files } = await readPackageFolder(folder, { readForeign })

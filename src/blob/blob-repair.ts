@@ -44,7 +44,7 @@ const PAGE_DIGESTS = 500
 export interface ReferencedBlob {
   readonly digest: Digest
   readonly sizeBytes: number | undefined
-  /** Whether the store behind the nodes holds it too. */
+  /** Whether tiered storage holds it too. */
   readonly isCopied?: boolean
 }
 
@@ -53,7 +53,7 @@ export interface BlobRepairOptions {
   readonly ownDisk: KeptBlobStore
   /** Lists the blobs that the applied state refers to, in ascending order of digest, starting after `after`. */
   referenced(after: Digest | undefined): AsyncIterable<ReferencedBlob>
-  /** Whether this node can do without blobs that the store behind the nodes holds. Default false. */
+  /** Whether this node can do without blobs that tiered storage holds. Default false. */
   readonly leavesCopied?: boolean | undefined
   readonly clock: Clock
   readonly random: Random

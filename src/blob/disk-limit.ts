@@ -19,7 +19,7 @@ interface CopiedView {
 
 export interface DiskLimitParts {
   readonly ownDisk: KeptBlobStore
-  /** The store behind the nodes. Absent on a mirror: the members have everything that it has. */
+  /** Tiered storage. Absent on a mirror: the members have everything that it has. */
   readonly behind?: Pick<BlobStore, 'info'> | undefined
   /** Most bytes of blobs on this node's disk. */
   readonly bytesMax: number

@@ -12,7 +12,7 @@ export const BEHIND = 'the store behind the nodes'
 
 type Source = NodeId | typeof BEHIND
 
-/** Reads blobs from other nodes, or else from the store behind them. It continues with the next source if one fails. */
+/** Reads blobs from other nodes, or else from tiered storage. It continues with the next source if one fails. */
 export class PeerRead {
   constructor(
     private readonly peers: BlobPeers,
@@ -22,7 +22,7 @@ export class PeerRead {
   ) {}
 
   /**
-   * Asks all peers at once and returns the answer of the first one that holds the blob. If none does, it asks the store behind them.
+   * Asks all peers at once and returns the answer of the first one that holds the blob. If none does, it asks tiered storage.
    * @returns undefined if all reply that they do not hold it
    * @throws UNREACHABLE if none that replied holds it and some did not reply
    */
@@ -83,7 +83,7 @@ export class PeerRead {
     throw blobNotFound(digest)
   }
 
-  /** Returns all sources: `first`, then the other peers in random order to spread the load, then the store behind them. */
+  /** Returns all sources: `first`, then the other peers in random order to spread the load, then tiered storage. */
   #order(first: Source | undefined): readonly Source[] {
     const others = this.candidates().filter((peer) => peer !== first)
     const order: Source[] = first === undefined ? [] : [first]

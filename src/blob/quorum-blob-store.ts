@@ -46,8 +46,8 @@ export interface QuorumBlobStoreOptions {
 
 /**
  * The cluster's blobs, as seen from one node. Once `write` resolves, the blob and a lease for it are on the disks of a
- * majority of each half of the configuration, including this node. `read` uses the own disk, or else a peer, or else the store behind
- * all nodes, if there is one; a whole blob that it reads from there is also stored here. `list`, `stats`, `verify` and `delete` concern only this node's own disk.
+ * majority of each half of the configuration, including this node. `read` uses the own disk, or else a peer, or else tiered
+ * storage, if there is any; a whole blob that it reads from there is also stored here. `list`, `stats`, `verify` and `delete` concern only this node's own disk.
  */
 export class QuorumBlobStore implements BlobStore, AsyncDisposable {
   readonly #limits: QuorumLimits

@@ -10,7 +10,7 @@ import { StoreCopier } from './store-copier.js'
 
 const COUNT = 12
 
-/** Three nodes, whose second one leads, with a store behind them. */
+/** Three nodes, whose second one leads, with tiered storage. */
 async function start() {
   const behind = new MemoryBlobStore()
   const cluster = await SimBlobCluster.start(3, 1, { behind, repair: { scrubIntervalMs: 1_000 } })
@@ -112,7 +112,7 @@ test('a store that damages what it gets is tried again after a pause, and what i
   await until(() => cluster.copied.has(next))
 })
 
-test('a full disk keeps what was read lately, and reads the others from the store behind', async () => {
+test('a full disk keeps what was read lately, and reads the others from tiered storage', async () => {
   const { behind, cluster, digests, until, limitOf } = await start()
   for (const number of [1, 2, 3]) cluster.node(number).repair.start()
   await until(() => cluster.copied.size === COUNT)

@@ -38,7 +38,7 @@ export interface StoreCopierParts {
   referenced(): AsyncIterable<ReferencedBlob>
   /** One node does this for all. */
   isLeader(): boolean
-  /** Replicates that the store behind has these blobs, or has lost them. */
+  /** Replicates that tiered storage has these blobs, or has lost them. */
   note(digests: readonly Digest[], lost: boolean): Promise<void>
   readonly clock: Clock
   readonly logger: Logger
@@ -46,7 +46,7 @@ export interface StoreCopierParts {
 }
 
 /**
- * Copies blobs to a store behind the disks of all nodes, while this node leads. A blob counts as copied once the store has read it back with
+ * Copies blobs to tiered storage, while this node leads. A blob counts as copied once the store has read it back with
  * the right hash. At the start and at intervals, it compares the store with what is referenced.
  */
 export class StoreCopier implements AsyncDisposable {

@@ -106,7 +106,7 @@ export function ownGarbage(
     referrer: () => state.view({ consistency: 'stale' }),
     tick: async () => {
       const { index } = await state.propose({ type: 'tick', requestId: makeRequestId(random) })
-      // The next stale view must show the new log time, and views show only what has landed.
+      // The next stale view must show the new log time, and views show only what is flushed.
       await using _ = await state.view({ consistency: 'stale', minIndex: index })
     },
     wanted,

@@ -86,7 +86,7 @@ export interface ServerConfig {
   readonly mirror: 'asked' | 'ahead' | undefined
   readonly blobs: {
     readonly diskWritesMax: number
-    /** Address of the store that stands behind the disks of all nodes. Absent: there is none. */
+    /** Address of tiered storage. Absent: there is none. */
     readonly behind: string | undefined
     /** 0: no limit. */
     readonly diskBytesMax: number

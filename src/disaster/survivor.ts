@@ -190,7 +190,7 @@ async function missingBlobs(view: StateView, files: NodeFileSystem): Promise<Sur
   for (let after: Digest | undefined; ; ) {
     const page = await view.blobs.list(after, PAGE_DIGESTS)
     for (const { digest, sizeBytes, isCopied } of page) {
-      // The store behind the nodes has it.
+      // Tiered storage has it.
       if (isCopied) continue
       const info = await blobs.info(digest)
       if (info !== undefined && (sizeBytes === undefined || info.sizeBytes === sizeBytes)) continue

@@ -27,7 +27,7 @@ export async function newBuildToken(
 ): Promise<BuildToken> {
   const seed = randomBytes(32)
   const signer = Ed25519Signer.fromSeed(seed)
-  // Nobody knows this key yet, but nodes note the door of calls with a key only.
+  // Nobody knows this key yet, but nodes note the protocol of calls with a key only.
   await using client = connect(signer, door)
   const identity = buildIdentity(await client.access.identitiesOf(identityToken), about)
   if (identity === undefined)

@@ -55,7 +55,7 @@ export function tokenMissing(): HttpError {
   })
 }
 
-/** Returns a client that proves to have the key, or proves nothing. Nodes note the door through which the caller came. */
+/** Returns a client that proves to have the key, or proves nothing. Nodes note the protocol through which the caller came. */
 export type Connect = (signer: Signer | undefined, door: ClientProtocol) => MarketplaceClient
 
 /** Turns tokens into callers. The key of a token is derived in memory, and nothing but its signatures goes further. */

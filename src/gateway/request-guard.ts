@@ -4,7 +4,7 @@ import { isLoopback } from '../model/address.js'
 import { HttpError } from './gateway-error.js'
 
 /**
- * Refuses requests that a web page of another site makes in the browser of somebody who can reach the gateway.
+ * Guards against CSRF and DNS rebinding: refuses requests that a page of another site makes in a browser.
  * @param publicHost the name by which clients know the gateway
  * @throws NOT_ALLOWED
  */
@@ -32,7 +32,7 @@ export function refuseCrossOrigin(
 }
 
 /**
- * Refuses a form that a page of another origin sends, also from another port of the same machine. It could sign somebody in as somebody else.
+ * Guards against login CSRF: refuses a cross-origin form, also from another port of the same machine.
  * @throws NOT_ALLOWED
  */
 export function refuseCrossOriginForm({ headers }: Pick<FastifyRequest, 'headers'>): void {

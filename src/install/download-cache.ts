@@ -32,7 +32,7 @@ export function keepArchives(packagesFolder: string, stagingFolder: string): voi
     moved(join(stagingFolder, name), join(packagesFolder, FOLDER, name.slice(ARCHIVE.length)))
 }
 
-/** Deletes all kept archives. */
+/** Deletes all cached archives. */
 export function dropCached(packagesFolder: string): void {
   rmSync(join(packagesFolder, FOLDER), { recursive: true, force: true })
 }

@@ -1,14 +1,14 @@
 import { PACKAGE_MANAGERS } from '../format/format.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
 
-/** The protocols through which callers reach a node. One is stored as its position in this list, so new formats follow the first four. */
+/** How callers reach a node (`door` in fields). One is stored as its position in this list, so new formats follow the first four. */
 const CLIENT_PROTOCOLS = [...new Set(['grpc', 'npm', 'cargo', 'http', ...PACKAGE_MANAGERS] as const)]
 export type ClientProtocol = (typeof CLIENT_PROTOCOLS)[number]
 
-/** Header in which a gateway names the door of its caller. */
+/** Header in which a gateway names the protocol of its caller. */
 export const PROTOCOL_HEADER = 'ggen-door'
 
-/** Returns the door that a header names. A call without one came as it is, over gRPC. */
+/** Returns the protocol that a header names. A call without one came as it is, over gRPC. */
 export function parseClientProtocol(text: unknown): ClientProtocol {
   return CLIENT_PROTOCOLS.find((door) => door === text) ?? 'grpc'
 }

@@ -21,7 +21,7 @@ describe('command', () => {
     expect(since({ type: 'setQuota', requestId, quota: {} })).toBe(2)
   })
 
-  it('is known for what it is, also if it comes with its door', () => {
+  it('is known for what it is, also if it comes with its protocol', () => {
     const requestId = '0f'.repeat(16) as RequestId
     const statement = { text: '{}', publicKey: new Uint8Array(32), signature: new Uint8Array(64) }
     for (const door of [undefined, 'npm'] as const)
@@ -52,7 +52,7 @@ describe('command', () => {
     fc.assert(property, { seed: 20_260_904, numRuns: 3_000 })
   })
 
-  it('a tagged field needs its cluster version, with every form and door', () => {
+  it('a tagged field needs its cluster version, with every form and protocol', () => {
     for (const door of [undefined, 'npm'] as const)
       for (const form of [{}, { facts: Uint8Array.of(1) }, { rulesIndex: 7 }]) {
         const command = { ...register('acme/web@1.0.0'), ...form, door, npmManifest: '' }

@@ -60,7 +60,7 @@ const TYPE_CODE = {
 
 /** A publish with parts that the first form cannot hold. The first form stays in use for all others. */
 const EXTENDED_REGISTER_CODE = 16
-/** A publish that says by which rules it was judged. */
+/** A publish that says by which rules it was evaluated. */
 const EVALUATED_REGISTER_CODE = 30
 const REGISTER_CODE = {
   first: TYPE_CODE.register,
@@ -73,13 +73,13 @@ const PASSWORD_CODE = 18
 const ATTACHMENT_CODE = 25
 /** A sign-in with the token of an issuer. */
 const SIGN_IN_CODE = 26
-/** A command with its door. The code of the command itself comes after the door. */
+/** A command with its protocol. The code of the command itself comes after the protocol. */
 const PROTOCOL_CODE = 20
-/** Where that is: after version, code, request id and door. */
+/** Where that is: after version, code, request id and protocol. */
 const CODE_AFTER_PROTOCOL_AT = 19
 /** Any command with a tagged tail. Before its body come its own code and the cluster version of the tail, a byte each. */
 const TAIL_CODE = 34
-/** Where they are if there is no door: after version, code and request id. */
+/** Where they are if there is no protocol: after version, code and request id. */
 const BEHIND_REQUEST_ID_AT = 18
 
 /** The first cluster version in which a log may hold each command. Released entries never change. */
@@ -134,7 +134,7 @@ export function clusterVersionOf(bytes: Uint8Array): number {
   return Math.max(outer, inner, tail)
 }
 
-/** Returns the code of a command, also if it comes with its door or a tail. Does not decode the rest. */
+/** Returns the code of a command, also if it comes with its protocol or a tail. Does not decode the rest. */
 function codeIn(bytes: Uint8Array): number | undefined {
   return bytes[tailedCodeAt(bytes) ?? (bytes[1] === PROTOCOL_CODE ? CODE_AFTER_PROTOCOL_AT : 1)]
 }

@@ -49,7 +49,7 @@ export interface RegisterCommand extends CallersCommand {
   /** Made by the node that took the call, because two signatures of one text differ. Since cluster version 3. */
   readonly npmSignature?: NpmSignature | undefined
   /**
-   * Log index of the newest change to the rules by which the node judged the version. Absent if there never were any. Since cluster version 3.
+   * Log index of the newest change to the rules by which the node evaluated the version. Absent if there never were any. Since cluster version 3.
    */
   readonly rulesIndex?: number | undefined
   /** The fields of the version in npm's documents, as JSON (`archive/npm/npm-manifest.ts`). Since cluster version 4. */
@@ -172,7 +172,7 @@ export interface BackfillTreeCommand {
 }
 
 /**
- * Notes which keys were used lately, and through which door. Keys without an account are left out. A repeated command changes nothing.
+ * Notes which keys were used lately, and by which protocol. Keys without an account are left out. A repeated command changes nothing.
  */
 export interface KeyUsesCommand {
   readonly type: 'keyUses'
@@ -229,7 +229,7 @@ export interface CollectCommand {
 }
 
 /**
- * Notes that the store behind the disks of all nodes holds blobs, so that nodes may do without copies of their own. The leader proposes it. A
+ * Notes that tiered storage holds blobs, so that nodes may do without copies of their own. The leader proposes it. A
  * repeated command changes nothing.
  */
 export interface CopiedCommand {

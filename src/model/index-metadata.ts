@@ -80,7 +80,7 @@ export const NO_INDEX_METADATA = Object.fromEntries(
   PACKAGE_MANAGERS.map((id) => [id, undefined]),
 ) as NoIndexMetadata
 
-/** First byte of the encoded facts. A log may hold those of a newer version only from a new cluster version on. */
+/** First byte of encoded index metadata. A log may hold that of a newer version only from a new cluster version on. */
 const INDEX_METADATA_VERSION = 1
 
 /** @throws LIMIT_EXCEEDED */

@@ -13,7 +13,7 @@ export interface UpstreamVersionId {
   readonly version: string
 }
 
-/** A version of another registry whose archive is kept here. */
+/** A version of another registry whose archive is cached here. */
 export interface CachedVersion extends UpstreamVersionId {
   readonly sha256: Digest
   readonly sizeBytes: number

@@ -87,7 +87,7 @@ describe('Applier', () => {
       register('acme/c@1.0.0'),
     ])
     await settled()
-    // Entry 3 is the checkpoint: later entries are not even applied before it has landed.
+    // Entry 3 is the checkpoint: later entries are not even applied before it is flushed.
     expect([applied, flushed, checkpoints]).toEqual([[1, 2, 3], [], []])
     waiting.shift()?.go()
     await settled()
@@ -101,7 +101,7 @@ describe('Applier', () => {
     expect(store.getSync(keys.applied())).not.toEqual(frozen[2])
   })
 
-  test('results are out at once, and what was applied meanwhile lands together', async () => {
+  test('results are out at once, and what was applied meanwhile flushes together', async () => {
     const { waiting, applied, flushed, give, settled, gathered } = await setUp()
     give(1)
     give(2)
@@ -120,7 +120,7 @@ describe('Applier', () => {
     expect(flushed).toEqual([2, 3])
   })
 
-  test('entries whose results nobody awaits are applied together, and land at once', async () => {
+  test('entries whose results nobody awaits are applied together, and flush at once', async () => {
     const { applier, waiting, applied, flushed, give, settled, gathered, waiters } = await setUp()
     waiters.are = false
     give(1)
@@ -143,7 +143,7 @@ describe('Applier', () => {
     ])
   })
 
-  test('a full group lands without waiting; with one landing and the next one full, entries wait', async () => {
+  test('a full group flushes without waiting; with one flushing and the next one full, entries wait', async () => {
     const { waiting, applied, flushed, give, settled } = await setUp()
     for (const index of [1, 2, 3, 4, 5, 6, 7]) give(index)
     await settled()
@@ -156,7 +156,7 @@ describe('Applier', () => {
     expect(flushed).toEqual([3, 6])
   })
 
-  test('whoever needs an entry does not wait for others to land with it', async () => {
+  test('whoever needs an entry does not wait for others to flush with it', async () => {
     const { applier, waiting, flushed, give, settled } = await setUp()
     applier.hurry()
     give(1)
@@ -168,13 +168,13 @@ describe('Applier', () => {
     await settled()
     waiting.shift()?.go()
     await settled()
-    // The second was wanted while the first was landing, so it follows at once.
+    // The second was wanted while the first was flushing, so it follows at once.
     waiting.shift()?.go()
     await settled()
     expect(flushed).toEqual([1, 2])
   })
 
-  test('a pause resolves when everything applied has landed, and nothing is applied until it is over', async () => {
+  test('a pause resolves when everything applied is flushed, and nothing is applied until it is over', async () => {
     const { applier, waiting, applied, flushed, give, settled, gathered } = await setUp()
     give(1)
     gathered()
@@ -196,7 +196,7 @@ describe('Applier', () => {
     expect(applied).toEqual([1, 2, 3])
   })
 
-  test('a failed write is one fault, and nothing after it lands or is applied', async () => {
+  test('a failed write is one fault, and nothing after it flushes or is applied', async () => {
     const { waiting, applied, flushed, faults, give, settled, gathered } = await setUp()
     give(1)
     gathered()

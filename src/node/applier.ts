@@ -10,7 +10,7 @@ export interface ApplierOptions {
   /** Most entries in one group. A group is one synced LevelDB batch. */
   readonly groupEntriesMax: number
   readonly groupBytesMax: number
-  /** How long entries wait for others to be applied and to land with. It never delays anybody: see {@link Applier}. */
+  /** How long entries wait for others to be applied and to flush with. It never delays anybody: see {@link Applier}. */
   readonly gatherMs: number
 }
 
@@ -26,13 +26,13 @@ export interface ApplierParts {
   machine(): StateMachine
   /** False while the store is closed in the middle of a group's write. Entries wait until that write has ended. */
   isStoreOpen(): boolean
-  /** Whether anybody on this node waits for the result of an entry, or for one to land. */
+  /** Whether anybody on this node waits for the result of an entry, or for one to flush. */
   isAwaited(): boolean
-  /** Called when the results of entries are known, but the entries have not landed yet. */
+  /** Called when the results of entries are known, but the entries are not flushed yet. */
   onApplied(entries: readonly AppliedEntry[]): void
   /** What the store keeps in the same batch as a group that ends at this index, beside the replicated state. */
   beside?(lastIndex: number): readonly WriteOperation[]
-  /** Called when a group has landed: it is in the store and synced. */
+  /** Called when a group is flushed: it is in the store and synced. */
   onLanded(group: UnflushedGroup): void
   /** Called at a checkpoint. Until this returns, the store holds everything up to the checkpoint and nothing after it. */
   onCheckpoint(index: number): void
@@ -41,22 +41,22 @@ export interface ApplierParts {
 }
 
 /**
- * Passes committed entries to the state machine, and lands their writes in groups, one after another. If somebody on this node
+ * Passes committed entries to the state machine, and flushes their writes in groups, one after another. If somebody on this node
  * waits for a result, entries are applied at once. Otherwise they wait for a moment, because many together cost far less than
- * each alone. A group lands when it is full, when its time is over, or when a read needs it. The log has all of these entries,
- * so a crash loses none. While a group is landing and the next one is full, entries wait.
+ * each alone. A group flushes when it is full, when its time is over, or when a read needs it. The log has all of these entries,
+ * so a crash loses none. While a group is flushing and the next one is full, entries wait.
  */
 export class Applier {
   #queue: Entry[] = []
   /** Entries that are applied, but in no group yet. */
   #open = 0
   #openBytes = 0
-  /** The open group lands as soon as the one before it has. */
+  /** The open group flushes right after the one before it. */
   #due = false
   #timer: Timer | undefined
   #flushing: Promise<void> | undefined
   #paused = false
-  /** The last applied entry is a checkpoint: no later entry is applied until it has landed. */
+  /** The last applied entry is a checkpoint: no later entry is applied until it is flushed. */
   #checkpoint = false
   #faulty = false
 
@@ -76,13 +76,13 @@ export class Applier {
     else this.#gather()
   }
 
-  /** Applies and lands what is there without waiting for more, because a read needs it. */
+  /** Applies and flushes what is there without waiting for more, because a read needs it. */
   hurry(): void {
     this.#due = true
     this.#pump()
   }
 
-  /** Stops applying entries. Resolves when everything that was applied has landed. */
+  /** Stops applying entries. Resolves when everything that was applied is flushed. */
   async pause(): Promise<void> {
     this.#paused = true
     this.hurry()
@@ -130,7 +130,7 @@ export class Applier {
     }
   }
 
-  /** Lands the open group if it is time and no other one is landing. Returns whether it does. */
+  /** Flushes the open group if it is time and no other one is flushing. Returns whether it does. */
   #flush(): boolean {
     if (this.#open === 0) this.#due = false
     if (this.#open === 0 || this.#faulty) return false

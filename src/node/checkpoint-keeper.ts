@@ -33,7 +33,7 @@ export class CheckpointKeeper {
     private readonly snapshot: () => Promise<KeyValueSnapshot>,
   ) {}
 
-  /** Freezes the state. Called when a checkpoint has landed, and nothing after it. */
+  /** Freezes the state. Called when a checkpoint is flushed, and nothing after it. */
   freeze(index: number): void {
     this.#letGo()
     const timer = this.clock.after(KEPT_MS, () => this.#letGo())

@@ -11,7 +11,7 @@ interface Waiting {
   cancel(): void
 }
 
-/** Lets callers wait until an index has landed in the store, and calls listeners after every landing. */
+/** Lets callers wait until an index is flushed in the store, and calls listeners after every flush. */
 export class FlushWatch {
   #flushed = 0
   readonly #waiting = new Set<Waiting>()
@@ -23,7 +23,7 @@ export class FlushWatch {
     return this.#flushed
   }
 
-  /** Waits until index has landed. @throws INDEX_NOT_REACHED */
+  /** Waits until index is flushed. @throws INDEX_NOT_REACHED */
   reach(index: number, deadlineMs: number): Promise<void> {
     if (index <= this.#flushed) return Promise.resolve()
     return new Promise((resolve, reject) => {
@@ -43,7 +43,7 @@ export class FlushWatch {
   }
 
   /**
-   * Called when a group has landed or a received state was installed.
+   * Called when a group is flushed or a received state was installed.
    * @param changes those of the group; undefined for a received state
    */
   advance(index: number, changes?: readonly AppliedChanges[]): void {

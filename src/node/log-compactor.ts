@@ -41,7 +41,7 @@ export class LogCompactor {
   ) {}
 
   /**
-   * Starts a compaction if the log is long enough and none is running. Called after every landing, and at intervals.
+   * Starts a compaction if the log is long enough and none is running. Called after every flush, and at intervals.
    * Does nothing while it is undecided whose state is right. A member that is behind can decide that by applying the
    * entries, but a snapshot would only bring it one of the states.
    */

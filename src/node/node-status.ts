@@ -10,7 +10,7 @@ export interface NodeStatus {
   readonly term: number
   readonly leader: NodeId | undefined
   readonly commitIndex: number
-  /** Highest index whose group has landed in the store. */
+  /** Highest index whose group is flushed in the store. */
   readonly appliedIndex: number
   readonly raft: RaftStatus
   /** Why this node takes no part in the cluster; undefined if it does. Only a full disk passes without a restart. */

@@ -277,7 +277,7 @@ export class Node implements ReplicatedState {
     this.#fail('the cluster refuses this node', refusal)
   }
 
-  /** Transfers leadership if it can, then ends every wait and lets the last group land. The caller closes the parts. */
+  /** Transfers leadership if it can, then ends every wait and lets the last group flush. The caller closes the parts. */
   async stop(): Promise<void> {
     if (this.#stopped) return
     const isOver = () => this.#isStill

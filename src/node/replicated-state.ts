@@ -23,9 +23,9 @@ export interface ViewOptions {
 
 /** Entries that views show from now on. */
 export interface Flush {
-  /** The index up to which everything had landed before. */
+  /** The index up to which everything was flushed before. */
   readonly after: number
-  /** The index up to which everything has landed now. */
+  /** The index up to which everything is flushed now. */
   readonly through: number
   /** All changes between the two. Undefined if a received state was installed: a view has them. */
   readonly changes: readonly AppliedChanges[] | undefined
@@ -53,6 +53,6 @@ export interface ReplicatedState {
   /** What the last entry applied here left behind. Views can be a moment older. */
   readonly applied: Pick<StateMachine, 'logTimeMs' | 'access' | 'clusterVersion' | 'rulesIndex'>
   status(): NodeStatus
-  /** Calls the listener after each group has landed. Returns a function that removes it. */
+  /** Calls the listener after each group is flushed. Returns a function that removes it. */
   onLanded(listener: (flush: Flush) => void): () => void
 }

@@ -39,7 +39,7 @@ describe('StateHolder', () => {
     await later[Symbol.asyncDispose]()
   })
 
-  test('a reader that comes after a landing does not share the view of before', async () => {
+  test('a reader that comes after a flush does not share the view of before', async () => {
     const holder = await StateHolder.open(memoryFolders(), idleDisk())
     const before = await holder.view()
     const { entries } = new Log().configuration().command(register('acme/web@1.0.0'))

@@ -19,7 +19,7 @@ export class StateHolder {
   #store: KeyValueStore | undefined
   #machine!: StateMachine
   #open = 0
-  /** The newest view. New readers share it as long as a reader has it open and nothing has landed since. */
+  /** The newest view. New readers share it as long as a reader has it open and nothing is flushed since. */
   #shared: { readonly view: StateView; readonly index: number; readers: number } | undefined
   #swapping: Promise<void> | undefined
   #drained: (() => void) | undefined
@@ -58,7 +58,7 @@ export class StateHolder {
   }
 
   /**
-   * Returns a frozen view of all entries that have landed. The caller must close it exactly once. Readers at the same
+   * Returns a frozen view of all entries that are flushed. The caller must close it exactly once. Readers at the same
    * time share one view, because opening one costs as much as a typical read.
    */
   async view(): Promise<StateView> {

@@ -6,7 +6,7 @@ import { markOf } from './order-hash.js'
 /** Hands on the entries of an order: each once, and without a gap. */
 export class OrderTail {
   #end: OrderMark
-  /** The places of entries that have not landed yet, oldest first. */
+  /** The places of entries that are not flushed yet, oldest first. */
   #places: OrderMark[] = []
   #reading: Promise<void> | undefined
   #due = false
@@ -44,7 +44,7 @@ export class OrderTail {
     return this.#reading
   }
 
-  /** Returns the place of an entry that is landing, and forgets those before it. */
+  /** Returns the place of an entry that is flushing, and forgets those before it. */
   flushing(index: number): OrderMark {
     const at = this.#places.findIndex((place) => place.index === index)
     const place = this.#places[at]

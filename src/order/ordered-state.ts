@@ -38,7 +38,7 @@ const CATCH_UP_MS = 60 * 60_000
 export interface OrderedStateParts {
   readonly id: NodeId
   readonly order: CommandOrder
-  /** Holds everything up to `landed`. */
+  /** Holds everything up to `flushed`. */
   readonly holder: StateHolder
   /** The holder waits in it while the disk is full. */
   readonly disk: DiskWait
@@ -212,7 +212,7 @@ export class OrderedState implements ReplicatedState {
     return this.#flushWatch.listen(listener)
   }
 
-  /** Ends every wait, and lets the last group land. The caller closes the order and the state. */
+  /** Ends every wait, and lets the last group flush. The caller closes the order and the state. */
   async stop(): Promise<void> {
     if (this.#stopped) return
     this.#stopped = true

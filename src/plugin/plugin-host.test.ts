@@ -119,7 +119,7 @@ describe('a WebAssembly plugin', () => {
     expect(() => host.add({ name: 'one-more' })).toThrow('one more than the limit')
   })
 
-  test('that loops on one version still judges the others, and other plugins do not wait for it', async () => {
+  test('that loops on one version still evaluates the others, and other plugins do not wait for it', async () => {
     const { host } = hostWith({ pluginCallMs: 20_000 })
     await using _ = host
     await host.load(doing('loop if tool'))

@@ -102,7 +102,7 @@ export interface RegistryContext {
   /** The folders in this node's settings that blobs can be copied to. */
   readonly stores: Pick<CopyFolders, 'copy'>
   readonly downloads: DownloadTally
-  /** Passes landed changes to watches. */
+  /** Passes flushed changes to watches. */
   readonly changes: ChangeHub
   readonly lookAlikes: TyposquatDetector
   readonly manifests: ManifestReader

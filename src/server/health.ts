@@ -17,7 +17,7 @@ const READY_READ_MS = 1_500
 
 /** Parts that only some nodes have, once they have begun. */
 interface Observed {
-  /** Copies packages to the store behind the nodes. */
+  /** Copies packages to tiered storage. */
   copier(): StoreCopier | undefined
   mirror(): MirrorAge | undefined
 }

@@ -89,7 +89,7 @@ class LateStore implements BlobStore, AsyncDisposable {
 }
 
 /**
- * Opens the store that stands behind the disks of all nodes, if there is one. One that does not answer is no reason to wait: the disks have
+ * Opens tiered storage, if any. A store that does not answer is no reason to wait: the disks have
  * the newest packages.
  * @throws CONFIG_INVALID, FOLDER_FOREIGN
  */

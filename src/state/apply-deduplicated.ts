@@ -9,7 +9,7 @@ import { applyRegister } from './package/register.js'
 import { applyQuota } from './policy/quota.js'
 import type { DeduplicatedCommand } from './request-table.js'
 
-/** Applies a command whose result is remembered. */
+/** Applies a command, deduplicated by request id. */
 export function applyDeduplicated(context: ApplyContext, command: DeduplicatedCommand): CommandResult {
   switch (command.type) {
     case 'register':

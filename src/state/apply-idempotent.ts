@@ -33,7 +33,7 @@ type IdempotentCommand =
   | SignersCommand
   | CheckpointNoteCommand
 
-/** Applies a command that changes nothing if it is repeated, so its result need not be remembered. */
+/** Applies an idempotent command, so its result need not be remembered. */
 export function applyIdempotent(context: ApplyContext, command: IdempotentCommand): CommandResult {
   const { writer, counters } = context
   switch (command.type) {

@@ -172,7 +172,7 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
     expect(newer - older).toBeGreaterThan(100)
   })
 
-  it('is the same after any crash, also on a member that got a snapshot, with groups computed while earlier ones land', async () => {
+  it('is the same after any crash, also on a member that got a snapshot, with groups computed while earlier ones flush', async () => {
     const steps = fc.array(
       fc.record({
         action: fc.constantFrom(

@@ -5,7 +5,7 @@ import { TABLE } from './key-layout.js'
 import type { WriteOperation } from './key-value-store.js'
 import { StateMachine } from './state-machine.js'
 
-/** Lands groups of three entries and returns all batches. The first batch is that of the empty state. */
+/** Flushes groups of three entries and returns all batches. The first batch is that of the empty state. */
 async function batchesOf(groups: number, markedBytesMin?: number): Promise<(readonly WriteOperation[])[]> {
   const store = new MemoryKeyValueStore()
   const batches: (readonly WriteOperation[])[] = []

@@ -83,7 +83,7 @@ const UPSTREAM = { settings: 1, version: 2, npmKeys: 3, indexAliases: 4, unhidde
 /** Second byte of the keys in the advisory table; never reused. */
 const ADVISORY = { package: 1, id: 2, import: 3 } as const
 
-/** Second byte of the keys in the table about what judges publishes; never reused. */
+/** Second byte of the keys in the table about what evaluates publishes; never reused. */
 const JUDGE = { rulesIndex: 1, plugins: 2 } as const
 
 /** Second byte of the keys in the access table; never reused. */
@@ -352,7 +352,7 @@ export const keys = {
       .of(TABLE.policy)
       .text(scope ?? '')
       .finish(),
-  /** Log index of the newest change to what judges publishes. */
+  /** Log index of the newest change to what evaluates publishes. */
   rulesIndex: () => builder.of(TABLE.judge).byte(JUDGE.rulesIndex).finish(),
   /** The plugins that all nodes run. */
   plugins: () => builder.of(TABLE.judge).byte(JUDGE.plugins).finish(),

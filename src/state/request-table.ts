@@ -21,7 +21,7 @@ import type { Counters, StateSettings } from './meta.js'
 import { isAboutRules } from './policy/rules-index.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter, stateCorrupt } from './stored-value.js'
 
-/** The commands whose results are remembered. Counters and ticks are safe to repeat without that. */
+/** The commands that are deduplicated by request id. Counters and ticks are idempotent. */
 export type DeduplicatedCommand =
   | RegisterCommand
   | ChangeCommand
@@ -155,7 +155,7 @@ export function checkRoom(
 
 /**
  * Whether a result is final for its request, so that retries get the same one. Refusals about copies, changed
- * rules, a full request table or the quota are not: they hold for one log entry, and a retry is judged again.
+ * rules, a full request table or the quota are not: they hold for one log entry, and a retry is evaluated again.
  */
 export function isForGood(result: CommandResult): boolean {
   if (result.type !== 'refused') return true

@@ -11,7 +11,7 @@ import { StateView } from './state-view.js'
 import { seal } from './stored-value.js'
 
 describe('StateMachine', () => {
-  it('a publish that landed is found by a view, under the index that the view names', async () => {
+  it('a publish that was flushed is found by a view, under the index that the view names', async () => {
     const store = new MemoryKeyValueStore()
     const machine = await StateMachine.open(store)
     const log = new Log().configuration().empty().command(register('acme/web@1.0.0'))
@@ -85,7 +85,7 @@ describe('StateMachine', () => {
     expect(store.batches).toBe(before + 1)
   })
 
-  it('a failed write rejects this landing and every later one, and nothing is applied any more', async () => {
+  it('a failed write rejects this flush and every later one, and nothing is applied any more', async () => {
     const store = new MemoryKeyValueStore()
     const machine = await StateMachine.open(store)
     const failure = new Error('disk full')

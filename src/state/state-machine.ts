@@ -86,7 +86,7 @@ export interface AppliedEntry {
   readonly result?: CommandResult
 }
 
-/** The writes of applied entries that have to land together. */
+/** The writes of applied entries that have to flush together. */
 export interface UnflushedGroup {
   readonly firstIndex: number
   readonly lastIndex: number
@@ -106,8 +106,8 @@ export interface AppliedGroup extends UnflushedGroup {
 
 /**
  * The replicated state, as a function of the log. `compute` applies entries without waiting, and their results are final.
- * `cut` gathers the writes of all entries since the last cut into a group. `land` makes the group durable in one synced
- * batch that also holds the applied index, so state and index always agree. Until a group has landed, later entries see
+ * `cut` gathers the writes of all entries since the last cut into a group. `land` flushes the group in one synced
+ * batch that also holds the applied index, so state and index always agree. Until a group is flushed, later entries see
  * its writes in memory. Nothing here uses a clock or randomness.
  */
 export class StateMachine {
@@ -239,7 +239,7 @@ export class StateMachine {
     return this.#access
   }
 
-  /** Log index of the newest change to what judges publishes; 0 if nothing ever did. */
+  /** Log index of the newest change to what evaluates publishes; 0 if nothing ever did. */
   get rulesIndex(): number {
     return readRulesIndex(this.#working)
   }
@@ -273,7 +273,7 @@ export class StateMachine {
   /**
    * Applies the next entries. Their writes wait in memory for the next {@link cut}.
    * @throws VERSION_UNSUPPORTED for an entry that this build does not support; STATE_CORRUPT if a value that it reads
-   *   is damaged. Both stop the machine: nothing since the last cut lands, and every later call throws the same error.
+   *   is damaged. Both stop the machine: nothing since the last cut flushes, and every later call throws the same error.
    */
   compute(entries: readonly Entry[]): readonly AppliedEntry[] {
     this.#checkRunning()
@@ -286,7 +286,7 @@ export class StateMachine {
     }
   }
 
-  /** Ends the group of the entries applied since the last cut; there is at least one. The caller must land the groups in order. */
+  /** Ends the group of the entries applied since the last cut; there is at least one. The caller must flush the groups in order. */
   cut(): UnflushedGroup {
     this.#checkRunning()
     const firstIndex = this.#cutIndex + 1
@@ -303,7 +303,7 @@ export class StateMachine {
   }
 
   /**
-   * Makes a group durable, and resolves once it is. The next group may be passed while earlier ones are landing:
+   * Flushes a group, and resolves once it is durable. The next group may be passed while earlier ones are flushing:
    * batches are written one after another. After a failed write, every later call rejects with the same error.
    */
   land(group: UnflushedGroup): Promise<void> {

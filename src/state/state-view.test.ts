@@ -17,7 +17,7 @@ async function replicaWith(...ids: string[]): Promise<Replica> {
 }
 
 describe('StateView', () => {
-  it('answers from the moment it was opened, whatever lands later', async () => {
+  it('answers from the moment it was opened, whatever flushes later', async () => {
     const replica = await replicaWith('acme/web@1.0.0')
     await using view = replica.view()
     await replica.apply(register('acme/web@2.0.0'))

@@ -81,7 +81,7 @@ export class StateView implements AsyncDisposable {
     this.distrusted = new DistrustedVersions(this.#reader)
   }
 
-  /** Opens a view of everything that has landed in the store. A state machine must have opened the store before. */
+  /** Opens a view of everything that is flushed in the store. A state machine must have opened the store before. */
   static open(store: KeyValueStore): StateView {
     return StateView.over(store.snapshot())
   }

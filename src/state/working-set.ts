@@ -14,19 +14,19 @@ interface KeyWrite {
 }
 
 /**
- * The store as apply sees it: everything that has landed, overlaid with the writes of this group and of groups in
+ * The store as apply sees it: everything that is flushed, overlaid with the writes of this group and of groups in
  * flight. So a result depends neither on how entries are grouped nor on how much has reached the disk.
  */
 export class WorkingSet implements StateWriter {
-  /** The newest unlanded write of every key. */
+  /** The newest unflushed write of every key. */
   readonly #pending = new Map<string, KeyWrite>()
-  /** Caches landed values that are read often; a read of the store costs ten times as much. */
+  /** Caches flushed values that are read often; a read of the store costs ten times as much. */
   readonly #flushed = new LRUCache<string, KnownState>({
     max: CACHE_ENTRIES_MAX,
     maxEntrySize: CACHED_BODY_BYTES_MAX,
     sizeCalculation: ({ body }) => body?.length || 1,
   })
-  /** Writes of groups that have not landed, by group number; only the last write of each key. */
+  /** Writes of groups that are not flushed, by group number; only the last write of each key. */
   readonly #groups = new Map<number, readonly KeyWrite[]>()
   #group = 0
   /** Writes in order. If a key is written twice, the later write counts. */
@@ -35,7 +35,7 @@ export class WorkingSet implements StateWriter {
 
   constructor(private readonly store: KeyValueStore) {}
 
-  /** Number of keys with a write that has not landed. */
+  /** Number of keys with a write that is not flushed. */
   get size(): number {
     return this.#pending.size
   }

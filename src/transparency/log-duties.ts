@@ -141,7 +141,7 @@ export class LogDuties implements AsyncDisposable {
     this.#storedMs = this.parts.clock.monotonicMs()
   }
 
-  /** Number of leaves once this entry has landed: a checkpoint without it names no new members. */
+  /** Number of leaves once this entry is flushed: a checkpoint without it names no new members. */
   async #sizeAt(minIndex: number): Promise<number> {
     await using view = await this.parts.state.view({ consistency: 'stale', minIndex })
     return view.tree.size

@@ -26,7 +26,7 @@ const verifier = new OpensslVerifier()
 let clock: SimClock
 let voters: readonly NodeId[]
 let network: SimNetwork
-/** Whether new signers are missing in the next view. On a real node, entries land a moment after they were applied. */
+/** Whether new signers are missing in the next view. On a real node, entries flush a moment after they were applied. */
 let flushesLate: boolean
 let nodes: {
   state: MemoryState

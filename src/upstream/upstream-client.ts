@@ -79,7 +79,7 @@ export class UpstreamClient {
 
   constructor(private readonly parts: UpstreamClientParts) {}
 
-  /** Whether its requests keep failing. It is still asked, but whoever has a cached answer should not wait long. */
+  /** A soft circuit breaker: a failing upstream is still asked, but whoever has a cached answer waits less. */
   isDown(upstream: Upstream): boolean {
     return this.#healthOf(upstream).failed.size >= UPSTREAM_LIMITS.downAfterAddresses
   }

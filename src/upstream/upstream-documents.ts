@@ -37,7 +37,7 @@ export const DOCUMENT_LIMITS = {
   textBytesMax: 512 * 1024 * 1024,
 } as const
 
-/** What an upstream says about a package: a document, that it has none, or nothing at all. */
+/** What an upstream says about a package: a document, none, or `away` if unavailable. */
 export type UpstreamResponse =
   | ({
       readonly kind: 'document'

@@ -70,7 +70,7 @@ test('the first admin must have read the folder of a node', async () => {
   })
 })
 
-test('in a private registry, every method refuses strangers, or tells only what registry this is', async () => {
+test('in a private registry, every method refuses anonymous callers, or tells only what registry this is', async () => {
   await change(add('bob', bob))
   await change(add('carl', carl))
   await change(grant('bob', 'publisher', 'acme/'))

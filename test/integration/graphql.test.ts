@@ -302,7 +302,7 @@ test('a request that is no query is refused with what to send', async () => {
   expect(log.lines.filter((line) => line.includes('unexpected'))).toEqual([])
 })
 
-test('a private registry refuses strangers in every field, and says only who they are', async () => {
+test('a private registry refuses anonymous callers in every field, and says only who they are', async () => {
   await using client = new MarketplaceBuilder().withCluster(cluster.endpoints).withIdentity(ada).build()
   await client.access.change(ada, changes.mode('private'))
   const query =

@@ -40,7 +40,7 @@ export class SimBlobCluster {
   readonly referenced = new Set<Digest>()
   /** Sizes that the state knows. */
   readonly sizes = new Map<Digest, number>()
-  /** What the state says that the store behind the nodes has. */
+  /** What the state says that tiered storage has. */
   readonly copied = new Set<Digest>()
   logTimeMs = 1_000_000
   /** Entries proposed to move log time on. */

@@ -366,7 +366,7 @@ export const COLLECT_COMMANDS: Readonly<Record<string, Command>> = {
   'note-deleted': collect(true),
 }
 
-/** The store behind the nodes gets two packages, and loses one. Golden files hold the bytes. */
+/** Tiered storage gets two packages, and loses one. Golden files hold the bytes. */
 const copied = (names: readonly string[], lost: boolean): Command => ({
   type: 'copied',
   requestId: requestId(0),

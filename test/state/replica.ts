@@ -25,7 +25,7 @@ export class Replica {
     return replica
   }
 
-  /** Applies and lands one command at a log time. */
+  /** Applies and flushes one command at a log time. */
   async apply(command: Command, stampMs?: number): Promise<CommandResult> {
     if (stampMs !== undefined) this.log.stampMs = stampMs
     this.log.command(command)
@@ -44,7 +44,7 @@ export class Replica {
     await this.#flush()
   }
 
-  /** Opens the state again from what has landed. */
+  /** Opens the state again from what is flushed. */
   async reopen(): Promise<void> {
     this.machine = await StateMachine.open(this.store)
   }

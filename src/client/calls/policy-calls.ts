@@ -70,7 +70,7 @@ export class PolicyCalls {
   }
 
   /**
-   * Judges a version as a publish would, whether it exists or not. Changes nothing.
+   * Evaluates a version as a publish would, whether it exists or not. Changes nothing.
    * @throws PUBLISH_REFUSED, UPSTREAM_FAILED
    */
   async check(metadata: PackageMetadata, demand: ReadDemand = {}): Promise<Reflected> {

@@ -22,7 +22,7 @@ type UnaryMethod = (...rest: UnaryArguments) => unknown
  */
 export const CALLS_ALONE_MAX = 16
 
-/** Carries the unary calls to one node over one stream, which costs both sides far less than a gRPC call for each. */
+/** Multiplexes unary calls to one node over one stream, which costs both sides far less than a gRPC call for each. */
 export class CallMultiplexer {
   #stream: CallStream | undefined
   /** Whether the node has the service. Nodes of older releases do not. */

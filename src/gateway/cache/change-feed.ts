@@ -16,7 +16,7 @@ interface Rounds {
   next?: { readonly caller: GatewayCaller; readonly done: Promise<unknown> } | undefined
 }
 
-/** Asks the registry what has changed, and invalidates the caches of a gateway. It decides nothing about callers. */
+/** Cache invalidation: asks the registry what has changed, and tells the caches. It decides nothing about callers. */
 export class ChangeFeed {
   #index = 0
   #historyId: string | undefined

@@ -37,7 +37,7 @@ const ABSENCE_BYTES = 1_000
 export class PackageAbsent extends MarketplaceError {}
 
 /**
- * An LRU cache of what was made from packages. It is as new as its feed, and gives an entry to whoever asks. So only routes whose row in the
+ * An LRU cache of documents built from packages. It is as new as its feed, and gives an entry to whoever asks. So only routes whose row in the
  * route table is `PACKAGE_READ` may use it.
  */
 export class PackageCache {

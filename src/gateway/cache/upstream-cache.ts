@@ -14,7 +14,7 @@ import { type Cached, type Found, PackageAbsent, type PackageCache } from './pac
 
 /** Requests share a question about an archive for this long after it was asked, unless something is written meanwhile. */
 const FETCHED_MS = 3_000
-/** Answers about archives that are remembered for {@link FETCHED_MS}. */
+/** Answers about archives that are cached for {@link FETCHED_MS}. */
 const FETCHED_MAX = 10_000
 /** A question for an upstream may take minutes, also at a node that stands still. A package of this registry waits for it this long. */
 const UPSTREAM_FIRST_MS = 1_000
@@ -25,7 +25,7 @@ export interface UpstreamPackageName {
   readonly name: string
 }
 
-/** Something that was made from an answer of an upstream, and still serves while the revision is the same. */
+/** Built from an upstream response. It is valid while the revision is the same. */
 interface CacheEntry {
   readonly revision: string
   readonly item: Cached
@@ -38,7 +38,7 @@ interface Fetched {
   readonly untilMs: number
 }
 
-/** Keeps what was made from the packages of upstream registries. The caller was allowed to read before. */
+/** An LRU cache of documents built from upstream packages. The caller was allowed to read before. */
 export class UpstreamCache {
   readonly #entries: LRUCache<string, CacheEntry>
   readonly #loading = new Map<string, Promise<CacheEntry>>()

@@ -7,7 +7,7 @@ import type { GatewayParts } from '../gateway.js'
 import type { Archive } from '../package-file.js'
 import { INDEX_TYPE } from './index-file.js'
 
-/** A crate of another registry behind this one. */
+/** A crate of an upstream registry. */
 export class UpstreamCrate {
   readonly #id: { readonly protocol: 'cargo'; readonly name: string }
 

@@ -46,7 +46,7 @@ export const clusterReading = reading({
     members: list('In the order of the configuration.', memberShape),
   }),
   async read({ caller: { client } }) {
-    // Only the lag needs the right to read, so it comes first: a stranger gets the same refusal as everywhere.
+    // Only the lag needs the right to read, so it comes first: an anonymous caller gets the same refusal as everywhere.
     const { index, historyId, leader, commitIndex, members: lags } = await client.replicationLag()
     const { clusterId, nodes } = await client.clusterStatus()
     const members = nodes.map(({ id, address, voter, reachable, role, term, appliedIndex, fault }) => {

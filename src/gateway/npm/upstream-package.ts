@@ -10,7 +10,7 @@ import { highestOf, upstreamPackumentOf, upstreamTarballName } from './upstream-
 
 type Parts = Pick<GatewayParts, 'upstreams' | 'url'>
 
-/** Packages of other npm registries that stand behind this one, as those write their names. */
+/** Packages of upstream npm registries, as those write their names. */
 export class UpstreamNpmPackage {
   constructor(
     private readonly parts: Parts,

@@ -17,7 +17,7 @@ interface Start {
 }
 
 /**
- * Lets people sign in with a browser (OpenID Connect Core 1.0, section 3.1, with PKCE). The page makes a key, and passes the base64url SHA-256
+ * Single sign-on (SSO) in a browser (OpenID Connect Core 1.0, section 3.1, with PKCE). The page makes a key, and passes the base64url SHA-256
  * of the public key as `nonce`. It gets the token of the issuer in the fragment of its address, which no server sees, and signs in with it. So
  * the gateway never has the key.
  */

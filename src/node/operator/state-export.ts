@@ -24,7 +24,7 @@ export class StateExport {
    */
   async open(options: ViewOptions): Promise<ExportedState> {
     checkNotRemoved(this.state.status())
-    // Opening a view waits until the requested index has landed. A snapshot taken after it holds at least as much.
+    // Opening a view waits until the requested index is flushed. A snapshot taken after it holds at least as much.
     const view = await this.state.view(options)
     await view[Symbol.asyncDispose]()
     const snapshot = await this.snapshot()

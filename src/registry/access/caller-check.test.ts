@@ -155,7 +155,7 @@ test('a node that is behind names the account of a new key, as far as it reaches
   expect(await admitted('WhoAmI', credentials('bob'))).toBe('nobody')
 })
 
-test('a node that is behind lets strangers read a registry that was just opened, as far as it reaches a majority', async () => {
+test('a node that is behind lets anonymous callers read a registry that was just opened, as far as it reaches a majority', async () => {
   seen = await Replica.open()
   for (const change of [claim('ada'), mode('private')]) await seen.apply(access(change, 'ada'))
   await run(mode('guarded'))

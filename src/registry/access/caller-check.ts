@@ -274,7 +274,7 @@ export class CallerCheck {
 
   #notAllowed(need: Need, { holder }: KnownCaller): MarketplaceError {
     const who = holder.account?.name ?? `key ${holder.keyId}`
-    // Strangers do not learn who the admins are.
+    // Anonymous callers do not learn who the admins are.
     const admins =
       holder.account === undefined ? '' : ` (${this.parts.state.applied.access?.admins.join(', ')})`
     const role = need === 'administer' ? 'admin' : 'reader'

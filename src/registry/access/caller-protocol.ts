@@ -2,10 +2,10 @@ import type { ReplicatedState } from '../../node/replicated-state.js'
 import type { DeduplicatedCommand } from '../../state/request-table.js'
 import type { CallOptions } from '../context.js'
 
-/** The first cluster version in which commands can name a door. */
+/** The first cluster version in which commands can name a protocol. */
 const PROTOCOL_CLUSTER_VERSION = 3
 
-/** Returns the command with the door of its caller, for the audit. */
+/** Returns the command with the protocol of its caller, for the audit. */
 export function withDoor<Command extends DeduplicatedCommand>(
   command: Command,
   { caller }: CallOptions,

@@ -60,7 +60,7 @@ test('a busy key costs one small write an hour, even if it uses two nodes', asyn
   expect(proposed).toHaveLength(2)
 })
 
-test('another door is noted at once, by itself after a moment', async () => {
+test('another protocol is noted at once, by itself after a moment', async () => {
   const { one, proposed, use, simulated } = await nodes()
   one.note(keyId, 'npm')
   await one.flush()

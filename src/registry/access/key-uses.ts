@@ -14,7 +14,7 @@ const GATHER_MS = 5_000
 const KEYS_MAX = 10_000
 
 /**
- * Notes through which door each key was used on this node, and proposes that at most once an hour for each key and door. What another node
+ * Notes by which protocol each key was used on this node, and proposes that at most once an hour for each key and protocol. What another node
  * has noted already is left out, so a busy key costs about one small write an hour. Uses that are not proposed when the node stops are lost.
  */
 export class KeyUses implements AsyncDisposable {

@@ -17,7 +17,7 @@ export interface FoundIdentity extends AccountIdentity {
   readonly account: AccountName
 }
 
-/** Signs in builds and people whom an issuer knows. */
+/** Signs in CI jobs and people (SSO) by OIDC. */
 export class SignIns {
   readonly #tokens: IdentityTokens
 

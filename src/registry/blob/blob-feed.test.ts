@@ -37,7 +37,7 @@ async function makeFeed(failures = 0) {
   return { clock, feed, seen, state }
 }
 
-test('what lands is handed on, without reading the state', async () => {
+test('what flushes is handed on, without reading the state', async () => {
   const { clock, feed, seen, state } = await makeFeed()
   await runFor(clock, 500)
   const readme = sha256('readme')

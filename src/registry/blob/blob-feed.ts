@@ -28,7 +28,7 @@ export interface BlobFeedParts {
 
 /**
  * Tells the blob repair which blobs each applied publish refers to. So a member that missed an
- * upload fetches it immediately. It reads the state only for what landed before it listened, or
+ * upload fetches it immediately. It reads the state only for what was flushed before it listened, or
  * came in a received state.
  */
 export class BlobFeed {
@@ -48,7 +48,7 @@ export class BlobFeed {
     this.#wake()
   }
 
-  /** Whether the repair does not know all landed changes yet. */
+  /** Whether the repair does not know all flushed changes yet. */
   get behind(): boolean {
     return this.#behind || this.#reading
   }

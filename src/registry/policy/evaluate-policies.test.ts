@@ -122,7 +122,7 @@ test('what exists stays as it is: the same version again, and the name of a pack
   })
 })
 
-test('a version whose rules change before it is applied is judged again', async () => {
+test('a version whose rules change before it is applied is evaluated again', async () => {
   await setRules({ namespace: acme, required: ['license'] })
   const { state } = registry
   const propose = state.propose.bind(state)
@@ -233,7 +233,7 @@ test('no upstream is asked for the age of a reserved name, also by a node that i
   expect(asked).toEqual([])
 })
 
-test('a check judges a version that exists, and publishes nothing', async () => {
+test('a check evaluates a version that exists, and publishes nothing', async () => {
   await registered('acme/kit@1.0.0')
   await setRules({ namespace: acme, required: ['license'] })
   const { context, state } = registry

@@ -21,23 +21,23 @@ export type EvaluationContext = Pick<
 interface EvaluationOptions {
   /** What the archive says beside the metadata, once it was read. */
   readonly facts?: IndexMetadata | undefined
-  /** Whether a version that exists is judged too. Default false. */
+  /** Whether a version that exists is evaluated too. Default false. */
   readonly again?: boolean | undefined
   /** Whether the state may lack the newest reserved names. Then no upstream is asked, and a version that needs one is refused. Default false. */
   readonly mayBeBehind?: boolean | undefined
 }
 
-/** What is known when a version is judged. */
+/** What is known when a version is evaluated. */
 export interface KnownBefore extends Pick<EvaluationOptions, 'facts'> {
   readonly sizeBytes?: number | undefined
   /** The rules are at least as new as this log index. */
   readonly minIndex?: number | undefined
-  /** What an earlier judgement returned. Plugins are not asked again unless something has changed since. */
+  /** What an earlier evaluation returned. Plugins are not asked again unless something has changed since. */
   readonly askedIndex?: number | undefined
 }
 
 /**
- * Judges a new version by the rules for publishes, those of its namespace and those for the whole registry, and then by plugins.
+ * Evaluates a new version by the rules for publishes, those of its namespace and those for the whole registry, and then by plugins.
  * @returns the log index of the newest change to the rules, which the command carries; 0 if there never were any
  * @throws PUBLISH_REFUSED; UPSTREAM_FAILED if nobody can say how old a dependency is; INTERNAL if a plugin fails; OVERLOADED
  */
@@ -78,7 +78,7 @@ export async function evaluatePolicies(
 }
 
 /**
- * Judges a version as a publish would, whether it exists or not. Changes nothing.
+ * Evaluates a version as a publish would, whether it exists or not. Changes nothing.
  * @throws PUBLISH_REFUSED, UPSTREAM_FAILED; those of invalid metadata; INTERNAL if a plugin fails; OVERLOADED
  */
 export async function checkVersion(
@@ -105,7 +105,7 @@ interface Evaluation {
   readonly refusal: MarketplaceError | undefined
 }
 
-/** Judges by one frozen state. Closes it before it asks anybody outside. */
+/** Evaluates by one frozen state. Closes it before it asks anybody outside. */
 async function judge(
   context: EvaluationContext,
   frozen: StateView,

@@ -59,7 +59,7 @@ async function pin(does: string, more: Partial<PinnedPlugin> = {}) {
 
 const registered = (id: string) => register(registry.context, signedVersion(metadataOf(id)))
 
-test('a plugin in the state judges publishes until it is removed', async () => {
+test('a plugin in the state evaluates publishes until it is removed', async () => {
   await registered('acme/web@0.9.0')
   expect(await pin('repeat')).toMatchObject({ changed: true })
   expect(await pin('repeat')).toMatchObject({ changed: false })
@@ -70,7 +70,7 @@ test('a plugin in the state judges publishes until it is removed', async () => {
   await expect(checkVersion(registry.context, metadataOf('acme/web@1.0.0'), {})).rejects.toMatchObject({
     reason: 'PUBLISH_REFUSED',
   })
-  // What is published needs no judgement.
+  // What is published needs no evaluation.
   expect(await registered('acme/web@0.9.0')).toMatchObject({ created: false })
   await pin('nothing special')
   expect(await registered('acme/web@1.0.0')).toMatchObject({ created: true })

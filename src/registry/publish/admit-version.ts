@@ -32,7 +32,7 @@ export interface Admission extends PublishVerdict {
 
 /**
  * Checks a version before its content is stored and its command is proposed: metadata, signatures
- * and, if there is something to store, owner and quota. Then rules and plugins judge it. The state machine checks owner and quota
+ * and, if there is something to store, owner and quota. Then rules and plugins evaluate it. The state machine checks owner and quota
  * again, and its result is the one that counts.
  * @throws LIMIT_EXCEEDED, INVALID_ARGUMENT, INVALID_REQUIREMENT, SELF_DEPENDENCY, HASH_MISMATCH,
  *   SIGNATURE_MISSING, SIGNATURE_INVALID, NOT_OWNER, SECOND_SIGNATURE_MISSING, QUOTA_EXCEEDED, and the errors of {@link evaluatePolicies}

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { parsePackageRef } from '../../model/package-id.js'
 import { isConfusable } from './confusable-names.js'
 
-describe('a near miss', () => {
+describe('a confusable name', () => {
   it.each([
     ['lodahs', 'lodash', 'two neighbouring letters swapped'],
     ['lodas', 'lodash', 'a letter missing'],

@@ -9,7 +9,7 @@ const LENGTH_MIN = 5
  * Whether one name is easily mistaken for the other: they are one typing error apart, look alike,
  * or have the same words. Compares the names of two packages without a namespace. If both have one,
  * compares the namespaces, and only if the names are equal. Packages in the same namespace have the
- * same owners, so they are never near misses.
+ * same owners, so they are never confusable.
  */
 export function isConfusable(a: PackageRef, b: PackageRef): boolean {
   const [name, other] = [foldName(a.name), foldName(b.name)]

@@ -5,11 +5,11 @@ import { MarketplaceError } from '../../model/error.js'
 import type { RegistryContext } from '../context.js'
 
 const CACHE_BYTES_MAX = 64 * 1024 * 1024
-/** About what the facts of a version occupy. */
+/** About what a version's index metadata occupies. */
 const INDEX_METADATA_BYTES = 2_048
 
 /**
- * Reads from archives what the state does not have of their manifests: the facts of versions from before cluster version 3, the fields of
+ * Reads from archives what the state does not have of their manifests: index metadata of versions from before cluster version 3, the fields of
  * npm's documents from before version 4, and very large ones of both.
  */
 export class ManifestReader {

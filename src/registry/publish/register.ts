@@ -82,7 +82,7 @@ export async function registerAdmitted(
 }
 
 /**
- * Judges the version by the rules in force, proposes the command and waits for its result. Call it only after a majority holds the blobs.
+ * Evaluates the version by the rules in force, proposes the command and waits for its result. Call it only after a majority holds the blobs.
  * @throws PUBLISH_REFUSED, NO_QUORUM, NOT_PROPOSED, OUTCOME_UNKNOWN, OVERLOADED; refusals of the state machine
  */
 export async function proposeVersion(

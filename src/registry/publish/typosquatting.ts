@@ -27,7 +27,7 @@ interface Popular {
 }
 
 /**
- * Finds packages whose names are easily mistaken for a popular package of another owner, by
+ * Finds typosquatting: names easily mistaken for a popular package of another owner, by
  * accident or on purpose. It only flags them, because two honest packages can have similar names.
  * Names that differ only in case, `-` and `_` count as one name, which the state machine enforces.
  */

@@ -13,7 +13,7 @@ import { searchDocument } from './search-document.js'
 /** Most log indexes that one read of the change feed returns. */
 const FEED_INDEXES_MAX = 500
 /**
- * Pause after each update of the index. Changes that land meanwhile share one view and one message
+ * Pause after each update of the index. Changes that flush meanwhile share one view and one message
  * to the index, which cost more than the changes themselves. A search that waits for an index ends
  * the pause.
  */
@@ -50,7 +50,7 @@ interface PendingChanges {
  * Keeps the search index up to date with the state. The state hands on which packages changed. What
  * it did not hand on is read from the change feed, from the position of the index. If the old index
  * was discarded, or the feed no longer contains its position, it rebuilds the index from one view.
- * Changes that land during a rebuild are added afterwards.
+ * Changes that flush during a rebuild are added afterwards.
  */
 export class SearchFeed implements AsyncDisposable {
   #position: number

@@ -37,9 +37,9 @@ export interface FoundUpstreamPackage {
   /** Compressed with gzip. Absent if the upstream did not answer. */
   readonly document?: Uint8Array | undefined
   readonly hidden: readonly { readonly version: string; readonly rule: string }[]
-  /** Versions that are kept here and are not in the document. */
+  /** Versions that are cached here and are not in the document. */
   readonly kept: readonly StoredVersion[]
-  /** Versions that the upstream has withdrawn, and that are kept here for lock files. */
+  /** Versions that the upstream has withdrawn, and that are cached here for lock files. */
   readonly withdrawn: readonly string[]
   /** Set if the upstream failed. Then the document is its last one. Without a document, versions may be missing. */
   readonly failure?: string | undefined
@@ -178,7 +178,7 @@ export class UpstreamPackages {
     }
   }
 
-  /** Asks again if what is remembered does not fit what other nodes have kept or noted since. */
+  /** Asks again if what is cached does not fit what other nodes have cached or noted since. */
   async #askWithNews(
     settings: UpstreamSettings,
     of: UpstreamPackageId,
@@ -200,7 +200,7 @@ export class UpstreamPackages {
     return this.context.upstreamDocuments.find(upstream, of.name, options)
   }
 
-  /** Notes on all nodes which kept versions the upstream no longer has, so that they also know while it is away. */
+  /** Notes on all nodes which cached versions the upstream no longer has, so that they also know while it is down. */
   #noteWithdrawn(kept: readonly StoredVersion[], offered: ReadonlyMap<string, unknown>): void {
     const withdrawn = changedSince(kept, offered).map(({ protocol, name, version }) => ({
       protocol,

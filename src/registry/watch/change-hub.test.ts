@@ -10,7 +10,7 @@ const publish = (state: EmbeddedState, id: string) =>
 const never = new AbortController().signal
 
 describe('a change hub', () => {
-  it('returns a change that lands after an older state was read and before the wait for the next change', async () => {
+  it('returns a change that flushes after an older state was read and before the wait for the next change', async () => {
     const state = await EmbeddedState.make(nodeClock, {})
     let open = () => {}
     let held: Promise<void> | undefined = new Promise((resolve) => {

@@ -17,7 +17,7 @@ export interface FeedPart {
 }
 
 /**
- * Provides landed changes to all watches: the newest from memory, as the state hands them on, and
+ * Provides flushed changes to all watches: the newest from memory, as the state hands them on, and
  * older ones from the state. There is no queue per watch. A slow watch continues to read from its
  * own position, and gets COMPACTED if the feed no longer contains it.
  */
@@ -61,7 +61,7 @@ export class ChangeHub {
       const part = known ?? (await this.#read(position))
       const leftMs = endMs - this.parts.clock.monotonicMs()
       if (part.changes.length > 0 || leftMs <= 0) return part
-      // Changes that landed during the read woke nobody. So memory is checked again first, in the
+      // Changes flushed during the read woke nobody. So memory is checked again first, in the
       // same turn as the wait starts.
       if (known === undefined) position = Math.max(position, part.through)
       else await this.#wait(leftMs, gone)
@@ -79,7 +79,7 @@ export class ChangeHub {
     await using view = await this.parts.state.view({ consistency: 'stale' })
     if (this.#window === undefined) {
       this.#window = { kept: [], after: view.appliedIndex, through: view.appliedIndex }
-      // Changes may have landed since the view was opened, when there was no window to add them to.
+      // Changes may have flushed since the view was opened, when there was no window to add them to.
       this.#catchUp()
     }
     // The await is needed: the view closes when this function returns.

@@ -55,7 +55,7 @@ export type WatchEvent =
   | { readonly type: 'progress'; readonly index: number }
 
 /**
- * Yields changes as they land on this node, starting after an index, without end. Positions are log
+ * Yields changes as they flush on this node, starting after an index, without end. Positions are log
  * indexes, so the caller can continue on any other node.
  * @throws COMPACTED (`firstRetained` in its details), HISTORY_MISMATCH, INDEX_NOT_REACHED (this
  *   node is behind: ask another), NO_LEADER, SHUTTING_DOWN, LIMIT_EXCEEDED, INVALID_ARGUMENT

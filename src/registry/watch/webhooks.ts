@@ -77,7 +77,7 @@ export async function pingWebhook(
   return ended
 }
 
-/** Looks now and after every landing, until something is found. Undefined if that takes too long. */
+/** Looks now and after every flush, until something is found. Undefined if that takes too long. */
 async function firstAfterFlush<T>(
   { state, clock }: Pick<RegistryContext, 'state' | 'clock'>,
   endMs: number,

@@ -11,7 +11,7 @@ export interface BlobReference {
   readonly references: number
   /** 0 if only readmes refer to the blob: their size is not known. */
   readonly sizeBytes: number
-  /** Whether the store behind the disks of all nodes holds it too. */
+  /** Whether tiered storage holds it too. */
   readonly isCopied: boolean
 }
 
@@ -66,7 +66,7 @@ export function removeBlobReference(writer: StateWriter, digest: Digest): void {
   else writer.delete(keys.blob(digest))
 }
 
-/** Notes which blobs the store behind the nodes holds, or has lost. One that nothing refers to any more is left out. */
+/** Notes which blobs tiered storage holds, or has lost. One that nothing refers to any more is left out. */
 export function applyCopied(writer: StateWriter, { digests, lost }: CopiedCommand): CommandResult {
   for (const digest of digests) {
     const before = readBlobReference(writer, digest)

@@ -6,7 +6,7 @@ import { type RefusedResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 
-/** The first cluster version whose publishes bring along the facts of their manifests, and signatures for npm. */
+/** The first cluster version whose publishes bring along their index metadata, and signatures for npm. */
 export const INDEX_METADATA_CLUSTER_VERSION = 3
 /** The first cluster version whose publishes bring along all fields of npm's documents. */
 export const NPM_MANIFEST_CLUSTER_VERSION = 4

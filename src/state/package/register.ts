@@ -36,8 +36,8 @@ import { readVersion, writeVersion } from './versions.js'
 /**
  * Creates one version. Checks replicated facts only, by point reads, in this order: name and version syntax, spelling
  * (NAME_TAKEN), a name of an upstream (NAME_NOT_RESERVED), ownership (NOT_OWNER), existence (the same content succeeds and changes nothing, other content is
- * VERSION_EXISTS), rules that judged it (RULES_CHANGED), number of signers (SECOND_SIGNATURE_MISSING), blob holders (BLOB_MISSING), lease (LEASE_EXPIRED), versions per package and
- * size of the manifest's facts (LIMIT_EXCEEDED), sizes of the signature for npm, quota of the namespace (QUOTA_EXCEEDED), the tag that the
+ * VERSION_EXISTS), rules that evaluated it (RULES_CHANGED), number of signers (SECOND_SIGNATURE_MISSING), blob holders (BLOB_MISSING), lease (LEASE_EXPIRED), versions per package and
+ * size of the index metadata (LIMIT_EXCEEDED), sizes of the signature for npm, quota of the namespace (QUOTA_EXCEEDED), the tag that the
  * publish sets. A refused tag refuses the whole publish.
  */
 export function applyRegister(context: ApplyContext, command: RegisterCommand): CommandResult {

@@ -35,7 +35,7 @@ export function unpublish(context: ApplyContext, record: PackageRecord, change: 
 }
 
 /**
- * Takes content, readme and facts of a version. Its record stays, marked.
+ * Takes content, readme and index metadata of a version. Its record stays, marked.
  * @returns the record of the package afterwards
  */
 export function withoutContent(

@@ -126,7 +126,7 @@ export class StoredPolicies {
     private readonly ranges: RangeReader,
   ) {}
 
-  /** Log index of the newest change to what judges publishes; 0 if nothing ever did. */
+  /** Log index of the newest change to what evaluates publishes; 0 if nothing ever did. */
   get rulesIndex(): number {
     return readRulesIndex(this.reader)
   }

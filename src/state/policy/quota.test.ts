@@ -66,7 +66,7 @@ it('a publish sent again is a success where no other version would fit', async (
   expect(await replica.apply(register('acme/web@1.0.0', { request: 6 }))).toMatchObject({ created: false })
 })
 
-it('a publish that a quota refused is judged anew, under the same request id, once that was raised', async () => {
+it('a publish that a quota refused is evaluated anew, under the same request id, once that was raised', async () => {
   const replica = await counting()
   await replica.apply(quota('acme', { versionsMax: 0 }, 1))
   const command = register('acme/web@1.0.0', { request: 5 })

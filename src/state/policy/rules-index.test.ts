@@ -20,7 +20,7 @@ function publish(rulesIndex: number | undefined, id = 'acme/web@1.0.0') {
   return replica.apply({ ...register(id, { request: 1, verifiedKeys: [realKey('ada')] }), rulesIndex })
 }
 
-it('a version that was judged by older rules is refused, and a repeat of the same request is not', async () => {
+it('a version that was evaluated by older rules is refused, and a repeat of the same request is not', async () => {
   expect(await setRules({ licenses: ['MIT'] })).toMatchObject({ changed: true })
   const { rulesIndex } = replica.machine
   expect(rulesIndex).toBe(replica.machine.appliedIndex)
@@ -28,12 +28,12 @@ it('a version that was judged by older rules is refused, and a repeat of the sam
   await setRules({ required: ['readme'] })
   expect(await publish(rulesIndex)).toMatchObject({ reason: 'RULES_CHANGED' })
   expect(await publish(replica.machine.rulesIndex)).toMatchObject({ created: true })
-  // What is published already needs no judgement.
+  // What is published already needs no evaluation.
   await setRules({ required: [] })
   expect(await publish(undefined)).toMatchObject({ created: true })
 })
 
-it('only a change to the rules for publishes makes nodes judge again', async () => {
+it('only a change to the rules for publishes makes nodes evaluate again', async () => {
   await setRules({ licenses: ['MIT'], names: [] })
   const { rulesIndex } = replica.machine
   expect(await setRules({ licenses: ['MIT'] })).toMatchObject({ changed: false })

@@ -5,18 +5,18 @@ import { keys } from '../key-layout.js'
 import { encodeNumber, readNumber } from '../meta.js'
 import type { StateReader, StateWriter } from '../stored-value.js'
 
-/** Log index of the newest change to what judges publishes. 0 if nothing ever did. */
+/** Log index of the newest change to what evaluates publishes. 0 if nothing ever did. */
 export function readRulesIndex(reader: StateReader): number {
   return readNumber(reader, keys.rulesIndex()) ?? 0
 }
 
-/** Notes that publishes which were judged before this entry must be judged again. */
+/** Notes that publishes which were evaluated before this entry must be evaluated again. */
 export function noteRuleChange(writer: StateWriter, index: number): void {
   writer.put(keys.rulesIndex(), encodeNumber(index))
 }
 
 /**
- * Refuses a version that was judged by other rules than those in force. Members never judge a version themselves while they apply it: the node
+ * Refuses a version that was evaluated by other rules than those in force. Members never evaluate a version themselves while they apply it: the node
  * that proposed it does so, and it does so again after this refusal.
  */
 export function checkRulesIndex(
@@ -32,7 +32,7 @@ export function checkRulesIndex(
   })
 }
 
-/** Whether the rules changed meanwhile. Such a refusal is not remembered, because the node judges the version again. */
+/** Whether the rules changed meanwhile. Such a refusal is not remembered, because the node evaluates the version again. */
 export function isAboutRules(result: CommandResult): boolean {
   return result.type === 'refused' && result.reason === 'RULES_CHANGED'
 }

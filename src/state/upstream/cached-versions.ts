@@ -13,7 +13,7 @@ import { type CommandResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 
-/** A version of another registry that is kept here, as stored. */
+/** A version of another registry that is cached here, as stored. */
 export interface StoredVersion extends CachedVersion {
   /** Whether the upstream no longer has it. */
   readonly withdrawn: boolean
