@@ -14,7 +14,7 @@ import { versionIdentity } from '../../model/version.js'
 import type { Signer } from '../../trust/signer.js'
 import { sha256Of } from '../sha256.js'
 import type { SourcePackage, SourceVersion } from './source.js'
-import { pauseOrThrow, type SourceServer, SourceTrouble } from './source-server.js'
+import { retrying, type SourceServer, SourceTrouble } from './source-server.js'
 
 /** Whose registry packages go to, and who signs them. */
 export interface Destination {
@@ -61,7 +61,8 @@ async function fetchArchive(server: SourceServer, version: SourceVersion, path: 
       message: `the source names no hash for ${archiveUrl}, so nobody can tell whether the archive is complete`,
       help: 'download it, check it, and publish it with `ggen-market publish FILE`',
     })
-  for (let attempt = 1; ; attempt++) {
+  const pauseOrThrow = retrying()
+  for (;;) {
     const hasher = createHash(hash.algorithm)
     const hashed = async function* () {
       for await (const chunk of server.bytes(archiveUrl, LIMITS.blobBytesMax)) {
@@ -72,7 +73,7 @@ async function fetchArchive(server: SourceServer, version: SourceVersion, path: 
     try {
       await pipeline(hashed(), createWriteStream(path))
     } catch (error) {
-      await pauseOrThrow(error, attempt)
+      await pauseOrThrow(error)
       continue
     }
     const digest = hasher.digest('hex')

@@ -59,6 +59,16 @@ it('a busy server gets growing pauses, a broken one few, and a refusal none', as
   expect(await pausesAfter(400, { 'retry-after': '1' })).toEqual([])
 })
 
+it('a request outlasts several resets, also after it was throttled', async () => {
+  let requests = 0
+  const url = await serve(({ socket }, answer) => {
+    if (++requests <= 5) answer.writeHead(429, { 'retry-after': '0' }).end()
+    else if (requests <= 8) socket.resetAndDestroy()
+    else answer.end('{}')
+  })
+  expect([await new SourceServer(url).json('/'), requests]).toEqual([{}, 9])
+})
+
 it('Retry-After is obeyed, in seconds or as a date, up to ten minutes', async () => {
   expect(await pausesAfter(429, { 'retry-after': '600' })).toEqual(Array(29).fill(600_000))
   expect(await pausesAfter(429, { 'retry-after': '601' })).toEqual([])

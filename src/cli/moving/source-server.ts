@@ -15,8 +15,8 @@ export interface SourceServerOptions {
 const SILENCE_MS = 30_000
 /** The largest document of a package in the public registry has about 100 MB. */
 const DOCUMENT_BYTES_MAX = 512 * 1024 * 1024
-/** Tries after a lost connection or an error of the server, after a 429 or 503, and after one of these with `Retry-After`. */
-const TRIES_MAX = { failed: 3, busy: 8, told: 30 } as const
+/** Tries after an error of the server or without a connection, after a reset, after a 429 or 503, and after an error with `Retry-After`. */
+const TRIES_MAX = { failed: 3, reset: 6, busy: 8, told: 30 } as const
 /** The first pause. It doubles with each try. */
 const PAUSE_MS = 300
 /** If `Retry-After` asks for more, the request fails, and the user runs the command again later. */
@@ -61,13 +61,14 @@ export class SourceServer {
 
   /** @throws SourceTrouble */
   async text(url: string): Promise<string> {
-    for (let attempt = 1; ; attempt++) {
+    const pauseOrThrow = retrying()
+    for (;;) {
       try {
         const chunks: Uint8Array[] = []
         for await (const chunk of this.bytes(url, DOCUMENT_BYTES_MAX)) chunks.push(chunk)
         return Buffer.concat(chunks).toString('utf8')
       } catch (error) {
-        await pauseOrThrow(error, attempt)
+        await pauseOrThrow(error)
       }
     }
   }
@@ -106,23 +107,35 @@ export class SourceServer {
   }
 }
 
-/** Waits before the next try. @throws the error, if another try would not help */
-export async function pauseOrThrow(error: unknown, attempt: number): Promise<void> {
-  const pauseMs = pauseMsAfter(error, attempt)
-  if (pauseMs === undefined) throw error
-  await new Promise((resolve) => setTimeout(resolve, pauseMs))
+/**
+ * Returns a function that waits before the next try of one request, or throws its error if another try would not help. Each kind of failure
+ * has its own count, so that throttling does not use up the tries for resets.
+ */
+export function retrying(): (error: unknown) => Promise<void> {
+  const counts = { failed: 0, reset: 0, busy: 0, told: 0 }
+  return async (error) => {
+    const pauseMs = error instanceof SourceTrouble ? pauseMsAfter(error, ++counts[kindOf(error)]) : undefined
+    if (pauseMs === undefined) throw error
+    await new Promise((resolve) => setTimeout(resolve, pauseMs))
+  }
+}
+
+function kindOf({ details: { status, retryAfterMs }, cause }: SourceTrouble): keyof typeof TRIES_MAX {
+  if (retryAfterMs !== undefined) return 'told'
+  if (status === '429' || status === '503') return 'busy'
+  const code = (cause as NodeJS.ErrnoException | undefined)?.code
+  return code === 'ECONNRESET' || code === 'EPIPE' ? 'reset' : 'failed'
 }
 
 /** How long to wait after a failed try, counted from 1. Undefined: give up. */
 export function pauseMsAfter(error: unknown, attempt: number): number | undefined {
   if (!(error instanceof SourceTrouble) || error.details.mayPass !== 'true') return undefined
-  const { status, retryAfterMs } = error.details
+  const { retryAfterMs } = error.details
   if (retryAfterMs !== undefined) {
     const pauseMs = Math.max(Number(retryAfterMs), PAUSE_MS)
     return attempt < TRIES_MAX.told && pauseMs <= PAUSE_MS_MAX ? pauseMs : undefined
   }
-  const triesMax = status === '429' || status === '503' ? TRIES_MAX.busy : TRIES_MAX.failed
-  return attempt < triesMax ? PAUSE_MS * 2 ** (attempt - 1) : undefined
+  return attempt < TRIES_MAX[kindOf(error)] ? PAUSE_MS * 2 ** (attempt - 1) : undefined
 }
 
 /** Reads `Retry-After`: seconds, or a date by the clock of the server (RFC 9110 §10.2.3). */
