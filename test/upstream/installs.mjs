@@ -1,16 +1,8 @@
 // Runs package managers on a project, each in a folder of its own, and reads what they leave behind.
 import { execFile } from 'node:child_process'
 import { hash } from 'node:crypto'
-import {
-  copyFileSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { copyFileSync, mkdirSync, readFileSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readdir, rm } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
 import { promisify } from 'node:util'
 
@@ -86,10 +78,14 @@ export class Project {
     await this.run(registry, install(lock !== undefined))
     const tookMs = performance.now() - beganMs
     const anywhere = (text) => text.replaceAll(registry.url, 'REGISTRY')
-    const result = { lock: anywhere(readFileSync(lockPath, 'utf8')), tree: this.#tree(anywhere), tookMs }
+    const result = {
+      lock: anywhere(readFileSync(lockPath, 'utf8')),
+      tree: await this.#tree(anywhere),
+      tookMs,
+    }
     for (const name of Object.keys(this.#manifest().dependencies))
       statSync(join(this.folder, 'node_modules', name, 'package.json'))
-    rmSync(this.folder, { recursive: true })
+    await rm(this.folder, { recursive: true })
     return result
   }
 
@@ -154,21 +150,22 @@ export class Project {
     return { name: 'app', version: '1.0.0', private: true, dependencies, devDependencies, overrides }
   }
 
-  #tree(anywhere) {
+  /** Yields for each folder: the flaky upstream is in this process, and another install waits for it. */
+  async #tree(anywhere) {
     const tree = {}
-    const walk = (folder) => {
-      for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const walk = async (folder) => {
+      for (const entry of await readdir(folder, { withFileTypes: true })) {
         const full = join(folder, entry.name)
         const path = relative(this.folder, full)
         if (FILE_TIMES.test(path)) continue
-        if (entry.isDirectory()) walk(full)
+        if (entry.isDirectory()) await walk(full)
         else if (entry.isSymbolicLink()) tree[path] = `link to ${readlinkSync(full)}`
         else if (STATE_FILE.test(path))
           tree[path] = anywhere(readFileSync(full, 'utf8')).replace(INSTALL_TIME, '')
         else tree[path] = `${statSync(full).mode.toString(8)} ${hash('sha1', readFileSync(full))}`
       }
     }
-    walk(join(this.folder, 'node_modules'))
+    await walk(join(this.folder, 'node_modules'))
     return tree
   }
 }
