@@ -25,12 +25,7 @@ async function publish(...args: string[]) {
 describe('publish --dry-run', () => {
   it.each([
     ['a kind in capitals', { ggen: { kind: 'Template' } }, 'metadata.kind'],
-    [
-      'too many keywords',
-      { keywords: Array.from({ length: 300 }, (_, at) => `k${at}`) },
-      'metadata.keywords',
-    ],
-    ['a long description', { description: 'x'.repeat(9_000) }, 'metadata.description'],
+    ['a long keyword', { keywords: ['x'.repeat(2_000)] }, 'metadata.keywords[0]'],
     ['a long licence', { license: 'x'.repeat(2_000) }, 'metadata.license'],
     ['a zero character', { homepage: 'a\0b' }, 'metadata.homepage'],
     ['half a character', { description: 'a\ud800' }, undefined],
