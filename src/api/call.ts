@@ -196,8 +196,8 @@ async function admittedCaller(
   let decidedIndex = callers.changedIndex
   const admitted = callers.admit(method, credentials)
   let known = admitted instanceof Promise ? await admitted : admitted
-  const door = parseClientProtocol(call.metadata.get(PROTOCOL_HEADER)[0])
-  callers.count(known, credentials.machine, door)
+  const protocol = parseClientProtocol(call.metadata.get(PROTOCOL_HEADER)[0])
+  callers.count(known, credentials.machine, protocol)
   const confirm = async () => {
     const { changedIndex } = callers
     const hasExpired = !isUpload && known !== undefined && clock.wallMs() >= known.expiresMs
@@ -206,7 +206,7 @@ async function admittedCaller(
     decidedIndex = changedIndex
   }
   return {
-    ...{ address: call.getPeer(), door, confirm },
+    ...{ address: call.getPeer(), protocol, confirm },
     // A node that was behind may only then learn that the key has an account.
     get known() {
       return known

@@ -79,9 +79,9 @@ async function serveGateway(context: CommandContext, options: GatewayCommandOpti
   // The gateway keeps serving if nothing reads its log, or the log cannot be written.
   if (context.shell.stderr === process.stderr) StandardOutput.takeOver()
   const place = await context.clusterPlace()
-  const connect: Connect = (signer, door) => {
+  const connect: Connect = (signer, protocol) => {
     const builder = clusterBuilder(place).withTimes(GATEWAY_TIMES)
-    return (signer === undefined ? builder : builder.withIdentity(signer).withDoor(door)).build()
+    return (signer === undefined ? builder : builder.withIdentity(signer).withDoor(protocol)).build()
   }
   const logger = createPinoLogger({ level: options.logLevel, fields: { part: 'gateway' } })
   // A gateway has no state that an error could damage. Without this, one request could end those of everybody.

@@ -50,7 +50,7 @@ export class ClientBuilder {
   #search: SearchEngine | undefined
   #replication: Replication | undefined
   #identity: { readonly signer: Signer; readonly clusterId: ClusterId | undefined } | undefined
-  #door: ClientProtocol | undefined
+  #protocol: ClientProtocol | undefined
   #metrics: MetricsCollector | undefined
   #crypto: CryptoVerifier = new PortableCrypto(webRandom)
 
@@ -113,8 +113,8 @@ export class ClientBuilder {
   }
 
   /** For gateways: names the protocol through which their caller came, so that the audit shows it. Use it with {@link withIdentity}. */
-  withDoor(door: ClientProtocol): this {
-    this.#door = door
+  withDoor(protocol: ClientProtocol): this {
+    this.#protocol = protocol
     return this
   }
 
@@ -228,7 +228,7 @@ export class ClientBuilder {
         this.#clock,
         this.#random,
         this.#identity.clusterId,
-        this.#door,
+        this.#protocol,
       )
     const endpoints = this.#endpoints.map(
       (address) => new Endpoint(address, this.#credentials, webClock, identity, tracer, this.#times.idleMs),

@@ -22,13 +22,13 @@ export interface BuildToken {
 export async function newBuildToken(
   { connect, clock }: Pick<GatewayParts, 'connect' | 'clock'>,
   identityToken: string,
-  door: ClientProtocol,
+  protocol: ClientProtocol,
   about?: AccessScope,
 ): Promise<BuildToken> {
   const seed = randomBytes(32)
   const signer = Ed25519Signer.fromSeed(seed)
   // Nobody knows this key yet, but nodes note the protocol of calls with a key only.
-  await using client = connect(signer, door)
+  await using client = connect(signer, protocol)
   const identity = buildIdentity(await client.access.identitiesOf(identityToken), about)
   if (identity === undefined)
     throw new HttpError(403, {

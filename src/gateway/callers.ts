@@ -56,7 +56,7 @@ export function tokenMissing(): HttpError {
 }
 
 /** Returns a client that proves to have the key, or proves nothing. Nodes note the protocol through which the caller came. */
-export type Connect = (signer: Signer | undefined, door: ClientProtocol) => MarketplaceClient
+export type Connect = (signer: Signer | undefined, protocol: ClientProtocol) => MarketplaceClient
 
 /** Turns tokens into callers. The key of a token is derived in memory, and nothing but its signatures goes further. */
 export class Callers implements AsyncDisposable {
@@ -72,13 +72,13 @@ export class Callers implements AsyncDisposable {
    */
   enter(
     authorization: string | undefined,
-    door: ClientProtocol,
+    protocol: ClientProtocol,
     onNew: () => void = () => {},
   ): GatewayCaller {
     const token = tokenOf(authorization)
-    const key = keyOf(token, door)
+    const key = keyOf(token, protocol)
     const known = this.#callers.get(key)
-    const caller = known ?? this.#meet(token, door)
+    const caller = known ?? this.#meet(token, protocol)
     if (known === undefined) onNew()
     this.#callers.delete(key)
     this.#callers.set(key, caller)
@@ -88,8 +88,8 @@ export class Callers implements AsyncDisposable {
   }
 
   /** Returns the caller of a request if it has a client already. */
-  peek(authorization: string | undefined, door: ClientProtocol): GatewayCaller | undefined {
-    return this.#callers.get(keyOf(tokenOf(authorization), door))
+  peek(authorization: string | undefined, protocol: ClientProtocol): GatewayCaller | undefined {
+    return this.#callers.get(keyOf(tokenOf(authorization), protocol))
   }
 
   /** @param isAllowed whether it may read. The client of any other token is closed, so that made-up tokens evict no good ones. */
@@ -102,9 +102,9 @@ export class Callers implements AsyncDisposable {
     this.#callers.clear()
   }
 
-  #meet(token: string, door: ClientProtocol): GatewayCaller {
+  #meet(token: string, protocol: ClientProtocol): GatewayCaller {
     const signer = token === '' ? undefined : Ed25519Signer.fromSeed(seedOf(token))
-    return new GatewayCaller(this.connect(signer, door), signer, keyOf(token, door))
+    return new GatewayCaller(this.connect(signer, protocol), signer, keyOf(token, protocol))
   }
 
   #forgetIdle(): void {
@@ -123,8 +123,8 @@ export class Callers implements AsyncDisposable {
 }
 
 /** Nodes note the protocol only for calls with a key, so all anonymous callers share a client. */
-function keyOf(token: string, door: ClientProtocol): string {
-  return token === '' ? '' : `${door} ${token}`
+function keyOf(token: string, protocol: ClientProtocol): string {
+  return token === '' ? '' : `${protocol} ${token}`
 }
 
 /** Returns the token in the header; empty if there is none. */

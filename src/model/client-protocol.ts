@@ -10,16 +10,16 @@ export const PROTOCOL_HEADER = 'ggen-door'
 
 /** Returns the protocol that a header names. A call without one came as it is, over gRPC. */
 export function parseClientProtocol(text: unknown): ClientProtocol {
-  return CLIENT_PROTOCOLS.find((door) => door === text) ?? 'grpc'
+  return CLIENT_PROTOCOLS.find((protocol) => protocol === text) ?? 'grpc'
 }
 
-export function encodeClientProtocol(out: Encoder, door: ClientProtocol): Encoder {
-  return out.byte(CLIENT_PROTOCOLS.indexOf(door))
+export function encodeClientProtocol(out: Encoder, protocol: ClientProtocol): Encoder {
+  return out.byte(CLIENT_PROTOCOLS.indexOf(protocol))
 }
 
 /** @throws DecodeError */
 export function decodeClientProtocol(input: Decoder): ClientProtocol {
-  const door = CLIENT_PROTOCOLS[input.byte()]
-  if (door === undefined) throw new DecodeError('door')
-  return door
+  const protocol = CLIENT_PROTOCOLS[input.byte()]
+  if (protocol === undefined) throw new DecodeError('door')
+  return protocol
 }

@@ -135,7 +135,7 @@ export interface Principal {
   /** The key that it proved to have. Absent if the call does not depend on it. */
   readonly known?: KnownCaller | undefined
   /** How the call came. Default `grpc`. */
-  readonly door?: ClientProtocol | undefined
+  readonly protocol?: ClientProtocol | undefined
   /** Checks again whether the call is allowed, if access has changed or a right has expired since. Throws the refusal. */
   readonly confirm?: (() => Promise<void>) | undefined
 }

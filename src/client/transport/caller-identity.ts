@@ -31,14 +31,14 @@ export class CallerIdentity {
 
   /**
    * @param clusterId the registry that the key is for. Default: the one that answers first.
-   * @param door the protocol through which the caller reached a gateway, for the audit
+   * @param protocol the protocol through which the caller reached a gateway, for the audit
    */
   constructor(
     readonly signer: Signer,
     private readonly clock: Clock,
     private readonly random: Random,
     clusterId?: ClusterId,
-    private readonly door?: ClientProtocol | undefined,
+    private readonly protocol?: ClientProtocol | undefined,
   ) {
     this.#clusterId = clusterId === undefined ? undefined : Promise.resolve(clusterId)
   }
@@ -53,7 +53,7 @@ export class CallerIdentity {
         const clusterId = await this.#registry(connection)
         if (clusterId === undefined) return
         const certificate = connection.certificate()
-        if (this.door !== undefined) metadata.set(PROTOCOL_HEADER, this.door)
+        if (this.protocol !== undefined) metadata.set(PROTOCOL_HEADER, this.protocol)
         metadata.set(
           'authorization',
           signsCall

@@ -17,7 +17,7 @@ import { requireRequestId } from '../package/change.js'
 import type { ListDemand } from '../package/listing.js'
 import { type Page, type PlaceCodec, requestedPage } from '../page.js'
 import { openView } from '../read-view.js'
-import { withDoor } from './caller-protocol.js'
+import { withProtocol } from './caller-protocol.js'
 
 export interface AccessChanged {
   readonly index: number
@@ -46,7 +46,7 @@ export async function changeAccess(
   // The members verify it again. This only keeps what cannot be valid out of the log.
   verifyStatement('change', statement, verifier)
   const command = { type: 'access', requestId, statement, password, attachment, usedToken } as const
-  const { result } = await state.propose(withDoor(command, options, state), {
+  const { result } = await state.propose(withProtocol(command, options, state), {
     deadlineMs: options.deadlineMs,
   })
   if (result.type === 'refused') throw await withReason(state, refusalError(result))

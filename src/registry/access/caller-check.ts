@@ -104,9 +104,9 @@ export class CallerCheck {
   }
 
   /** Counts a call of a key, or of a machine, and notes the use of the key. @throws OVERLOADED */
-  count(known: KnownCaller | undefined, machine: string, door: ClientProtocol = 'grpc'): void {
+  count(known: KnownCaller | undefined, machine: string, protocol: ClientProtocol = 'grpc'): void {
     this.#calls?.take(known === undefined ? machine : `key ${known.keyId}`)
-    if (known?.holder.account !== undefined) this.parts.uses?.note(known.keyId, door)
+    if (known?.holder.account !== undefined) this.parts.uses?.note(known.keyId, protocol)
   }
 
   /**

@@ -6,12 +6,12 @@ import type { CallOptions } from '../context.js'
 const PROTOCOL_CLUSTER_VERSION = 3
 
 /** Returns the command with the protocol of its caller, for the audit. */
-export function withDoor<Command extends DeduplicatedCommand>(
+export function withProtocol<Command extends DeduplicatedCommand>(
   command: Command,
   { caller }: CallOptions,
   { applied }: Pick<ReplicatedState, 'applied'>,
 ): Command {
-  const { door = 'grpc' } = caller ?? {}
-  if (door === 'grpc' || applied.clusterVersion < PROTOCOL_CLUSTER_VERSION) return command
-  return { ...command, door }
+  const { protocol = 'grpc' } = caller ?? {}
+  if (protocol === 'grpc' || applied.clusterVersion < PROTOCOL_CLUSTER_VERSION) return command
+  return { ...command, door: protocol }
 }

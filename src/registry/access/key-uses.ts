@@ -29,12 +29,12 @@ export class KeyUses implements AsyncDisposable {
   constructor(private readonly context: Pick<RegistryContext, 'state' | 'clock' | 'random' | 'logger'>) {}
 
   /** @param keyId the key or token of an account */
-  note(keyId: KeyId, door: ClientProtocol): void {
+  note(keyId: KeyId, protocol: ClientProtocol): void {
     const hourMs = hourOf(this.context.clock.wallMs())
     const before = this.#noted.get(keyId)
-    if (this.#stopped || (before?.hourMs === hourMs && before.door === door)) return
-    this.#noted.set(keyId, { hourMs, door })
-    this.#waiting.set(keyId, door)
+    if (this.#stopped || (before?.hourMs === hourMs && before.door === protocol)) return
+    this.#noted.set(keyId, { hourMs, door: protocol })
+    this.#waiting.set(keyId, protocol)
     this.#timer ??= this.context.clock.after(GATHER_MS, () => void this.flush())
   }
 
@@ -72,10 +72,10 @@ export class KeyUses implements AsyncDisposable {
     await using view = await this.context.state.view({ consistency: 'stale' })
     const hourMs = hourOf(Math.max(view.logTimeMs, this.context.clock.wallMs()))
     return [...waiting]
-      .filter(([keyId, door]) => {
+      .filter(([keyId, protocol]) => {
         const known = view.access.keyUse(keyId)
-        return known?.hourMs !== hourMs || known.door !== door
+        return known?.hourMs !== hourMs || known.door !== protocol
       })
-      .map(([keyId, door]) => ({ keyId, door }))
+      .map(([keyId, protocol]) => ({ keyId, door: protocol }))
   }
 }

@@ -5,7 +5,7 @@ import { LIMITS } from '../../model/limit.js'
 import type { PackageId } from '../../model/package-id.js'
 import type { SignedChange } from '../../model/signed-write.js'
 import { verifyChange } from '../../trust/signature-check.js'
-import { withDoor } from '../access/caller-protocol.js'
+import { withProtocol } from '../access/caller-protocol.js'
 import { changeRefusal } from '../access/signing-time.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 
@@ -50,7 +50,7 @@ export async function change(
     verifiedKey,
     signature: signature.value,
   }
-  const { result } = await context.state.propose(withDoor(command, options, context.state), {
+  const { result } = await context.state.propose(withProtocol(command, options, context.state), {
     deadlineMs: options.deadlineMs,
   })
   if (result.type === 'refused') throw changeRefusal(result, signedAtMs)

@@ -7,7 +7,7 @@ import type { SignedOwnerChange } from '../../model/signed-write.js'
 import { stateCorrupt } from '../../state/stored-value.js'
 import { keyIdOf, requirePublicKey } from '../../trust/public-key.js'
 import { verifyOwnerChange } from '../../trust/signature-check.js'
-import { withDoor } from '../access/caller-protocol.js'
+import { withProtocol } from '../access/caller-protocol.js'
 import { changeRefusal } from '../access/signing-time.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
@@ -56,7 +56,7 @@ export async function changeOwners(
     verifiedKey,
     signature: signature.value,
   }
-  const { result } = await context.state.propose(withDoor(command, options, context.state), {
+  const { result } = await context.state.propose(withProtocol(command, options, context.state), {
     deadlineMs: options.deadlineMs,
   })
   if (result.type === 'refused') throw changeRefusal(result, signedAtMs)

@@ -18,7 +18,7 @@ import {
 } from '../../state/package/index-metadata.js'
 import { isAboutRules } from '../../state/policy/rules-index.js'
 import { npmSignedText } from '../../trust/npm-signature.js'
-import { withDoor } from '../access/caller-protocol.js'
+import { withProtocol } from '../access/caller-protocol.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { type EvaluationContext, evaluatePolicies } from '../policy/evaluate-policies.js'
 import { newVersionFor } from '../policy/plugin-input.js'
@@ -122,7 +122,7 @@ export async function proposeVersion(
     const held =
       copies.length === 0 ? { holders: [], leaseEndMs: 0 } : await context.blobs.findCommonHolders(copies)
     const judged = { ...request, ...held, rulesIndex: rulesIndex === 0 ? undefined : rulesIndex }
-    const command: RegisterCommand = withDoor(judged, options, context.state)
+    const command: RegisterCommand = withProtocol(judged, options, context.state)
     const applied = await context.state.propose(command, { deadlineMs: options.deadlineMs })
     result = applied.result
     if (tries === TRIES_MAX) break

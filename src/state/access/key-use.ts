@@ -44,9 +44,14 @@ export function applyKeyUses(
 }
 
 /** Notes that a key was used at this log time. The caller checks that it belongs to an account. */
-export function noteKeyUse(writer: StateWriter, keyId: KeyId, door: ClientProtocol, logTimeMs: number): void {
+export function noteKeyUse(
+  writer: StateWriter,
+  keyId: KeyId,
+  protocol: ClientProtocol,
+  logTimeMs: number,
+): void {
   const hourMs = hourOf(logTimeMs)
   const before = readKeyUse(writer, keyId)
-  if (before?.hourMs === hourMs && before.door === door) return
-  writer.put(keys.keyUse(keyId), encodeClientProtocol(bodyEncoder().uint(hourMs / HOUR_MS), door).view())
+  if (before?.hourMs === hourMs && before.door === protocol) return
+  writer.put(keys.keyUse(keyId), encodeClientProtocol(bodyEncoder().uint(hourMs / HOUR_MS), protocol).view())
 }
