@@ -135,8 +135,8 @@ export function KeyField() {
         name="publicKey"
         required
         pattern="\s*([0-9A-Fa-f]{64}|-----BEGIN PUBLIC KEY-----.*)\s*"
-        title="64 hex digits, or what ggen-market keys export prints"
-        placeholder="64 hex digits, or what ggen-market keys export prints"
+        title="Public key: 64 hex digits, or the PEM of ggen-market keys export"
+        placeholder="Public key: 64 hex digits, or the PEM of ggen-market keys export"
         autocomplete="off"
         autocapitalize="off"
         spellcheck={false}

@@ -15,11 +15,11 @@ export function changeInWords(change: AccessChange): string {
     case 'grantRole':
       return `made ${change.name} ${change.role === 'owner' || change.role === 'admin' ? 'an' : 'a'} ${change.role} of ${placeOf(change.scope)}`
     case 'withdrawRole':
-      return `took back the role of ${change.name} in ${placeOf(change.scope)}`
+      return `revoked the role of ${change.name} in ${placeOf(change.scope)}`
     case 'revokeKey':
       return `revoked the key ${change.keyId}`
     case 'endAccount':
-      return `ended the account ${change.name}`
+      return `deleted the account ${change.name}`
     default:
       return change.action
   }

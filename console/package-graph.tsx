@@ -30,7 +30,7 @@ export function PackageGraph({
   return (
     <section class="graph" aria-label="Dependency graph">
       <div>
-        <h2>Needed by</h2>
+        <h2>Dependents</h2>
         <ul>
           {left.map(({ ref, note }) => (
             <li>
@@ -55,7 +55,7 @@ export function PackageGraph({
       </div>
       <Edges count={right.length} lines={lines} from="right" />
       <div>
-        <h2>Needs</h2>
+        <h2>Dependencies</h2>
         <ul>
           {right.map(({ ref, note, isMissing }) => (
             <li>

@@ -182,7 +182,7 @@ export function TokensPart({ account: { name, keys, ended }, rights, isOwn }: Ac
           <ChangeForm change="createToken" values={{ name }}>
             <label>
               For
-              <input name="label" maxLength={100} required placeholder="build of acme" />
+              <input name="label" maxLength={100} required placeholder="CI of acme" />
             </label>
             <Choice label="It can" name="role" values={TOKEN_ROLES} />
             <ScopeField />

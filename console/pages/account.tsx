@@ -90,7 +90,7 @@ export function AccountPage({ me, account }: AccountData) {
       <header class="heading">
         <h1>{name}</h1>
         {kind === 'team' && <p class="soft">A team</p>}
-        {ended && <p class="notice">This account has ended. Its name is never used again.</p>}
+        {ended && <p class="notice">This account is deleted. Its name is never used again.</p>}
         <AccountsNav isAdmin={part.rights.isAdmin} />
       </header>
       <div id="live">
@@ -102,16 +102,16 @@ export function AccountPage({ me, account }: AccountData) {
             <section class="signs">
               <h2>More</h2>
               <p class="actions">
-                <Link to={`/writes?account=${name}`}>What {name} wrote</Link>
+                <Link to={`/writes?account=${name}`}>Audit log of {name}</Link>
                 {!ended && (
                   <AskedChange
                     id="end"
-                    label="End the account"
-                    title={`End the account ${name}`}
+                    label="Delete the account"
+                    title={`Delete the account ${name}`}
                     change="endAccount"
                     values={{ name }}
                   >
-                    All its keys, tokens and roles end with it, and the name is never used again. Packages
+                    All its keys, tokens and roles are revoked, and the name is never used again. Packages
                     that {name} published stay.
                   </AskedChange>
                 )}
@@ -145,7 +145,7 @@ export function AccountsNav({
       </Link>
       {isAdmin && (
         <Link to="/writes" current={current === 'writes'}>
-          Writes
+          Audit log
         </Link>
       )}
     </nav>

@@ -47,7 +47,7 @@ export function AccountsPage({ me, page }: Awaited<ReturnType<typeof readAccount
                       <Link to={`/accounts/${name}`}>{name}</Link>{' '}
                       {kind === 'team' && <span class="flag plain">team</span>}
                     </th>
-                    <td>{ended ? 'ended' : rolesInWords(roles) || <span class="soft">none</span>}</td>
+                    <td>{ended ? 'deleted' : rolesInWords(roles) || <span class="soft">none</span>}</td>
                     <td>{lastMs === 0 ? <span class="soft">never</span> : <LastUse hourMs={lastMs} />}</td>
                   </tr>
                 )

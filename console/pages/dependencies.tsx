@@ -133,7 +133,7 @@ function Installed({ packages }: { readonly packages: readonly ResolvedPackage[]
               <th scope="col" class="number">
                 Size
               </th>
-              <th scope="col">Needed by</th>
+              <th scope="col">Required by</th>
             </tr>
           </thead>
           <tbody>

@@ -59,13 +59,13 @@ function Facts({ data: { shown, stats, quality, owners } }: { readonly data: Pac
         )}
         {engines.length > 0 && (
           <>
-            <dt>Needs</dt>
+            <dt>Requires</dt>
             <dd>{engines.join(', ')}</dd>
           </>
         )}
         {cargo?.rustVersion !== undefined && (
           <>
-            <dt>Needs</dt>
+            <dt>Requires</dt>
             <dd>Rust {cargo.rustVersion}</dd>
           </>
         )}

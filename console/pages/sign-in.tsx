@@ -120,7 +120,7 @@ export function BrowserKeyPart({
         <Command>
           ggen-market keys add <span data-fill="publicKey" /> --until 30
         </Command>
-        {!isSignedIn && <p>No account yet? Send the 64 digits to an admin, who can make you one.</p>}
+        {!isSignedIn && <p>No account yet? Send the public key to an admin, who can make you one.</p>}
       </div>
       <p class="soft" role="status" data-fill="status" />
     </section>

@@ -46,7 +46,7 @@ export function StartPage({ stats, recent, trending, facets }: Awaited<ReturnTyp
           </section>
           {trending.length > 0 && (
             <section>
-              <h2>Wanted this week</h2>
+              <h2>Most downloaded this week</h2>
               <ol class="lines">
                 {trending.map(({ summary, downloads }) => (
                   <TrendingLine summary={summary} downloads={downloads} />

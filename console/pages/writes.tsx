@@ -28,9 +28,9 @@ export function WritesPage({
 }) {
   const { account } = query
   return (
-    <Layout title="Recent writes" place="account" signsFor={me.clusterId}>
+    <Layout title="Audit log" place="account" signsFor={me.clusterId}>
       <header class="heading">
-        <h1>{account === undefined ? 'Recent writes' : `What ${account} wrote`}</h1>
+        <h1>{account === undefined ? 'Audit log' : `Audit log of ${account}`}</h1>
         <AccountsNav isAdmin current="writes" />
       </header>
       <div id="live" data-signed-call="ListWrites" data-arguments={JSON.stringify(query)}>

@@ -50,7 +50,7 @@ export class DiskLimit implements AsyncDisposable {
         try {
           if (!this.#scope.closed) await this.run()
         } catch (error) {
-          this.parts.logger.warn({ error: String(error) }, 'could not make room for package files')
+          this.parts.logger.warn({ error: String(error) }, 'could not free disk space for package files')
         }
       }
     })

@@ -8,7 +8,7 @@ import { type BlobPeers, saysNotHeld } from './blob-peers.js'
 import type { BlobInfo, BlobStore } from './blob-store.js'
 
 /** The place to look when no peer has a blob. */
-export const BEHIND = 'the store behind the nodes'
+export const BEHIND = 'tiered storage'
 
 type Source = NodeId | typeof BEHIND
 

@@ -106,12 +106,12 @@ export class StoreCopier implements AsyncDisposable {
         }
         await this.#copyWaiting()
         pauseMs = this.#limits.idleMs
-        if (this.#isAway) logger.info({}, 'packages are copied to the store behind the nodes again')
+        if (this.#isAway) logger.info({}, 'packages are copied to tiered storage again')
         this.#isAway = false
       } catch (error) {
         if (this.#scope.closed) return
         if (!this.#isAway)
-          logger.warn({ error: String(error) }, 'packages cannot be copied to the store behind the nodes')
+          logger.warn({ error: String(error) }, 'packages cannot be copied to tiered storage')
         this.#isAway = true
         this.compareSoon()
         pauseMs = Math.min(this.#limits.retryMaxMs, pauseMs * 2)
@@ -181,7 +181,7 @@ export class StoreCopier implements AsyncDisposable {
     if (await this.#scope.orClosed(behind.verify(digest))) return true
     // A store that damages each copy must not keep this node busy: the next try comes after a pause.
     if (isAgain) throw new Error(`the store damages its copy of ${digest}`)
-    logger.warn({ digest }, 'the store behind the nodes had a damaged copy; it gets another one')
+    logger.warn({ digest }, 'tiered storage had a damaged copy; it gets another one')
     await behind.delete(digest)
     return this.#copy(digest, true)
   }

@@ -53,7 +53,7 @@ export async function signInBuild(
   if (identity === undefined) {
     const where = env.GITHUB_REPOSITORY ? ` --github ${env.GITHUB_REPOSITORY}` : ''
     output.note(
-      `no account trusts this build. To let it publish, an account runs: ggen-market access trust NAME${where}`,
+      `no account trusts this CI job. To let it publish, an account runs: ggen-market access trust NAME${where}`,
     )
     return 'untrusted'
   }
@@ -62,7 +62,7 @@ export async function signInBuild(
   await access.signIn(signer, identity, token)
   const what = about === undefined ? identity.scope : packageKey(about)
   output.note(
-    `signed in as a build of ${identity.account} for ${LIMITS.buildKeyMs / 60_000} minutes (${what})`,
+    `signed in as a CI job of ${identity.account} for ${LIMITS.buildKeyMs / 60_000} minutes (${what})`,
   )
   return { signer, clusterId, token: formatToken(seed), untilMs: Date.now() + LIMITS.buildKeyMs }
 }

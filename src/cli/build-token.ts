@@ -39,7 +39,7 @@ function noToken(what: string): MarketplaceError {
   return new MarketplaceError({
     reason: 'UNREACHABLE',
     field: 'ACTIONS_ID_TOKEN_REQUEST_URL',
-    message: `the service that makes tokens for this build ${what}`,
+    message: `the service that makes tokens for this CI job ${what}`,
     help: 'check that the workflow has the permission `id-token: write`',
   })
 }

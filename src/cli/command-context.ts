@@ -318,7 +318,7 @@ export class CommandContext {
     if (this.#isBuildUntrusted)
       throw new MarketplaceError({
         reason: 'CALLER_UNKNOWN',
-        message: 'this build has no key to sign with',
+        message: 'this CI job has no key to sign with',
         help: 'let an account trust it with `ggen-market access trust`, or set GGEN_MARKET_TOKEN',
       })
     const made = await this.keys.generate()

@@ -93,7 +93,7 @@ export function findAuthority(sources: ClientSources): string | undefined {
     refuse(
       'client.ca',
       source,
-      new Refusal('is empty', 'name the file of the certificate authority, or omit --ca'),
+      new Refusal('is empty', 'name the file of the CA certificate, or omit --ca'),
     )
   return resolve(source.kind === 'file' ? dirname(source.name) : sources.workFolder, value)
 }

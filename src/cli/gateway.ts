@@ -45,7 +45,7 @@ export const gatewayCommand: AddCommand = (parent, context) => {
     .option('--certificate-key <file>', 'Private key of the certificate (PEM)')
     .option(
       '--trusted-proxies <list>',
-      'Addresses or networks of proxies whose X-Forwarded headers are believed',
+      'Addresses or networks of proxies whose X-Forwarded headers are trusted',
     )
     .option(
       '--packages <folder>',

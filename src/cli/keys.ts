@@ -62,7 +62,7 @@ export const keysCommand: AddCommand = (parent, context) => {
     )
     .argument('<key>', PUBLIC_KEY)
     .option('--account <name>', 'Account that gets the key (default: your own)')
-    .option('--until <time>', 'End of the key: a number of days, or a day such as 2030-01-31')
+    .option('--until <time>', 'When the key expires: a number of days, or a day such as 2030-01-31')
     .addHelpText('after', example('keys add laptop.pub.pem', 'keys add bob.pub.pem --account bob'))
     .action(async (key, options, command) => {
       const { addKey } = await import('./access/add-key.js')
@@ -70,9 +70,9 @@ export const keysCommand: AddCommand = (parent, context) => {
     })
   keys
     .command('revoke')
-    .summary('End a key of an account')
+    .summary('Revoke a key of an account')
     .description(
-      'End a key in the whole registry. If somebody else may have had it, say since when: what it signed since then is distrusted, with the accounts, keys, tokens and roles that it gave to others. The command lists all of this first.',
+      'Revoke a key in the whole registry. If somebody else may have had it, say since when: what it signed since then is distrusted, with the accounts, keys, tokens and roles that it gave to others. The command lists all of this first.',
     )
     .argument('<id>', 'Id of the key')
     .addOption(compromisedOption())

@@ -47,7 +47,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       load: async () => (await import('./audit/audit-command.js')).auditCommand,
     },
     log: {
-      summary: 'Check the signed list of all changes in the registry',
+      summary: 'Check the transparency log',
       load: async () => (await import('./log/log-command.js')).logCommand,
     },
     update: {
@@ -103,7 +103,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       load: async () => (await import('./packages/import-command.js')).importCommand,
     },
     webhook: {
-      summary: 'Tell other programs of changes, over HTTP',
+      summary: 'Manage webhooks, which send changes to other programs over HTTP',
       load: async () => (await import('./access/webhook-command.js')).webhookCommand,
     },
   },
@@ -113,7 +113,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       load: async () => (await import('./access/login.js')).loginCommand,
     },
     logout: {
-      summary: 'Forget your login at this registry',
+      summary: 'Log out of this registry',
       load: async () => (await import('./access/login.js')).logoutCommand,
     },
     whoami: {
@@ -121,7 +121,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       load: async () => (await import('./access/login.js')).whoamiCommand,
     },
     token: {
-      summary: 'Manage tokens, for builds and other programs',
+      summary: 'Manage tokens, for CI jobs and other programs',
       load: async () => (await import('./access/token-command.js')).tokenCommand,
     },
   },
@@ -155,7 +155,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       load: async () => (await import('./access/access-command.js')).accessCommand,
     },
     upstream: {
-      summary: 'Let packages of other registries come through this one',
+      summary: 'Proxy and cache packages of upstream registries',
       load: async () => (await import('./access/upstream-command.js')).upstreamCommand,
     },
   },
@@ -245,7 +245,7 @@ async function buildProgram(shell: Shell, json: boolean, args: readonly string[]
     .helpCommand('help [command]', 'Show help for a command')
     .option('--json', 'Print the result as one JSON object')
     .option('--endpoint <list>', 'Cluster to use: client addresses as host:port,host:port')
-    .option('--ca <file>', 'Encrypt connections; nodes have certificates of the authority in this file')
+    .option('--ca <file>', 'Encrypt connections; this file has the CA certificate of the nodes')
     .option('--local', 'Use the registry on this machine, not a cluster')
     .option('--config <file>', 'Settings file (default: the nearest ggen-market.toml)')
     .option(

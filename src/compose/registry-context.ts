@@ -171,7 +171,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     upstreamDocuments: new UpstreamDocuments({ client: upstreamClient, clock, thread }),
     plugins,
     pinnedPlugins,
-    pluginTrials: new Semaphore(2, { clock, waitingMax: 16, what: 'resolution' }),
+    pluginTrials: new Semaphore(2, { clock, waitingMax: 16, what: 'plugin trial' }),
     clock,
     random,
     logger,

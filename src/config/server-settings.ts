@@ -36,7 +36,7 @@ export const SERVER_SETTINGS = {
   'backend.bytes': text({
     default: undefined,
     secret: true,
-    help: 'address of a store for the files of packages, such as s3://BUCKET, which all nodes share. Without backend.order, it stands behind the disks of the nodes',
+    help: 'address of a store for the files of packages, such as s3://BUCKET, which all nodes share. Without backend.order, it is tiered storage behind the disks of the nodes',
   }),
   'backend.exchange': text({
     default: undefined,
@@ -66,7 +66,7 @@ export const SERVER_SETTINGS = {
   }),
   'gateway.trustedProxies': text({
     default: undefined,
-    help: 'addresses or networks of proxies in front of the gateway, separated by commas, whose X-Forwarded headers are believed',
+    help: 'addresses or networks of proxies in front of the gateway, separated by commas, whose X-Forwarded headers are trusted',
     check: readProxies,
   }),
   'gateway.cache': text({
@@ -78,7 +78,7 @@ export const SERVER_SETTINGS = {
   'gateway.clientSecrets': text({
     default: undefined,
     secret: true,
-    help: 'for issuers that want a secret when people sign in: OAuth client and secret as CLIENT_ID=SECRET, several separated by spaces',
+    help: 'for issuers that want a secret when people sign in (SSO): OAuth client and secret as CLIENT_ID=SECRET, several separated by spaces',
     check: (given) => {
       readClientSecrets(given)
       return given
@@ -100,7 +100,7 @@ export const SERVER_SETTINGS = {
   'tls.key': text({ default: undefined, help: 'file with the private key of the certificate (PEM)' }),
   'tls.ca': text({
     default: undefined,
-    help: 'file with the authority (PEM) that signed the certificates of the nodes in --join, if they encrypt; system: one that this machine trusts',
+    help: 'file with the CA certificate (PEM) of the nodes in --join, if they encrypt; system: one that this machine trusts',
   }),
   'cluster.token': text({
     default: undefined,
@@ -129,7 +129,7 @@ export const SERVER_SETTINGS = {
     default: 0,
     min: 0,
     max: 1_000_000,
-    help: 'most calls a second of one key, or of one machine that shows none, at this node; 0: no limit',
+    help: 'rate limit: most calls a second of one key, or of one anonymous address, at this node; 0: no limit',
   }),
   'log.level': oneOf({
     words: ['debug', 'info', 'warn', 'error'],
@@ -222,7 +222,7 @@ export const SERVER_SETTINGS = {
     default: 0,
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    help: 'most bytes of package files on the disk of this node. Beyond it, those that nobody has used lately stay in backend.bytes alone. 0: no limit',
+    help: 'most bytes of package files on the disk of this node. Beyond it, the least recently used stay in backend.bytes alone. 0: no limit',
   }),
   'blobs.diskWritesMax': wholeNumber({
     default: 2,
@@ -260,7 +260,7 @@ export const CLIENT_SETTINGS = {
   }),
   'client.ca': text({
     default: undefined,
-    help: 'encrypt connections, and accept nodes whose certificate was signed by the authority in this file (PEM); system: by one that this machine trusts',
+    help: 'encrypt connections, and accept nodes whose certificate was signed by the CA in this file (PEM); system: by one that this machine trusts',
   }),
   'client.witnesses': text({
     default: undefined,

@@ -7,7 +7,7 @@ const PREFIX = 'GGEN_MARKET_'
 export const COMMAND_VARIABLES = {
   GGEN_MARKET_ENDPOINTS: 'client addresses of the cluster to use, host:port separated by commas',
   GGEN_MARKET_CA:
-    'file of the certificate authority of the nodes, to encrypt connections; system: those that this machine trusts',
+    'file with the CA certificate of the nodes, to encrypt connections; system: those that this machine trusts',
   GGEN_MARKET_WITNESSES:
     'verifier keys of outside witnesses, separated by commas. What they have not signed in the transparency log is not installed',
   GGEN_MARKET_WITNESSES_MIN: 'how many of GGEN_MARKET_WITNESSES must have signed; default: 1',
@@ -19,9 +19,9 @@ export const COMMAND_VARIABLES = {
     'pass phrase of your encrypted keys, for programs; in a terminal, commands ask for it',
   GGEN_MARKET_PASSWORD:
     'new password for `access password`, for programs; in a terminal, the command asks for it',
-  GGEN_MARKET_TOKEN: 'token to use instead of your login, for builds and other programs',
+  GGEN_MARKET_TOKEN: 'token to use instead of your login, for CI jobs and other programs',
   GGEN_MARKET_ID_TOKEN:
-    'token by which the service that runs a build says what it builds, as GitLab makes it',
+    'OIDC ID token of a CI job, as GitLab makes it',
   GGEN_MARKET_DEBUG: 'set to 1 to print a stack trace with each error',
   GGEN_MARKET_BUILD: 'name of the build that a node runs, shown in its log and by /readyz',
 } as const

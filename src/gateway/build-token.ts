@@ -34,7 +34,7 @@ export async function newBuildToken(
     throw new HttpError(403, {
       reason: 'NOT_ALLOWED',
       field: 'identity_token',
-      message: 'no account trusts this build',
+      message: 'no account trusts this CI job',
       help: 'an account can do that: ggen-market access trust',
     })
   const untilMs = Math.floor(clock.wallMs()) + LIMITS.buildKeyMs

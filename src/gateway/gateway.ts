@@ -49,7 +49,7 @@ export interface GatewayOptions {
   readonly publicUrl?: string | undefined
   /** Certificate for encrypted connections. If another object is returned, it is used from then on. Absent: plain text. */
   readonly certificate?: (() => SecureContextOptions) | undefined
-  /** Addresses and networks of proxies whose X-Forwarded headers are believed, separated by commas. */
+  /** Addresses and networks of proxies whose X-Forwarded headers are trusted, separated by commas. */
   readonly trustedProxies?: string | undefined
   /** What issuers want to hear from this registry when people sign in, by the name of the OAuth client. */
   readonly clientSecrets?: ReadonlyMap<string, string> | undefined

@@ -86,7 +86,7 @@ function isPrivate(): MarketplaceError {
   return new MarketplaceError({
     reason: 'CALLER_UNKNOWN',
     field: 'cluster.joinToken',
-    message: 'the cluster to join is private, and does not tell strangers who its members are',
+    message: 'the cluster to join is private, and does not tell anonymous callers who its members are',
     help: 'make a token with `ggen-market token create join`, and set cluster.joinToken (GGEN_MARKET_CLUSTER_JOIN_TOKEN) to it',
   })
 }

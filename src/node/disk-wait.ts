@@ -93,7 +93,7 @@ export class DiskWait {
     this.#resuming?.cancel()
     if (this.#refusal !== undefined) return
     this.#refusal = diskFull([this.parts.id], cause)
-    this.parts.logger.error({ error: cause.message }, 'the disk is full: this node waits until there is room')
+    this.parts.logger.error({ error: cause.message }, 'the disk is full: this node waits for free space')
     for (const reject of this.#guarded) reject(this.#refusal)
     this.#listener?.onFull(this.#refusal)
   }
@@ -103,7 +103,7 @@ export class DiskWait {
     // One turn later: if the write ended with another error, its caller has stopped the node by then.
     this.#resuming = this.parts.clock.after(0, () => {
       this.#refusal = undefined
-      this.parts.logger.info({}, 'the disk has room: this node serves again')
+      this.parts.logger.info({}, 'the disk has free space: this node serves again')
       this.#listener?.onRoom()
     })
   }

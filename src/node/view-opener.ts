@@ -40,7 +40,7 @@ export class ViewOpener {
     const view = await holder.view()
     assert(
       view.appliedIndex >= wanted,
-      () => `the view is at index ${view.appliedIndex}, but index ${wanted} has landed`,
+      () => `the view is at index ${view.appliedIndex}, but index ${wanted} is flushed`,
     )
     return view
   }

@@ -48,7 +48,7 @@ export class OrderTail {
   flushing(index: number): OrderMark {
     const at = this.#places.findIndex((place) => place.index === index)
     const place = this.#places[at]
-    assert(place !== undefined, () => `entry ${index} was handed on and has not landed`)
+    assert(place !== undefined, () => `entry ${index} was handed on and is not flushed`)
     this.#places.splice(0, at + 1)
     return place
   }

@@ -276,7 +276,7 @@ function failed(plugin: string, hook: HookName, why: string, cause: unknown): Ma
   return new MarketplaceError({
     reason: 'INTERNAL',
     message: `plugin ${plugin} failed in ${hook}: ${why}`,
-    help: 'ask an admin of the registry to mend or remove the plugin',
+    help: 'ask an admin of the registry to fix or remove the plugin',
     details: { plugin, hook },
     cause,
   })

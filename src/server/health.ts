@@ -99,7 +99,7 @@ function observeCopies(metrics: PrometheusMetrics, copier: StoreCopier | undefin
   const { blobs, oldestMs } = copier.lag()
   metrics.gauge(
     'copies_waiting',
-    'Package files that the leader has yet to copy to the store behind the nodes.',
+    'Package files that the leader has yet to copy to tiered storage.',
     blobs,
   )
   metrics.gauge('copies_waiting_seconds', 'How long the first of them has waited.', oldestMs / 1_000)

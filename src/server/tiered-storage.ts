@@ -101,12 +101,12 @@ export async function openTieredStorage(
   if (behind === undefined) return undefined
   const backend = await loadBackend(behind, 'backend.bytes')
   const store = new LateStore(backend, { logger, metrics }, clusterId)
-  closers.add('store behind the nodes', () => store[Symbol.asyncDispose]())
+  closers.add('tiered storage', () => store[Symbol.asyncDispose]())
   try {
     await store.open()
   } catch (error) {
     if (!(error instanceof MarketplaceError) || error.code !== 'UNAVAILABLE') throw error
-    logger.warn({ error: error.message }, 'the store behind the nodes does not answer yet')
+    logger.warn({ error: error.message }, 'tiered storage does not answer yet')
   }
   return store
 }
@@ -137,7 +137,7 @@ export function startTieredStorage(
   })
   copier.start()
   const garbage = new SharedGarbageCollector({ ...{ state: node, store: behind, clock, random, logger } })
-  closers.add('garbage behind the nodes', () => garbage[Symbol.asyncDispose]())
+  closers.add('garbage collection of tiered storage', () => garbage[Symbol.asyncDispose]())
   garbage.start()
   return copier
 }

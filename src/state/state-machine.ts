@@ -309,7 +309,7 @@ export class StateMachine {
   land(group: UnflushedGroup): Promise<void> {
     assert(
       group.sequence === this.#nextToFlush,
-      () => `group ${group.sequence} is to land, but ${this.#nextToFlush} is next`,
+      () => `group ${group.sequence} is to be flushed, but ${this.#nextToFlush} is next`,
     )
     this.#nextToFlush++
     const flushed = this.#flushing.then(async () => {

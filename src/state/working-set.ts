@@ -86,7 +86,7 @@ export class WorkingSet implements StateWriter {
   /** Releases the memory of a group that is now in the store. */
   flushed(group: number): void {
     const writes = this.#groups.get(group)
-    assert(writes !== undefined, () => `group ${group} landed twice or never existed`)
+    assert(writes !== undefined, () => `group ${group} was flushed twice or never existed`)
     this.#groups.delete(group)
     for (const write of writes) {
       const { key, name, stored } = write

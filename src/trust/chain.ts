@@ -91,7 +91,7 @@ class ChainReplay {
       if (keys.isRoot(publicKey) || publishes(facts, holder, claim.package, NO_OWNERS))
         return { trusted: true, keyId, account }
       if (publishes({ ...facts, nowMs: BEFORE_EVERY_END_MS }, holder, claim.package, NO_OWNERS))
-        return untrusted('expired', `the role of ${account} for ${what} had ended when key ${keyId} signed`)
+        return untrusted('expired', `the role of ${account} for ${what} had expired when key ${keyId} signed`)
     } catch (error) {
       return this.#refusal(error)
     }

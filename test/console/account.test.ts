@@ -90,7 +90,7 @@ describe.skipIf(browserPath === undefined)('the pages of accounts', () => {
     const { metadata, content } = await packageFixture('acme/web@1.0.0')
     await client.publish({ metadata, signers: [laptop] }, content)
 
-    await page.getByRole('link', { name: 'What bob wrote' }).click()
+    await page.getByRole('link', { name: 'Audit log of bob' }).click()
     await page.getByRole('cell', { name: 'publish acme/web@1.0.0' }).waitFor()
     expect(await barriersOf(page)).toEqual([])
   })

@@ -129,7 +129,11 @@ test('a key without an account reads nothing; a reader reads; a publisher publis
   await using publisher = clientOf(bob)
   expect(await reasonOf(anybody.stats())).toBe('NOT_ALLOWED')
   const { metadata, content } = await packageFixture('acme/web@1.0.0')
-  expect(await reasonOf(reader.publish({ metadata, signers: [carl] }, content))).toBe('NOT_ALLOWED')
+  await expect(reader.publish({ metadata, signers: [carl] }, content)).rejects.toMatchObject({
+    reason: 'NOT_ALLOWED',
+    message: expect.stringContaining('account carl may not publish acme/web'),
+    help: expect.stringContaining('access grant carl publisher acme/web'),
+  })
   expect(await reasonOf(reader.publish({ metadata, signers: [bob] }, content))).toBe('NOT_ALLOWED')
   await publisher.publish({ metadata, signers: [bob] }, content)
   expect((await reader.get(parsePackageRef('acme/web'))).version.metadata.id.version).toBe('1.0.0')

@@ -51,7 +51,7 @@ test('whoever uses a token that ends within a week is warned, and learns the com
   const { err, out } = await run('build', ['whoami'], false)
   expect(out).toMatch(/^ada\n/)
   expect(err).toMatch(
-    /warning: your token [0-9a-f]{16} ends on \d{4}-\d\d-\d\d; make a new one: ggen-market token create 'a build' --role publisher --scope '\*'/,
+    /warning: your token [0-9a-f]{16} expires on \d{4}-\d\d-\d\d; make a new one: ggen-market token create 'a build' --role publisher --scope '\*'/,
   )
   expect((await run('ada', ['whoami'], false)).err).not.toContain('warning')
 })

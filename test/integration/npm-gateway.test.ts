@@ -248,7 +248,7 @@ test('on a registry without an admin, the login page gives a new token', async (
   const given = (await (await fetch(doneUrl)).json()) as { token: string }
   const { keyId } = Ed25519Signer.fromSeed(parseToken(given.token, 'token'))
   expect((await ask('whoami', given.token)).json).toEqual({ username: keyId })
-  expect(await submit(loginUrl, { fresh: 'yes' })).toMatch(/^404 .*has ended/s)
+  expect(await submit(loginUrl, { fresh: 'yes' })).toMatch(/^404 .*has expired/s)
 })
 
 test('with accounts, the page takes a token of one, and npm lists, uses and ends tokens', async () => {

@@ -144,7 +144,7 @@ describe('a client says why it cannot encrypt', () => {
   test('if another authority signed it, or the node does not encrypt', async () => {
     await issue('other', ['127.0.0.1'])
     cluster = await TestCluster.start(1, {}, settings('prefer'))
-    expect(await messageOf(cluster.endpoints, authority('other'))).toContain('not signed by an authority')
+    expect(await messageOf(cluster.endpoints, authority('other'))).toContain('not signed by a CA')
     await cluster[Symbol.asyncDispose]()
     cluster = await TestCluster.start(1)
     expect(await messageOf(cluster.endpoints, authority('good'))).toContain('it does not encrypt')

@@ -55,7 +55,7 @@ afterAll(async () => {
 test('a build that an account trusts publishes without a token, and its version installs with its chain of trust', async () => {
   const folder = await packageFolder('acme/web@1.0.0')
   const before = await run(['publish', folder], issuer.jobEnvironment)
-  expect(before.err).toContain('no account trusts this build')
+  expect(before.err).toContain('no account trusts this CI job')
   // A new key would own the name, and be lost with the machine of the build.
   expect(before.err).not.toContain('created your signing key')
   expect(before.json.error).toMatchObject({ reason: 'CALLER_UNKNOWN' })

@@ -76,7 +76,7 @@ export function settingsError(error: unknown, place: string): MarketplaceError {
 
 function cureOf(name: string, code: string | undefined, status: number | undefined): string {
   if (status === undefined && code !== undefined)
-    return 'check whether the endpoint needs http or https; for an authority of your own, set NODE_EXTRA_CA_CERTS'
+    return 'check whether the endpoint needs http or https; for a CA of your own, set NODE_EXTRA_CA_CERTS'
   if (status === undefined) return 'set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or pass them'
   if (name === 'NoSuchBucket' || status === 404) return 'create the bucket, or correct its name'
   if (/^(InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken)$/.test(name))

@@ -46,7 +46,7 @@ async function onDisk<T>(work: () => Promise<T>): Promise<T> {
     throw new MarketplaceError({
       reason: 'STORAGE_FAILED',
       message: `a large upload cannot be kept in ${tmpdir()}: ${(cause as Error).message}`,
-      help: 'make room in that folder, or set TMPDIR to another one',
+      help: 'free space in that folder, or set TMPDIR to another one',
       // Clients do not wait for an operator to free space.
       details: ['ENOSPC', 'EDQUOT'].includes((cause as NodeJS.ErrnoException).code ?? '')
         ? { disk: 'full' }

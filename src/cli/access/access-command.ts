@@ -60,7 +60,7 @@ export const accessCommand: AddCommand = (parent, context) => {
     .argument('[scope]', SCOPE, '*')
     .option('--key <key>', `${PUBLIC_KEY}. Adds an account with it`)
     .option('--team', 'The new account is a team')
-    .option('--until <time>', 'End of the role: a number of days, or a day such as 2030-01-31')
+    .option('--until <time>', 'When the role expires: a number of days, or a day such as 2030-01-31')
     .addHelpText(
       'after',
       example('access grant bob reader --key bob.pub.pem', 'access grant bob publisher acme/'),
@@ -68,9 +68,9 @@ export const accessCommand: AddCommand = (parent, context) => {
     .action((name, role, scope, options, command) => grant(context(command), name, role, scope, options))
   access
     .command('revoke')
-    .summary('Take back a role, or end an account')
+    .summary('Revoke a role, or delete an account')
     .description(
-      'Take back the role of an account in a scope. Without a scope, end the account with all its keys, tokens and roles; its name is never used again.',
+      'Revoke the role of an account in a scope. Without a scope, delete the account with all its keys, tokens and roles; its name is never used again.',
     )
     .argument('<name>', 'Name of a person or team')
     .argument('[scope]', SCOPE)
@@ -217,11 +217,11 @@ async function revoke(
       changed ? `${name} has no role in ${where} any more` : `${name} has no role in ${where}`,
     ])
   }
-  const question = `End the account ${name} with all its keys, tokens and roles?`
+  const question = `Delete the account ${name} with all its keys, tokens and roles?`
   if (yes !== true && (await context.confirm(question)) !== true) throw notAgreed(name)
   const { changed, index } = await change(context, { action: 'endAccount', name })
   context.output.result({ account: name, changed, index }, [
-    changed ? `the account ${name} has ended` : `the account ${name} had ended already`,
+    changed ? `deleted the account ${name}` : `the account ${name} was already deleted`,
   ])
 }
 
@@ -247,7 +247,7 @@ async function allAccounts(access: MarketplaceClient['access']): Promise<ShownAc
 }
 
 function accountLines({ name, kind, roles, keys, identities, ended }: ShownAccount): string[] {
-  if (ended) return [`${name}: ended`]
+  if (ended) return [`${name}: deleted`]
   return [
     `${name}${kind === 'team' ? ' (team)' : ''}: ${formatRoles(roles)}`,
     ...keys.map(({ keyId, untilMs, token, ...use }) => {
@@ -315,7 +315,7 @@ function noSecret(path: string): MarketplaceError {
 function notAgreed(name: string): MarketplaceError {
   return new MarketplaceError({
     reason: 'CANCELLED',
-    message: `the account ${name} was not ended`,
-    help: 'use --yes to end it without a question',
+    message: `the account ${name} was not deleted`,
+    help: 'use --yes to delete it without a question',
   })
 }

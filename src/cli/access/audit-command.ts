@@ -15,7 +15,7 @@ interface AuditOptions {
 export const addAuditCommand: AddCommand = (parent, context) => {
   parent
     .command('audit')
-    .summary('Show what was written, and by whom')
+    .summary('Show the audit log: what was written, and by whom')
     .description(
       `Show what was written and by whom, newest first, also what was refused. Only admins can see it. The registry keeps the newest ${LIMITS.auditWritesMax.toLocaleString('en-US')} entries.`,
     )

@@ -25,15 +25,15 @@ interface IssuerOptions {
 export const addIssuerCommand: AddCommand = (parent, context) => {
   const issuer: Command = parent
     .command('issuer')
-    .description('Manage the services that say who somebody is (OpenID Connect)')
+    .description('Manage OpenID Connect issuers, for SSO and trusted publishing')
   issuer
     .command('add')
-    .summary('List an issuer, or change how it is listed')
+    .summary('Add an issuer, or change it')
     .description(
-      'List an issuer, or change how it is listed. Nobody can sign in until an account trusts somebody there: see `ggen-market access trust`.',
+      'Add an issuer, or change it. Nobody can sign in until an account trusts somebody there: see `ggen-market access trust`.',
     )
     .argument('<issuer>', ISSUER)
-    .option('--public-url <url>', 'Let builds sign in. Their tokens must name this address of the registry')
+    .option('--public-url <url>', 'Let CI jobs sign in. Their tokens must name this address of the registry')
     .option('--client-id <id>', 'Let people sign in, with this OAuth client')
     .option('--title <title>', 'Name that people see')
     .option('--private-network', 'The issuer may have an address of a private network, and plain HTTP')
@@ -46,9 +46,9 @@ export const addIssuerCommand: AddCommand = (parent, context) => {
     .action((_, command) => list(context(command)))
   issuer
     .command('remove')
-    .summary('Let nobody sign in with an issuer any more')
+    .summary('Remove an issuer')
     .description(
-      'Let nobody sign in with an issuer any more. Whoever is signed in stays so, for 12 hours at most.',
+      'Remove an issuer. Whoever is signed in stays so, for 12 hours at most.',
     )
     .argument('<issuer>', ISSUER)
     .addHelpText('after', example('access issuer remove github'))
@@ -62,8 +62,8 @@ async function add(context: CommandContext, name: string, options: IssuerOptions
     throw new MarketplaceError({
       reason: 'INVALID_ARGUMENT',
       field: '--public-url',
-      message: 'neither builds nor people could sign in',
-      help: 'use --public-url for builds, --client-id for people, or both',
+      message: 'neither CI jobs nor people could sign in',
+      help: 'use --public-url for CI jobs, --client-id for people, or both',
     })
   const issuer = issuerOf(name)
   const title = options.title ?? Object.values(KNOWN_ISSUERS).find((each) => each.issuer === issuer)?.title
@@ -88,7 +88,7 @@ async function list(context: CommandContext): Promise<void> {
 }
 
 function lineOf({ issuer, title, audience, clientId, privateNetwork }: ShownIssuer): string {
-  const builds = audience === undefined ? [] : [`builds for ${audience}`]
+  const builds = audience === undefined ? [] : [`CI jobs for ${audience}`]
   const people = clientId === undefined ? [] : [`people by the client ${clientId}`]
   const where = privateNetwork ? ' (private network)' : ''
   return `${title}: ${issuer}${where}, ${[...builds, ...people].join(', ')}`

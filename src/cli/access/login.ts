@@ -12,7 +12,7 @@ export const loginCommand: AddCommand = (parent, context) => {
     .summary('Use your key or a token at this registry')
     .description(
       'Use your key, or a token, for all calls to this registry. Your key stays on this machine: the registry only gets signatures.\n\n' +
-        'In a build that the registry trusts, sign in for 15 minutes.',
+        'In a CI job that the registry trusts, sign in for 15 minutes.',
     )
     .addOption(keyOption())
     .option('--token', 'Read a token from standard input, instead of using your key')
@@ -54,7 +54,7 @@ async function login(
 export const logoutCommand: AddCommand = (parent, context) => {
   parent
     .command('logout')
-    .description('Forget your login at this registry')
+    .description('Log out of this registry')
     .addHelpText('after', example('logout'))
     .action(async (_, command) => {
       const { logins, output, endpoints } = inContext(context(command))

@@ -12,7 +12,7 @@ export const passwordCommand: AddCommand = (parent, context) => {
   parent
     .command('password')
     .description(
-      'Set a password for `npm login`. It can do nothing but make tokens for your account. The registry stores it in a form from which nobody can read it.',
+      'Set a password for `npm login`. It can do nothing but make tokens for your account. The registry stores only a hash of it.',
     )
     .option('--remove', 'Remove the password')
     .addHelpText('after', example('access password', 'access password --remove'))

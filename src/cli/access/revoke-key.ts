@@ -64,7 +64,7 @@ async function formatPreview(preview: RevocationPreview): Promise<string[]> {
   ]
   return lines.length === 0
     ? ['nothing else was signed with it since then']
-    : ['this ends with it:', ...lines]
+    : ['also revoked:', ...lines]
 }
 
 function jsonOf({ versions, versionCount, accounts, keys, roles, identities }: RevocationPreview) {
@@ -77,7 +77,7 @@ function toKeyId(text: string): KeyId {
     reason: 'INVALID_ARGUMENT',
     field: 'ID',
     message: `${JSON.stringify(text.slice(0, 40))} is not the id of a key or token`,
-    help: 'use the 16 digits that `ggen-market access list` or `ggen-market token list` shows',
+    help: 'use the key id that `ggen-market access list` or `ggen-market token list` shows',
   })
 }
 

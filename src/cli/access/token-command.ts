@@ -12,7 +12,7 @@ import { parseUntil } from './until.js'
 
 /** `ggen-market token …` */
 export const tokenCommand: AddCommand = (parent, context) => {
-  const token = parent.command('token').description('Manage tokens, for builds and other programs')
+  const token = parent.command('token').description('Manage tokens, for CI jobs and other programs')
   token
     .command('create')
     .summary('Create a token')
@@ -26,10 +26,10 @@ export const tokenCommand: AddCommand = (parent, context) => {
       'Where it can publish: NAME, NAMESPACE/NAME, NAMESPACE/, or * for everywhere',
       '*',
     )
-    .option('--until <time>', 'Its end: a number of days, or a day such as 2030-01-31', '90')
+    .option('--until <time>', 'When it expires: a number of days, or a day such as 2030-01-31', '90')
     .addHelpText(
       'after',
-      example('token create laptop', 'token create "build of acme" --role publisher --scope acme/'),
+      example('token create laptop', 'token create "CI of acme" --role publisher --scope acme/'),
     )
     .action((label, options, command) => create(context(command), label, options))
   token
@@ -39,7 +39,7 @@ export const tokenCommand: AddCommand = (parent, context) => {
     .action((_, command) => list(context(command)))
   token
     .command('revoke')
-    .description('End a token at once')
+    .description('Revoke a token at once')
     .argument('<id>', 'Id of the token, as `token list` shows it')
     .addOption(compromisedOption())
     .addHelpText('after', example('token revoke 21fe31dfa154a261'))

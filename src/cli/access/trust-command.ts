@@ -22,22 +22,22 @@ interface TrustOptions {
 export const addTrustCommands: AddCommand = (parent, context) => {
   parent
     .command('trust')
-    .summary('Let a build publish for an account, or let a person use it')
+    .summary('Let a CI job publish for an account (trusted publishing), or a person sign in to it (SSO)')
     .description(
-      'Let a build publish for an account without a token, or let a person sign in to it. An account can do this for itself, and an admin for all. ' +
+      'Let a CI job publish for an account without a token (trusted publishing), or let a person sign in to it (SSO). An account can do this for itself, and an admin for all. ' +
         'The repository is remembered by its number, which nobody else can get.',
     )
     .argument('<name>', 'Name of the account')
     .argument(
       '[scope]',
-      'Where a build can publish: NAME, NAMESPACE/NAME, NAMESPACE/, or * for wherever the account can',
+      'Where a CI job can publish: NAME, NAMESPACE/NAME, NAMESPACE/, or * for wherever the account can',
       '*',
     )
     .option('--github <repository>', 'OWNER/REPOSITORY at GitHub')
     .option('--gitlab <project>', 'GROUP/PROJECT at GitLab')
     .option('--environment <name>', 'Only jobs with this environment')
     .option('--branch <name>', 'Only jobs of this branch')
-    .option('--person', 'A person, not a build')
+    .option('--person', 'A person, not a CI job')
     .option('--issuer <issuer>', 'github, gitlab, or the address of another issuer')
     .option('--claim <claim...>', 'NAME=VALUE that the token must contain, such as sub=1234')
     .addHelpText(
@@ -50,9 +50,9 @@ export const addTrustCommands: AddCommand = (parent, context) => {
     .action((name, scope, options, command) => trust(context(command), name, scope, options))
   parent
     .command('distrust')
-    .summary('Take back what `access trust` allowed')
+    .summary('Revoke what `access trust` allowed')
     .description(
-      'Take back what `access trust` allowed. A key that was given before stays in force, for 12 hours at most.',
+      'Revoke what `access trust` allowed. A key that was given before stays in force, for 12 hours at most.',
     )
     .argument('<name>', 'Name of the account')
     .argument('<id>', 'Number that `access list` shows')

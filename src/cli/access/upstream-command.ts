@@ -21,12 +21,12 @@ import { addUpstreamShowCommand } from './upstream-show.js'
 export const upstreamCommand: AddCommand = (parent, context) => {
   const upstream = parent
     .command('upstream')
-    .description('Let packages of other registries come through this one. Changes need an admin.')
+    .description('Proxy and cache packages of upstream registries. Changes need an admin.')
   upstream
     .command('add')
-    .summary('Add a registry behind this one, or change it')
+    .summary('Add an upstream registry, or change it')
     .description(
-      'Add a registry behind this one, or change it, and try its address. It is asked for packages that this registry does not have, except for reserved names. A change replaces all its settings, also the token.',
+      'Add an upstream registry to proxy and cache, or change it, and try its address. It is asked for packages that this registry does not have, except for reserved names. A change replaces all its settings, also the token.',
     )
     .argument('<name>', 'Its name in this registry, such as npmjs')
     .argument('<url>', 'Its address, such as https://registry.npmjs.org or https://index.crates.io')
@@ -49,25 +49,25 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .action((name, url, options, command) => add(context(command), name, url, options))
   upstream
     .command('list')
-    .description('List the registries behind this one, the reserved names and the rules')
+    .description('List the upstreams, the reserved names and the rules')
     .addHelpText('after', example('upstream list'))
     .action((_, command) => list(context(command)))
   upstream
     .command('remove')
-    .description('Remove a registry. What came from it stays.')
+    .description('Remove an upstream. Packages cached from it stay.')
     .argument('<name>', 'Its name, as `upstream list` shows it')
     .addHelpText('after', example('upstream remove npmjs'))
     .action((name, _, command) => remove(context(command), name))
   const names = 'Names, such as acme-web, or the begin of many, such as @acme/*'
   upstream
     .command('reserve')
-    .description('Never ask other registries for these names')
+    .description('Never ask upstreams for these names (against dependency confusion)')
     .argument('<names...>', names)
     .addHelpText('after', example("upstream reserve '@acme/*' 'acme-*'"))
     .action((patterns, _, command) => setReserved(context(command), 'reserveNames', patterns))
   upstream
     .command('release')
-    .description('Let other registries be asked for these names again')
+    .description('Let upstreams be asked for these names again')
     .argument('<names...>', names)
     .addHelpText('after', example("upstream release 'acme-*'"))
     .action((patterns, _, command) => setReserved(context(command), 'releaseNames', patterns))
@@ -139,7 +139,7 @@ async function list(context: CommandContext): Promise<void> {
     client.upstreams.list(),
   )
   context.output.result({ upstreams, reserved, rules, indexAliases, index }, [
-    ...(upstreams.length === 0 ? ['there is no registry behind this one'] : upstreams.map(lineOf)),
+    ...(upstreams.length === 0 ? ['there is no upstream'] : upstreams.map(lineOf)),
     ...(reserved.length === 0 ? [] : [`never asked for there: ${reserved.join(', ')}`]),
     ...rules.map((rule) => `rule ${ruleLine(rule)}`),
     ...indexAliases.map((url) => `alias of this registry for cargo: ${url}`),
@@ -170,7 +170,7 @@ async function remove(context: CommandContext, name: string): Promise<void> {
     access.change(signer, { action: 'removeUpstream', upstream }),
   )
   context.output.result({ name, changed, index }, [
-    changed ? `${name} is asked for nothing more` : `there is no registry ${name} behind this one`,
+    changed ? `removed the upstream ${name}` : `there is no upstream ${name}`,
   ])
 }
 

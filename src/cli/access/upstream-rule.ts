@@ -28,9 +28,9 @@ interface RuleOptions {
 export const addUpstreamRuleCommand: AddCommand = (parent: Command, context) => {
   parent
     .command('rule')
-    .summary('Hold versions of other registries back, or let them through')
+    .summary('Block or allow versions of upstreams')
     .description(
-      'Hold versions of other registries back, or let them through. A rule of the same name is replaced. What --allow lets through, no other rule holds back.',
+      'Block or allow versions of upstreams. A rule of the same name is replaced. No other rule blocks what --allow allows.',
     )
     .argument('<name>', 'Name of the rule. People see it when it stops them')
     .option('--packages <name>', "A name, or the begin of many, such as '@types/*'", '*')

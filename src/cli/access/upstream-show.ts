@@ -29,7 +29,7 @@ interface VersionState {
 export const addUpstreamShowCommand: AddCommand = (parent, context) => {
   parent
     .command('show')
-    .description('Show which versions of a package other registries have, and which rules hold some back')
+    .description('Show which versions of a package the upstreams have, and which rules block some')
     .argument('<package>', 'Name of the package there, optionally with @VERSION')
     .option('--cargo', 'It is a crate')
     .addHelpText('after', example('upstream show @types/node', 'upstream show serde@1.0.0 --cargo'))

@@ -56,8 +56,8 @@ export async function checkShownCertificates(
         return [
           problem(
             'certificate',
-            `the certificate of ${id} was not signed by the authority in ${authority}`,
-            'use the file of the authority that signed it, or replace the certificate',
+            `the certificate of ${id} was not signed by the CA in ${authority}`,
+            'use the certificate of the CA that signed it, or replace the certificate',
             id,
           ),
         ]

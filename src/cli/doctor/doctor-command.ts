@@ -13,7 +13,7 @@ export const doctorCommand: AddCommand = (parent, context) => {
   const added = parent
     .command('doctor')
     .description(
-      'Check this machine, its node and the cluster, and say what to mend. It changes nothing.\n\n' +
+      'Check this machine, its node and the cluster, and say how to fix problems. It changes nothing.\n\n' +
         'With the settings of a node, it checks the machine: before the first start, or while the node runs.\n' +
         'With --endpoint alone, it checks the cluster from anywhere.',
     )

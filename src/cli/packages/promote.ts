@@ -33,7 +33,7 @@ export const promoteCommand: AddCommand = (parent, context) => {
     .requiredOption('--from <list>', 'Registry that has the version: client addresses as host:port,host:port')
     .option(
       '--from-ca <file>',
-      'Certificate authority of that registry, `system`, or `off` for plain text (default: as for this one)',
+      'CA certificate of that registry, `system`, or `off` for plain text (default: as for this one)',
     )
     .option('--tag <tag>', 'Tag that stands for the version from now on, such as next')
     .addOption(keyOption())

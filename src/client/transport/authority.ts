@@ -20,9 +20,9 @@ export function readAuthority(file: string, field: string): Uint8Array | undefin
       reason: 'CONFIG_INVALID',
       field,
       message: missing
-        ? `the certificate authority cannot be read: ${cause.message}`
+        ? `the CA certificate cannot be read: ${cause.message}`
         : `${file} holds no certificate in PEM format`,
-      help: 'name the file ca.pem of `ggen-market cluster certificates`, or that of the authority which signed the certificates of the nodes',
+      help: 'name the file ca.pem of `ggen-market cluster certificates`, or the certificate of the CA that signed the certificates of the nodes',
       cause,
     })
   }

@@ -89,6 +89,6 @@ export function unreachable(address: string, why: string, proxy?: string, help?:
 export function refusedPlainText(error: unknown, address: string): MarketplaceError | undefined {
   if (!isServiceError(error) || error.details !== TLS_REQUIRED) return undefined
   const help =
-    'give the client the certificate authority of the nodes: --ca ca.pem, GGEN_MARKET_CA or `withTls`'
+    'give the client the CA certificate of the nodes: --ca ca.pem, GGEN_MARKET_CA or `withTls`'
   return unreachable(address, TLS_REQUIRED, undefined, help)
 }

@@ -88,7 +88,7 @@ function checkAuthority(authority: Uint8Array): void {
     throw new MarketplaceError({
       reason: 'CONFIG_INVALID',
       field: 'authority',
-      message: 'the certificate authority is not a certificate in PEM format',
+      message: 'the CA certificate is not in PEM format',
       help: 'pass the content of the file, for example readFileSync("ca.pem")',
       cause,
     })
@@ -103,8 +103,8 @@ export interface TlsFailure {
 }
 
 const OTHER_AUTHORITY: TlsFailure = {
-  why: 'its certificate was not signed by an authority that this client trusts',
-  help: 'use the file of the authority that signed it, usually ca.pem',
+  why: 'its certificate was not signed by a CA that this client trusts',
+  help: 'use the certificate of the CA that signed it, usually ca.pem',
 }
 
 /** Codes of OpenSSL for certificates that are refused. */
@@ -138,7 +138,7 @@ function explain(failure: unknown): TlsFailure {
   if (code.startsWith('ERR_SSL_') && !code.includes('ALERT'))
     return {
       why: 'it does not encrypt',
-      help: 'set tls.mode on the node, or leave out the certificate authority (--ca, GGEN_MARKET_CA)',
+      help: 'set tls.mode on the node, or leave out the CA certificate (--ca, GGEN_MARKET_CA)',
     }
   return EXPLAINED[code] ?? { why: failure.message }
 }

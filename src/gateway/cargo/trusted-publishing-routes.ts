@@ -28,5 +28,5 @@ function readToken(body: unknown): string {
     const { jwt } = JSON.parse(String(body))
     if (typeof jwt === 'string') return jwt
   } catch {}
-  throw badRequest('the body has no token of the build', 'send {"jwt": "…"}')
+  throw badRequest('the body has no ID token of the CI job', 'send {"jwt": "…"}')
 }

@@ -69,13 +69,13 @@ export const callerReading = reading({
   answer: object('Caller', 'Who sends this request.', {
     account: optional(text('Name of the account. Absent if the key belongs to none.')),
     keyId: optional(text('Names the key of the token. Absent without a token.')),
-    keyUntil: optional(time('When the key ends. Absent if it does not.')),
+    keyUntil: optional(time('When the key expires. Absent if it does not.')),
     roles: list(
       'What the account may do.',
       object('GrantedRole', 'A role of an account.', {
         role: choice('The role. Each one includes those before it.', ROLES),
         scope: text(SCOPE),
-        until: optional(time('When it ends. Absent if it does not.')),
+        until: optional(time('When it expires. Absent if it does not.')),
       }),
     ),
     token: optional(

@@ -85,8 +85,8 @@ async function revoke(caller: GatewayCaller, keyId = caller.requiredSigner.keyId
     if (!(error instanceof MarketplaceError) || error.reason !== 'NOT_ALLOWED') throw error
     throw new HttpError(403, {
       reason: 'NOT_ALLOWED',
-      message: 'a token can end only itself',
-      help: `end this one with your own key: ggen-market token revoke ${keyId}`,
+      message: 'a token can revoke only itself',
+      help: `revoke this one with your own key: ggen-market token revoke ${keyId}`,
     })
   }
 }

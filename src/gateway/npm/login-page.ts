@@ -77,7 +77,7 @@ export function loggedInPage(name: string): string {
 }
 
 export function endedPage(): string {
-  return page('This login has ended', '<p>Start it again in the terminal.</p>')
+  return page('This login has expired', '<p>Start it again in the terminal.</p>')
 }
 
 function page(title: string, body: string): string {

@@ -45,7 +45,7 @@ export function loginRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get<{ Params: { secret: string } }>('/-/v1/login/done/:secret', async (request, reply) => {
     reply.header('cache-control', 'no-store')
     const found = await sessions.collect(request.params.secret)
-    if (found === undefined) throw notFound('this login has ended', 'start it again')
+    if (found === undefined) throw notFound('this login has expired', 'start it again')
     if (found !== 'waiting') return found
     // If the nodes cannot pass the token on, the next question must be able to reach another gateway.
     if (request.raw.httpVersionMajor === 1) reply.header('connection', 'close')

@@ -74,7 +74,7 @@ describe('a token', () => {
 
   test('is refused after its end, and if it has none soon', async () => {
     expect(await refusalOf(await server.token(AUDIENCE, {}, { nowMs: Date.now() - 3_600_000 }))).toBe(
-      'it has ended',
+      'it has expired',
     )
     const exp = Math.floor(Date.now() / 1_000) + 25 * 3_600
     expect(await refusalOf(await server.token(AUDIENCE, { exp }))).toBe('it can be used for more than a day')

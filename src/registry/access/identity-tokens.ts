@@ -78,7 +78,7 @@ export class IdentityTokens {
     const isForPerson = issuer.clientId !== undefined && audiences.includes(issuer.clientId)
     if (isForPerson && azp !== undefined && azp !== issuer.clientId) throw refused('it is for another client')
     if (exp * 1_000 - this.parts.clock.wallMs() > LIMITS.identityTokenMs)
-      throw refused('it can be used for more than a day', 'let the issuer make tokens that end sooner')
+      throw refused('it can be used for more than a day', 'let the issuer make tokens that expire sooner')
     // Not the signature: several can be valid for one text.
     const unique = typeof jti === 'string' && jti !== '' ? jti : token.slice(0, token.lastIndexOf('.'))
     const sha256 = createHash('sha256')
@@ -118,7 +118,7 @@ function readIssuerOf(read: () => JWTPayload): string | undefined {
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  ERR_JWT_EXPIRED: 'it has ended',
+  ERR_JWT_EXPIRED: 'it has expired',
   ERR_JWT_CLAIM_VALIDATION_FAILED: 'it is for another audience, or not valid at this time',
   ERR_JWS_SIGNATURE_VERIFICATION_FAILED: 'its signature is not valid',
   ERR_JWKS_NO_MATCHING_KEY: 'its issuer does not publish the key that signed it',

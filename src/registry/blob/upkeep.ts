@@ -84,7 +84,7 @@ function referenced(
     reason: 'BLOB_REFERENCED',
     field: 'content_hash',
     message: `blob ${digest} cannot be removed: ${why}`,
-    help: 'the nodes remove a blob by themselves when no version refers to it and its lease has ended',
+    help: 'the nodes remove a blob by themselves when no version refers to it and its lease has expired',
     details,
   })
 }

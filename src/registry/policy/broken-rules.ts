@@ -62,7 +62,7 @@ export function publishRefused(
     reason: 'PUBLISH_REFUSED',
     field,
     message: `the rules for ${scope === EVERYWHERE ? 'the whole registry' : place} do not allow ${formatPackageId(id)}: ${broken.map(({ message }) => message).join('; ')}`,
-    help: `change the package, or ask ${who} to change or end the rule: ggen-market policy set '${place}' --${rule} off`,
+    help: `change the package, or ask ${who} to change or turn off the rule: ggen-market policy set '${place}' --${rule} off`,
     details: { scope: place, rules: [...new Set(broken.map((each) => each.rule))].join(',') },
   })
 }

@@ -105,7 +105,7 @@ test('rules for the whole registry apply beside those of a namespace', async () 
   await expect(registered('acme/kit@1.0.0')).rejects.toMatchObject({
     message: expect.stringContaining('it has no license; it has no homepage'),
     help: expect.stringContaining(
-      "ask an admin (ada) to change or end the rule: ggen-market policy set '*' --require off",
+      "ask an admin (ada) to change or turn off the rule: ggen-market policy set '*' --require off",
     ),
   })
   await expect(registered('kit@1.0.0')).rejects.toMatchObject({ field: 'metadata.license' })

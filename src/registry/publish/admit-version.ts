@@ -1,9 +1,9 @@
 import type { VerifiedKey } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { checkMetadata } from '../../model/metadata-rules.js'
-import { formatPackageId } from '../../model/package-id.js'
+import { formatPackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { SignedVersion } from '../../model/signed-write.js'
-import { refusalError } from '../../state/command-result.js'
+import { type RefusedResult, refusalError } from '../../state/command-result.js'
 import { checkQuota } from '../../state/policy/quota.js'
 import type { StateView } from '../../state/state-view.js'
 import { type PublishVerdict, publishClaims } from '../../trust/signature-check.js'
@@ -57,7 +57,7 @@ export async function admitVersion(
   context.log?.admitted(verdict)
   const sender = caller?.known && senderAmong(verdict, caller.known, version)
   if (contentHash !== undefined || metadata.readmeSha256 !== undefined || sender !== undefined)
-    await checkOwnerAndQuota(context, version, verdict.verifiedKeys, sender, sizeBytes)
+    await checkOwnerAndQuota(context, version, verdict.verifiedKeys, sender, sizeBytes, caller?.known)
   return { ...verdict, rulesIndex: await evaluatePolicies(context, version, { sizeBytes }) }
 }
 
@@ -95,6 +95,7 @@ async function checkOwnerAndQuota(
   signers: readonly VerifiedKey[],
   sender: readonly VerifiedKey[] | undefined,
   sizeBytes: number,
+  caller: KnownCaller | undefined,
 ): Promise<void> {
   const { id } = version.metadata
   const refusalIn = (view: StateView) =>
@@ -108,10 +109,17 @@ async function checkOwnerAndQuota(
   }
   await using newest = await state.view()
   const refusal = refusalIn(newest)
-  if (refusal === undefined) return
-  // Apply cannot say this, since its texts never change.
-  const hides = '. That hides any package of this name in the upstream'
-  throw refusalError(
-    refusal.reason === 'NAME_NOT_RESERVED' ? { ...refusal, help: `${refusal.help}${hides}` } : refusal,
-  )
+  if (refusal !== undefined) throw refusalError(explained(refusal, id, caller?.holder.account?.name))
+}
+
+/** Adds what apply cannot say, since its texts never change. */
+function explained(refusal: RefusedResult, ref: PackageRef, account: string | undefined): RefusedResult {
+  if (refusal.reason === 'NAME_NOT_RESERVED')
+    return { ...refusal, help: `${refusal.help}. That hides any package of this name in the upstream` }
+  if (account === undefined || refusal.reason !== 'NOT_ALLOWED' || refusal.details?.role !== 'publisher') return refusal
+  return {
+    ...refusal,
+    message: `account ${account} may not publish ${packageKey(ref)}: this needs the role publisher there`,
+    help: refusal.help.replace('grant NAME', `grant ${account}`),
+  }
 }

@@ -53,7 +53,7 @@ test('a machine may let 2 GiB wait for packages, and not a byte more', async () 
   expect(LIMITS.waitingBytesMax).toBe(2 * GIB)
 })
 
-test('a blob counts no longer once a package refers to it, or once its lease has ended', async () => {
+test('a blob counts no longer once a package refers to it, or once its lease has expired', async () => {
   for (const waiting of [uploads({ registered: ['a'] }), uploads({ nowMs: 11 })]) {
     waiting.add(one, [blob('a', 2 * GIB)])
     expect(await reasonOf(waiting.check(one, 1))).toBeUndefined()

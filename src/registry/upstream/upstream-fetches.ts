@@ -72,12 +72,12 @@ export class UpstreamFetches {
     this.#fetches = new Semaphore(FETCHES_MAX, {
       clock: context.clock,
       waitingMax: WAITING_MAX,
-      what: 'resolution',
+      what: 'upstream download',
     })
     this.#stores = new Semaphore(STORES_MAX, {
       clock: context.clock,
       waitingMax: WAITING_MAX,
-      what: 'resolution',
+      what: 'upstream download',
     })
   }
 
