@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help build native cluster stop demo examples test fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends
+.PHONY: help build native cluster stop demo examples test test-unit fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -69,7 +69,10 @@ backends: build ## test the packages of plugins/ with real servers (one: BACKEND
 	@node plugins/build.mjs $(BACKEND)
 	@npx --no-install vitest run --config plugins/vitest.config.ts $(BACKEND:%=plugins/%/)
 
-test: build ## unit, scenario, conformance and integration tests
+test-unit: native ## the quick tests beside the source, in under a minute
+	@QUICK_TESTS=1 npx vitest run --project unit
+
+test: build ## unit, scenario, conformance and integration tests; RECORD=1: write the time of each file to test/test-times.json
 	@deploy/check-tools.sh --rust
 	@npm run --silent native:test
 	@npx vitest run

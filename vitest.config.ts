@@ -1,6 +1,16 @@
+import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
-import { defineConfig } from 'vitest/config'
+import { defaultExclude, defineConfig } from 'vitest/config'
 import { FailedTests } from './test/failed-tests.js'
+import { LongestFirst, RecordTimes, SLOW_FILES } from './test/test-times.js'
+
+/** `make test-unit`. */
+const isQuick = process.env.QUICK_TESTS === '1'
+/** These change their process for good: its tracer, its clock or its handlers of uncaught errors. */
+const ISOLATED = [
+  'test/integration/{tracing,tracing-trouble,odd-answers,odd-requests}.test.ts',
+  'test/released/data.test.ts',
+]
 
 export default defineConfig({
   // `await using` is lowered: Node 20 does not parse it.
@@ -17,29 +27,35 @@ export default defineConfig({
     ],
   },
   test: {
-    reporters: ['default', new FailedTests()],
+    reporters: ['default', new FailedTests(), ...(process.env.RECORD === '1' ? [new RecordTimes()] : [])],
+    sequence: { sequencer: LongestFirst },
     pool: 'forks',
-    // On two cores, the default is one at a time.
-    maxWorkers: '100%',
+    // Tests of clusters often wait for a timeout, and leave their core free. There are port ranges for 16 workers.
+    maxWorkers: Math.min(16, Math.ceil(availableParallelism() * (isQuick ? 1 : 1.5))),
     // Only for tests that hang: machines differ in speed.
     testTimeout: 180_000,
     hookTimeout: 300_000,
-    // In this order, so that the long ones are not left for the end.
+    // Files that are not isolated share their processes and what those have imported. So each undoes what it changes in its process.
     projects: [
+      { extends: true, test: { name: 'isolated', include: ISOLATED } },
       {
         extends: true,
         test: {
-          name: 'alone',
-          include: [
-            'test/**/*.test.ts',
-            'console/**/*.test.ts',
-            'examples/**/*.test.ts',
-            'bench/**/*.test.ts',
-          ],
+          name: 'system',
+          include: ['{test,console,examples,bench}/**/*.test.ts'],
+          exclude: [...defaultExclude, ...ISOLATED],
+          isolate: false,
         },
       },
-      // These share their processes and what those have imported. So each undoes what it changes in its process.
-      { extends: true, test: { name: 'together', include: ['src/**/*.test.ts'], isolate: false } },
+      {
+        extends: true,
+        test: {
+          name: 'unit',
+          include: ['src/**/*.test.ts'],
+          exclude: isQuick ? SLOW_FILES : [],
+          isolate: false,
+        },
+      },
     ],
   },
 })

@@ -90,11 +90,7 @@ export function findAuthority(sources: ClientSources): string | undefined {
   if (found.value === 'system') return found.value
   const { value, source } = found
   if (value === '')
-    refuse(
-      'client.ca',
-      source,
-      new Refusal('is empty', 'name the file of the CA certificate, or omit --ca'),
-    )
+    refuse('client.ca', source, new Refusal('is empty', 'name the file of the CA certificate, or omit --ca'))
   return resolve(source.kind === 'file' ? dirname(source.name) : sources.workFolder, value)
 }
 

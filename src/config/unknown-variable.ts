@@ -20,8 +20,7 @@ export const COMMAND_VARIABLES = {
   GGEN_MARKET_PASSWORD:
     'new password for `access password`, for programs; in a terminal, the command asks for it',
   GGEN_MARKET_TOKEN: 'token to use instead of your login, for CI jobs and other programs',
-  GGEN_MARKET_ID_TOKEN:
-    'OIDC ID token of a CI job, as GitLab makes it',
+  GGEN_MARKET_ID_TOKEN: 'OIDC ID token of a CI job, as GitLab makes it',
   GGEN_MARKET_DEBUG: 'set to 1 to print a stack trace with each error',
   GGEN_MARKET_BUILD: 'name of the build that a node runs, shown in its log and by /readyz',
 } as const

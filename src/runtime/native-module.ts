@@ -32,10 +32,14 @@ export function nativeModuleName(platform: NativePlatform): string {
   return `${BASE_NAME}.${parts.join('-')}.node`
 }
 
+/** Cached, since a report waits for every worker thread. */
+let libc: NativePlatform['libc']
+
 /** Returns the platform of this process. */
 export function currentPlatform(): NativePlatform {
   if (process.platform !== 'linux') return { platform: process.platform, arch: process.arch }
-  return { platform: 'linux', arch: process.arch, libc: usesGlibc() ? 'gnu' : 'musl' }
+  libc ??= usesGlibc() ? 'gnu' : 'musl'
+  return { platform: 'linux', arch: process.arch, libc }
 }
 
 function usesGlibc(): boolean {

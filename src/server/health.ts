@@ -97,11 +97,7 @@ async function observe(metrics: PrometheusMetrics, { node, repair, context }: No
 function observeCopies(metrics: PrometheusMetrics, copier: StoreCopier | undefined): void {
   if (copier === undefined) return
   const { blobs, oldestMs } = copier.lag()
-  metrics.gauge(
-    'copies_waiting',
-    'Package files that the leader has yet to copy to tiered storage.',
-    blobs,
-  )
+  metrics.gauge('copies_waiting', 'Package files that the leader has yet to copy to tiered storage.', blobs)
   metrics.gauge('copies_waiting_seconds', 'How long the first of them has waited.', oldestMs / 1_000)
 }
 

@@ -16,7 +16,9 @@ export function warnOfEnd({ output }: CommandContext, me: WhoAmI | undefined): v
   if (token?.label === 'build' && leftMs <= LIMITS.buildKeyMs) return
   const command = token === undefined ? 'ggen-market keys generate' : commandForToken(token)
   const what = token === undefined ? 'key' : 'token'
-  output.note(`warning: your ${what} ${keyId} expires on ${formatDay(keyUntilMs)}; make a new one: ${command}`)
+  output.note(
+    `warning: your ${what} ${keyId} expires on ${formatDay(keyUntilMs)}; make a new one: ${command}`,
+  )
 }
 
 function commandForToken({ label, role, scope }: ShownToken): string {

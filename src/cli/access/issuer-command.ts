@@ -47,9 +47,7 @@ export const addIssuerCommand: AddCommand = (parent, context) => {
   issuer
     .command('remove')
     .summary('Remove an issuer')
-    .description(
-      'Remove an issuer. Whoever is signed in stays so, for 12 hours at most.',
-    )
+    .description('Remove an issuer. Whoever is signed in stays so, for 12 hours at most.')
     .argument('<issuer>', ISSUER)
     .addHelpText('after', example('access issuer remove github'))
     .action((name, _, command) => remove(context(command), name))

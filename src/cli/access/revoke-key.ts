@@ -62,9 +62,7 @@ async function formatPreview(preview: RevocationPreview): Promise<string[]> {
     ...roles.map(({ account, ...role }) => `  role of ${account}: ${formatRoles([role])}`),
     ...identities.map((identity) => `  trust of ${identity.account}: ${identityLine(identity)}`),
   ]
-  return lines.length === 0
-    ? ['nothing else was signed with it since then']
-    : ['also revoked:', ...lines]
+  return lines.length === 0 ? ['nothing else was signed with it since then'] : ['also revoked:', ...lines]
 }
 
 function jsonOf({ versions, versionCount, accounts, keys, roles, identities }: RevocationPreview) {

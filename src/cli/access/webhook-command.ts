@@ -17,7 +17,9 @@ const NAME = 'Name of the webhook'
 
 /** `ggen-market webhook …` */
 export const webhookCommand: AddCommand = (parent, context) => {
-  const webhook = parent.command('webhook').description('Manage webhooks, which send changes to other programs over HTTP')
+  const webhook = parent
+    .command('webhook')
+    .description('Manage webhooks, which send changes to other programs over HTTP')
   webhook
     .command('add')
     .summary('Add a webhook, or change one')

@@ -88,7 +88,6 @@ export function unreachable(address: string, why: string, proxy?: string, help?:
 /** Returns the error of a call in plain text that a port for encrypted connections refused; undefined for any other one. */
 export function refusedPlainText(error: unknown, address: string): MarketplaceError | undefined {
   if (!isServiceError(error) || error.details !== TLS_REQUIRED) return undefined
-  const help =
-    'give the client the CA certificate of the nodes: --ca ca.pem, GGEN_MARKET_CA or `withTls`'
+  const help = 'give the client the CA certificate of the nodes: --ca ca.pem, GGEN_MARKET_CA or `withTls`'
   return unreachable(address, TLS_REQUIRED, undefined, help)
 }

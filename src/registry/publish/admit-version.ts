@@ -116,7 +116,8 @@ async function checkOwnerAndQuota(
 function explained(refusal: RefusedResult, ref: PackageRef, account: string | undefined): RefusedResult {
   if (refusal.reason === 'NAME_NOT_RESERVED')
     return { ...refusal, help: `${refusal.help}. That hides any package of this name in the upstream` }
-  if (account === undefined || refusal.reason !== 'NOT_ALLOWED' || refusal.details?.role !== 'publisher') return refusal
+  if (account === undefined || refusal.reason !== 'NOT_ALLOWED' || refusal.details?.role !== 'publisher')
+    return refusal
   return {
     ...refusal,
     message: `account ${account} may not publish ${packageKey(ref)}: this needs the role publisher there`,

@@ -1,0 +1,32 @@
+// The seconds that each test file took when `make test RECORD=1` last ran. They order the files, and choose those of `make test-unit`.
+import { readFileSync, writeFileSync } from 'node:fs'
+import { relative } from 'node:path'
+import { BaseSequencer, type Reporter, type TestModule, type TestSpecification } from 'vitest/node'
+
+const FILE = new URL('test-times.json', import.meta.url)
+const SECONDS: Record<string, number> = JSON.parse(readFileSync(FILE, 'utf8'))
+const QUICK_SECONDS_MAX = 1.5
+
+/** The files that `make test-unit` leaves to `make test`. A new file is not among them. */
+export const SLOW_FILES = Object.keys(SECONDS).filter((file) => (SECONDS[file] ?? 0) > QUICK_SECONDS_MAX)
+
+/** Runs the longest files of a project first, so that no worker is left with a long one at the end. */
+export class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { projects, config } = this.ctx
+    const seconds = (file: TestSpecification) => SECONDS[relative(config.root, file.moduleId)] ?? 0
+    // A worker keeps its modules only while it stays in one project.
+    return files.toSorted(
+      (a, b) => projects.indexOf(a.project) - projects.indexOf(b.project) || seconds(b) - seconds(a),
+    )
+  }
+}
+
+export class RecordTimes implements Reporter {
+  onTestRunEnd(modules: readonly TestModule[]): void {
+    const times = modules
+      .map((module) => [module.relativeModuleId, Math.round(module.diagnostic().duration / 100) / 10])
+      .sort()
+    writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(times), undefined, 2)}\n`)
+  }
+}
