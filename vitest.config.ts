@@ -6,10 +6,11 @@ import { LongestFirst, RecordTimes, SLOW_FILES } from './test/test-times.js'
 
 /** `make test-unit`. */
 const isQuick = process.env.QUICK_TESTS === '1'
-/** These change their process for good: its tracer, its clock or its handlers of uncaught errors. */
+/** These replace the tracer or the clock of their process, or count its open handles or uncaught errors. */
 const ISOLATED = [
   'test/integration/{tracing,tracing-trouble,odd-answers,odd-requests}.test.ts',
   'test/released/data.test.ts',
+  'test/sim/simulation.test.ts',
 ]
 
 export default defineConfig({

@@ -5,7 +5,7 @@ import { BaseSequencer, type Reporter, type TestModule, type TestSpecification }
 
 const FILE = new URL('test-times.json', import.meta.url)
 const SECONDS: Record<string, number> = JSON.parse(readFileSync(FILE, 'utf8'))
-const QUICK_SECONDS_MAX = 1.5
+const QUICK_SECONDS_MAX = 1
 
 /** The files that `make test-unit` leaves to `make test`. A new file is not among them. */
 export const SLOW_FILES = Object.keys(SECONDS).filter((file) => (SECONDS[file] ?? 0) > QUICK_SECONDS_MAX)

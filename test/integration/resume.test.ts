@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -127,6 +127,15 @@ async function cutOff(at: string): Promise<void> {
   await expectNotInstalled(at)
 }
 
+let cutOnce: Promise<void> | undefined
+
+/** Makes a project as {@link cutOff} leaves it, without waiting for the timeout again. */
+async function copyOfCutOff(at: string): Promise<void> {
+  cutOnce ??= cutOff('cut')
+  await cutOnce
+  await cp(join(work, 'cut'), join(work, at), { recursive: true })
+}
+
 /** Runs `add big` to its end. @returns how many bytes the node answered with */
 async function completed(at: string, args: readonly string[] = ['add', 'big']): Promise<number> {
   await using counted = await Cut.listen(cluster.endpoints[1] as string, Number.POSITIVE_INFINITY)
@@ -148,7 +157,7 @@ describe('a download that was cut', () => {
   })
 
   it('goes on at another node in the next run, and is whole', async () => {
-    await cutOff('again')
+    await copyOfCutOff('again')
     expect(await completed('again')).toBeLessThan(5 * MIB)
   })
 
@@ -187,14 +196,14 @@ describe('a download that was cut', () => {
     ],
   ])('begins anew where what was kept %s', async (what, harm) => {
     const at = `harmed, ${what}`
-    await cutOff(at)
+    await copyOfCutOff(at)
     await harm(keptIn(at))
     expect(await completed(at)).toBeGreaterThan(PAYLOAD_BYTES)
     if (what.includes('another file')) expect(await readFile(join(work, 'mine.txt'), 'utf8')).toBe('mine')
   })
 
   it('is forgotten when the project is installed without it', async () => {
-    await cutOff('forgotten')
+    await copyOfCutOff('forgotten')
     expect(await cli(['add', 'aid'], 'forgotten', cluster.endpoints)).toMatchObject({ code: 0 })
     expect(existsSync(downloads('forgotten'))).toBe(false)
   })

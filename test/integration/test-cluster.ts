@@ -22,6 +22,8 @@ const READY_MS = 30_000
  * reads after an acknowledged write, even on the node that acknowledged it. So every test node waits longer.
  */
 const SLOW_FLUSH = { GGEN_MARKET_STATE_FLUSH_MS: '500' }
+/** Each node fills a spare segment of its Raft log with zeros, which at 64 MiB would be most of what a test writes. */
+const SMALL_LOG = { GGEN_MARKET_WAL_SEGMENT_BYTES: String(4 * 1024 * 1024) }
 /** The lagging follower waits longer than a program takes to start. Its priority lets the others win elections. */
 const LAGGING = { GGEN_MARKET_STATE_FLUSH_MS: '3000', GGEN_MARKET_RAFT_PRIORITY: '5' }
 
@@ -116,7 +118,7 @@ export class TestCluster implements AsyncDisposable {
             '--member': members,
             ...flags,
           },
-          env: { ...SLOW_FLUSH, ...(i > 0 && i === count - 1 && LAGGING), ...env },
+          env: { ...SLOW_FLUSH, ...SMALL_LOG, ...(i > 0 && i === count - 1 && LAGGING), ...env },
           workFolder: folder,
         }).config,
     )
@@ -178,7 +180,11 @@ export class TestCluster implements AsyncDisposable {
       '--http-listen': http,
       '--join': through.join(','),
     }
-    const { config } = loadServerConfig({ flags, env: { ...SLOW_FLUSH, ...env }, workFolder: this.folder })
+    const { config } = loadServerConfig({
+      flags,
+      env: { ...SLOW_FLUSH, ...SMALL_LOG, ...env },
+      workFolder: this.folder,
+    })
     const i = this.nodes.push({ config, server: undefined, logger: silentLogger }) - 1
     const started = this.startNode(i)
     this.#waiting.push(started.catch(() => {}))

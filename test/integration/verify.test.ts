@@ -17,7 +17,12 @@ beforeAll(async () => {
   cluster = await TestCluster.start(
     3,
     {},
-    { GGEN_MARKET_COMPACTION_ENTRIES: '100', GGEN_MARKET_COMPACTION_TAIL_ENTRIES: '0' },
+    {
+      GGEN_MARKET_COMPACTION_ENTRIES: '100',
+      GGEN_MARKET_COMPACTION_TAIL_ENTRIES: '0',
+      // Each verification waits for the follower that lags.
+      GGEN_MARKET_STATE_FLUSH_MS: '500',
+    },
   )
   await using client = cluster.client()
   for (let i = 0; i < 40; i++) await publish(client, i)
