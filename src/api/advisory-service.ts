@@ -6,7 +6,7 @@ import {
   findAdvisories,
 } from '../registry/policy/advisories.js'
 import type { AdvisoryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/AdvisoryService.js'
-import type { Received, Sent } from '../wire/message.js'
+import type { Sent } from '../wire/message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { type ApiContext, unary } from './call.js'
 
@@ -14,32 +14,24 @@ import { type ApiContext, unary } from './call.js'
 export function advisoryService(registry: RegistryContext, api: ApiContext): AdvisoryServiceHandlers {
   const { historyId } = registry.state
   return {
-    FindAdvisories: unary(
-      api,
-      'FindAdvisories',
-      async (request: Received<'FindAdvisoriesRequest'>, options) => {
-        const { ecosystem, packages } = request
-        const demand = readDemandFromMessage(request)
-        const found = await findAdvisories(registry, ecosystem, packages, demand, options)
-        const { index, answered, lastImport } = found
-        return {
-          ...{ index, historyId, answered },
-          packages: found.packages.map(packageToMessage),
-          importedAtMs: lastImport.importedAtMs,
-          imported: lastImport.advisories,
-          newestMs: lastImport.newestMs,
-        }
-      },
-    ),
-    CompareAdvisories: unary(
-      api,
-      'CompareAdvisories',
-      async (request: Received<'CompareAdvisoriesRequest'>, options) => {
-        const demand = readDemandFromMessage(request)
-        const { index, newIds } = await compareAdvisories(registry, request.advisories, demand, options)
-        return { index, historyId, newIds: [...newIds] }
-      },
-    ),
+    FindAdvisories: unary(api, 'FindAdvisories', async (request, options) => {
+      const { ecosystem, packages } = request
+      const demand = readDemandFromMessage(request)
+      const found = await findAdvisories(registry, ecosystem, packages, demand, options)
+      const { index, answered, lastImport } = found
+      return {
+        ...{ index, historyId, answered },
+        packages: found.packages.map(packageToMessage),
+        importedAtMs: lastImport.importedAtMs,
+        imported: lastImport.advisories,
+        newestMs: lastImport.newestMs,
+      }
+    }),
+    CompareAdvisories: unary(api, 'CompareAdvisories', async (request, options) => {
+      const demand = readDemandFromMessage(request)
+      const { index, newIds } = await compareAdvisories(registry, request.advisories, demand, options)
+      return { index, historyId, newIds: [...newIds] }
+    }),
   }
 }
 

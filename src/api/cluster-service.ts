@@ -62,7 +62,7 @@ export function clusterService(
   }
   return {
     ...quotaMethods(registry, api),
-    Status: unary(api, 'Status', async (_request: Received<'StatusRequest'>, { caller }) => {
+    Status: unary(api, 'Status', async (_request, { caller }) => {
       const isAnonymous = caller !== undefined && caller.known?.reads !== true
       if (isAnonymous && state.applied.access?.mode === 'private')
         return { historyId: state.historyId, clusterId: state.clusterId, configuration: {} }
@@ -83,7 +83,7 @@ export function clusterService(
     Backup: serverStream(
       api,
       'Backup',
-      async function* (request: Received<'BackupRequest'>, options) {
+      async function* (request, options) {
         yield* sendState(state, exported, request, options)
         backedUp(api.clock.wallMs())
       },
@@ -93,16 +93,16 @@ export function clusterService(
     Verify: serverStream(
       api,
       'Verify',
-      (request: Received<'VerifyRequest'>) => sendVerification(state, verifier, request),
+      (request) => sendVerification(state, verifier, request),
       () => 4096,
       limits.verifications,
     ),
-    Heal: unary(api, 'Heal', async (_request: Received<'HealRequest'>) => {
+    Heal: unary(api, 'Heal', async () => {
       const { begun, fault } = heal()
       return { nodeId: state.nodeId, begun, fault: fault ?? '' }
     }),
     Restore: restoreMethod(state.nodeId, restorer, api, limits.restores),
-    ReplicationLag: unary(api, 'ReplicationLag', async (_request: Received<'ReplicationLagRequest'>) => {
+    ReplicationLag: unary(api, 'ReplicationLag', async () => {
       const { leader, nodes } = await cluster.read()
       const commitIndex = Math.max(0, ...nodes.map(({ report }) => report?.commitIndex ?? 0))
       return {
@@ -113,35 +113,24 @@ export function clusterService(
         members: nodes.map((member) => lagToMessage(member, commitIndex)),
       }
     }),
-    Snapshot: unary(api, 'Snapshot', async (_request: Received<'SnapshotRequest'>) => {
+    Snapshot: unary(api, 'Snapshot', async () => {
       const cut = await compactor.now()
       return { ...cut, historyId: state.historyId, nodeId: state.nodeId }
     }),
-    AddPeer: unary(
-      api,
-      'AddPeer',
-      async ({ id, peerAddress, move, unseen }: Received<'AddPeerRequest'>, options) => {
-        const member = { id: toMemberId(id, 'id'), address: toPeerAddress(peerAddress) }
-        return change({ type: 'add', member, move, unseen }, options)
-      },
-    ),
-    PromotePeer: unary(
-      api,
-      'PromotePeer',
-      async ({ id, replacing }: Received<'PromotePeerRequest'>, options) => {
-        const other = replacing === '' ? undefined : toMemberId(replacing, 'replacing')
-        if (other === id) throw ownReplacement(id)
-        return change({ type: 'promote', id: toMemberId(id, 'id'), replacing: other }, options)
-      },
-    ),
-    RemovePeer: unary(api, 'RemovePeer', async ({ id }: Received<'RemovePeerRequest'>, options) =>
+    AddPeer: unary(api, 'AddPeer', async ({ id, peerAddress, move, unseen }, options) => {
+      const member = { id: toMemberId(id, 'id'), address: toPeerAddress(peerAddress) }
+      return change({ type: 'add', member, move, unseen }, options)
+    }),
+    PromotePeer: unary(api, 'PromotePeer', async ({ id, replacing }, options) => {
+      const other = replacing === '' ? undefined : toMemberId(replacing, 'replacing')
+      if (other === id) throw ownReplacement(id)
+      return change({ type: 'promote', id: toMemberId(id, 'id'), replacing: other }, options)
+    }),
+    RemovePeer: unary(api, 'RemovePeer', async ({ id }, options) =>
       change({ type: 'remove', id: toMemberId(id, 'id') }, options),
     ),
-    TransferLeadership: unary(
-      api,
-      'TransferLeadership',
-      async ({ to }: Received<'TransferLeadershipRequest'>, { deadlineMs }) =>
-        membership.transfer(to === '' ? undefined : toMemberId(to, 'to'), deadlineMs),
+    TransferLeadership: unary(api, 'TransferLeadership', async ({ to }, { deadlineMs }) =>
+      membership.transfer(to === '' ? undefined : toMemberId(to, 'to'), deadlineMs),
     ),
   }
 }

@@ -2,7 +2,6 @@ import { LOGIN_LIMITS } from '../access/login-limits.js'
 import { MarketplaceError } from '../model/error.js'
 import type { LoginRelay } from '../node/login-relay.js'
 import type { TrustServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/TrustService.js'
-import type { Received } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { type ApiContext, unary } from './call.js'
 
@@ -12,12 +11,12 @@ export function loginMethods(
   api: ApiContext,
 ): Pick<TrustServiceHandlers, 'FinishLogin' | 'FindLogin'> {
   return {
-    FinishLogin: unary(api, 'FinishLogin', async ({ id, sealedToken }: Received<'FinishLoginRequest'>) => {
+    FinishLogin: unary(api, 'FinishLogin', async ({ id, sealedToken }) => {
       checkLength('id', id.length, LOGIN_LIMITS.idLengthMax)
       checkLength('sealed_token', sealedToken.length, LOGIN_LIMITS.sealedBytesMax)
       return { accepted: await logins.finish(id, sealedToken) }
     }),
-    FindLogin: unary(api, 'FindLogin', async ({ id }: Received<'FindLoginRequest'>) => {
+    FindLogin: unary(api, 'FindLogin', async ({ id }) => {
       const found = logins.find(id)
       return { finished: found !== undefined, sealedToken: toBuffer(found?.sealedToken ?? new Uint8Array(0)) }
     }),

@@ -14,20 +14,17 @@ export function ownerMethods(
 ): Pick<RegistryServiceHandlers, 'AddOwner' | 'RemoveOwner' | 'TransferOwnership' | 'ListOwners'> {
   const { historyId } = registry.state
   return {
-    AddOwner: unary(api, 'AddOwner', async (request: Received<'AddOwnerRequest'>, options) =>
+    AddOwner: unary(api, 'AddOwner', async (request, options) =>
       change(registry, 'addOwner', request, { publicKey: request.ownerPublicKey }, options),
     ),
-    RemoveOwner: unary(api, 'RemoveOwner', async (request: Received<'RemoveOwnerRequest'>, options) => {
+    RemoveOwner: unary(api, 'RemoveOwner', async (request, options) => {
       const keyId = keyIdFromMessage(request.ownerKeyId, 'owner_key_id')
       return change(registry, 'removeOwner', request, { keyId }, options)
     }),
-    TransferOwnership: unary(
-      api,
-      'TransferOwnership',
-      async (request: Received<'TransferOwnershipRequest'>, options) =>
-        change(registry, 'transferOwnership', request, { publicKey: request.ownerPublicKey }, options),
+    TransferOwnership: unary(api, 'TransferOwnership', async (request, options) =>
+      change(registry, 'transferOwnership', request, { publicKey: request.ownerPublicKey }, options),
     ),
-    ListOwners: unary(api, 'ListOwners', async (request: Received<'ListOwnersRequest'>, options) => {
+    ListOwners: unary(api, 'ListOwners', async (request, options) => {
       const scope = ownerScopeFromMessage(required(request.scope, 'scope'), 'scope')
       const found = await listOwners(registry, scope, readDemandFromMessage(request), options)
       return {

@@ -6,7 +6,7 @@ import { listChanges } from '../registry/watch/recent-changes.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
 import { changeToMessage } from '../wire/change-message.js'
 import { describedVersionToMessage } from '../wire/manifest-message.js'
-import { type Received, required, type Sent, toCount } from '../wire/message.js'
+import { required, type Sent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { packageRefFromMessage, packageRefToMessage } from '../wire/package-id-message.js'
 import { readDemandFromMessage, requestIdFromMessage } from '../wire/request-options.js'
@@ -27,7 +27,7 @@ export function packageMethods(
     GetPackage: serverStream(
       api,
       'GetPackage',
-      async function* (request: Received<'GetPackageRequest'>, options) {
+      async function* (request, options) {
         const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
         const demand = { ...readDemandFromMessage(request), npmManifests: request.npmManifests }
         for await (const part of describePackage(registry, ref, demand, options))
@@ -51,16 +51,16 @@ export function packageMethods(
         ),
       downloads,
     ),
-    ListChanges: unary(api, 'ListChanges', async (request: Received<'ListChangesRequest'>, options) => {
+    ListChanges: unary(api, 'ListChanges', async (request, options) => {
       const after = toCount(request.afterIndex, 'after_index')
       const { changes, ...rest } = await listChanges(registry, after, readDemandFromMessage(request), options)
       return { ...rest, historyId, changes: changes.map(changeToMessage) }
     }),
-    ListNpmKeys: unary(api, 'ListNpmKeys', async (request: Received<'ListNpmKeysRequest'>, options) => {
+    ListNpmKeys: unary(api, 'ListNpmKeys', async (request, options) => {
       const { index, publicKeys } = await listNpmKeys(registry, readDemandFromMessage(request), options)
       return { index, historyId, publicKeys: publicKeys.map(toBuffer) }
     }),
-    ChangePackage: unary(api, 'ChangePackage', async (request: Received<'ChangePackageRequest'>, options) => {
+    ChangePackage: unary(api, 'ChangePackage', async (request, options) => {
       const statement = required(request.statement, 'statement')
       const requestId = requestIdFromMessage(request.requestId)
       return { ...(await changePackage(registry, statement, requestId, options)), historyId }

@@ -61,28 +61,28 @@ export function packageStoreService(
     Download: serverStream(
       api,
       'Download',
-      (request: Received<'DownloadRequest'>, options, taken) => sendBlob(registry, request, options, taken),
+      (request, options, taken) => sendBlob(registry, request, options, taken),
       (message: Sent<'DownloadResponse'>) =>
         message.chunk instanceof Uint8Array ? message.chunk.length : 256,
       limits.downloads,
     ),
-    Exists: unary(api, 'Exists', async (request: Received<'ExistsRequest'>, options) => {
+    Exists: unary(api, 'Exists', async (request, options) => {
       const hash = contentHashFromMessage(required(request.contentHash, 'content_hash'), 'content_hash')
       const { index, info } = await describeBlob(registry, hash, readDemandFromMessage(request), options)
       return { index, historyId, exists: info !== undefined }
     }),
-    GetMetadata: unary(api, 'GetMetadata', async (request: Received<'GetMetadataRequest'>, options) => {
+    GetMetadata: unary(api, 'GetMetadata', async (request, options) => {
       const hash = contentHashFromMessage(required(request.contentHash, 'content_hash'), 'content_hash')
       const { index, info } = await describeBlob(registry, hash, readDemandFromMessage(request), options)
       const { sizeBytes } = requireBlob(info, hash)
       return { index, historyId, contentHash: contentHashToMessage(hash), sizeBytes }
     }),
-    Delete: unary(api, 'Delete', async (request: Received<'DeleteRequest'>, options) => {
+    Delete: unary(api, 'Delete', async (request, options) => {
       requestIdFromMessage(request.requestId)
       const hash = contentHashFromMessage(required(request.contentHash, 'content_hash'), 'content_hash')
       return { index: await deleteBlob(registry, hash, options), historyId }
     }),
-    CopyTo: unary(api, 'CopyTo', async (request: Received<'CopyToRequest'>) => {
+    CopyTo: unary(api, 'CopyTo', async (request) => {
       requestIdFromMessage(request.requestId)
       const hash = contentHashFromMessage(required(request.contentHash, 'content_hash'), 'content_hash')
       if (request.nodeId !== '' && request.store !== '') throw twoTargets()
@@ -92,13 +92,13 @@ export function packageStoreService(
           : await copyBlobToStore(registry, hash, request.store)
       return { index, historyId, sizeBytes: info.sizeBytes }
     }),
-    Compact: unary(api, 'Compact', async (request: Received<'CompactRequest'>) => {
+    Compact: unary(api, 'Compact', async (request) => {
       requestIdFromMessage(request.requestId)
       const { index, examined, removed, removedBytes, leased } = await compactBlobs(registry)
       const { nodeId } = registry.state
       return { index, historyId, nodeId, examined, removed, removedBytes, leased }
     }),
-    List: unary(api, 'List', async (request: Received<'ListRequest'>, options) => {
+    List: unary(api, 'List', async (request, options) => {
       const page = await listBlobs(registry, listDemand(request), options)
       return {
         ...pageToMessage(page, historyId),
@@ -108,7 +108,7 @@ export function packageStoreService(
         })),
       }
     }),
-    Stats: unary(api, 'Stats', async (request: Received<'PackageStoreServiceStatsRequest'>, options) => {
+    Stats: unary(api, 'Stats', async (request, options) => {
       const stats = await blobStats(registry, readDemandFromMessage(request), options)
       const { index, blobs, bytes, usage } = stats
       return {
@@ -126,7 +126,7 @@ export function packageStoreService(
     VerifyIntegrity: serverStream(
       api,
       'VerifyIntegrity',
-      (request: Received<'VerifyIntegrityRequest'>, options) => sendProgress(registry, request, options),
+      (request, options) => sendProgress(registry, request, options),
       () => 256,
       limits.checks,
     ),

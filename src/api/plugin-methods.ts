@@ -2,7 +2,7 @@ import type { RegistryContext } from '../registry/context.js'
 import { tryPlugin } from '../registry/policy/try-plugin.js'
 import { openView } from '../registry/read-view.js'
 import type { PolicyServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PolicyService.js'
-import { type Received, required } from '../wire/message.js'
+import { required } from '../wire/message.js'
 import { packageIdFromMessage, packageIdToMessage } from '../wire/package-id-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { type ApiContext, cancellable, unary } from './call.js'
@@ -14,7 +14,7 @@ export function pluginMethods(
 ): Pick<PolicyServiceHandlers, 'ListPlugins' | 'TryPlugin'> {
   const { historyId } = registry.state
   return {
-    ListPlugins: unary(api, 'ListPlugins', async (request: Received<'ListPluginsRequest'>, options) => {
+    ListPlugins: unary(api, 'ListPlugins', async (request, options) => {
       await using view = await openView(registry, readDemandFromMessage(request), options)
       const plugins = view.policies.plugins.map(({ plugin, settings, onFailure, ...rest }) => ({
         name: plugin,
@@ -28,7 +28,7 @@ export function pluginMethods(
       }))
       return { index: view.appliedIndex, historyId, plugins }
     }),
-    TryPlugin: cancellable(api, 'TryPlugin', async (request: Received<'TryPluginRequest'>, options) => {
+    TryPlugin: cancellable(api, 'TryPlugin', async (request, options) => {
       const trial = {
         package: packageIdFromMessage(required(request.package, 'package'), 'package'),
         settings: Object.fromEntries(request.settings.map(({ name, value }) => [name, value])),

@@ -4,7 +4,7 @@ import type { RegistryContext } from '../registry/context.js'
 import { checkVersion } from '../registry/policy/evaluate-policies.js'
 import { listPolicies, previewPurge } from '../registry/policy/policies.js'
 import type { PolicyServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PolicyService.js'
-import { type Received, required } from '../wire/message.js'
+import { required } from '../wire/message.js'
 import { metadataFromMessage } from '../wire/metadata-message.js'
 import { packageIdToMessage } from '../wire/package-id-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
@@ -15,7 +15,7 @@ import { pluginMethods } from './plugin-methods.js'
 export function policyService(registry: RegistryContext, api: ApiContext): PolicyServiceHandlers {
   const { historyId } = registry.state
   return {
-    ListPolicies: unary(api, 'ListPolicies', async (request: Received<'ListPoliciesRequest'>, options) => {
+    ListPolicies: unary(api, 'ListPolicies', async (request, options) => {
       const { index, policies } = await listPolicies(registry, readDemandFromMessage(request), options)
       const shown = policies.map(({ scope, purge, signersMin, publish }) => ({
         namespace: formatPolicyScope(scope),
@@ -28,7 +28,7 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
       }))
       return { index, historyId, policies: shown }
     }),
-    PreviewPurge: unary(api, 'PreviewPurge', async (request: Received<'PreviewPurgeRequest'>, options) => {
+    PreviewPurge: unary(api, 'PreviewPurge', async (request, options) => {
       const { versions, ...found } = await previewPurge(
         registry,
         parseQuotaScope(request.namespace),
@@ -39,7 +39,7 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
       const shown = versions.map(({ id, ...rest }) => ({ id: packageIdToMessage(id), ...rest }))
       return { ...found, historyId, versions: shown }
     }),
-    CheckVersion: unary(api, 'CheckVersion', async (request: Received<'CheckVersionRequest'>, options) => {
+    CheckVersion: unary(api, 'CheckVersion', async (request, options) => {
       const metadata = metadataFromMessage(required(request.metadata, 'metadata'))
       const { index } = await checkVersion(registry, metadata, readDemandFromMessage(request), options)
       return { index, historyId }

@@ -3,7 +3,7 @@ import { formatQuotaScope, parseQuotaScope } from '../model/quota-scope.js'
 import type { RegistryContext } from '../registry/context.js'
 import { listQuotas, type NamespaceUse, quotaOf, setQuota } from '../registry/policy/quotas.js'
 import type { ClusterServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/ClusterService.js'
-import { type Received, type Sent, toCount } from '../wire/message.js'
+import { type Sent, toCount } from '../wire/message.js'
 import { requestIdFromMessage } from '../wire/request-options.js'
 import { type ApiContext, unary } from './call.js'
 import { listDemand, pageToMessage } from './paging.js'
@@ -15,7 +15,7 @@ export function quotaMethods(
 ): Pick<ClusterServiceHandlers, 'SetQuota' | 'ListQuotas'> {
   const { historyId } = registry.state
   return {
-    SetQuota: unary(api, 'SetQuota', async (request: Received<'SetQuotaRequest'>, options) => {
+    SetQuota: unary(api, 'SetQuota', async (request, options) => {
       if (request.namespace === '') throw nothingNamed()
       const quota = {
         bytesMax: request._bytesMax && toCount(request.bytesMax ?? 0, 'bytes_max'),
@@ -30,7 +30,7 @@ export function quotaMethods(
       )
       return { index, historyId, changed, quota: quotaToMessage(use) }
     }),
-    ListQuotas: unary(api, 'ListQuotas', async (request: Received<'ListQuotasRequest'>, options) => {
+    ListQuotas: unary(api, 'ListQuotas', async (request, options) => {
       const demand = listDemand(request)
       const page =
         request.namespace === ''

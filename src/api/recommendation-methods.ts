@@ -2,7 +2,7 @@ import type { RegistryContext } from '../registry/context.js'
 import { getQuality } from '../registry/statistics/package-quality.js'
 import { listUsedTogether } from '../registry/statistics/used-together.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
-import { type Received, required } from '../wire/message.js'
+import { required } from '../wire/message.js'
 import { packageIdToMessage, packageRefFromMessage } from '../wire/package-id-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { packageSummaryToMessage } from '../wire/summary-message.js'
@@ -15,21 +15,17 @@ export function recommendationMethods(
 ): Pick<RegistryServiceHandlers, 'ListUsedTogether' | 'GetQuality'> {
   const { historyId } = registry.state
   return {
-    ListUsedTogether: unary(
-      api,
-      'ListUsedTogether',
-      async (request: Received<'ListUsedTogetherRequest'>, options) => {
-        const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
-        const demand = { ...readDemandFromMessage(request), limit: request.limit }
-        const { index, packages, compared } = await listUsedTogether(registry, ref, demand, options)
-        const messages = packages.map(({ summary, shared }) => ({
-          package: packageSummaryToMessage(summary),
-          shared,
-        }))
-        return { index, historyId, packages: messages, compared }
-      },
-    ),
-    GetQuality: unary(api, 'GetQuality', async (request: Received<'GetQualityRequest'>, options) => {
+    ListUsedTogether: unary(api, 'ListUsedTogether', async (request, options) => {
+      const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+      const demand = { ...readDemandFromMessage(request), limit: request.limit }
+      const { index, packages, compared } = await listUsedTogether(registry, ref, demand, options)
+      const messages = packages.map(({ summary, shared }) => ({
+        package: packageSummaryToMessage(summary),
+        shared,
+      }))
+      return { index, historyId, packages: messages, compared }
+    }),
+    GetQuality: unary(api, 'GetQuality', async (request, options) => {
       const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
       const { index, id, score, parts } = await getQuality(
         registry,

@@ -56,7 +56,7 @@ export function registryService(
     ...packageMethods(registry, api, limits),
     ...recommendationMethods(registry, api),
     Watch: watchMethod(registry, api, limits.watches),
-    Register: unary(api, 'Register', async (request: Received<'RegisterRequest'>, options) =>
+    Register: unary(api, 'Register', async (request, options) =>
       registeredToMessage(await register(registry, versionFromMessage(request), options), historyId),
     ),
     RegisterMany: registerMany(registry, api),
@@ -74,7 +74,7 @@ export function registryService(
       },
       limits.uploads,
     ),
-    Get: unary(api, 'Get', async (request: Received<'GetRequest'>, options) => {
+    Get: unary(api, 'Get', async (request, options) => {
       const query = packageQueryFromMessage(required(request.id, 'id'), 'id')
       const demand = { ...readDemandFromMessage(request), includeReadme: request.includeReadme }
       const found = await getVersion(registry, query, demand, options)
@@ -87,69 +87,54 @@ export function registryService(
         resembles: found.resembles.map(packageRefToMessage),
       }
     }),
-    ListVersions: unary(api, 'ListVersions', async (request: Received<'ListVersionsRequest'>, options) => {
+    ListVersions: unary(api, 'ListVersions', async (request, options) => {
       const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
       const page = await listVersions(registry, ref, listDemand(request), options)
       return { ...pageToMessage(page, historyId), versions: page.entries.map(versionSummaryToMessage) }
     }),
-    ResolveVersion: cancellable(
-      api,
-      'ResolveVersion',
-      async (request: Received<'ResolveVersionRequest'>, options) => {
-        const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
-        const demand = readDemandFromMessage(request)
-        const { index, version } = await resolveVersion(registry, ref, request.requirement, demand, options)
-        return { index, historyId, version: versionSummaryToMessage(version) }
-      },
+    ResolveVersion: cancellable(api, 'ResolveVersion', async (request, options) => {
+      const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+      const demand = readDemandFromMessage(request)
+      const { index, version } = await resolveVersion(registry, ref, request.requirement, demand, options)
+      return { index, historyId, version: versionSummaryToMessage(version) }
+    }),
+    ResolveDependencies: cancellable(api, 'ResolveDependencies', async (request, options) => {
+      const wanted = resolveRequestFromMessage(request)
+      const demand = readDemandFromMessage(request)
+      const { index, packages } = await resolveDependencies(registry, wanted, demand, options)
+      return { index, historyId, packages: packages.map(resolvedPackageToMessage) }
+    }),
+    UpdateMetadata: unary(api, 'UpdateMetadata', async (request, options) =>
+      changeVersion(registry, 'deprecate', request, request.deprecated, options),
     ),
-    ResolveDependencies: cancellable(
-      api,
-      'ResolveDependencies',
-      async (request: Received<'ResolveDependenciesRequest'>, options) => {
-        const wanted = resolveRequestFromMessage(request)
-        const demand = readDemandFromMessage(request)
-        const { index, packages } = await resolveDependencies(registry, wanted, demand, options)
-        return { index, historyId, packages: packages.map(resolvedPackageToMessage) }
-      },
-    ),
-    UpdateMetadata: unary(
-      api,
-      'UpdateMetadata',
-      async (request: Received<'UpdateMetadataRequest'>, options) =>
-        changeVersion(registry, 'deprecate', request, request.deprecated, options),
-    ),
-    Yank: unary(api, 'Yank', async (request: Received<'YankRequest'>, options) =>
+    Yank: unary(api, 'Yank', async (request, options) =>
       changeVersion(registry, 'yank', request, request.reason, options),
     ),
-    Unyank: unary(api, 'Unyank', async (request: Received<'UnyankRequest'>, options) =>
+    Unyank: unary(api, 'Unyank', async (request, options) =>
       changeVersion(registry, 'unyank', request, '', options),
     ),
-    IsYanked: unary(api, 'IsYanked', async (request: Received<'IsYankedRequest'>, options) => {
+    IsYanked: unary(api, 'IsYanked', async (request, options) => {
       const query = packageQueryFromMessage(required(request.id, 'id'), 'id')
       const found = await isYanked(registry, query, readDemandFromMessage(request), options)
       return { index: found.index, historyId, yanked: found.yanked, reason: found.reason ?? '' }
     }),
-    ListPackages: unary(api, 'ListPackages', async (request: Received<'ListPackagesRequest'>, options) => {
+    ListPackages: unary(api, 'ListPackages', async (request, options) => {
       const text = textOrAbsent(request.namespace)
       const namespace = text === undefined ? undefined : toNamespace(text)
       const page = await listPackages(registry, namespace, listDemand(request), options)
       return { ...pageToMessage(page, historyId), packages: page.entries.map(packageSummaryToMessage) }
     }),
-    ListByAuthor: unary(api, 'ListByAuthor', async (request: Received<'ListByAuthorRequest'>, options) => {
+    ListByAuthor: unary(api, 'ListByAuthor', async (request, options) => {
       const author = required(textOrAbsent(request.author), 'author')
       const page = await listByAuthor(registry, author, listDemand(request), options)
       return { ...pageToMessage(page, historyId), packages: page.entries.map(packageSummaryToMessage) }
     }),
-    ListDependents: unary(
-      api,
-      'ListDependents',
-      async (request: Received<'ListDependentsRequest'>, options) => {
-        const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
-        const page = await listDependents(registry, ref, listDemand(request), options)
-        return { ...pageToMessage(page, historyId), packages: page.entries.map(packageSummaryToMessage) }
-      },
-    ),
-    ListRecent: unary(api, 'ListRecent', async (request: Received<'ListRecentRequest'>, options) => {
+    ListDependents: unary(api, 'ListDependents', async (request, options) => {
+      const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+      const page = await listDependents(registry, ref, listDemand(request), options)
+      return { ...pageToMessage(page, historyId), packages: page.entries.map(packageSummaryToMessage) }
+    }),
+    ListRecent: unary(api, 'ListRecent', async (request, options) => {
       const page = await listRecent(registry, listDemand(request), options)
       return { ...pageToMessage(page, historyId), versions: page.entries.map(versionSummaryToMessage) }
     }),

@@ -3,7 +3,7 @@ import { autocorrect, facets, similar, suggest } from '../registry/search/discov
 import { type FoundPackage, search, searchStats } from '../registry/search/search.js'
 import { optimizeSearch, popularSearches, rebuildSearch } from '../registry/search/search-upkeep.js'
 import type { SearchServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/SearchService.js'
-import { type Received, required, textOrAbsent } from '../wire/message.js'
+import { required, textOrAbsent } from '../wire/message.js'
 import { packageIdToMessage, packageRefFromMessage } from '../wire/package-id-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { packageSummaryToMessage } from '../wire/summary-message.js'
@@ -19,7 +19,7 @@ export function searchService(
 ): SearchServiceHandlers {
   const { historyId, nodeId } = registry.state
   return {
-    Search: unary(api, 'Search', async (request: Received<'SearchRequest'>, options) => {
+    Search: unary(api, 'Search', async (request, options) => {
       const filter = request.filter ?? undefined
       const { query: text, explain, highlight } = request
       const demand = { ...listDemand(request), text, filter, explain, highlight }
@@ -35,18 +35,18 @@ export function searchService(
         read: page.read,
       }
     }),
-    Suggest: unary(api, 'Suggest', async (request: Received<'SuggestRequest'>, options) => {
+    Suggest: unary(api, 'Suggest', async (request, options) => {
       const { text, limit } = request
       const found = await suggest(registry, { ...readDemandFromMessage(request), text, limit }, options)
       const suggestions = found.suggestions.map((id) => ({ id: packageIdToMessage(id) }))
       return { index: found.index, historyId, suggestions }
     }),
-    Autocorrect: unary(api, 'Autocorrect', async (request: Received<'AutocorrectRequest'>, options) => {
+    Autocorrect: unary(api, 'Autocorrect', async (request, options) => {
       const demand = { ...readDemandFromMessage(request), text: request.text }
       const { index, text = '' } = await autocorrect(registry, demand, options)
       return { index, historyId, text }
     }),
-    Facets: unary(api, 'Facets', async (request: Received<'FacetsRequest'>, options) => {
+    Facets: unary(api, 'Facets', async (request, options) => {
       const { query: text, facets: wanted, limit } = request
       const filter = request.filter ?? undefined
       const demand = { ...readDemandFromMessage(request), text, filter, facets: wanted, limit }
@@ -54,33 +54,29 @@ export function searchService(
       const messages = counted.facets.map(({ facet, values }) => ({ name: facet, values: [...values] }))
       return { ...counted, historyId, facets: messages }
     }),
-    Similar: unary(api, 'Similar', async (request: Received<'SimilarRequest'>, options) => {
+    Similar: unary(api, 'Similar', async (request, options) => {
       const to = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
       const demand = { ...readDemandFromMessage(request), to, limit: request.limit }
       const { index, hits } = await similar(registry, demand, options)
       return { index, historyId, hits: hits.map(hitToMessage) }
     }),
-    PopularSearches: unary(
-      api,
-      'PopularSearches',
-      async ({ limit, historyId: history }: Received<'PopularSearchesRequest'>) => {
-        const { index, searches } = popularSearches(registry, { limit, historyId: textOrAbsent(history) })
-        return { index, historyId, nodeId, searches: [...searches] }
-      },
-    ),
+    PopularSearches: unary(api, 'PopularSearches', async ({ limit, historyId: history }) => {
+      const { index, searches } = popularSearches(registry, { limit, historyId: textOrAbsent(history) })
+      return { index, historyId, nodeId, searches: [...searches] }
+    }),
     Rebuild: serverStream(
       api,
       'Rebuild',
-      async function* (_request: Received<'RebuildRequest'>) {
+      async function* () {
         for await (const progress of rebuildSearch(registry)) yield { ...progress, historyId, nodeId }
       },
       () => 256,
       limits.rebuilds,
     ),
-    Optimize: unary(api, 'Optimize', async (_request: Received<'OptimizeRequest'>) => {
+    Optimize: unary(api, 'Optimize', async () => {
       return { ...(await optimizeSearch(registry)), historyId, nodeId }
     }),
-    Stats: unary(api, 'SearchStats', async (request: Received<'SearchServiceStatsRequest'>, options) => {
+    Stats: unary(api, 'SearchStats', async (request, options) => {
       const stats = await searchStats(registry, readDemandFromMessage(request), options)
       return { ...stats, historyId, nodeId }
     }),

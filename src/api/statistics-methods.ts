@@ -4,7 +4,7 @@ import { checkUpdates } from '../registry/package/updates.js'
 import { getStats, recordDownload } from '../registry/statistics/stats.js'
 import { listTrending } from '../registry/statistics/trending.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
-import { type Received, required, toCount } from '../wire/message.js'
+import { required, toCount } from '../wire/message.js'
 import {
   packageIdFromMessage,
   packageIdToMessage,
@@ -26,7 +26,7 @@ export function statisticsMethods(
 ): Pick<RegistryServiceHandlers, 'GetStats' | 'RecordDownload' | 'ListTrending' | 'CheckUpdates'> {
   const { historyId } = registry.state
   return {
-    GetStats: unary(api, 'GetStats', async (request: Received<'GetStatsRequest'>, options) => {
+    GetStats: unary(api, 'GetStats', async (request, options) => {
       const ref = request.ref === null ? undefined : packageRefFromMessage(request.ref, 'ref')
       const stats = await getStats(registry, ref, readDemandFromMessage(request), options)
       return {
@@ -36,16 +36,12 @@ export function statisticsMethods(
         versionDownloads: [...stats.versionDownloads],
       }
     }),
-    RecordDownload: unary(
-      api,
-      'RecordDownload',
-      async (request: Received<'RecordDownloadRequest'>, options) => {
-        requestIdFromMessage(request.requestId)
-        const query = packageQueryFromMessage(required(request.id, 'id'), 'id')
-        return { index: await recordDownload(registry, query, options), historyId }
-      },
-    ),
-    ListTrending: unary(api, 'ListTrending', async (request: Received<'ListTrendingRequest'>, options) => {
+    RecordDownload: unary(api, 'RecordDownload', async (request, options) => {
+      requestIdFromMessage(request.requestId)
+      const query = packageQueryFromMessage(required(request.id, 'id'), 'id')
+      return { index: await recordDownload(registry, query, options), historyId }
+    }),
+    ListTrending: unary(api, 'ListTrending', async (request, options) => {
       const demand = {
         ...listDemand(request),
         days: toCount(request.days, 'days'),
@@ -60,33 +56,29 @@ export function statisticsMethods(
         })),
       }
     }),
-    CheckUpdates: cancellable(
-      api,
-      'CheckUpdates',
-      async (request: Received<'CheckUpdatesRequest'>, options) => {
-        if (request.installed.length > CHECKED_ENTRIES_MAX) throw tooMany(request.installed.length)
-        const installed = request.installed.map(({ id, requirement }, at) => ({
-          id: packageIdFromMessage(required(id, `installed[${at}].id`), `installed[${at}].id`),
-          requirement,
-        }))
-        const { index, updates } = await checkUpdates(
-          registry,
-          installed,
-          readDemandFromMessage(request),
-          options,
-        )
-        return {
-          index,
-          historyId,
-          updates: updates.map(({ id, installed, wanted, latest }) => ({
-            id: packageIdToMessage(id),
-            installed: installed === undefined ? null : versionSummaryToMessage(installed),
-            wanted: wanted === undefined ? null : versionSummaryToMessage(wanted),
-            latest: latest === undefined ? null : versionSummaryToMessage(latest),
-          })),
-        }
-      },
-    ),
+    CheckUpdates: cancellable(api, 'CheckUpdates', async (request, options) => {
+      if (request.installed.length > CHECKED_ENTRIES_MAX) throw tooMany(request.installed.length)
+      const installed = request.installed.map(({ id, requirement }, at) => ({
+        id: packageIdFromMessage(required(id, `installed[${at}].id`), `installed[${at}].id`),
+        requirement,
+      }))
+      const { index, updates } = await checkUpdates(
+        registry,
+        installed,
+        readDemandFromMessage(request),
+        options,
+      )
+      return {
+        index,
+        historyId,
+        updates: updates.map(({ id, installed, wanted, latest }) => ({
+          id: packageIdToMessage(id),
+          installed: installed === undefined ? null : versionSummaryToMessage(installed),
+          wanted: wanted === undefined ? null : versionSummaryToMessage(wanted),
+          latest: latest === undefined ? null : versionSummaryToMessage(latest),
+        })),
+      }
+    }),
   }
 }
 

@@ -19,7 +19,7 @@ import { type FoundChain, TrustChains } from '../registry/access/trust-chains.js
 import { listWrites, type WriteRecord } from '../registry/access/writes.js'
 import type { RegistryContext } from '../registry/context.js'
 import type { TrustServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/TrustService.js'
-import { type Received, required, type Sent } from '../wire/message.js'
+import { required, type Sent } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { keyIdFromMessage } from '../wire/owner-message.js'
 import { packageIdToMessage, packageQueryFromMessage } from '../wire/package-id-message.js'
@@ -48,7 +48,7 @@ export function trustService(
   const signIns = new SignIns(registry)
   return {
     ...loginMethods(logins, api),
-    WhoAmI: unary(api, 'WhoAmI', async (_request: Received<'WhoAmIRequest'>, { caller }) => {
+    WhoAmI: unary(api, 'WhoAmI', async (_request, { caller }) => {
       const { access } = state.applied
       const known = caller?.known
       const { key, account } = known?.holder ?? {}
@@ -66,7 +66,7 @@ export function trustService(
         keyUntilMs: key?.untilMs ?? 0,
       }
     }),
-    ChangeAccess: unary(api, 'ChangeAccess', async (request: Received<'ChangeAccessRequest'>, options) => {
+    ChangeAccess: unary(api, 'ChangeAccess', async (request, options) => {
       const { text, publicKey, signature } = required(request.statement, 'statement')
       if (isClaim(text)) checkSecret(request.claimSecret, api.claimSecret)
       const requestId = requestIdFromMessage(request.requestId)
@@ -80,65 +80,53 @@ export function trustService(
           : await signIns.signIn(identityToken, statement, requestId, options)
       return { ...changed, historyId }
     }),
-    ListIssuers: unary(api, 'ListIssuers', async (_request: Received<'ListIssuersRequest'>, options) => {
+    ListIssuers: unary(api, 'ListIssuers', async (_request, options) => {
       const { index, issuers } = await signIns.issuers(options)
       return { index, historyId, issuers: issuers.map(issuerToMessage) }
     }),
-    FindIdentities: unary(
-      api,
-      'FindIdentities',
-      async ({ identityToken }: Received<'FindIdentitiesRequest'>, options) => {
-        const { index, found } = await signIns.find(identityToken, options)
-        return { index, historyId, identities: found.map(identityToMessage) }
-      },
-    ),
-    LogIn: unary(api, 'LogIn', async ({ account, proof }: Received<'LogInRequest'>, options) => {
+    FindIdentities: unary(api, 'FindIdentities', async ({ identityToken }, options) => {
+      const { index, found } = await signIns.find(identityToken, options)
+      return { index, historyId, identities: found.map(identityToMessage) }
+    }),
+    LogIn: unary(api, 'LogIn', async ({ account, proof }, options) => {
       const { index, sealedSeed } = await passwords.logIn(account, proof, options)
       return { index, historyId, sealedSeed: toBuffer(sealedSeed) }
     }),
-    ListAccounts: unary(api, 'ListAccounts', async (request: Received<'ListAccountsRequest'>, options) => {
+    ListAccounts: unary(api, 'ListAccounts', async (request, options) => {
       const page = await listAccounts(registry, request.name, listDemand(request), options)
       return { ...pageToMessage(page, historyId), accounts: page.entries.map(accountToMessage) }
     }),
-    ListAccessChanges: unary(
-      api,
-      'ListAccessChanges',
-      async (request: Received<'ListAccessChangesRequest'>, options) => {
-        const page = await listAccessChanges(registry, listDemand(request), options)
-        return { ...pageToMessage(page, historyId), changes: page.entries.map(changeToMessage) }
-      },
-    ),
-    ListWrites: unary(api, 'ListWrites', async (request: Received<'ListWritesRequest'>, options) => {
+    ListAccessChanges: unary(api, 'ListAccessChanges', async (request, options) => {
+      const page = await listAccessChanges(registry, listDemand(request), options)
+      return { ...pageToMessage(page, historyId), changes: page.entries.map(changeToMessage) }
+    }),
+    ListWrites: unary(api, 'ListWrites', async (request, options) => {
       const page = await listWrites(registry, request.account, listDemand(request), options)
       return { ...pageToMessage(page, historyId), writes: page.entries.map(writeToMessage) }
     }),
-    IsRevoked: unary(api, 'IsRevoked', async (request: Received<'IsRevokedRequest'>, options) => {
+    IsRevoked: unary(api, 'IsRevoked', async (request, options) => {
       const keyId = keyIdFromMessage(request.keyId, 'key_id')
       const demand = listDemand({ ...request, pageSize: 0, pageToken: '' })
       const { index, reason } = await whyRevoked(registry, keyId, demand, options)
       return { index, historyId, revoked: reason !== undefined, reason: reason ?? '' }
     }),
-    PreviewRevocation: unary(
-      api,
-      'PreviewRevocation',
-      async (request: Received<'PreviewRevocationRequest'>, options) => {
-        const keyId = keyIdFromMessage(request.keyId, 'key_id')
-        const demand = readDemandFromMessage(request)
-        const found = await previewRevocation(registry, keyId, request.compromisedSinceMs, demand, options)
-        return {
-          index: found.index,
-          historyId,
-          known: found.isKnown,
-          versions: found.versions.map(packageIdToMessage),
-          versionCount: found.versionCount,
-          accounts: [...found.accounts],
-          keys: found.keys.map(keyToMessage),
-          roles: found.roles.map(({ account, ...role }) => ({ account, role: roleToMessage(role) })),
-          identities: found.identities.map(identityToMessage),
-        }
-      },
-    ),
-    GetTrustChain: unary(api, 'GetTrustChain', async (request: Received<'GetTrustChainRequest'>, options) => {
+    PreviewRevocation: unary(api, 'PreviewRevocation', async (request, options) => {
+      const keyId = keyIdFromMessage(request.keyId, 'key_id')
+      const demand = readDemandFromMessage(request)
+      const found = await previewRevocation(registry, keyId, request.compromisedSinceMs, demand, options)
+      return {
+        index: found.index,
+        historyId,
+        known: found.isKnown,
+        versions: found.versions.map(packageIdToMessage),
+        versionCount: found.versionCount,
+        accounts: [...found.accounts],
+        keys: found.keys.map(keyToMessage),
+        roles: found.roles.map(({ account, ...role }) => ({ account, role: roleToMessage(role) })),
+        identities: found.identities.map(identityToMessage),
+      }
+    }),
+    GetTrustChain: unary(api, 'GetTrustChain', async (request, options) => {
       const query = packageQueryFromMessage(required(request.id, 'id'), 'id')
       const found = await chains.find(query, readDemandFromMessage(request), options)
       return {

@@ -11,7 +11,7 @@ import { UpstreamKeys } from '../registry/upstream/upstream-keys.js'
 import { sharedNames } from '../registry/upstream/upstream-names.js'
 import { type FoundUpstreamPackage, UpstreamPackages } from '../registry/upstream/upstream-packages.js'
 import type { UpstreamServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
-import type { Received, Sent } from '../wire/message.js'
+import type { Sent } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { type ApiContext, unary } from './call.js'
@@ -25,7 +25,7 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
   const packages = new UpstreamPackages(registry)
   const keys = new UpstreamKeys(registry)
   return {
-    ListUpstreams: unary(api, 'ListUpstreams', async (request: Received<'ListUpstreamsRequest'>, options) => {
+    ListUpstreams: unary(api, 'ListUpstreams', async (request, options) => {
       await using view = await openView(registry, readDemandFromMessage(request), options)
       const { upstreams, reserved, rules } = view.upstreams.settings
       return {
@@ -38,45 +38,35 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
         sharedNames: await sharedNames(view, request.packages),
       }
     }),
-    FindUpstreamPackage: unary(
-      api,
-      'FindUpstreamPackage',
-      async (request: Received<'FindUpstreamPackageRequest'>) => {
-        const { protocol, name, knownRevision, minIndex, acceptsParts, documentOffset } = request
-        checkIndex(minIndex, 'min_index')
-        const found = await packages.find({ protocol: protocolOf(protocol), name }, minIndex)
-        const { revision, document } = found
-        if (revision === knownRevision) return { revision, unchanged: true }
-        if (document === undefined || document.length <= PART_BYTES_MAX) return foundToMessage(found)
-        if (!acceptsParts) {
-          const reduced = await registry.upstreamDocuments.reduced(protocolOf(protocol), document)
-          return foundToMessage({ ...found, document: reduced })
-        }
-        const part = document.subarray(documentOffset, documentOffset + PART_BYTES_MAX)
-        const lists = documentOffset === 0 ? foundToMessage(found) : { revision }
-        return { ...lists, document: toBuffer(part), documentBytes: document.length }
-      },
-    ),
+    FindUpstreamPackage: unary(api, 'FindUpstreamPackage', async (request) => {
+      const { protocol, name, knownRevision, minIndex, acceptsParts, documentOffset } = request
+      checkIndex(minIndex, 'min_index')
+      const found = await packages.find({ protocol: protocolOf(protocol), name }, minIndex)
+      const { revision, document } = found
+      if (revision === knownRevision) return { revision, unchanged: true }
+      if (document === undefined || document.length <= PART_BYTES_MAX) return foundToMessage(found)
+      if (!acceptsParts) {
+        const reduced = await registry.upstreamDocuments.reduced(protocolOf(protocol), document)
+        return foundToMessage({ ...found, document: reduced })
+      }
+      const part = document.subarray(documentOffset, documentOffset + PART_BYTES_MAX)
+      const lists = documentOffset === 0 ? foundToMessage(found) : { revision }
+      return { ...lists, document: toBuffer(part), documentBytes: document.length }
+    }),
     FetchUpstreamVersion: unary(
       api,
       'FetchUpstreamVersion',
-      async ({ protocol, name, version, minIndex }: Received<'FetchUpstreamVersionRequest'>) => {
+      async ({ protocol, name, version, minIndex }) => {
         checkIndex(minIndex, 'min_index')
         const id = { protocol: protocolOf(protocol), name, version }
         const { sha256, sizeBytes, notice = '', archive } = await packages.fetch(id, minIndex)
         return { sha256, sizeBytes, notice, archive: archive && toBuffer(archive) }
       },
     ),
-    TryUpstream: unary(api, 'TryUpstream', ({ name }: Received<'TryUpstreamRequest'>) =>
-      tryUpstream(registry, name),
-    ),
-    GetUpstreamAttestations: unary(
-      api,
-      'GetUpstreamAttestations',
-      async ({ name, version }: Received<'GetUpstreamAttestationsRequest'>) => ({
-        document: await readAttestations(registry, packages, name, version),
-      }),
-    ),
+    TryUpstream: unary(api, 'TryUpstream', ({ name }) => tryUpstream(registry, name)),
+    GetUpstreamAttestations: unary(api, 'GetUpstreamAttestations', async ({ name, version }) => ({
+      document: await readAttestations(registry, packages, name, version),
+    })),
     ListUpstreamKeys: unary(api, 'ListUpstreamKeys', async () => ({ npmKeys: [...(await keys.npmKeys())] })),
   }
 }

@@ -25,7 +25,7 @@ export function watchMethod(
   return serverStream(
     api,
     'Watch',
-    async function* (request: Received<'WatchRequest'>, options, _, gone) {
+    async function* (request, options, _, gone) {
       for await (const event of watch(registry, demandOf(request), options, gone))
         yield { index: event.index, historyId, ...contentOf(event) } satisfies Sent<'WatchResponse'>
     },

@@ -4,7 +4,7 @@ import type { WebhookDelivery } from '../model/webhook-delivery.js'
 import type { RegistryContext } from '../registry/context.js'
 import { type ListedWebhook, listWebhooks, pingWebhook } from '../registry/watch/webhooks.js'
 import type { WebhookServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/WebhookService.js'
-import type { Received, Sent } from '../wire/message.js'
+import type { Sent } from '../wire/message.js'
 import { readDemandFromMessage, requestIdFromMessage } from '../wire/request-options.js'
 import { type ApiContext, unary } from './call.js'
 
@@ -12,11 +12,11 @@ import { type ApiContext, unary } from './call.js'
 export function webhookService(registry: RegistryContext, api: ApiContext): WebhookServiceHandlers {
   const { historyId } = registry.state
   return {
-    ListWebhooks: unary(api, 'ListWebhooks', async (request: Received<'ListWebhooksRequest'>, options) => {
+    ListWebhooks: unary(api, 'ListWebhooks', async (request, options) => {
       const found = await listWebhooks(registry, request.name, readDemandFromMessage(request), options)
       return { index: found.index, historyId, webhooks: found.webhooks.map(webhookToMessage) }
     }),
-    PingWebhook: unary(api, 'PingWebhook', async (request: Received<'PingWebhookRequest'>, options) => {
+    PingWebhook: unary(api, 'PingWebhook', async (request, options) => {
       const requestId = requestIdFromMessage(request.requestId)
       const { index, delivery } = await pingWebhook(registry, request.name, requestId, options)
       return { index, historyId, delivery: deliveryToMessage(delivery) }

@@ -13,7 +13,7 @@ import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import { portableSigner } from '../../trust/portable-signer.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import { signStatement } from '../../trust/statement.js'
-import { type Received, textOrAbsent } from '../../wire/message.js'
+import { textOrAbsent } from '../../wire/message.js'
 import { toBuffer } from '../../wire/metadata-message.js'
 import { packageIdFromMessage, packageQueryToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
@@ -38,6 +38,7 @@ import {
   type WhoAmI,
   writeFromMessage,
 } from './access-answers.js'
+import { listToMessage, pageOf, reflected } from './paging.js'
 
 const NO_BYTES = new Uint8Array(0)
 const PASSWORD_LABEL = 'password'
@@ -56,10 +57,7 @@ export class AccessCalls {
 
   /** Returns who this client is to the registry. */
   async whoAmI(): Promise<WhoAmI> {
-    const answer = await (await this.cluster()).unary<Received<'WhoAmIResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.whoAmI({}, ...rest),
-    )
+    const answer = await (await this.cluster()).read('trust', 'whoAmI', {})
     return {
       clusterId: answer.clusterId as ClusterId,
       mode: MODES[answer.mode] ?? 'open',
@@ -69,8 +67,7 @@ export class AccessCalls {
       roles: answer.roles.map(roleFromMessage),
       token: answer.token === null ? undefined : tokenFromMessage(answer.token),
       keyUntilMs: answer.keyUntilMs || undefined,
-      index: answer.index,
-      historyId: answer.historyId,
+      ...reflected(answer),
     }
   }
 
@@ -133,27 +130,19 @@ export class AccessCalls {
       identityToken,
       requestId: requestIdToMessage(requestId),
     }
-    const answer = await caller.unary<Received<'ChangeAccessResponse'>>('write', ({ trust }, ...rest) =>
-      trust.changeAccess(request, ...rest),
-    )
-    return { changed: answer.changed, index: answer.index, historyId: answer.historyId }
+    const answer = await caller.write('trust', 'changeAccess', request)
+    return { changed: answer.changed, ...reflected(answer) }
   }
 
   /** Lists the issuers whose tokens can sign somebody in. */
   async issuers(): Promise<readonly ShownIssuer[]> {
-    const answer = await (await this.cluster()).unary<Received<'ListIssuersResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.listIssuers({}, ...rest),
-    )
+    const answer = await (await this.cluster()).read('trust', 'listIssuers', {})
     return answer.issuers.map(issuerFromMessage)
   }
 
   /** Returns the identities that a token of an issuer proves. @throws CALLER_UNKNOWN, UNREACHABLE */
   async identitiesOf(identityToken: string): Promise<readonly ShownIdentity[]> {
-    const answer = await (await this.cluster()).unary<Received<'FindIdentitiesResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.findIdentities({ identityToken }, ...rest),
-    )
+    const answer = await (await this.cluster()).read('trust', 'findIdentities', { identityToken })
     return answer.identities.map(identityFromMessage)
   }
 
@@ -209,10 +198,7 @@ export class AccessCalls {
     const { clusterId } = await this.whoAmI()
     const keys = await passwordKeys(clusterId, account, password, scrypt)
     const request = { account, proof: toBuffer(keys.proof) }
-    const answer = await (await this.cluster()).unary<Received<'LogInResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.logIn(request, ...rest),
-    )
+    const answer = await (await this.cluster()).read('trust', 'logIn', request)
     const seed = unsealSeed(keys, answer.sealedSeed)
     if (seed !== undefined) return portableSigner(seed)
     throw new MarketplaceError({
@@ -225,19 +211,16 @@ export class AccessCalls {
 
   /** For gateways: leaves the encrypted token of a login with the nodes. @returns false if the login has another one already */
   async finishLogin(id: string, sealedToken: Uint8Array): Promise<boolean> {
-    const { accepted } = await (await this.cluster()).unary<Received<'FinishLoginResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.finishLogin({ id, sealedToken: toBuffer(sealedToken) }, ...rest),
-    )
+    const { accepted } = await (await this.cluster()).read('trust', 'finishLogin', {
+      id,
+      sealedToken: toBuffer(sealedToken),
+    })
     return accepted
   }
 
   /** For gateways: returns a login that has its token, or undefined. */
   async findLogin(id: string): Promise<FinishedLogin | undefined> {
-    const { finished, sealedToken } = await (await this.cluster()).unary<Received<'FindLoginResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.findLogin({ id }, ...rest),
-    )
+    const { finished, sealedToken } = await (await this.cluster()).read('trust', 'findLogin', { id })
     if (!finished) return undefined
     return sealedToken.length === 0 ? {} : { sealedToken }
   }
@@ -270,35 +253,19 @@ export class AccessCalls {
     return this.#accounts('', options)
   }
 
-  async #accounts(
-    name: string,
-    { pageSize = 0, pageToken = '', ...demand }: ListOptions,
-  ): Promise<Page<ShownAccount>> {
-    const request = { name, pageSize, pageToken, ...readDemandToMessage(demand) }
-    const answer = await (await this.cluster()).unary<Received<'ListAccountsResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.listAccounts(request, ...rest),
-    )
-    return { ...pageOf(answer), entries: answer.accounts.map(accountFromMessage) }
+  async #accounts(name: string, options: ListOptions): Promise<Page<ShownAccount>> {
+    const request = { name, ...listToMessage(options) }
+    const answer = await (await this.cluster()).read('trust', 'listAccounts', request)
+    return pageOf(answer, answer.accounts.map(accountFromMessage))
   }
 
   /** Lists the signed changes to access, oldest first. */
-  async changes({
-    pageSize = 0,
-    pageToken = '',
-    ...demand
-  }: ListOptions = {}): Promise<Page<ShownAccessChange>> {
-    const request = { pageSize, pageToken, ...readDemandToMessage(demand) }
-    const answer = await (await this.cluster()).unary<Received<'ListAccessChangesResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.listAccessChanges(request, ...rest),
+  async changes(options: ListOptions = {}): Promise<Page<ShownAccessChange>> {
+    const answer = await (await this.cluster()).read('trust', 'listAccessChanges', listToMessage(options))
+    const changes = answer.changes.flatMap(({ index, changedAtMs, statement }) =>
+      statement === null ? [] : [{ index, changedAtMs, ...statement }],
     )
-    return {
-      ...pageOf(answer),
-      entries: answer.changes.flatMap(({ index, changedAtMs, statement }) =>
-        statement === null ? [] : [{ index, changedAtMs, ...statement }],
-      ),
-    }
+    return pageOf(answer, changes)
   }
 
   /**
@@ -307,24 +274,19 @@ export class AccessCalls {
    */
   async writes({
     account = '',
-    pageSize = 0,
-    pageToken = '',
-    ...demand
+    ...options
   }: ListOptions & { readonly account?: string | undefined } = {}): Promise<Page<ShownWrite>> {
-    const request = { account, pageSize, pageToken, ...readDemandToMessage(demand) }
-    const answer = await (await this.cluster()).unary<Received<'ListWritesResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.listWrites(request, ...rest),
-    )
-    return { ...pageOf(answer), entries: answer.writes.map(writeFromMessage) }
+    const request = { account, ...listToMessage(options) }
+    const answer = await (await this.cluster()).read('trust', 'listWrites', request)
+    return pageOf(answer, answer.writes.map(writeFromMessage))
   }
 
   /** Returns why a key must not be used any more, or undefined if it may be. */
   async whyRevoked(keyId: KeyId, demand: ReadDemand = {}): Promise<string | undefined> {
-    const answer = await (await this.cluster()).unary<Received<'IsRevokedResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.isRevoked({ keyId, ...readDemandToMessage(demand) }, ...rest),
-    )
+    const answer = await (await this.cluster()).read('trust', 'isRevoked', {
+      keyId,
+      ...readDemandToMessage(demand),
+    })
     return answer.revoked ? answer.reason : undefined
   }
 
@@ -338,10 +300,7 @@ export class AccessCalls {
     demand: ReadDemand = {},
   ): Promise<RevocationPreview> {
     const request = { keyId, compromisedSinceMs, ...readDemandToMessage(demand) }
-    const answer = await (await this.cluster()).unary<Received<'PreviewRevocationResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.previewRevocation(request, ...rest),
-    )
+    const answer = await (await this.cluster()).read('trust', 'previewRevocation', request)
     return {
       known: answer.known,
       versions: answer.versions.map((id, at) => packageIdFromMessage(id, `versions[${at}]`)),
@@ -352,8 +311,7 @@ export class AccessCalls {
         role === null ? [] : [{ account, ...roleFromMessage(role) }],
       ),
       identities: answer.identities.map(identityFromMessage),
-      index: answer.index,
-      historyId: answer.historyId,
+      ...reflected(answer),
     }
   }
 
@@ -363,26 +321,14 @@ export class AccessCalls {
    */
   async trustChain(query: PackageQuery, demand: ReadDemand = {}): Promise<TrustChain> {
     const request = { id: packageQueryToMessage(query), ...readDemandToMessage(demand) }
-    const answer = await (await this.cluster()).unary<Received<'GetTrustChainResponse'>>(
-      'read',
-      ({ trust }, ...rest) => trust.getTrustChain(request, ...rest),
-    )
+    const answer = await (await this.cluster()).read('trust', 'getTrustChain', request)
     return {
       clusterId: answer.clusterId as ClusterId,
       links: answer.changes.flatMap(({ index, changedAtMs, statement }) =>
         statement === null ? [] : [{ index, changedAtMs, statement }],
       ),
       ownerKeyIds: answer.ownerKeyIds as KeyId[],
-      index: answer.index,
-      historyId: answer.historyId,
+      ...reflected(answer),
     }
   }
-}
-
-function pageOf({
-  index,
-  historyId,
-  nextPageToken,
-}: Pick<Received<'ListAccountsResponse'>, 'index' | 'historyId' | 'nextPageToken'>) {
-  return { index, historyId, nextPageToken: textOrAbsent(nextPageToken) }
 }

@@ -64,10 +64,7 @@ export class AdvisoryCalls {
     for (let from = 0; ; ) {
       const asked = all.slice(from, from + ASKED_AT_ONCE)
       const request = { ecosystem, packages: asked, ...readDemandToMessage(demand) }
-      const answer = await caller.unary<Received<'FindAdvisoriesResponse'>>(
-        'read',
-        ({ advisories }, ...rest) => advisories.findAdvisories(request, ...rest),
-      )
+      const answer = await caller.read('advisories', 'findAdvisories', request)
       packages.push(
         ...answer.packages.map(({ name, advisories }) => ({ name, advisories: advisories.map(shown) })),
       )
@@ -82,10 +79,7 @@ export class AdvisoryCalls {
     forms: readonly { readonly id: string; readonly modifiedMs: number }[],
   ): Promise<ReadonlySet<string>> {
     const request = { advisories: [...forms], ...readDemandToMessage() }
-    const { newIds } = await (await this.cluster()).unary<Received<'CompareAdvisoriesResponse'>>(
-      'read',
-      ({ advisories }, ...rest) => advisories.compareAdvisories(request, ...rest),
-    )
+    const { newIds } = await (await this.cluster()).read('advisories', 'compareAdvisories', request)
     return new Set(newIds)
   }
 

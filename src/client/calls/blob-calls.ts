@@ -1,6 +1,5 @@
 import type { Reflected } from '../../interface/answer.js'
 import type { ContentHash } from '../../model/content-hash.js'
-import type { Received } from '../../wire/message.js'
 import { contentHashToMessage } from '../../wire/package-id-message.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 
@@ -24,10 +23,7 @@ export class BlobCalls {
    */
   async delete(contentHash: ContentHash): Promise<Reflected> {
     const request = { contentHash: contentHashToMessage(contentHash) }
-    const { index, historyId } = await (await this.cluster()).unary<Received<'DeleteResponse'>>(
-      'write',
-      ({ store }, ...rest) => store.delete(request, ...rest),
-    )
+    const { index, historyId } = await (await this.cluster()).write('store', 'delete', request)
     return { index, historyId }
   }
 
@@ -42,19 +38,13 @@ export class BlobCalls {
   ): Promise<Reflected & { readonly sizeBytes: number }> {
     const where = typeof target === 'string' ? { nodeId: target } : target
     const request = { contentHash: contentHashToMessage(contentHash), ...where }
-    const { index, historyId, sizeBytes } = await (await this.cluster()).unary<Received<'CopyToResponse'>>(
-      'write',
-      ({ store }, ...rest) => store.copyTo(request, ...rest),
-    )
+    const { index, historyId, sizeBytes } = await (await this.cluster()).write('store', 'copyTo', request)
     return { index, historyId, sizeBytes }
   }
 
   /** Deletes unreferenced blobs from the node that answers. */
   async compact(): Promise<CompactReceipt> {
-    const answer = await (await this.cluster()).unary<Received<'CompactResponse'>>(
-      'write',
-      ({ store }, ...rest) => store.compact({}, ...rest),
-    )
+    const answer = await (await this.cluster()).write('store', 'compact', {})
     const { index, historyId, nodeId, examined, removed, removedBytes, leased } = answer
     return { index, historyId, nodeId, examined, removed, removedBytes, leased }
   }

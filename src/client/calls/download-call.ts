@@ -9,7 +9,6 @@ import { contentHashToMessage, packageIdToMessage } from '../../wire/package-id-
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { fromCallError } from '../transport/call-error.js'
 import type { Endpoint } from '../transport/endpoint.js'
-import { backoffBoundMs } from '../transport/retry.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import { StallGuard } from '../transport/stall-guard.js'
 import { stalled } from './publish-call.js'
@@ -76,7 +75,7 @@ export async function* downloadBlob(
       open.guard.stop()
       open.call.cancel()
     }
-    if (fruitless > 0) await pause(caller, fruitless)
+    if (fruitless > 0) await caller.backOff(fruitless)
   }
   const actual = hash.digest('hex')
   if (first === 0 && actual !== request.sha256) throw wrongBytes(request.sha256, actual)
@@ -97,10 +96,6 @@ async function* chunksOf(
     guard.moved(stallMs)
     yield chunk
   }
-}
-
-function pause({ clock, random }: RpcClient, fruitless: number): Promise<void> {
-  return new Promise((resolve) => clock.after(random.below(backoffBoundMs(fruitless)) + 1, () => resolve()))
 }
 
 async function openDownload(

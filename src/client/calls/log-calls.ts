@@ -18,7 +18,7 @@ import {
 } from '../../trust/transparency/known-log.js'
 import { entryTile, TILE_WIDTH, type TileId } from '../../trust/transparency/tile.js'
 import type { TreeHead } from '../../trust/transparency/tree-proof.js'
-import { type Received, required } from '../../wire/message.js'
+import { required } from '../../wire/message.js'
 import { packageIdToMessage } from '../../wire/package-id-message.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import { type LogEntry, readEntries } from './log-events.js'
@@ -55,11 +55,10 @@ export class LogCalls {
    */
   async follow(known?: KnownLog): Promise<KnownLog> {
     const cluster = await this.cluster()
-    const offered = await cluster.unary<Received<'GetCheckpointResponse'>>(
-      'read',
-      ({ transparency }, ...rest) =>
-        transparency.getCheckpoint({ knownSize: sizeOf(known), witnessed: this.#isWitnessed }, ...rest),
-    )
+    const offered = await cluster.read('transparency', 'getCheckpoint', {
+      knownSize: sizeOf(known),
+      witnessed: this.#isWitnessed,
+    })
     return (await this.#judge(cluster, known, offered)).log
   }
 
@@ -101,10 +100,7 @@ export class LogCalls {
   /** Returns the newest checkpoint as a signed note. It is not checked here. */
   async note(): Promise<string> {
     const cluster = await this.cluster()
-    const { note } = await cluster.unary<Received<'GetCheckpointResponse'>>(
-      'read',
-      ({ transparency }, ...rest) => transparency.getCheckpoint({}, ...rest),
-    )
+    const { note } = await cluster.read('transparency', 'getCheckpoint', {})
     return note
   }
 
@@ -112,19 +108,13 @@ export class LogCalls {
   async tile({ level, number, width }: TileId): Promise<Uint8Array> {
     const cluster = await this.cluster()
     if (level !== 'entries') {
-      const { hashes } = await cluster.unary<Received<'GetTileResponse'>>(
-        'read',
-        ({ transparency }, ...rest) => transparency.getTile({ level, number, width }, ...rest),
-      )
+      const { hashes } = await cluster.read('transparency', 'getTile', { level, number, width })
       return hashes
     }
     const entries: Uint8Array[] = []
     while (entries.length < width) {
       const place = { position: number * TILE_WIDTH + entries.length, limit: width - entries.length }
-      const { leaves } = await cluster.unary<Received<'ListLeavesResponse'>>(
-        'read',
-        ({ transparency }, ...rest) => transparency.listLeaves(place, ...rest),
-      )
+      const { leaves } = await cluster.read('transparency', 'listLeaves', place)
       if (leaves.length === 0) throw noEntry(place.position)
       entries.push(...leaves)
     }
@@ -138,10 +128,7 @@ export class LogCalls {
   ): Promise<{ readonly log: KnownLog; readonly positions: readonly number[] }> {
     const ids = versions.map(({ id }) => packageIdToMessage(id))
     const request = { ids, knownSize: sizeOf(known), witnessed: this.#isWitnessed }
-    const answer = await cluster.unary<Received<'ProveVersionsResponse'>>(
-      'read',
-      ({ transparency }, ...rest) => transparency.proveVersions(request, ...rest),
-    )
+    const answer = await cluster.read('transparency', 'proveVersions', request)
     const { log, head } = await this.#judge(cluster, known, answer)
     const positions = versions.map((version, at) => {
       const { position, leaf, path } = required(answer.leaves[at], 'leaves')
@@ -163,9 +150,7 @@ export class LogCalls {
     offered: OfferedCheckpoint,
   ): Promise<{ readonly log: KnownLog; readonly head: TreeHead }> {
     const sets = needsSigners(known, offered.note, this.#verifier)
-      ? await cluster.unary<Received<'ListSignersResponse'>>('read', ({ transparency }, ...rest) =>
-          transparency.listSigners({ knownSets: known?.sets ?? 0 }, ...rest),
-        )
+      ? await cluster.read('transparency', 'listSigners', { knownSets: known?.sets ?? 0 })
       : { sets: [] }
     const verdict = judgeCheckpoint(known, offered, sets.sets, this.#verifier)
     if (!verdict.accepted) throw logBroken(verdict.fault, known, offered.note, this.#verifier)

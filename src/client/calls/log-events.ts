@@ -4,7 +4,6 @@ import { decodeEvent, type RegistryEvent } from '../../trust/transparency/regist
 import { TILE_WIDTH } from '../../trust/transparency/tile.js'
 import { leafHash, nodeHash } from '../../trust/transparency/tree-hash.js'
 import type { TreeHead } from '../../trust/transparency/tree-proof.js'
-import type { Received } from '../../wire/message.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 
 /** One leaf of the transparency log. */
@@ -25,14 +24,10 @@ export async function* readEntries(
 ): AsyncGenerator<LogEntry, void, undefined> {
   let range = await edgeAt(cluster, from)
   while (range.size < head.size) {
-    const { leaves } = await cluster.unary<Received<'ListLeavesResponse'>>(
-      'read',
-      ({ transparency }, ...rest) =>
-        transparency.listLeaves(
-          { position: range.size, limit: Math.min(head.size - range.size, 10_000) },
-          ...rest,
-        ),
-    )
+    const { leaves } = await cluster.read('transparency', 'listLeaves', {
+      position: range.size,
+      limit: Math.min(head.size - range.size, 10_000),
+    })
     if (leaves.length === 0) throw notTheTree(head, `it ends after ${range.size} entries`)
     for (const leaf of leaves) {
       const position = range.size
@@ -63,12 +58,11 @@ async function subtreeRoot(cluster: RpcClient, level: number, number: number): P
   const count = 2 ** (level % 8)
   const first = number * count
   const at = first % TILE_WIDTH
-  const { hashes } = await cluster.unary<Received<'GetTileResponse'>>('read', ({ transparency }, ...rest) =>
-    transparency.getTile(
-      { level: tileLevel, number: Math.floor(first / TILE_WIDTH), width: at + count },
-      ...rest,
-    ),
-  )
+  const { hashes } = await cluster.read('transparency', 'getTile', {
+    level: tileLevel,
+    number: Math.floor(first / TILE_WIDTH),
+    width: at + count,
+  })
   let row = Array.from({ length: count }, (_, place) =>
     hashes.subarray((at + place) * 32, (at + place + 1) * 32),
   )

@@ -4,25 +4,9 @@ import type { NamedMethod } from '../../rpc/named-method.js'
 import type { Message } from '../../rpc/proto-json.js'
 import { requestIdToMessage } from '../../wire/request-options.js'
 import { fromCallError } from '../transport/call-error.js'
-import type { Endpoint } from '../transport/endpoint.js'
+import { type Endpoint, NAMED_SERVICES, type NamedService } from '../transport/endpoint.js'
 import { newRequestId } from '../transport/request-id.js'
 import type { Invoke, RpcClient } from '../transport/rpc-client.js'
-
-/** Services of the client API, and the part of an endpoint that calls them. */
-export const NAMED_SERVICES = {
-  'ggen.marketplace.v1.RegistryService': 'registry',
-  'ggen.marketplace.v1.PackageStoreService': 'store',
-  'ggen.marketplace.v1.SearchService': 'search',
-  'ggen.marketplace.v1.ClusterService': 'cluster',
-  'ggen.marketplace.v1.TrustService': 'trust',
-  'ggen.marketplace.v1.WebhookService': 'webhooks',
-  'ggen.marketplace.v1.UpstreamService': 'upstreams',
-  'ggen.marketplace.v1.AdvisoryService': 'advisories',
-  'ggen.marketplace.v1.PolicyService': 'policies',
-  'ggen.marketplace.v1.TransparencyService': 'transparency',
-} as const satisfies Record<string, keyof Endpoint>
-
-export type NamedService = keyof typeof NAMED_SERVICES
 
 /** Makes the calls of other programs, which a gateway knows by the name of their method only. */
 export class NamedCalls {

@@ -62,10 +62,7 @@ export class PluginCalls {
   }
 
   async list(demand: ReadDemand = {}): Promise<Reflected & { readonly plugins: readonly PinnedPlugin[] }> {
-    const answer = await (await this.cluster()).unary<Received<'ListPluginsResponse'>>(
-      'read',
-      ({ policies }, ...rest) => policies.listPlugins(readDemandToMessage(demand), ...rest),
-    )
+    const answer = await (await this.cluster()).read('policies', 'listPlugins', readDemandToMessage(demand))
     const { index, historyId, plugins } = answer
     return { index, historyId, plugins: plugins.map(pluginFromMessage) }
   }
@@ -86,10 +83,7 @@ export class PluginCalls {
       version: version === undefined ? null : packageIdToMessage(version),
       ...readDemandToMessage(demand),
     }
-    const answer = await (await this.cluster()).unary<Received<'TryPluginResponse'>>(
-      'read',
-      ({ policies }, ...rest) => policies.tryPlugin(request, ...rest),
-    )
+    const answer = await (await this.cluster()).read('policies', 'tryPlugin', request)
     const { refusal, help, hooks, index, historyId } = answer
     return {
       ...{ index, historyId, hooks: hooks as PinnedPlugin['hooks'], score: answer.score },

@@ -7,7 +7,7 @@ import type { PackageMetadata } from '../../model/metadata.js'
 import type { PackageId } from '../../model/package-id.js'
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { type Received, required } from '../../wire/message.js'
+import { required } from '../../wire/message.js'
 import { metadataToMessage } from '../../wire/metadata-message.js'
 import { packageIdFromMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
@@ -75,10 +75,7 @@ export class PolicyCalls {
    */
   async check(metadata: PackageMetadata, demand: ReadDemand = {}): Promise<Reflected> {
     const request = { metadata: metadataToMessage(metadata), ...readDemandToMessage(demand) }
-    const { index, historyId } = await (await this.cluster()).unary<Received<'CheckVersionResponse'>>(
-      'read',
-      ({ policies }, ...rest) => policies.checkVersion(request, ...rest),
-    )
+    const { index, historyId } = await (await this.cluster()).read('policies', 'checkVersion', request)
     return { index, historyId }
   }
 
@@ -86,10 +83,7 @@ export class PolicyCalls {
   async list(
     demand: ReadDemand = {},
   ): Promise<Reflected & { readonly policies: readonly NamespacePolicy[] }> {
-    const answer = await (await this.cluster()).unary<Received<'ListPoliciesResponse'>>(
-      'read',
-      ({ policies }, ...rest) => policies.listPolicies(readDemandToMessage(demand), ...rest),
-    )
+    const answer = await (await this.cluster()).read('policies', 'listPolicies', readDemandToMessage(demand))
     const { index, historyId, policies } = answer
     const read = policies.map((each) => ({ ...each, namespace: parsePolicyScope(each.namespace) }))
     return { policies: read, index, historyId }
@@ -106,10 +100,7 @@ export class PolicyCalls {
       purgePrereleasesDays: days,
       ...readDemandToMessage(demand),
     }
-    const answer = await (await this.cluster()).unary<Received<'PreviewPurgeResponse'>>(
-      'read',
-      ({ policies }, ...rest) => policies.previewPurge(request, ...rest),
-    )
+    const answer = await (await this.cluster()).read('policies', 'previewPurge', request)
     const { versions, versionCount, sizeBytes, index, historyId } = answer
     return {
       versions: versions.map(({ id, ...rest }, at) => ({

@@ -2,11 +2,12 @@ import type { ListOptions, Page, Reflected } from '../../interface/answer.js'
 import type { Quota } from '../../model/command.js'
 import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { type Received, required, textOrAbsent } from '../../wire/message.js'
-import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
+import { type Received, required } from '../../wire/message.js'
+import { requestIdToMessage } from '../../wire/request-options.js'
 import { newRequestId } from '../transport/request-id.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
+import { listToMessage, pageOf } from './paging.js'
 
 /** Usage and quota of a namespace. An absent bound means no limit. */
 export interface NamespaceQuota extends Quota {
@@ -44,9 +45,7 @@ export class QuotaCalls {
       ...quota,
       requestId: requestIdToMessage(newRequestId(caller.random)),
     }
-    const answer = await caller.unary<Received<'SetQuotaResponse'>>('write', ({ cluster }, ...rest) =>
-      cluster.setQuota(request, ...rest),
-    )
+    const answer = await caller.write('cluster', 'setQuota', request)
     const { changed, index, historyId } = answer
     return { changed, quota: quotaFromMessage(required(answer.quota, 'quota')), index, historyId }
   }
@@ -65,22 +64,10 @@ export class QuotaCalls {
     return this.#list('', options)
   }
 
-  async #list(
-    namespace: string,
-    { pageSize = 0, pageToken = '', ...demand }: ListOptions = {},
-  ): Promise<Page<NamespaceQuota>> {
-    const request = { namespace, pageSize, pageToken, ...readDemandToMessage(demand) }
-    const answer = await (await this.cluster()).unary<Received<'ListQuotasResponse'>>(
-      'read',
-      ({ cluster }, ...rest) => cluster.listQuotas(request, ...rest),
-    )
-    const { index, historyId, nextPageToken, quotas } = answer
-    return {
-      entries: quotas.map(quotaFromMessage),
-      nextPageToken: textOrAbsent(nextPageToken),
-      index,
-      historyId,
-    }
+  async #list(namespace: string, options: ListOptions = {}): Promise<Page<NamespaceQuota>> {
+    const request = { namespace, ...listToMessage(options) }
+    const answer = await (await this.cluster()).read('cluster', 'listQuotas', request)
+    return pageOf(answer, answer.quotas.map(quotaFromMessage))
   }
 }
 

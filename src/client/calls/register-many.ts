@@ -4,7 +4,7 @@ import { errorFromMessage } from '../../wire/error-details.js'
 import type { Received, Sent } from '../../wire/message.js'
 import { fromCallError, unreachable } from '../transport/call-error.js'
 import type { Endpoint } from '../transport/endpoint.js'
-import { backoffBoundMs, isCurable } from '../transport/retry.js'
+import { isCurable } from '../transport/retry.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import { StallGuard } from '../transport/stall-guard.js'
 import { stalled } from './publish-call.js'
@@ -50,7 +50,7 @@ export async function* registerMany(
           }
         }
         if (again.length > 0) {
-          await pauseFor(caller, 1)
+          await caller.backOff(1)
           for (const number of again.splice(0)) stream.send(number, pending.get(number) ?? {})
         }
         if (!ended && pending.size < IN_FLIGHT_MAX) next ??= requests.next()
@@ -71,7 +71,7 @@ export async function* registerMany(
       const idleMs = caller.clock.monotonicMs() - movedMs
       if (!isCurable(stream.failure) || idleMs > caller.times.writeTotalMs) throw stream.failure
       caller.pool.leave(stream.endpoint)
-      await pauseFor(caller, 2)
+      await caller.backOff(2)
     }
   }
 }
@@ -80,11 +80,6 @@ function toOutcome(answer: Received<'RegisterManyResponse'>): RegisterOutcome {
   const { sequence, registered, error } = answer
   if (registered !== undefined && registered !== null) return { sequence, registered }
   return { sequence, error: errorFromMessage(error as Received<'Error'>) }
-}
-
-function pauseFor(caller: RpcClient, attempt: number): Promise<void> {
-  const waitMs = caller.random.below(backoffBoundMs(attempt)) + 1
-  return new Promise((resolve) => caller.clock.after(waitMs, resolve))
 }
 
 async function openStream(caller: RpcClient, endpoint: Endpoint): Promise<Stream> {

@@ -1,61 +1,11 @@
-import type { Page, Reflected } from '../../interface/answer.js'
-import type {
-  InstalledVersion,
-  RegistryStatsAnswer,
-  TrendingOptions,
-  TrendingPackage,
-  UpdateState,
-  UpdatesAnswer,
-} from '../../interface/registry.js'
-import type { PackageRef } from '../../model/package-id.js'
+import type { Reflected } from '../../interface/answer.js'
+import type { InstalledVersion, UpdateState, UpdatesAnswer } from '../../interface/registry.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { type Received, required, textOrAbsent } from '../../wire/message.js'
-import {
-  packageIdFromMessage,
-  packageIdToMessage,
-  packageRefToMessage,
-} from '../../wire/package-id-message.js'
+import { type Received, required } from '../../wire/message.js'
+import { packageIdFromMessage, packageIdToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
-import { packageSummaryFromMessage, versionSummaryFromMessage } from '../../wire/summary-message.js'
+import { versionSummaryFromMessage } from '../../wire/summary-message.js'
 import type { RpcClient } from '../transport/rpc-client.js'
-
-/** Returns the counts of the registry or of one package. */
-export async function getStats(
-  caller: RpcClient,
-  ref: PackageRef | undefined,
-  demand: ReadDemand,
-): Promise<RegistryStatsAnswer> {
-  const request = {
-    ref: ref === undefined ? null : packageRefToMessage(ref),
-    ...readDemandToMessage(demand),
-  }
-  const answer = await caller.unary<Received<'GetStatsResponse'>>('read', ({ registry }, ...rest) =>
-    registry.getStats(request, ...rest),
-  )
-  const { index, historyId, packages, versions, downloads, days, versionDownloads } = answer
-  return { index, historyId, packages, versions, downloads, days, versionDownloads }
-}
-
-/** Returns one page of the packages with the most downloads. */
-export async function listTrending(
-  caller: RpcClient,
-  options: TrendingOptions,
-): Promise<Page<TrendingPackage>> {
-  const { days = 0, category = '', pageSize = 0, pageToken = '', ...demand } = options
-  const request = { days, category, pageSize, pageToken, ...readDemandToMessage(demand) }
-  const answer = await caller.unary<Received<'ListTrendingResponse'>>('read', ({ registry }, ...rest) =>
-    registry.listTrending(request, ...rest),
-  )
-  return {
-    entries: answer.packages.map((each) => ({
-      summary: packageSummaryFromMessage(required(each.package, 'package')),
-      downloads: each.downloads,
-    })),
-    nextPageToken: textOrAbsent(answer.nextPageToken),
-    index: answer.index,
-    historyId: answer.historyId,
-  }
-}
 
 /** Limit of the registry for one call. */
 const CHECKED_ENTRIES_MAX = 500
@@ -79,9 +29,7 @@ export async function checkUpdates(
       installed: part.map(({ id, requirement }) => ({ id: packageIdToMessage(id), requirement })),
       ...readDemandToMessage(demand),
     }
-    const answer = await caller.unary<Received<'CheckUpdatesResponse'>>('read', ({ registry }, ...rest) =>
-      registry.checkUpdates(request, ...rest),
-    )
+    const answer = await caller.read('registry', 'checkUpdates', request)
     updates.push(...answer.updates.map(updateFromMessage))
     first ??= { index: answer.index, historyId: answer.historyId }
     demand = { ...options, minIndex: first.index, historyId: first.historyId }

@@ -95,9 +95,10 @@ export class UpstreamCalls {
 
   /** Lists the registries behind this one, with their rules. `client.access.change` changes them. */
   async list(demand: ReadDemand = {}): Promise<ShownUpstreams> {
-    const answer = await (await this.cluster()).unary<Received<'ListUpstreamsResponse'>>(
-      'read',
-      ({ upstreams }, ...rest) => upstreams.listUpstreams(readDemandToMessage(demand), ...rest),
+    const answer = await (await this.cluster()).read(
+      'upstreams',
+      'listUpstreams',
+      readDemandToMessage(demand),
     )
     return {
       upstreams: answer.upstreams.map((each) => ({ ...each, protocol: each.protocol as UpstreamProtocol })),
@@ -114,11 +115,10 @@ export class UpstreamCalls {
     const found: SharedName[] = []
     for (let from = 0; from < refs.length; from += LIMITS.pageEntriesMax) {
       const packages = refs.slice(from, from + LIMITS.pageEntriesMax).map(packageKey)
-      const answer = await (await this.cluster()).unary<Received<'ListUpstreamsResponse'>>(
-        'read',
-        ({ upstreams }, ...rest) =>
-          upstreams.listUpstreams({ packages, ...readDemandToMessage(demand) }, ...rest),
-      )
+      const answer = await (await this.cluster()).read('upstreams', 'listUpstreams', {
+        packages,
+        ...readDemandToMessage(demand),
+      })
       found.push(...answer.sharedNames)
     }
     return found

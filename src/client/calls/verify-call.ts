@@ -67,13 +67,7 @@ async function begin(caller: RpcClient, endpoint: Endpoint, bytesPerSecond: numb
   const call = endpoint.cluster.verify({ bytesPerSecond }, new Metadata())
   const stream = new MessageStream<Received<'VerifyResponse'>>(caller, endpoint, call)
   const next = () => stream.next(caller.times.stallMs)
-  const end = () => stream.end()
-  try {
-    return { first: await next(), next, end }
-  } catch (error) {
-    end()
-    throw error
-  }
+  return { first: await next(), next, end: () => stream.end() }
 }
 
 function fromMessage(message: Received<'VerifyResponse'>): Verification {

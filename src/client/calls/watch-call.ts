@@ -68,17 +68,7 @@ async function startOf(
 ): Promise<{ readonly index: number; readonly historyId: string } | undefined> {
   if (from === 'existing') return undefined
   if (from === 'beginning') return { index: 0, historyId: '' }
-  return caller.unary<Received<'GetStatsResponse'>>('read', ({ registry }, ...rest) =>
-    registry.getStats({}, ...rest),
-  )
-}
-
-interface OpenWatch {
-  readonly endpoint: Endpoint
-  readonly address: string
-  readonly first: IteratorResult<Received<'WatchResponse'>>
-  next(): Promise<IteratorResult<Received<'WatchResponse'>>>
-  end(): void
+  return caller.read('registry', 'getStats', {})
 }
 
 async function open(
@@ -86,7 +76,7 @@ async function open(
   endpoint: Endpoint,
   options: WatchOptions,
   position: { readonly index: number; readonly historyId: string } | undefined,
-): Promise<OpenWatch> {
+) {
   const progressMs = options.progressMs ?? PROGRESS_MS_DEFAULT
   const kinds = (options.kinds ?? []).map((each, at) => toWatchedKind(each, `kinds[${at}]`))
   const call = endpoint.registry.watch(
@@ -103,14 +93,9 @@ async function open(
   )
   const stream = new MessageStream<Received<'WatchResponse'>>(caller, endpoint, call)
   const end = () => stream.end()
-  try {
-    const first = await stream.next(caller.times.attemptMs)
-    const silenceMs = Math.max(caller.times.stallMs, progressMs * MISSED_MARKS_MAX)
-    return { endpoint, address: endpoint.address, first, next: () => stream.next(silenceMs), end }
-  } catch (error) {
-    end()
-    throw error
-  }
+  const first = await stream.next(caller.times.attemptMs)
+  const silenceMs = Math.max(caller.times.stallMs, progressMs * MISSED_MARKS_MAX)
+  return { endpoint, address: endpoint.address, first, next: () => stream.next(silenceMs), end }
 }
 
 function eventOf(message: Received<'WatchResponse'>, first: boolean): WatchEvent {

@@ -75,10 +75,10 @@ export class WebhookCalls {
     name = '',
     demand: ReadDemand = {},
   ): Promise<Reflected & { readonly webhooks: readonly ShownWebhook[] }> {
-    const answer = await (await this.cluster()).unary<Received<'ListWebhooksResponse'>>(
-      'read',
-      ({ webhooks }, ...rest) => webhooks.listWebhooks({ name, ...readDemandToMessage(demand) }, ...rest),
-    )
+    const answer = await (await this.cluster()).read('webhooks', 'listWebhooks', {
+      name,
+      ...readDemandToMessage(demand),
+    })
     return {
       webhooks: answer.webhooks.map(({ name, scope, url, events, deliveries, ...rest }) => ({
         ...{ name, scope, url, events },
@@ -94,10 +94,7 @@ export class WebhookCalls {
   async ping(name: string): Promise<ShownDelivery> {
     const caller = await this.cluster()
     const requestId = requestIdToMessage(newRequestId(caller.random))
-    const { delivery } = await caller.unary<Received<'PingWebhookResponse'>>(
-      'write',
-      ({ webhooks }, ...rest) => webhooks.pingWebhook({ name, requestId }, ...rest),
-    )
+    const { delivery } = await caller.write('webhooks', 'pingWebhook', { name, requestId })
     return deliveryFromMessage(required(delivery, 'delivery'))
   }
 }

@@ -1,7 +1,7 @@
 import type { AccessChange } from '../../access/access-change.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { type Received, textOrAbsent } from '../../wire/message.js'
+import { textOrAbsent } from '../../wire/message.js'
 import { AccessCalls } from '../calls/access-calls.js'
 import { AdvisoryCalls } from '../calls/advisory-calls.js'
 import { openStateStream, type StateStream } from '../calls/backup-call.js'
@@ -15,7 +15,7 @@ import { type BackupToRestore, type RestoreAnswer, sendBackup } from '../calls/r
 import { UpstreamCalls } from '../calls/upstream-calls.js'
 import { type Verification, verifyCluster } from '../calls/verify-call.js'
 import { WebhookCalls } from '../calls/webhook-calls.js'
-import type { ForwardedProof, Invoke, RpcClient } from '../transport/rpc-client.js'
+import type { ForwardedProof, RpcClient } from '../transport/rpc-client.js'
 import {
   type MembersAnswer,
   membersAnswerFromMessage,
@@ -76,10 +76,7 @@ export abstract class ClusterAdministration {
 
   /** Returns the status of every node that the answering node can reach. */
   async clusterStatus(): Promise<ClusterStatus> {
-    const answer = await (await this.cluster()).unary<Received<'StatusResponse'>>(
-      'read',
-      ({ cluster }, ...rest) => cluster.status({}, ...rest),
-    )
+    const answer = await (await this.cluster()).read('cluster', 'status', {})
     return clusterStatusFromMessage(answer)
   }
 
@@ -101,7 +98,7 @@ export abstract class ClusterAdministration {
   ): Promise<MembersAnswer> {
     await this.#approve({ add: { id: id as NodeId, address: peerAddress } })
     const request = { id, peerAddress, move: options.move ?? false, unseen: options.unseen ?? false }
-    return this.changeMembers(({ cluster }, ...rest) => cluster.addPeer(request, ...rest))
+    return membersAnswerFromMessage(await (await this.cluster()).write('cluster', 'addPeer', request))
   }
 
   /**
@@ -113,7 +110,7 @@ export abstract class ClusterAdministration {
   async promotePeer(id: string, options: { readonly replacing?: string } = {}): Promise<MembersAnswer> {
     await this.#approve({ promote: id as NodeId, remove: options.replacing as NodeId | undefined })
     const request = { id, replacing: options.replacing ?? '' }
-    return this.changeMembers(({ cluster }, ...rest) => cluster.promotePeer(request, ...rest))
+    return membersAnswerFromMessage(await (await this.cluster()).write('cluster', 'promotePeer', request))
   }
 
   /**
@@ -122,7 +119,7 @@ export abstract class ClusterAdministration {
    */
   async removePeer(id: string): Promise<MembersAnswer> {
     await this.#approve({ remove: id as NodeId })
-    return this.changeMembers(({ cluster }, ...rest) => cluster.removePeer({ id }, ...rest))
+    return membersAnswerFromMessage(await (await this.cluster()).write('cluster', 'removePeer', { id }))
   }
 
   /**
@@ -130,10 +127,7 @@ export abstract class ClusterAdministration {
    * @throws MEMBER_UNKNOWN; MEMBERSHIP_REFUSED if the member does not vote; NOT_PROPOSED, NO_LEADER, OUTCOME_UNKNOWN
    */
   async transferLeadership(to?: string): Promise<TransferAnswer> {
-    const answer = await (await this.cluster()).unary<Received<'TransferLeadershipResponse'>>(
-      'write',
-      ({ cluster }, ...rest) => cluster.transferLeadership({ to: to ?? '' }, ...rest),
-    )
+    const answer = await (await this.cluster()).write('cluster', 'transferLeadership', { to: to ?? '' })
     return { changed: answer.changed, leader: answer.leader, term: answer.term }
   }
 
@@ -144,16 +138,10 @@ export abstract class ClusterAdministration {
     await this.access.change(signer, { action: 'changeMembers', ...change })
   }
 
-  private async changeMembers(invoke: Invoke<Received<'AddPeerResponse'>>): Promise<MembersAnswer> {
-    return membersAnswerFromMessage(await (await this.cluster()).unary('write', invoke))
-  }
-
   /** Returns how far each member is behind. Members that the answering node cannot reach are marked as such. */
   async replicationLag(): Promise<ReplicationLag> {
     const caller = await this.cluster()
-    return replicationLagFromMessage(
-      await caller.unary('read', ({ cluster }, ...rest) => cluster.replicationLag({}, ...rest)),
-    )
+    return replicationLagFromMessage(await caller.read('cluster', 'replicationLag', {}))
   }
 
   /**
@@ -162,9 +150,11 @@ export abstract class ClusterAdministration {
    */
   async snapshot(): Promise<SnapshotAnswer> {
     const caller = await this.cluster()
-    const { nodeId, historyId, index, firstIndex, entriesDropped } = await caller.unary<
-      Received<'SnapshotResponse'>
-    >('read', ({ cluster }, ...rest) => cluster.snapshot({}, ...rest))
+    const { nodeId, historyId, index, firstIndex, entriesDropped } = await caller.read(
+      'cluster',
+      'snapshot',
+      {},
+    )
     return { nodeId, historyId, index, firstIndex, entriesDropped }
   }
 
@@ -191,10 +181,7 @@ export abstract class ClusterAdministration {
     readonly begun: boolean
     readonly fault?: string | undefined
   }> {
-    const { nodeId, begun, fault } = await (await this.cluster()).unary<Received<'HealResponse'>>(
-      'read',
-      ({ cluster }, ...rest) => cluster.heal({}, ...rest),
-    )
+    const { nodeId, begun, fault } = await (await this.cluster()).read('cluster', 'heal', {})
     return { nodeId, begun, fault: textOrAbsent(fault) }
   }
 

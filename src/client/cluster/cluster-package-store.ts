@@ -15,12 +15,12 @@ import { contentHashFromMessage, contentHashToMessage } from '../../wire/package
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { BlobCalls } from '../calls/blob-calls.js'
 import { downloadBlob } from '../calls/download-call.js'
+import { listToMessage } from '../calls/paging.js'
 import { sendUpload, stalled } from '../calls/publish-call.js'
 import { fromCallError } from '../transport/call-error.js'
 import { newRequestId } from '../transport/request-id.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import { StallGuard } from '../transport/stall-guard.js'
-import { listToMessage } from './cluster-registry.js'
 
 /** Which blobs a node holds does not depend on the log, so stale reads are enough. */
 const ANY_STATE = { consistency: 'stale' } as const
@@ -60,17 +60,13 @@ export class ClusterPackageStore implements PackageStore {
 
   async exists(sha256: Digest) {
     const request = { contentHash: contentHashToMessage(sha256Hash(sha256)), ...ANY_NODE }
-    const answer = await this.caller.unary<Received<'ExistsResponse'>>('read', ({ store }, ...rest) =>
-      store.exists(request, ...rest),
-    )
+    const answer = await this.caller.read('store', 'exists', request)
     return answer.exists
   }
 
   async metadata(sha256: Digest) {
     const request = { contentHash: contentHashToMessage(sha256Hash(sha256)), ...ANY_NODE }
-    const answer = await this.caller.unary<Received<'GetMetadataResponse'>>('read', ({ store }, ...rest) =>
-      store.getMetadata(request, ...rest),
-    )
+    const answer = await this.caller.read('store', 'getMetadata', request)
     return { sha256, sizeBytes: answer.sizeBytes }
   }
 
@@ -84,9 +80,7 @@ export class ClusterPackageStore implements PackageStore {
 
   async list(options: Pick<ListOptions, 'pageSize' | 'pageToken'> = {}) {
     const request = listToMessage({ ...options, ...ANY_STATE })
-    const answer = await this.caller.unary<Received<'ListResponse'>>('read', ({ store }, ...rest) =>
-      store.list(request, ...rest),
-    )
+    const answer = await this.caller.read('store', 'list', request)
     return {
       entries: answer.blobs.map(({ contentHash, sizeBytes }) => ({
         sha256: contentHashFromMessage(required(contentHash, 'content_hash'), 'content_hash').digest,
@@ -97,10 +91,7 @@ export class ClusterPackageStore implements PackageStore {
   }
 
   async stats() {
-    const { blobs, bytes } = await this.caller.unary<Received<'PackageStoreServiceStatsResponse'>>(
-      'read',
-      ({ store }, ...rest) => store.stats(ANY_NODE, ...rest),
-    )
+    const { blobs, bytes } = await this.caller.read('store', 'stats', ANY_NODE)
     return { blobs, bytes }
   }
 

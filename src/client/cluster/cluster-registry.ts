@@ -1,4 +1,4 @@
-import type { ListOptions, Page, Reflected } from '../../interface/answer.js'
+import type { ListOptions } from '../../interface/answer.js'
 import type { Content } from '../../interface/package-store.js'
 import type {
   ChangeReceipt,
@@ -22,6 +22,7 @@ import type { Namespace, PackageRef } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import type { ResolveRequest } from '../../model/resolution.js'
 import type { SignedChange, SignedOwnerChange, SignedVersion } from '../../model/signed-write.js'
+import { changeFromMessage } from '../../wire/change-message.js'
 import { type Received, required, type Sent, textOrAbsent } from '../../wire/message.js'
 import {
   metadataToMessage,
@@ -29,6 +30,7 @@ import {
   signatureToMessage,
   toBuffer,
 } from '../../wire/metadata-message.js'
+import { keyIdFromMessage, ownerScopeFromMessage, ownerScopeToMessage } from '../../wire/owner-message.js'
 import {
   contentHashFromMessage,
   contentHashToMessage,
@@ -42,15 +44,15 @@ import { readDemandToMessage, requestIdToMessage } from '../../wire/request-opti
 import { resolvedPackageFromMessage, resolveRequestToMessage } from '../../wire/resolution-message.js'
 import { statementToMessage } from '../../wire/statement-message.js'
 import { packageSummaryFromMessage, versionSummaryFromMessage } from '../../wire/summary-message.js'
-import { changeOwners, listOwners } from '../calls/owner-calls.js'
-import { changePackage, getPackage, listChanges, listNpmKeys } from '../calls/package-calls.js'
+import { changeOwners } from '../calls/owner-calls.js'
+import { getPackage } from '../calls/package-calls.js'
+import { listToMessage, pageOf, reflected } from '../calls/paging.js'
 import { sendPublish } from '../calls/publish-call.js'
-import { getQuality, listUsedTogether } from '../calls/recommendation-calls.js'
 import { registerMany } from '../calls/register-many.js'
-import { checkUpdates, getStats, listTrending } from '../calls/statistics-calls.js'
+import { checkUpdates } from '../calls/statistics-calls.js'
 import { watch } from '../calls/watch-call.js'
 import { newRequestId } from '../transport/request-id.js'
-import type { Invoke, RpcClient } from '../transport/rpc-client.js'
+import type { RpcClient } from '../transport/rpc-client.js'
 
 /**
  * A {@link Registry} on a cluster's RegistryService. Every call is retried on one node after the other until one
@@ -60,18 +62,13 @@ export class ClusterRegistry implements Registry {
   constructor(private readonly caller: RpcClient) {}
 
   async identity(): Promise<RegistryIdentity> {
-    const { clusterId, historyId } = await this.caller.unary<Received<'StatusResponse'>>(
-      'read',
-      ({ cluster }, ...rest) => cluster.status({}, ...rest),
-    )
+    const { clusterId, historyId } = await this.caller.read('cluster', 'status', {})
     return { clusterId: clusterId as ClusterId, historyId: historyId as HistoryId }
   }
 
   async register(version: SignedVersion) {
     const request = versionToMessage(version, this.#requestId(version))
-    const answer = await this.caller.unary<Received<'RegisterResponse'>>('write', ({ registry }, ...rest) =>
-      registry.register(request, ...rest),
-    )
+    const answer = await this.caller.write('registry', 'register', request)
     return receiptFromMessage(answer)
   }
 
@@ -105,9 +102,7 @@ export class ClusterRegistry implements Registry {
       includeReadme: options.readme ?? false,
       ...readDemandToMessage(options),
     }
-    const answer = await this.caller.unary<Received<'GetResponse'>>('read', ({ registry }, ...rest) =>
-      registry.get(request, ...rest),
-    )
+    const answer = await this.caller.read('registry', 'get', request)
     return {
       version: packageVersionFromMessage(required(answer.version, 'version')),
       publicKeys: answer.publicKeys.map((key) => key.publicKey),
@@ -121,65 +116,55 @@ export class ClusterRegistry implements Registry {
     return getPackage(this.caller, ref, options)
   }
 
-  listChanges(afterIndex: number, options: ReadDemand = {}) {
-    return listChanges(this.caller, afterIndex, options)
+  async listChanges(afterIndex: number, options: ReadDemand = {}) {
+    const request = { afterIndex, ...readDemandToMessage(options) }
+    const answer = await this.caller.read('registry', 'listChanges', request)
+    return { ...answer, changes: answer.changes.map(changeFromMessage) }
   }
 
   listNpmKeys(options: ReadDemand = {}) {
-    return listNpmKeys(this.caller, options)
+    return this.caller.read('registry', 'listNpmKeys', readDemandToMessage(options))
   }
 
-  changePackage(change: SignedPackageChange) {
-    return changePackage(this.caller, change)
+  async changePackage({ statement, requestId }: SignedPackageChange) {
+    const request = { statement: statementToMessage(statement), requestId: requestIdToMessage(requestId) }
+    const answer = await this.caller.write('registry', 'changePackage', request)
+    return { changed: answer.changed, ...reflected(answer) }
   }
 
   async listVersions(ref: PackageRef, options: ListOptions = {}) {
     const request = { ref: packageRefToMessage(ref), ...listToMessage(options) }
-    const answer = await this.caller.unary<Received<'ListVersionsResponse'>>(
-      'read',
-      ({ registry }, ...rest) => registry.listVersions(request, ...rest),
-    )
-    return page(answer, answer.versions.map(versionSummaryFromMessage))
+    const answer = await this.caller.read('registry', 'listVersions', request)
+    return pageOf(answer, answer.versions.map(versionSummaryFromMessage))
   }
 
   async resolveVersion(ref: PackageRef, requirement: string, options: ReadDemand = {}) {
     const request = { ref: packageRefToMessage(ref), requirement, ...readDemandToMessage(options) }
-    const answer = await this.caller.unary<Received<'ResolveVersionResponse'>>(
-      'read',
-      ({ registry }, ...rest) => registry.resolveVersion(request, ...rest),
-    )
+    const answer = await this.caller.read('registry', 'resolveVersion', request)
     return { version: versionSummaryFromMessage(required(answer.version, 'version')), ...reflected(answer) }
   }
 
   async resolveDependencies(request: ResolveRequest, options: ReadDemand = {}) {
     const message = { ...resolveRequestToMessage(request), ...readDemandToMessage(options) }
-    const answer = await this.caller.unary<Received<'ResolveDependenciesResponse'>>(
-      'read',
-      ({ registry }, ...rest) => registry.resolveDependencies(message, ...rest),
-    )
+    const answer = await this.caller.read('registry', 'resolveDependencies', message)
     return { packages: answer.packages.map(resolvedPackageFromMessage), ...reflected(answer) }
   }
 
   updateMetadata(change: SignedChange) {
-    const request = { ...this.#changeToMessage(change), deprecated: change.text ?? '' }
-    return this.#change(({ registry }, ...rest) => registry.updateMetadata(request, ...rest))
+    return this.#change('updateMetadata', change, { deprecated: change.text ?? '' })
   }
 
   yank(change: SignedChange) {
-    const request = { ...this.#changeToMessage(change), reason: change.text ?? '' }
-    return this.#change(({ registry }, ...rest) => registry.yank(request, ...rest))
+    return this.#change('yank', change, { reason: change.text ?? '' })
   }
 
   unyank(change: SignedChange) {
-    const request = this.#changeToMessage(change)
-    return this.#change(({ registry }, ...rest) => registry.unyank(request, ...rest))
+    return this.#change('unyank', change, {})
   }
 
   async isYanked(query: PackageQuery, options: ReadDemand = {}) {
     const request = { id: packageQueryToMessage(query), ...readDemandToMessage(options) }
-    const answer = await this.caller.unary<Received<'IsYankedResponse'>>('read', ({ registry }, ...rest) =>
-      registry.isYanked(request, ...rest),
-    )
+    const answer = await this.caller.read('registry', 'isYanked', request)
     return { yanked: answer.yanked, reason: textOrAbsent(answer.reason), ...reflected(answer) }
   }
 
@@ -195,59 +180,89 @@ export class ClusterRegistry implements Registry {
     return changeOwners(this.caller, change)
   }
 
-  listOwners(scope: OwnerScope, options: ReadDemand = {}) {
-    return listOwners(this.caller, scope, options)
+  async listOwners(scope: OwnerScope, options: ReadDemand = {}) {
+    const answer = await this.caller.read('registry', 'listOwners', {
+      scope: ownerScopeToMessage(scope),
+      ...readDemandToMessage(options),
+    })
+    return {
+      owners: answer.owners.map(({ keyId, publicKey }) => ({
+        keyId: keyIdFromMessage(keyId, 'owners.key_id'),
+        publicKey,
+      })),
+      scope: ownerScopeFromMessage(required(answer.scope, 'scope'), 'scope'),
+      ...reflected(answer),
+    }
   }
 
   async listPackages(namespace?: Namespace, options: ListOptions = {}) {
     const request = { namespace: namespace ?? '', ...listToMessage(options) }
-    const answer = await this.caller.unary<Received<'ListPackagesResponse'>>(
-      'read',
-      ({ registry }, ...rest) => registry.listPackages(request, ...rest),
-    )
-    return page(answer, answer.packages.map(packageSummaryFromMessage))
+    const answer = await this.caller.read('registry', 'listPackages', request)
+    return pageOf(answer, answer.packages.map(packageSummaryFromMessage))
   }
 
   async listByAuthor(author: string, options: ListOptions = {}) {
     const request = { author, ...listToMessage(options) }
-    const answer = await this.caller.unary<Received<'ListByAuthorResponse'>>(
-      'read',
-      ({ registry }, ...rest) => registry.listByAuthor(request, ...rest),
-    )
-    return page(answer, answer.packages.map(packageSummaryFromMessage))
+    const answer = await this.caller.read('registry', 'listByAuthor', request)
+    return pageOf(answer, answer.packages.map(packageSummaryFromMessage))
   }
 
   async listDependents(on: PackageRef, options: ListOptions = {}) {
     const request = { ref: packageRefToMessage(on), ...listToMessage(options) }
-    const answer = await this.caller.unary<Received<'ListDependentsResponse'>>(
-      'read',
-      ({ registry }, ...rest) => registry.listDependents(request, ...rest),
-    )
-    return page(answer, answer.packages.map(packageSummaryFromMessage))
+    const answer = await this.caller.read('registry', 'listDependents', request)
+    return pageOf(answer, answer.packages.map(packageSummaryFromMessage))
   }
 
   async listRecent(options: ListOptions = {}) {
     const request = listToMessage(options)
-    const answer = await this.caller.unary<Received<'ListRecentResponse'>>('read', ({ registry }, ...rest) =>
-      registry.listRecent(request, ...rest),
-    )
-    return page(answer, answer.versions.map(versionSummaryFromMessage))
+    const answer = await this.caller.read('registry', 'listRecent', request)
+    return pageOf(answer, answer.versions.map(versionSummaryFromMessage))
   }
 
-  getStats(ref?: PackageRef, options: ReadDemand = {}) {
-    return getStats(this.caller, ref, options)
+  async getStats(ref?: PackageRef, options: ReadDemand = {}) {
+    const request = {
+      ref: ref === undefined ? null : packageRefToMessage(ref),
+      ...readDemandToMessage(options),
+    }
+    const answer = await this.caller.read('registry', 'getStats', request)
+    const { index, historyId, packages, versions, downloads, days, versionDownloads } = answer
+    return { index, historyId, packages, versions, downloads, days, versionDownloads }
   }
 
-  listTrending(options: TrendingOptions = {}) {
-    return listTrending(this.caller, options)
+  async listTrending({ days = 0, category = '', ...options }: TrendingOptions = {}) {
+    const request = { days, category, ...listToMessage(options) }
+    const answer = await this.caller.read('registry', 'listTrending', request)
+    const entries = answer.packages.map((each) => ({
+      summary: packageSummaryFromMessage(required(each.package, 'package')),
+      downloads: each.downloads,
+    }))
+    return pageOf(answer, entries)
   }
 
-  listUsedTogether(ref: PackageRef, options: UsedTogetherOptions = {}) {
-    return listUsedTogether(this.caller, ref, options)
+  async listUsedTogether(ref: PackageRef, { limit = 0, ...options }: UsedTogetherOptions = {}) {
+    const request = { ref: packageRefToMessage(ref), limit, ...readDemandToMessage(options) }
+    const answer = await this.caller.read('registry', 'listUsedTogether', request)
+    const packages = answer.packages.map((each) => ({
+      summary: packageSummaryFromMessage(required(each.package, 'package')),
+      shared: each.shared,
+    }))
+    return { ...reflected(answer), packages, compared: answer.compared }
   }
 
-  getQuality(ref: PackageRef, options: ReadDemand = {}) {
-    return getQuality(this.caller, ref, options)
+  async getQuality(ref: PackageRef, options: ReadDemand = {}) {
+    const request = { ref: packageRefToMessage(ref), ...readDemandToMessage(options) }
+    const answer = await this.caller.read('registry', 'getQuality', request)
+    return {
+      ...reflected(answer),
+      id: packageIdFromMessage(required(answer.id, 'id'), 'id'),
+      score: answer.score,
+      parts: answer.parts.map(({ name, score, weight, advice }) => ({
+        name,
+        score,
+        weight,
+        advice: textOrAbsent(advice),
+      })),
+    }
   }
 
   checkUpdates(installed: readonly InstalledVersion[], options: ReadDemand = {}) {
@@ -263,29 +278,27 @@ export class ClusterRegistry implements Registry {
       id: packageQueryToMessage(query),
       requestId: requestIdToMessage(newRequestId(this.caller.random)),
     }
-    const answer = await this.caller.unary<Received<'RecordDownloadResponse'>>(
-      'write',
-      ({ registry }, ...rest) => registry.recordDownload(request, ...rest),
-    )
+    const answer = await this.caller.write('registry', 'recordDownload', request)
     return reflected(answer)
   }
 
-  async #change(invoke: Invoke<Received<'YankResponse'>>): Promise<ChangeReceipt> {
-    const answer = await this.caller.unary('write', invoke)
-    return {
-      id: packageIdFromMessage(required(answer.id, 'id'), 'id'),
-      changed: answer.changed,
-      ...reflected(answer),
-    }
-  }
-
-  #changeToMessage({ id, signedAtMs, signature, publicKey, requestId }: SignedChange) {
-    return {
+  async #change(
+    method: 'updateMetadata' | 'yank' | 'unyank',
+    { id, signedAtMs, signature, publicKey, requestId }: SignedChange,
+    text: { deprecated?: string; reason?: string },
+  ): Promise<ChangeReceipt> {
+    const answer = await this.caller.write('registry', method, {
       id: packageIdToMessage(id),
       signedAtMs,
       signature: signature === undefined ? null : signatureToMessage(signature),
       publicKey: toBuffer(publicKey),
       requestId: requestId === undefined ? Buffer.alloc(0) : requestIdToMessage(requestId),
+      ...text,
+    })
+    return {
+      id: packageIdFromMessage(required(answer.id, 'id'), 'id'),
+      changed: answer.changed,
+      ...reflected(answer),
     }
   }
 
@@ -321,16 +334,4 @@ function receiptFromMessage(answer: Received<'PublishResponse'>): PublishReceipt
 
 function resembledFromMessage(refs: readonly Received<'PackageRef'>[]): PackageRef[] {
   return refs.map((ref) => packageRefFromMessage(ref, 'resembles'))
-}
-
-export function listToMessage({ pageSize = 0, pageToken = '', ...demand }: ListOptions) {
-  return { pageSize, pageToken, ...readDemandToMessage(demand) }
-}
-
-function page<Entry>(answer: Reflected & { nextPageToken: string }, entries: readonly Entry[]): Page<Entry> {
-  return { entries, nextPageToken: textOrAbsent(answer.nextPageToken), ...reflected(answer) }
-}
-
-export function reflected(answer: Reflected): Reflected {
-  return { index: answer.index, historyId: answer.historyId }
 }

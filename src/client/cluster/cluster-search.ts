@@ -17,9 +17,9 @@ import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { packageIdFromMessage, packageRefToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { packageSummaryFromMessage } from '../../wire/summary-message.js'
+import { listToMessage, reflected } from '../calls/paging.js'
 import { MessageStream } from '../transport/message-stream.js'
 import type { RpcClient } from '../transport/rpc-client.js'
-import { listToMessage, reflected } from './cluster-registry.js'
 
 /** A {@link SearchEngine} on a cluster's SearchService. Each node has its own index. */
 export class ClusterSearch implements SearchEngine {
@@ -28,9 +28,7 @@ export class ClusterSearch implements SearchEngine {
   async search({ query, filter = {}, explain, highlight, ...options }: SearchRequest): Promise<SearchAnswer> {
     const narrowed = { query, filter: filterToMessage(filter), explain, highlight }
     const request = { ...narrowed, ...listToMessage(options) }
-    const answer = await this.caller.unary<Received<'SearchResponse'>>('read', ({ search }, ...rest) =>
-      search.search(request, ...rest),
-    )
+    const answer = await this.caller.read('search', 'search', request)
     return {
       hits: answer.hits.map(hitFromMessage),
       total: answer.total,
@@ -47,9 +45,7 @@ export class ClusterSearch implements SearchEngine {
     { limit = 0, ...demand }: ReadDemand & { readonly limit?: number } = {},
   ): Promise<SuggestAnswer> {
     const request = { text, limit, ...readDemandToMessage(demand) }
-    const answer = await this.caller.unary<Received<'SuggestResponse'>>('read', ({ search }, ...rest) =>
-      search.suggest(request, ...rest),
-    )
+    const answer = await this.caller.read('search', 'suggest', request)
     const suggestions = answer.suggestions.map(({ id }) =>
       packageIdFromMessage(required(id, 'suggestion.id'), 'suggestion.id'),
     )
@@ -58,9 +54,7 @@ export class ClusterSearch implements SearchEngine {
 
   async autocorrect(text: string, demand: ReadDemand = {}) {
     const request = { text, ...readDemandToMessage(demand) }
-    const answer = await this.caller.unary<Received<'AutocorrectResponse'>>('read', ({ search }, ...rest) =>
-      search.autocorrect(request, ...rest),
-    )
+    const answer = await this.caller.read('search', 'autocorrect', request)
     return { text: textOrAbsent(answer.text), ...reflected(answer) }
   }
 
@@ -73,9 +67,7 @@ export class ClusterSearch implements SearchEngine {
   }: FacetsRequest): Promise<FacetsAnswer> {
     const what = { query, filter: filterToMessage(filter), facets: [...facets], limit }
     const request = { ...what, ...readDemandToMessage(demand) }
-    const answer = await this.caller.unary<Received<'FacetsResponse'>>('read', ({ search }, ...rest) =>
-      search.facets(request, ...rest),
-    )
+    const answer = await this.caller.read('search', 'facets', request)
     const counts = answer.facets.map(({ name, values }) => ({ facet: facetFromMessage(name), values }))
     return { facets: counts, total: answer.total, relaxed: answer.relaxed, ...reflected(answer) }
   }
@@ -85,17 +77,12 @@ export class ClusterSearch implements SearchEngine {
     { limit = 0, ...demand }: ReadDemand & { readonly limit?: number } = {},
   ): Promise<SimilarAnswer> {
     const request = { ref: packageRefToMessage(to), limit, ...readDemandToMessage(demand) }
-    const answer = await this.caller.unary<Received<'SimilarResponse'>>('read', ({ search }, ...rest) =>
-      search.similar(request, ...rest),
-    )
+    const answer = await this.caller.read('search', 'similar', request)
     return { hits: answer.hits.map(hitFromMessage), ...reflected(answer) }
   }
 
   async popularSearches({ limit = 0 }: { readonly limit?: number | undefined } = {}) {
-    const answer = await this.caller.unary<Received<'PopularSearchesResponse'>>(
-      'read',
-      ({ search }, ...rest) => search.popularSearches({ limit }, ...rest),
-    )
+    const answer = await this.caller.read('search', 'popularSearches', { limit })
     return { searches: answer.searches, ...reflected(answer) }
   }
 
@@ -116,18 +103,13 @@ export class ClusterSearch implements SearchEngine {
   }
 
   async optimize() {
-    const answer = await this.caller.unary<Received<'OptimizeResponse'>>('write', ({ search }, ...rest) =>
-      search.optimize({}, ...rest),
-    )
+    const answer = await this.caller.write('search', 'optimize', {})
     return { documents: answer.documents, segments: answer.segments, ...reflected(answer) }
   }
 
   async stats(demand: ReadDemand = {}) {
     const request = readDemandToMessage(demand)
-    const answer = await this.caller.unary<Received<'SearchServiceStatsResponse'>>(
-      'read',
-      ({ search }, ...rest) => search.stats(request, ...rest),
-    )
+    const answer = await this.caller.read('search', 'stats', request)
     return { documents: answer.documents, ...reflected(answer) }
   }
 }

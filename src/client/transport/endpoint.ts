@@ -22,17 +22,21 @@ import type { ProgramTracer } from './program-tracer.js'
 import { NothingSent } from './retry.js'
 import { webClock } from './web-runtime.js'
 
-type ServiceName =
-  | 'ggen.marketplace.v1.RegistryService'
-  | 'ggen.marketplace.v1.PackageStoreService'
-  | 'ggen.marketplace.v1.SearchService'
-  | 'ggen.marketplace.v1.ClusterService'
-  | 'ggen.marketplace.v1.TrustService'
-  | 'ggen.marketplace.v1.WebhookService'
-  | 'ggen.marketplace.v1.UpstreamService'
-  | 'ggen.marketplace.v1.AdvisoryService'
-  | 'ggen.marketplace.v1.PolicyService'
-  | 'ggen.marketplace.v1.TransparencyService'
+/** Services of the client API, and the part of an endpoint that calls them. */
+export const NAMED_SERVICES = {
+  'ggen.marketplace.v1.RegistryService': 'registry',
+  'ggen.marketplace.v1.PackageStoreService': 'store',
+  'ggen.marketplace.v1.SearchService': 'search',
+  'ggen.marketplace.v1.ClusterService': 'cluster',
+  'ggen.marketplace.v1.TrustService': 'trust',
+  'ggen.marketplace.v1.WebhookService': 'webhooks',
+  'ggen.marketplace.v1.UpstreamService': 'upstreams',
+  'ggen.marketplace.v1.AdvisoryService': 'advisories',
+  'ggen.marketplace.v1.PolicyService': 'policies',
+  'ggen.marketplace.v1.TransparencyService': 'transparency',
+} as const
+
+export type NamedService = keyof typeof NAMED_SERVICES
 
 const CHANNEL_OPTIONS: ChannelOptions = {
   // grpc-js would wait up to two minutes between attempts to connect. A restarted node is back in one or two seconds.
@@ -54,7 +58,7 @@ export function deadlineAfter(nowMs: number, waitMs: number): number {
 
 /** A client's connection to one node, shared by all services. */
 export class Endpoint {
-  readonly #clients = new Map<ServiceName, Client>()
+  readonly #clients = new Map<NamedService, Client>()
   readonly #multiplexer: CallMultiplexer
 
   constructor(
@@ -168,7 +172,7 @@ export class Endpoint {
     return new NothingSent(error, refused?.help !== undefined)
   }
 
-  #client<Name extends ServiceName>(name: Name): ServiceClients[Name] {
+  #client<Name extends NamedService>(name: Name): ServiceClients[Name] {
     let client = this.#clients.get(name)
     if (client === undefined) {
       const interceptors = this.identity === undefined ? [] : [this.identity.interceptor(this.#proven())]
@@ -184,7 +188,7 @@ export class Endpoint {
     return client as ServiceClients[Name]
   }
 
-  #create<Name extends ServiceName>(name: Name, interceptors: Interceptor[]): ServiceClients[Name] {
+  #create<Name extends NamedService>(name: Name, interceptors: Interceptor[]): ServiceClients[Name] {
     return createServiceClient(name, this.address, this.credentials, {
       ...CHANNEL_OPTIONS,
       // Addresses other than loopback go through the proxy of the environment, unless no_proxy lists them.

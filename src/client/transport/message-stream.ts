@@ -31,6 +31,7 @@ export class MessageStream<Message> {
     try {
       return await this.#messages.next()
     } catch (error) {
+      this.call.cancel()
       const { address } = this.endpoint
       throw this.#guard.stalled ? stalled(address, error) : fromCallError(error, address)
     } finally {

@@ -1,7 +1,7 @@
 import { assert } from '../../model/assert.js'
 import { isDiskFull } from '../../model/disk-full.js'
 import { type ErrorReason, MarketplaceError } from '../../model/error.js'
-import type { Clock } from '../../runtime/clock.js'
+import { type Clock, pause } from '../../runtime/clock.js'
 import type { Random } from '../../runtime/random.js'
 
 /** Back-off between attempts: full jitter below a bound that doubles each time. */
@@ -109,7 +109,7 @@ export async function withRetry<T>(
     const limitedMs = latest.length < options.nodes ? 0 : Math.min(...latest.map(rateLimitedMs))
     if (clock.monotonicMs() + Math.max(waitMs, limitedMs) >= endMs)
       throw givenUp(mostTelling(latest), attempts, options.kind === 'write' && maybeDone)
-    if (waitMs > 0) await new Promise<void>((resolve) => clock.after(waitMs, resolve))
+    if (waitMs > 0) await pause(clock, waitMs)
   }
 }
 

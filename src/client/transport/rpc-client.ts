@@ -2,10 +2,17 @@ import { Metadata } from '@grpc/grpc-js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { type ClientProtocol, PROTOCOL_HEADER } from '../../model/client-protocol.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { Clock } from '../../runtime/clock.js'
+import type { ServiceDefinitions } from '../../rpc/services.js'
+import { type Clock, pause } from '../../runtime/clock.js'
 import type { Random } from '../../runtime/random.js'
-import { deadlineAfter, type Endpoint, type EndpointPool } from './endpoint.js'
-import { isCurable, NothingSent, withRetry } from './retry.js'
+import {
+  deadlineAfter,
+  type Endpoint,
+  type EndpointPool,
+  type NAMED_SERVICES,
+  type NamedService,
+} from './endpoint.js'
+import { backoffBoundMs, isCurable, NothingSent, withRetry } from './retry.js'
 import type { Session } from './session.js'
 
 /** Time limits of calls. The defaults are in client-builder.ts. */
@@ -42,6 +49,28 @@ export type Invoke<T> = (
   callback: (error: Error | null, value?: T) => void,
 ) => unknown
 
+/** The methods of each service of an {@link Endpoint}, under the names that its clients use. */
+type Methods = {
+  [Name in NamedService as (typeof NAMED_SERVICES)[Name]]: {
+    [Method in keyof ServiceDefinitions[Name] as string extends Method
+      ? never
+      : Uncapitalize<Method & string>]: ServiceDefinitions[Name][Method]
+  }
+}
+type RequestOf<Method> = Method extends { requestSerialize(request: infer Request): unknown }
+  ? Request
+  : never
+type ResponseOf<Method> = Method extends { responseDeserialize(bytes: Buffer): infer Response }
+  ? Response
+  : never
+
+/** Calls a unary method by name, as in `('trust', 'whoAmI', {})`. The name gives the types of request and response. */
+type Call = <Service extends keyof Methods, Name extends keyof Methods[Service]>(
+  service: Service,
+  method: Name,
+  request: RequestOf<Methods[Service][Name]>,
+) => Promise<ResponseOf<Methods[Service][Name]>>
+
 /** A proof that somebody else signed, and the protocol through which it came. */
 export interface ForwardedProof {
   /** Value of the header `authorization`. */
@@ -51,6 +80,8 @@ export interface ForwardedProof {
 
 /** Runs the calls of a client, with its nodes, time limits and retries. */
 export class RpcClient {
+  readonly read = this.#calls('read')
+  readonly write = this.#calls('write')
   /** When `allMs` is over. */
   readonly #overMs: number
 
@@ -80,6 +111,19 @@ export class RpcClient {
     metadata.set('authorization', this.proof.authorization)
     metadata.set(PROTOCOL_HEADER, this.proof.door)
     return metadata
+  }
+
+  /** Waits a random time that grows with the number of failed attempts. */
+  backOff(attempts: number): Promise<void> {
+    return pause(this.clock, this.random.below(backoffBoundMs(attempts)) + 1)
+  }
+
+  #calls(kind: 'read' | 'write'): Call {
+    return (service, method, request) =>
+      this.unary(kind, (endpoint, ...rest) => {
+        const client = endpoint[service] as unknown as Record<PropertyKey, (...all: unknown[]) => unknown>
+        return client[method]?.(request, ...rest)
+      })
   }
 
   /** Runs a unary call on one node after the other until one answers or refuses. */

@@ -1,5 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { NamedCalls, NamedService } from '../../client/calls/named-call.js'
+import type { NamedCalls } from '../../client/calls/named-call.js'
+import type { NamedService } from '../../client/transport/endpoint.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { MessageForm, NamedMethod } from '../../rpc/named-method.js'
 import type { Message } from '../../rpc/proto-json.js'

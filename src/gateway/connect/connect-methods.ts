@@ -1,5 +1,5 @@
 import { METHOD_ACCESS, methodOfPath } from '../../access/method-access.js'
-import { NAMED_SERVICES, type NamedService } from '../../client/calls/named-call.js'
+import { NAMED_SERVICES, type NamedService } from '../../client/transport/endpoint.js'
 import { findMethod, type NamedMethod } from '../../rpc/named-method.js'
 import { serviceDefinition } from '../../rpc/services.js'
 

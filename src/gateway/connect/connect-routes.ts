@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
-import { NAMED_SERVICES, type NamedCalls, type NamedService } from '../../client/calls/named-call.js'
+import type { NamedCalls } from '../../client/calls/named-call.js'
+import { NAMED_SERVICES, type NamedService } from '../../client/transport/endpoint.js'
 import { MarketplaceError } from '../../model/error.js'
 import { findMethod } from '../../rpc/named-method.js'
 import { mediaTypeOf } from '../edge/request-body.js'
