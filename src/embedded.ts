@@ -16,7 +16,7 @@ import type { Registry } from './interface/registry.js'
 import type { Replication } from './interface/replication.js'
 import type { SearchEngine } from './interface/search-engine.js'
 import { bytesToHex } from './model/codec.js'
-import { MarketplaceError } from './model/error.js'
+import { hasReason, MarketplaceError } from './model/error.js'
 import type { ClusterId, HistoryId } from './model/node-id.js'
 import { MemberList } from './node/identity/member-list.js'
 import { MemoryState } from './node/memory-state.js'
@@ -252,7 +252,7 @@ export async function openSearch(
   try {
     return await openNativeIndex(join(folder, 'search'), historyId)
   } catch (error) {
-    const isMissing = error instanceof MarketplaceError && error.reason === 'NATIVE_MODULE_MISSING'
+    const isMissing = hasReason(error, 'NATIVE_MODULE_MISSING')
     if (search === 'tantivy' || !isMissing) throw error
     return new MemorySearchIndex(nodeClock, historyId)
   }

@@ -4,6 +4,7 @@ import type { AccountKey } from '../access/access-store.js'
 import { isClaimable } from '../access/access-store.js'
 import type { AccessMode } from '../access/mode.js'
 import { MarketplaceError } from '../model/error.js'
+import { quietly } from '../model/quietly.js'
 import {
   changeAccess,
   type ListedAccount,
@@ -68,7 +69,8 @@ export function trustService(
     }),
     ChangeAccess: unary(api, 'ChangeAccess', async (request, options) => {
       const { text, publicKey, signature } = required(request.statement, 'statement')
-      if (isClaim(text)) checkSecret(request.claimSecret, api.claimSecret)
+      const isClaim = quietly(() => JSON.parse(text).action) === 'claimRegistry'
+      if (isClaim) checkSecret(request.claimSecret, api.claimSecret)
       const requestId = requestIdFromMessage(request.requestId)
       const statement = { text, publicKey, signature }
       const password = request.password.length === 0 ? undefined : request.password
@@ -194,14 +196,6 @@ function roleToMessage({ role, scope, untilMs }: ListedAccount['account']['roles
 
 function tokenToMessage({ role, scope, label }: NonNullable<ListedAccount['keys'][number]['token']>) {
   return { role, scope: formatAccessScope(scope), label }
-}
-
-function isClaim(text: string): boolean {
-  try {
-    return JSON.parse(text).action === 'claimRegistry'
-  } catch {
-    return false
-  }
 }
 
 /** Whoever claims the registry must be able to read the data folder of a node. @throws NOT_ALLOWED */

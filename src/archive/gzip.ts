@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { Gzip } from 'fflate'
-import { MarketplaceError } from '../model/error.js'
+import { unlessRefused } from '../model/error.js'
 import { loadNativeModule, type NativeModule } from '../runtime/native-module.js'
 
 /** Length of each piece that a stream is given, except the last one. The output depends on it. */
@@ -21,17 +21,8 @@ let native: NativeModule | 'missing' | undefined
  * returns the same bytes.
  */
 export function startGzip(): GzipStream {
-  native ??= loadIfPresent()
+  native ??= unlessRefused(loadNativeModule) ?? 'missing'
   return native === 'missing' ? new PortableGzip() : new native.NativeGzip()
-}
-
-function loadIfPresent(): NativeModule | 'missing' {
-  try {
-    return loadNativeModule()
-  } catch (error) {
-    if (error instanceof MarketplaceError && error.reason === 'NATIVE_MODULE_MISSING') return 'missing'
-    throw error
-  }
 }
 
 /** Compresses in this thread, on every platform. */

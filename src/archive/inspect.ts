@@ -1,6 +1,6 @@
 import { assert } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { type MarketplaceError, unlessRefused } from '../model/error.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { ContentDigests } from '../model/metadata.js'
 import { ArchiveReader } from './archive-reader.js'
@@ -121,7 +121,7 @@ export async function readArchive(
         (each) =>
           names.includes(each[0]) &&
           !tooLarge.has(each[0]) &&
-          succeeds(() => factsOf(new Map([each]), files)),
+          unlessRefused(() => factsOf(new Map([each]), files)) !== undefined,
       )
       return factsOf(new Map(readable), files)
     },
@@ -129,16 +129,6 @@ export async function readArchive(
     entryCount: reader.entryCount,
     unpackedBytes: reader.unpackedBytes,
     digests: reader.digests,
-  }
-}
-
-function succeeds(read: () => unknown): boolean {
-  try {
-    read()
-    return true
-  } catch (error) {
-    if (error instanceof MarketplaceError) return false
-    throw error
   }
 }
 

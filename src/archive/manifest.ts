@@ -1,7 +1,7 @@
 import { FORMATS, type PackageManager } from '../format/format.js'
 import { assertNever, defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { MarketplaceError, unlessRefused } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { Dependency, DependencyKind, PackageMetadata } from '../model/metadata.js'
 import { mayDependOn, UNRESOLVABLE } from '../model/metadata-rules.js'
@@ -314,13 +314,8 @@ export function dependencyKey(dependency: Dependency): string {
  * and on names that are not valid here or that their metadata may not have.
  */
 function isPossible(name: string, self: PackageId): boolean {
-  try {
-    const ref = parsePackageRef(name)
-    return foldedKey(ref) !== foldedKey(self) && mayDependOn(self, ref)
-  } catch (error) {
-    if (error instanceof MarketplaceError) return false
-    throw error
-  }
+  const ref = unlessRefused(() => parsePackageRef(name))
+  return ref !== undefined && foldedKey(ref) !== foldedKey(self) && mayDependOn(self, ref)
 }
 
 /** Returns the error for a manifest with fields from its workspace, which are missing in the package. */

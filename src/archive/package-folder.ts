@@ -7,7 +7,7 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { MarketplaceError, unlessRefused } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { chooseFiles } from './files/choose-files.js'
 import { type ChosenFile, tooLarge } from './files/chosen-files.js'
@@ -137,12 +137,8 @@ function isPackFile(name: ManifestName): boolean {
 
 /** A file that cannot be read is not known to be ggen's. Its error is shown when it is read as the manifest. */
 function isGgenPackageFile(bytes: Uint8Array): boolean {
-  try {
-    return isGgenPackageToml(parseToml('package.toml', decodeManifest('package.toml', bytes)))
-  } catch (error) {
-    if (error instanceof MarketplaceError) return false
-    throw error
-  }
+  const table = unlessRefused(() => parseToml('package.toml', decodeManifest('package.toml', bytes)))
+  return table !== undefined && isGgenPackageToml(table)
 }
 
 async function manifestFiles(folder: string): Promise<ReadonlyMap<ManifestName, Uint8Array>> {

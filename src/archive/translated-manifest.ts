@@ -4,6 +4,7 @@ import { stringify } from 'smol-toml'
 import { LIMITS } from '../model/limit.js'
 import type { Dependency } from '../model/metadata.js'
 import { packageKey } from '../model/package-id.js'
+import { quietly } from '../model/quietly.js'
 import { readMetadataRecord } from './metadata-record.js'
 import { manifestInvalid } from './raw-manifest.js'
 
@@ -39,11 +40,7 @@ export async function translateManifest(
 /** Undefined if it is not text. */
 function textOf(bytes: Uint8Array): string | undefined {
   if (bytes.includes(0)) return undefined
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    return undefined
-  }
+  return quietly(() => new TextDecoder('utf-8', { fatal: true }).decode(bytes))
 }
 
 function packageToml(record: Readonly<Record<string, unknown>>, file: string): string {

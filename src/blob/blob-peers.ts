@@ -1,5 +1,5 @@
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
 import {
@@ -67,10 +67,7 @@ export class BlobPeers {
 
 /** Whether this error is a peer's definite answer that it has no good copy of the blob. */
 export function saysNotHeld(error: unknown): boolean {
-  return (
-    error instanceof MarketplaceError &&
-    (error.reason === 'BLOB_NOT_FOUND' || error.reason === 'BLOB_CORRUPT')
-  )
+  return hasReason(error, 'BLOB_NOT_FOUND', 'BLOB_CORRUPT')
 }
 
 async function* nothing(): AsyncGenerator<Uint8Array> {}

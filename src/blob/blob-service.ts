@@ -1,5 +1,5 @@
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import type { PeerCall, PeerReply, PeerTransport } from '../rpc/peer-transport.js'
 import {
   decodeFetchRequest,
@@ -74,7 +74,7 @@ export class BlobService {
     try {
       yield* body
     } catch (error) {
-      if (error instanceof MarketplaceError && error.reason === 'BLOB_CORRUPT') this.damaged(digest)
+      if (hasReason(error, 'BLOB_CORRUPT')) this.damaged(digest)
       throw error
     }
   }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import type { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { FileError, type FileHandle, type FileSystem } from '../runtime/file-system.js'
 import { type Logger, silentLogger } from '../runtime/logger.js'
@@ -22,6 +22,7 @@ import { BlobShards } from './blob-shards.js'
 import type { BlobInfo, BlobRange } from './blob-store.js'
 import type { KeptBlobStore, Lease } from './kept-blob-store.js'
 import { LeaseLog } from './lease-log.js'
+import { verifyByReading } from './read-through.js'
 import { SlicedFileWriter } from './sliced-file-writer.js'
 import { shuttingDown } from './task-scope.js'
 import { wholeBlob } from './whole-blob.js'
@@ -190,14 +191,8 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     }
   }
 
-  async verify(digest: Digest): Promise<boolean> {
-    try {
-      for await (const _ of (await this.read(digest)).body);
-      return true
-    } catch (error) {
-      if (error instanceof MarketplaceError && error.reason === 'BLOB_CORRUPT') return false
-      throw error
-    }
+  verify(digest: Digest): Promise<boolean> {
+    return verifyByReading(this, digest)
   }
 
   async stats(): Promise<{ readonly blobs: number; readonly bytes: number }> {

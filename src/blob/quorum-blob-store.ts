@@ -1,6 +1,6 @@
 import { assert } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { NodeId } from '../model/node-id.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
@@ -138,7 +138,7 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
     try {
       await this.fetch(digest)
     } catch (error) {
-      if (!(error instanceof MarketplaceError) || error.reason !== 'BLOB_NOT_FOUND') throw error
+      if (!hasReason(error, 'BLOB_NOT_FOUND')) throw error
       throw blobMissing(digest)
     }
     const leaseEndMs = this.#service.leaseEndMs()

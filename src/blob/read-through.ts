@@ -1,5 +1,5 @@
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import type { BlobStore } from './blob-store.js'
 
 /** Implements `verify` for a store whose `read` sets damaged blobs aside. @throws BLOB_NOT_FOUND */
@@ -8,7 +8,7 @@ export async function verifyByReading(store: Pick<BlobStore, 'read'>, digest: Di
     for await (const _ of (await store.read(digest)).body);
     return true
   } catch (error) {
-    if (error instanceof MarketplaceError && error.reason === 'BLOB_CORRUPT') return false
+    if (hasReason(error, 'BLOB_CORRUPT')) return false
     throw error
   }
 }

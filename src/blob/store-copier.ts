@@ -1,5 +1,5 @@
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import type { Clock } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
 import type { ReferencedBlob } from './blob-repair.js'
@@ -171,7 +171,7 @@ export class StoreCopier implements AsyncDisposable {
     const { blobs, behind, logger } = this.parts
     if ((await this.#scope.orClosed(behind.info(digest))) === undefined) {
       const found = await blobs.read(digest).catch((error: unknown) => {
-        if (!(error instanceof MarketplaceError) || error.reason !== 'BLOB_NOT_FOUND') throw error
+        if (!hasReason(error, 'BLOB_NOT_FOUND')) throw error
         logger.debug({ digest }, 'a package file to copy is on no node')
         return undefined
       })

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { buildIdentity } from '../client/build-identity.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { type PackageRef, packageKey } from '../model/package-id.js'
 import { Ed25519Signer } from '../trust/signer.js'
@@ -45,7 +45,7 @@ export async function signInBuild(
   const identities = await access.identitiesOf(token).catch((error: unknown) => {
     // GitHub offers a token to every job that may have one, also if the registry lists only other services.
     const isOffered = (env.GGEN_MARKET_ID_TOKEN ?? '').trim() === ''
-    if (!isOffered || !(error instanceof MarketplaceError) || error.reason !== 'CALLER_UNKNOWN') throw error
+    if (!isOffered || !hasReason(error, 'CALLER_UNKNOWN')) throw error
     output.note(`${error.message}; ${error.help}`)
     return []
   })

@@ -1,5 +1,5 @@
 import type { MarketplaceClient } from '../client/marketplace-client.js'
-import { MarketplaceError } from '../model/error.js'
+import { MarketplaceError, unlessRefused } from '../model/error.js'
 import type { PackageRef } from '../model/package-id.js'
 import { isNativeModuleHere } from '../runtime/native-module.js'
 import { Ed25519Signer } from '../trust/signer.js'
@@ -20,7 +20,6 @@ import { TIMEOUT_SECONDS_DEFAULT } from './time-limit.js'
 import { TrustedRoots } from './trusted-roots.js'
 import {
   hideFromPackages,
-  ifAny,
   refuseMistyped,
   refuseUnwritable,
   registryFolder,
@@ -113,7 +112,7 @@ export class CommandContext {
   ) {
     this.output = new Output(shell.stdout, shell.stderr, options.json ?? false)
     refuseMistyped(shell.env)
-    const folder = ifAny(() => userFolder(shell.env))
+    const folder = unlessRefused(() => userFolder(shell.env))
     this.passphrases = new Passphrases(shell, this.output.interactive)
     this.keys = new KeyFolder(folder, (path) => this.passphrases.find(path))
     this.written = new WrittenMemory(folder)

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readIfAny } from '../runtime/absent.js'
 
 type Signals = readonly (readonly [NodeJS.Signals, number])[]
 
@@ -23,14 +23,11 @@ export function endSignals(env: Readonly<Record<string, string | undefined>>): S
 }
 
 function doesParentIgnoreHangup(): boolean {
-  try {
-    const status = readFileSync(`/proc/${process.ppid}/status`, 'utf8')
-    const ignored = /^SigIgn:\s*[0-9a-f]*([0-9a-f])$/m.exec(status)?.[1]
-    // SIGHUP is signal 1, the lowest bit.
-    return Number.parseInt(ignored ?? '0', 16) % 2 === 1
-  } catch {
-    return false
-  }
+  const ignored = /^SigIgn:\s*[0-9a-f]*([0-9a-f])$/m.exec(
+    readIfAny(`/proc/${process.ppid}/status`) ?? '',
+  )?.[1]
+  // SIGHUP is signal 1, the lowest bit.
+  return Number.parseInt(ignored ?? '0', 16) % 2 === 1
 }
 
 /** How long the process waits for connections that are still closing. */

@@ -1,6 +1,6 @@
 import { SERVE_FLAGS } from '../config/server-settings.js'
 import { unknownVariables } from '../config/unknown-variable.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import { StandardOutput } from '../runtime/standard-output.js'
 import { type AddCommand, example } from './add-command.js'
 import type { CommandContext } from './command-context.js'
@@ -79,7 +79,7 @@ async function serve(context: CommandContext, options: ServeOptions): Promise<vo
     }
   } catch (error) {
     // The node was stopped while it was starting.
-    if (!(error instanceof MarketplaceError && error.reason === 'SHUTTING_DOWN')) throw error
+    if (!hasReason(error, 'SHUTTING_DOWN')) throw error
   } finally {
     for (const [signal] of signals) process.off(signal, stop)
     if (stderr === process.stderr) endSoon()

@@ -2,7 +2,8 @@ import { accessSync, constants, existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { homedir, userInfo } from 'node:os'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
-import { MarketplaceError } from '../model/error.js'
+import { MarketplaceError, unlessRefused } from '../model/error.js'
+import { quietly } from '../model/quietly.js'
 import { quoted } from '../model/quoted.js'
 import { mistypedPart } from '../model/unseen-character.js'
 
@@ -20,7 +21,7 @@ export function userFolder(env: Environment): string {
 
 /** Returns the path of the user's settings file, which may not exist. Returns undefined if the user has no folder. */
 export function userConfigFile(env: Environment): string | undefined {
-  const folder = ifAny(() => userFolder(env))
+  const folder = unlessRefused(() => userFolder(env))
   return folder && join(folder, 'ggen-market.toml')
 }
 
@@ -79,16 +80,6 @@ export async function hideFromPackages(folder: string): Promise<void> {
   await writeFile(join(folder, '.gitignore'), '*\n', { flag: 'wx' }).catch(() => {})
 }
 
-/** Returns the folder, or undefined if the user has none. */
-export function ifAny(folder: () => string): string | undefined {
-  try {
-    return folder()
-  } catch (error) {
-    if (error instanceof MarketplaceError) return undefined
-    throw error
-  }
-}
-
 /** Returns GGEN_MARKET_HOME as an absolute path, relative to the working folder. An empty variable counts as unset. */
 function named({ GGEN_MARKET_HOME: folder = '' }: Environment): string | undefined {
   return folder.trim() === '' ? undefined : resolve(folder)
@@ -104,14 +95,9 @@ function absolute(path: string | undefined): string | undefined {
  * @throws CONFIG_INVALID
  */
 export function home(): string {
-  for (const read of [homedir, () => userInfo().homedir]) {
-    try {
-      const found = absolute(read())
-      if (found !== undefined) return found
-    } catch {
-      // The system has no account for this user id.
-    }
-  }
+  // `userInfo` throws if the system has no account for this user id.
+  const found = quietly(() => absolute(homedir())) ?? quietly(() => absolute(userInfo().homedir))
+  if (found !== undefined) return found
   throw noHome()
 }
 

@@ -1,5 +1,5 @@
 import { type ContentHash, type Digest, sha256Hash } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError, undefinedOn } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
 import { formatPackageId, type PackageId } from '../model/package-id.js'
@@ -92,11 +92,8 @@ export async function promote(
 
 /** Returns the fields of a version in npm's documents, unless they are too large to be stored. */
 async function npmManifestOf(from: PromotionRequest['from'], id: PackageId): Promise<string | undefined> {
-  const found = await from.getPackage?.(id, { npmManifests: true }).catch((error: unknown) => {
-    // Nodes of the first release do not have this call, and store no such fields.
-    if (error instanceof MarketplaceError && error.reason === 'UNSUPPORTED') return undefined
-    throw error
-  })
+  // Nodes of the first release do not have this call, and store no such fields.
+  const found = await from.getPackage?.(id, { npmManifests: true }).catch(undefinedOn('UNSUPPORTED'))
   const { npmManifest } =
     found?.versions.find(({ version }) => version.metadata.id.version === id.version) ?? {}
   return npmManifest !== undefined && npmManifest.length <= LIMITS.npmManifestBytesMax
@@ -120,10 +117,7 @@ async function withAccounts(access: AccessCalls, keyIds: readonly KeyId[]): Prom
     }
   } catch (error) {
     // A registry on this machine has no accounts, and some callers may not list them. The registry checks the signers in any case.
-    const isUnknowable =
-      error instanceof MarketplaceError &&
-      ['UNSUPPORTED', 'NOT_ALLOWED', 'CALLER_UNKNOWN'].includes(error.reason)
-    if (!isUnknowable) throw error
+    if (!hasReason(error, 'UNSUPPORTED', 'NOT_ALLOWED', 'CALLER_UNKNOWN')) throw error
   }
   return keyIds.map((keyId) => ({ keyId, account: accounts.get(keyId) }))
 }

@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
 import { BackupFolder } from './backup-folder.js'
 import type { BackupManifest } from './backup-manifest.js'
@@ -48,7 +48,7 @@ export async function checkBackup(
       onProgress(blobs)
     }
   } catch (error) {
-    if (!(error instanceof MarketplaceError) || error.reason !== 'STATE_CORRUPT') throw error
+    if (!hasReason(error, 'STATE_CORRUPT')) throw error
     damaged.push({ file, what: error.message })
   }
   return { manifest, blobs, damaged }

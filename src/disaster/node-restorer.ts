@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises'
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
 import type { ClusterSeed } from '../raft/bootstrap.js'
 import { DISK_CURES } from '../runtime/file-system.js'
@@ -136,7 +136,7 @@ async function receive({ header, state, blobs }: SentBackup, path: string): Prom
  * `cluster backup` would be wrong here, because everything that was received is removed.
  */
 function ofThisDisk(error: unknown): unknown {
-  if (!(error instanceof MarketplaceError) || error.reason !== 'FILE_INVALID') return error
+  if (!hasReason(error, 'FILE_INVALID')) return error
   const { code } = (error.cause ?? {}) as NodeJS.ErrnoException
   const cure = DISK_CURES[fileErrorCodeOf(code)]
   return new MarketplaceError({

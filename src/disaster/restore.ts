@@ -1,7 +1,7 @@
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { FileBlobStore } from '../blob/file-blob-store.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import type { ClusterId, HistoryId, NodeId } from '../model/node-id.js'
 import { bootstrapConfiguration, type ClusterSeed } from '../raft/bootstrap.js'
 import type { Configuration } from '../raft/configuration.js'
@@ -134,8 +134,7 @@ async function restoreBlobs(
       .catch((cause: NodeJS.ErrnoException) => {
         const file = `blobs/${digest.slice(0, 2)}/${digest.slice(2)}`
         if (cause.code === 'ENOENT') throw damaged(source, file, 'it is missing')
-        if (cause instanceof MarketplaceError && cause.reason === 'HASH_MISMATCH')
-          throw damaged(source, file, cause.message)
+        if (hasReason(cause, 'HASH_MISMATCH')) throw damaged(source, file, cause.message)
         throw cause
       })
     blobs.count++

@@ -1,6 +1,6 @@
 import type { StateStream } from '../client/calls/backup-call.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
 import type { ReferencedBlob } from '../state/state-view.js'
 import { BackupFolder } from './backup-folder.js'
@@ -159,9 +159,7 @@ async function* counted(
 }
 
 function isBreak(error: unknown): boolean {
-  return (
-    error instanceof MarketplaceError && ['UNREACHABLE', 'DEADLINE', 'SHUTTING_DOWN'].includes(error.reason)
-  )
+  return hasReason(error, 'UNREACHABLE', 'DEADLINE', 'SHUTTING_DOWN')
 }
 
 function ofAnotherCluster(path: string, known: BackupManifest, stream: StateStream): MarketplaceError {

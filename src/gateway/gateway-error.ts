@@ -1,4 +1,4 @@
-import { MarketplaceError, type StatusCode } from '../model/error.js'
+import { hasReason, MarketplaceError, type StatusCode } from '../model/error.js'
 
 /** HTTP status for each code. */
 const STATUS: Readonly<Partial<Record<StatusCode, number>>> = {
@@ -57,10 +57,7 @@ export function notOffered(message: string, help: string): HttpError {
 
 /** Whether an error says that the caller may not do something, as opposed to a failure or a wrong request. */
 export function isAccessRefusal(error: unknown): error is MarketplaceError {
-  return (
-    error instanceof MarketplaceError &&
-    ['CALLER_UNKNOWN', 'KEY_REVOKED', 'NOT_ALLOWED'].includes(error.reason)
-  )
+  return hasReason(error, 'CALLER_UNKNOWN', 'KEY_REVOKED', 'NOT_ALLOWED')
 }
 
 /** Returns the answer to a call that another caller made. If that one was refused, it makes a call of its own. */

@@ -1,5 +1,5 @@
 import type { FastifyPluginAsync } from 'fastify'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, type MarketplaceError } from '../model/error.js'
 import { parseTilePath } from '../trust/transparency/tile.js'
 import type { GatewayParts } from './gateway.js'
 import { notFound } from './gateway-error.js'
@@ -16,7 +16,7 @@ export function logRoutes(parts: GatewayParts): FastifyPluginAsync {
       if (tile === undefined) throw noTile(request.url)
       const { client } = parts.callerOf(request)
       const bytes = await client.log.tile(tile).catch((error: unknown) => {
-        const isAhead = error instanceof MarketplaceError && error.reason === 'INVALID_ARGUMENT'
+        const isAhead = hasReason(error, 'INVALID_ARGUMENT')
         throw isAhead ? noTile(request.url) : error
       })
       // A tile never changes. Whoever may not read the registry must not get it from a cache.

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { coversScope, formatAccessScope, parseAccessScope } from '../access/access-scope.js'
 import type { ShownAccount } from '../client/calls/access-answers.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
@@ -77,7 +77,7 @@ async function accountsOf({ access }: MarketplaceClient): Promise<ShownAccount[]
     } while (pageToken !== undefined)
   } catch (error) {
     // A registry in the same process has no accounts.
-    const hasNone = error instanceof MarketplaceError && error.reason === 'UNSUPPORTED'
+    const hasNone = hasReason(error, 'UNSUPPORTED')
     if (!hasNone && !isAccessRefusal(error)) throw error
   }
   return accounts

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { readFileSync, rmSync, utimesSync } from 'node:fs'
 import { link, open, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { quietly } from '../model/quietly.js'
 import { absent } from '../runtime/absent.js'
 import { isRunning, processSpace, startOfProcess } from '../runtime/process-identity.js'
 
@@ -68,11 +69,8 @@ export function showLife(): void {
   beatenMs = performance.now()
   for (const [path, { clock }] of held) {
     const now = clock() / 1_000
-    try {
-      utimesSync(path, now, now)
-    } catch {
-      // Somebody removed the file. The holder continues, and other processes see no claim.
-    }
+    // If somebody removed the file, the holder continues, and other processes see no claim.
+    quietly(() => utimesSync(path, now, now))
   }
 }
 
@@ -174,11 +172,8 @@ function release(path: string, text: string): void {
     timer = undefined
     process.off('exit', releaseAll)
   }
-  try {
-    if (readFileSync(path, 'utf8') === text) rmSync(path, { force: true })
-  } catch {
-    // The file is already gone, alone or with its folder.
-  }
+  // The file may be gone already, alone or with its folder.
+  quietly(() => readFileSync(path, 'utf8') === text && rmSync(path, { force: true }))
 }
 
 function releaseAll(): void {

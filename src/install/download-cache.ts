@@ -1,6 +1,7 @@
 import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Digest } from '../model/content-hash.js'
+import { quietly } from '../model/quietly.js'
 
 /** Folder next to the packages for complete and partial archives, named by their sha256. No package can have this name. */
 const FOLDER = '.downloads'
@@ -49,10 +50,6 @@ function moved(from: string, to: string): boolean {
 }
 
 function archivesIn(stagingFolder: string): string[] {
-  try {
-    return readdirSync(stagingFolder).filter((name) => name.startsWith(ARCHIVE))
-  } catch {
-    // Another process removed the folder while it cleaned up leftovers.
-    return []
-  }
+  // Another process may have removed the folder while it cleaned up leftovers.
+  return (quietly(() => readdirSync(stagingFolder)) ?? []).filter((name) => name.startsWith(ARCHIVE))
 }

@@ -4,7 +4,7 @@ import { open, rm, stat } from 'node:fs/promises'
 import { wrongBytes } from '../client/calls/download-call.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import { formatPackageId, type PackageId } from '../model/package-id.js'
 import { absent } from '../runtime/absent.js'
 
@@ -84,7 +84,7 @@ async function goOn(
 }
 
 function isWrong(error: unknown): boolean {
-  return error instanceof MarketplaceError && error.reason === 'VERIFICATION_FAILED'
+  return hasReason(error, 'VERIFICATION_FAILED')
 }
 
 function tooMuch(id: PackageId, sizeBytes: number): MarketplaceError {

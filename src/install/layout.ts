@@ -2,6 +2,7 @@ import { lstatSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { MANIFEST_NAMES } from '../archive/manifest.js'
 import { foldName, type PackageRef } from '../model/package-id.js'
+import { quietly } from '../model/quietly.js'
 import type { Installation } from './installation.js'
 import type { Lock } from './lock-file.js'
 
@@ -73,10 +74,6 @@ function isPackage(folder: string): boolean {
 }
 
 function entriesOf(folder: string): string[] {
-  try {
-    return readdirSync(folder)
-  } catch {
-    // The normal case: the folder exists only if a package is in `_`.
-    return []
-  }
+  // The folder exists only if a package is in `_`.
+  return quietly(() => readdirSync(folder)) ?? []
 }

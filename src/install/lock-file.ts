@@ -16,6 +16,7 @@ import {
   toNamespace,
   toPackageName,
 } from '../model/package-id.js'
+import { quietly } from '../model/quietly.js'
 import { parseVersion } from '../model/version.js'
 import { absent } from '../runtime/absent.js'
 import { type AtomicFileOptions, writeFileAtomically } from '../runtime/atomic-file.js'
@@ -88,7 +89,8 @@ async function parseText(text: string, path: string): Promise<Lock> {
   const sides = conflictSides(text)
   if (sides === undefined) return parseLock(JSON.parse(text))
   const baseText = (await baseInGit(path)) ?? sides.base
-  const base = baseText === undefined ? undefined : parseBase(baseText)
+  // Between the conflicts the base contains merged lines, so it may be no valid lock.
+  const base = baseText === undefined ? undefined : quietly(() => parseLock(JSON.parse(baseText)))
   return mergeLocks(parseLock(JSON.parse(sides.ours)), parseLock(JSON.parse(sides.theirs)), base)
 }
 
@@ -110,15 +112,6 @@ async function baseInGit(path: string): Promise<string | undefined> {
     () => undefined,
   )
   return shown?.stdout
-}
-
-/** Returns undefined if the base is not a valid lock. Between the conflicts it contains merged lines, so this can happen. */
-function parseBase(text: string): Lock | undefined {
-  try {
-    return parseLock(JSON.parse(text))
-  } catch {
-    return undefined
-  }
 }
 
 function unreadable(path: string, why: string, cause: unknown): MarketplaceError {

@@ -1,7 +1,7 @@
 import type { TrustChain } from '../client/calls/access-answers.js'
 import type { MarketplaceClient, VersionAnswer } from '../client/marketplace-client.js'
 import { notPinned } from '../client/verify-version.js'
-import { MarketplaceError } from '../model/error.js'
+import { MarketplaceError, undefinedOn } from '../model/error.js'
 import { type KeyId, logTimeOf } from '../model/metadata.js'
 import { formatPackageId, type PackageId } from '../model/package-id.js'
 import { versionIdentity } from '../model/version.js'
@@ -34,12 +34,7 @@ export async function findTrustChain(
   client: Pick<MarketplaceClient, 'access'>,
   id: PackageId,
 ): Promise<TrustChain | undefined> {
-  try {
-    return await client.access.trustChain(id)
-  } catch (error) {
-    if (error instanceof MarketplaceError && error.reason === 'UNSUPPORTED') return undefined
-    throw error
-  }
+  return client.access.trustChain(id).catch(undefinedOn('UNSUPPORTED'))
 }
 
 /**

@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { extractArchive } from '../archive/extract.js'
 import { defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
+import { quietly } from '../model/quietly.js'
 import { absent } from '../runtime/absent.js'
 import { makeFolder } from '../runtime/make-folder.js'
 import {
@@ -186,11 +187,8 @@ export class Staging implements AsyncDisposable {
 }
 
 function removeIfEmpty(folder: string): void {
-  try {
-    if (readdirSync(folder).length === 0) rmdirSync(folder)
-  } catch {
-    // Another process put something there, or the folder never existed. Both are fine.
-  }
+  // Another process may put something there, or the folder never existed. Both are fine.
+  quietly(() => readdirSync(folder).length === 0 && rmdirSync(folder))
 }
 
 /** Removes the staging folders of killed processes, and keeps their downloads. */

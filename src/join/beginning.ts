@@ -2,7 +2,7 @@ import type { ChannelCredentials } from '@grpc/grpc-js'
 import { ClientBuilder } from '../client/client-builder.js'
 import type { ServerConfig } from '../config/server-config.js'
 import { defined } from '../model/assert.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import type { ClusterId, HistoryId, NodeId } from '../model/node-id.js'
 import type { Beginning, KnownCluster } from '../node/open-node.js'
 import { bootstrapConfiguration } from '../raft/bootstrap.js'
@@ -55,7 +55,7 @@ export async function askPatiently<T>(ask: () => Promise<T>): Promise<T> {
     try {
       return await ask()
     } catch (error) {
-      const isSlow = error instanceof MarketplaceError && error.reason === 'DEADLINE'
+      const isSlow = hasReason(error, 'DEADLINE')
       if (!isSlow || asks === FIRST_ASKS_MAX) throw error
     }
   }

@@ -1,6 +1,6 @@
 import { portOf, reachableAddress } from '../config/advertised-address.js'
 import type { ServerConfig } from '../config/server-config.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import type { Logger } from '../runtime/logger.js'
 
 export interface KnownPlace {
@@ -37,7 +37,7 @@ export async function tellIfMoved(
  */
 export function toldOfMove(error: unknown, { nodeId, members }: ServerConfig): unknown {
   const self = members.find(({ id }) => id === nodeId)
-  if (!(error instanceof MarketplaceError) || error.reason !== 'FOLDER_FOREIGN') return error
+  if (!hasReason(error, 'FOLDER_FOREIGN')) return error
   if (self === undefined || error.details.foundNode !== nodeId) return error
   const endpoints = members.map(({ clientAddress }) => clientAddress).join(',')
   const { reason, message, details } = error

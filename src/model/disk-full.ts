@@ -1,4 +1,4 @@
-import { MarketplaceError } from './error.js'
+import { hasReason, MarketplaceError } from './error.js'
 
 /**
  * The details of a STORAGE_FAILED error whose cause is a full disk or an exhausted disk quota. It has no reason of its own, because
@@ -37,9 +37,5 @@ export class OwnDiskFull extends MarketplaceError {
 
 /** Whether an error, of this program or of a node that it called, says that a disk is full. */
 export function isDiskFull(error: unknown): boolean {
-  return (
-    error instanceof MarketplaceError &&
-    error.reason === 'STORAGE_FAILED' &&
-    error.details.disk === DISK_FULL.disk
-  )
+  return hasReason(error, 'STORAGE_FAILED') && error.details.disk === DISK_FULL.disk
 }

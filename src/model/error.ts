@@ -168,3 +168,28 @@ export class MarketplaceError extends Error {
     return STATUS_OF_REASON[this.reason]
   }
 }
+
+/** Whether this is a {@link MarketplaceError} with one of these reasons. */
+export function hasReason<Reason extends ErrorReason>(
+  error: unknown,
+  ...reasons: readonly Reason[]
+): error is MarketplaceError & { readonly reason: Reason } {
+  return error instanceof MarketplaceError && reasons.includes(error.reason as Reason)
+}
+
+/** Returns a handler for `catch` that gives undefined for these reasons, and rethrows every other error. */
+export function undefinedOn(...reasons: readonly ErrorReason[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!hasReason(error, ...reasons)) throw error
+  }
+}
+
+/** Returns what `read` returns, or undefined if it throws a {@link MarketplaceError}. Bugs are rethrown. */
+export function unlessRefused<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (error instanceof MarketplaceError) return undefined
+    throw error
+  }
+}

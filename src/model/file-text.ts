@@ -1,3 +1,5 @@
+import { quietly } from './quietly.js'
+
 /** Returns the error for a file that cannot be read as text. `why` completes "it cannot be read: …". */
 export type RefuseText = (why: string, cause?: unknown) => Error
 
@@ -99,13 +101,9 @@ export function markedEncoding(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | und
   return undefined
 }
 
-function utf8Text(bytes: Uint8Array): string | undefined {
+export function utf8Text(bytes: Uint8Array): string | undefined {
   if (bytes.includes(0)) return undefined
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
-  } catch {
-    return undefined
-  }
+  return quietly(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes))
 }
 
 function withoutMark(line: string): string {

@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
 import type { NodeParts } from './node-parts.js'
 import type { NodeStatus } from './node-status.js'
@@ -16,7 +16,7 @@ export function nodeFault(what: string, cause: unknown): MarketplaceError {
 
 /** Whether an error means that the state itself is wrong and has to be replaced. */
 export function isDamage(error: unknown): boolean {
-  return error instanceof MarketplaceError && error.reason === 'STATE_CORRUPT'
+  return hasReason(error, 'STATE_CORRUPT')
 }
 
 /** Marks the state as damaged, so that the next start fetches another one. Never rejects. */

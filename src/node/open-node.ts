@@ -1,7 +1,7 @@
 import { mayMembersChange } from '../access/approved-members.js'
 import { assert } from '../model/assert.js'
 import { isAccessChange } from '../model/command-codec.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import type { ClusterId, HistoryId, NodeId } from '../model/node-id.js'
 import { bootstrapState, type ClusterSeed, EMPTY_MARK } from '../raft/bootstrap.js'
 import { decodeConfiguration, encodeConfiguration } from '../raft/configuration.js'
@@ -262,7 +262,7 @@ async function openState(parts: OpenNodeParts, log: LogStore, disk: DiskWait): P
     trouble = `it ends at index ${holder.machine.appliedIndex}, but the log begins after ${mark.index}`
     await holder.close()
   } catch (error) {
-    if (!(error instanceof MarketplaceError) || error.reason !== 'STATE_CORRUPT') throw error
+    if (!hasReason(error, 'STATE_CORRUPT')) throw error
     trouble = error.message
   }
   parts.logger.warn({ trouble }, 'the state of this node is not usable')

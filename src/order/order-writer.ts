@@ -1,6 +1,6 @@
 import type { Command } from '../model/command.js'
 import { clusterVersionOf, encodeCommand } from '../model/command-codec.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, type MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
 import type { Applied } from '../node/replicated-state.js'
 import { type PendingWrite, PendingWrites } from '../node/write/pending-writes.js'
@@ -138,7 +138,7 @@ export class OrderWriter {
 
   /** Returns once everything that an append may have left in the order is applied here. */
   async #settle(failure: unknown): Promise<void> {
-    if (failure instanceof MarketplaceError && failure.reason === 'NOT_PROPOSED') return
+    if (hasReason(failure, 'NOT_PROPOSED')) return
     const { order, tail, clock, logger, reach } = this.parts
     for (let told = false; !this.#stopped; told = true) {
       try {

@@ -1,7 +1,7 @@
 import { defined } from '../model/assert.js'
 import { bytesToHex } from '../model/codec.js'
 import type { Command } from '../model/command.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { ClusterId, HistoryId, NodeId } from '../model/node-id.js'
 import { Applier } from '../node/applier.js'
@@ -251,7 +251,7 @@ export class OrderedState implements ReplicatedState {
       this.#isStoreHere = true
     } catch (error) {
       if (this.#stopped || error === this.parts.disk.refusal) return
-      if (error instanceof MarketplaceError && ['HISTORY_MISMATCH', 'COMPACTED'].includes(error.reason))
+      if (hasReason(error, 'HISTORY_MISMATCH', 'COMPACTED'))
         return this.#fail('this state no longer fits the order of the commands', error)
       if (this.#isStoreHere)
         this.parts.logger.warn({ error: String(error) }, 'the order of the commands cannot be read')

@@ -1,7 +1,8 @@
 import type { NodeId } from '../model/node-id.js'
+import { quietly } from '../model/quietly.js'
 import type { Clock, Timer } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
-import type { CommandOrder, OrderUser } from './command-order.js'
+import type { CommandOrder } from './command-order.js'
 
 const CHECK_IN_MS = 5_000
 /** A node that was not seen for this long does no duties. */
@@ -57,7 +58,7 @@ export class Presence {
   async checkIn(): Promise<void> {
     const users = await this.order.checkIn(this.id, JSON.stringify(this.facts()), REMEMBERED_MS)
     this.#nodes = users.map((user) => ({
-      ...factsOf(user),
+      ...quietly((): Partial<NodeFacts> => JSON.parse(user.facts)),
       id: user.id as NodeId,
       isHere: user.seenAgoMs <= HERE_MS,
     }))
@@ -80,13 +81,5 @@ export class Presence {
   stop(): void {
     this.#stopped = true
     this.#timer?.cancel()
-  }
-}
-
-function factsOf({ facts }: OrderUser): Partial<NodeFacts> {
-  try {
-    return JSON.parse(facts) as NodeFacts
-  } catch {
-    return {}
   }
 }

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { Logger } from '../runtime/logger.js'
 import type {
@@ -205,9 +205,7 @@ export class PluginHost implements AsyncDisposable {
       this.options.logger.warn({ plugin: plugin.name, hook, why }, 'a plugin failed')
       if (hook === 'score' || hook === 'afterPublish') return undefined
       if (hook === 'beforePublish' && onFailure === 'allow') return undefined
-      throw error instanceof MarketplaceError && error.reason === 'OVERLOADED'
-        ? error
-        : failed(plugin.name, hook, why, error)
+      throw hasReason(error, 'OVERLOADED') ? error : failed(plugin.name, hook, why, error)
     }
   }
 

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { quietly } from '../model/quietly.js'
 
 /**
  * Limits how long a thread works. Time in which it only waits for a processor does not count: on a busy machine that would fail plugins that do
@@ -28,11 +29,8 @@ export class ThreadTime {
 
   #workedMs(): number {
     if (this.thread === undefined) return 0
-    try {
-      // The first number is the time on a processor in nanoseconds.
-      return Number.parseInt(readFileSync(`/proc/self/task/${this.thread}/schedstat`, 'latin1'), 10) / 1e6
-    } catch {
-      return 0
-    }
+    const stat = quietly(() => readFileSync(`/proc/self/task/${this.thread}/schedstat`, 'latin1'))
+    // The first number is the time on a processor in nanoseconds.
+    return Number.parseInt(stat ?? '0', 10) / 1e6
   }
 }

@@ -1,6 +1,7 @@
 import { defined } from '../model/assert.js'
 import { inWords } from '../model/duration.js'
 import { MarketplaceError } from '../model/error.js'
+import { quietly } from '../model/quietly.js'
 import { parseRequirement, type Requirement, requirementMatches } from '../model/requirement.js'
 import { compareVersions, parseVersion, type Version, versionIdentity } from '../model/version.js'
 import type { Clock } from '../runtime/clock.js'
@@ -176,7 +177,8 @@ class PlainSolving implements Solving {
     ) => {
       if (!this.#packages.has(each.package)) return void packages.add(each.package)
       const known = this.#packages.get(each.package)
-      const requirement = readable(each.requirement)
+      // Some imported packages have requirements that are not valid.
+      const requirement = quietly(() => parseRequirement(each.requirement))
       const meets = known?.versions.some(
         ({ version, yanked }) =>
           (!yanked || this.#isLocked(known.name, version)) &&
@@ -279,15 +281,6 @@ class PlainSolving implements Solving {
     ).length
     const reason = fit === 1 ? `the only one that meets ${wants}` : `the highest of ${fit} that meet ${wants}`
     return { choice: 'highest' as const, reason }
-  }
-}
-
-/** Parses a requirement. Returns undefined if it is not valid, as for some imported packages. */
-function readable(text: string): Requirement | undefined {
-  try {
-    return parseRequirement(text)
-  } catch {
-    return undefined
   }
 }
 

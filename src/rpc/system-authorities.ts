@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs'
 import { rootCertificates } from 'node:tls'
+import { readIfAny } from '../runtime/absent.js'
 
 /** Where systems keep the authorities that they trust, in one file. */
 const SYSTEM_FILES = [
@@ -16,11 +16,9 @@ const SYSTEM_FILES = [
 export function systemAuthorities(): string[] {
   const named = process.env.SSL_CERT_FILE
   for (const file of named === undefined ? SYSTEM_FILES : [named, ...SYSTEM_FILES]) {
-    try {
-      return [...rootCertificates, readFileSync(file, 'utf8')]
-    } catch {
-      // Each system has another one of these files, and some have none.
-    }
+    // Each system has another one of these files, and some have none.
+    const pem = readIfAny(file)
+    if (pem !== undefined) return [...rootCertificates, pem]
   }
   return [...rootCertificates]
 }

@@ -5,9 +5,6 @@ import { readFile } from 'node:fs/promises'
  * process counts as one.
  */
 export async function readBootId(): Promise<string> {
-  try {
-    return (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
-  } catch {
-    return `pid-${process.pid}-${Date.now()}`
-  }
+  const id = await readFile('/proc/sys/kernel/random/boot_id', 'utf8').catch(() => undefined)
+  return id?.trim() ?? `pid-${process.pid}-${Date.now()}`
 }

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import type * as Native from '../../native/index.js'
 import { MarketplaceError } from '../model/error.js'
+import { quietly } from '../model/quietly.js'
 
 /** The exports of the native module: search, dependency resolution, compression and signatures. */
 export type NativeModule = typeof Native
@@ -100,12 +101,9 @@ export function loadNativeModule(
 }
 
 function modulesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder).filter((name) => name.startsWith(`${BASE_NAME}.`) && name.endsWith('.node'))
-  } catch {
-    // A missing folder is reported like an empty one.
-    return []
-  }
+  // A missing folder is reported like an empty one.
+  const names = quietly(() => readdirSync(folder)) ?? []
+  return names.filter((name) => name.startsWith(`${BASE_NAME}.`) && name.endsWith('.node'))
 }
 
 function missing(path: string, message: string, cause?: unknown): MarketplaceError {

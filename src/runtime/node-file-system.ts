@@ -2,7 +2,7 @@ import { constants } from 'node:fs'
 import * as fs from 'node:fs/promises'
 import { resolve, sep } from 'node:path'
 import { AssertionFailure, assert } from '../model/assert.js'
-import { MarketplaceError } from '../model/error.js'
+import { unlessRefused } from '../model/error.js'
 import type { FileHandle, FileSystem } from './file-system.js'
 import { loadNativeModule } from './native-module.js'
 import { fileErrorOf } from './node-file-system-error.js'
@@ -37,12 +37,8 @@ export class NodeFileSystem implements FileSystem {
 
   get place(): PlaceFile | undefined {
     if (this.mayLackFolderSync) return undefined
-    try {
-      return placeAtOnce(loadNativeModule(), (path) => this.#absolute(path))
-    } catch (error) {
-      if (error instanceof MarketplaceError && error.reason === 'NATIVE_MODULE_MISSING') return undefined
-      throw error
-    }
+    const native = unlessRefused(loadNativeModule)
+    return native && placeAtOnce(native, (path) => this.#absolute(path))
   }
 
   async open(path: string, mode: 'create' | 'open' | 'open-or-create'): Promise<FileHandle> {

@@ -1,4 +1,6 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { readdirSync, readlinkSync } from 'node:fs'
+import { quietly } from '../model/quietly.js'
+import { readIfAny } from './absent.js'
 
 /** State of a listening socket in /proc/net/tcp. */
 const LISTEN = '0A'
@@ -24,7 +26,7 @@ export function holderOfPort(address: string): PortHolder | undefined {
       if (target === undefined || !inodes.has(target)) continue
       return {
         processId: Number(pid),
-        name: quietly(() => readFileSync(`/proc/${pid}/comm`, 'utf8'))?.trim(),
+        name: readIfAny(`/proc/${pid}/comm`)?.trim(),
       }
     }
   }
@@ -33,7 +35,7 @@ export function holderOfPort(address: string): PortHolder | undefined {
 
 /** Returns the sockets that listen on the port, named as in the links under /proc/PID/fd. */
 function listeners(table: string, port: number): string[] {
-  const rows = quietly(() => readFileSync(table, 'utf8'))?.split('\n') ?? []
+  const rows = readIfAny(table)?.split('\n') ?? []
   return rows
     .map((row) => row.trim().split(/\s+/))
     .filter((columns) => {
@@ -41,13 +43,4 @@ function listeners(table: string, port: number): string[] {
       return columns[3] === LISTEN && hexPort !== undefined && Number.parseInt(hexPort, 16) === port
     })
     .map((columns) => `socket:[${columns[9]}]`)
-}
-
-/** Returns undefined if the file is missing or not readable. The caller only looks for a hint. */
-function quietly<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
 }

@@ -1,5 +1,7 @@
 import { readFileSync, readlinkSync } from 'node:fs'
 import { hostname } from 'node:os'
+import { quietly } from '../model/quietly.js'
+import { readIfAny } from './absent.js'
 
 /**
  * Returns the name of the space in which the process ids of this process are valid. In processes with the same space,
@@ -18,7 +20,7 @@ export function processSpace(): string {
  */
 export function startOfProcess(pid: number): string | undefined {
   if (!answersSignals(pid)) return undefined
-  const stat = areOursIn('/proc') ? quietly(() => readFileSync(`/proc/${pid}/stat`, 'utf8')) : undefined
+  const stat = areOursIn('/proc') ? readIfAny(`/proc/${pid}/stat`) : undefined
   if (stat === undefined) return UNKNOWN_START
   // See proc_pid_stat(5). The name in brackets may contain any character. Then come the state and, 19 fields later, the
   // start time.
@@ -60,12 +62,4 @@ function answersSignals(pid: number): boolean {
  */
 function areOursIn(proc: string): boolean {
   return quietly(() => readlinkSync(`${proc}/self`)) === `${process.pid}`
-}
-
-function quietly<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
 }

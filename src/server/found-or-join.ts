@@ -3,7 +3,7 @@ import type { ServerConfig } from '../config/server-config.js'
 import { emptyUnusedFolder } from '../disaster/unused-folder.js'
 import { askCluster } from '../join/beginning.js'
 import { startOf } from '../join/found-or-join.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
 import { pause } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
@@ -84,10 +84,7 @@ async function isNewFolder({ dataFolder }: ServerConfig): Promise<boolean> {
 
 /** Whether the members refused a new folder because its node id is taken, or was used before. */
 function isOfLostFolder(error: unknown): boolean {
-  return (
-    error instanceof MarketplaceError &&
-    ['IDENTITY_LOST', 'MEMBER_REMOVED', 'HISTORY_MISMATCH'].includes(error.reason)
-  )
+  return hasReason(error, 'IDENTITY_LOST', 'MEMBER_REMOVED', 'HISTORY_MISMATCH')
 }
 
 function stopped(): MarketplaceError {

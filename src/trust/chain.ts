@@ -14,7 +14,7 @@ import type {
   SigningClaim,
   TrustVerdict,
 } from '../interface/trust-chain.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
 import type { ClusterId } from '../model/node-id.js'
@@ -117,7 +117,7 @@ class ChainReplay {
     try {
       return readSignedChange(statement.text, this.claim.clusterId as ClusterId)
     } catch (error) {
-      const isForeign = error instanceof MarketplaceError && error.reason === 'SIGNATURE_INVALID'
+      const isForeign = hasReason(error, 'SIGNATURE_INVALID')
       return refusalAs(isForeign ? 'otherRegistry' : 'statementInvalid', error, index)
     }
   }

@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import { ASIDE_MAX, OpensslVerifier } from './openssl-verifier.js'
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignatureVerifier } from './public-key.js'
 
@@ -73,8 +73,7 @@ export class NativeVerifier implements SignatureVerifier {
     try {
       return new (this.load().NativeEd25519)()
     } catch (error) {
-      if (error instanceof MarketplaceError && error.reason === 'NATIVE_MODULE_MISSING')
-        return new OpensslVerifier()
+      if (hasReason(error, 'NATIVE_MODULE_MISSING')) return new OpensslVerifier()
       throw error
     }
   }

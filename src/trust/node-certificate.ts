@@ -1,4 +1,5 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
+import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { quietly } from '../model/quietly.js'
 import { der, pemBlock } from './der.js'
 import { PKCS8_PREFIX } from './portable-signer.js'
 import { PUBLIC_KEY_BYTES } from './public-key.js'
@@ -35,13 +36,8 @@ export function nodeCertificate(seed: Uint8Array): NodeCertificate {
 
 /** Returns the raw Ed25519 key of a certificate in DER. Undefined if it has a key of another kind, or is no certificate. */
 export function keyOfCertificate(certificate: Uint8Array): Uint8Array | undefined {
-  let key: KeyObject
-  try {
-    key = new X509Certificate(certificate).publicKey
-  } catch {
-    return undefined
-  }
-  if (key.asymmetricKeyType !== 'ed25519') return undefined
+  const key = quietly(() => new X509Certificate(certificate).publicKey)
+  if (key?.asymmetricKeyType !== 'ed25519') return undefined
   return Uint8Array.from(key.export({ format: 'der', type: 'spki' }).subarray(-PUBLIC_KEY_BYTES))
 }
 

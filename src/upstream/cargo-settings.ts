@@ -1,3 +1,4 @@
+import { quietly } from '../model/quietly.js'
 import {
   type ReachedUpstream,
   readBody,
@@ -36,10 +37,6 @@ export function readCargoSettings(
 }
 
 function parseSettings(text: string): CargoSettings | undefined {
-  try {
-    const { dl, 'auth-required': required } = JSON.parse(text)
-    return typeof dl === 'string' ? { template: dl, isAuthRequired: required === true } : undefined
-  } catch {
-    return undefined
-  }
+  const { dl, 'auth-required': required } = quietly(() => JSON.parse(text)) ?? {}
+  return typeof dl === 'string' ? { template: dl, isAuthRequired: required === true } : undefined
 }

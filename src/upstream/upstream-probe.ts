@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../model/error.js'
+import { hasReason } from '../model/error.js'
 import { UPSTREAM_ADAPTERS } from './upstream-adapter.js'
 import type { ReachedUpstream, UpstreamClient } from './upstream-client.js'
 
@@ -21,7 +21,7 @@ export async function probeUpstream(
     const doubt = await UPSTREAM_ADAPTERS[upstream.protocol].probe(client, upstream, LIMITS)
     return { outcome: doubt === undefined ? 'works' : 'unknown', message: doubt ?? '' }
   } catch (error) {
-    if (!(error instanceof MarketplaceError) || error.reason !== 'UPSTREAM_FAILED') throw error
+    if (!hasReason(error, 'UPSTREAM_FAILED')) throw error
     return { outcome: 'fails', message: `${error.message}: ${error.help}` }
   }
 }

@@ -3,6 +3,7 @@ import satisfiesLicenses from 'spdx-satisfies'
 import type { UpstreamRule } from '../access/upstream.js'
 import { fits } from '../access/upstream-names.js'
 import { affects, type PackageAdvisory } from '../model/advisory.js'
+import { quietly } from '../model/quietly.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
 import { splitVersion } from '../model/version.js'
 import type { OfferedVersion } from './npm-document.js'
@@ -118,9 +119,5 @@ function isEnough(judged: string): boolean {
 }
 
 function isOneOf(license: string, allowed: readonly string[]): boolean {
-  try {
-    return satisfiesLicenses(license, [...allowed])
-  } catch {
-    return false
-  }
+  return quietly(() => satisfiesLicenses(license, [...allowed])) ?? false
 }

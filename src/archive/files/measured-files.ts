@@ -1,6 +1,7 @@
 import type { BigIntStats } from 'node:fs'
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import { LIMITS } from '../../model/limit.js'
+import { quietly } from '../../model/quietly.js'
 import { foldPath, pathFlaw } from '../entry-path.js'
 import type { PackedFile } from '../tar-writer.js'
 import { refuseHopeless } from './archive-forecast.js'
@@ -19,7 +20,7 @@ const READ_BYTES = 256 * 1024
  */
 export async function measureFiles(files: readonly ChosenFile[]): Promise<readonly PackedFile[]> {
   checkFileCount(files.length)
-  const outputs = [1, 2].map(statOfDescriptor)
+  const outputs = [1, 2].map((descriptor) => quietly(() => fstatSync(descriptor, { bigint: true })))
   const measured: (PackedFile & { readonly source: string })[] = []
   const taken = new Map<string, string>()
   let bytes = 0
@@ -75,14 +76,6 @@ function readable<Result>(path: string, read: () => Result): Result {
     return read()
   } catch (error) {
     throw unreadableFile(path, error as NodeJS.ErrnoException)
-  }
-}
-
-function statOfDescriptor(descriptor: number): BigIntStats | undefined {
-  try {
-    return fstatSync(descriptor, { bigint: true })
-  } catch {
-    return undefined
   }
 }
 

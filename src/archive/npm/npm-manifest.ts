@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import normalizePackageData from 'normalize-package-data'
+import { quietly } from '../../model/quietly.js'
 import { dependencyTexts, readBin, readBundled } from '../index-metadata.js'
 import { asTable, entryOf, type Table, tableOf, textOf } from '../plain-value.js'
 import { dependencyEntries } from './package-json.js'
@@ -75,12 +76,8 @@ function meaningOf(manifest: Table, name: string): unknown {
 
 /** A request that cannot be read adds nothing: the archive has all that an install needs. */
 function readRequest(text: string): Table | undefined {
-  try {
-    const request = asTable(JSON.parse(text))
-    return isWithinDepth(request, DEPTH_MAX) ? request : undefined
-  } catch {
-    return undefined
-  }
+  const request = quietly(() => asTable(JSON.parse(text)))
+  return isWithinDepth(request, DEPTH_MAX) ? request : undefined
 }
 
 function normalized(given: Table, files: readonly string[]): Table {

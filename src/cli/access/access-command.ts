@@ -7,7 +7,7 @@ import { ACCESS_MODES, isAccessMode } from '../../access/mode.js'
 import { isRole, ROLES } from '../../access/role.js'
 import type { ShownAccount } from '../../client/calls/access-answers.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { absent } from '../../runtime/absent.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
@@ -190,7 +190,7 @@ async function grant(
 
 /** The account exists with other keys, or has ended. */
 function alreadyThere(error: unknown): never {
-  if (!(error instanceof MarketplaceError) || error.reason !== 'ACCOUNT_EXISTS') throw error
+  if (!hasReason(error, 'ACCOUNT_EXISTS')) throw error
   const { reason, message, field } = error
   if (message.includes('has ended')) throw error
   throw new MarketplaceError({

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { type AccessChange, readAccessChange } from '../../access/access-change.js'
 import { counted } from '../../model/count.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -43,9 +43,9 @@ async function restored(context: CommandContext, { log }: { readonly log?: strin
         return (await calls.change(signer, change)).changed
       } catch (error) {
         // The account was added after the backup.
-        if (error instanceof MarketplaceError && error.reason === 'ACCOUNT_UNKNOWN') return false
+        if (hasReason(error, 'ACCOUNT_UNKNOWN')) return false
         // So was the webhook that was removed, and another one had its name before.
-        if (error instanceof MarketplaceError && error.reason === 'NAME_TAKEN') return false
+        if (hasReason(error, 'NAME_TAKEN')) return false
         throw error
       }
     }

@@ -6,6 +6,7 @@ import type { ShownUpstreamRule } from '../../client/calls/upstream-calls.js'
 import { assertNever } from '../../model/assert.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
+import { quietly } from '../../model/quietly.js'
 import { quoted } from '../../model/quoted.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -119,11 +120,7 @@ function checkedRange(text: string): string {
 /** @throws INVALID_ARGUMENT */
 export function checkedLicense(text: string): string {
   const license = text.trim()
-  try {
-    if (satisfiesLicenses(license, [license])) return license
-  } catch {
-    // Refused below.
-  }
+  if (quietly(() => satisfiesLicenses(license, [license]))) return license
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: '--licenses',

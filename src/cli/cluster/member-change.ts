@@ -2,7 +2,7 @@ import type { ClusterMember, MembersAnswer } from '../../client/cluster/cluster-
 import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { counted } from '../../model/count.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
 import { CHANGE_SECONDS_DEFAULT } from '../time-limit.js'
 import { whileWaiting } from '../while-waiting.js'
@@ -40,9 +40,9 @@ export async function changed<Answer>(
 
 /** Replaces the help of an unknown outcome. A membership change has no request id, because repeating it is safe. */
 function toldOfChange(error: unknown): never {
-  if (!(error instanceof MarketplaceError) || error.reason !== 'OUTCOME_UNKNOWN') throw error
+  if (!hasReason(error, 'OUTCOME_UNKNOWN')) throw error
   // The last answer says that nothing is done yet, so the outcome of earlier attempts does not matter.
-  if (error.cause instanceof MarketplaceError && error.cause.reason === 'NOT_CAUGHT_UP') throw error.cause
+  if (hasReason(error.cause, 'NOT_CAUGHT_UP')) throw error.cause
   const { reason, message, field, details } = error
   const help = 'check `ggen-market cluster status`, or run the command again; it is safe to repeat'
   throw new MarketplaceError({ reason, message, help, field, details, cause: error })

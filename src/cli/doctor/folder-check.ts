@@ -46,12 +46,11 @@ export async function checkFolder(dataFolder: string): Promise<readonly Finding[
   const place = await nearestExisting(dataFolder)
   const isNew = place !== dataFolder
   const name = isNew ? `${dataFolder} (new, in ${place})` : dataFolder
-  const owner = await ownerOf(place)
+  const owner = await stat(place).catch(() => undefined)
   if (owner === undefined) return [notVisible(place)]
-  const { uid, isDirectory } = owner
-  if (!isDirectory)
+  if (!owner.isDirectory())
     return [problem('folder', `${place} is a file`, 'name another folder with --data or `folder` in [data]')]
-  if (!(await isWritable(place))) return [notWritable(place, uid, isNew)]
+  if (!(await isWritable(place))) return [notWritable(place, owner.uid, isNew)]
   const owners = isNew ? [] : await ownersIn(place)
   const folder =
     owners.length > 1
@@ -72,18 +71,6 @@ async function nearestExisting(path: string): Promise<string> {
       (error: NodeJS.ErrnoException) => error.code,
     )
     if ((code !== 'ENOENT' && code !== 'ENOTDIR') || at === dirname(at)) return at
-  }
-}
-
-/** Returns undefined if this user may not see the path, or if it was just removed. */
-async function ownerOf(
-  path: string,
-): Promise<{ readonly uid: number; readonly isDirectory: boolean } | undefined> {
-  try {
-    const found = await stat(path)
-    return { uid: found.uid, isDirectory: found.isDirectory() }
-  } catch {
-    return undefined
   }
 }
 
@@ -120,7 +107,7 @@ async function ownersIn(folder: string): Promise<readonly string[]> {
   for (const name of await readdir(folder)) {
     // The file system itself makes this folder, and no node reads it.
     if (name === 'lost+found') continue
-    const uid = (await ownerOf(join(folder, name)))?.uid
+    const uid = (await stat(join(folder, name)).catch(() => undefined))?.uid
     if (uid !== undefined && !found.has(uid)) found.set(uid, name)
   }
   return [...found].map(([uid, name]) => `${name} to user ${uid}`)

@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs'
 import { totalmem } from 'node:os'
 import { dirname, join } from 'node:path'
 import { formatBytes } from '../../model/size.js'
+import { readIfAny } from '../../runtime/absent.js'
 import { type Finding, ok, problem, warning } from './finding.js'
 
 const MIB = 1024 * 1024
@@ -34,7 +34,7 @@ function judgeFiles(files: number): Finding {
 
 /** Returns how many files a process may open. Undefined if the system does not say it. */
 function openFilesOf(process: number | 'self'): number | undefined {
-  const limits = textOf(`/proc/${process}/limits`)
+  const limits = readIfAny(`/proc/${process}/limits`)
   const soft = /^Max open files\s+(\S+)/m.exec(limits ?? '')?.[1]
   if (soft === undefined) return undefined
   return soft === 'unlimited' ? Number.POSITIVE_INFINITY : Number(soft)
@@ -50,7 +50,7 @@ function judgeMemory(bytes: number): Finding {
 
 /** Returns the memory that a process may use: that of the machine, or less if one of its control groups has a limit (cgroups(7)). */
 function memoryOf(process: number | 'self'): number {
-  const groups = (textOf(`/proc/${process}/cgroup`) ?? '').split('\n').flatMap((line) => {
+  const groups = (readIfAny(`/proc/${process}/cgroup`) ?? '').split('\n').flatMap((line) => {
     const [, controllers, path] = /^\d+:([^:]*):(\/.*)$/.exec(line) ?? []
     if (path === undefined) return []
     if (controllers === '') return limitsUpwards('/sys/fs/cgroup', path, 'memory.max')
@@ -63,15 +63,7 @@ function memoryOf(process: number | 'self'): number {
 
 /** Returns the limits of a group and of all groups around it. In a container, only the outermost folder may exist. */
 function limitsUpwards(root: string, path: string, file: string): readonly number[] {
-  const limit = Number(textOf(join(root, path, file)) ?? 'max')
+  const limit = Number(readIfAny(join(root, path, file)) ?? 'max')
   const around = path === '/' ? [] : limitsUpwards(root, dirname(path), file)
   return Number.isNaN(limit) ? around : [limit, ...around]
-}
-
-function textOf(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return undefined
-  }
 }

@@ -1,7 +1,8 @@
 import { join } from 'node:path'
 import { type Installation, projectOf } from '../../install/installation.js'
+import { unlessRefused } from '../../model/error.js'
 import type { Shell } from '../command-context.js'
-import { globalFolder, ifAny } from '../user-folder.js'
+import { globalFolder } from '../user-folder.js'
 
 /** Returns the place to install in: the current project, or with `--global` the user's folder. */
 export function findInstallation(
@@ -9,7 +10,7 @@ export function findInstallation(
   options: { readonly global?: boolean },
 ): Installation {
   const project = projectOf(workFolder)
-  if (options.global !== true && project.folder !== ifAny(() => globalFolder(env))) return project
+  if (options.global !== true && project.folder !== unlessRefused(() => globalFolder(env))) return project
   const users = globalFolder(env)
   return { folder: users, packagesFolder: join(users, 'packages'), addCommand: 'ggen-market add --global' }
 }

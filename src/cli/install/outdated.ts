@@ -3,7 +3,7 @@ import { EMPTY_LOCK, type Lock, readLock } from '../../install/lock-file.js'
 import { LockHistory } from '../../install/lock-history.js'
 import { type Need, neededInLock } from '../../install/need.js'
 import { foldKey } from '../../install/resolution.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason } from '../../model/error.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { compareVersions } from '../../model/version.js'
 import { type AddCommand, example, GLOBAL, staleOption } from '../add-command.js'
@@ -63,8 +63,7 @@ export async function whyDistrusted(
   for (const each of updates) {
     if (each.installed !== undefined) continue
     const error: unknown = await client.get(each.id).catch((thrown: unknown) => thrown)
-    if (error instanceof MarketplaceError && error.reason === 'VERSION_DISTRUSTED')
-      found.set(each, `${error.message}. ${error.help}`)
+    if (hasReason(error, 'VERSION_DISTRUSTED')) found.set(each, `${error.message}. ${error.help}`)
   }
   return found
 }

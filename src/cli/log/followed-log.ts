@@ -1,6 +1,6 @@
 import type { KnownLog, WitnessDemand } from '../../client/calls/log-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
 
 /**
@@ -22,7 +22,7 @@ export async function followLog(
     if (log.note !== known?.note) await context.logs.save(endpoints, log)
     return log
   } catch (error) {
-    if (!(error instanceof MarketplaceError) || error.reason !== 'UNSUPPORTED') throw error
+    if (!hasReason(error, 'UNSUPPORTED')) throw error
     if (known === undefined && demand === undefined) return undefined
     if (known === undefined) throw noLog(error)
     throw new MarketplaceError({

@@ -2,6 +2,7 @@ import { asTable, entryOf, type Table, tableOf, textOf } from '../../archive/pla
 import { indexPathOf } from '../../format/cargo.js'
 import { parseCrateName } from '../../gateway/cargo/crate-name.js'
 import { bareAddress, isAliased } from '../../model/index-alias.js'
+import { quietly } from '../../model/quietly.js'
 import { parseVersion } from '../../model/version.js'
 import { completeNames, readListing } from './listing.js'
 import {
@@ -149,12 +150,8 @@ function prefixOf(name: string): string {
 
 /** @throws SourceTrouble */
 function parsed(text: string): Table {
-  try {
-    const value = asTable(JSON.parse(text))
-    if (value !== undefined) return value
-  } catch {
-    // Refused below, like a text that is no object.
-  }
+  const value = quietly(() => asTable(JSON.parse(text)))
+  if (value !== undefined) return value
   throw new SourceTrouble({
     reason: 'UNREACHABLE',
     message: `the registry answered with ${/^\s*</.test(text) ? 'a web page' : 'something else'} instead of JSON`,

@@ -1,6 +1,6 @@
 import type { PackageAnswer } from '../../client/marketplace-client.js'
 import { FORMATS } from '../../format/format.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason } from '../../model/error.js'
 import { isAliased, toIndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageRef } from '../../model/package-id.js'
@@ -162,7 +162,7 @@ async function findPackage(
     const isSame = canonicalName(nativeName(found.ref)) === canonicalName(nativeName(ref))
     return isSame ? found : undefined
   } catch (error) {
-    if (error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND') return undefined
+    if (hasReason(error, 'PACKAGE_NOT_FOUND')) return undefined
     throw error
   }
 }

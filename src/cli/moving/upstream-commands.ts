@@ -3,7 +3,7 @@ import { fits } from '../../access/upstream-names.js'
 import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { FORMATS, PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
-import { MarketplaceError } from '../../model/error.js'
+import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { toIndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
 import { type PackageRef, packageKey, parsePackageRef } from '../../model/package-id.js'
@@ -110,7 +110,9 @@ export async function warningsBeforeReserving(
   patterns: readonly NamePattern[],
 ): Promise<string[]> {
   const refs = patterns.flatMap((name) =>
-    PACKAGE_MANAGERS.flatMap((id) => refIfAny(FORMATS[id].qualifiedName(name))),
+    PACKAGE_MANAGERS.flatMap(
+      (id) => unlessRefused(() => parsePackageRef(FORMATS[id].qualifiedName(name))) ?? [],
+    ),
   )
   return (await findHiding(client, refs))
     .filter(({ isCached, isOwn, isReserved }) => isCached && !isOwn && !isReserved)
@@ -118,13 +120,4 @@ export async function warningsBeforeReserving(
       ({ name, upstream }) =>
         `projects install ${name} from the upstream ${upstream}, and the reservation hides it. To undo it: ggen-market upstream release ${name}`,
     )
-}
-
-function refIfAny(text: string): PackageRef[] {
-  try {
-    return [parsePackageRef(text)]
-  } catch (error) {
-    if (error instanceof MarketplaceError) return []
-    throw error
-  }
 }

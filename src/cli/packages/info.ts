@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../../model/error.js'
+import { undefinedOn } from '../../model/error.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import { packageKey } from '../../model/package-id.js'
 import { isPrerelease } from '../../model/version.js'
@@ -88,13 +88,8 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
 }
 
 /** Nodes of earlier releases do not have every call. */
-async function ifOffered<T>(answer: Promise<T>): Promise<T | undefined> {
-  try {
-    return await answer
-  } catch (error) {
-    if (error instanceof MarketplaceError && error.reason === 'UNSUPPORTED') return undefined
-    throw error
-  }
+function ifOffered<T>(answer: Promise<T>): Promise<T | undefined> {
+  return answer.catch(undefinedOn('UNSUPPORTED'))
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { bytesToHex } from '../../model/codec.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
 import { formatOwnerScope, type OwnerScope } from '../../model/owner-scope.js'
 import { parsePackageRef, toNamespace } from '../../model/package-id.js'
@@ -153,7 +153,7 @@ async function change(
 
 /** Explains a scope that was not found. A single word means a package. A namespace can have packages and no owner, if roles published them. */
 function toldOfScope({ namespace, name }: OwnerScope, error: unknown): never {
-  if (!(error instanceof MarketplaceError) || error.reason !== 'PACKAGE_NOT_FOUND') throw error
+  if (!hasReason(error, 'PACKAGE_NOT_FOUND')) throw error
   if (namespace !== undefined && name !== undefined) throw error
   const told =
     name === undefined

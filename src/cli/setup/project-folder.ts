@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { readIfAny } from '../../runtime/absent.js'
 import { formatOfTool, SETUPS, type Tool } from './tool-files.js'
 
 /**
@@ -24,12 +25,4 @@ export function usesYarn1(project: string): boolean {
   if (major !== undefined) return major === '1'
   if (existsSync(join(project, '.yarnrc.yml'))) return false
   return /^# yarn lockfile v1\s*$/m.test(readIfAny(join(project, 'yarn.lock')) ?? '')
-}
-
-function readIfAny(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return undefined
-  }
 }

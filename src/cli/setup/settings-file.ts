@@ -1,4 +1,5 @@
 import { chmod, readFile, realpath, stat } from 'node:fs/promises'
+import { utf8Text } from '../../model/file-text.js'
 import { absent } from '../../runtime/absent.js'
 import { writeFileAtomically } from '../../runtime/atomic-file.js'
 import type { EditSetting, FileSetting } from './file-setting.js'
@@ -73,11 +74,5 @@ export function linesOf({ format, settings }: Pick<SettingsFile, 'format' | 'set
 
 /** Returns undefined if the file is not UTF-8. The tools read nothing else. */
 async function readText(path: string): Promise<string | undefined> {
-  const bytes = await readFile(path)
-  if (bytes.includes(0)) return undefined
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
-  } catch {
-    return undefined
-  }
+  return utf8Text(await readFile(path))
 }

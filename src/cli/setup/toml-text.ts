@@ -1,4 +1,5 @@
 import { parse, stringify } from 'smol-toml'
+import { quietly } from '../../model/quietly.js'
 import { type EditSetting, insertLines, isOnlyChange, isSet } from './file-setting.js'
 
 /** Sets a value of a table in a TOML file, such as cargo's `config.toml`. */
@@ -38,9 +39,5 @@ function put(text: string, table: readonly string[], key: string, line: string):
 
 /** Returns plain objects, which can be compared; undefined if the text is not TOML. */
 function parsed(text: string): unknown {
-  try {
-    return JSON.parse(JSON.stringify(parse(text)))
-  } catch {
-    return undefined
-  }
+  return quietly(() => JSON.parse(JSON.stringify(parse(text))))
 }

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
 import { parseAccessScope } from '../../access/access-scope.js'
 import { LIMITS } from '../../model/limit.js'
+import { quietly } from '../../model/quietly.js'
 import type { Ed25519Signer } from '../../trust/signer.js'
 import { formatToken } from '../../trust/token-text.js'
 import { formatDay } from '../access/format-role.js'
@@ -90,9 +91,5 @@ function keyIdOf(text: string | undefined): string | undefined {
 
 /** Returns the key of a token; undefined if this is no token of a registry like this one. */
 export function findSigner(text: string | undefined): Ed25519Signer | undefined {
-  try {
-    return text === undefined ? undefined : signerOfToken(text, 'token')
-  } catch {
-    return undefined
-  }
+  return text === undefined ? undefined : quietly(() => signerOfToken(text, 'token'))
 }

@@ -18,8 +18,9 @@ function nodeWith(log: ShownLog): RpcClient {
       return { hashes: Buffer.from(hashTile(log.subtree, level, place)) }
     },
   }
-  const unary = async (_kind: string, invoke: (endpoint: object) => unknown) => invoke({ transparency })
-  return { unary } as unknown as RpcClient
+  const read = async (_service: string, method: keyof typeof transparency, request: never) =>
+    transparency[method](request)
+  return { read } as unknown as RpcClient
 }
 
 async function positions(log: ShownLog, from: number, head = headOf(log)) {

@@ -8,7 +8,7 @@ import {
 } from '@grpc/grpc-js'
 import { isLoopback, isSocketFile } from '../../model/address.js'
 import { CLUSTER_VERSION } from '../../model/command.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason } from '../../model/error.js'
 import { NAMES_HEADER } from '../../model/names-header.js'
 import type { ClusterId } from '../../model/node-id.js'
 import { createServiceClient, type ServiceClients, serviceDefinition, targetOf } from '../../rpc/services.js'
@@ -212,7 +212,7 @@ export class Endpoint {
           )
           return clusterId as ClusterId
         } catch (error) {
-          if (error instanceof MarketplaceError && error.reason === 'UNSUPPORTED') return undefined
+          if (hasReason(error, 'UNSUPPORTED')) return undefined
           throw error
         } finally {
           trust.close()

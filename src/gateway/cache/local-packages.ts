@@ -36,11 +36,7 @@ export class LocalPackages {
   }
 
   async #open(sha256: Digest): Promise<FileHandle | undefined> {
-    try {
-      return await open(this.#paths.blob(sha256))
-    } catch {
-      // The other nodes have it, or the node will say what is wrong.
-      return undefined
-    }
+    // If it fails, the other nodes have the file, or the node will say what is wrong.
+    return open(this.#paths.blob(sha256)).catch(() => undefined)
   }
 }

@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache'
 import type { PackageAnswer } from '../../interface/registry.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { foldedKey, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { WatchedChange } from '../../model/watched-change.js'
 import type { GatewayCaller } from '../callers.js'
@@ -176,6 +176,6 @@ function unlessUnhidden(found: PackageAnswer): PackageAnswer {
 }
 
 function asAbsence(error: unknown): never {
-  const isAbsent = error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND'
+  const isAbsent = hasReason(error, 'PACKAGE_NOT_FOUND')
   throw isAbsent ? new PackageAbsent(error) : error
 }

@@ -2,7 +2,7 @@ import { LRUCache } from 'lru-cache'
 import type { FetchedUpstreamVersion, UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { assert } from '../../model/assert.js'
-import { type ErrorReason, MarketplaceError } from '../../model/error.js'
+import { hasReason } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
@@ -186,8 +186,4 @@ export async function findOnEitherSide<T>(
       throw hasReason(error, 'UNSUPPORTED') ? absence : error
     })
   }
-}
-
-function hasReason(error: unknown, reason: ErrorReason): boolean {
-  return error instanceof MarketplaceError && error.reason === reason
 }

@@ -1,5 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { PackageRef } from '../../model/package-id.js'
+import { quietly } from '../../model/quietly.js'
 import { quoted } from '../../model/quoted.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest, notFound } from '../gateway-error.js'
@@ -47,12 +48,7 @@ export function ownerRoutes(app: FastifyInstance, parts: GatewayParts): void {
 
 /** Reads `{"users":["ada"]}`. @throws INVALID_ARGUMENT */
 function namesIn(body: Buffer): readonly string[] {
-  let names: unknown
-  try {
-    names = JSON.parse(String(body)).users
-  } catch {
-    // Refused below.
-  }
+  const names: unknown = quietly(() => JSON.parse(String(body)).users)
   if (Array.isArray(names) && names.length > 0 && names.every((name) => typeof name === 'string'))
     return names
   throw badRequest('the body names no owners', 'use `cargo owner`')

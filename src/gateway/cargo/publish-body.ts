@@ -1,3 +1,4 @@
+import { quietly } from '../../model/quietly.js'
 import { checkJson } from '../edge/json-body.js'
 import { BODIES } from '../edge/route-table.js'
 import { badRequest } from '../gateway-error.js'
@@ -48,12 +49,8 @@ function readPart(body: Uint8Array, at: number, what: string): [part: Uint8Array
 
 function parsed(text: Uint8Array): Readonly<Record<string, unknown>> {
   checkJson(Buffer.from(text.buffer, text.byteOffset, text.length), BODIES.crate)
-  try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(text))
-    if (typeof value === 'object' && value !== null) return value as Readonly<Record<string, unknown>>
-  } catch {
-    // Refused below, like a text that is no object.
-  }
+  const value: unknown = quietly(() => JSON.parse(new TextDecoder().decode(text)))
+  if (typeof value === 'object' && value !== null) return value as Readonly<Record<string, unknown>>
   throw invalid('the description is not a JSON object')
 }
 

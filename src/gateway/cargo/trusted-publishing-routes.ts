@@ -1,5 +1,6 @@
 import type { FastifyInstance } from 'fastify'
 import type { KeyId } from '../../model/metadata.js'
+import { quietly } from '../../model/quietly.js'
 import { newBuildToken } from '../build-token.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest } from '../gateway-error.js'
@@ -24,9 +25,7 @@ export function trustedPublishingRoutes(app: FastifyInstance, parts: GatewayPart
 
 /** @throws INVALID_ARGUMENT */
 function readToken(body: unknown): string {
-  try {
-    const { jwt } = JSON.parse(String(body))
-    if (typeof jwt === 'string') return jwt
-  } catch {}
+  const jwt: unknown = quietly(() => JSON.parse(String(body)).jwt)
+  if (typeof jwt === 'string') return jwt
   throw badRequest('the body has no ID token of the CI job', 'send {"jwt": "…"}')
 }

@@ -1,7 +1,7 @@
 import type { AccessMode } from '../../access/mode.js'
 import { includesRole } from '../../access/role.js'
 import type { WhoAmI } from '../../client/calls/access-answers.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { Consistency } from '../../model/read-demand.js'
 import type { Clock } from '../../runtime/clock.js'
@@ -98,7 +98,7 @@ export class Authorizer {
 
 function asRefusal(error: unknown): MarketplaceError | undefined {
   if (isAccessRefusal(error)) return error
-  if (error instanceof MarketplaceError && error.reason === 'UNSUPPORTED') return undefined
+  if (hasReason(error, 'UNSUPPORTED')) return undefined
   throw error
 }
 

@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../../model/error.js'
+import { undefinedOn } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import {
   cargoShape,
@@ -71,12 +71,7 @@ function namedField(types: ShapeTypes): Field {
     ...readingField(types, packageReading, { pathOf: packageOf }),
     description: 'The package with this name. Null if this registry does not have it.',
     async resolve(source, _given, reads) {
-      try {
-        return await readPackage(source, reads)
-      } catch (error) {
-        if (error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND') return null
-        throw error
-      }
+      return (await readPackage(source, reads).catch(undefinedOn('PACKAGE_NOT_FOUND'))) ?? null
     },
   }
 }

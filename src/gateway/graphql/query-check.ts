@@ -12,7 +12,7 @@ import {
   validate,
 } from 'graphql'
 import { fieldExtensionsEstimator, getComplexity, simpleEstimator } from 'graphql-query-complexity'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { GRAPHQL_LIMITS } from './query-limits.js'
 import { countRepeats, measureQuery } from './query-size.js'
 
@@ -58,7 +58,7 @@ export function checkQuery(schema: GraphQLSchema, given: GivenQuery): CheckedQue
     refuseAbove('costMax', costOf(schema, document, given), 'costs', 'points')
     return { document }
   } catch (error) {
-    const isChange = error instanceof MarketplaceError && error.reason === 'UNSUPPORTED'
+    const isChange = hasReason(error, 'UNSUPPORTED')
     return { refused: [asGraphQLError(error)], isChange }
   }
 }

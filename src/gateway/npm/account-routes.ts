@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { GatewayCaller } from '../callers.js'
 import { EXPLAINS } from '../edge/route-rule.js'
@@ -82,7 +82,7 @@ async function revoke(caller: GatewayCaller, keyId = caller.requiredSigner.keyId
   try {
     await caller.client.access.change(caller.requiredSigner, { action: 'revokeKey', keyId })
   } catch (error) {
-    if (!(error instanceof MarketplaceError) || error.reason !== 'NOT_ALLOWED') throw error
+    if (!hasReason(error, 'NOT_ALLOWED')) throw error
     throw new HttpError(403, {
       reason: 'NOT_ALLOWED',
       message: 'a token can revoke only itself',
@@ -100,8 +100,6 @@ async function logOut(parts: GatewayParts, request: FastifyRequest, token: strin
     const caller = parts.callerOf(request, `Bearer ${token}`)
     if ((await caller.client.access.whoAmI()).token !== undefined) await revoke(caller)
   } catch (error) {
-    const isOver =
-      error instanceof MarketplaceError && ['CALLER_UNKNOWN', 'KEY_REVOKED'].includes(error.reason)
-    if (!isOver) throw error
+    if (!hasReason(error, 'CALLER_UNKNOWN', 'KEY_REVOKED')) throw error
   }
 }

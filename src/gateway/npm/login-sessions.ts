@@ -3,7 +3,7 @@ import nacl from 'tweetnacl'
 import { type FinishedLogin, FinishedLogins } from '../../access/finished-logins.js'
 import { LOGIN_LIMITS } from '../../access/login-limits.js'
 import type { AccessCalls } from '../../client/calls/access-calls.js'
-import { MarketplaceError } from '../../model/error.js'
+import { undefinedOn } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { Clock } from '../../runtime/clock.js'
 
@@ -101,7 +101,4 @@ function newKeys(): { readonly publicKey: Buffer; readonly privateKey: Buffer } 
   return { publicKey: publicKey.subarray(-32), privateKey: privateKey.subarray(-32) }
 }
 
-function ifUnsupported(error: unknown): undefined {
-  if (error instanceof MarketplaceError && error.reason === 'UNSUPPORTED') return undefined
-  throw error
-}
+const ifUnsupported = undefinedOn('UNSUPPORTED')

@@ -3,7 +3,7 @@ import { toAccountName } from '../../access/account-name.js'
 import { WRONG_PASSWORDS } from '../../access/login-limits.js'
 import type { Scrypt } from '../../client/password.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason } from '../../model/error.js'
 import { CallRate } from '../../runtime/call-rate.js'
 import { Ed25519Signer } from '../../trust/signer.js'
 import { formatToken } from '../../trust/token-text.js'
@@ -68,8 +68,7 @@ export class PasswordLogins {
         }
       })
     } catch (error) {
-      if (error instanceof MarketplaceError && error.reason === 'CALLER_UNKNOWN')
-        this.#failures.borrow(who, 1, 0)
+      if (hasReason(error, 'CALLER_UNKNOWN')) this.#failures.borrow(who, 1, 0)
       throw error
     }
   }

@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { warningsBeforePublish } from '../../client/hidden-names.js'
 import { assertNever } from '../../model/assert.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { npmNameOf, type PackageId, type PackageRef } from '../../model/package-id.js'
 import { LATEST_TAG, toTagName } from '../../model/tag-name.js'
 import { parseVersion, versionIdentity } from '../../model/version.js'
@@ -186,7 +186,7 @@ async function unpublish(
   try {
     await client.changePackage({ action: 'unpublish', id, expectedIndex }, signer)
   } catch (error) {
-    if (!(error instanceof MarketplaceError) || error.reason !== 'UNPUBLISH_REFUSED') throw error
+    if (!hasReason(error, 'UNPUBLISH_REFUSED')) throw error
     await client.yank(id, 'unpublished', signer)
   }
 }

@@ -3,6 +3,7 @@ import { setPriority } from 'node:os'
 import { createInterface } from 'node:readline'
 import type { Scrypt } from '../../client/password.js'
 import { MarketplaceError } from '../../model/error.js'
+import { quietly } from '../../model/quietly.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 
 /** Reads the arguments of each call from standard input: other users of the machine can see those of a command. It ends with that input. */
@@ -64,11 +65,8 @@ function start(): Running {
   })
   // Whatever fails, there is no answer.
   child.on('error', () => {}).stdin.on('error', () => {})
-  try {
-    if (child.pid !== undefined) setPriority(child.pid, NICENESS)
-  } catch {
-    // The gateway has a lower priority already, and the process has inherited that.
-  }
+  // It fails if the gateway has a lower priority already. Then the process has inherited that.
+  quietly(() => child.pid !== undefined && setPriority(child.pid, NICENESS))
   return {
     send: (line) => void child.stdin.write(`${line}\n`),
     end: () => void child.stdin.end(),

@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, type MarketplaceError } from '../../model/error.js'
 import { toNamespace } from '../../model/package-id.js'
 import { badRequest, HttpError } from '../gateway-error.js'
 import { findArchive, sendArchive } from '../package-file.js'
@@ -77,9 +77,7 @@ export const packageRoutes: readonly Route[] = [
       try {
         return await readPackage(call)
       } catch (error) {
-        throw error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND'
-          ? unknownPackage(call.path, error)
-          : error
+        throw hasReason(error, 'PACKAGE_NOT_FOUND') ? unknownPackage(call.path, error) : error
       }
     },
   }),

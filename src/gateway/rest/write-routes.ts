@@ -1,5 +1,6 @@
 import type { ChangeReceipt, PublishReceipt } from '../../interface/registry.js'
 import type { PackageId } from '../../model/package-id.js'
+import { quietly } from '../../model/quietly.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseVersion } from '../../model/version.js'
 import { badRequest } from '../gateway-error.js'
@@ -102,12 +103,7 @@ function bodyOf(body: unknown): Buffer {
 /** Reads `{"reason": "…"}`. @throws INVALID_ARGUMENT */
 function reasonIn(body: Buffer): string | undefined {
   if (body.length === 0) return undefined
-  let given: unknown
-  try {
-    given = JSON.parse(body.toString())
-  } catch {
-    // Refused below.
-  }
+  const given: unknown = quietly(() => JSON.parse(body.toString()))
   const isObject = typeof given === 'object' && given !== null && !Array.isArray(given)
   const { reason, ...others } = (isObject ? given : { wrong: given }) as Readonly<Record<string, unknown>>
   if (Object.keys(others).length === 0 && (reason === undefined || typeof reason === 'string')) return reason

@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { StartMark } from '../../model/start-mark.js'
 import { type Clock, pause, type Timer } from '../../runtime/clock.js'
@@ -346,7 +346,7 @@ function isAway(error: unknown): boolean {
 }
 
 function isStranger(error: unknown): boolean {
-  return error instanceof MarketplaceError && error.reason === 'NOT_A_MEMBER'
+  return hasReason(error, 'NOT_A_MEMBER')
 }
 
 /**
@@ -354,7 +354,7 @@ function isStranger(error: unknown): boolean {
  * Running nodes ignore it.
  */
 function isOfAnotherHistory(error: unknown): error is MarketplaceError {
-  return error instanceof MarketplaceError && error.reason === 'HISTORY_MISMATCH'
+  return hasReason(error, 'HISTORY_MISMATCH')
 }
 
 function stoppedWaiting(): MarketplaceError {

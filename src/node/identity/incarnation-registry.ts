@@ -1,6 +1,6 @@
 import { assertNever } from '../../model/assert.js'
 import { DecodeError, Encoder } from '../../model/codec.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { decodeMemberMessage } from '../../model/member-message.js'
 import type { Incarnation, NodeId } from '../../model/node-id.js'
 import {
@@ -85,8 +85,7 @@ export class IncarnationRegistry {
    */
   isRefusal(error: unknown): error is MarketplaceError {
     return (
-      error instanceof MarketplaceError &&
-      (error.reason === 'IDENTITY_LOST' || error.reason === 'MEMBER_REMOVED') &&
+      hasReason(error, 'IDENTITY_LOST', 'MEMBER_REMOVED') &&
       error.details.node === this.self &&
       !this.folder.startMarks.some((mark) => mark === error.details.lacks)
     )

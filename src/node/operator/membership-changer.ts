@@ -1,5 +1,5 @@
 import { Encoder } from '../../model/codec.js'
-import { type ErrorReason, MarketplaceError } from '../../model/error.js'
+import { type ErrorReason, hasReason, MarketplaceError } from '../../model/error.js'
 import { decodeMemberMessage } from '../../model/member-message.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { Configuration, Member } from '../../raft/configuration.js'
@@ -101,7 +101,7 @@ export class MembershipChanger {
     } catch (error) {
       // A removed leader stops answering once this node knows of the removal. Then this node's own log shows the effect
       // of the request, now or soon.
-      const unknown = error instanceof MarketplaceError && error.reason === 'OUTCOME_UNKNOWN'
+      const unknown = hasReason(error, 'OUTCOME_UNKNOWN')
       if (!unknown || isDone(request, before)) throw error
       return this.#seenHere(request, error, Math.min(endMs, this.parts.clock.monotonicMs() + SEEN_HERE_MS))
     }

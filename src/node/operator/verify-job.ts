@@ -1,5 +1,5 @@
 import type { Digest } from '../../model/content-hash.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { NodeId } from '../../model/node-id.js'
 import { type Clock, pause } from '../../runtime/clock.js'
 import { digestOfState } from '../../state/snapshot/snapshot-digest.js'
@@ -290,7 +290,7 @@ const BLOB_REMEDY =
 
 /** Whether a check failed only because this node is behind. This is not damage. */
 function isLag(error: unknown): boolean {
-  return error instanceof MarketplaceError && error.reason === 'INDEX_NOT_REACHED'
+  return hasReason(error, 'INDEX_NOT_REACHED')
 }
 
 /** The job is no longer wanted: see {@link VerifyJob.forgotten}. */

@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { PeerTransport } from '../../rpc/peer-transport.js'
 import { type Clock, pause } from '../../runtime/clock.js'
@@ -176,7 +176,7 @@ async function* partsOf(chunks: AsyncIterable<Uint8Array>, partBytes: number): A
 }
 
 function mayPass(error: unknown): error is MarketplaceError {
-  return error instanceof MarketplaceError && (error.reason === 'UNREACHABLE' || error.reason === 'DEADLINE')
+  return hasReason(error, 'UNREACHABLE', 'DEADLINE')
 }
 
 function unreachable(to: NodeId, why: string): MarketplaceError {

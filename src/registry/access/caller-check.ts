@@ -5,7 +5,7 @@ import { JsonFields } from '../../access/json-fields.js'
 import { type ApiMethod, METHOD_ACCESS, type Need } from '../../access/method-access.js'
 import type { AccessMode } from '../../access/mode.js'
 import type { ClientProtocol } from '../../model/client-protocol.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
@@ -174,7 +174,7 @@ export class CallerCheck {
       const verdict = await this.#judge(proof, authorization, 'stale')
       if (isAllowed(verdict)) return verdict
     } catch (error) {
-      if (!(error instanceof MarketplaceError) || error.reason !== 'KEY_REVOKED') throw error
+      if (!hasReason(error, 'KEY_REVOKED')) throw error
     }
     // This node may not have applied the newest changes.
     const verdict = await this.#judge(proof, authorization, 'linearizable')

@@ -1,6 +1,7 @@
 import type { JSONWebKeySet } from 'jose'
 import type { Issuer } from '../../access/issuer.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
+import { quietly } from '../../model/quietly.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Outbound } from '../../runtime/outbound/outbound.js'
 
@@ -83,8 +84,7 @@ export class IssuerKeys {
         mayBePrivate: issuer.network === 'private',
       })
       .catch((error: unknown) => {
-        const isSilent =
-          error instanceof MarketplaceError && ['UNREACHABLE', 'DEADLINE'].includes(error.reason)
+        const isSilent = hasReason(error, 'UNREACHABLE', 'DEADLINE')
         throw isSilent ? unexpected(issuer, `does not answer: ${error.message}`) : error
       })
     if (status === 401 || status === 403)
@@ -94,10 +94,8 @@ export class IssuerKeys {
         'let it show its description and keys to anonymous callers',
       )
     if (status !== 200) throw unexpected(issuer, `answered with status ${status}`)
-    try {
-      const answer: unknown = JSON.parse(new TextDecoder().decode(body))
-      if (typeof answer === 'object' && answer !== null) return answer as Readonly<Record<string, unknown>>
-    } catch {}
+    const answer: unknown = quietly(() => JSON.parse(new TextDecoder().decode(body)))
+    if (typeof answer === 'object' && answer !== null) return answer as Readonly<Record<string, unknown>>
     throw unexpected(issuer, 'did not answer with JSON')
   }
 }

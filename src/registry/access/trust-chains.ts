@@ -3,7 +3,7 @@ import { RoleHistory } from '../../access/role-history.js'
 import { readSignedChange } from '../../access/signed-change.js'
 import type { ChainLink, SigningClaim } from '../../interface/trust-chain.js'
 import { bytesEqual } from '../../model/codec.js'
-import { MarketplaceError } from '../../model/error.js'
+import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId, PackageVersion } from '../../model/metadata.js'
 import type { ClusterId } from '../../model/node-id.js'
@@ -80,13 +80,8 @@ export class TrustChains {
 
   /** Returns undefined for a change from before a restore into a cluster with another id, which proves nothing here. */
   #parse({ index, changedAtMs, statement }: RecordedChange): DatedChange | undefined {
-    try {
-      const { change } = readSignedChange(statement.text, this.#clusterId)
-      return { index, changedAtMs, signer: keyIdOf(statement.publicKey), change }
-    } catch (error) {
-      if (error instanceof MarketplaceError) return undefined
-      throw error
-    }
+    const signed = unlessRefused(() => readSignedChange(statement.text, this.#clusterId))
+    return signed && { index, changedAtMs, signer: keyIdOf(statement.publicKey), change: signed.change }
   }
 }
 

@@ -1,4 +1,5 @@
 import { foldedKey, type PackageId, type PackageRef } from '../../model/package-id.js'
+import { quietly } from '../../model/quietly.js'
 import type { QuotaScope } from '../../model/quota-scope.js'
 import { parseRequirement, requirementMatcher } from '../../model/requirement.js'
 import type { Version } from '../../model/version.js'
@@ -92,9 +93,5 @@ function withoutAdmitted(
 
 /** An imported requirement that nobody can read may mean any version. */
 function matcherOf(requirement: string): (version: Version) => boolean {
-  try {
-    return requirementMatcher(parseRequirement(requirement))
-  } catch {
-    return () => true
-  }
+  return quietly(() => requirementMatcher(parseRequirement(requirement))) ?? (() => true)
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { defaultPluginName, type PluginHook } from '../../access/plugin-change.js'
 import { readWasmFile } from '../../archive/wasm-file.js'
 import type { Digest } from '../../model/content-hash.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
@@ -60,7 +60,7 @@ export async function tryPlugin(
     const refusal = await host.beforePublish(subject).then(
       () => undefined,
       (error: unknown) => {
-        if (error instanceof MarketplaceError && error.reason === 'PUBLISH_REFUSED') return error
+        if (hasReason(error, 'PUBLISH_REFUSED')) return error
         throw error
       },
     )

@@ -3,7 +3,7 @@ import { assert } from '../../model/assert.js'
 import { bytesToHex } from '../../model/codec.js'
 import type { RegisterCommand, RequestId } from '../../model/command.js'
 import type { ContentHash } from '../../model/content-hash.js'
-import { MarketplaceError } from '../../model/error.js'
+import { unlessRefused } from '../../model/error.js'
 import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import { LIMITS } from '../../model/limit.js'
 import type { NpmSignature } from '../../model/npm-signature.js'
@@ -154,12 +154,7 @@ function storedIndexMetadata(
   { facts }: InspectedPackage,
 ): Uint8Array | undefined {
   if (state.applied.clusterVersion < INDEX_METADATA_CLUSTER_VERSION) return undefined
-  try {
-    return encodeIndexMetadata(facts)
-  } catch (error) {
-    if (error instanceof MarketplaceError) return undefined
-    throw error
-  }
+  return unlessRefused(() => encodeIndexMetadata(facts))
 }
 
 /** The same for the fields of npm's documents. Without them, what only the request had is lost. */

@@ -1,5 +1,5 @@
 import { assert } from '../../model/assert.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { type PackageKey, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { Flush, ReplicatedState } from '../../node/replicated-state.js'
 import { type Clock, pause, type Timer } from '../../runtime/clock.js'
@@ -299,7 +299,7 @@ function changeOf(view: StateView, key: PackageKey, ref: PackageRef): SearchChan
 }
 
 function needsRebuild(error: unknown): error is MarketplaceError {
-  return error instanceof MarketplaceError && error.reason === 'SEARCH_REBUILD_NEEDED'
+  return hasReason(error, 'SEARCH_REBUILD_NEEDED')
 }
 
 function ended(): MarketplaceError {

@@ -3,7 +3,7 @@ import { gunzipped } from '../../archive/gunzipped.js'
 import { inspectArchive } from '../../archive/inspect.js'
 import type { UpstreamCommand } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
 import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
 import { pause } from '../../runtime/clock.js'
@@ -136,7 +136,7 @@ export class UpstreamFetches {
       })
     // Some servers say gzip of the archive itself, and others compress it once more. Only the hash can tell.
     return download((body) => body).catch((error: unknown) => {
-      if (!isEncoded || !(error instanceof MarketplaceError) || error.reason !== 'HASH_MISMATCH') throw error
+      if (!isEncoded || !hasReason(error, 'HASH_MISMATCH')) throw error
       // An error of zlib means that the bytes are wrong either way.
       return download(gunzipped).catch((next) =>
         Promise.reject(next instanceof MarketplaceError ? next : error),

@@ -1,8 +1,8 @@
 import { isReserved, upstreamFor } from '../../access/upstream-names.js'
 import { FORMATS, upstreamNameOf } from '../../format/format.js'
-import { MarketplaceError } from '../../model/error.js'
+import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
-import { type PackageRef, parsePackageRef } from '../../model/package-id.js'
+import { parsePackageRef } from '../../model/package-id.js'
 import type { SharedName, UpstreamVersionId } from '../../model/upstream-package.js'
 import type { PackageRecord } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
@@ -12,7 +12,8 @@ export function ownPackageNamed(
   view: StateView,
   { protocol, name }: Omit<UpstreamVersionId, 'version'>,
 ): PackageRecord | undefined {
-  const ref = refOf(protocol, name)
+  // Undefined if no package of this registry can have the name.
+  const ref = unlessRefused(() => parsePackageRef(FORMATS[protocol].qualifiedName(name)))
   const own = ref && view.package(ref)
   return own === undefined || view.upstreams.isUnhidden(own.ref) ? undefined : own
 }
@@ -44,14 +45,4 @@ export async function sharedNames(view: StateView, packages: readonly string[]):
     })
   }
   return found
-}
-
-/** Undefined if no package of this registry can have the name. */
-function refOf(protocol: UpstreamVersionId['protocol'], name: string): PackageRef | undefined {
-  try {
-    return parsePackageRef(FORMATS[protocol].qualifiedName(name))
-  } catch (error) {
-    if (error instanceof MarketplaceError) return undefined
-    throw error
-  }
 }

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { isReserved, isUpstreamPackageName, upstreamFor } from '../../access/upstream-names.js'
 import { FORMATS } from '../../format/format.js'
 import type { PackageAdvisory } from '../../model/advisory.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
 import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
@@ -235,7 +235,7 @@ function isCertain(outcome: UpstreamResponse): boolean {
 /** Whether the cached versions may be listed in place of a document. */
 function mayListCached({ protocol }: UpstreamPackageId, error: unknown): boolean {
   // No upstream is for the name any more.
-  if (error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND') return true
+  if (hasReason(error, 'PACKAGE_NOT_FOUND')) return true
   return error instanceof UpstreamFailure && UPSTREAM_ADAPTERS[protocol].listsCachedAfter(error.kind)
 }
 

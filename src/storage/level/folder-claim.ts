@@ -1,4 +1,5 @@
 import { closeSync, constants, fstatSync, openSync, readdirSync } from 'node:fs'
+import { quietly } from '../../model/quietly.js'
 
 /**
  * Highest descriptor that is tried if the system cannot list them. It suffices because the system assigns the lowest free
@@ -19,7 +20,8 @@ export function claimFolder(path: string): (() => void) | undefined {
   const own = fstatSync(descriptor, { bigint: true })
   const isClaimed = openDescriptors().some((other) => {
     if (other === descriptor) return false
-    const found = statOf(other)
+    // It fails if the descriptor is not open.
+    const found = quietly(() => fstatSync(other, { bigint: true }))
     return found?.ino === own.ino && found.dev === own.dev
   })
   let isOpen = true
@@ -35,18 +37,6 @@ export function claimFolder(path: string): (() => void) | undefined {
 
 /** Returns the open descriptors of this process. */
 function openDescriptors(): number[] {
-  try {
-    return readdirSync('/dev/fd').map(Number)
-  } catch {
-    return Array.from({ length: DESCRIPTORS_MAX }, (_, descriptor) => descriptor)
-  }
-}
-
-/** Returns undefined if the descriptor is not open. */
-function statOf(descriptor: number) {
-  try {
-    return fstatSync(descriptor, { bigint: true })
-  } catch {
-    return undefined
-  }
+  const listed = quietly(() => readdirSync('/dev/fd').map(Number))
+  return listed ?? Array.from({ length: DESCRIPTORS_MAX }, (_, descriptor) => descriptor)
 }
