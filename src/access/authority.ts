@@ -1,3 +1,4 @@
+import { isoTime } from '../model/duration.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
@@ -18,7 +19,7 @@ export function holderOf({ book, nowMs, uploadMs = 0 }: AccessContext, keyId: Ke
   const key = book.key(keyId)
   if (key === undefined) return { keyId, key, account: undefined }
   const account = key.account === undefined ? undefined : book.account(key.account)
-  if (key.revoked !== undefined) throw keyEnded(key, `was revoked at ${timeText(key.revoked.atMs)}`)
+  if (key.revoked !== undefined) throw keyEnded(key, `was revoked at ${isoTime(key.revoked.atMs)}`)
   if (account?.endedIndex !== undefined)
     throw keyEnded(
       key,
@@ -33,7 +34,7 @@ export function holderOf({ book, nowMs, uploadMs = 0 }: AccessContext, keyId: Ke
   if (!isInForce(key, key.signedIn === 'build' ? nowMs - uploadMs : nowMs))
     throw keyEnded(
       key,
-      `expired at ${timeText(key.untilMs ?? 0)}`,
+      `expired at ${isoTime(key.untilMs ?? 0)}`,
       key.signedIn === undefined ? undefined : 'sign in again',
     )
   return { keyId, key, account }
@@ -176,8 +177,4 @@ function keyEnded({ keyId, account, token }: AccountKey, why: string, help?: str
         : 'make a new one: ggen-market token create'),
     details: { keyId, ...(account === undefined ? {} : { account }) },
   })
-}
-
-function timeText(ms: number): string {
-  return new Date(ms).toISOString()
 }

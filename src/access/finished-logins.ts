@@ -1,3 +1,4 @@
+import { bytesEqual } from '../model/codec.js'
 import { LOGIN_LIMITS } from './login-limits.js'
 
 /** A login that has got its token. */
@@ -17,8 +18,7 @@ export class FinishedLogins {
   finish(id: string, sealedToken: Uint8Array): boolean {
     this.#forgetOld()
     const known = this.#logins.get(id)?.sealedToken
-    if (known !== undefined)
-      return known.length === sealedToken.length && known.every((byte, at) => byte === sealedToken[at])
+    if (known !== undefined) return bytesEqual(known, sealedToken)
     // A copy, since the bytes may be part of a large message.
     this.#logins.set(id, { sealedToken: Uint8Array.from(sealedToken), atMs: this.nowMs() })
     this.#forgetOld()

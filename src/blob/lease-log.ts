@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { Decoder, Encoder } from '../model/codec.js'
+import { bytesEqual, concatBytes, Decoder, Encoder } from '../model/codec.js'
 import type { Digest } from '../model/content-hash.js'
 import type { FileHandle, FileSystem } from '../runtime/file-system.js'
 import type { Semaphore } from '../runtime/semaphore.js'
@@ -112,7 +112,7 @@ export class LeaseLog {
   async #append(hour: number, records: readonly Uint8Array[]): Promise<void> {
     if (this.#file?.hour !== hour) await this.#begin(hour)
     const file = this.#file as OpenFile
-    const bytes = join(records)
+    const bytes = concatBytes(records)
     try {
       await this.slots.run(() => file.handle.write(file.sizeBytes, [bytes], { sync: true }))
       file.sizeBytes += bytes.length
@@ -146,7 +146,7 @@ export class LeaseLog {
     const handle = await this.files.open(`${this.folder}/${name}`, 'open')
     try {
       const header = await this.slots.run(() => handle.read(0, HEADER.length))
-      if (header.length !== HEADER.length || HEADER.some((byte, i) => byte !== header[i])) {
+      if (!bytesEqual(header, HEADER)) {
         yield 'unreadable'
         return
       }
@@ -186,10 +186,4 @@ function decodeRecord(record: Uint8Array): Lease | undefined {
     digest: new Decoder(record.subarray(0, 32)).hex(32) as Digest,
     untilMs: Number(view.getBigUint64(32)),
   }
-}
-
-function join(records: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(records.length * RECORD_BYTES)
-  for (const [i, record] of records.entries()) bytes.set(record, i * RECORD_BYTES)
-  return bytes
 }

@@ -9,7 +9,7 @@ import { type Logger, silentLogger } from '../runtime/logger.js'
 import { type MetricsCollector, silentMetrics } from '../runtime/metrics.js'
 import type { Random } from '../runtime/random.js'
 import { blobMissing, blobNotFound, boundsOf, type Expectation } from './blob-error.js'
-import { BlobPeers } from './blob-peers.js'
+import { BlobPeers, saysNotHeld } from './blob-peers.js'
 import { BlobService } from './blob-service.js'
 import type { BlobInfo, BlobRange, BlobStore } from './blob-store.js'
 import { ByteChannel } from './byte-channel.js'
@@ -357,8 +357,7 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
         yield piece
       }
     } catch (error) {
-      const reason = error instanceof MarketplaceError ? error.reason : undefined
-      if (reason !== 'BLOB_CORRUPT' && reason !== 'BLOB_NOT_FOUND') throw error
+      if (!saysNotHeld(error)) throw error
       this.#isMissing(info.digest)
       // The reader already has some bytes, which may be wrong. Only a new read can succeed.
       if (given > 0) throw error

@@ -1,3 +1,4 @@
+import { concatBytes } from '../model/codec.js'
 import type { FileHandle } from '../runtime/file-system.js'
 import type { Semaphore } from '../runtime/semaphore.js'
 
@@ -80,11 +81,5 @@ export class SlicedFileWriter {
 /** Joins small chunks into one, because each chunk costs a system call. Returns large ones unchanged. */
 function gather(chunks: readonly Uint8Array[], totalBytes: number): readonly Uint8Array[] {
   if (chunks.length <= 1 || totalBytes / chunks.length >= 128 * 1024) return chunks
-  const joined = new Uint8Array(totalBytes)
-  let offset = 0
-  for (const chunk of chunks) {
-    joined.set(chunk, offset)
-    offset += chunk.length
-  }
-  return [joined]
+  return [concatBytes(chunks)]
 }

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { concatBytes } from '../model/codec.js'
 import type { Digest } from '../model/content-hash.js'
 import { checkArrived, checkGrowth, type Expectation } from './blob-error.js'
 import type { BlobInfo } from './blob-store.js'
@@ -18,12 +19,7 @@ export async function wholeBlob(
     checkGrowth(sizeBytes, expect)
     chunks.push(chunk)
   }
-  const bytes = new Uint8Array(sizeBytes)
-  let offset = 0
-  for (const chunk of chunks) {
-    bytes.set(chunk, offset)
-    offset += chunk.length
-  }
+  const bytes = concatBytes(chunks)
   const info: BlobInfo = { digest: hash('sha256', bytes, 'hex') as Digest, sizeBytes }
   checkArrived(info, expect)
   return { info, bytes }

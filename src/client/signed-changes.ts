@@ -3,6 +3,7 @@ import type { ChangeReceipt, OwnersReceipt, Registry } from '../interface/regist
 import { notOffered } from '../interface/relay-registry.js'
 import type { RequestId, SignedStatement } from '../model/command.js'
 import type { ClusterId } from '../model/node-id.js'
+import { newRequestId } from '../model/request-id.js'
 import type { SignedChange, SignedOwnerChange } from '../model/signed-write.js'
 import type { Clock } from '../runtime/clock.js'
 import type { Random } from '../runtime/random.js'
@@ -11,7 +12,6 @@ import { type Change, changeForm, type OwnerChange, ownerChangeForm } from '../t
 import type { Signer } from '../trust/signer.js'
 import { signStatement } from '../trust/statement.js'
 import type { ClientCalls } from './calls/client-calls.js'
-import { newRequestId } from './transport/request-id.js'
 
 /** Signs changes and sends them to the client's registry. Each takes effect once, even if it is retried. */
 export class SignedChanges {

@@ -9,6 +9,7 @@ import { CLUSTER_VERSION } from '../model/command.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { type ClusterId, type HistoryId, type NodeId, toNodeId } from '../model/node-id.js'
+import { newRequestId } from '../model/request-id.js'
 import { MemoryState } from '../node/memory-state.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { Backend } from '../order/backend.js'
@@ -17,7 +18,6 @@ import type { NodeFacts, Presence } from '../order/presence.js'
 import { SharedGarbageCollector } from '../order/shared-garbage-collector.js'
 import type { Plugin, WasmFile } from '../plugin/plugin.js'
 import type { RegistryContext } from '../registry/context.js'
-import { makeRequestId } from '../registry/publish/register.js'
 import { Closers } from '../runtime/closers.js'
 import { type Logger, silentLogger } from '../runtime/logger.js'
 import { type MetricsCollector, silentMetrics } from '../runtime/metrics.js'
@@ -163,7 +163,7 @@ async function workFolder(path: string | undefined, closers: Closers): Promise<s
 /** While nobody writes, log time stands still. A lease from then could end before the entry that needs it has its stamp. */
 async function leaseStartMs(state: ReplicatedState): Promise<number> {
   if (nodeClock.wallMs() - state.applied.logTimeMs > LIMITS.blobLeaseMs / 4)
-    await state.propose({ type: 'tick', requestId: makeRequestId(nodeRandom) })
+    await state.propose({ type: 'tick', requestId: newRequestId(nodeRandom) })
   return state.applied.logTimeMs
 }
 

@@ -6,13 +6,13 @@ import { QuorumBlobStore, type QuorumBlobStoreOptions } from '../blob/quorum-blo
 import { votersBut } from '../blob/voter-sets.js'
 import type { Digest } from '../model/content-hash.js'
 import { LIMITS } from '../model/limit.js'
+import { newRequestId } from '../model/request-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import { PluginHost } from '../plugin/plugin-host.js'
 import type { RegistryContext } from '../registry/context.js'
 import { PinnedPlugins } from '../registry/policy/pinned-plugins.js'
 import { DistrustedContent } from '../registry/publish/distrusted-content.js'
 import { ManifestReader } from '../registry/publish/manifest-reader.js'
-import { makeRequestId } from '../registry/publish/register.js'
 import { TyposquatDetector } from '../registry/publish/typosquatting.js'
 import { WaitingUploads } from '../registry/publish/waiting-uploads.js'
 import { PopularSearches } from '../registry/search/popular-searches.js'
@@ -105,7 +105,7 @@ export function ownGarbage(
     // Stale is enough: a lease ends by the log time of the same view that lacks the reference.
     referrer: () => state.view({ consistency: 'stale' }),
     tick: async () => {
-      const { index } = await state.propose({ type: 'tick', requestId: makeRequestId(random) })
+      const { index } = await state.propose({ type: 'tick', requestId: newRequestId(random) })
       // The next stale view must show the new log time, and views show only what is flushed.
       await using _ = await state.view({ consistency: 'stale', minIndex: index })
     },

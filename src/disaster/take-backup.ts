@@ -85,7 +85,8 @@ async function fetchState(
       )
       return { header: stream, state }
     } catch (error) {
-      if (attempt === STATE_TRIES_MAX || !isBreak(error)) throw error
+      if (attempt === STATE_TRIES_MAX || !hasReason(error, 'UNREACHABLE', 'DEADLINE', 'SHUTTING_DOWN'))
+        throw error
     }
   }
 }
@@ -156,10 +157,6 @@ async function* counted(
     progress(bytes)
     yield piece
   }
-}
-
-function isBreak(error: unknown): boolean {
-  return hasReason(error, 'UNREACHABLE', 'DEADLINE', 'SHUTTING_DOWN')
 }
 
 function ofAnotherCluster(path: string, known: BackupManifest, stream: StateStream): MarketplaceError {

@@ -4,11 +4,10 @@ import { defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
-import { formatPackageId, type PackageId, packageKey } from '../model/package-id.js'
+import { foldedKey, formatPackageId, type PackageId, packageKey } from '../model/package-id.js'
 import { install } from './install.js'
 import { type Installation, projectOf } from './installation.js'
 import type { Reporter } from './reporter.js'
-import { foldKey } from './resolution.js'
 import { parseWanted } from './wanted-package.js'
 
 /** The kind of package that clnrm runs. */
@@ -92,7 +91,7 @@ export class ClnrmMarketplace {
     if (kind !== VALIDATOR) throw noValidator(id, kind)
     const { installed } = await install(this.client, this.#place, { wanted: [wanted] }, this.options.reporter)
     const { locked, path } = defined(
-      installed.find((each) => foldKey(each.locked.id) === foldKey(wanted.ref)),
+      installed.find((each) => foldedKey(each.locked.id) === foldedKey(wanted.ref)),
       'what was named is installed',
     )
     const { contentHash, keyIds } = locked

@@ -37,13 +37,13 @@ export async function fetchArchive(
     try {
       return await goOn(client, wanted, path, held, onProgress)
     } catch (error) {
-      if (!isWrong(error)) throw error
+      if (!hasReason(error, 'VERIFICATION_FAILED')) throw error
     }
   }
   try {
     await goOn(client, wanted, path, { sizeBytes: 0, hash: createHash('sha256') }, onProgress)
   } catch (error) {
-    if (isWrong(error)) await rm(path, { force: true })
+    if (hasReason(error, 'VERIFICATION_FAILED')) await rm(path, { force: true })
     throw error
   }
 }
@@ -81,10 +81,6 @@ async function goOn(
   }
   const actual = hash.digest('hex')
   if (actual !== sha256) throw wrongBytes(sha256, actual)
-}
-
-function isWrong(error: unknown): boolean {
-  return hasReason(error, 'VERIFICATION_FAILED')
 }
 
 function tooMuch(id: PackageId, sizeBytes: number): MarketplaceError {

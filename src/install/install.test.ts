@@ -5,9 +5,9 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { packArchive, readPackageFolder } from '../archive/package-folder.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import { MarketplaceBuilder } from '../compose/marketplace-builder.js'
+import { foldedKey } from '../model/package-id.js'
 import { install } from './install.js'
 import { type Installation, projectOf } from './installation.js'
-import { foldKey } from './resolution.js'
 import { parseWanted } from './wanted-package.js'
 
 const OTHER_OS = process.platform === 'linux' ? 'win32' : 'linux'
@@ -49,7 +49,7 @@ beforeEach(async () => {
 
 async function add(...names: string[]): Promise<string[]> {
   const wanted = names.map(parseWanted)
-  const optional = new Set(wanted.map(({ ref }) => foldKey(ref)))
+  const optional = new Set(wanted.map(({ ref }) => foldedKey(ref)))
   const { installed } = await install(client, place, { wanted, ...(names.length > 0 && { optional }) })
   return installed.map(({ locked }) => locked.id.name)
 }

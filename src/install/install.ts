@@ -4,7 +4,7 @@ import { isCurable } from '../client/transport/retry.js'
 import { defined } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
-import type { PackageId, PackageRef } from '../model/package-id.js'
+import { foldedKey, type PackageId, type PackageRef } from '../model/package-id.js'
 import { versionIdentity } from '../model/version.js'
 import type { Installation } from './installation.js'
 import { Layout, layoutOf } from './layout.js'
@@ -13,9 +13,9 @@ import { LockHistory } from './lock-history.js'
 import { isWhole, neededOf } from './need.js'
 import { type MovedPackage, rearrange } from './rearrange.js'
 import { type Reporter, silentReporter } from './reporter.js'
-import { foldKey, refuseMissing, resolveWanted } from './resolution.js'
-import type { Installed, Installing } from './stage-version.js'
-import { isSameVersion, stageVersions } from './stage-versions.js'
+import { refuseMissing, resolveWanted } from './resolution.js'
+import { type Installed, type Installing, isSameVersion } from './stage-version.js'
+import { stageVersions } from './stage-versions.js'
 import { Staging } from './staging.js'
 import type { WantedPackage } from './wanted-package.js'
 import { whileAlone } from './write-guard.js'
@@ -30,10 +30,10 @@ const TRIES_MAX = 5
 export interface InstallRequest {
   /** Packages that the user named. They become direct requirements, and are fetched even if they are already installed. */
   readonly wanted: readonly WantedPackage[]
-  /** Installed packages ({@link foldKey}) to resolve again within their requirements, or `all`. */
+  /** Installed packages ({@link foldedKey}) to resolve again within their requirements, or `all`. */
   readonly fresh?: ReadonlySet<string> | 'all' | undefined
   /**
-   * Direct requirements ({@link foldKey}) whose optional dependencies are installed from now on, at every level. A package in `wanted` that
+   * Direct requirements ({@link foldedKey}) whose optional dependencies are installed from now on, at every level. A package in `wanted` that
    * is missing here no longer installs them. All other requirements stay as they were. Default: none.
    */
   readonly optional?: ReadonlySet<string> | 'all' | undefined
@@ -100,15 +100,15 @@ async function installWanted(
   { wanted, fresh, optional }: InstallRequest,
 ): Promise<Outcome | undefined> {
   const { client, staging, place, met } = installing
-  const named = new Set(wanted.map(({ ref }) => foldKey(ref)))
-  const stays = (id: PackageId) => !named.has(foldKey(id)) && fresh !== 'all' && !fresh?.has(foldKey(id))
-  const asksOptional = (ref: PackageRef) => optional === 'all' || optional?.has(foldKey(ref)) === true
+  const named = new Set(wanted.map(({ ref }) => foldedKey(ref)))
+  const stays = (id: PackageId) => !named.has(foldedKey(id)) && fresh !== 'all' && !fresh?.has(foldedKey(id))
+  const asksOptional = (ref: PackageRef) => optional === 'all' || optional?.has(foldedKey(ref)) === true
   const further = lock.requirements
-    .filter((each) => !named.has(foldKey(each)))
+    .filter((each) => !named.has(foldedKey(each)))
     .map((each) => (asksOptional(each) ? { ...each, optional: true } : each))
   const roots = [
-    ...wanted.map(({ ref }) => ({ to: foldKey(ref), optional: asksOptional(ref) })),
-    ...further.map((each) => ({ to: foldKey(each), optional: each.optional === true })),
+    ...wanted.map(({ ref }) => ({ to: foldedKey(ref), optional: asksOptional(ref) })),
+    ...further.map((each) => ({ to: foldedKey(each), optional: each.optional === true })),
   ]
   const answer = await resolveWanted(client, wanted, {
     further: further.map(({ requirement, optional: _, ...ref }) => ({ ref, requirement })),
@@ -118,12 +118,12 @@ async function installWanted(
   met(answer)
   // The registry includes optional dependencies of all packages or of none, so the result is filtered here.
   const needed = neededOf(roots, answer.packages)
-  const chosen = answer.packages.map(({ version }) => version.id).filter((id) => needed.has(foldKey(id)))
+  const chosen = answer.packages.map(({ version }) => version.id).filter((id) => needed.has(foldedKey(id)))
   const before = layoutOf(place, lock)
   const layout = new Layout(place.packagesFolder, chosen)
   const direct = wanted.map(({ ref, requirement }) => {
     const { version, ...id } = defined(
-      chosen.find((each) => foldKey(each) === foldKey(ref)),
+      chosen.find((each) => foldedKey(each) === foldedKey(ref)),
       'what was named is chosen',
     )
     const optional = asksOptional(ref) && { optional: true }
@@ -135,7 +135,7 @@ async function installWanted(
       ...lock,
       requirements: [...further, ...direct],
       packages: lock.packages.filter(
-        ({ id }) => !named.has(foldKey(id)) && chosen.some((each) => isSameVersion(each, id)),
+        ({ id }) => !named.has(foldedKey(id)) && chosen.some((each) => isSameVersion(each, id)),
       ),
     },
     // After a merge, the installed files may match either side or neither.
@@ -143,7 +143,7 @@ async function installWanted(
   })
   for (const { id, dependencies } of staged.lock.packages) refuseMissing(chosen, id, dependencies)
   const moved = await rearrange(staging, place, { before, after: layout, kept: staged.kept })
-  const unneeded = lock.packages.map(({ id }) => id).filter((id) => !needed.has(foldKey(id)))
+  const unneeded = lock.packages.map(({ id }) => id).filter((id) => !needed.has(foldedKey(id)))
   const { installed } = staged
   return whileAlone(place.packagesFolder, async () => {
     if (!(await isUnchanged(place, lock))) return undefined

@@ -1,4 +1,4 @@
-import { foldedKey, type PackageRef } from '../model/package-id.js'
+import { foldedKey } from '../model/package-id.js'
 import { parseRequirement, requirementMatches } from '../model/requirement.js'
 import { compareVersions } from '../model/version.js'
 import type { DirectRequirement, Lock, LockedPackage } from './lock-file.js'
@@ -40,14 +40,16 @@ export function conflictSides(text: string): ConflictSides | undefined {
  * stays out only if the base shows it. The result may be incomplete, because neither side knew the requirements of the other.
  */
 export function mergeLocks(ours: Lock, theirs: Lock, base: Lock | undefined): Lock {
-  const keys = ({ requirements }: Lock) => new Set(requirements.map(keyOf))
+  const keys = ({ requirements }: Lock) => new Set(requirements.map(foldedKey))
   const [inOurs, inTheirs, inBase] = [keys(ours), keys(theirs), keys(base ?? { ...ours, requirements: [] })]
   const isRemoved = (key: string) => inBase.has(key) && !(inOurs.has(key) && inTheirs.has(key))
   const isAsBefore = (each: DirectRequirement) =>
     base?.requirements.some((before) => JSON.stringify(before) === JSON.stringify(each)) === true
   const packages = [...ours.packages, ...theirs.packages]
   const lacksHighest = (each: DirectRequirement) => {
-    const versions = packages.filter(({ id }) => keyOf(id) === keyOf(each)).map(({ id }) => id.version)
+    const versions = packages
+      .filter(({ id }) => foldedKey(id) === foldedKey(each))
+      .map(({ id }) => id.version)
     const highest = versions.sort(compareVersions).at(-1)
     return highest !== undefined && !requirementMatches(parseRequirement(each.requirement), highest)
   }
@@ -55,7 +57,7 @@ export function mergeLocks(ours: Lock, theirs: Lock, base: Lock | undefined): Lo
   // update survives the merge even without a base, in both directions.
   const rank = (each: DirectRequirement) => 2 * Number(isAsBefore(each)) + Number(lacksHighest(each))
   const requirements = [...ours.requirements, ...theirs.requirements]
-    .filter((each) => !isRemoved(keyOf(each)))
+    .filter((each) => !isRemoved(foldedKey(each)))
     .sort((a, b) => rank(a) - rank(b))
   const isOneHistory = ours.historyId === theirs.historyId
   return onePerPackage({
@@ -72,10 +74,10 @@ export function mergeLocks(ours: Lock, theirs: Lock, base: Lock | undefined): Lo
 export function onePerPackage(lock: Lock): Lock {
   const requirements = new Map<string, DirectRequirement>()
   for (const each of lock.requirements)
-    if (!requirements.has(keyOf(each))) requirements.set(keyOf(each), each)
+    if (!requirements.has(foldedKey(each))) requirements.set(foldedKey(each), each)
   const packages = new Map<string, LockedPackage>()
   for (const each of lock.packages) {
-    const key = keyOf(each.id)
+    const key = foldedKey(each.id)
     const other = packages.get(key)
     const wanted = parseRequirement(requirements.get(key)?.requirement ?? '*')
     const rank = ({ id }: LockedPackage) => Number(requirementMatches(wanted, id.version))
@@ -84,8 +86,4 @@ export function onePerPackage(lock: Lock): Lock {
     if (other === undefined || isBetter(each, other)) packages.set(key, each)
   }
   return { ...lock, requirements: [...requirements.values()], packages: [...packages.values()] }
-}
-
-function keyOf(ref: PackageRef): string {
-  return foldedKey(ref)
 }

@@ -1,12 +1,12 @@
 import { defined } from '../model/assert.js'
 import type { Dependency, DependencyKind } from '../model/metadata.js'
+import { foldedKey } from '../model/package-id.js'
 import { parseRequirement, requirementMatches } from '../model/requirement.js'
 import type { ResolvedPackage } from '../model/resolution.js'
 import type { Lock, LockedPackage } from './lock-file.js'
 import { isForHere } from './platform.js'
-import { foldKey } from './resolution.js'
 
-/** Why a package is needed. Packages are identified by their {@link foldKey}. */
+/** Why a package is needed. Packages are identified by their {@link foldedKey}. */
 export interface Need {
   /** A package that needs it; undefined for the project itself. */
   readonly by: string | undefined
@@ -28,12 +28,12 @@ interface Asked {
 export function neededInLock({ requirements, packages }: Lock): ReadonlyMap<string, Need> {
   const edges = new Map(
     packages.map(({ id, dependencies }) => [
-      foldKey(id),
-      dependencies.map((each) => ({ to: foldKey(each), kind: each.kind })),
+      foldedKey(id),
+      dependencies.map((each) => ({ to: foldedKey(each), kind: each.kind })),
     ]),
   )
   return neededBy(
-    requirements.map((each) => ({ to: foldKey(each), optional: each.optional === true })),
+    requirements.map((each) => ({ to: foldedKey(each), optional: each.optional === true })),
     edges,
   )
 }
@@ -41,31 +41,31 @@ export function neededInLock({ requirements, packages }: Lock): ReadonlyMap<stri
 /** Returns whether a lock contains exactly the packages that it needs. After a merge this may not be so. */
 export function isWhole(lock: Lock): boolean {
   const { requirements, packages } = lock
-  const versions = new Map(packages.map(({ id }) => [foldKey(id), id.version]))
+  const versions = new Map(packages.map(({ id }) => [foldedKey(id), id.version]))
   const needs = packages.flatMap(({ dependencies }) => dependencies.filter(isHard))
   return (
     lock.isMerged !== true &&
     neededInLock(lock).size === packages.length &&
     [...requirements, ...needs].every((each) => {
-      const version = versions.get(foldKey(each))
+      const version = versions.get(foldedKey(each))
       return version !== undefined && requirementMatches(parseRequirement(each.requirement), version)
     })
   )
 }
 
 /**
- * Returns the packages of a lock that cannot be used on this platform, by {@link foldKey}. Each comes with the package that does not support the
+ * Returns the packages of a lock that cannot be used on this platform, by {@link foldedKey}. Each comes with the package that does not support the
  * platform: itself or a required dependency.
  */
 export function unusableHere({ packages }: Pick<Lock, 'packages'>): ReadonlyMap<string, LockedPackage> {
   const causes = new Map<string, LockedPackage>()
-  for (const each of packages) if (!isForHere(each)) causes.set(foldKey(each.id), each)
+  for (const each of packages) if (!isForHere(each)) causes.set(foldedKey(each.id), each)
   for (let before = -1; before < causes.size; ) {
     before = causes.size
     for (const { id, dependencies } of packages) {
-      const cause = dependencies.filter(isHard).map((each) => causes.get(foldKey(each)))
+      const cause = dependencies.filter(isHard).map((each) => causes.get(foldedKey(each)))
       const found = cause.find((each) => each !== undefined)
-      if (found !== undefined && !causes.has(foldKey(id))) causes.set(foldKey(id), found)
+      if (found !== undefined && !causes.has(foldedKey(id))) causes.set(foldedKey(id), found)
     }
   }
   return causes
@@ -74,7 +74,7 @@ export function unusableHere({ packages }: Pick<Lock, 'packages'>): ReadonlyMap<
 /** Returns the packages of a lock to install on this platform, without optional packages for other platforms and their own dependencies. */
 export function belongingHere(lock: Lock): ReadonlySet<string> {
   const unusable = unusableHere(lock)
-  const packages = lock.packages.filter(({ id }) => !unusable.has(foldKey(id)))
+  const packages = lock.packages.filter(({ id }) => !unusable.has(foldedKey(id)))
   return new Set(neededInLock({ ...lock, packages }).keys())
 }
 
@@ -89,8 +89,8 @@ export function neededOf(
 ): ReadonlyMap<string, Need> {
   const edges = new Map(
     packages.map(({ version, dependencies }) => [
-      foldKey(version.id),
-      dependencies.flatMap(({ id, kind }) => (id === undefined ? [] : [{ to: foldKey(id), kind }])),
+      foldedKey(version.id),
+      dependencies.flatMap(({ id, kind }) => (id === undefined ? [] : [{ to: foldedKey(id), kind }])),
     ]),
   )
   return neededBy(roots, edges)

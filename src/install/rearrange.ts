@@ -1,8 +1,7 @@
 import { relative } from 'node:path'
-import type { PackageId } from '../model/package-id.js'
+import { foldedKey, type PackageId } from '../model/package-id.js'
 import type { Installation } from './installation.js'
 import type { Layout } from './layout.js'
-import { foldKey } from './resolution.js'
 import type { Staging } from './staging.js'
 
 /** A package whose folder has changed. Paths are relative to the installation. */
@@ -26,10 +25,10 @@ export async function rearrange(
   { folder }: Installation,
   { before, after, kept }: Rearrangement,
 ): Promise<readonly MovedPackage[]> {
-  const stays = new Set(kept.map(foldKey))
+  const stays = new Set(kept.map(foldedKey))
   const left = new Set<string>()
   for (const ref of before.packages) {
-    if (stays.has(foldKey(ref))) continue
+    if (stays.has(foldedKey(ref))) continue
     left.add(before.folderOf(ref))
     await staging.remove(before.folderOf(ref))
   }

@@ -65,12 +65,7 @@ export function refuseMissing(
 
 /** Returns the resolved package with this name. */
 export function chosenOf(packages: readonly ResolvedPackage[], ref: PackageRef): ResolvedPackage | undefined {
-  return packages.find((each) => foldKey(each.version.id) === foldKey(ref))
-}
-
-/** Returns a key that is equal for all spellings of one package. */
-export function foldKey(ref: PackageRef): string {
-  return foldedKey(ref)
+  return packages.find((each) => foldedKey(each.version.id) === foldedKey(ref))
 }
 
 function refuseUnmet(
@@ -81,14 +76,16 @@ function refuseUnmet(
   self?: PackageId,
 ): void {
   const wanted = parseRequirement(requirement)
-  const found = [...chosen, ...(self === undefined ? [] : [self])].find((id) => foldKey(id) === foldKey(ref))
+  const found = [...chosen, ...(self === undefined ? [] : [self])].find(
+    (id) => foldedKey(id) === foldedKey(ref),
+  )
   if (found !== undefined && requirementMatches(wanted, found.version)) return
   const got = found === undefined ? 'without it' : `with ${formatPackageId(found)}`
   throw wrongAnswer(`${got}, but ${by} needs ${packageKey(ref)} ${requirement}`)
 }
 
 function identity(id: PackageId): string {
-  return `${foldKey(id)}@${versionIdentity(id.version)}`
+  return `${foldedKey(id)}@${versionIdentity(id.version)}`
 }
 
 function wrongAnswer(what: string): MarketplaceError {

@@ -124,6 +124,6 @@ export async function stageVersion(
   }
 }
 
-function isSameVersion(a: PackageId, b: PackageId): boolean {
+export function isSameVersion(a: PackageId, b: PackageId): boolean {
   return foldedKey(a) === foldedKey(b) && versionIdentity(a.version) === versionIdentity(b.version)
 }

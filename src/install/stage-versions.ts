@@ -1,11 +1,9 @@
 import { MarketplaceError } from '../model/error.js'
-import { formatPackageId, type PackageId } from '../model/package-id.js'
-import { versionIdentity } from '../model/version.js'
+import { foldedKey, formatPackageId, type PackageId } from '../model/package-id.js'
 import { type Lock, type LockedPackage, withPackage } from './lock-file.js'
 import { belongingHere, unusableHere } from './need.js'
 import { describeLimits, describePlatform } from './platform.js'
-import { foldKey } from './resolution.js'
-import { type Installed, type Installing, stageVersion } from './stage-version.js'
+import { type Installed, type Installing, isSameVersion, stageVersion } from './stage-version.js'
 
 /** A set of versions to install. */
 export interface ChosenVersions {
@@ -40,18 +38,18 @@ export async function stageVersions(
   let lock = known
   const staged = new Map<string, Installed>()
   const missing = (): readonly PackageId[] => {
-    const locked = new Set(lock.packages.map(({ id }) => foldKey(id)))
-    const unknown = chosen.filter((id) => !locked.has(foldKey(id)))
+    const locked = new Set(lock.packages.map(({ id }) => foldedKey(id)))
+    const unknown = chosen.filter((id) => !locked.has(foldedKey(id)))
     if (unknown.length > 0) return unknown
     refuseUnusable(lock)
     const here = belongingHere(lock)
-    return chosen.filter((id) => here.has(foldKey(id)) && !staged.has(foldKey(id)) && !isThere(id))
+    return chosen.filter((id) => here.has(foldedKey(id)) && !staged.has(foldedKey(id)) && !isThere(id))
   }
   for (let next = missing(); next.length > 0; next = missing()) {
     for (const id of next) {
       const expected = before.packages.find((each) => isSameVersion(each.id, id))
       const one = await stageVersion(installing, before, id, expected)
-      staged.set(foldKey(id), one)
+      staged.set(foldedKey(id), one)
       // `expected` may have unknown fields of later versions, which are kept.
       const locked = { ...expected, ...one.locked }
       lock = { ...withPackage(lock, locked), historyId: one.historyId, index: one.index }
@@ -72,23 +70,21 @@ export async function stageVersions(
   }
   return {
     lock,
-    installed: chosen.flatMap((id) => (here.has(foldKey(id)) ? (staged.get(foldKey(id)) ?? []) : [])),
-    kept: lock.packages.map(({ id }) => id).filter((id) => here.has(foldKey(id)) && !staged.has(foldKey(id))),
+    installed: chosen.flatMap((id) => (here.has(foldedKey(id)) ? (staged.get(foldedKey(id)) ?? []) : [])),
+    kept: lock.packages
+      .map(({ id }) => id)
+      .filter((id) => here.has(foldedKey(id)) && !staged.has(foldedKey(id))),
   }
-}
-
-export function isSameVersion(a: PackageId, b: PackageId): boolean {
-  return foldKey(a) === foldKey(b) && versionIdentity(a.version) === versionIdentity(b.version)
 }
 
 /** Refuses required packages for other platforms, as npm does (EBADPLATFORM). Only optional packages can be skipped. */
 function refuseUnusable(lock: Lock): void {
   const unusable = unusableHere(lock)
-  const direct = lock.requirements.find((each) => unusable.has(foldKey(each)))
+  const direct = lock.requirements.find((each) => unusable.has(foldedKey(each)))
   if (direct === undefined) return
-  const cause = unusable.get(foldKey(direct)) as LockedPackage
+  const cause = unusable.get(foldedKey(direct)) as LockedPackage
   const id = formatPackageId(cause.id)
-  const by = foldKey(cause.id) === foldKey(direct) ? '' : `, which ${direct.name} needs,`
+  const by = foldedKey(cause.id) === foldedKey(direct) ? '' : `, which ${direct.name} needs,`
   throw new MarketplaceError({
     reason: 'UNSUPPORTED',
     field: 'NAME',

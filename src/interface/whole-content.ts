@@ -1,3 +1,4 @@
+import { concatBytes } from '../model/codec.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import type { Content, PackageStore, StoredContent } from './package-store.js'
@@ -5,18 +6,8 @@ import type { Content, PackageStore, StoredContent } from './package-store.js'
 /** Reads a whole stream into one array. */
 export async function collect(source: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const chunks: Uint8Array[] = []
-  let sizeBytes = 0
-  for await (const chunk of source) {
-    chunks.push(chunk)
-    sizeBytes += chunk.length
-  }
-  const whole = new Uint8Array(sizeBytes)
-  let offset = 0
-  for (const chunk of chunks) {
-    whole.set(chunk, offset)
-    offset += chunk.length
-  }
-  return whole
+  for await (const chunk of source) chunks.push(chunk)
+  return concatBytes(chunks)
 }
 
 /** Wraps bytes in memory as {@link Content}. The caller has already hashed them. */

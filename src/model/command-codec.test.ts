@@ -5,7 +5,6 @@ import { DecodeError } from './codec.js'
 import type { RequestId } from './command.js'
 import {
   clusterVersionOf,
-  commandRequestId,
   decodeCommand,
   encodeCommand,
   isAccessChange,
@@ -73,10 +72,5 @@ describe('command', () => {
     const plain = encodeCommand(register('acme/web@1.0.0'))
     const bytes = Uint8Array.of(1, 34, ...plain.subarray(2, 18), 1, version, ...plain.subarray(18), ...tail)
     expect(() => decodeCommand(bytes)).toThrow(new DecodeError(message))
-  })
-
-  it('its request id is read without the rest', () => {
-    const requestId = '00112233445566778899aabbccddeeff' as RequestId
-    expect(commandRequestId(encodeCommand({ type: 'tick', requestId }))).toBe(requestId)
   })
 })

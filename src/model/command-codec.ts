@@ -273,13 +273,6 @@ export function isAccessChange(bytes: Uint8Array): boolean {
   return bytes[0] === COMMAND_VERSION && codes.includes(code)
 }
 
-/** Returns the request id of an encoded command. Does not decode the rest. */
-export function commandRequestId(bytes: Uint8Array): RequestId {
-  const input = new Decoder(bytes)
-  input.raw(2)
-  return input.hex(16) as RequestId
-}
-
 function decodeWithTail(input: Decoder, requestId: RequestId): Command {
   const [code, version] = [input.byte(), input.byte()]
   const command = decodeTail(input, decodeBody(input, code, requestId))

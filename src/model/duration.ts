@@ -13,3 +13,8 @@ export function inWords(spanMs: number): string {
   const count = unit === 'second' ? Math.round(spanMs / 100) / 10 : Math.round(spanMs / unitMs)
   return `${count} ${unit}${count === 1 ? '' : 's'}`
 }
+
+/** Formats a time in UTC, such as `2026-01-31T12:00:00.000Z`. Stored refusals contain the result, so it never changes. */
+export function isoTime(ms: number): string {
+  return new Date(ms).toISOString()
+}

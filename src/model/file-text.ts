@@ -1,3 +1,4 @@
+import { concatBytes } from './codec.js'
 import { quietly } from './quietly.js'
 
 /** Returns the error for a file that cannot be read as text. `why` completes "it cannot be read: …". */
@@ -111,9 +112,5 @@ function withoutMark(line: string): string {
 }
 
 function joined(a: Uint8Array, b: Uint8Array): Uint8Array {
-  if (a.length === 0) return b
-  const both = new Uint8Array(a.length + b.length)
-  both.set(a)
-  both.set(b, a.length)
-  return both
+  return a.length === 0 ? b : concatBytes([a, b])
 }

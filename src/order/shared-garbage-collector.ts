@@ -1,11 +1,11 @@
 import type { Collected } from '../blob/blob-message.js'
 import type { BlobStore } from '../blob/blob-store.js'
 import type { GarbageReport } from '../blob/garbage-collector.js'
-import { bytesToHex } from '../model/codec.js'
 import type { RequestId } from '../model/command.js'
 import type { Digest } from '../model/content-hash.js'
 import { LIMITS } from '../model/limit.js'
 import type { NodeId } from '../model/node-id.js'
+import { newRequestId } from '../model/request-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import { type Clock, pause, type Timer } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
@@ -114,7 +114,7 @@ export class SharedGarbageCollector implements AsyncDisposable {
       logger.info({ removed, removedBytes }, 'unused packages were removed from the shared store')
       // An upload that begins now must be later in log time.
       await pause(this.parts.clock, APART_MS)
-      await this.parts.state.propose({ type: 'tick', requestId: this.#requestId() })
+      await this.parts.state.propose({ type: 'tick', requestId: newRequestId(this.parts.random) })
     }
     return found
   }
@@ -132,7 +132,7 @@ export class SharedGarbageCollector implements AsyncDisposable {
         (digest) => !view.blobs.isReferenced(digest) || view.blobs.unused(digest) !== undefined,
       )
     }
-    const requestId = this.#requestId()
+    const requestId = newRequestId(this.parts.random)
     if (unused.length > 0) await this.#propose(requestId, unused, false)
     await using view = await state.view()
     const stages = unused.map((digest) => ({ digest, unused: view.blobs.unused(digest) }))
@@ -154,9 +154,5 @@ export class SharedGarbageCollector implements AsyncDisposable {
 
   async #propose(requestId: RequestId, digests: readonly Digest[], deleted: boolean): Promise<void> {
     await this.parts.state.propose({ type: 'collect', requestId, digests, deleted })
-  }
-
-  #requestId(): RequestId {
-    return bytesToHex(this.parts.random.bytes(16)) as RequestId
   }
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { bytesEqual, bytesToHex, DecodeError, Decoder, Encoder } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
@@ -118,15 +118,11 @@ const TOKEN_LENGTH_MAX = 1_024
 function binding(query: ListingQuery): Uint8Array {
   const out = new Encoder(128).text(query.method)
   out.list(query.arguments, (argument) => out.text(argument))
-  return sha256(out.finish()).subarray(0, BINDING_BYTES)
+  return hash('sha256', out.finish(), 'buffer').subarray(0, BINDING_BYTES)
 }
 
 function checksum(body: Uint8Array): Uint8Array {
-  return sha256(body).subarray(0, CHECKSUM_BYTES)
-}
-
-function sha256(bytes: Uint8Array): Uint8Array {
-  return createHash('sha256').update(bytes).digest()
+  return hash('sha256', body, 'buffer').subarray(0, CHECKSUM_BYTES)
 }
 
 function invalid(why: string, cause?: unknown): MarketplaceError {

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { Worker } from 'node:worker_threads'
+import { concatBytes } from '../model/codec.js'
 import type { FileHandle, FileSystem } from './file-system.js'
 import { absoluteBelow } from './node-file-system.js'
 import { fileErrorOf } from './node-file-system-error.js'
@@ -137,12 +138,7 @@ class ThreadFileHandle implements FileHandle {
 
   write(offset: number, chunks: readonly Uint8Array[], options?: { readonly sync?: boolean }): Promise<void> {
     // Copies the chunks, because the memory is transferred to the thread and the caller still needs its own.
-    const bytes = new Uint8Array(chunks.reduce((sum, chunk) => sum + chunk.length, 0))
-    let at = 0
-    for (const chunk of chunks) {
-      bytes.set(chunk, at)
-      at += chunk.length
-    }
+    const bytes = concatBytes(chunks)
     return this.call('write', [offset, bytes, options?.sync === true], [bytes.buffer])
   }
 

@@ -22,9 +22,6 @@ import { memberOf } from './node.js'
 import type { KnownNodes } from './peers.js'
 import type { StartupContext } from './startup.js'
 
-/** The services for operators. Operators call them through the client API, and members call them on each other. */
-export type OperatorServices = ReturnType<typeof openOperatorServices>
-
 /** Opens status, membership, verification, healing, export and restore, and answers the other members' questions about them. */
 export function openOperatorServices(
   { config, parts, logger }: StartupContext,

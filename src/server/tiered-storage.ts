@@ -5,10 +5,10 @@ import type { NodeCore } from '../compose/node-core.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import type { ClusterId } from '../model/node-id.js'
+import { newRequestId } from '../model/request-id.js'
 import type { Backend, BackendParts, SharedStore } from '../order/backend.js'
 import { SharedGarbageCollector } from '../order/shared-garbage-collector.js'
 import { referencedBlobs } from '../registry/blob/blob-feed.js'
-import { makeRequestId } from '../registry/publish/register.js'
 import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
 import { loadBackend } from './load-backend.js'
@@ -124,7 +124,7 @@ export function startTieredStorage(
     referenced: () => referencedBlobs(node, undefined),
     isLeader: () => node.status().role === 'leader' && node.applied.clusterVersion >= NOTED_SINCE_VERSION,
     note: async (digests, lost) => {
-      await node.propose({ type: 'copied', requestId: makeRequestId(random), digests, lost })
+      await node.propose({ type: 'copied', requestId: newRequestId(random), digests, lost })
     },
   })
   const stopListening = node.onLanded(({ changes }) => {

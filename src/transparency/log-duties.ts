@@ -1,6 +1,5 @@
-import { bytesToHex } from '../model/codec.js'
-import type { RequestId } from '../model/command.js'
 import type { NodeId } from '../model/node-id.js'
+import { newRequestId } from '../model/request-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import { type Clock, pause } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
@@ -58,7 +57,11 @@ export class LogDuties implements AsyncDisposable {
     if (signers === undefined || state.applied.clusterVersion < TREE_CLUSTER_VERSION) return
     this.#expectedUntilMs = clock.monotonicMs() + EXPECTED_MS
     try {
-      const { index } = await state.propose({ type: 'signers', requestId: this.#requestId(), signers })
+      const { index } = await state.propose({
+        type: 'signers',
+        requestId: newRequestId(this.parts.random),
+        signers,
+      })
       const { isHandedOver, ...checkpoint } = await log.checkpoint(await this.#sizeAt(index))
       if (isHandedOver) await this.#store(checkpoint)
     } catch (error) {
@@ -104,7 +107,7 @@ export class LogDuties implements AsyncDisposable {
       await using view = await state.view({ consistency: 'stale' })
       const last = view.tree.signerSets().at(-1)
       if (last?.historyId !== state.historyId || !isSameSigners(last.signers, signers)) {
-        await state.propose({ type: 'signers', requestId: this.#requestId(), signers })
+        await state.propose({ type: 'signers', requestId: newRequestId(this.parts.random), signers })
         return
       }
       isChanged = last.note === undefined
@@ -137,7 +140,11 @@ export class LogDuties implements AsyncDisposable {
   }
 
   async #store(checkpoint: StoredCheckpoint): Promise<void> {
-    await this.parts.state.propose({ type: 'checkpointNote', requestId: this.#requestId(), ...checkpoint })
+    await this.parts.state.propose({
+      type: 'checkpointNote',
+      requestId: newRequestId(this.parts.random),
+      ...checkpoint,
+    })
     this.#storedMs = this.parts.clock.monotonicMs()
   }
 
@@ -145,9 +152,5 @@ export class LogDuties implements AsyncDisposable {
   async #sizeAt(minIndex: number): Promise<number> {
     await using view = await this.parts.state.view({ consistency: 'stale', minIndex })
     return view.tree.size
-  }
-
-  #requestId(): RequestId {
-    return bytesToHex(this.parts.random.bytes(16)) as RequestId
   }
 }

@@ -1,3 +1,4 @@
+import { bytesToBase64 } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import type { Outbound, OutboundAnswer } from '../runtime/outbound/outbound.js'
 import type { SignatureVerifier } from '../trust/public-key.js'
@@ -57,9 +58,9 @@ export class RemoteWitness {
   async #ask({ head, text, signatures }: Checkpoint, proofSince: ProofSince): Promise<OutboundAnswer> {
     const older = this.#signedSize > head.size ? 0 : this.#signedSize
     const proof = await proofSince(older)
-    const lines = [`old ${older}`, ...proof.map(base64), '', text]
+    const lines = [`old ${older}`, ...proof.map(bytesToBase64), '', text]
     for (const { name, keyHash, signature } of signatures)
-      lines.push(`— ${name} ${base64(Buffer.concat([keyHash, signature]))}`)
+      lines.push(`— ${name} ${bytesToBase64(Buffer.concat([keyHash, signature]))}`)
     return this.outbound.send({
       method: 'POST',
       url: `${this.place.url}/add-checkpoint`,
@@ -111,8 +112,4 @@ export class RemoteWitness {
       help,
     })
   }
-}
-
-function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('base64')
 }

@@ -1,5 +1,6 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex } from '../model/codec.js'
+import type { Digest } from '../model/content-hash.js'
 
 /** Node's own function takes a tenth of the time. It is looked up here, not imported, so that browsers can load this file. */
 const nodeHash = globalThis.process?.getBuiltinModule?.('node:crypto')?.hash
@@ -10,5 +11,5 @@ export function portableSha256(bytes: Uint8Array): string {
 }
 
 /** Does the same in the fastest way that this runtime has. */
-export const sha256Hex: (bytes: Uint8Array) => string =
-  nodeHash === undefined ? portableSha256 : (bytes) => nodeHash('sha256', bytes, 'hex')
+export const sha256Hex = (bytes: Uint8Array) =>
+  (nodeHash === undefined ? portableSha256(bytes) : nodeHash('sha256', bytes, 'hex')) as Digest

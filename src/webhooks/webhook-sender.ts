@@ -1,6 +1,5 @@
-import { bytesToHex } from '../model/codec.js'
-import type { RequestId } from '../model/command.js'
 import { MarketplaceError } from '../model/error.js'
+import { newRequestId } from '../model/request-id.js'
 import { hasArrived, type WebhookDelivery, type WebhookUpdate } from '../model/webhook-delivery.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { Clock, Timer } from '../runtime/clock.js'
@@ -235,7 +234,7 @@ export class WebhookSender implements AsyncDisposable {
     this.#noting = true
     this.#notedMs = clock.monotonicMs()
     try {
-      const requestId = bytesToHex(random.bytes(16)) as RequestId
+      const requestId = newRequestId(random)
       const deadlineMs = this.#stopped ? STOP_MS : undefined
       await state.propose({ type: 'webhookDeliveries', requestId, updates }, { deadlineMs })
       for (const { webhook } of updates) this.#busy.delete(webhook)

@@ -1,4 +1,5 @@
 import type { ShownWrite } from '../../client/calls/access-answers.js'
+import { isoTime } from '../../model/duration.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -40,7 +41,7 @@ async function audit(context: CommandContext, options: AuditOptions): Promise<vo
     return all
   })
   context.output.result(
-    { writes: writes.map(({ writtenAtMs, ...write }) => ({ ...write, writtenAt: timeText(writtenAtMs) })) },
+    { writes: writes.map(({ writtenAtMs, ...write }) => ({ ...write, writtenAt: isoTime(writtenAtMs) })) },
     writes.length === 0
       ? [account === undefined ? 'nothing was written yet' : `nothing was written by or about ${account}`]
       : writes.map(line),
@@ -60,11 +61,7 @@ function line({
 }: ShownWrite): string {
   const who = account ?? (keyId === undefined ? 'nobody known' : 'no account')
   const what = [action, scope, about].filter((part) => part !== undefined).join(' ')
-  return `${index}  ${timeText(writtenAtMs)}  ${who}  ${keyId ?? '-'}  ${door}  ${what}  ${outcome}`
-}
-
-function timeText(ms: number): string {
-  return new Date(ms).toISOString()
+  return `${index}  ${isoTime(writtenAtMs)}  ${who}  ${keyId ?? '-'}  ${door}  ${what}  ${outcome}`
 }
 
 function limitOf(text: string): number {

@@ -3,6 +3,7 @@ import type { ShownUpstream, UpstreamTrial } from '../../client/calls/upstream-c
 import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
+import { sha256Hex } from '../../trust/sha256.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import {
@@ -10,7 +11,6 @@ import {
   warningsAboutUpstream,
   warningsBeforeReserving,
 } from '../moving/upstream-commands.js'
-import { sha256Of } from '../sha256.js'
 import { parsePatternArgument } from './scope-argument.js'
 import { addressIn, originIn, readUpstreamToken } from './upstream-address.js'
 import { openNamespaces, reserveCommand } from './upstream-reserved.js'
@@ -105,7 +105,7 @@ async function add(context: CommandContext, name: string, given: string, options
     const { index } =
       token === undefined
         ? await client.access.change(signer, change)
-        : await client.access.changeWith(signer, { ...change, tokenSha256: sha256Of(token) }, token)
+        : await client.access.changeWith(signer, { ...change, tokenSha256: sha256Hex(token) }, token)
     if (!context.output.json)
       for (const each of await warningsAboutUpstream(client, settings.upstream))
         context.output.note(`warning: ${each}`)

@@ -1,9 +1,8 @@
 import type { Installation } from '../../install/installation.js'
 import { readLock } from '../../install/lock-file.js'
-import { foldKey } from '../../install/resolution.js'
 import { parseWanted, type WantedPackage } from '../../install/wanted-package.js'
 import { MarketplaceError } from '../../model/error.js'
-import { formatPackageId, packageKey } from '../../model/package-id.js'
+import { foldedKey, formatPackageId, packageKey } from '../../model/package-id.js'
 import { formatTrustPath } from '../../trust/trust-path.js'
 import { type AddCommand, example, REQUESTED } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -43,7 +42,7 @@ async function add(context: CommandContext, names: readonly string[], options: A
   if (wanted.length === 0 && (await readLock(place.folder)) === undefined) throw nothingNamed(place, options)
   const { installed, removed, moved } = await installFor(context, place, {
     wanted,
-    ...(options.optional === true && { optional: new Set(wanted.map(({ ref }) => foldKey(ref))) }),
+    ...(options.optional === true && { optional: new Set(wanted.map(({ ref }) => foldedKey(ref))) }),
   })
   output.result(
     {
@@ -72,7 +71,7 @@ async function add(context: CommandContext, names: readonly string[], options: A
 }
 
 function refuseTwice(wanted: readonly WantedPackage[]): void {
-  const keys = wanted.map(({ ref }) => foldKey(ref))
+  const keys = wanted.map(({ ref }) => foldedKey(ref))
   const twice = wanted.find((_, at) => keys.indexOf(keys[at] as string) !== at)
   if (twice === undefined) return
   throw new MarketplaceError({

@@ -2,8 +2,7 @@ import { relative } from 'node:path'
 import { layoutOf } from '../../install/layout.js'
 import { EMPTY_LOCK, readLock } from '../../install/lock-file.js'
 import { belongingHere, neededInLock } from '../../install/need.js'
-import { foldKey } from '../../install/resolution.js'
-import { formatPackageId, packageKey } from '../../model/package-id.js'
+import { foldedKey, formatPackageId, packageKey } from '../../model/package-id.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatId } from '../packages/format-version.js'
@@ -41,7 +40,7 @@ async function list(context: CommandContext, options: ListOptions): Promise<void
       optional,
       path: relative(project, layout.folderOf(id)),
       present: layout.isThere(id),
-      leftOut: needed.has(foldKey(id)) && !here.has(foldKey(id)),
+      leftOut: needed.has(foldedKey(id)) && !here.has(foldedKey(id)),
     }
   })
   const lines = packages.map(({ id, requirement, optional, path, present, leftOut }) =>

@@ -2,9 +2,8 @@ import type { MarketplaceClient, UpdateState } from '../../client/marketplace-cl
 import { EMPTY_LOCK, type Lock, readLock } from '../../install/lock-file.js'
 import { LockHistory } from '../../install/lock-history.js'
 import { type Need, neededInLock } from '../../install/need.js'
-import { foldKey } from '../../install/resolution.js'
 import { hasReason } from '../../model/error.js'
-import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
+import { foldedKey, formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { compareVersions } from '../../model/version.js'
 import { type AddCommand, example, GLOBAL, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
@@ -70,12 +69,12 @@ export async function whyDistrusted(
 
 /** Returns the requirements of the project and its packages for one package, joined into one. */
 function requirementOf(lock: Lock, needed: ReadonlyMap<string, Need>, id: PackageId): string {
-  const key = foldKey(id)
+  const key = foldedKey(id)
   const all = [
-    ...lock.requirements.filter((each) => foldKey(each) === key),
+    ...lock.requirements.filter((each) => foldedKey(each) === key),
     ...lock.packages.flatMap(({ id: by, dependencies }) => {
-      const follows = needed.get(foldKey(by))?.optional === true
-      return dependencies.filter((each) => foldKey(each) === key && (each.kind !== 'optional' || follows))
+      const follows = needed.get(foldedKey(by))?.optional === true
+      return dependencies.filter((each) => foldedKey(each) === key && (each.kind !== 'optional' || follows))
     }),
   ].map(({ requirement }) => requirement)
   const distinct = [...new Set(all)].filter((each) => each !== '' && each !== '*')
@@ -97,7 +96,7 @@ function shown(
   { id, installed, wanted, latest }: UpdateState,
   distrusted: string | undefined,
 ): Record<string, unknown> {
-  const direct = lock.requirements.find((each) => foldKey(each) === foldKey(id))
+  const direct = lock.requirements.find((each) => foldedKey(each) === foldedKey(id))
   return {
     id: formatId(id),
     ...(direct !== undefined && { requirement: direct.requirement }),

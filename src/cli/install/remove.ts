@@ -8,11 +8,10 @@ import {
 } from '../../install/lock-file.js'
 import { neededInLock } from '../../install/need.js'
 import { rearrange } from '../../install/rearrange.js'
-import { foldKey } from '../../install/resolution.js'
 import { Staging } from '../../install/staging.js'
 import { whileAlone } from '../../install/write-guard.js'
 import { MarketplaceError } from '../../model/error.js'
-import { formatPackageId, type PackageRef, packageKey } from '../../model/package-id.js'
+import { foldedKey, formatPackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -48,18 +47,18 @@ async function remove(
   const { removed, moved } = await whileAlone(place.packagesFolder, async () => {
     const lock = (await readLock(place.folder)) ?? EMPTY_LOCK
     refs.forEach((ref, at) => {
-      if (!lock.packages.some(({ id }) => foldKey(id) === foldKey(ref)))
+      if (!lock.packages.some(({ id }) => foldedKey(id) === foldedKey(ref)))
         throw notInstalled(place, names[at] as string)
     })
-    const named = new Set(refs.map(foldKey))
-    const asked = { ...lock, requirements: lock.requirements.filter((each) => !named.has(foldKey(each))) }
+    const named = new Set(refs.map(foldedKey))
+    const asked = { ...lock, requirements: lock.requirements.filter((each) => !named.has(foldedKey(each))) }
     const needed = neededInLock(asked)
     refs.forEach((ref) => {
-      const by = needed.get(foldKey(ref))?.by
-      const needing = lock.packages.find(({ id }) => foldKey(id) === by)
+      const by = needed.get(foldedKey(ref))?.by
+      const needing = lock.packages.find(({ id }) => foldedKey(id) === by)
       if (needing !== undefined) throw stillNeeded(ref, needing)
     })
-    const unneeded = lock.packages.filter(({ id }) => !needed.has(foldKey(id)))
+    const unneeded = lock.packages.filter(({ id }) => !needed.has(foldedKey(id)))
     const rest = withoutPackages(asked, new Set(unneeded.map(({ id }) => packageKey(id))))
     await using staging = new Staging(place.packagesFolder)
     const changed = await rearrange(staging, place, {
@@ -78,7 +77,7 @@ async function remove(
     { removed: removed.map(({ id }) => formatId(id)), ...formatMoved(moved), project: place.folder },
     [
       ...removed.map(({ id }) =>
-        refs.some((ref) => foldKey(ref) === foldKey(id))
+        refs.some((ref) => foldedKey(ref) === foldedKey(id))
           ? `removed ${formatPackageId(id)}`
           : `removed ${formatPackageId(id)}, which nothing needs any more`,
       ),

@@ -1,8 +1,7 @@
 import type { Installation } from '../../install/installation.js'
 import { EMPTY_LOCK, readLock } from '../../install/lock-file.js'
-import { foldKey } from '../../install/resolution.js'
 import { MarketplaceError } from '../../model/error.js'
-import { formatPackageId, packageKey } from '../../model/package-id.js'
+import { foldedKey, formatPackageId, packageKey } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -38,13 +37,13 @@ async function update(
 ): Promise<void> {
   const place = findInstallation(context.shell, options)
   const lock = (await readLock(place.folder)) ?? EMPTY_LOCK
-  const installed = new Map(lock.packages.map((each) => [foldKey(each.id), each.id]))
-  const keys = names.map((name) => foldKey(parseTypedPackage(name, 'NAME')))
+  const installed = new Map(lock.packages.map((each) => [foldedKey(each.id), each.id]))
+  const keys = names.map((name) => foldedKey(parseTypedPackage(name, 'NAME')))
   keys.forEach((key, at) => {
     if (!installed.has(key)) throw notInstalled(place, names[at] as string)
   })
   if (options.optional === true) {
-    const direct = new Set(lock.requirements.map(foldKey))
+    const direct = new Set(lock.requirements.map(foldedKey))
     keys.forEach((key, at) => {
       if (!direct.has(key)) throw notAskedFor(names[at] as string)
     })
@@ -59,7 +58,7 @@ async function update(
     ...(options.optional === true && { optional: keys.length === 0 ? 'all' : new Set(keys) }),
   })
   const updated = done.installed.map(({ locked }) => ({
-    from: installed.get(foldKey(locked.id)),
+    from: installed.get(foldedKey(locked.id)),
     to: locked.id,
   }))
   context.output.result(

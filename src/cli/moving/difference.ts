@@ -1,5 +1,6 @@
 import type { PackageAnswer } from '../../client/marketplace-client.js'
 import { FORMATS } from '../../format/format.js'
+import { isoTime } from '../../model/duration.js'
 import { logTimeOf, type PackageVersion } from '../../model/metadata.js'
 import { type Version, versionIdentity } from '../../model/version.js'
 import { oldIndexesOf } from './inner-dependencies.js'
@@ -69,7 +70,7 @@ function ofVersion(there: SourceVersion, here: PackageVersion | undefined): Foun
   const { publishedAtMs: thereMs } = there
   // The clock of the other registry may be ahead. A version cannot be younger than its record here.
   if (thereMs !== undefined && thereMs !== here.publishedAtMs && thereMs <= logTimeOf(here))
-    found.push({ what: 'publishedAt', there: timeText(thereMs), here: timeText(here.publishedAtMs) })
+    found.push({ what: 'publishedAt', there: isoTime(thereMs), here: isoTime(here.publishedAtMs) })
   if (there.yanked !== here.yanked)
     found.push({ what: 'yanked', ...(there.yanked ? { there: 'yes' } : { here: 'yes' }) })
   if (there.deprecated !== here.deprecated)
@@ -95,10 +96,6 @@ function ofTags({ tags, manager, versions }: SourcePackage, here: PackageHere | 
 
 function text<K extends 'there' | 'here'>(key: K, value: string | undefined): { [key in K]?: string } {
   return value === undefined ? {} : ({ [key]: value } as { [key in K]?: string })
-}
-
-function timeText(ms: number): string {
-  return new Date(ms).toISOString()
 }
 
 /** Returns lines for people: one for all missing versions of a package, and one for each other difference. */

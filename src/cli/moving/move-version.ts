@@ -11,8 +11,8 @@ import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { versionIdentity } from '../../model/version.js'
+import { sha256Hex } from '../../trust/sha256.js'
 import type { Signer } from '../../trust/signer.js'
-import { sha256Of } from '../sha256.js'
 import type { SourcePackage, SourceVersion } from './source.js'
 import { retrying, type SourceServer, SourceTrouble } from './source-server.js'
 
@@ -43,7 +43,7 @@ export async function moveVersion(
       packageKey(id) === packageKey(ref) && versionIdentity(id.version) === versionIdentity(version.version)
     if (!isNamed) throw otherInside(formatPackageId(id), report.manifest.file)
     const readme = await readmeOf(report, read)
-    const metadata = toMetadata(report.manifest, readme && sha256Of(readme))
+    const metadata = toMetadata(report.manifest, readme && sha256Hex(readme))
     const { sizeBytes, sha256 } = report.digests
     const { npmManifest } = version
     await client.publish({ metadata, readme, signers: [signer], npmManifest }, { sha256, sizeBytes, read })

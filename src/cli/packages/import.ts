@@ -8,12 +8,12 @@ import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
+import { sha256Hex } from '../../trust/sha256.js'
 import type { Signer } from '../../trust/signer.js'
 import type { CommandContext } from '../command-context.js'
 import { exitCodeOf, ToldInResult } from '../exit-code.js'
 import { asMarketplaceError, type Output } from '../output.js'
 import { startProgress } from '../progress.js'
-import { sha256Of } from '../sha256.js'
 import { installedPackages } from './installed-packages.js'
 import { refusePrivate } from './kept-private.js'
 
@@ -165,7 +165,7 @@ async function importOne(
   try {
     await using packed = await pack(folder)
     const { manifest, readme, content } = packed
-    const metadata = toMetadata(manifest, readme && sha256Of(readme))
+    const metadata = toMetadata(manifest, readme && sha256Hex(readme))
     if (tally.isCopy(metadata.id, content.sha256)) return
     for (const each of await warningsBeforePublish(client, metadata.id)) output.note(`warning: ${each}`)
     const receipt = await client.publish({ metadata, readme, signers: [signer] }, content)

@@ -17,6 +17,7 @@ import { formatBytes } from '../../model/size.js'
 import { pluginIn } from '../../plugin/plugin-file.js'
 import { PluginHost } from '../../plugin/plugin-host.js'
 import { silentLogger } from '../../runtime/logger.js'
+import { sha256Hex } from '../../trust/sha256.js'
 import { publishForm } from '../../trust/signed-form.js'
 import type { Signer } from '../../trust/signer.js'
 import { warnOfEnd } from '../access/ending-key.js'
@@ -24,7 +25,6 @@ import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import type { Output } from '../output.js'
 import { startProgress } from '../progress.js'
-import { sha256Of } from '../sha256.js'
 import { looksLikeCredentials } from './credential-name.js'
 import { fileLines, type ListedFile } from './file-list.js'
 import { formatHash, formatId } from './format-version.js'
@@ -129,7 +129,7 @@ async function tellWhatWouldBe(
   { manifest, readme, content, files }: Prepared,
   output: Output,
 ): Promise<void> {
-  const metadata = toMetadata(manifest, readme && sha256Of(readme))
+  const metadata = toMetadata(manifest, readme && sha256Hex(readme))
   checkBlobSize(content.sizeBytes)
   checkMetadata(metadata)
   publishForm(metadata, sha256Hash(content.sha256))
@@ -177,7 +177,7 @@ async function publishPrepared(
   signer: Signer,
   output: Output,
 ): Promise<PublishReceipt> {
-  const metadata = toMetadata(manifest, readme && sha256Of(readme))
+  const metadata = toMetadata(manifest, readme && sha256Hex(readme))
   const progress = startProgress(output, formatPackageId(metadata.id), content.sizeBytes, 'bytes')
   try {
     return await client.publish({ metadata, readme, signers: [signer] }, content, {

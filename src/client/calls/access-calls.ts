@@ -10,6 +10,7 @@ import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { ClusterId } from '../../model/node-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
+import { newRequestId } from '../../model/request-id.js'
 import { portableSigner } from '../../trust/portable-signer.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import { signStatement } from '../../trust/statement.js'
@@ -19,7 +20,6 @@ import { packageIdFromMessage, packageQueryToMessage } from '../../wire/package-
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { statementToMessage } from '../../wire/statement-message.js'
 import { passwordKeys, passwordRecord, type Scrypt, unsealSeed } from '../password.js'
-import { newRequestId } from '../transport/request-id.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import {
   accountFromMessage,

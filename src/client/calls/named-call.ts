@@ -1,11 +1,11 @@
 import type { ClientReadableStream, Metadata } from '@grpc/grpc-js'
 import { METHOD_ACCESS, methodOfPath } from '../../access/method-access.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { NamedMethod } from '../../rpc/named-method.js'
 import type { Message } from '../../rpc/proto-json.js'
 import { requestIdToMessage } from '../../wire/request-options.js'
 import { fromCallError } from '../transport/call-error.js'
 import { type Endpoint, NAMED_SERVICES, type NamedService } from '../transport/endpoint.js'
-import { newRequestId } from '../transport/request-id.js'
 import type { Invoke, RpcClient } from '../transport/rpc-client.js'
 
 /** Makes the calls of other programs, which a gateway knows by the name of their method only. */

@@ -1,9 +1,9 @@
 import type { OwnersReceipt } from '../../interface/registry.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { SignedOwnerChange } from '../../model/signed-write.js'
 import { signatureToMessage, toBuffer } from '../../wire/metadata-message.js'
 import { ownerScopeToMessage } from '../../wire/owner-message.js'
 import { requestIdToMessage } from '../../wire/request-options.js'
-import { newRequestId } from '../transport/request-id.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 
 /** Sends a signed change of owners. It takes effect once, even if it is retried. */

@@ -4,13 +4,13 @@ import type { Signer } from '../../interface/crypto-verifier.js'
 import { defined } from '../../model/assert.js'
 import { type ClientProtocol, PROTOCOL_HEADER } from '../../model/client-protocol.js'
 import type { ClusterId } from '../../model/node-id.js'
+import { newRequestId } from '../../model/request-id.js'
 import { type ServiceDefinitions, serviceDefinition } from '../../rpc/services.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Random } from '../../runtime/random.js'
 import { authorizationText } from '../../trust/authorization.js'
 import { signStatement } from '../../trust/statement.js'
 import { signedArguments } from '../../wire/signed-arguments.js'
-import { newRequestId } from './request-id.js'
 
 /** A proof is used again for this long. Nodes accept it for five minutes. */
 const PROOF_MS = 2 * 60_000

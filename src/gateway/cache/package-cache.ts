@@ -71,10 +71,10 @@ export class PackageCache {
     const { accessIndex } = this.feed
     const sharing = async (found: PackageAnswer) => {
       const document = await build(found)
-      shared.put(found.historyId, kind, keyOf(ref), { index: found.index, accessIndex }, document)
+      shared.put(found.historyId, kind, foldedKey(ref), { index: found.index, accessIndex }, document)
       return document
     }
-    const elsewhere = () => this.#findShared<T>(shared, kind, keyOf(ref), caller).catch(() => undefined)
+    const elsewhere = () => this.#findShared<T>(shared, kind, foldedKey(ref), caller).catch(() => undefined)
     return this.find(kind, ref, caller, sharing, elsewhere)
   }
 
@@ -92,7 +92,7 @@ export class PackageCache {
     elsewhere: () => Promise<T | undefined> = async () => undefined,
   ): Promise<Found<T>> {
     const { isStale: stale, index: minIndex, historyId } = this.feed
-    const key = keyOf(ref)
+    const key = foldedKey(ref)
     const entry: Entry = this.#entries.get(key) ?? { items: new Map(), sizeBytes: 0 }
     this.#entries.set(key, entry)
     if (entry.absence !== undefined) throw entry.absence
@@ -109,7 +109,7 @@ export class PackageCache {
 
   /** Whether something about this package of the registry is cached. */
   has(ref: PackageRef): boolean {
-    return (this.#entries.peek(keyOf(ref))?.items.size ?? 0) > 0
+    return (this.#entries.peek(foldedKey(ref))?.items.size ?? 0) > 0
   }
 
   async #fill<T extends Cached>(key: string, entry: Entry, kind: string, building: Promise<T>): Promise<T> {
@@ -155,14 +155,10 @@ export class PackageCache {
   }
 }
 
-function keyOf(ref: PackageRef): string {
-  return foldedKey(ref)
-}
-
 /** Returns undefined for a change of a whole namespace. */
 function keyOfChange(change: WatchedChange): string | undefined {
   const ref = 'id' in change ? change.id : change.scope
-  return ref.name === undefined ? undefined : keyOf({ ...ref, name: ref.name })
+  return ref.name === undefined ? undefined : foldedKey({ ...ref, name: ref.name })
 }
 
 function unlessUnhidden(found: PackageAnswer): PackageAnswer {

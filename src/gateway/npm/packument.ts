@@ -1,5 +1,6 @@
 import { verify } from 'node:crypto'
 import type { PackageAnswer } from '../../interface/registry.js'
+import { isoTime } from '../../model/duration.js'
 import type { NamedText, NpmIndexMetadata } from '../../model/index-metadata.js'
 import type { ContentDigests, PackageMetadata, PackageVersion } from '../../model/metadata.js'
 import type { NpmSignature } from '../../model/npm-signature.js'
@@ -60,9 +61,9 @@ export function packumentOf(found: PackageAnswer, options: PackumentOptions): ob
   }
   const shared = { name, 'dist-tags': tags, versions: Object.fromEntries(documents) }
   const times = versions.map(({ version }) => version.publishedAtMs)
-  const modified = timeText(Math.max(found.changedAtMs ?? 0, ...times))
-  const published = versions.map(({ key, version }) => [key, timeText(version.publishedAtMs)] as const)
-  const time = { created: timeText(Math.min(...times)), modified, ...Object.fromEntries(published) }
+  const modified = isoTime(Math.max(found.changedAtMs ?? 0, ...times))
+  const published = versions.map(({ key, version }) => [key, isoTime(version.publishedAtMs)] as const)
+  const time = { created: isoTime(Math.min(...times)), modified, ...Object.fromEntries(published) }
   // pnpm asks for the full document as well if the short one has no times.
   if (options.short) return { ...shared, modified, time }
   const latest = documents.get(tags[LATEST_TAG] ?? newest.key)
@@ -200,8 +201,4 @@ function byName(texts: readonly NamedText[]): Readonly<Record<string, string>> {
 /** A property, unless it is empty. */
 function some(property: string, value: object): object {
   return Object.keys(value).length === 0 ? {} : { [property]: value }
-}
-
-function timeText(ms: number): string {
-  return new Date(ms).toISOString()
 }

@@ -1,4 +1,5 @@
 import type { Owner, PackageAnswer, VersionAnswer } from '../../interface/registry.js'
+import { bytesToBase64 } from '../../model/codec.js'
 import { type ContentHash, sha256Hash } from '../../model/content-hash.js'
 import type { NamedText } from '../../model/index-metadata.js'
 import type { Dependency } from '../../model/metadata.js'
@@ -177,7 +178,7 @@ export function formatTime(ms: number): string {
 }
 
 export function formatOwner({ keyId, publicKey }: Owner): ValueOf<typeof ownerShape> {
-  return { keyId, publicKey: base64(publicKey) }
+  return { keyId, publicKey: bytesToBase64(publicKey) }
 }
 
 export function formatVersionSummary(summary: VersionSummary): ValueOf<typeof versionSummaryShape> {
@@ -292,8 +293,12 @@ export function formatVersionJson({
     yanked,
     yankReason,
     deprecated,
-    signatures: signatures.map(({ keyId, algorithm, value }) => ({ keyId, algorithm, value: base64(value) })),
-    publicKeys: publicKeys.map(base64),
+    signatures: signatures.map(({ keyId, algorithm, value }) => ({
+      keyId,
+      algorithm,
+      value: bytesToBase64(value),
+    })),
+    publicKeys: publicKeys.map(bytesToBase64),
     resembles: resembles.map(formatRef),
   }
 }
@@ -305,8 +310,4 @@ function formatDependency(dependency: Dependency): ValueOf<typeof dependencyShap
 
 function asMap(named: readonly NamedText[]): Readonly<Record<string, string>> {
   return Object.fromEntries(named.map(({ name, value }) => [name, value]))
-}
-
-function base64(value: Uint8Array): string {
-  return Buffer.from(value).toString('base64')
 }

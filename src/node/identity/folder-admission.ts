@@ -241,7 +241,7 @@ export class FolderAdmission {
         if (this.registry.isRefusal(error) || (!this.#admitted && isOfAnotherHistory(error)))
           this.#refused(error)
         witness.away = isAway(error)
-        if (isStranger(error)) {
+        if (hasReason(error, 'NOT_A_MEMBER')) {
           this.#onNotAMember?.()
           pauseMs = this.options.laterRetryMs
         }
@@ -343,10 +343,6 @@ function isAway(error: unknown): boolean {
     !isStarting(error) &&
     ['UNREACHABLE', 'IDENTITY_LOST', 'NOT_A_MEMBER'].includes(error.reason)
   )
-}
-
-function isStranger(error: unknown): boolean {
-  return hasReason(error, 'NOT_A_MEMBER')
 }
 
 /**

@@ -1,8 +1,8 @@
 import { bytesToHex, Encoder } from '../../model/codec.js'
-import type { RequestId } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodeMemberMessage } from '../../model/member-message.js'
 import type { NodeId } from '../../model/node-id.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { PeerTransport } from '../../rpc/peer-transport.js'
 import { pause } from '../../runtime/clock.js'
 import type { Random } from '../../runtime/random.js'
@@ -111,7 +111,7 @@ export class ClusterVerifier {
 
   /** Returns the index at which all members freeze their states; 0 if no majority is there to commit a checkpoint. */
   async #checkpoint(): Promise<number> {
-    const requestId = bytesToHex(this.parts.random.bytes(16)) as RequestId
+    const requestId = newRequestId(this.parts.random)
     try {
       const { index } = await this.parts.node.propose(
         { type: 'checkpoint', requestId },

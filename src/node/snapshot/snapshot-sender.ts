@@ -112,7 +112,11 @@ export class SnapshotSender {
       try {
         answer = await this.#call(sending, part.subarray(kept), offset + kept)
       } catch (error) {
-        if (!mayPass(error) || clock.monotonicMs() - movedMs >= this.options.resumeMs) throw error
+        if (
+          !hasReason(error, 'UNREACHABLE', 'DEADLINE') ||
+          clock.monotonicMs() - movedMs >= this.options.resumeMs
+        )
+          throw error
         sending.cuts++
         logger.info(
           { to: sending.to, offset, error: error.message },
@@ -173,10 +177,6 @@ async function* partsOf(chunks: AsyncIterable<Uint8Array>, partBytes: number): A
     }
   }
   if (filled > 0) yield part.subarray(0, filled)
-}
-
-function mayPass(error: unknown): error is MarketplaceError {
-  return hasReason(error, 'UNREACHABLE', 'DEADLINE')
 }
 
 function unreachable(to: NodeId, why: string): MarketplaceError {

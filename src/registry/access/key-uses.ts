@@ -3,10 +3,10 @@ import type { ClientProtocol } from '../../model/client-protocol.js'
 import type { KeyUsesCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { Timer } from '../../runtime/clock.js'
 import { hourOf, type KeyUse } from '../../state/access/key-use.js'
 import type { RegistryContext } from '../context.js'
-import { makeRequestId } from '../publish/register.js'
 
 /** Time between the first new use and its proposal, so that the uses of several keys share a log entry. */
 const GATHER_MS = 5_000
@@ -47,7 +47,7 @@ export class KeyUses implements AsyncDisposable {
     try {
       const uses = await this.#unknown(waiting)
       if (uses.length === 0) return
-      const requestId = makeRequestId(this.context.random)
+      const requestId = newRequestId(this.context.random)
       await this.context.state.propose({ type: 'keyUses', requestId, uses })
     } catch (error) {
       if (!(error instanceof MarketplaceError)) throw error

@@ -1,9 +1,8 @@
 import { EVERYWHERE } from '../../access/policy-scope.js'
-import { bytesToHex } from '../../model/codec.js'
-import type { RequestId } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatPackageId, type PackageId, type PackageRef } from '../../model/package-id.js'
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import { type Clock, pause, type Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
@@ -100,7 +99,7 @@ export class Purger implements AsyncDisposable {
       left = left.slice(done)
       if (first === undefined) continue
       lastFirst = first
-      const requestId = bytesToHex(random.bytes(16)) as RequestId
+      const requestId = newRequestId(random)
       purgedIndex = (await state.propose({ type: 'purge', requestId, seenIndex, ids })).index
       count += ids.length
       await pause(clock, CALM_MS)

@@ -1,13 +1,13 @@
 import { assert } from '../../model/assert.js'
 import type { Quota, RequestId } from '../../model/command.js'
 import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import { newRequestId } from '../../model/request-id.js'
 import { refusalError } from '../../state/command-result.js'
 import type { NamespaceUse } from '../../state/policy/quota.js'
 import { withProtocol } from '../access/caller-protocol.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import type { ListDemand } from '../package/listing.js'
 import { type Page, type PlaceCodec, requestedPage } from '../page.js'
-import { makeRequestId } from '../publish/register.js'
 import { openView } from '../read-view.js'
 import { viewAfterWrite } from '../view-after-write.js'
 
@@ -29,7 +29,7 @@ export async function setQuota(
   { state, random }: Pick<RegistryContext, 'state' | 'random'>,
   scope: QuotaScope,
   quota: Quota,
-  requestId: RequestId = makeRequestId(random),
+  requestId: RequestId = newRequestId(random),
   options: CallOptions = {},
 ): Promise<QuotaReceipt> {
   const { deadlineMs } = options

@@ -1,15 +1,14 @@
 import { type InspectedPackage, inspectPackage } from '../../archive/inspect-package.js'
 import { assert } from '../../model/assert.js'
-import { bytesToHex } from '../../model/codec.js'
-import type { RegisterCommand, RequestId } from '../../model/command.js'
+import type { RegisterCommand } from '../../model/command.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import { unlessRefused } from '../../model/error.js'
 import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import { LIMITS } from '../../model/limit.js'
 import type { NpmSignature } from '../../model/npm-signature.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { SignedVersion } from '../../model/signed-write.js'
-import type { Random } from '../../runtime/random.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
 import { type CommandResult, refusalError } from '../../state/command-result.js'
 import {
@@ -96,7 +95,7 @@ export async function proposeVersion(
 ): Promise<Registered> {
   const request = {
     type: 'register',
-    requestId: version.requestId ?? makeRequestId(context.random),
+    requestId: version.requestId ?? newRequestId(context.random),
     metadata: version.metadata,
     signatures: version.signatures,
     verifiedKeys: verdict.verifiedKeys,
@@ -194,9 +193,4 @@ async function resembledByNew(
 
 export function blobsOf(...blobs: readonly (ReplicatedBlob | undefined)[]): ReplicatedBlob[] {
   return blobs.filter((blob) => blob !== undefined)
-}
-
-/** Makes a request id, for a request that came without one. */
-export function makeRequestId(random: Random): RequestId {
-  return bytesToHex(random.bytes(16)) as RequestId
 }

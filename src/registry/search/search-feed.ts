@@ -99,7 +99,7 @@ export class SearchFeed implements AsyncDisposable {
     try {
       await this.parts.index.waitFor(index, waitMs)
     } catch (error) {
-      if (needsRebuild(error)) this.#repair(error.message)
+      if (hasReason(error, 'SEARCH_REBUILD_NEEDED')) this.#repair(error.message)
       throw error
     } finally {
       this.#awaited.delete(waiting)
@@ -168,7 +168,7 @@ export class SearchFeed implements AsyncDisposable {
       },
       async (error: unknown) => {
         this.parts.logger.error({ error }, 'could not update the search index; trying again')
-        if (needsRebuild(error)) this.#mustRebuild = true
+        if (hasReason(error, 'SEARCH_REBUILD_NEEDED')) this.#mustRebuild = true
         await pause(this.parts.clock, RETRY_MS)
         this.#behind = true
         this.#ended()
@@ -296,10 +296,6 @@ function changeOf(view: StateView, key: PackageKey, ref: PackageRef): SearchChan
   return document === undefined
     ? { type: 'remove', key }
     : { type: 'upsert', document: searchDocument(document) }
-}
-
-function needsRebuild(error: unknown): error is MarketplaceError {
-  return hasReason(error, 'SEARCH_REBUILD_NEEDED')
 }
 
 function ended(): MarketplaceError {

@@ -2,9 +2,9 @@ import { assert } from '../../model/assert.js'
 import type { DownloadsCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 import type { DownloadTally, RegistryContext } from '../context.js'
-import { makeRequestId } from '../publish/register.js'
 
 export interface DownloadCounterOptions {
   /** Time between two batches. Default 5,000. */
@@ -130,7 +130,7 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
       uncertain: false,
       command: {
         type: 'dailyDownloads',
-        requestId: makeRequestId(this.context.random),
+        requestId: newRequestId(this.context.random),
         nodeId: this.context.state.nodeId,
         epoch: this.#epoch,
         counts: [...counts.values()].map(({ id, count }) => ({ id, count })),

@@ -5,6 +5,7 @@ import type { UpstreamCommand } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
 import { pause } from '../../runtime/clock.js'
 import { Semaphore } from '../../runtime/semaphore.js'
@@ -16,7 +17,6 @@ import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
 import type { ReachedUpstream } from '../../upstream/upstream-client.js'
 import { UpstreamFailure, unexpectedStatus } from '../../upstream/upstream-failure.js'
 import type { ReplicatedBlob } from '../context.js'
-import { makeRequestId } from '../publish/register.js'
 import type { UpstreamContext } from './upstream-packages.js'
 
 /** Of what is kept beside an archive. It is part of the log. */
@@ -221,7 +221,7 @@ export class UpstreamFetches {
   /** Repeats the proposal if the members change. */
   async #propose(kept: CachedVersion, blob: ReplicatedBlob): Promise<void> {
     const { state, blobs, random } = this.context
-    const requestId = makeRequestId(random)
+    const requestId = newRequestId(random)
     for (let tries = 1; ; tries++) {
       const { holders, leaseEndMs } = await blobs.findCommonHolders([
         tries === 1 ? blob : { ...blob, holders: [] },

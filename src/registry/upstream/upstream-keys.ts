@@ -1,7 +1,7 @@
+import { newRequestId } from '../../model/request-id.js'
 import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
 import { type ReachedUpstream, readBody } from '../../upstream/upstream-client.js'
 import type { RegistryContext } from '../context.js'
-import { makeRequestId } from '../publish/register.js'
 import { tryCatchUp } from '../read-view.js'
 
 /** No registry has more, and none has longer ones. */
@@ -35,7 +35,7 @@ export class UpstreamKeys {
     const fresh = [...new Set(found.flat())].filter((key) => !known.includes(key))
     if (fresh.length > 0) {
       const { state, random } = this.context
-      await state.propose({ type: 'upstream', requestId: makeRequestId(random), npmKeys: fresh })
+      await state.propose({ type: 'upstream', requestId: newRequestId(random), npmKeys: fresh })
     }
     return [...known, ...fresh]
   }

@@ -4,6 +4,7 @@ import { FORMATS } from '../../format/format.js'
 import type { PackageAdvisory } from '../../model/advisory.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
@@ -14,7 +15,6 @@ import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-docu
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
-import { makeRequestId } from '../publish/register.js'
 import { UpstreamFetches } from './upstream-fetches.js'
 import { ownPackageNamed } from './upstream-names.js'
 
@@ -211,7 +211,7 @@ export class UpstreamPackages {
     if (withdrawn.length === 0) return
     const { state, random, logger } = this.context
     state
-      .propose({ type: 'upstream', requestId: makeRequestId(random), withdrawn })
+      .propose({ type: 'upstream', requestId: newRequestId(random), withdrawn })
       .catch((error: unknown) =>
         logger.warn({ error: String(error) }, 'could not note which versions an upstream withdrew'),
       )

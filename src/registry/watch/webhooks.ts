@@ -3,12 +3,12 @@ import type { RequestId } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
+import { newRequestId } from '../../model/request-id.js'
 import type { WebhookDelivery, WebhookProgress } from '../../model/webhook-delivery.js'
 import type { Webhook } from '../../state/access/webhooks.js'
 import type { StateView } from '../../state/state-view.js'
 import { bodyOf, PING_EVENT } from '../../webhooks/webhook-message.js'
 import type { CallOptions, RegistryContext } from '../context.js'
-import { makeRequestId } from '../publish/register.js'
 import { openView } from '../read-view.js'
 import { viewAfterWrite } from '../view-after-write.js'
 
@@ -53,7 +53,7 @@ export async function listWebhooks(
 export async function pingWebhook(
   context: Pick<RegistryContext, 'state' | 'clock' | 'random'>,
   name: string,
-  requestId: RequestId = makeRequestId(context.random),
+  requestId: RequestId = newRequestId(context.random),
   options: CallOptions = {},
 ): Promise<{ readonly index: number; readonly delivery: WebhookDelivery }> {
   const { state, clock } = context

@@ -1,3 +1,4 @@
+import { concatBytes } from '../../model/codec.js'
 import { crc32c } from './crc32c.js'
 
 const BLOCK_BYTES = 32 * 1024
@@ -57,23 +58,13 @@ function* recordsOf(file: Uint8Array): Iterable<Uint8Array> {
     if (type === RECORD.full || type === RECORD.first) pieces = [data]
     else if (type === RECORD.middle || type === RECORD.last) pieces.push(data)
     else throw new Unreadable()
-    if (type === RECORD.full || type === RECORD.last) yield joined(pieces)
+    if (type === RECORD.full || type === RECORD.last) yield concatBytes(pieces)
   }
 }
 
 /** Masks a CRC as LevelDB stores it: rotated, plus a constant, because a CRC of bytes that contain CRCs is weak. */
 function masked(crc: number): number {
   return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0
-}
-
-function joined(pieces: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0))
-  let at = 0
-  for (const piece of pieces) {
-    whole.set(piece, at)
-    at += piece.length
-  }
-  return whole
 }
 
 function applyEdit(edit: EditReader, live: Set<number>): void {

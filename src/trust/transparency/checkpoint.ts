@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { bytesEqual } from '../../model/codec.js'
+import { bytesEqual, bytesToBase64 } from '../../model/codec.js'
 import type { ClusterId, NodeId } from '../../model/node-id.js'
 import type { SignatureVerifier } from '../public-key.js'
 import { SIGNATURE_BYTES } from '../public-key.js'
@@ -51,12 +51,12 @@ export function signerName(origin: string, id: NodeId): string {
 
 /** Returns what members sign. */
 export function checkpointText(origin: string, { size, root }: TreeHead): string {
-  return `${origin}\n${size}\n${base64(root)}\n`
+  return `${origin}\n${size}\n${bytesToBase64(root)}\n`
 }
 
 /** Returns one line of a note. @param signature over the text of the checkpoint */
 export function signatureLine(name: string, publicKey: Uint8Array, signature: Uint8Array): string {
-  return `— ${name} ${base64(Buffer.concat([keyHashOf(name, publicKey), signature]))}\n`
+  return `— ${name} ${bytesToBase64(Buffer.concat([keyHashOf(name, publicKey), signature]))}\n`
 }
 
 export function formatNote(text: string, lines: readonly string[]): string {
@@ -66,7 +66,7 @@ export function formatNote(text: string, lines: readonly string[]): string {
 /** Returns the key of a member as Go and other tools for notes take it. */
 export function verifierKey(name: string, publicKey: Uint8Array): string {
   const keyHash = Buffer.from(keyHashOf(name, publicKey)).toString('hex')
-  return `${name}+${keyHash}+${base64(Buffer.concat([Uint8Array.of(ED25519), publicKey]))}`
+  return `${name}+${keyHash}+${bytesToBase64(Buffer.concat([Uint8Array.of(ED25519), publicKey]))}`
 }
 
 /** Reads a note. Returns undefined for any text that holds no checkpoint. */
@@ -131,10 +131,6 @@ export function parseSignature(line: string): NoteSignature | undefined {
 export function keyHashOf(name: string, publicKey: Uint8Array, type = ED25519): Uint8Array {
   const bytes = Buffer.concat([Buffer.from(`${name}\n`), Uint8Array.of(type), publicKey])
   return new Uint8Array(Buffer.from(hash('sha256', bytes, 'hex').slice(0, 2 * KEY_HASH_BYTES), 'hex'))
-}
-
-function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('base64')
 }
 
 /** Other spellings of the same bytes are refused, so that a note has one form. */
