@@ -1,3 +1,4 @@
+import type { AccessChange } from '../access/access-change.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
 import { MarketplaceError, unlessRefused } from '../model/error.js'
 import type { PackageRef } from '../model/package-id.js'
@@ -310,6 +311,12 @@ export class CommandContext {
       })
     }
     return this.#makeKey()
+  }
+
+  /** Signs a change to access with the user's key, and sends it to the cluster. @throws KEY_NOT_FOUND */
+  async changeAccess(change: AccessChange): Promise<{ readonly changed: boolean; readonly index: number }> {
+    const { signer } = await this.signingKey(undefined, { make: false })
+    return this.withCluster(({ access }) => access.change(signer, change))
   }
 
   async #makeKey(): Promise<StoredKey> {

@@ -1,11 +1,10 @@
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import type { KnownLog } from '../client/calls/log-calls.js'
 import { isLoopback } from '../model/address.js'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
 import type { NodeId } from '../model/node-id.js'
-import { writeFileAtomically } from '../runtime/atomic-file.js'
-import { noHome } from './user-folder.js'
+import { readUserFile, writeUserFile } from './user-file.js'
+
+const FILE = 'known-logs.json'
 
 interface StoredLog {
   readonly note: string
@@ -37,27 +36,13 @@ export class KnownLogs {
     const logs = await this.#read()
     const keys = Object.fromEntries(signers.map(({ id, publicKey }) => [id, bytesToHex(publicKey)]))
     for (const endpoint of places) logs.set(endpoint, { note, sets, signers: keys })
-    const text = `${JSON.stringify(Object.fromEntries(logs), undefined, 2)}\n`
-    await writeFileAtomically(this.#path, text, { mode: 0o600, folderMode: 0o700 })
-  }
-
-  get #path(): string {
-    if (this.userFolder === undefined) throw noHome()
-    return join(this.userFolder, 'known-logs.json')
+    await writeUserFile(this.userFolder, FILE, JSON.stringify(Object.fromEntries(logs), undefined, 2))
   }
 
   async #read(): Promise<Map<string, StoredLog>> {
-    if (this.userFolder === undefined) return new Map()
-    const text = await readFile(this.#path, 'utf8').catch(() => '{}')
-    try {
-      const found: unknown = JSON.parse(text)
-      return new Map(
-        Object.entries(found ?? {}).filter((each): each is [string, StoredLog] => isLog(each[1])),
-      )
-    } catch {
-      // As on a new machine, the next answer of the registry is accepted.
-      return new Map()
-    }
+    // If the file is damaged, the next answer of the registry is accepted, as on a new machine.
+    const found = Object.entries((await readUserFile(this.userFolder, FILE)) ?? {})
+    return new Map(found.filter((each): each is [string, StoredLog] => isLog(each[1])))
   }
 }
 

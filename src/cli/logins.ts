@@ -1,7 +1,6 @@
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
-import { writeFileAtomically } from '../runtime/atomic-file.js'
-import { noHome } from './user-folder.js'
+import { readUserFile, writeUserFile } from './user-file.js'
+
+const FILE = 'logins.json'
 
 /** Which key the user is logged in with at a cluster. */
 export interface Login {
@@ -43,26 +42,14 @@ export class Logins {
     return removed.length > 0
   }
 
-  get #path(): string {
-    if (this.userFolder === undefined) throw noHome()
-    return join(this.userFolder, 'logins.json')
-  }
-
   async #read(): Promise<Map<string, Login>> {
-    if (this.userFolder === undefined) return new Map()
-    const text = await readFile(this.#path, 'utf8').catch(() => '{}')
-    try {
-      const found: unknown = JSON.parse(text)
-      return new Map(Object.entries(found ?? {}).filter((each): each is [string, Login] => isLogin(each[1])))
-    } catch {
-      // A damaged file only means that the user has to log in again.
-      return new Map()
-    }
+    // A damaged file only means that the user has to log in again.
+    const found = Object.entries((await readUserFile(this.userFolder, FILE)) ?? {})
+    return new Map(found.filter((each): each is [string, Login] => isLogin(each[1])))
   }
 
   #write(logins: ReadonlyMap<string, Login>): Promise<void> {
-    const text = `${JSON.stringify(Object.fromEntries(logins), undefined, 2)}\n`
-    return writeFileAtomically(this.#path, text, { mode: 0o600, folderMode: 0o700 })
+    return writeUserFile(this.userFolder, FILE, JSON.stringify(Object.fromEntries(logins), undefined, 2))
   }
 }
 

@@ -1,9 +1,8 @@
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import type { KeyId } from '../model/metadata.js'
-import { writeFileAtomically } from '../runtime/atomic-file.js'
 import { isKeyId } from './public-key-argument.js'
-import { noHome } from './user-folder.js'
+import { readUserFile, writeUserFile } from './user-file.js'
+
+const FILE = 'trusted-keys.json'
 
 /** The keys of admins and authors that the user trusts in every project, whatever its lock pins. */
 export class TrustedRoots {
@@ -11,16 +10,11 @@ export class TrustedRoots {
   constructor(private readonly userFolder: string | undefined) {}
 
   async read(): Promise<ReadonlySet<KeyId>> {
-    if (this.userFolder === undefined) return new Set()
-    try {
-      const list: unknown = JSON.parse(await readFile(this.#path, 'utf8'))
-      return new Set(
-        Array.isArray(list) ? list.filter((each) => typeof each === 'string' && isKeyId(each)) : [],
-      )
-    } catch {
-      // A damaged file only means that the user has to say it again.
-      return new Set()
-    }
+    // A damaged file only means that the user has to say it again.
+    const list = await readUserFile(this.userFolder, FILE)
+    return new Set(
+      Array.isArray(list) ? list.filter((each) => typeof each === 'string' && isKeyId(each)) : [],
+    )
   }
 
   /** Returns whether the key is new in the list. */
@@ -37,12 +31,7 @@ export class TrustedRoots {
     return known.has(keyId)
   }
 
-  get #path(): string {
-    if (this.userFolder === undefined) throw noHome()
-    return join(this.userFolder, 'trusted-keys.json')
-  }
-
   #write(keyIds: readonly KeyId[]): Promise<void> {
-    return writeFileAtomically(this.#path, `${JSON.stringify(keyIds)}\n`, { mode: 0o600, folderMode: 0o700 })
+    return writeUserFile(this.userFolder, FILE, JSON.stringify(keyIds))
   }
 }

@@ -10,6 +10,7 @@ import type { Signer } from '../trust/signer.js'
 import type { AccessCalls } from './calls/access-calls.js'
 import type { Content } from './calls/publish-call.js'
 import type { MarketplaceClient } from './marketplace-client.js'
+import { pagesOf } from './pages.js'
 import type { PublishReceipt, VersionAnswer } from './transport/exchange.js'
 
 /** Which version to take over from another registry, and who signs it too. */
@@ -109,11 +110,9 @@ function isSamePerson(one: KnownSigner, other: KnownSigner): boolean {
 async function withAccounts(access: AccessCalls, keyIds: readonly KeyId[]): Promise<readonly KnownSigner[]> {
   const accounts = new Map<KeyId, string>()
   try {
-    for (let pageToken: string | undefined; ; ) {
-      const page = await access.accounts({ pageSize: 1_000, ...(pageToken && { pageToken }) })
+    for await (const page of pagesOf((options) => access.accounts(options))) {
       for (const { name, keys } of page.entries) for (const { keyId } of keys) accounts.set(keyId, name)
-      pageToken = page.nextPageToken
-      if (pageToken === undefined || keyIds.every((keyId) => accounts.has(keyId))) break
+      if (keyIds.every((keyId) => accounts.has(keyId))) break
     }
   } catch (error) {
     // A registry on this machine has no accounts, and some callers may not list them. The registry checks the signers in any case.

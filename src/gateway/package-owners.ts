@@ -2,8 +2,8 @@ import { hash } from 'node:crypto'
 import { coversScope, formatAccessScope, parseAccessScope } from '../access/access-scope.js'
 import type { ShownAccount } from '../client/calls/access-answers.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
+import { pagesOf } from '../client/pages.js'
 import { hasReason } from '../model/error.js'
-import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
 import { HttpError, isAccessRefusal } from './gateway-error.js'
@@ -69,12 +69,8 @@ export function needsKey(name: string, commands: string): HttpError {
 async function accountsOf({ access }: MarketplaceClient): Promise<ShownAccount[]> {
   const accounts: ShownAccount[] = []
   try {
-    let pageToken: string | undefined
-    do {
-      const page = await access.accounts({ pageSize: LIMITS.pageEntriesMax, pageToken })
-      accounts.push(...page.entries.filter(({ ended }) => !ended))
-      pageToken = page.nextPageToken
-    } while (pageToken !== undefined)
+    for await (const { entries } of pagesOf((page) => access.accounts(page)))
+      accounts.push(...entries.filter(({ ended }) => !ended))
   } catch (error) {
     // A registry in the same process has no accounts.
     const hasNone = hasReason(error, 'UNSUPPORTED')

@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { ACCOUNT_KINDS, type AccessChange } from '../../access/access-change.js'
+import { ACCOUNT_KINDS } from '../../access/access-change.js'
 import { formatAccessScope } from '../../access/access-scope.js'
 import { toAccountName } from '../../access/account-name.js'
 import { ACCESS_MODES, isAccessMode } from '../../access/mode.js'
 import { isRole, ROLES } from '../../access/role.js'
 import type { ShownAccount } from '../../client/calls/access-answers.js'
-import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { allEntries } from '../../client/pages.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { absent } from '../../runtime/absent.js'
 import { keyIdOf } from '../../trust/public-key.js'
@@ -24,7 +24,6 @@ import { addTrustCommands } from './trust-command.js'
 import { parseUntil } from './until.js'
 
 const SCOPE = 'NAME, NAMESPACE/NAME, @NAMESPACE for a whole namespace, or * for the registry'
-const PAGE_ENTRIES = 1_000
 
 /** `ggen-market access …` */
 export const accessCommand: AddCommand = (parent, context) => {
@@ -153,7 +152,7 @@ async function setMode(context: CommandContext, mode: string | undefined): Promi
     ])
   }
   if (!isAccessMode(mode)) throw notOneOf('MODE', mode, ACCESS_MODES)
-  const { changed } = await change(context, { action: 'setAccessMode', mode })
+  const { changed } = await context.changeAccess({ action: 'setAccessMode', mode })
   context.output.result({ mode, changed }, [`the registry is ${mode}${changed ? ' now' : ' already'}`])
 }
 
@@ -212,14 +211,14 @@ async function revoke(
   const scope = where === undefined ? undefined : parseScopeArgument(where, 'SCOPE')
   await context.withCluster(({ access }) => access.account(name))
   if (scope !== undefined) {
-    const { changed, index } = await change(context, { action: 'withdrawRole', name, scope })
+    const { changed, index } = await context.changeAccess({ action: 'withdrawRole', name, scope })
     return context.output.result({ account: name, scope: formatAccessScope(scope), changed, index }, [
       changed ? `${name} has no role in ${where} any more` : `${name} has no role in ${where}`,
     ])
   }
   const question = `Delete the account ${name} with all its keys, tokens and roles?`
   if (yes !== true && (await context.confirm(question)) !== true) throw notAgreed(name)
-  const { changed, index } = await change(context, { action: 'endAccount', name })
+  const { changed, index } = await context.changeAccess({ action: 'endAccount', name })
   context.output.result({ account: name, changed, index }, [
     changed ? `deleted the account ${name}` : `the account ${name} was already deleted`,
   ])
@@ -227,23 +226,12 @@ async function revoke(
 
 async function list(context: CommandContext, name: string | undefined): Promise<void> {
   const accounts = await context.withCluster(async ({ access }) =>
-    name === undefined ? allAccounts(access) : [await access.account(name)],
+    name === undefined ? allEntries((page) => access.accounts(page)) : [await access.account(name)],
   )
   context.output.result(
     { accounts },
     accounts.length === 0 ? ['there are no accounts yet'] : accounts.flatMap(accountLines),
   )
-}
-
-async function allAccounts(access: MarketplaceClient['access']): Promise<ShownAccount[]> {
-  const all: ShownAccount[] = []
-  let pageToken: string | undefined
-  do {
-    const page = await access.accounts({ pageSize: PAGE_ENTRIES, ...(pageToken && { pageToken }) })
-    all.push(...page.entries)
-    pageToken = page.nextPageToken
-  } while (pageToken !== undefined)
-  return all
 }
 
 function accountLines({ name, kind, roles, keys, identities, ended }: ShownAccount): string[] {
@@ -261,16 +249,7 @@ function accountLines({ name, kind, roles, keys, identities, ended }: ShownAccou
 }
 
 async function log(context: CommandContext): Promise<void> {
-  const changes = await context.withCluster(async ({ access }) => {
-    const all = []
-    let pageToken: string | undefined
-    do {
-      const page = await access.changes({ pageSize: PAGE_ENTRIES, ...(pageToken && { pageToken }) })
-      all.push(...page.entries)
-      pageToken = page.nextPageToken
-    } while (pageToken !== undefined)
-    return all
-  })
+  const changes = await context.withCluster(({ access }) => allEntries((page) => access.changes(page)))
   const shown = changes.map(({ index, changedAtMs, text, publicKey, signature }) => ({
     index,
     changedAt: new Date(changedAtMs).toISOString(),
@@ -287,11 +266,6 @@ async function log(context: CommandContext): Promise<void> {
       return `${index}  ${changedAt}  ${keyId}  ${statement.action} ${facts.join(' ')}`
     }),
   )
-}
-
-async function change(context: CommandContext, made: AccessChange) {
-  const { signer } = await context.signingKey(undefined, { make: false })
-  return context.withCluster(({ access }) => access.change(signer, made))
 }
 
 function notOneOf(field: string, given: string, choices: readonly string[]): MarketplaceError {

@@ -67,10 +67,7 @@ async function add(context: CommandContext, name: string, options: IssuerOptions
   const title = options.title ?? Object.values(KNOWN_ISSUERS).find((each) => each.issuer === issuer)?.title
   const network = options.privateNetwork === true ? 'private' : undefined
   const listed = { issuer, title: title ?? new URL(issuer).host, audience, clientId, network } as const
-  const { signer } = await context.signingKey(undefined, { make: false })
-  const { changed, index } = await context.withCluster(({ access }) =>
-    access.change(signer, { action: 'setIssuer', ...listed }),
-  )
+  const { changed, index } = await context.changeAccess({ action: 'setIssuer', ...listed })
   context.output.result({ ...listed, changed, index }, [
     `${listed.title} is an issuer${changed ? ' now' : ' already'}: ${issuer}`,
     'let an account trust somebody there: ggen-market access trust',
@@ -94,10 +91,7 @@ function lineOf({ issuer, title, audience, clientId, privateNetwork }: ShownIssu
 
 async function remove(context: CommandContext, name: string): Promise<void> {
   const issuer = issuerOf(name)
-  const { signer } = await context.signingKey(undefined, { make: false })
-  const { changed, index } = await context.withCluster(({ access }) =>
-    access.change(signer, { action: 'removeIssuer', issuer }),
-  )
+  const { changed, index } = await context.changeAccess({ action: 'removeIssuer', issuer })
   context.output.result({ issuer, changed, index }, [
     changed ? `${issuer} is no issuer any more` : `${issuer} is no issuer`,
   ])

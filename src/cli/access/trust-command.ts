@@ -77,10 +77,7 @@ async function trust(
       'use --github OWNER/REPOSITORY or --gitlab GROUP/PROJECT, or add the number: --claim repository_id=NUMBER',
     )
   const identity: TrustedIdentity = { use, issuer, claims, scope }
-  const { signer } = await context.signingKey(undefined, { make: false })
-  const { changed, index } = await context.withCluster(({ access }) =>
-    access.change(signer, { action: 'trustIdentity', name, ...identity }),
-  )
+  const { changed, index } = await context.changeAccess({ action: 'trustIdentity', name, ...identity })
   context.output.result(
     { account: name, use, issuer, claims, scope: formatAccessScope(scope), changed, index },
     [

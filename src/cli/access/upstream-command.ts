@@ -165,10 +165,7 @@ function lineOf({
 
 async function remove(context: CommandContext, name: string): Promise<void> {
   const upstream = toUpstreamName(name, 'NAME')
-  const { signer } = await context.signingKey(undefined, { make: false })
-  const { changed, index } = await context.withCluster(({ access }) =>
-    access.change(signer, { action: 'removeUpstream', upstream }),
-  )
+  const { changed, index } = await context.changeAccess({ action: 'removeUpstream', upstream })
   context.output.result({ name, changed, index }, [
     changed ? `removed the upstream ${name}` : `there is no upstream ${name}`,
   ])

@@ -1,6 +1,6 @@
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { pagesOf } from '../../client/pages.js'
 import { FORMATS, managerOf } from '../../format/format.js'
-import { LIMITS } from '../../model/limit.js'
 
 /**
  * Returns the scopes that have packages here, and whose other names are not reserved: `@acme/*`.
@@ -12,13 +12,10 @@ export async function openNamespaces(
 ): Promise<readonly string[]> {
   const { reserved } = await client.upstreams.list()
   const scopes = new Set<string>()
-  for (let pageToken: string | undefined; ; ) {
-    const page = await client.registry.listPackages(undefined, { pageSize: LIMITS.pageEntriesMax, pageToken })
-    for (const { id } of page.entries)
+  for await (const { entries } of pagesOf((page) => client.registry.listPackages(undefined, page)))
+    for (const { id } of entries)
       if (id.namespace !== undefined && FORMATS[managerOf(id)].hasScopes) scopes.add(`@${id.namespace}/*`)
-    pageToken = page.nextPageToken
-    if (pageToken === undefined) break
-  }
+
   return [...scopes]
     .filter((scope) => asked.some((pattern) => isCovered(scope, pattern) || isCovered(pattern, scope)))
     .filter((scope) => !reserved.some((pattern) => isCovered(scope, pattern)))

@@ -69,8 +69,7 @@ async function setRule(context: CommandContext, name: string, options: RuleOptio
           demand: demandOf(options),
           comment: options.comment,
         } as const)
-  const { signer } = await context.signingKey(undefined, { make: false })
-  const { changed, index } = await context.withCluster(({ access }) => access.change(signer, change))
+  const { changed, index } = await context.changeAccess(change)
   const { action: _, ...shown } = change
   const line =
     change.action === 'setUpstreamRule'

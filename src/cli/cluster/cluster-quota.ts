@@ -1,4 +1,5 @@
 import type { NamespaceQuota } from '../../client/calls/quota-calls.js'
+import { pagesOf } from '../../client/pages.js'
 import type { Quota } from '../../model/command.js'
 import { counted, formatCount } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -14,8 +15,6 @@ interface QuotaOptions {
   readonly versions?: string
   readonly none?: boolean
 }
-
-const PAGE_ENTRIES = 1_000
 
 /** `ggen-market cluster quota [NAMESPACE]` shows the use and the quotas of namespaces, or sets the quota of one. */
 export const clusterQuotaCommand: AddCommand = (parent, context) => {
@@ -60,15 +59,13 @@ async function clusterQuota(
 }
 
 async function showAll(context: CommandContext): Promise<void> {
-  const { quotas, index } = await context.withCluster(async (client) => {
-    const first = await client.quotas.list({ pageSize: PAGE_ENTRIES })
-    const all = [...first.entries]
-    for (let pageToken = first.nextPageToken; pageToken !== undefined; ) {
-      const page = await client.quotas.list({ pageSize: PAGE_ENTRIES, pageToken })
-      all.push(...page.entries)
-      pageToken = page.nextPageToken
+  const quotas: NamespaceQuota[] = []
+  let index: number | undefined
+  await context.withCluster(async (client) => {
+    for await (const page of pagesOf((options) => client.quotas.list(options))) {
+      index ??= page.index
+      quotas.push(...page.entries)
     }
-    return { quotas: all, index: first.index }
   })
   const lines = quotas.length === 0 ? ['there are no packages and no quotas yet'] : quotas.map(line)
   context.output.result({ quotas: quotas.map(shown), index }, lines)

@@ -1,8 +1,8 @@
 import { formatAccessScope } from '../../access/access-scope.js'
 import { type AccountName, isAccountName, toAccountName } from '../../access/account-name.js'
 import type { PackageAnswer } from '../../client/marketplace-client.js'
+import { allEntries } from '../../client/pages.js'
 import { MarketplaceError } from '../../model/error.js'
-import { LIMITS } from '../../model/limit.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { Destination } from './move-version.js'
 
@@ -32,14 +32,8 @@ export class Maintainers {
     renamed: ReadonlyMap<string, string>,
     hasAccounts: boolean,
   ): Promise<Maintainers> {
-    const names = new Set<string>()
-    for (let pageToken: string | undefined; hasAccounts; ) {
-      const page = await client.access.accounts({ pageSize: LIMITS.pageEntriesMax, pageToken })
-      for (const { name, ended } of page.entries) if (!ended) names.add(name)
-      pageToken = page.nextPageToken
-      if (pageToken === undefined) break
-    }
-    return new Maintainers(names, renamed)
+    const accounts = hasAccounts ? await allEntries((page) => client.access.accounts(page)) : []
+    return new Maintainers(new Set(accounts.flatMap(({ name, ended }) => (ended ? [] : name))), renamed)
   }
 
   /** @throws NOT_ALLOWED if the importer may not name owners */

@@ -2,10 +2,10 @@ import type { NamePattern } from '../../access/upstream.js'
 import { fits } from '../../access/upstream-names.js'
 import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { allEntries } from '../../client/pages.js'
 import { FORMATS, PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { toIndexAlias } from '../../model/index-alias.js'
-import { LIMITS } from '../../model/limit.js'
 import { type PackageRef, packageKey, parsePackageRef } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import type { Signer } from '../../trust/signer.js'
@@ -40,10 +40,10 @@ export const addUpstreamMoveCommands: AddCommand = (parent, context) => {
 
 async function alias(context: CommandContext, given: string, removes: boolean): Promise<void> {
   const url = toIndexAlias(given, 'URL')
-  const { signer } = await context.signingKey(undefined, { make: false })
-  const { changed, index } = await context.withCluster(({ access }) =>
-    access.change(signer, { action: removes ? 'removeIndexAlias' : 'addIndexAlias', url }),
-  )
+  const { changed, index } = await context.changeAccess({
+    action: removes ? 'removeIndexAlias' : 'addIndexAlias',
+    url,
+  })
   const removed = changed ? `${url} is no longer an alias` : `${url} was not an alias`
   context.output.result({ url, isAlias: !removes, changed, index }, [
     removes ? removed : `dependencies on crates in ${url} come from this registry`,
@@ -93,14 +93,8 @@ function refused(message: string, help: string): MarketplaceError {
 
 /** Returns warnings about the packages here that may hide those of an upstream, and whose names are not reserved. */
 export async function warningsAboutUpstream(client: MarketplaceClient, upstream: string): Promise<string[]> {
-  const refs: PackageRef[] = []
-  let pageToken: string | undefined
-  do {
-    const page = await client.registry.listPackages(undefined, { pageSize: LIMITS.pageEntriesMax, pageToken })
-    refs.push(...page.entries.map(({ id }) => id))
-    pageToken = page.nextPageToken
-  } while (pageToken !== undefined)
-  const shared = await client.upstreams.sharedNames(refs)
+  const all = await allEntries((page) => client.registry.listPackages(undefined, page))
+  const shared = await client.upstreams.sharedNames(all.map(({ id }) => id))
   return hidingWarnings(shared.filter((each) => each.upstream === upstream && each.isOwn && !each.isReserved))
 }
 

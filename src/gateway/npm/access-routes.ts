@@ -1,4 +1,5 @@
 import type { FastifyInstance } from 'fastify'
+import { pagesOf } from '../../client/pages.js'
 import { npmNameOf, toNamespace } from '../../model/package-id.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest, HttpError, notFound } from '../gateway-error.js'
@@ -43,14 +44,9 @@ export function accessRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const namespace = toNamespace(request.params.scope.replace(/^@/, ''))
     const { registry } = parts.callerOf(request).client
     const names: string[] = []
-    for (let pageToken: string | undefined; names.length < LISTED_MAX; ) {
-      const { entries, nextPageToken } = await registry.listPackages(namespace, {
-        pageSize: 1_000,
-        pageToken,
-      })
+    for await (const { entries } of pagesOf((page) => registry.listPackages(namespace, page))) {
       names.push(...entries.map(({ id }) => npmNameOf(id)))
-      pageToken = nextPageToken
-      if (pageToken === undefined) break
+      if (names.length >= LISTED_MAX) break
     }
     if (names.length === 0) throw notFound(`there are no packages in @${namespace}`, 'check the name')
     return Object.fromEntries(names.map((name) => [name, 'write']))
