@@ -1,9 +1,10 @@
+import { toOwnerScope } from '../model/owner-scope.js'
 import type { CallOptions, RegistryContext } from '../registry/context.js'
 import { changeOwners, listOwners, type SignedOwnerChange } from '../registry/package/owners.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
 import { type Received, required, type Sent, toCount } from '../wire/message.js'
 import { publicKeyToMessage, signatureFromMessage } from '../wire/metadata-message.js'
-import { keyIdFromMessage, ownerScopeFromMessage, ownerScopeToMessage } from '../wire/owner-message.js'
+import { keyIdFromMessage, ownerScopeToMessage } from '../wire/owner-message.js'
 import { readDemandFromMessage, requestIdFromMessage } from '../wire/request-options.js'
 import { type ApiContext, unary } from './call.js'
 
@@ -25,7 +26,7 @@ export function ownerMethods(
       change(registry, 'transferOwnership', request, { publicKey: request.ownerPublicKey }, options),
     ),
     ListOwners: unary(api, 'ListOwners', async (request, options) => {
-      const scope = ownerScopeFromMessage(required(request.scope, 'scope'), 'scope')
+      const scope = toOwnerScope(required(request.scope, 'scope'), 'scope')
       const found = await listOwners(registry, scope, readDemandFromMessage(request), options)
       return {
         index: found.index,
@@ -55,7 +56,7 @@ async function change(
     registry,
     {
       action,
-      scope: ownerScopeFromMessage(required(request.scope, 'scope'), 'scope'),
+      scope: toOwnerScope(required(request.scope, 'scope'), 'scope'),
       owner,
       signedAtMs: toCount(request.signedAtMs, 'signed_at_ms'),
       signature: signature === null ? undefined : signatureFromMessage(signature, 'signature'),

@@ -28,7 +28,7 @@ export function packageMethods(
       api,
       'GetPackage',
       async function* (request, options) {
-        const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+        const ref = packageRefFromMessage(request.ref, 'ref')
         const demand = { ...readDemandFromMessage(request), npmManifests: request.npmManifests }
         for await (const part of describePackage(registry, ref, demand, options))
           yield {

@@ -14,7 +14,7 @@ import {
   verifyIntegrity,
 } from '../registry/publish/content.js'
 import type { PackageStoreServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PackageStoreService.js'
-import { type Received, required, type Sent, toCount } from '../wire/message.js'
+import { type Received, type Sent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import {
   contentHashFromMessage,
@@ -41,10 +41,7 @@ export function packageStoreService(
       async (call, options): Promise<Sent<'UploadResponse'>> => {
         const { header, chunks } = await openUpload<Received<'UploadHeader'>>(call, api.clock)
         requestIdFromMessage(header.requestId)
-        const contentHash = contentHashFromMessage(
-          required(header.contentHash, 'content_hash'),
-          'content_hash',
-        )
+        const contentHash = contentHashFromMessage(header.contentHash, 'content_hash')
         const sizeBytes = toCount(header.sizeBytes, 'size_bytes')
         const held = await upload(registry, contentHash, sizeBytes, chunks, options)
         return {
@@ -67,24 +64,24 @@ export function packageStoreService(
       limits.downloads,
     ),
     Exists: unary(api, 'Exists', async (request, options) => {
-      const hash = contentHashFromMessage(required(request.contentHash, 'content_hash'), 'content_hash')
+      const hash = contentHashFromMessage(request.contentHash, 'content_hash')
       const { index, info } = await describeBlob(registry, hash, readDemandFromMessage(request), options)
       return { index, historyId, exists: info !== undefined }
     }),
     GetMetadata: unary(api, 'GetMetadata', async (request, options) => {
-      const hash = contentHashFromMessage(required(request.contentHash, 'content_hash'), 'content_hash')
+      const hash = contentHashFromMessage(request.contentHash, 'content_hash')
       const { index, info } = await describeBlob(registry, hash, readDemandFromMessage(request), options)
       const { sizeBytes } = requireBlob(info, hash)
       return { index, historyId, contentHash: contentHashToMessage(hash), sizeBytes }
     }),
     Delete: unary(api, 'Delete', async (request, options) => {
       requestIdFromMessage(request.requestId)
-      const hash = contentHashFromMessage(required(request.contentHash, 'content_hash'), 'content_hash')
+      const hash = contentHashFromMessage(request.contentHash, 'content_hash')
       return { index: await deleteBlob(registry, hash, options), historyId }
     }),
     CopyTo: unary(api, 'CopyTo', async (request) => {
       requestIdFromMessage(request.requestId)
-      const hash = contentHashFromMessage(required(request.contentHash, 'content_hash'), 'content_hash')
+      const hash = contentHashFromMessage(request.contentHash, 'content_hash')
       if (request.nodeId !== '' && request.store !== '') throw twoTargets()
       const { index, info } =
         request.store === ''

@@ -2,7 +2,6 @@ import type { RegistryContext } from '../registry/context.js'
 import { tryPlugin } from '../registry/policy/try-plugin.js'
 import { openView } from '../registry/read-view.js'
 import type { PolicyServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PolicyService.js'
-import { required } from '../wire/message.js'
 import { packageIdFromMessage, packageIdToMessage } from '../wire/package-id-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { type ApiContext, cancellable, unary } from './call.js'
@@ -30,7 +29,7 @@ export function pluginMethods(
     }),
     TryPlugin: cancellable(api, 'TryPlugin', async (request, options) => {
       const trial = {
-        package: packageIdFromMessage(required(request.package, 'package'), 'package'),
+        package: packageIdFromMessage(request.package, 'package'),
         settings: Object.fromEntries(request.settings.map(({ name, value }) => [name, value])),
         version: request.version === null ? undefined : packageIdFromMessage(request.version, 'version'),
       }

@@ -2,7 +2,6 @@ import type { RegistryContext } from '../registry/context.js'
 import { getQuality } from '../registry/statistics/package-quality.js'
 import { listUsedTogether } from '../registry/statistics/used-together.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
-import { required } from '../wire/message.js'
 import { packageIdToMessage, packageRefFromMessage } from '../wire/package-id-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { packageSummaryToMessage } from '../wire/summary-message.js'
@@ -16,7 +15,7 @@ export function recommendationMethods(
   const { historyId } = registry.state
   return {
     ListUsedTogether: unary(api, 'ListUsedTogether', async (request, options) => {
-      const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+      const ref = packageRefFromMessage(request.ref, 'ref')
       const demand = { ...readDemandFromMessage(request), limit: request.limit }
       const { index, packages, compared } = await listUsedTogether(registry, ref, demand, options)
       const messages = packages.map(({ summary, shared }) => ({
@@ -26,7 +25,7 @@ export function recommendationMethods(
       return { index, historyId, packages: messages, compared }
     }),
     GetQuality: unary(api, 'GetQuality', async (request, options) => {
-      const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+      const ref = packageRefFromMessage(request.ref, 'ref')
       const { index, id, score, parts } = await getQuality(
         registry,
         ref,

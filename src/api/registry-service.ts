@@ -67,7 +67,7 @@ export function registryService(
         const { header, chunks } = await openUpload<Received<'PublishHeader'>>(call, api.clock)
         const version = {
           ...versionFromMessage(header),
-          contentHash: contentHashFromMessage(required(header.contentHash, 'content_hash'), 'content_hash'),
+          contentHash: contentHashFromMessage(header.contentHash, 'content_hash'),
           sizeBytes: toCount(header.sizeBytes, 'size_bytes'),
         }
         return registeredToMessage(await publish(registry, version, chunks, options), historyId)
@@ -75,7 +75,7 @@ export function registryService(
       limits.uploads,
     ),
     Get: unary(api, 'Get', async (request, options) => {
-      const query = packageQueryFromMessage(required(request.id, 'id'), 'id')
+      const query = packageQueryFromMessage(request.id, 'id')
       const demand = { ...readDemandFromMessage(request), includeReadme: request.includeReadme }
       const found = await getVersion(registry, query, demand, options)
       return {
@@ -88,12 +88,12 @@ export function registryService(
       }
     }),
     ListVersions: unary(api, 'ListVersions', async (request, options) => {
-      const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+      const ref = packageRefFromMessage(request.ref, 'ref')
       const page = await listVersions(registry, ref, listDemand(request), options)
       return { ...pageToMessage(page, historyId), versions: page.entries.map(versionSummaryToMessage) }
     }),
     ResolveVersion: cancellable(api, 'ResolveVersion', async (request, options) => {
-      const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+      const ref = packageRefFromMessage(request.ref, 'ref')
       const demand = readDemandFromMessage(request)
       const { index, version } = await resolveVersion(registry, ref, request.requirement, demand, options)
       return { index, historyId, version: versionSummaryToMessage(version) }
@@ -114,7 +114,7 @@ export function registryService(
       changeVersion(registry, 'unyank', request, '', options),
     ),
     IsYanked: unary(api, 'IsYanked', async (request, options) => {
-      const query = packageQueryFromMessage(required(request.id, 'id'), 'id')
+      const query = packageQueryFromMessage(request.id, 'id')
       const found = await isYanked(registry, query, readDemandFromMessage(request), options)
       return { index: found.index, historyId, yanked: found.yanked, reason: found.reason ?? '' }
     }),
@@ -130,7 +130,7 @@ export function registryService(
       return { ...pageToMessage(page, historyId), packages: page.entries.map(packageSummaryToMessage) }
     }),
     ListDependents: unary(api, 'ListDependents', async (request, options) => {
-      const ref = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+      const ref = packageRefFromMessage(request.ref, 'ref')
       const page = await listDependents(registry, ref, listDemand(request), options)
       return { ...pageToMessage(page, historyId), packages: page.entries.map(packageSummaryToMessage) }
     }),
@@ -161,7 +161,7 @@ async function changeVersion(
     registry,
     {
       action,
-      id: packageIdFromMessage(required(request.id, 'id'), 'id'),
+      id: packageIdFromMessage(request.id, 'id'),
       text: textOrAbsent(text),
       signedAtMs: toCount(request.signedAtMs, 'signed_at_ms'),
       signature: signature === null ? undefined : signatureFromMessage(signature, 'signature'),

@@ -3,7 +3,7 @@ import { autocorrect, facets, similar, suggest } from '../registry/search/discov
 import { type FoundPackage, search, searchStats } from '../registry/search/search.js'
 import { optimizeSearch, popularSearches, rebuildSearch } from '../registry/search/search-upkeep.js'
 import type { SearchServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/SearchService.js'
-import { required, textOrAbsent } from '../wire/message.js'
+import { textOrAbsent } from '../wire/message.js'
 import { packageIdToMessage, packageRefFromMessage } from '../wire/package-id-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { packageSummaryToMessage } from '../wire/summary-message.js'
@@ -55,7 +55,7 @@ export function searchService(
       return { ...counted, historyId, facets: messages }
     }),
     Similar: unary(api, 'Similar', async (request, options) => {
-      const to = packageRefFromMessage(required(request.ref, 'ref'), 'ref')
+      const to = packageRefFromMessage(request.ref, 'ref')
       const demand = { ...readDemandFromMessage(request), to, limit: request.limit }
       const { index, hits } = await similar(registry, demand, options)
       return { index, historyId, hits: hits.map(hitToMessage) }

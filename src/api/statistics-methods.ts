@@ -4,7 +4,7 @@ import { checkUpdates } from '../registry/package/updates.js'
 import { getStats, recordDownload } from '../registry/statistics/stats.js'
 import { listTrending } from '../registry/statistics/trending.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
-import { required, toCount } from '../wire/message.js'
+import { toCount } from '../wire/message.js'
 import {
   packageIdFromMessage,
   packageIdToMessage,
@@ -38,7 +38,7 @@ export function statisticsMethods(
     }),
     RecordDownload: unary(api, 'RecordDownload', async (request, options) => {
       requestIdFromMessage(request.requestId)
-      const query = packageQueryFromMessage(required(request.id, 'id'), 'id')
+      const query = packageQueryFromMessage(request.id, 'id')
       return { index: await recordDownload(registry, query, options), historyId }
     }),
     ListTrending: unary(api, 'ListTrending', async (request, options) => {
@@ -59,7 +59,7 @@ export function statisticsMethods(
     CheckUpdates: cancellable(api, 'CheckUpdates', async (request, options) => {
       if (request.installed.length > CHECKED_ENTRIES_MAX) throw tooMany(request.installed.length)
       const installed = request.installed.map(({ id, requirement }, at) => ({
-        id: packageIdFromMessage(required(id, `installed[${at}].id`), `installed[${at}].id`),
+        id: packageIdFromMessage(id, `installed[${at}].id`),
         requirement,
       }))
       const { index, updates } = await checkUpdates(

@@ -129,7 +129,7 @@ export function trustService(
       }
     }),
     GetTrustChain: unary(api, 'GetTrustChain', async (request, options) => {
-      const query = packageQueryFromMessage(required(request.id, 'id'), 'id')
+      const query = packageQueryFromMessage(request.id, 'id')
       const found = await chains.find(query, readDemandFromMessage(request), options)
       return {
         index: found.index,

@@ -116,12 +116,8 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   }
 
   async info(digest: Digest): Promise<BlobInfo | undefined> {
-    try {
-      const found = await this.reader.stat(digest)
-      return found?.kind === 'file' ? { digest, sizeBytes: found.sizeBytes } : undefined
-    } catch (error) {
-      throw storageFailure(error)
-    }
+    const found = await this.reader.stat(digest).catch(failStorage)
+    return found?.kind === 'file' ? { digest, sizeBytes: found.sizeBytes } : undefined
   }
 
   async read(
@@ -135,11 +131,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   }
 
   async delete(digest: Digest): Promise<void> {
-    try {
-      await this.shards.exclusive(shardOf(digest), () => this.#remove(digest))
-    } catch (error) {
-      throw storageFailure(error)
-    }
+    await this.shards.exclusive(shardOf(digest), () => this.#remove(digest)).catch(failStorage)
   }
 
   async collect(digest: Digest, logTimeMs: number): Promise<boolean> {
@@ -196,23 +188,15 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   }
 
   async stats(): Promise<{ readonly blobs: number; readonly bytes: number }> {
-    try {
-      return await this.shards.stats()
-    } catch (error) {
-      throw storageFailure(error)
-    }
+    return await this.shards.stats().catch(failStorage)
   }
 
   async keep(digest: Digest, untilMs: number): Promise<BlobInfo | undefined> {
     // This comes first: from here on, `collect` does not remove the blob.
     const lease = this.#promise(digest, untilMs)
     if ((await this.info(digest)) === undefined) return undefined
-    try {
-      const settled = this.shards.exclusive(shardOf(digest), () => this.#settle(digest))
-      await Promise.all([settled, this.leaseLog.add(lease)])
-    } catch (error) {
-      throw storageFailure(error)
-    }
+    const settled = this.shards.exclusive(shardOf(digest), () => this.#settle(digest))
+    await Promise.all([settled, this.leaseLog.add(lease)]).catch(failStorage)
     return this.info(digest)
   }
 
@@ -247,11 +231,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
 
   async dropLeases(beforeMs: number): Promise<void> {
     for (const [digest, untilMs] of this.#promises) if (untilMs < beforeMs) this.#promises.delete(digest)
-    try {
-      await this.leaseLog.drop(beforeMs)
-    } catch (error) {
-      throw storageFailure(error)
-    }
+    await this.leaseLog.drop(beforeMs).catch(failStorage)
   }
 
   /**
@@ -446,4 +426,8 @@ async function both(first: Promise<void>, second: Promise<void>): Promise<void> 
 function asFileError(error: unknown): FileError {
   if (error instanceof FileError) return error
   throw error
+}
+
+function failStorage(error: unknown): never {
+  throw storageFailure(error)
 }

@@ -1,25 +1,31 @@
-import type { Page } from '../interface/answer.js'
+import type { Page, Reflected } from '../interface/answer.js'
 import type { CryptoVerifier } from '../interface/crypto-verifier.js'
 import type {
+  ChangeReceipt,
   InstalledVersion,
   OwnersAnswer,
   OwnersReceipt,
   PackageAnswer,
+  PublishReceipt,
   QualityAnswer,
   RegisterOutcome,
   Registry,
   RegistryStatsAnswer,
+  ResolutionAnswer,
   TrendingOptions,
   TrendingPackage,
   UpdatesAnswer,
   UsedTogetherAnswer,
   UsedTogetherOptions,
+  VersionAnswer,
 } from '../interface/registry.js'
 import type { Replication } from '../interface/replication.js'
 import type {
   FacetsAnswer,
   FacetsRequest,
+  SearchAnswer,
   SearchEngine,
+  SearchRequest,
   SimilarAnswer,
   SuggestAnswer,
 } from '../interface/search-engine.js'
@@ -47,20 +53,11 @@ import type { ClientParts } from './client-parts.js'
 import { noCluster } from './client-refusals.js'
 import { ClientReplication } from './cluster/client-replication.js'
 import { ClusterAdministration } from './cluster/cluster-administration.js'
+import type { NewVersion } from './new-version.js'
 import { type Promotion, type PromotionRequest, promote } from './promotion.js'
 import { SessionRegistry } from './session-registry.js'
 import { signVersion } from './sign-version.js'
 import { SignedChanges } from './signed-changes.js'
-import type {
-  ChangeReceipt,
-  NewVersion,
-  PublishReceipt,
-  Reflected,
-  ResolutionAnswer,
-  SearchAnswer,
-  SearchRequest,
-  VersionAnswer,
-} from './transport/exchange.js'
 import type { ProgramTracer } from './transport/program-tracer.js'
 import type { RpcClient } from './transport/rpc-client.js'
 import type { Session } from './transport/session.js'
@@ -72,11 +69,10 @@ export type {
   NewVersion,
   PublishReceipt,
   Reflected,
-  ResolutionAnswer,
   SearchAnswer,
   SearchRequest,
   VersionAnswer,
-} from './transport/exchange.js'
+}
 
 /** Settings and services of a client, apart from its registry. */
 export interface ClientContext {

@@ -1,3 +1,4 @@
+import type { PublishReceipt, VersionAnswer } from '../interface/registry.js'
 import { type ContentHash, type Digest, sha256Hash } from '../model/content-hash.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
@@ -11,7 +12,6 @@ import type { AccessCalls } from './calls/access-calls.js'
 import type { Content } from './calls/publish-call.js'
 import type { MarketplaceClient } from './marketplace-client.js'
 import { pagesOf } from './pages.js'
-import type { PublishReceipt, VersionAnswer } from './transport/exchange.js'
 
 /** Which version to take over from another registry, and who signs it too. */
 export interface PromotionRequest {

@@ -4,7 +4,7 @@ import type { ContentHash } from '../model/content-hash.js'
 import { LIMITS } from '../model/limit.js'
 import type { SignedVersion } from '../model/signed-write.js'
 import { publishForm } from '../trust/signed-form.js'
-import type { NewVersion } from './transport/exchange.js'
+import type { NewVersion } from './new-version.js'
 
 const NO_BYTES = new Uint8Array(0)
 

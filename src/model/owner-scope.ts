@@ -1,7 +1,14 @@
 import { assert } from './assert.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
-import type { Namespace, PackageName, PackageRef } from './package-id.js'
-import { packageKey } from './package-id.js'
+import { MarketplaceError } from './error.js'
+import {
+  type Namespace,
+  type PackageName,
+  type PackageRef,
+  packageKey,
+  toNamespace,
+  toPackageName,
+} from './package-id.js'
 
 /** The scope of ownership: a package, or a whole namespace if there is no name. */
 export type OwnerScope = PackageRef | { readonly namespace: Namespace; readonly name?: undefined }
@@ -31,4 +38,24 @@ export function decodeOwnerScope(input: Decoder): OwnerScope {
   if (name !== undefined) return { ...(namespace === undefined ? {} : { namespace }), name }
   if (namespace === undefined) throw new DecodeError('an owner scope without namespace and name')
   return { namespace }
+}
+
+/** Checks a scope that a message or a program names. An empty text counts as absent. @throws INVALID_NAME, INVALID_ARGUMENT */
+export function toOwnerScope(
+  { namespace = '', name = '' }: { readonly namespace?: string; readonly name?: string },
+  field: string,
+): OwnerScope {
+  if (name !== '') {
+    return {
+      ...(namespace === '' ? {} : { namespace: toNamespace(namespace, `${field}.namespace`) }),
+      name: toPackageName(name, `${field}.name`),
+    }
+  }
+  if (namespace !== '') return { namespace: toNamespace(namespace, `${field}.namespace`) }
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field,
+    message: `${field} names neither a package nor a namespace`,
+    help: 'set its name, its namespace, or both',
+  })
 }

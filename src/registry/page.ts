@@ -64,3 +64,9 @@ export const packagePlace: PlaceCodec<PackageRef> = {
     return namespace === '' ? { name } : { namespace: namespace as Namespace, name }
   },
 }
+
+/** A place that is a log index or a position. */
+export const numberPlace: PlaceCodec<number> = {
+  write: (out, number) => out.uint(number),
+  read: (input) => input.uint(),
+}

@@ -1,6 +1,7 @@
+import { toOwnerScope } from '../model/owner-scope.js'
 import type { WatchedChange, WatchedKind } from '../model/watched-change.js'
 import { type Received, required, type Sent, toEnum } from './message.js'
-import { ownerScopeFromMessage, ownerScopeToMessage } from './owner-message.js'
+import { ownerScopeToMessage } from './owner-message.js'
 import { packageIdFromMessage, packageIdToMessage } from './package-id-message.js'
 
 const KINDS = {
@@ -39,6 +40,6 @@ export function changeToMessage(change: WatchedChange): Sent<'WatchChange'> {
 export function changeFromMessage(message: Received<'WatchChange'>): WatchedChange {
   const kind = changeKindFromMessage(message.kind, 'change.kind')
   if (kind === 'ownersChanged' || kind === 'tagsChanged' || kind === 'timesChanged')
-    return { kind, scope: ownerScopeFromMessage(required(message.scope, 'change.scope'), 'change.scope') }
-  return { kind, id: packageIdFromMessage(required(message.id, 'change.id'), 'change.id') }
+    return { kind, scope: toOwnerScope(required(message.scope, 'change.scope'), 'change.scope') }
+  return { kind, id: packageIdFromMessage(message.id, 'change.id') }
 }

@@ -50,7 +50,7 @@ export function metadataFromMessage(
 ): PackageMetadata {
   const readmeSha256 = textOrAbsent(message.readmeSha256)
   return {
-    id: packageIdFromMessage(required(message.id, `${field}.id`), `${field}.id`),
+    id: packageIdFromMessage(message.id, `${field}.id`),
     kind: textOrAbsent(message.kind) ?? DEFAULT_KIND,
     description: textOrAbsent(message.description),
     authors: message.authors,

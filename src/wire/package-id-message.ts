@@ -9,13 +9,14 @@ import {
 } from '../model/package-id.js'
 import type { PackageQuery } from '../model/read-demand.js'
 import { parseVersion } from '../model/version.js'
-import { type Received, type Sent, textOrAbsent, toEnum } from './message.js'
+import { type Received, required, type Sent, textOrAbsent, toEnum } from './message.js'
 
 /**
  * Converts an id whose namespace and name are in separate fields, as in metadata and signed forms.
  * @throws INVALID_NAME, INVALID_VERSION
  */
-export function packageIdFromMessage(message: Received<'PackageId'>, field: string): PackageId {
+export function packageIdFromMessage(given: Received<'PackageId'> | null, field: string): PackageId {
+  const message = required(given, field)
   const text = textOrAbsent(message.namespace)
   const namespace = text === undefined ? undefined : toNamespace(text, `${field}.namespace`)
   return {
@@ -30,14 +31,16 @@ export function packageIdFromMessage(message: Received<'PackageId'>, field: stri
  * the read names none.
  * @throws INVALID_NAME, INVALID_VERSION
  */
-export function packageQueryFromMessage(message: Received<'PackageId'>, field: string): PackageQuery {
+export function packageQueryFromMessage(given: Received<'PackageId'> | null, field: string): PackageQuery {
+  const message = required(given, field)
   const ref = packageRefFromMessage(message, field)
   const version = textOrAbsent(message.version)
   return { ...ref, version: version === undefined ? undefined : parseVersion(version, `${field}.version`) }
 }
 
 /** @throws INVALID_NAME */
-export function packageRefFromMessage(message: Received<'PackageRef'>, field: string): PackageRef {
+export function packageRefFromMessage(given: Received<'PackageRef'> | null, field: string): PackageRef {
+  const message = required(given, field)
   const namespace = textOrAbsent(message.namespace)
   if (namespace === undefined) return parsePackageRef(message.name, `${field}.name`)
   return {
@@ -64,7 +67,8 @@ const HASH_ALGORITHMS = new Map<string, ContentHash['algorithm']>([
 ])
 
 /** @throws INVALID_ARGUMENT */
-export function contentHashFromMessage(message: Received<'ContentHash'>, field: string): ContentHash {
+export function contentHashFromMessage(given: Received<'ContentHash'> | null, field: string): ContentHash {
+  const message = required(given, field)
   return {
     algorithm: toEnum(HASH_ALGORITHMS, message.algorithm, `${field}.algorithm`),
     digest: toDigest(message.digest, `${field}.digest`),

@@ -32,7 +32,7 @@ type RequestFields = Pick<Received<'ResolveDependenciesRequest'>, 'roots' | 'loc
 export function resolveRequestFromMessage(message: RequestFields): ResolveRequest {
   return {
     roots: message.roots.map(({ ref, requirement }, at) => ({
-      ref: packageRefFromMessage(required(ref, `roots[${at}].ref`), `roots[${at}].ref`),
+      ref: packageRefFromMessage(ref, `roots[${at}].ref`),
       requirement,
     })),
     locked: message.locked.map((id, at) => packageIdFromMessage(id, `locked[${at}]`)),

@@ -1,6 +1,6 @@
 import { logTimeOf } from '../model/metadata.js'
 import type { PackageSummary, VersionSummary } from '../model/summary.js'
-import { type Received, required, type Sent, textOrAbsent } from './message.js'
+import { type Received, type Sent, textOrAbsent } from './message.js'
 import { registeredFromMessage } from './metadata-message.js'
 import {
   contentHashFromMessage,
@@ -26,7 +26,7 @@ export function versionSummaryToMessage(summary: VersionSummary): Sent<'VersionS
 /** @throws INVALID_ARGUMENT and other reasons, if the server sent something that this build does not understand */
 export function versionSummaryFromMessage(message: Received<'VersionSummary'>): VersionSummary {
   return {
-    id: packageIdFromMessage(required(message.id, 'version.id'), 'version.id'),
+    id: packageIdFromMessage(message.id, 'version.id'),
     contentHash: hashOrAbsent(message.contentHash, 'version.content_hash'),
     sizeBytes: message.sizeBytes,
     publishedAtMs: message.publishedAtMs,
@@ -55,7 +55,7 @@ export function packageSummaryToMessage(summary: PackageSummary): Sent<'PackageS
 /** @throws INVALID_ARGUMENT and other reasons, if the server sent something that this build does not understand */
 export function packageSummaryFromMessage(message: Received<'PackageSummary'>): PackageSummary {
   return {
-    id: packageIdFromMessage(required(message.id, 'package.id'), 'package.id'),
+    id: packageIdFromMessage(message.id, 'package.id'),
     kind: message.kind,
     description: textOrAbsent(message.description),
     license: textOrAbsent(message.license),

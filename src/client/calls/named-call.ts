@@ -5,7 +5,7 @@ import type { NamedMethod } from '../../rpc/named-method.js'
 import type { Message } from '../../rpc/proto-json.js'
 import { requestIdToMessage } from '../../wire/request-options.js'
 import { fromCallError } from '../transport/call-error.js'
-import { type Endpoint, NAMED_SERVICES, type NamedService } from '../transport/endpoint.js'
+import type { Endpoint, NamedService } from '../transport/endpoint.js'
 import type { Invoke, RpcClient } from '../transport/rpc-client.js'
 
 /** Makes the calls of other programs, which a gateway knows by the name of their method only. */
@@ -63,8 +63,6 @@ function methodAt<Method>(
   endpoint: Endpoint,
   { service, name }: NamedMethod & { readonly service: NamedService },
 ): Method {
-  const client = endpoint[NAMED_SERVICES[service]] as unknown as Readonly<
-    Record<string, (...rest: never) => unknown>
-  >
+  const client = endpoint.client(service) as unknown as Readonly<Record<string, (...rest: never) => unknown>>
   return client[name]?.bind(client) as Method
 }

@@ -6,7 +6,7 @@ import type { PackageRef } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseVersion } from '../../model/version.js'
 import { describedVersionFromMessage } from '../../wire/manifest-message.js'
-import { type Received, required, textOrAbsent } from '../../wire/message.js'
+import { type Received, textOrAbsent } from '../../wire/message.js'
 import { keyIdFromMessage } from '../../wire/owner-message.js'
 import { packageRefFromMessage, packageRefToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
@@ -52,7 +52,7 @@ async function readPackage(
     historyId,
     changedIndex,
     changedAtMs: head.changedAtMs || undefined,
-    ref: packageRefFromMessage(required(head.ref, 'ref'), 'ref'),
+    ref: packageRefFromMessage(head.ref, 'ref'),
     tags: tags.map(({ name, version }) => ({
       name: toTagName(name, 'tags.name'),
       version: parseVersion(version, 'tags.version'),

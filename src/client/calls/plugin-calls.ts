@@ -4,7 +4,7 @@ import type { Signer } from '../../interface/crypto-verifier.js'
 import { type Digest, toDigest } from '../../model/content-hash.js'
 import type { PackageId } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { type Received, required, textOrAbsent } from '../../wire/message.js'
+import { type Received, textOrAbsent } from '../../wire/message.js'
 import { packageIdFromMessage, packageIdToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import type { RpcClient } from '../transport/rpc-client.js'
@@ -98,7 +98,7 @@ function pluginFromMessage(message: Received<'Plugin'>): PinnedPlugin {
   const { name, hooks, settings, namespaces, allowOnFailure } = message
   return {
     plugin: name,
-    package: packageIdFromMessage(required(message.package, 'package'), 'package'),
+    package: packageIdFromMessage(message.package, 'package'),
     packageSha256: toDigest(message.packageSha256),
     wasmSha256: toDigest(message.wasmSha256),
     hooks: hooks as PinnedPlugin['hooks'],

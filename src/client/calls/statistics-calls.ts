@@ -1,7 +1,7 @@
 import type { Reflected } from '../../interface/answer.js'
 import type { InstalledVersion, UpdateState, UpdatesAnswer } from '../../interface/registry.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { type Received, required } from '../../wire/message.js'
+import type { Received } from '../../wire/message.js'
 import { packageIdFromMessage, packageIdToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { versionSummaryFromMessage } from '../../wire/summary-message.js'
@@ -42,7 +42,7 @@ function updateFromMessage(message: Received<'UpdateState'>): UpdateState {
   const summary = (each: Received<'VersionSummary'> | null) =>
     each === null ? undefined : versionSummaryFromMessage(each)
   return {
-    id: packageIdFromMessage(required(message.id, 'id'), 'id'),
+    id: packageIdFromMessage(message.id, 'id'),
     installed: summary(message.installed),
     wanted: summary(message.wanted),
     latest: summary(message.latest),

@@ -8,7 +8,7 @@ import type { SharedName, UpstreamProtocol } from '../../model/upstream-package.
 import { type Received, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { deadlineAfter } from '../transport/endpoint.js'
-import type { RpcClient } from '../transport/rpc-client.js'
+import { byName, type RpcClient } from '../transport/rpc-client.js'
 import { readInParts } from './document-parts.js'
 
 /** A registry behind this one. Its token is never shown. */
@@ -139,9 +139,7 @@ export class UpstreamCalls {
   ): Promise<UpstreamPackage | undefined> {
     const found = await readInParts((documentOffset) => {
       const request = { protocol, name, knownRevision, minIndex, acceptsParts: true, documentOffset }
-      return this.#patient<Received<'FindUpstreamPackageResponse'>>(({ upstreams }, ...rest) =>
-        upstreams.findUpstreamPackage(request, ...rest),
-      )
+      return this.#patient('upstreams', 'findUpstreamPackage', request)
     })
     if (found.unchanged) return undefined
     const { revision, document, hidden, kept, withdrawn, stale, failure } = found
@@ -168,9 +166,11 @@ export class UpstreamCalls {
     minIndex = 0,
   ): Promise<FetchedUpstreamVersion> {
     const request = { protocol, name, version, minIndex }
-    const { sha256, sizeBytes, notice, archive } = await this.#patient<
-      Received<'FetchUpstreamVersionResponse'>
-    >(({ upstreams }, ...rest) => upstreams.fetchUpstreamVersion(request, ...rest))
+    const { sha256, sizeBytes, notice, archive } = await this.#patient(
+      'upstreams',
+      'fetchUpstreamVersion',
+      request,
+    )
     return {
       ...{ sha256: sha256 as Digest, sizeBytes, notice: textOrAbsent(notice) },
       archive: archive.length === 0 ? undefined : archive,
@@ -179,38 +179,32 @@ export class UpstreamCalls {
 
   /** Lets a node try the address and the token of an upstream. @throws INVALID_ARGUMENT; UNSUPPORTED from nodes of earlier releases */
   async try(name: string): Promise<UpstreamTrial> {
-    const { outcome, message } = await this.#patient<Received<'TryUpstreamResponse'>>(
-      ({ upstreams }, ...rest) => upstreams.tryUpstream({ name }, ...rest),
-    )
+    const { outcome, message } = await this.#patient('upstreams', 'tryUpstream', { name })
     return { outcome: outcome as UpstreamTrial['outcome'], message }
   }
 
   /** Returns the keys with which upstreams sign for npm, as npm registries list them. */
   async npmKeys(): Promise<readonly object[]> {
-    const { npmKeys } = await this.#patient<Received<'ListUpstreamKeysResponse'>>(({ upstreams }, ...rest) =>
-      upstreams.listUpstreamKeys({}, ...rest),
-    )
+    const { npmKeys } = await this.#patient('upstreams', 'listUpstreamKeys', {})
     return npmKeys.map((text) => JSON.parse(text) as object)
   }
 
   /** Returns the provenance statements of a version, as JSON. @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_FAILED */
   async npmAttestations(name: string, version: string): Promise<Uint8Array> {
-    const { document } = await this.#patient<Received<'GetUpstreamAttestationsResponse'>>(
-      ({ upstreams }, ...rest) => upstreams.getUpstreamAttestations({ name, version }, ...rest),
-    )
+    const { document } = await this.#patient('upstreams', 'getUpstreamAttestations', { name, version })
     return document
   }
 
   /** Makes a call that may wait for a server outside. The node sets the limits for that. */
-  async #patient<T>(invoke: Parameters<RpcClient['unary']>[1]): Promise<T> {
+  readonly #patient = byName(async (invoke) => {
     const caller = await this.cluster()
     return caller.attempts('write', (endpoint) =>
-      endpoint.unary<T>((callback) => {
+      endpoint.unary((callback) => {
         const deadline = deadlineAfter(Date.now(), FETCH_MS)
-        return invoke(endpoint, caller.metadata(), { deadline }, callback as never)
+        return invoke(endpoint, caller.metadata(), { deadline }, callback)
       }),
     )
-  }
+  })
 }
 
 function ruleFromMessage(rule: Received<'UpstreamRule'>): ShownUpstreamRule {

@@ -11,7 +11,7 @@ import type {
 import { collect, contentOf, copyContent } from '../../interface/whole-content.js'
 import { type Digest, sha256Hash } from '../../model/content-hash.js'
 import { newRequestId } from '../../model/request-id.js'
-import { type Received, required, textOrAbsent } from '../../wire/message.js'
+import { type Received, textOrAbsent } from '../../wire/message.js'
 import { contentHashFromMessage, contentHashToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { BlobCalls } from '../calls/blob-calls.js'
@@ -83,7 +83,7 @@ export class ClusterPackageStore implements PackageStore {
     const answer = await this.caller.read('store', 'list', request)
     return {
       entries: answer.blobs.map(({ contentHash, sizeBytes }) => ({
-        sha256: contentHashFromMessage(required(contentHash, 'content_hash'), 'content_hash').digest,
+        sha256: contentHashFromMessage(contentHash, 'content_hash').digest,
         sizeBytes,
       })),
       nextPageToken: textOrAbsent(answer.nextPageToken),

@@ -16,7 +16,7 @@ import type {
 import type { WatchOptions } from '../../interface/watch.js'
 import type { RequestId } from '../../model/command.js'
 import type { ClusterId, HistoryId } from '../../model/node-id.js'
-import type { OwnerScope } from '../../model/owner-scope.js'
+import { type OwnerScope, toOwnerScope } from '../../model/owner-scope.js'
 import type { PackageDemand } from '../../model/package-description.js'
 import type { Namespace, PackageRef } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
@@ -31,7 +31,7 @@ import {
   signatureToMessage,
   toBuffer,
 } from '../../wire/metadata-message.js'
-import { keyIdFromMessage, ownerScopeFromMessage, ownerScopeToMessage } from '../../wire/owner-message.js'
+import { keyIdFromMessage, ownerScopeToMessage } from '../../wire/owner-message.js'
 import {
   contentHashFromMessage,
   contentHashToMessage,
@@ -190,7 +190,7 @@ export class ClusterRegistry implements Registry {
         keyId: keyIdFromMessage(keyId, 'owners.key_id'),
         publicKey,
       })),
-      scope: ownerScopeFromMessage(required(answer.scope, 'scope'), 'scope'),
+      scope: toOwnerScope(required(answer.scope, 'scope'), 'scope'),
       ...reflected(answer),
     }
   }
@@ -254,7 +254,7 @@ export class ClusterRegistry implements Registry {
     const answer = await this.caller.read('registry', 'getQuality', request)
     return {
       ...reflected(answer),
-      id: packageIdFromMessage(required(answer.id, 'id'), 'id'),
+      id: packageIdFromMessage(answer.id, 'id'),
       score: answer.score,
       parts: answer.parts.map(({ name, score, weight, advice }) => ({
         name,
@@ -296,7 +296,7 @@ export class ClusterRegistry implements Registry {
       ...text,
     })
     return {
-      id: packageIdFromMessage(required(answer.id, 'id'), 'id'),
+      id: packageIdFromMessage(answer.id, 'id'),
       changed: answer.changed,
       ...reflected(answer),
     }
@@ -324,7 +324,7 @@ function versionToMessage(version: SignedVersion, requestId: RequestId) {
 
 function receiptFromMessage(answer: Received<'PublishResponse'>): PublishReceipt {
   return {
-    id: packageIdFromMessage(required(answer.id, 'id'), 'id'),
+    id: packageIdFromMessage(answer.id, 'id'),
     contentHash: answer.contentHash ? contentHashFromMessage(answer.contentHash, 'content_hash') : undefined,
     created: answer.created,
     resembles: resembledFromMessage(answer.resembles),

@@ -46,9 +46,7 @@ export class ClusterSearch implements SearchEngine {
   ): Promise<SuggestAnswer> {
     const request = { text, limit, ...readDemandToMessage(demand) }
     const answer = await this.caller.read('search', 'suggest', request)
-    const suggestions = answer.suggestions.map(({ id }) =>
-      packageIdFromMessage(required(id, 'suggestion.id'), 'suggestion.id'),
-    )
+    const suggestions = answer.suggestions.map(({ id }) => packageIdFromMessage(id, 'suggestion.id'))
     return { suggestions, ...reflected(answer) }
   }
 
@@ -120,7 +118,7 @@ function filterToMessage(filter: NonNullable<SearchRequest['filter']>) {
 
 function hitFromMessage(hit: Received<'SearchHit'>): SearchAnswer['hits'][number] {
   return {
-    id: packageIdFromMessage(required(hit.id, 'hit.id'), 'hit.id'),
+    id: packageIdFromMessage(hit.id, 'hit.id'),
     score: hit.score,
     summary: packageSummaryFromMessage(required(hit.summary, 'hit.summary')),
     ...(hit.scoreParts && { scoreParts: hit.scoreParts }),

@@ -22,21 +22,21 @@ import type { ProgramTracer } from './program-tracer.js'
 import { NothingSent } from './retry.js'
 import { webClock } from './web-runtime.js'
 
-/** Services of the client API, and the part of an endpoint that calls them. */
-export const NAMED_SERVICES = {
-  'ggen.marketplace.v1.RegistryService': 'registry',
-  'ggen.marketplace.v1.PackageStoreService': 'store',
-  'ggen.marketplace.v1.SearchService': 'search',
-  'ggen.marketplace.v1.ClusterService': 'cluster',
-  'ggen.marketplace.v1.TrustService': 'trust',
-  'ggen.marketplace.v1.WebhookService': 'webhooks',
-  'ggen.marketplace.v1.UpstreamService': 'upstreams',
-  'ggen.marketplace.v1.AdvisoryService': 'advisories',
-  'ggen.marketplace.v1.PolicyService': 'policies',
-  'ggen.marketplace.v1.TransparencyService': 'transparency',
+/** The services of the client API, by their short names. */
+export const SERVICES = {
+  registry: 'ggen.marketplace.v1.RegistryService',
+  store: 'ggen.marketplace.v1.PackageStoreService',
+  search: 'ggen.marketplace.v1.SearchService',
+  cluster: 'ggen.marketplace.v1.ClusterService',
+  trust: 'ggen.marketplace.v1.TrustService',
+  webhooks: 'ggen.marketplace.v1.WebhookService',
+  upstreams: 'ggen.marketplace.v1.UpstreamService',
+  advisories: 'ggen.marketplace.v1.AdvisoryService',
+  policies: 'ggen.marketplace.v1.PolicyService',
+  transparency: 'ggen.marketplace.v1.TransparencyService',
 } as const
 
-export type NamedService = keyof typeof NAMED_SERVICES
+export type NamedService = (typeof SERVICES)[keyof typeof SERVICES]
 
 const CHANNEL_OPTIONS: ChannelOptions = {
   // grpc-js would wait up to two minutes between attempts to connect. A restarted node is back in one or two seconds.
@@ -73,43 +73,19 @@ export class Endpoint {
   }
 
   get registry(): ServiceClients['ggen.marketplace.v1.RegistryService'] {
-    return this.#client('ggen.marketplace.v1.RegistryService')
+    return this.client('ggen.marketplace.v1.RegistryService')
   }
 
   get store(): ServiceClients['ggen.marketplace.v1.PackageStoreService'] {
-    return this.#client('ggen.marketplace.v1.PackageStoreService')
+    return this.client('ggen.marketplace.v1.PackageStoreService')
   }
 
   get search(): ServiceClients['ggen.marketplace.v1.SearchService'] {
-    return this.#client('ggen.marketplace.v1.SearchService')
+    return this.client('ggen.marketplace.v1.SearchService')
   }
 
   get cluster(): ServiceClients['ggen.marketplace.v1.ClusterService'] {
-    return this.#client('ggen.marketplace.v1.ClusterService')
-  }
-
-  get trust(): ServiceClients['ggen.marketplace.v1.TrustService'] {
-    return this.#client('ggen.marketplace.v1.TrustService')
-  }
-
-  get webhooks(): ServiceClients['ggen.marketplace.v1.WebhookService'] {
-    return this.#client('ggen.marketplace.v1.WebhookService')
-  }
-
-  get upstreams(): ServiceClients['ggen.marketplace.v1.UpstreamService'] {
-    return this.#client('ggen.marketplace.v1.UpstreamService')
-  }
-
-  get advisories(): ServiceClients['ggen.marketplace.v1.AdvisoryService'] {
-    return this.#client('ggen.marketplace.v1.AdvisoryService')
-  }
-
-  get policies(): ServiceClients['ggen.marketplace.v1.PolicyService'] {
-    return this.#client('ggen.marketplace.v1.PolicyService')
-  }
-
-  get transparency(): ServiceClients['ggen.marketplace.v1.TransparencyService'] {
-    return this.#client('ggen.marketplace.v1.TransparencyService')
+    return this.client('ggen.marketplace.v1.ClusterService')
   }
 
   /** Resolves once the node is connected. @throws NothingSent if connecting fails or takes longer than `waitMs` */
@@ -172,7 +148,8 @@ export class Endpoint {
     return new NothingSent(error, refused?.help !== undefined)
   }
 
-  #client<Name extends NamedService>(name: Name): ServiceClients[Name] {
+  /** Returns the client of a service. It is made at the first use. */
+  client<Name extends NamedService>(name: Name): ServiceClients[Name] {
     let client = this.#clients.get(name)
     if (client === undefined) {
       const interceptors = this.identity === undefined ? [] : [this.identity.interceptor(this.#proven())]

@@ -5,13 +5,7 @@ import { MarketplaceError } from '../../model/error.js'
 import type { ServiceDefinitions } from '../../rpc/services.js'
 import { type Clock, pause } from '../../runtime/clock.js'
 import type { Random } from '../../runtime/random.js'
-import {
-  deadlineAfter,
-  type Endpoint,
-  type EndpointPool,
-  type NAMED_SERVICES,
-  type NamedService,
-} from './endpoint.js'
+import { deadlineAfter, type Endpoint, type EndpointPool, SERVICES } from './endpoint.js'
 import { backoffBoundMs, isCurable, NothingSent, withRetry } from './retry.js'
 import type { Session } from './session.js'
 
@@ -49,13 +43,12 @@ export type Invoke<T> = (
   callback: (error: Error | null, value?: T) => void,
 ) => unknown
 
-/** The methods of each service of an {@link Endpoint}, under the names that its clients use. */
+/** The methods of each service, under the names that its clients use. */
 type Methods = {
-  [Name in NamedService as (typeof NAMED_SERVICES)[Name]]: {
-    [Method in keyof ServiceDefinitions[Name] as string extends Method
-      ? never
-      : Uncapitalize<Method & string>]: ServiceDefinitions[Name][Method]
-  }
+  [Short in keyof typeof SERVICES]: ClientNames<ServiceDefinitions[(typeof SERVICES)[Short]]>
+}
+type ClientNames<Service> = {
+  [Name in keyof Service as string extends Name ? never : Uncapitalize<Name & string>]: Service[Name]
 }
 type RequestOf<Method> = Method extends { requestSerialize(request: infer Request): unknown }
   ? Request
@@ -71,6 +64,18 @@ type Call = <Service extends keyof Methods, Name extends keyof Methods[Service]>
   request: RequestOf<Methods[Service][Name]>,
 ) => Promise<ResponseOf<Methods[Service][Name]>>
 
+/** @param run makes the attempts of one call */
+export function byName(run: <T>(invoke: Invoke<T>) => Promise<T>): Call {
+  return (service, method, request) =>
+    run((endpoint, ...rest) => {
+      const client = endpoint.client(SERVICES[service]) as unknown as Record<
+        PropertyKey,
+        (...all: unknown[]) => unknown
+      >
+      return client[method]?.(request, ...rest)
+    })
+}
+
 /** A proof that somebody else signed, and the protocol through which it came. */
 export interface ForwardedProof {
   /** Value of the header `authorization`. */
@@ -80,8 +85,8 @@ export interface ForwardedProof {
 
 /** Runs the calls of a client, with its nodes, time limits and retries. */
 export class RpcClient {
-  readonly read = this.#calls('read')
-  readonly write = this.#calls('write')
+  readonly read = byName((invoke) => this.unary('read', invoke))
+  readonly write = byName((invoke) => this.unary('write', invoke))
   /** When `allMs` is over. */
   readonly #overMs: number
 
@@ -116,14 +121,6 @@ export class RpcClient {
   /** Waits a random time that grows with the number of failed attempts. */
   backOff(attempts: number): Promise<void> {
     return pause(this.clock, this.random.below(backoffBoundMs(attempts)) + 1)
-  }
-
-  #calls(kind: 'read' | 'write'): Call {
-    return (service, method, request) =>
-      this.unary(kind, (endpoint, ...rest) => {
-        const client = endpoint[service] as unknown as Record<PropertyKey, (...all: unknown[]) => unknown>
-        return client[method]?.(request, ...rest)
-      })
   }
 
   /** Runs a unary call on one node after the other until one answers or refuses. */

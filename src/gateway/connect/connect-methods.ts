@@ -1,5 +1,5 @@
 import { METHOD_ACCESS, methodOfPath } from '../../access/method-access.js'
-import { NAMED_SERVICES, type NamedService } from '../../client/transport/endpoint.js'
+import { type NamedService, SERVICES } from '../../client/transport/endpoint.js'
 import { findMethod, type NamedMethod } from '../../rpc/named-method.js'
 import { serviceDefinition } from '../../rpc/services.js'
 
@@ -7,7 +7,7 @@ export type ServedMethod = NamedMethod & { readonly service: NamedService }
 
 /** Returns every gRPC method of the client API that takes one message. */
 export function connectMethods(): readonly ServedMethod[] {
-  return (Object.keys(NAMED_SERVICES) as NamedService[])
+  return Object.values(SERVICES)
     .flatMap((service) => Object.keys(serviceDefinition(service)).map((name) => findMethod(service, name)))
     .filter((method): method is ServedMethod => method?.requestStream === false)
 }

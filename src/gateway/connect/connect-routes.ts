@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import type { NamedCalls } from '../../client/calls/named-call.js'
-import { NAMED_SERVICES, type NamedService } from '../../client/transport/endpoint.js'
+import { SERVICES } from '../../client/transport/endpoint.js'
 import { MarketplaceError } from '../../model/error.js'
 import { findMethod } from '../../rpc/named-method.js'
 import { mediaTypeOf } from '../edge/request-body.js'
@@ -87,7 +87,8 @@ function serve(app: FastifyInstance, parts: GatewayParts, method: ServedMethod):
 /** Says why a request has reached no method. */
 function notServed({ service, method: name }: MethodPath['Params'], reply: FastifyReply): MarketplaceError {
   const full = `${PACKAGE}${service}`
-  const method = Object.hasOwn(NAMED_SERVICES, full) ? findMethod(full as NamedService, name) : undefined
+  const known = Object.values(SERVICES).find((each) => each === full)
+  const method = known && findMethod(known, name)
   if (method === undefined)
     return new MarketplaceError({
       reason: 'UNSUPPORTED',

@@ -15,9 +15,9 @@ import { verifyStatement } from '../../trust/statement.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { requireRequestId } from '../package/change.js'
 import type { ListDemand } from '../package/listing.js'
-import { type Page, type PlaceCodec, requestedPage } from '../page.js'
+import { numberPlace, type Page, type PlaceCodec, requestedPage } from '../page.js'
 import { openView } from '../read-view.js'
-import { withProtocol } from './caller-protocol.js'
+import { proposeFor } from './caller-protocol.js'
 
 export interface AccessChanged {
   readonly index: number
@@ -46,9 +46,7 @@ export async function changeAccess(
   // The members verify it again. This only keeps what cannot be valid out of the log.
   verifyStatement('change', statement, verifier)
   const command = { type: 'access', requestId, statement, password, attachment, usedToken } as const
-  const { result } = await state.propose(withProtocol(command, options, state), {
-    deadlineMs: options.deadlineMs,
-  })
+  const { result } = await proposeFor(state, command, options)
   if (result.type === 'refused') throw await withReason(state, refusalError(result))
   assert(result.type === 'accessChanged', () => `an access command had the unexpected result ${result.type}`)
   return { index: result.index, changed: result.changed }
@@ -142,19 +140,12 @@ export async function listAccessChanges(
   options: CallOptions = {},
 ): Promise<Page<RecordedChange>> {
   const query = { method: 'ListAccessChanges', arguments: [] }
-  const page = requestedPage(context, query, demand.page, indexPlace)
+  const page = requestedPage(context, query, demand.page, numberPlace)
   await using view = await openView(context, demand, options)
   const found = await view.access.listAccessChanges(page.after ?? 0, page.size + 1)
   const entries = found.slice(0, page.size)
   const last = found.length > page.size ? entries.at(-1)?.index : undefined
   return { index: view.appliedIndex, entries, nextPageToken: page.tokenAfter(last) }
-}
-
-const indexPlace: PlaceCodec<number> = {
-  write: (out, index) => {
-    out.uint(index)
-  },
-  read: (input) => input.uint(),
 }
 
 /** Returns why a key must not be used any more, or undefined if it may be. */

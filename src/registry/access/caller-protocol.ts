@@ -5,13 +5,13 @@ import type { CallOptions } from '../context.js'
 /** The first cluster version in which commands can name a protocol. */
 const PROTOCOL_CLUSTER_VERSION = 3
 
-/** Returns the command with the protocol of its caller, for the audit. */
-export function withProtocol<Command extends DeduplicatedCommand>(
-  command: Command,
-  { caller }: CallOptions,
-  { applied }: Pick<ReplicatedState, 'applied'>,
-): Command {
+/** Proposes the command of a call within its deadline, and with the protocol of its caller for the audit log. */
+export function proposeFor(
+  state: Pick<ReplicatedState, 'applied' | 'propose'>,
+  command: DeduplicatedCommand,
+  { caller, deadlineMs }: CallOptions,
+): ReturnType<ReplicatedState['propose']> {
   const { protocol = 'grpc' } = caller ?? {}
-  if (protocol === 'grpc' || applied.clusterVersion < PROTOCOL_CLUSTER_VERSION) return command
-  return { ...command, door: protocol }
+  const isNamed = protocol !== 'grpc' && state.applied.clusterVersion >= PROTOCOL_CLUSTER_VERSION
+  return state.propose(isNamed ? { ...command, door: protocol } : command, { deadlineMs })
 }

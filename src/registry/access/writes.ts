@@ -1,7 +1,7 @@
 import type { ListedWrite, WriteRecord } from '../../state/access/write-record.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import type { ListDemand } from '../package/listing.js'
-import { type Page, type PlaceCodec, requestedPage } from '../page.js'
+import { numberPlace, type Page, requestedPage } from '../page.js'
 import { openView } from '../read-view.js'
 
 export type { WriteRecord } from '../../state/access/write-record.js'
@@ -21,7 +21,7 @@ export async function listWrites(
   options: CallOptions = {},
 ): Promise<Page<WriteRecord>> {
   const query = { method: 'ListWrites', arguments: [account] }
-  const page = requestedPage(context, query, demand.page, positionPlace)
+  const page = requestedPage(context, query, demand.page, numberPlace)
   const isWanted = ({ account: by, about }: WriteRecord) =>
     account === '' || by === account || about === account
   await using view = await openView(context, demand, options)
@@ -39,11 +39,4 @@ export async function listWrites(
     entries,
     nextPageToken: page.tokenAfter(found.length > page.size ? entries.at(-1)?.position : undefined),
   }
-}
-
-const positionPlace: PlaceCodec<number> = {
-  write: (out, position) => {
-    out.uint(position)
-  },
-  read: (input) => input.uint(),
 }

@@ -2,7 +2,7 @@ import type { InstalledVersion } from '../../interface/registry.js'
 import { type ContentHash, toDigest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
-import type { OwnerScope } from '../../model/owner-scope.js'
+import { toOwnerScope } from '../../model/owner-scope.js'
 import {
   type PackageId,
   type PackageRef,
@@ -49,23 +49,6 @@ function parseIdInput({ namespace, name, version }: PackageId, field: string): P
     ...(isAbsent(namespace) ? {} : { namespace: toNamespace(namespace, `${field}.namespace`) }),
     name: toPackageName(name, `${field}.name`),
     version: parseVersion(version, `${field}.version`),
-  }
-}
-
-/** @throws INVALID_NAME, INVALID_ARGUMENT */
-export function parseScopeInput({ namespace, name }: OwnerScope, field = 'scope'): OwnerScope {
-  if (isAbsent(name)) {
-    if (!isAbsent(namespace)) return { namespace: toNamespace(namespace, `${field}.namespace`) }
-    throw new MarketplaceError({
-      reason: 'INVALID_ARGUMENT',
-      field,
-      message: `${field} names neither a package nor a namespace`,
-      help: 'set its name, its namespace, or both',
-    })
-  }
-  return {
-    ...(isAbsent(namespace) ? {} : { namespace: toNamespace(namespace, `${field}.namespace`) }),
-    name: toPackageName(name, `${field}.name`),
   }
 }
 
@@ -127,7 +110,7 @@ export function parseOwnerChangeInput(
     )
   if ('keyId' in owner && !/^[0-9a-f]{16}$/.test(owner.keyId))
     throw invalid('owner_key_id', `owner_key_id ${quoted(owner.keyId)} is not a key id`)
-  return { ...change, action, scope: parseScopeInput(change.scope) }
+  return { ...change, action, scope: toOwnerScope(change.scope, 'scope') }
 }
 
 /** @throws INVALID_NAME, INVALID_VERSION */

@@ -14,7 +14,7 @@ import type {
 import type { WatchEvent, WatchOptions } from '../../interface/watch.js'
 import { bytesOf } from '../../interface/whole-content.js'
 import { defined } from '../../model/assert.js'
-import type { OwnerScope } from '../../model/owner-scope.js'
+import { type OwnerScope, toOwnerScope } from '../../model/owner-scope.js'
 import type { PackageDemand } from '../../model/package-description.js'
 import { type Namespace, type PackageRef, toNamespace } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
@@ -55,7 +55,6 @@ import {
   parseQueryInput,
   parseRefInput,
   parseRequestInput,
-  parseScopeInput,
   parseVersionInput,
 } from './in-process-input.js'
 
@@ -159,7 +158,7 @@ export class InProcessRegistry implements Registry {
   }
 
   async listOwners(scope: OwnerScope, options: ReadDemand = {}) {
-    return this.#reflecting(await listOwners(this.context, parseScopeInput(scope), options))
+    return this.#reflecting(await listOwners(this.context, toOwnerScope(scope, 'scope'), options))
   }
 
   async listPackages(namespace?: Namespace, options: ListOptions = {}) {

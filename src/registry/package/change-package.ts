@@ -3,7 +3,7 @@ import type { RequestId, SignedStatement } from '../../model/command.js'
 import { refusalError } from '../../state/command-result.js'
 import { verifyStatement } from '../../trust/statement.js'
 import { checkStatementSize } from '../access/access.js'
-import { withProtocol } from '../access/caller-protocol.js'
+import { proposeFor } from '../access/caller-protocol.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { requireRequestId } from './change.js'
 
@@ -29,9 +29,7 @@ export async function changePackage(
   // The members verify it again. This only keeps what cannot be valid out of the log.
   verifyStatement('change', statement, verifier)
   const command = { type: 'packageChange', requestId, statement } as const
-  const { result } = await state.propose(withProtocol(command, options, state), {
-    deadlineMs: options.deadlineMs,
-  })
+  const { result } = await proposeFor(state, command, options)
   if (result.type === 'refused') throw refusalError(result)
   assert(
     result.type === 'packageChanged',

@@ -5,7 +5,7 @@ import { LIMITS } from '../../model/limit.js'
 import type { PackageId } from '../../model/package-id.js'
 import type { SignedChange } from '../../model/signed-write.js'
 import { verifyChange } from '../../trust/signature-check.js'
-import { withProtocol } from '../access/caller-protocol.js'
+import { proposeFor } from '../access/caller-protocol.js'
 import { changeRefusal } from '../access/signing-time.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 
@@ -50,9 +50,7 @@ export async function change(
     verifiedKey,
     signature: signature.value,
   }
-  const { result } = await context.state.propose(withProtocol(command, options, context.state), {
-    deadlineMs: options.deadlineMs,
-  })
+  const { result } = await proposeFor(context.state, command, options)
   if (result.type === 'refused') throw changeRefusal(result, signedAtMs)
   assert(result.type === 'changed', () => `${action} had the unexpected result ${result.type}`)
   return { index: result.index, id: result.id, changed: result.changed }

@@ -9,7 +9,7 @@ import { foldAuthor } from '../../state/package/authors.js'
 import { type PackageRecord, shownOf } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
-import { type Page, type PlaceCodec, packagePlace, requestedPage } from '../page.js'
+import { numberPlace, type Page, type PlaceCodec, packagePlace, requestedPage } from '../page.js'
 import { type ListingQuery, PageBudget, type PageDemand } from '../page-token.js'
 import { openView } from '../read-view.js'
 import { requirePackage, shownVersion, summarizeVersion } from './lookup.js'
@@ -113,7 +113,7 @@ export async function listRecent(
   options: CallOptions = {},
 ): Promise<Page<VersionSummary>> {
   const query = { method: 'ListRecent', arguments: [] }
-  const { size, after, tokenAfter } = requestedPage(context, query, demand.page, indexPlace)
+  const { size, after, tokenAfter } = requestedPage(context, query, demand.page, numberPlace)
   await using view = await openView(context, demand, options)
   const found = await view.listRecent(after, size + 1)
   const page = found.slice(0, size)
@@ -123,13 +123,6 @@ export async function listRecent(
     entries: summaries.filter((each) => !view.distrusted.has(each.id, logTimeOf(each))),
     nextPageToken: tokenAfter(found.length > size ? page.at(-1)?.publishedIndex : undefined),
   }
-}
-
-const indexPlace: PlaceCodec<number> = {
-  write: (out, index) => {
-    out.uint(index)
-  },
-  read: (input) => input.uint(),
 }
 
 /**

@@ -7,7 +7,7 @@ import type { SignedOwnerChange } from '../../model/signed-write.js'
 import { stateCorrupt } from '../../state/stored-value.js'
 import { keyIdOf, requirePublicKey } from '../../trust/public-key.js'
 import { verifyOwnerChange } from '../../trust/signature-check.js'
-import { withProtocol } from '../access/caller-protocol.js'
+import { proposeFor } from '../access/caller-protocol.js'
 import { changeRefusal } from '../access/signing-time.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
@@ -56,9 +56,7 @@ export async function changeOwners(
     verifiedKey,
     signature: signature.value,
   }
-  const { result } = await context.state.propose(withProtocol(command, options, context.state), {
-    deadlineMs: options.deadlineMs,
-  })
+  const { result } = await proposeFor(context.state, command, options)
   if (result.type === 'refused') throw changeRefusal(result, signedAtMs)
   assert(result.type === 'ownersChanged', () => `${action} had the unexpected result ${result.type}`)
   return { index: result.index, changed: result.changed }

@@ -4,7 +4,7 @@ import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../../model/
 import { newRequestId } from '../../model/request-id.js'
 import { refusalError } from '../../state/command-result.js'
 import type { NamespaceUse } from '../../state/policy/quota.js'
-import { withProtocol } from '../access/caller-protocol.js'
+import { proposeFor } from '../access/caller-protocol.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import type { ListDemand } from '../package/listing.js'
 import { type Page, type PlaceCodec, requestedPage } from '../page.js'
@@ -34,7 +34,7 @@ export async function setQuota(
 ): Promise<QuotaReceipt> {
   const { deadlineMs } = options
   const command = { type: 'setQuota', requestId, namespace: scope, quota } as const
-  const { result } = await state.propose(withProtocol(command, options, state), { deadlineMs })
+  const { result } = await proposeFor(state, command, options)
   if (result.type === 'refused') throw refusalError(result)
   assert(result.type === 'quotaSet', () => `a setQuota command had the unexpected result ${result.type}`)
   await using view = await viewAfterWrite(state, result.index, deadlineMs)

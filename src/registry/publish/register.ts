@@ -1,6 +1,5 @@
 import { type InspectedPackage, inspectPackage } from '../../archive/inspect-package.js'
 import { assert } from '../../model/assert.js'
-import type { RegisterCommand } from '../../model/command.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import { unlessRefused } from '../../model/error.js'
 import { encodeIndexMetadata } from '../../model/index-metadata.js'
@@ -17,7 +16,7 @@ import {
 } from '../../state/package/index-metadata.js'
 import { isAboutRules } from '../../state/policy/rules-index.js'
 import { npmSignedText } from '../../trust/npm-signature.js'
-import { withProtocol } from '../access/caller-protocol.js'
+import { proposeFor } from '../access/caller-protocol.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { type EvaluationContext, evaluatePolicies } from '../policy/evaluate-policies.js'
 import { newVersionFor } from '../policy/plugin-input.js'
@@ -121,8 +120,7 @@ export async function proposeVersion(
     const held =
       copies.length === 0 ? { holders: [], leaseEndMs: 0 } : await context.blobs.findCommonHolders(copies)
     const judged = { ...request, ...held, rulesIndex: rulesIndex === 0 ? undefined : rulesIndex }
-    const command: RegisterCommand = withProtocol(judged, options, context.state)
-    const applied = await context.state.propose(command, { deadlineMs: options.deadlineMs })
+    const applied = await proposeFor(context.state, judged, options)
     result = applied.result
     if (tries === TRIES_MAX) break
     if (isAboutRules(result)) await evaluateAgain(applied.index)

@@ -1,16 +1,7 @@
-import type { RequestId } from '../../model/command.js'
-import type { PackageMetadata } from '../../model/metadata.js'
-import type { TagName } from '../../model/tag-name.js'
-import type { Signer } from '../../trust/signer.js'
-
-export type { Reflected } from '../../interface/answer.js'
-export type {
-  ChangeReceipt,
-  PublishReceipt,
-  ResolutionAnswer,
-  VersionAnswer,
-} from '../../interface/registry.js'
-export type { SearchAnswer, SearchRequest } from '../../interface/search-engine.js'
+import type { RequestId } from '../model/command.js'
+import type { PackageMetadata } from '../model/metadata.js'
+import type { TagName } from '../model/tag-name.js'
+import type { Signer } from '../trust/signer.js'
 
 /** A version to publish or register. */
 export interface NewVersion {
