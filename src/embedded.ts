@@ -45,6 +45,7 @@ import { processSpace } from './runtime/process-identity.js'
 import { MemorySearchIndex } from './search/memory-index.js'
 import { openNativeIndex } from './search/native-index.js'
 import type { SearchIndex } from './search/search-index.js'
+import type { KeyValueStore } from './state/key-value-store.js'
 import { folderLocked, holderName } from './storage/data-folder.js'
 import { LevelFolderLock } from './storage/level/level-folder-lock.js'
 import { MemoryKeyValueStore } from './storage/memory/memory-key-value-store.js'
@@ -120,7 +121,7 @@ async function openHeld(
 ): Promise<EmbeddedRegistry> {
   const { logger = silentLogger } = options
   const closers = new Closers()
-  closers.add('lock', async () => held[Symbol.asyncDispose]())
+  closers.use('lock', held)
   try {
     const context = await assemble(options, files, held, socket, logger, closers)
     return embedded(context, () => closers.close(logger))
@@ -149,8 +150,7 @@ async function assemble(
 /** Opens the registry in a folder for this process alone: others wait for the lock. @throws as {@link openLocalRegistry} */
 export async function openFolderCore(folder: string, closers: Closers): Promise<NodeCore> {
   const files = new NodeFileSystem(folder)
-  const held = await acquire(folder, files)
-  closers.add('lock', async () => held[Symbol.asyncDispose]())
+  const held = closers.use('lock', await acquire(folder, files))
   return openCore({ folder, search: 'memory' }, files, held, new MemberList(LOCAL_NODE), closers)
 }
 
@@ -171,8 +171,7 @@ async function openCore(
   if (packagesFolder !== path) {
     await makeDataFolder(packagesFolder)
     blobFiles = new NodeFileSystem(packagesFolder)
-    const heldPackages = await acquire(packagesFolder, blobFiles, options)
-    closers.add('lock of packages', async () => heldPackages[Symbol.asyncDispose]())
+    closers.use('lock of packages', await acquire(packagesFolder, blobFiles, options))
     await claimPackagesFolder(blobFiles, packagesFolder, owner.clusterId)
   }
   const core = await openNodeCore(
@@ -267,13 +266,7 @@ export function solver(): DependencySolver {
 export async function openMemoryRegistry(
   plugins: LocalRegistryOptions['plugins'] = [],
 ): Promise<EmbeddedRegistry> {
-  const state = await MemoryState.open({
-    nodeId: LOCAL_NODE,
-    clusterId: bytesToHex(nodeRandom.bytes(16)) as ClusterId,
-    historyId: bytesToHex(nodeRandom.bytes(16)) as HistoryId,
-    store: new MemoryKeyValueStore(),
-    clock: nodeClock,
-  })
+  const state = await openLocalState(new MemoryKeyValueStore())
   const { context, close } = memoryContext(state, new MemoryBlobStore())
   try {
     for (const plugin of plugins) await context.plugins.take(plugin)
@@ -309,6 +302,13 @@ function disposable<T extends object>(what: T, close: () => Promise<void>): T & 
   return Object.assign(what, { [Symbol.asyncDispose]: close })
 }
 
+/** Opens the state of a registry that belongs to this process alone. An empty store gets new ids. */
+export function openLocalState(store: KeyValueStore): Promise<MemoryState> {
+  const clusterId = bytesToHex(nodeRandom.bytes(16)) as ClusterId
+  const historyId = bytesToHex(nodeRandom.bytes(16)) as HistoryId
+  return MemoryState.open({ nodeId: LOCAL_NODE, clusterId, historyId, store, clock: nodeClock })
+}
+
 /** Makes the context of a registry whose state is in memory. */
 export function memoryContext(
   state: ReplicatedState,
@@ -317,10 +317,8 @@ export function memoryContext(
   const closers = new Closers()
   const logger = silentLogger
   const sources = { state, ownDisk, transport: noPeers, logger, metrics: silentMetrics }
-  const blobs = replicatedBlobs(sources)
-  closers.add('blobs', () => blobs[Symbol.asyncDispose]())
-  const search = new MemorySearchIndex(nodeClock, state.historyId)
-  closers.add('search', () => search[Symbol.asyncDispose]())
+  const blobs = closers.use('blobs', replicatedBlobs(sources))
+  const search = closers.use('search', new MemorySearchIndex(nodeClock, state.historyId))
   const garbage = ownGarbage(sources, closers)
   const context = makeRegistryContext(
     { state, blobs, garbage, search, solver: solver(), logger, metrics: silentMetrics },
@@ -329,7 +327,7 @@ export function memoryContext(
   context.searchFeed.start()
   context.popularityFeed.start()
   context.pinnedPlugins.start()
-  closers.add('downloads', () => context.downloads[Symbol.asyncDispose]())
+  closers.use('downloads', context.downloads)
   closers.add('watches', () => context.changes.stop())
   return { context, close: () => closers.close(logger) }
 }

@@ -15,11 +15,21 @@ import { type AdvisoryChange, advisoryChangeArguments, readAdvisoryChange } from
 import { type IdentityChange, identityChangeArguments, readIdentityChange } from './identity-change.js'
 import { JsonFields } from './json-fields.js'
 import { ACCESS_MODES, type AccessMode } from './mode.js'
-import { type MoveChange, moveChangeArguments, readMoveChange } from './move-change.js'
-import { type PluginChange, pluginChangeArguments, readPluginChange } from './plugin-change.js'
+import { isMoveChange, type MoveChange, moveChangeArguments, readMoveChange } from './move-change.js'
+import {
+  isPluginChange,
+  type PluginChange,
+  pluginChangeArguments,
+  readPluginChange,
+} from './plugin-change.js'
 import { type PolicyChange, policyChangeArguments, readPolicyChange } from './policy-change.js'
 import { ROLES, type Role } from './role.js'
-import { readUpstreamChange, type UpstreamChange, upstreamChangeArguments } from './upstream-change.js'
+import {
+  isUpstreamChange,
+  readUpstreamChange,
+  type UpstreamChange,
+  upstreamChangeArguments,
+} from './upstream-change.js'
 import {
   formatWebhookEvents,
   parseWebhookEvents,
@@ -134,6 +144,9 @@ export type SignedArguments = {
 
 /** Returns the arguments to sign for a change. */
 export function accessArguments(change: AccessChange): SignedArguments {
+  if (isUpstreamChange(change)) return upstreamChangeArguments(change)
+  if (isPluginChange(change)) return pluginChangeArguments(change)
+  if (isMoveChange(change)) return moveChangeArguments(change)
   switch (change.action) {
     case 'claimRegistry':
     case 'endAccount':
@@ -196,24 +209,10 @@ export function accessArguments(change: AccessChange): SignedArguments {
     case 'distrustIdentity':
     case 'signIn':
       return identityChangeArguments(change)
-    case 'setUpstream':
-    case 'removeUpstream':
-    case 'reserveNames':
-    case 'releaseNames':
-    case 'setUpstreamRule':
-    case 'removeUpstreamRule':
-      return upstreamChangeArguments(change)
     case 'importAdvisories':
       return advisoryChangeArguments(change)
     case 'setPolicy':
       return policyChangeArguments(change)
-    case 'setPlugin':
-    case 'removePlugin':
-      return pluginChangeArguments(change)
-    case 'addIndexAlias':
-    case 'removeIndexAlias':
-    case 'unhidePackage':
-      return moveChangeArguments(change)
     default:
       return assertNever(change, 'access change')
   }

@@ -1,5 +1,4 @@
 import { isAddress } from '../model/address.js'
-import { assertNever } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import { type NodeId, toNodeId } from '../model/node-id.js'
 import { quoted } from '../model/quoted.js'
@@ -223,7 +222,7 @@ function memberToMessage(member: MemberStatus, hashIndex: number): Sent<'NodeSta
   return {
     ...known,
     reachable: true,
-    role: voter ? roleToMessage(report.role) : 'NODE_ROLE_LEARNER',
+    role: voter ? ROLES[report.role] : 'NODE_ROLE_LEARNER',
     term: report.term,
     commitIndex: report.commitIndex,
     appliedIndex: report.appliedIndex,
@@ -252,16 +251,9 @@ function lagToMessage(
   return { id, voter, reachable, entriesBehind: commitIndex - appliedIndex, blobsMissing, blobsCounted }
 }
 
-function roleToMessage(role: NonNullable<MemberStatus['report']>['role']) {
-  switch (role) {
-    case 'leader':
-      return 'NODE_ROLE_LEADER'
-    case 'follower':
-      return 'NODE_ROLE_FOLLOWER'
-    case 'candidate':
-    case 'pre-candidate':
-      return 'NODE_ROLE_CANDIDATE'
-    default:
-      return assertNever(role, 'role')
-  }
-}
+const ROLES = {
+  leader: 'NODE_ROLE_LEADER',
+  follower: 'NODE_ROLE_FOLLOWER',
+  candidate: 'NODE_ROLE_CANDIDATE',
+  'pre-candidate': 'NODE_ROLE_CANDIDATE',
+} as const

@@ -12,9 +12,9 @@ import { isMajority, type VoterHalves } from './voter-sets.js'
 
 /** The nodes that hold a blob, and the time until which their leases last. */
 export interface Holding {
-  /** Voters that have the blob on their disks. */
+  /** Voters that have it on disk: a majority. During a change of members, of both the old and the new voters. */
   readonly holders: readonly NodeId[]
-  /** End of the first lease that expires, in log time. */
+  /** Earliest log time at which one of the holders may delete it, if no version refers to it. */
   readonly leaseEndMs: number
 }
 

@@ -1,4 +1,3 @@
-import { assertNever } from '../model/assert.js'
 import type { ErrorReason, MarketplaceError } from '../model/error.js'
 
 /** The exit codes of all commands. */
@@ -27,36 +26,26 @@ const OF_REASON: Partial<Record<ErrorReason, ExitCode>> = {
   NATIVE_MODULE_MISSING: EXIT.internal,
 }
 
+const OF_CODE: Record<MarketplaceError['code'], ExitCode> = {
+  INVALID_ARGUMENT: EXIT.usage,
+  OUT_OF_RANGE: EXIT.usage,
+  UNIMPLEMENTED: EXIT.usage,
+  NOT_FOUND: EXIT.notFound,
+  ALREADY_EXISTS: EXIT.conflict,
+  FAILED_PRECONDITION: EXIT.conflict,
+  UNAVAILABLE: EXIT.unreachable,
+  DEADLINE_EXCEEDED: EXIT.unreachable,
+  RESOURCE_EXHAUSTED: EXIT.unreachable,
+  ABORTED: EXIT.unreachable,
+  DATA_LOSS: EXIT.verification,
+  PERMISSION_DENIED: EXIT.denied,
+  UNAUTHENTICATED: EXIT.denied,
+  INTERNAL: EXIT.internal,
+  CANCELLED: EXIT.internal,
+}
+
 export function exitCodeOf(error: MarketplaceError): ExitCode {
-  const { code } = error
-  const special = OF_REASON[error.reason]
-  if (special !== undefined) return special
-  switch (code) {
-    case 'INVALID_ARGUMENT':
-    case 'OUT_OF_RANGE':
-    case 'UNIMPLEMENTED':
-      return EXIT.usage
-    case 'NOT_FOUND':
-      return EXIT.notFound
-    case 'ALREADY_EXISTS':
-    case 'FAILED_PRECONDITION':
-      return EXIT.conflict
-    case 'UNAVAILABLE':
-    case 'DEADLINE_EXCEEDED':
-    case 'RESOURCE_EXHAUSTED':
-    case 'ABORTED':
-      return EXIT.unreachable
-    case 'DATA_LOSS':
-      return EXIT.verification
-    case 'PERMISSION_DENIED':
-    case 'UNAUTHENTICATED':
-      return EXIT.denied
-    case 'INTERNAL':
-    case 'CANCELLED':
-      return EXIT.internal
-    default:
-      return assertNever(code, 'status code')
-  }
+  return OF_REASON[error.reason] ?? OF_CODE[error.code]
 }
 
 /** Thrown by a command whose result already describes the problem. Only the exit code remains to be set. */

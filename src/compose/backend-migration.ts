@@ -71,17 +71,15 @@ export async function backendTarget(
 ): Promise<MigrationTarget> {
   const store = await backends.findLast((each) => each.openBytes)?.openBytes?.(PARTS)
   if (store === undefined) throw lacks(backends, 'the files of packages')
-  closers.add('files of packages', async () => store[Symbol.asyncDispose]())
+  closers.use('files of packages', store)
   const orderIn = backends.find((each) => each.openOrder)
   if (orderIn?.openOrder !== undefined) {
-    const order = await orderIn.openOrder(PARTS)
-    closers.add('order', async () => order[Symbol.asyncDispose]())
+    const order = closers.use('order', await orderIn.openOrder(PARTS))
     return intoOrder(orderIn.place, order, store)
   }
   const stateIn = backends.find((each) => each.openState)
   if (stateIn?.openState === undefined) throw lacks(backends, 'the order of the commands')
-  const state = await stateIn.openState(PARTS)
-  closers.add('state', async () => state[Symbol.asyncDispose]())
+  const state = closers.use('state', await stateIn.openState(PARTS))
   return intoState(stateIn.place, state, store)
 }
 

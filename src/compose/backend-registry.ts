@@ -2,15 +2,14 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SharedBlobs } from '../blob/shared-blobs.js'
-import { type EmbeddedRegistry, embedded, openSearch, solver } from '../embedded.js'
+import { type EmbeddedRegistry, embedded, openLocalState, openSearch, solver } from '../embedded.js'
 import { assert } from '../model/assert.js'
 import { bytesToHex } from '../model/codec.js'
 import { CLUSTER_VERSION } from '../model/command.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
-import { type ClusterId, type HistoryId, type NodeId, toNodeId } from '../model/node-id.js'
+import { type NodeId, toNodeId } from '../model/node-id.js'
 import { newRequestId } from '../model/request-id.js'
-import { MemoryState } from '../node/memory-state.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { Backend } from '../order/backend.js'
 import { openOrderedState } from '../order/open-ordered-state.js'
@@ -81,19 +80,17 @@ export async function openBackendCore(options: BackendOptions, closers: Closers)
   const bytesIn = backends.findLast(({ openBytes }) => openBytes !== undefined)
   if (bytesIn?.openBytes === undefined) throw lacks(backends, 'the files of packages')
   const folder = await workFolder(options.folder, closers)
-  const store = await bytesIn.openBytes({ logger, metrics })
-  closers.add('files of packages', async () => store[Symbol.asyncDispose]())
+  const store = closers.use('files of packages', await bytesIn.openBytes({ logger, metrics }))
   const { state, snapshot, presence } = await openState(parts, folder, closers)
   await store.claim?.(state.clusterId)
   const [holder] = state.voterSets().flat()
   assert(holder !== undefined, 'a registry has a voter')
   const blobs = new SharedBlobs({ store, holder, leaseStartMs: () => leaseStartMs(state) })
-  const search = await openSearch({ folder, search: options.search }, state.historyId)
-  closers.add('search', async () => search[Symbol.asyncDispose]())
+  const search = closers.use('search', await openSearch({ folder, search: options.search }, state.historyId))
   const garbage = new SharedGarbageCollector({
     ...{ state, store, clock: nodeClock, random: nodeRandom, logger },
   })
-  closers.add('garbage', () => garbage[Symbol.asyncDispose]())
+  closers.use('garbage', garbage)
   const context = makeRegistryContext(
     {
       ...{ state, blobs, garbage, search, solver: solver(), logger, metrics },
@@ -105,7 +102,7 @@ export async function openBackendCore(options: BackendOptions, closers: Closers)
   context.popularityFeed.start()
   context.pinnedPlugins.start()
   garbage.start()
-  closers.add('downloads', async () => context.downloads[Symbol.asyncDispose]())
+  closers.use('downloads', context.downloads)
   closers.add('watches', () => context.changes.stop())
   return { context, snapshot, presence }
 }
@@ -118,8 +115,7 @@ async function openState(
   const id = nodeId ?? toNodeId(`program-${bytesToHex(nodeRandom.bytes(6))}`)
   const orderIn = backends.find(({ openOrder }) => openOrder !== undefined)
   if (orderIn?.openOrder !== undefined) {
-    const order = await orderIn.openOrder({ logger, metrics })
-    closers.add('order of the commands', async () => order[Symbol.asyncDispose]())
+    const order = closers.use('order of the commands', await orderIn.openOrder({ logger, metrics }))
     const { state, holder, presence } = await openOrderedState({
       ...{ id, order, clock: nodeClock, random: nodeRandom, logger, onFault },
       folders: new LevelStateFolders({ root: folder, fileSystem: new NodeFileSystem(folder) }),
@@ -131,16 +127,8 @@ async function openState(
   }
   const stateIn = backends.find(({ openState }) => openState !== undefined)
   if (stateIn?.openState === undefined) throw lacks(backends, 'the order of the commands')
-  const store = await stateIn.openState({ logger, metrics })
-  closers.add('state', async () => store[Symbol.asyncDispose]())
-  const state = await MemoryState.open({
-    nodeId: 'local' as NodeId,
-    clusterId: bytesToHex(nodeRandom.bytes(16)) as ClusterId,
-    historyId: bytesToHex(nodeRandom.bytes(16)) as HistoryId,
-    store,
-    clock: nodeClock,
-  })
-  return { state, snapshot: async () => store.snapshot() }
+  const store = closers.use('state', await stateIn.openState({ logger, metrics }))
+  return { state: await openLocalState(store), snapshot: async () => store.snapshot() }
 }
 
 /** Returns a locked folder below the one that was named, or a temporary one. */
@@ -156,7 +144,7 @@ async function workFolder(path: string | undefined, closers: Closers): Promise<s
   const lock = new LevelFolderLock(join(folder, 'lock'))
   const held = await lock.tryAcquire()
   if (held === undefined) throw await folderLocked(folder, new NodeFileSystem(folder), '', lock.isHeldHere)
-  closers.add('lock', async () => held[Symbol.asyncDispose]())
+  closers.use('lock', held)
   return folder
 }
 

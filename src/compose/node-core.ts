@@ -118,7 +118,7 @@ export async function openDataFolder(
     processSpace: processSpace(),
     displayPath: path,
   })
-  closers.add('data folder', () => folder[Symbol.asyncDispose]())
+  closers.use('data folder', folder)
   return { identity: folder.identity, files }
 }
 
@@ -148,10 +148,7 @@ export async function openNodeCore(options: NodeCoreOptions, closers: Closers): 
   const { node } = opened
   const { ownDisk, blobs, repair, blobFeed } = await openBlobs(options, opened, closers)
 
-  const search = await options.openSearch(node.historyId)
-  closers.add('search', async () => {
-    await search[Symbol.asyncDispose]()
-  })
+  const search = closers.use('search', await options.openSearch(node.historyId))
   const { transport, solver, stores, signForNpm, metrics, tracer } = options
   const state = tracer === undefined ? node : new TracedState(node, tracer)
   const wanted = (digest: Digest) => repair.wanted([digest])
@@ -176,7 +173,7 @@ export async function openNodeCore(options: NodeCoreOptions, closers: Closers): 
     start() {
       node.start()
       closers.add('node', () => node.stop())
-      closers.add('downloads', () => context.downloads[Symbol.asyncDispose]())
+      closers.use('downloads', context.downloads)
       if (options.mirror !== 'asked') repair.start()
       blobFeed.start()
       closers.add('blob feed', () => blobFeed.stop())
@@ -214,8 +211,7 @@ function openWitnesses(
 
 async function openConsensus(options: NodeCoreOptions, closers: Closers): Promise<OpenedNode> {
   const { dataFolder, folder, logger } = options
-  const logFiles = new ThreadFileSystem(dataFolder)
-  closers.add('file thread', () => logFiles[Symbol.asyncDispose]())
+  const logFiles = closers.use('file thread', new ThreadFileSystem(dataFolder))
   const bootId = await readBootId()
   const opened = await openNode({
     id: options.nodeId,
@@ -251,9 +247,7 @@ async function openConsensus(options: NodeCoreOptions, closers: Closers): Promis
     stopped: options.stopped,
   })
   closers.add('admission', () => opened.admission.stop())
-  closers.add('log', async () => {
-    await opened.log[Symbol.asyncDispose]()
-  })
+  closers.use('log', opened.log)
   closers.add('state', () => opened.holder.close())
   return opened
 }
@@ -271,9 +265,9 @@ async function openBlobs(
     metrics,
     diskOperationsMax: diskWritesMax,
   })
-  closers.add('blob files', () => ownDisk[Symbol.asyncDispose]())
+  closers.use('blob files', ownDisk)
   const blobs = replicatedBlobs({ state: node, ownDisk, transport, behind, bring, logger, metrics })
-  closers.add('blobs', () => blobs[Symbol.asyncDispose]())
+  closers.use('blobs', blobs)
   const repair = new BlobRepair({
     store: blobs,
     ownDisk,
@@ -284,7 +278,7 @@ async function openBlobs(
     logger,
     metrics,
   })
-  closers.add('blob repair', () => repair[Symbol.asyncDispose]())
+  closers.use('blob repair', repair)
   transport.onConnection((_peer, connected) => connected && repair.peersChanged())
   const blobFeed = new BlobFeed({
     state: node,

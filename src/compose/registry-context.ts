@@ -70,21 +70,15 @@ export interface MadeContext extends RegistryContext {
 }
 
 /** Makes the blob store that spans all members. The caller closes it. */
-export function replicatedBlobs(parts: BlobParts): QuorumBlobStore {
-  const { state, ownDisk, transport, behind, bring, logger, metrics } = parts
+export function replicatedBlobs({ state, ...parts }: BlobParts): QuorumBlobStore {
   return new QuorumBlobStore({
+    ...parts,
     self: state.nodeId,
-    ownDisk,
-    transport,
-    behind,
-    bring,
     clock: nodeClock,
     random: nodeRandom,
     quorum: { voters: () => state.voterSets() },
     // Log time stands still while the log is idle. A lease counted from it could end before the entry that needs it gets its timestamp.
     logTimeMs: () => Math.max(state.applied.logTimeMs, Math.floor(nodeClock.wallMs())),
-    logger,
-    metrics,
   })
 }
 
@@ -93,32 +87,26 @@ export function replicatedBlobs(parts: BlobParts): QuorumBlobStore {
  * @param wanted called with each blob that this process may have to fetch from another member
  */
 export function ownGarbage(
-  { state, ownDisk, transport, logger, metrics }: BlobParts,
+  { state, ...parts }: Omit<BlobParts, 'behind' | 'bring'>,
   closers: Closers,
   wanted: (digest: Digest) => void = () => {},
 ): GarbageCollector {
-  const clock = nodeClock
-  const random = nodeRandom
   const garbage = new GarbageCollector({
+    ...parts,
     self: state.nodeId,
-    ownDisk,
     // Stale is enough: a lease ends by the log time of the same view that lacks the reference.
     referrer: () => state.view({ consistency: 'stale' }),
     tick: async () => {
-      const { index } = await state.propose({ type: 'tick', requestId: newRequestId(random) })
+      const { index } = await state.propose({ type: 'tick', requestId: newRequestId(nodeRandom) })
       // The next stale view must show the new log time, and views show only what is flushed.
       await using _ = await state.view({ consistency: 'stale', minIndex: index })
     },
     wanted,
     peers: () => votersBut(state.voterSets(), state.nodeId),
-    transport,
-    clock,
-    random,
-    logger,
-    metrics,
+    clock: nodeClock,
+    random: nodeRandom,
   })
-  closers.add('garbage', () => garbage[Symbol.asyncDispose]())
-  return garbage
+  return closers.use('garbage', garbage)
 }
 
 /** Makes the context that the registry's operations need, for every kind of registry. */
@@ -126,18 +114,15 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   const { state, blobs, garbage, search, logger, metrics } = sources
   const clock = nodeClock
   const random = nodeRandom
-  const searchFeed = new SearchFeed({ state, index: search, clock, logger })
-  closers.add('search feed', () => searchFeed[Symbol.asyncDispose]())
+  const searchFeed = closers.use('search feed', new SearchFeed({ state, index: search, clock, logger }))
   const popularityFeed = new PopularityFeed({ state, index: search, clock, logger })
-  closers.add('popularity feed', () => popularityFeed[Symbol.asyncDispose]())
+  closers.use('popularity feed', popularityFeed)
   const outbound = new NodeOutbound()
   closers.add('requests to other servers', () => outbound.close())
   const upstreamClient = new UpstreamClient({ outbound, clock, random, logger, metrics })
   closers.add('retries at upstream registries', () => upstreamClient.close())
-  const thread = new SideThread(DOCUMENT_FUNCTIONS)
-  closers.add('thread for large documents', () => thread[Symbol.asyncDispose]())
-  const plugins = new PluginHost({ logger })
-  closers.add('plugins', () => plugins[Symbol.asyncDispose]())
+  const thread = closers.use('thread for large documents', new SideThread(DOCUMENT_FUNCTIONS))
+  const plugins = closers.use('plugins', new PluginHost({ logger }))
   const pinnedPlugins = new PinnedPlugins({ state, blobs, plugins, logger })
   closers.add('list of plugins', async () => pinnedPlugins[Symbol.dispose]())
   return {

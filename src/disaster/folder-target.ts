@@ -32,12 +32,11 @@ export async function folderTarget(path: string, closers: Closers): Promise<Migr
   const files = new NodeFileSystem(path)
   const held = await new LevelFolderLock(join(path, 'lock')).tryAcquire()
   if (held === undefined) throw await folderLocked(path, files)
-  closers.add('lock', async () => held[Symbol.asyncDispose]())
+  closers.use('lock', held)
   // Written first: it shows that the rest is ours if this is interrupted.
   const secret = await registrySecret(files, nodeRandom)
   assert(secret !== undefined, 'a folder without an identity')
-  const store = await FileBlobStore.open({ files })
-  closers.add('files of packages', async () => store[Symbol.asyncDispose]())
+  const store = closers.use('files of packages', await FileBlobStore.open({ files }))
   return {
     store,
     check: () => checkFree(path),

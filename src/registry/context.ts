@@ -1,6 +1,7 @@
 import type { BlobInfo, BlobRange, BlobStore } from '../blob/blob-store.js'
 import type { CopyFolders } from '../blob/copy-folders.js'
 import type { GarbageCollector } from '../blob/garbage-collector.js'
+import type { HeldBlob } from '../blob/replication.js'
 import type { ClientProtocol } from '../model/client-protocol.js'
 import type { Digest } from '../model/content-hash.js'
 import type { NodeId } from '../model/node-id.js'
@@ -31,15 +32,7 @@ import type { UsualDependencies } from './statistics/usual-dependencies.js'
 import type { ChangeHub } from './watch/change-hub.js'
 
 /** A blob that a majority of the cluster holds. */
-export interface ReplicatedBlob extends BlobInfo {
-  /**
-   * Members that have it on disk: a majority of the voters. During a change of members, a majority
-   * of both the old and the new voters.
-   */
-  readonly holders: readonly NodeId[]
-  /** Earliest log time at which one of the holders may delete it, if no version refers to it. */
-  readonly leaseEndMs: number
-}
+export type ReplicatedBlob = HeldBlob
 
 /**
  * The blobs of the whole cluster. But `list`, `stats` and `verify` cover only this node's own

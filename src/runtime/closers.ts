@@ -8,6 +8,12 @@ export class Closers {
     this.#steps.push({ what, close })
   }
 
+  /** Adds a resource that disposes of itself, and returns it. */
+  use<Resource extends AsyncDisposable>(what: string, resource: Resource): Resource {
+    this.add(what, async () => resource[Symbol.asyncDispose]())
+    return resource
+  }
+
   async close(logger: Logger): Promise<void> {
     for (const { what, close } of this.#steps.splice(0).reverse()) {
       try {

@@ -49,7 +49,7 @@ export async function startOnBackends(
       parts,
     ),
   })
-  closers.add('http', () => http[Symbol.asyncDispose]())
+  closers.use('http', http)
   const backends = [
     await loadBackend(places.order, 'backend.order'),
     await loadBackend(places.bytes, 'backend.bytes'),

@@ -47,8 +47,7 @@ export async function serveClients(
 ): Promise<BoundServer> {
   const { config, logger, metrics, tracer, closers } = startup
   const server = createGrpcServer({ receiveBytesMax: API_SERVER_OPTIONS['grpc.max_receive_message_length'] })
-  const uses = new KeyUses(context)
-  closers.add('uses of keys', () => uses[Symbol.asyncDispose]())
+  const uses = closers.use('uses of keys', new KeyUses(context))
   const callers = new CallerCheck({
     uses,
     state: node,
@@ -95,7 +94,7 @@ export async function clientSecurity({
     return { security: {} }
   }
   const certificates = await CertificateFiles.open(files, { logger, metrics, nowMs: nodeClock.wallMs })
-  closers.add('certificates', () => certificates[Symbol.asyncDispose]())
+  closers.use('certificates', certificates)
   const security = {
     tls: {
       certificate: () => certificates.certificate,

@@ -153,7 +153,7 @@ export async function startExchange(
       help: 'use an address such as libp2p://0.0.0.0:7901',
     })
   const exchange = new Exchange({ context, log: context.log, ownDisk: blobFiles, logger, metrics })
-  closers.add('exchange with peers', () => exchange[Symbol.asyncDispose]())
+  closers.use('exchange with peers', exchange)
   const peers = await openExchange({ logger, metrics }, exchange.shared)
   exchange.start(peers)
   logger.info({ address: peers.address }, 'exchanging packages with peers')

@@ -44,7 +44,7 @@ export async function openFolder({ config, closers, logger }: StartupContext): P
   })
   const keyFile = await NodeKeyFile.open(files, folder.identity.historyId, nodeRandom)
   // Another process may open the folder as soon as this one has closed it.
-  closers.add('node keys', () => keyFile[Symbol.asyncDispose]())
+  closers.use('node keys', keyFile)
   return {
     ...folder,
     beginning,

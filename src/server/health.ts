@@ -64,7 +64,7 @@ export async function serveHealth(
     ready: withGateway(ready, parts),
     collect,
   })
-  closers.add('http', () => http[Symbol.asyncDispose]())
+  closers.use('http', http)
   return http.address
 }
 

@@ -56,6 +56,6 @@ export class MirrorAge implements AsyncDisposable {
 export function startMirror({ closers }: StartupContext, state: ReplicatedState): MirrorAge {
   const age = new MirrorAge(state, nodeClock)
   age.start()
-  closers.add('age of the mirror', () => age[Symbol.asyncDispose]())
+  closers.use('age of the mirror', age)
   return age
 }

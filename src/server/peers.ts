@@ -79,6 +79,6 @@ export async function listenForPeers(
     metrics,
     tracer,
   })
-  closers.add('peers', () => transport[Symbol.asyncDispose]())
+  closers.use('peers', transport)
   return transport
 }

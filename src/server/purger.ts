@@ -8,5 +8,5 @@ import type { StartupContext } from './startup.js'
 export function startPurger({ logger, closers }: StartupContext, state: ReplicatedState): void {
   const purger = new Purger({ state, clock: nodeClock, random: nodeRandom, logger })
   purger.start()
-  closers.add('purger', () => purger[Symbol.asyncDispose]())
+  closers.use('purger', purger)
 }

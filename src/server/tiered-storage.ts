@@ -100,8 +100,7 @@ export async function openTieredStorage(
   const { behind } = config.blobs
   if (behind === undefined) return undefined
   const backend = await loadBackend(behind, 'backend.bytes')
-  const store = new LateStore(backend, { logger, metrics }, clusterId)
-  closers.add('tiered storage', () => store[Symbol.asyncDispose]())
+  const store = closers.use('tiered storage', new LateStore(backend, { logger, metrics }, clusterId))
   try {
     await store.open()
   } catch (error) {
@@ -137,7 +136,7 @@ export function startTieredStorage(
   })
   copier.start()
   const garbage = new SharedGarbageCollector({ ...{ state: node, store: behind, clock, random, logger } })
-  closers.add('garbage collection of tiered storage', () => garbage[Symbol.asyncDispose]())
+  closers.use('garbage collection of tiered storage', garbage)
   garbage.start()
   return copier
 }
@@ -156,6 +155,6 @@ export function startDiskLimit(
     state: () => node.view({ consistency: 'stale' }),
   })
   blobs.onUsed((digest) => limit.used(digest))
-  closers.add('limit of the disk', () => limit[Symbol.asyncDispose]())
+  closers.use('limit of the disk', limit)
   limit.start()
 }

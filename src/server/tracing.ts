@@ -27,6 +27,6 @@ export async function openTracer({
     instance: config.nodeId,
     logger,
   })
-  closers.add('traces', () => traces[Symbol.asyncDispose]())
+  closers.use('traces', traces)
   return traces.tracer
 }

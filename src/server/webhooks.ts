@@ -16,5 +16,5 @@ export function startWebhooks({ logger, metrics, closers }: StartupContext, stat
     metrics,
   })
   sender.start()
-  closers.add('webhooks', () => sender[Symbol.asyncDispose]())
+  closers.use('webhooks', sender)
 }

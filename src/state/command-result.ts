@@ -28,33 +28,9 @@ export interface ChangedResult {
   readonly index: number
 }
 
-/** A change of owners. `changed` is false if it was already in place. */
-export interface OwnersChangedResult {
-  readonly type: 'ownersChanged'
-  readonly changed: boolean
-  /** Log index of this command. */
-  readonly index: number
-}
-
-/** A quota was set. `changed` is false if it was already in place. */
-export interface QuotaSetResult {
-  readonly type: 'quotaSet'
-  readonly changed: boolean
-  /** Log index of this command. */
-  readonly index: number
-}
-
-/** A signed change to access. `changed` is false if it was already in place. */
-export interface AccessChangedResult {
-  readonly type: 'accessChanged'
-  readonly changed: boolean
-  /** Log index of this command. */
-  readonly index: number
-}
-
-/** A signed change to a package. `changed` is false if it was already in place. */
-export interface PackageChangedResult {
-  readonly type: 'packageChanged'
+/** A change of owners, of a quota, to access or to a package. `changed` is false if it was already in place. */
+export interface AppliedResult<Type extends string> {
+  readonly type: Type
   readonly changed: boolean
   /** Log index of this command. */
   readonly index: number
@@ -90,10 +66,10 @@ export interface RefusedResult {
 export type CommandResult =
   | RegisteredResult
   | ChangedResult
-  | OwnersChangedResult
-  | QuotaSetResult
-  | AccessChangedResult
-  | PackageChangedResult
+  | AppliedResult<'ownersChanged'>
+  | AppliedResult<'quotaSet'>
+  | AppliedResult<'accessChanged'>
+  | AppliedResult<'packageChanged'>
   | CountedResult
   | TickedResult
   | RefusedResult

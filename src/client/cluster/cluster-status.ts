@@ -3,69 +3,55 @@ import { type Received, required, textOrAbsent } from '../../wire/message.js'
 
 export type NodeRole = 'leader' | 'follower' | 'candidate' | 'learner' | 'unknown'
 
+interface Membership {
+  readonly id: string
+  /** Address for clients, if known. */
+  readonly address?: string | undefined
+  readonly peerAddress: string
+  readonly voter: boolean
+  /**
+   * The node votes only in the old configuration of a running membership change, and is removed when it completes.
+   */
+  readonly leaving: boolean
+}
+
+/** What a reachable node reports about itself. */
+interface NodeReport {
+  readonly role: NodeRole
+  readonly term: number
+  readonly commitIndex: number
+  readonly appliedIndex: number
+  /** Hash of the state, at the same index for all reachable nodes. Absent if they have no index in common. */
+  readonly stateHash?: { readonly index: number; readonly hash: string } | undefined
+  /** Referenced blobs that the node still has to fetch. */
+  readonly blobsMissing: number
+  /** Whether `blobsMissing` is complete. False while a node that has just started is still counting. */
+  readonly blobsCounted: boolean
+  /** Why the node has stopped taking part, if it has. */
+  readonly fault?: string | undefined
+  /** The newest cluster version that the node's release supports. Absent if the node does not report it. */
+  readonly clusterVersionMax?: number | undefined
+  /** Name of the build that the node runs, as set by its operator. */
+  readonly build?: string | undefined
+  /** Its connections with clients. Absent if they cannot be encrypted. */
+  readonly clients?: ClientConnections | undefined
+  /** How far its clock is ahead of that of the answering node; negative if it is behind. Absent if the node does not report it. */
+  readonly clockAheadMs?: number | undefined
+  /** The disk with its data. Absent if the node does not report it. */
+  readonly disk?: { readonly freeBytes: number; readonly sizeBytes: number } | undefined
+  /** Whether it is a mirror, which never votes. */
+  readonly mirror?: true | undefined
+}
+
+interface Unreachable extends Partial<Readonly<Record<keyof NodeReport, undefined>>> {
+  readonly reachable: false
+  /** Error returned at its peer address, for example that another node answers there. Absent if nothing answers. */
+  readonly trouble?: string | undefined
+}
+
 /** Status of one node. If it is unreachable, only its id, its addresses, whether it votes, and `trouble` are known. */
-export type NodeState =
-  | {
-      readonly id: string
-      /** Address for clients, if known. */
-      readonly address?: string | undefined
-      readonly peerAddress: string
-      readonly voter: boolean
-      readonly leaving: boolean
-      readonly reachable: false
-      /** Error returned at its peer address, for example that another node answers there. Absent if nothing answers. */
-      readonly trouble?: string | undefined
-      readonly role?: undefined
-      readonly term?: undefined
-      readonly commitIndex?: undefined
-      readonly appliedIndex?: undefined
-      readonly stateHash?: undefined
-      readonly blobsMissing?: undefined
-      readonly blobsCounted?: undefined
-      readonly fault?: undefined
-      readonly clusterVersionMax?: undefined
-      readonly build?: undefined
-      readonly clients?: undefined
-      readonly clockAheadMs?: undefined
-      readonly disk?: undefined
-      readonly mirror?: undefined
-    }
-  | {
-      readonly id: string
-      readonly address?: string | undefined
-      readonly peerAddress: string
-      readonly voter: boolean
-      /**
-       * The node votes only in the old configuration of a running membership change, and is removed when it completes.
-       */
-      readonly leaving: boolean
-      readonly reachable: true
-      readonly trouble?: undefined
-      readonly role: NodeRole
-      readonly term: number
-      readonly commitIndex: number
-      readonly appliedIndex: number
-      /** Hash of the state, at the same index for all reachable nodes. Absent if they have no index in common. */
-      readonly stateHash?: { readonly index: number; readonly hash: string } | undefined
-      /** Referenced blobs that the node still has to fetch. */
-      readonly blobsMissing: number
-      /** Whether `blobsMissing` is complete. False while a node that has just started is still counting. */
-      readonly blobsCounted: boolean
-      /** Why the node has stopped taking part, if it has. */
-      readonly fault?: string | undefined
-      /** The newest cluster version that the node's release supports. Absent if the node does not report it. */
-      readonly clusterVersionMax?: number | undefined
-      /** Name of the build that the node runs, as set by its operator. */
-      readonly build?: string | undefined
-      /** Its connections with clients. Absent if they cannot be encrypted. */
-      readonly clients?: ClientConnections | undefined
-      /** How far its clock is ahead of that of the answering node; negative if it is behind. Absent if the node does not report it. */
-      readonly clockAheadMs?: number | undefined
-      /** The disk with its data. Absent if the node does not report it. */
-      readonly disk?: { readonly freeBytes: number; readonly sizeBytes: number } | undefined
-      /** Whether it is a mirror, which never votes. */
-      readonly mirror?: true | undefined
-    }
+export type NodeState = Membership &
+  (Unreachable | (NodeReport & { readonly reachable: true; readonly trouble?: undefined }))
 
 export interface ClientConnections {
   readonly encrypted: number

@@ -1,5 +1,6 @@
 import type { Account, AccountKey } from '../../access/access-store.js'
 import { holderOf } from '../../access/authority.js'
+import type { OwnersReceipt } from '../../interface/registry.js'
 import { assert } from '../../model/assert.js'
 import type { AccessCommand, RequestId, SignedStatement } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -12,6 +13,7 @@ import { refusalError, refusalOf } from '../../state/command-result.js'
 import type { StateView } from '../../state/state-view.js'
 import { requirePublicKey, SIGNATURE_BYTES } from '../../trust/public-key.js'
 import { verifyStatement } from '../../trust/statement.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { requireRequestId } from '../package/change.js'
 import type { ListDemand } from '../package/listing.js'
@@ -19,11 +21,7 @@ import { numberPlace, type Page, type PlaceCodec, requestedPage } from '../page.
 import { openView } from '../read-view.js'
 import { proposeFor } from './caller-protocol.js'
 
-export interface AccessChanged {
-  readonly index: number
-  /** False if everything was as requested already. */
-  readonly changed: boolean
-}
+export type AccessChanged = Unstamped<OwnersReceipt>
 
 /**
  * Changes accounts, keys, tokens, roles, quotas or the access mode. Idempotent.

@@ -1,17 +1,13 @@
+import type { OwnersReceipt } from '../../interface/registry.js'
 import { assert } from '../../model/assert.js'
 import type { RequestId, SignedStatement } from '../../model/command.js'
 import { refusalError } from '../../state/command-result.js'
 import { verifyStatement } from '../../trust/statement.js'
 import { checkStatementSize } from '../access/access.js'
 import { proposeFor } from '../access/caller-protocol.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { requireRequestId } from './change.js'
-
-export interface PackageChanged {
-  readonly index: number
-  /** False if everything was as requested already. */
-  readonly changed: boolean
-}
 
 /**
  * Sets or removes a tag, or unpublishes a version. Idempotent.
@@ -23,7 +19,7 @@ export async function changePackage(
   statement: SignedStatement,
   parseIdInput: RequestId | undefined,
   options: CallOptions = {},
-): Promise<PackageChanged> {
+): Promise<Unstamped<OwnersReceipt>> {
   const requestId = requireRequestId(parseIdInput)
   checkStatementSize(statement)
   // The members verify it again. This only keeps what cannot be valid out of the log.

@@ -1,22 +1,16 @@
+import type { ChangeReceipt } from '../../interface/registry.js'
 import { assert } from '../../model/assert.js'
 import type { ChangeCommand, RequestId } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
-import type { PackageId } from '../../model/package-id.js'
 import type { SignedChange } from '../../model/signed-write.js'
 import { verifyChange } from '../../trust/signature-check.js'
 import { proposeFor } from '../access/caller-protocol.js'
 import { changeRefusal } from '../access/signing-time.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 
 export type { SignedChange } from '../../model/signed-write.js'
-
-export interface Changed {
-  readonly index: number
-  readonly id: PackageId
-  /** False if the version was already as requested. */
-  readonly changed: boolean
-}
 
 /**
  * Yanks, unyanks or deprecates a version. Idempotent.
@@ -27,7 +21,7 @@ export async function change(
   context: Pick<RegistryContext, 'state' | 'verifier'>,
   request: SignedChange,
   options: CallOptions = {},
-): Promise<Changed> {
+): Promise<Unstamped<ChangeReceipt>> {
   const { action, id, text, signedAtMs } = request
   const requestId = requireRequestId(request.requestId)
   checkText(text, action)

@@ -1,3 +1,4 @@
+import type { VersionSummaryAnswer, YankedAnswer } from '../../interface/registry.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { sha256Hash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -13,6 +14,7 @@ import { latestOf, type PackageRecord, type VersionListing } from '../../state/p
 import type { ShownVersion } from '../../state/package/versions.js'
 import type { StateView } from '../../state/state-view.js'
 import { stateCorrupt } from '../../state/stored-value.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
 import { readReadme } from '../publish/readme.js'
@@ -82,27 +84,16 @@ export function signersOf(view: StateView, { signatures }: PackageVersion): read
   })
 }
 
-export interface YankState {
-  readonly index: number
-  readonly yanked: boolean
-  readonly reason?: string | undefined
-}
-
 /** @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, ALL_YANKED */
 export async function isYanked(
   context: RegistryContext,
   query: PackageQuery,
   demand: ReadDemand,
   options: CallOptions = {},
-): Promise<YankState> {
+): Promise<Unstamped<YankedAnswer>> {
   await using view = await openView(context, demand, options)
   const version = findVersion(view, query)
   return { index: view.appliedIndex, yanked: version.yanked, reason: version.yankReason }
-}
-
-export interface ResolvedVersion {
-  readonly index: number
-  readonly version: VersionSummary
 }
 
 /**
@@ -117,7 +108,7 @@ export async function resolveVersion(
   requirement: string,
   demand: ReadDemand,
   options: CallOptions = {},
-): Promise<ResolvedVersion> {
+): Promise<Unstamped<VersionSummaryAnswer>> {
   const wanted = parseRequirement(requirement.trim() === '' ? '*' : requirement, {
     bare: 'caret',
     field: 'requirement',

@@ -1,5 +1,6 @@
+import type { OwnersAnswer, OwnersReceipt } from '../../interface/registry.js'
 import { assert } from '../../model/assert.js'
-import type { OwnerCommand, VerifiedKey } from '../../model/command.js'
+import type { OwnerCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { OwnerScope } from '../../model/owner-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
@@ -9,18 +10,13 @@ import { keyIdOf, requirePublicKey } from '../../trust/public-key.js'
 import { verifyOwnerChange } from '../../trust/signature-check.js'
 import { proposeFor } from '../access/caller-protocol.js'
 import { changeRefusal } from '../access/signing-time.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
 import { checkTime, requireRequestId } from './change.js'
 import { requirePackage } from './lookup.js'
 
 export type { SignedOwnerChange } from '../../model/signed-write.js'
-
-export interface OwnersChanged {
-  readonly index: number
-  /** False if the owners were already as requested. */
-  readonly changed: boolean
-}
 
 /**
  * Changes the owners of a package or a namespace. Idempotent.
@@ -31,7 +27,7 @@ export async function changeOwners(
   context: Pick<RegistryContext, 'state' | 'verifier'>,
   request: SignedOwnerChange,
   options: CallOptions = {},
-): Promise<OwnersChanged> {
+): Promise<Unstamped<OwnersReceipt>> {
   const { action, scope, owner, signedAtMs, signature } = request
   const requestId = requireRequestId(request.requestId)
   checkTime(signedAtMs)
@@ -62,14 +58,6 @@ export async function changeOwners(
   return { index: result.index, changed: result.changed }
 }
 
-export interface Owners {
-  readonly index: number
-  /** In the order in which they were added. */
-  readonly owners: readonly VerifiedKey[]
-  /** What they own: the package itself, or its namespace. */
-  readonly scope: OwnerScope
-}
-
 /**
  * Returns the keys that own a package or a namespace. A package that was published with a role only has none.
  * @throws PACKAGE_NOT_FOUND
@@ -79,7 +67,7 @@ export async function listOwners(
   scope: OwnerScope,
   demand: ReadDemand,
   options: CallOptions = {},
-): Promise<Owners> {
+): Promise<Unstamped<OwnersAnswer>> {
   await using view = await openView(context, demand, options)
   const ownership =
     scope.name === undefined

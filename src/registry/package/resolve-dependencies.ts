@@ -1,3 +1,4 @@
+import type { ResolutionAnswer } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { formatPackageId, type PackageId, packageKey, parsePackageRef } from '../../model/package-id.js'
@@ -22,18 +23,12 @@ import type {
 import { latestOf, type PackageRecord } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
 import { stateCorrupt } from '../../state/stored-value.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
 import { openView } from '../read-view.js'
 import { noneMeets, requirePackage, versionSummary } from './lookup.js'
 import { RemovedVersions } from './removed-versions.js'
-
-export interface ResolvedGraph {
-  /** Log index that the answer reflects. */
-  readonly index: number
-  /** Ordered so that each package comes after its dependencies. */
-  readonly packages: readonly ResolvedPackage[]
-}
 
 /** Limit for the approximate size of an answer. The rest of the message size is a reserve. */
 const ANSWER_BYTES_MAX = (LIMITS.unaryMessageBytesMax * 3) / 4
@@ -50,7 +45,7 @@ export async function resolveDependencies(
   request: ResolveRequest,
   demand: ReadDemand,
   options: CallOptions = {},
-): Promise<ResolvedGraph> {
+): Promise<Unstamped<ResolutionAnswer>> {
   const { locked = [] } = request
   checkCount(request.roots.length, 1, LIMITS.resolveRootsMax, 'roots')
   checkCount(locked.length, 0, LIMITS.resolveLockedMax, 'locked')

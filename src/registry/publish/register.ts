@@ -1,6 +1,6 @@
 import { type InspectedPackage, inspectPackage } from '../../archive/inspect-package.js'
+import type { PublishReceipt } from '../../interface/registry.js'
 import { assert } from '../../model/assert.js'
-import type { ContentHash } from '../../model/content-hash.js'
 import { unlessRefused } from '../../model/error.js'
 import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import { LIMITS } from '../../model/limit.js'
@@ -17,6 +17,7 @@ import {
 import { isAboutRules } from '../../state/policy/rules-index.js'
 import { npmSignedText } from '../../trust/npm-signature.js'
 import { proposeFor } from '../access/caller-protocol.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { type EvaluationContext, evaluatePolicies } from '../policy/evaluate-policies.js'
 import { newVersionFor } from '../policy/plugin-input.js'
@@ -33,18 +34,7 @@ export type { SignedVersion } from '../../model/signed-write.js'
  */
 const TRIES_MAX = 4
 
-export interface Registered {
-  /** Log index at which the version was published. */
-  readonly index: number
-  readonly id: PackageId
-  readonly contentHash?: ContentHash | undefined
-  /** False if the same version with the same content existed already. */
-  readonly created: boolean
-  /**
-   * Popular packages of other owners whose names are very similar. Empty unless the package is new.
-   */
-  readonly resembles: readonly PackageRef[]
-}
+export type Registered = Unstamped<PublishReceipt>
 
 /**
  * Publishes a version without content, or one whose content was uploaded before.

@@ -1,13 +1,15 @@
+import type { SearchAnswer } from '../../interface/search-engine.js'
 import { LIMITS } from '../../model/limit.js'
-import { type PackageId, type PackageKey, packageKey, parsePackageRef } from '../../model/package-id.js'
+import { type PackageKey, packageKey, parsePackageRef } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { SEARCH_FACETS } from '../../model/search-facet.js'
-import type { Highlight, ScoreParts } from '../../model/search-hit.js'
+import type { Highlight } from '../../model/search-hit.js'
 import type { PackageSummary } from '../../model/summary.js'
 import { highlightName, highlightText, soughtWords } from '../../search/highlight.js'
 import { type QueryText, withQualifiers } from '../../search/query-text.js'
 import type { SearchCursor, SearchFilter } from '../../search/search-index.js'
 import { latestOf } from '../../state/package/packages.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { summarizePackage, textsOf } from '../package/listing.js'
 import { findMisspelledName } from '../package/misspelled-name.js'
@@ -26,32 +28,9 @@ export interface SearchDemand extends ReadDemand {
   readonly highlight?: boolean | undefined
 }
 
-export interface FoundPackage {
-  /** The latest version of the package. */
-  readonly id: PackageId
-  readonly score: number
-  readonly summary: PackageSummary
-  /** Absent if it was not asked for, and if this node's search index ranks without parts. */
-  readonly scoreParts?: ScoreParts | undefined
-  readonly highlight?: Highlight | undefined
-}
+export type FoundPackage = SearchAnswer['hits'][number]
 
-export interface SearchPage {
-  /** Log index that the search index reflects. */
-  readonly index: number
-  /**
-   * Log index that the state of this node reflects. If the search index is behind it, hits can be
-   * missing.
-   */
-  readonly stateIndex: number
-  readonly hits: readonly FoundPackage[]
-  /** Number of matching packages on all pages together. */
-  readonly total: number
-  readonly nextPageToken: string
-  readonly relaxed: boolean
-  /** The text with the words that were probably meant. Absent if every word was read as typed. */
-  readonly read?: string | undefined
-}
+export type SearchPage = Unstamped<SearchAnswer> & { readonly nextPageToken: string }
 
 /**
  * Returns packages by relevance. By default, it searches the last committed search index. With

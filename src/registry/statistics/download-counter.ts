@@ -3,15 +3,13 @@ import type { DownloadsCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import { newRequestId } from '../../model/request-id.js'
-import type { Clock, Timer } from '../../runtime/clock.js'
+import type { Timer } from '../../runtime/clock.js'
 import type { DownloadTally, RegistryContext } from '../context.js'
 
-export interface DownloadCounterOptions {
-  /** Time between two batches. Default 5,000. */
-  readonly intervalMs?: number
-  /** Most versions in one batch. A full batch is proposed immediately. Default 10,000. */
-  readonly batchEntriesMax?: number
-}
+/** Time between two batches. */
+const INTERVAL_MS = 5_000
+/** Most versions in one batch. A full batch is proposed immediately. */
+const BATCH_ENTRIES_MAX = 10_000
 
 interface Batch {
   readonly command: DownloadsCommand
@@ -38,16 +36,8 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
   #timer: Timer | undefined
   #proposing: Promise<void> | undefined
   #stopped = false
-  readonly #intervalMs: number
-  readonly #batchEntriesMax: number
 
-  constructor(
-    private readonly context: Pick<RegistryContext, 'state' | 'clock' | 'random' | 'logger'>,
-    options: DownloadCounterOptions = {},
-  ) {
-    this.#intervalMs = options.intervalMs ?? 5_000
-    this.#batchEntriesMax = options.batchEntriesMax ?? 10_000
-  }
+  constructor(private readonly context: Pick<RegistryContext, 'state' | 'clock' | 'random' | 'logger'>) {}
 
   count(id: PackageId): void {
     if (this.#stopped) return
@@ -57,17 +47,14 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
       known.count++
       return
     }
-    if (this.#gathering.size >= this.#batchEntriesMax) {
+    if (this.#gathering.size >= BATCH_ENTRIES_MAX) {
       void this.flush()
       // Still full, because the previous batch is in progress. The download is not counted, so that
       // memory stays bounded.
-      if (this.#gathering.size >= this.#batchEntriesMax) return
+      if (this.#gathering.size >= BATCH_ENTRIES_MAX) return
     }
     this.#gathering.set(name, { id, count: 1 })
-    this.#timer ??= this.clock.after(this.#intervalMs, () => {
-      this.#timer = undefined
-      void this.flush()
-    })
+    this.#again()
   }
 
   /**
@@ -75,11 +62,9 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
    * if it failed.
    */
   flush(): Promise<void> {
-    if (this.#proposing === undefined) {
-      this.#proposing = this.#propose().finally(() => {
-        this.#proposing = undefined
-      })
-    }
+    this.#proposing ??= this.#propose().finally(() => {
+      this.#proposing = undefined
+    })
     return this.#proposing
   }
 
@@ -89,10 +74,6 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
     await this.flush()
     this.#stopped = true
     this.#timer?.cancel()
-  }
-
-  private get clock(): Clock {
-    return this.context.clock
   }
 
   async #propose(): Promise<void> {
@@ -124,7 +105,7 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
     if (this.#gathering.size === 0) return undefined
     const counts = this.#gathering
     this.#gathering = new Map()
-    this.#epoch = Math.max(this.#epoch + 1, this.clock.wallMs())
+    this.#epoch = Math.max(this.#epoch + 1, this.context.clock.wallMs())
     return {
       counts,
       uncertain: false,
@@ -149,7 +130,7 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
 
   #again(): void {
     if (this.#stopped) return
-    this.#timer ??= this.clock.after(this.#intervalMs, () => {
+    this.#timer ??= this.context.clock.after(INTERVAL_MS, () => {
       this.#timer = undefined
       void this.flush()
     })

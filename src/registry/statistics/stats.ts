@@ -1,28 +1,15 @@
+import type { RegistryStatsAnswer } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
-import type { Version } from '../../model/version.js'
 import type { StateView } from '../../state/state-view.js'
 import { formatDay } from '../../state/statistics/download-days.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { findVersion, requirePackage } from '../package/lookup.js'
 import { openView } from '../read-view.js'
 
-export interface RegistryStats {
-  readonly index: number
-  readonly packages: number
-  /** Includes yanked versions. */
-  readonly versions: number
-  readonly downloads: number
-  /**
-   * Downloads per day, newest first, from today back to the first day with downloads, at most 90
-   * days. Days are in UTC and by log time: today is the day of the newest log entry, not that of
-   * the clock of a node or client.
-   */
-  readonly days: readonly { readonly date: string; readonly downloads: number }[]
-  /** Downloads per version, highest version first. Only in the statistics of one package. */
-  readonly versionDownloads: readonly { readonly version: Version; readonly downloads: number }[]
-}
+export type RegistryStats = Unstamped<RegistryStatsAnswer>
 
 /** Returns the statistics of the whole registry, or of one package. @throws PACKAGE_NOT_FOUND */
 export async function getStats(

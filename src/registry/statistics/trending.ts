@@ -1,6 +1,6 @@
+import type { TrendingPackage } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
-import type { PackageSummary } from '../../model/summary.js'
 import { latestOf } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
 import { DOWNLOAD_DAYS_MAX } from '../../state/statistics/download-days.js'
@@ -12,12 +12,6 @@ import { PageBudget } from '../page-token.js'
 import { openView } from '../read-view.js'
 
 const DAYS_DEFAULT = 7
-
-export interface Trending {
-  readonly summary: PackageSummary
-  /** Downloads within the requested days. */
-  readonly downloads: number
-}
 
 export interface TrendingDemand extends ListDemand {
   /** 1 to 90; 0: 7. */
@@ -41,7 +35,7 @@ export async function listTrending(
   context: RegistryContext,
   demand: TrendingDemand,
   options: CallOptions = {},
-): Promise<Page<Trending>> {
+): Promise<Page<TrendingPackage>> {
   const window = checkDays(demand.days)
   const category = demand.category.trim().toLowerCase()
   const query = {
@@ -59,7 +53,7 @@ export async function listTrending(
     if (category !== '' && !isIn(view, record.ref, category)) continue
     insert(best, each, size + 1)
   }
-  const entries: Trending[] = []
+  const entries: TrendingPackage[] = []
   const budget = new PageBudget()
   for (const { ref, downloads } of best.slice(0, size)) {
     const summary = summarizePackage(view, requirePackage(view, ref))

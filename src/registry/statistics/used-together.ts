@@ -1,9 +1,10 @@
+import type { UsedTogetherAnswer } from '../../interface/registry.js'
 import { foldName, type PackageName, type PackageRef } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import type { PackageSummary } from '../../model/summary.js'
 import type { Dependent } from '../../state/package/dependents.js'
 import { latestOf } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { summarizePackage } from '../package/listing.js'
 import { requirePackage } from '../package/lookup.js'
@@ -20,12 +21,6 @@ const ALIKE_MAX = 8
 /** Packages with more dependencies are not compared: they use everything together. */
 const DEPENDENCIES_MAX = 200
 
-export interface UsedTogether {
-  readonly summary: PackageSummary
-  /** How many of the compared dependents also depend on this package. */
-  readonly shared: number
-}
-
 /**
  * Lists packages that the dependents of a package also depend on, best recommendation first. The work is bounded, however popular the
  * package is.
@@ -36,11 +31,7 @@ export async function listUsedTogether(
   ref: PackageRef,
   demand: ReadDemand & { readonly limit: number },
   options: CallOptions = {},
-): Promise<{
-  readonly index: number
-  readonly packages: readonly UsedTogether[]
-  readonly compared: number
-}> {
+): Promise<Unstamped<UsedTogetherAnswer>> {
   const limit = limitOf(demand.limit, PACKAGES_DEFAULT, PACKAGES_MAX)
   await using view = await openView(context, demand, options)
   const to = requirePackage(view, ref).ref
@@ -48,7 +39,7 @@ export async function listUsedTogether(
     .filter(({ latestDepends, dependencies }) => latestDepends && dependencies.length <= DEPENDENCIES_MAX)
     .map(({ dependencies }) => dependencies)
   const usual = await context.usualDependencies.usage(view)
-  const packages: UsedTogether[] = []
+  const packages: UsedTogetherAnswer['packages'][number][] = []
   for (const companion of companionsOf(to, dependents, usual)) {
     if (packages.length >= limit) break
     const record = view.package(companion.ref)

@@ -3,6 +3,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import type { StateView } from '../../state/state-view.js'
+import type { OfferedCheckpoint } from '../../trust/transparency/known-log.js'
 import { hashTile, leavesOfTile, TILE_WIDTH, type TileId } from '../../trust/transparency/tile.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { requirePackage, versionNotFound } from '../package/lookup.js'
@@ -19,13 +20,7 @@ export interface CheckpointOptions extends CallOptions {
   readonly witnessed?: boolean
 }
 
-/** A checkpoint, and the proof that the log only grew since a size that the caller knows. */
-export interface GrownCheckpoint {
-  readonly note: string
-  readonly consistency: readonly Uint8Array[]
-}
-
-export interface ProvenVersions extends GrownCheckpoint {
+export interface ProvenVersions extends OfferedCheckpoint {
   /** One for each version, in the same order. */
   readonly leaves: readonly {
     readonly position: number
@@ -44,7 +39,7 @@ export async function newestCheckpoint(
   context: LogContext,
   knownSize: number,
   { witnessed = false, deadlineMs }: CheckpointOptions = {},
-): Promise<GrownCheckpoint> {
+): Promise<OfferedCheckpoint> {
   const log = logOf(context)
   await tryCatchUp(context)
   // This node may be behind the one that the caller asked before.

@@ -1,19 +1,11 @@
+import type { ChangesAnswer } from '../../interface/registry.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import type { ChangeRecord } from '../../state/change-feed.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { checkIndex, openView } from '../read-view.js'
 
 /** Most log indexes whose changes one answer has. */
 const INDEXES_MAX = 1_000
-
-export interface RecentChanges {
-  readonly index: number
-  readonly changes: readonly ChangeRecord[]
-  /** False if there were more than the limit, or if the feed no longer has all of them. Then everything may have changed. */
-  readonly complete: boolean
-  /** Log index of the last change to accounts, roles or the access mode; 0 if there was none. */
-  readonly accessIndex: number
-}
 
 /**
  * Returns what changed after a log index, for whoever keeps copies of packages. Unlike a watch, one call answers whether copies are still
@@ -25,7 +17,7 @@ export async function listChanges(
   afterIndex: number,
   demand: ReadDemand,
   options: CallOptions = {},
-): Promise<RecentChanges> {
+): Promise<Unstamped<ChangesAnswer>> {
   checkIndex(afterIndex, 'after_index')
   await using view = await openView(context, demand, options)
   const accessIndex = view.accessFacts().book.settings?.changedIndex ?? 0

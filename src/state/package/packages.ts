@@ -1,4 +1,5 @@
 import type { Decoder } from '../../model/codec.js'
+import type { VersionTag } from '../../model/package-description.js'
 import type { Namespace, PackageName, PackageRef } from '../../model/package-id.js'
 import type { TagName } from '../../model/tag-name.js'
 import { compareVersions, isPrerelease, type Version, versionIdentity } from '../../model/version.js'
@@ -22,18 +23,12 @@ export interface VersionListing {
   readonly unpublished?: true
 }
 
-/** A tag as it is stored. */
-export interface Tag {
-  readonly name: TagName
-  readonly version: Version
-}
-
 /** One package: its name as the first publish spelled it, and its versions in ascending precedence. */
 export interface PackageRecord {
   readonly ref: PackageRef
   readonly versions: readonly VersionListing[]
   /** By name. `latest` is stored only while it stands for another version than {@link latestOf}; see `tagsOf`. */
-  readonly tags?: readonly Tag[]
+  readonly tags?: readonly VersionTag[]
   /**
    * Log index of the last change that was not just a publish. Absent if there was none since cluster version 3; see
    * {@link changedIndexOf}.

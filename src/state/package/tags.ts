@@ -1,10 +1,11 @@
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
+import type { VersionTag } from '../../model/package-description.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { LATEST_TAG, type TagName } from '../../model/tag-name.js'
 import { type Version, versionIdentity } from '../../model/version.js'
 import type { RemoveTag, SetTag } from '../../trust/package-change.js'
-import { changedIndexOf, latestOf, type PackageRecord, type Tag } from './packages.js'
+import { changedIndexOf, latestOf, type PackageRecord } from './packages.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -12,7 +13,7 @@ import { changedIndexOf, latestOf, type PackageRecord, type Tag } from './packag
  * The tags that readers see: those that are stored, and `latest`, which every package has until all its versions are unpublished. It is the stored one unless that version was
  * yanked, so that nobody installs a yanked version without naming it.
  */
-export function tagsOf(record: PackageRecord): readonly Tag[] {
+export function tagsOf(record: PackageRecord): readonly VersionTag[] {
   const { tags = [] } = record
   const stored = tags.find(({ name }) => name === LATEST_TAG)
   const isYanked = record.versions.some(({ version, yanked }) => yanked && version === stored?.version)
