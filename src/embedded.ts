@@ -6,6 +6,7 @@ import { makeDataFolder, type NodeCore, openDataFolder, openNodeCore } from './c
 import {
   type MadeContext,
   makeRegistryContext,
+  openLocalState,
   ownGarbage,
   replicatedBlobs,
 } from './compose/registry-context.js'
@@ -15,11 +16,9 @@ import type { PackageStore } from './interface/package-store.js'
 import type { Registry } from './interface/registry.js'
 import type { Replication } from './interface/replication.js'
 import type { SearchEngine } from './interface/search-engine.js'
-import { bytesToHex } from './model/codec.js'
 import { hasReason, MarketplaceError } from './model/error.js'
-import type { ClusterId, HistoryId } from './model/node-id.js'
+import type { HistoryId } from './model/node-id.js'
 import { MemberList } from './node/identity/member-list.js'
-import { MemoryState } from './node/memory-state.js'
 import { NODE_DEFAULTS, type NodeOptions } from './node/node-options.js'
 import type { ReplicatedState } from './node/replicated-state.js'
 import type { Plugin, WasmFile } from './plugin/plugin.js'
@@ -45,7 +44,6 @@ import { processSpace } from './runtime/process-identity.js'
 import { MemorySearchIndex } from './search/memory-index.js'
 import { openNativeIndex } from './search/native-index.js'
 import type { SearchIndex } from './search/search-index.js'
-import type { KeyValueStore } from './state/key-value-store.js'
 import { folderLocked, holderName } from './storage/data-folder.js'
 import { LevelFolderLock } from './storage/level/level-folder-lock.js'
 import { MemoryKeyValueStore } from './storage/memory/memory-key-value-store.js'
@@ -300,13 +298,6 @@ export async function openPackageStore(folder: string | undefined): Promise<Pack
 
 function disposable<T extends object>(what: T, close: () => Promise<void>): T & AsyncDisposable {
   return Object.assign(what, { [Symbol.asyncDispose]: close })
-}
-
-/** Opens the state of a registry that belongs to this process alone. An empty store gets new ids. */
-export function openLocalState(store: KeyValueStore): Promise<MemoryState> {
-  const clusterId = bytesToHex(nodeRandom.bytes(16)) as ClusterId
-  const historyId = bytesToHex(nodeRandom.bytes(16)) as HistoryId
-  return MemoryState.open({ nodeId: LOCAL_NODE, clusterId, historyId, store, clock: nodeClock })
 }
 
 /** Makes the context of a registry whose state is in memory. */

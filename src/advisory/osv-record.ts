@@ -8,6 +8,7 @@ import {
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { quoted } from '../model/quoted.js'
+import { isTable, type Table } from '../model/table.js'
 import { OddVersion, type RangeEvent, rangesOf, simplified } from './affected-versions.js'
 import { severityOfVector } from './cvss.js'
 
@@ -30,15 +31,13 @@ const PAGES: readonly (readonly [start: string, page: (id: string) => string])[]
 /** What a source knows about the end of a range without a fix. */
 const KNOWN_END = /^\s*(<=?)\s*(\S+)\s*$/
 
-type Fields = Readonly<Record<string, unknown>>
-
 /**
  * Reads an OSV record (https://ossf.github.io/osv-schema/).
  * @returns the advisory, without affected packages if it is withdrawn; undefined if it is about other ecosystems only
  * @throws FILE_INVALID
  */
 export function readOsvRecord(record: unknown): Advisory | undefined {
-  if (!isObject(record)) throw refused('it is not an object')
+  if (!isTable(record)) throw refused('it is not an object')
   const { id, modified } = record
   if (typeof id !== 'string' || id === '' || id.length > LIMITS.advisoryIdLengthMax)
     throw refused(id === undefined ? 'it has no id' : `its id is ${quoted(String(id))}`)
@@ -49,7 +48,7 @@ export function readOsvRecord(record: unknown): Advisory | undefined {
   const ours = all.filter((each) => ecosystemOf(each) !== undefined)
   const isWithdrawn = typeof record.withdrawn === 'string' && record.withdrawn !== ''
   if (ours.length === 0 && !(isWithdrawn && all.length === 0)) return undefined
-  const details = isObject(record.database_specific) ? record.database_specific : {}
+  const details = isTable(record.database_specific) ? record.database_specific : {}
   return {
     ...{ id, modifiedMs },
     aliases: texts(record.aliases),
@@ -62,11 +61,11 @@ export function readOsvRecord(record: unknown): Advisory | undefined {
 }
 
 /** A record can name a package several times, such as once for each major version. */
-function affectedOf(id: string, entries: readonly Fields[]): Advisory['affected'] {
-  const found = new Map<string, { ecosystem: Ecosystem; name: string; entries: Fields[] }>()
+function affectedOf(id: string, entries: readonly Table[]): Advisory['affected'] {
+  const found = new Map<string, { ecosystem: Ecosystem; name: string; entries: Table[] }>()
   for (const entry of entries) {
     const ecosystem = ecosystemOf(entry) as Ecosystem
-    const name = isObject(entry.package) ? entry.package.name : undefined
+    const name = isTable(entry.package) ? entry.package.name : undefined
     if (typeof name !== 'string' || name === '' || name.length > LIMITS.advisoryNameLengthMax)
       throw refused(`${id} names no package`)
     const known = found.get(`${ecosystem} ${name}`) ?? { ecosystem, name, entries: [] }
@@ -85,11 +84,11 @@ function affectedOf(id: string, entries: readonly Fields[]): Advisory['affected'
   })
 }
 
-function knownRanges(id: string, entry: Fields): AffectedRange[] {
+function knownRanges(id: string, entry: Table): AffectedRange[] {
   try {
     const ranges = listed(id, entry.ranges, 'ranges').flatMap((range) => versionRanges(id, range))
     const last = ranges.at(-1)
-    const details = isObject(entry.database_specific) ? entry.database_specific : {}
+    const details = isTable(entry.database_specific) ? entry.database_specific : {}
     const [, sign, end] = KNOWN_END.exec(String(details.last_known_affected_version_range ?? '')) ?? []
     if (last === undefined || end === undefined || (last.before ?? last.through) !== undefined) return ranges
     const closed = rangesOf([
@@ -105,7 +104,7 @@ function knownRanges(id: string, entry: Fields): AffectedRange[] {
 }
 
 /** What cannot be read refuses the record. Skipping it would make vulnerable versions look safe. */
-function versionRanges(id: string, { type, events }: Fields): AffectedRange[] {
+function versionRanges(id: string, { type, events }: Table): AffectedRange[] {
   // These are about commits of a repository.
   if (type === 'GIT') return []
   if (type !== 'SEMVER' && type !== 'ECOSYSTEM')
@@ -115,7 +114,7 @@ function versionRanges(id: string, { type, events }: Fields): AffectedRange[] {
   throw refused(`${id} has a range without the event "introduced"`)
 }
 
-function eventOf(id: string, event: Fields): RangeEvent {
+function eventOf(id: string, event: Table): RangeEvent {
   for (const [kind, version] of Object.entries(event))
     if (!EVENTS.includes(kind) || typeof version !== 'string')
       throw refused(
@@ -125,14 +124,14 @@ function eventOf(id: string, event: Fields): RangeEvent {
 }
 
 /** Returns the objects of a list that may be absent. */
-function listed(id: string, value: unknown, field: string): readonly Fields[] {
+function listed(id: string, value: unknown, field: string): readonly Table[] {
   if (value === undefined || value === null) return []
-  if (Array.isArray(value) && value.every(isObject)) return value
+  if (Array.isArray(value) && value.every(isTable)) return value
   throw refused(`in ${id}, "${field}" is not a list of objects`)
 }
 
 /** A source may rate an advisory in words or as a CVSS vector. What nobody rated is high, so that no filter hides it. */
-function severityOf(id: string, record: Fields, details: Fields, affected: readonly Fields[]): Severity {
+function severityOf(id: string, record: Table, details: Table, affected: readonly Table[]): Severity {
   const named = SEVERITY_OF[String(details.severity).toUpperCase()]
   if (named !== undefined) return named
   // A malicious package.
@@ -144,12 +143,12 @@ function severityOf(id: string, record: Fields, details: Fields, affected: reado
   }
   // Such as: nobody maintains the package any more.
   const isNotice = affected.every(
-    ({ database_specific: more }) => isObject(more) && typeof more.informational === 'string',
+    ({ database_specific: more }) => isTable(more) && typeof more.informational === 'string',
   )
   return isNotice ? 'low' : 'high'
 }
 
-function summaryOf({ summary, details }: Fields): string | undefined {
+function summaryOf({ summary, details }: Table): string | undefined {
   const text = [summary, details].find((each) => typeof each === 'string' && each.trim() !== '')
   const line = String(text ?? '')
     .trim()
@@ -162,15 +161,15 @@ function summaryOf({ summary, details }: Fields): string | undefined {
 }
 
 /** A record about `NPM` would count as one of another ecosystem, and be left out. */
-function checkEcosystem(id: string, { package: of }: Fields): void {
-  const given = isObject(of) ? String(of.ecosystem) : ''
+function checkEcosystem(id: string, { package: of }: Table): void {
+  const given = isTable(of) ? String(of.ecosystem) : ''
   const meant = ECOSYSTEMS.find((each) => each !== given && each === given.trim().toLowerCase())
   if (meant !== undefined)
     throw refused(`${id} names the ecosystem ${quoted(given)}, which is written "${meant}"`)
 }
 
-function ecosystemOf({ package: of }: Fields): Ecosystem | undefined {
-  return isObject(of) ? ECOSYSTEMS.find((each) => each === of.ecosystem) : undefined
+function ecosystemOf({ package: of }: Table): Ecosystem | undefined {
+  return isTable(of) ? ECOSYSTEMS.find((each) => each === of.ecosystem) : undefined
 }
 
 function texts(value: unknown): string[] {
@@ -178,12 +177,8 @@ function texts(value: unknown): string[] {
   return all.filter((each) => each.length <= LIMITS.advisoryIdLengthMax).slice(0, LISTED_MAX)
 }
 
-function objects(value: unknown): Fields[] {
-  return Array.isArray(value) ? value.filter(isObject) : []
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
+function objects(value: unknown): Table[] {
+  return Array.isArray(value) ? value.filter(isTable) : []
 }
 
 function refused(why: string): MarketplaceError {

@@ -13,8 +13,7 @@ import { type ErrorReason, MarketplaceError } from '../model/error.js'
 import type { CallerCheck, Credentials } from '../registry/access/caller-check.js'
 import type { CallOptions, Principal } from '../registry/context.js'
 import type { Clock, Timer } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { Tracer } from '../runtime/tracer.js'
 import { signedArguments } from '../wire/signed-arguments.js'
 import type { CallLimit } from './call-limit.js'
@@ -25,12 +24,9 @@ import { StreamSender } from './stream-sender.js'
 import type { ReadableCall } from './upload.js'
 
 /** Everything that the handlers of all services share. */
-export interface ApiContext {
+export interface ApiContext extends Omit<Runtime, 'random'> {
   /** For refusals that name this node. */
   readonly nodeId?: string | undefined
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
   /** Absent if the node records no traces. */
   readonly tracer?: Tracer | undefined
   /** Decides who may make which call. Absent: everybody may. */

@@ -2,6 +2,7 @@ import type { FileLine } from '../model/file-text.js'
 import type { Dependency, DependencyKind, PackageMetadata } from '../model/metadata.js'
 import {
   type PackageId,
+  type PackageRef,
   parsePackageId,
   parsePackageRef,
   toNamespace,
@@ -91,11 +92,14 @@ function readId(value: unknown, what: string): PackageId {
   if (name === undefined) throw manifestInvalid(what, 'it has no id with a name', undefined, 'id')
   const version = parseVersion(statedText(what, table, 'version', 'id.version') ?? '', `${what}: id.version`)
   const namespace = statedText(what, table, 'namespace', 'id.namespace')
-  if (namespace === undefined) return { ...parsePackageRef(name, `${what}: id.name`), version }
+  return { ...readRef(namespace, name, `${what}: id`), version }
+}
+
+function readRef(namespace: string | undefined, name: string, field: string): PackageRef {
+  if (namespace === undefined) return parsePackageRef(name, `${field}.name`)
   return {
-    namespace: toNamespace(namespace, `${what}: id.namespace`),
-    name: toPackageName(name, `${what}: id.name`),
-    version,
+    namespace: toNamespace(namespace, `${field}.namespace`),
+    name: toPackageName(name, `${field}.name`),
   }
 }
 
@@ -115,14 +119,8 @@ function readDependency(value: unknown, what: string, field: string): Dependency
       undefined,
       `${field}.kind`,
     )
-  const namespace = textOf('namespace')
   return {
-    ...(namespace === undefined
-      ? parsePackageRef(name, `${what}: ${field}.name`)
-      : {
-          namespace: toNamespace(namespace, `${what}: ${field}.namespace`),
-          name: toPackageName(name, `${what}: ${field}.name`),
-        }),
+    ...readRef(textOf('namespace'), name, `${what}: ${field}`),
     requirement,
     kind,
     ...given(what, table, 'originalRequirement', `${field}.originalRequirement`),

@@ -9,6 +9,7 @@ import { defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError, unlessRefused } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
+import { startingWith } from '../runtime/streams.js'
 import { chooseFiles } from './files/choose-files.js'
 import { type ChosenFile, tooLarge } from './files/chosen-files.js'
 import { measureFiles, TOP_FOLDER } from './files/measured-files.js'
@@ -189,14 +190,6 @@ export async function packArchive(files: readonly PackedFile[]): Promise<PackedA
   }
   const file = await writeTemporaryFile(startingWith(first, packed))
   return { sha256: hash.digest('hex') as Digest, sizeBytes, ...file }
-}
-
-async function* startingWith(
-  first: readonly Uint8Array[],
-  rest: AsyncIterable<Uint8Array>,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  yield* first
-  yield* rest
 }
 
 async function writeTemporaryFile(

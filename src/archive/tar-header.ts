@@ -171,7 +171,5 @@ function checksum(block: Uint8Array): number {
 }
 
 function latin1(bytes: Uint8Array): string {
-  let result = ''
-  for (const byte of bytes) result += String.fromCharCode(byte)
-  return result
+  return Buffer.from(bytes).toString('latin1')
 }

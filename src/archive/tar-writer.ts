@@ -1,5 +1,6 @@
 import { assert, defined } from '../model/assert.js'
-import { GZIP_PIECE_BYTES, type GzipStream, startGzip } from './gzip.js'
+import { partsOf } from '../runtime/streams.js'
+import { GZIP_PIECE_BYTES, startGzip } from './gzip.js'
 import { BLOCK_BYTES, encodePaxRecord, encodeTarHeader } from './tar-header.js'
 
 /** A file to pack. */
@@ -19,11 +20,10 @@ export interface PackedFile {
  * golden test checks the bytes.
  * @param gzip a new stream
  */
-export async function* packTarGz(
-  files: readonly PackedFile[],
-  gzip: GzipStream = startGzip(),
-): AsyncGenerator<Uint8Array, void, undefined> {
-  for await (const piece of pieces(writeTar(files))) yield await gzip.push(piece)
+export async function* packTarGz(files: readonly PackedFile[]): AsyncGenerator<Uint8Array, void, undefined> {
+  const gzip = startGzip()
+  // Chunks are joined and split, so that the compressor's output does not depend on them.
+  for await (const piece of partsOf(writeTar(files), GZIP_PIECE_BYTES)) yield await gzip.push(piece)
   yield await gzip.finish()
 }
 
@@ -69,24 +69,4 @@ function inByteOrder(files: readonly PackedFile[]): readonly PackedFile[] {
 
 function padding(length: number): Uint8Array {
   return new Uint8Array((BLOCK_BYTES - (length % BLOCK_BYTES)) % BLOCK_BYTES)
-}
-
-/** Joins and splits chunks, so that the compressor's output does not depend on them. */
-async function* pieces(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
-  let piece = new Uint8Array(GZIP_PIECE_BYTES)
-  let filled = 0
-  for await (const chunk of source) {
-    for (let at = 0; at < chunk.length; ) {
-      const part = chunk.subarray(at, at + GZIP_PIECE_BYTES - filled)
-      piece.set(part, filled)
-      filled += part.length
-      at += part.length
-      if (filled === GZIP_PIECE_BYTES) {
-        yield piece
-        piece = new Uint8Array(GZIP_PIECE_BYTES)
-        filled = 0
-      }
-    }
-  }
-  if (filled > 0) yield piece.subarray(0, filled)
 }

@@ -14,7 +14,7 @@ const NUMBER = /^(0|[1-9][0-9]{0,29})$/
 /** Reads a version that may be incomplete, which npm calls an x-range. Returns undefined if the text is not one. */
 export function readPartialVersion(text: string): PartialVersion | undefined {
   if (splitVersion(text) !== undefined) {
-    const core = withoutBuild(text)
+    const [core = ''] = text.split('+')
     const dash = core.indexOf('-')
     const [major = '', minor = '', patch = ''] = (dash < 0 ? core : core.slice(0, dash)).split('.')
     if (![major, minor, patch].every((part) => NUMBER.test(part))) return undefined
@@ -79,9 +79,4 @@ function above({ major = 0n, minor }: PartialVersion): string {
 
 function caretEnd({ major = 0n, minor }: PartialVersion): string {
   return major > 0n || minor === undefined ? `${major + 1n}.0.0` : `0.${minor + 1n}.0`
-}
-
-function withoutBuild(text: string): string {
-  const plus = text.indexOf('+')
-  return plus < 0 ? text : text.slice(0, plus)
 }

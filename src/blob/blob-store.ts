@@ -5,6 +5,11 @@ export interface BlobInfo {
   readonly sizeBytes: number
 }
 
+export interface OpenedBlob {
+  readonly info: BlobInfo
+  readonly body: AsyncIterable<Uint8Array>
+}
+
 export interface BlobRange {
   readonly offset: number
   /** Default: to the end of the blob. */
@@ -32,10 +37,7 @@ export interface BlobStore {
    * BLOB_CORRUPT before the last chunk if it is wrong.
    * @throws BLOB_NOT_FOUND, BLOB_CORRUPT
    */
-  read(
-    digest: Digest,
-    range?: BlobRange,
-  ): Promise<{ readonly info: BlobInfo; readonly body: AsyncIterable<Uint8Array> }>
+  read(digest: Digest, range?: BlobRange): Promise<OpenedBlob>
   /** Removes a blob. It succeeds if the blob is not here. */
   delete(digest: Digest): Promise<void>
   /** Lists the blobs in ascending order of digest, starting after `after`. */

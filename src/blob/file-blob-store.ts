@@ -19,7 +19,7 @@ import {
 import { BlobFileReader } from './blob-file-reader.js'
 import { BlobPaths, digestOfFile, SHARDS, shardOf } from './blob-path.js'
 import { BlobShards } from './blob-shards.js'
-import type { BlobInfo, BlobRange } from './blob-store.js'
+import type { BlobInfo, BlobRange, OpenedBlob } from './blob-store.js'
 import type { KeptBlobStore, Lease } from './kept-blob-store.js'
 import { LeaseLog } from './lease-log.js'
 import { verifyByReading } from './read-through.js'
@@ -35,8 +35,6 @@ export interface FileBlobStoreOptions {
   readonly metrics?: MetricsCollector
   /** Concurrent writes, syncs and renames of all blobs. Default 2: libuv has four threads, and the state needs some. */
   readonly diskOperationsMax?: number
-  /** Concurrent reads. They have a limit of their own, so that no read waits for a sync. Default 2. */
-  readonly diskReadsMax?: number
   /** Bytes per write. A blob that is not larger is put in place as a whole. Default 512 KiB. */
   readonly sliceBytes?: number
   /** Written bytes of one blob after which a sync starts. Default 16 MiB. */
@@ -80,7 +78,8 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     const reader = new BlobFileReader(
       files,
       paths,
-      new Semaphore(options.diskReadsMax ?? 2),
+      // Reads have a limit of their own, so that no read waits for a sync.
+      new Semaphore(2),
       options.readBytes ?? LIMITS.chunkBytesMin,
     )
     try {
@@ -120,10 +119,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     return found?.kind === 'file' ? { digest, sizeBytes: found.sizeBytes } : undefined
   }
 
-  async read(
-    digest: Digest,
-    range?: BlobRange,
-  ): Promise<{ readonly info: BlobInfo; readonly body: AsyncIterable<Uint8Array> }> {
+  async read(digest: Digest, range?: BlobRange): Promise<OpenedBlob> {
     const info = await this.info(digest)
     if (info === undefined) throw blobNotFound(digest)
     const { start, end } = boundsOf(range, info.sizeBytes)

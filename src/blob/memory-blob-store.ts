@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import type { Digest } from '../model/content-hash.js'
 import { LIMITS } from '../model/limit.js'
 import { blobNotFound, boundsOf, type Expectation } from './blob-error.js'
-import type { BlobInfo, BlobRange } from './blob-store.js'
+import type { BlobInfo, BlobRange, OpenedBlob } from './blob-store.js'
 import type { KeptBlobStore, Lease } from './kept-blob-store.js'
 import { wholeBlob } from './whole-blob.js'
 
@@ -27,10 +27,7 @@ export class MemoryBlobStore implements KeptBlobStore {
     return bytes === undefined ? undefined : { digest, sizeBytes: bytes.length }
   }
 
-  async read(
-    digest: Digest,
-    range?: BlobRange,
-  ): Promise<{ readonly info: BlobInfo; readonly body: AsyncIterable<Uint8Array> }> {
+  async read(digest: Digest, range?: BlobRange): Promise<OpenedBlob> {
     const bytes = this.#blobs.get(digest)
     if (bytes === undefined) throw blobNotFound(digest)
     const { start, end } = boundsOf(range, bytes.length)

@@ -11,7 +11,7 @@ import type { Random } from '../runtime/random.js'
 import { blobMissing, blobNotFound, boundsOf, type Expectation } from './blob-error.js'
 import { BlobPeers, saysNotHeld } from './blob-peers.js'
 import { BlobService } from './blob-service.js'
-import type { BlobInfo, BlobRange, BlobStore } from './blob-store.js'
+import type { BlobInfo, BlobRange, BlobStore, OpenedBlob } from './blob-store.js'
 import { ByteChannel } from './byte-channel.js'
 import type { KeptBlobStore } from './kept-blob-store.js'
 import { type BEHIND, firstDefined, PeerRead } from './peer-read.js'
@@ -200,10 +200,7 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
    * Reads from the own disk, or else from a peer. A whole blob that comes from a peer is also stored here.
    * @throws BLOB_NOT_FOUND if no node has it; BLOB_CORRUPT; UNREACHABLE
    */
-  async read(
-    digest: Digest,
-    range?: BlobRange,
-  ): Promise<{ readonly info: BlobInfo; readonly body: AsyncIterable<Uint8Array> }> {
+  async read(digest: Digest, range?: BlobRange): Promise<OpenedBlob> {
     this.#scope.check()
     const held = await this.options.ownDisk.info(digest)
     if (held !== undefined) {

@@ -15,6 +15,10 @@ export function staleOption(): Option {
   )
 }
 
+export interface KeyOption {
+  readonly key?: string
+}
+
 /** The `--key` option of commands that sign. */
 export function keyOption(): Option {
   return new Option(

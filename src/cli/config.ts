@@ -5,15 +5,9 @@ import { COMMAND_VARIABLES, SECRET_VARIABLES } from '../config/unknown-variable.
 import { withoutCredentials } from '../model/address.js'
 import { LIMITS } from '../model/limit.js'
 import { type AddCommand, example } from './add-command.js'
-import type { CommandContext } from './command-context.js'
+import type { CommandContext, GlobalOptions } from './command-context.js'
 import { CLIENT_SOURCES, type ClientKey, type ClientSources, readClientSetting } from './endpoints.js'
 import { userConfigFile } from './user-folder.js'
-
-interface ConfigOptions {
-  readonly endpoint?: string
-  readonly ca?: string
-  readonly config?: string
-}
 
 /** One key as the command shows it. */
 interface ShownSetting {
@@ -43,7 +37,7 @@ export const configCommand: AddCommand = (parent, context) => {
     .action((_, command) => config(context(command), command.optsWithGlobals()))
 }
 
-function config(context: CommandContext, options: ConfigOptions): void {
+function config(context: CommandContext, options: GlobalOptions): void {
   const { env, workFolder } = context.shell
   const userFile = userConfigFile(env)
   const settings = settingsOf(

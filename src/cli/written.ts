@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { quietly } from '../model/quietly.js'
 import { writeFileAtomically } from '../runtime/atomic-file.js'
 
 /** Histories that are remembered. Each cluster that the user writes to has one, and each restore adds one. */
@@ -25,12 +26,9 @@ export class WrittenMemory {
 
   async read(): Promise<readonly Written[]> {
     if (this.#path === undefined) return []
-    try {
-      const list: unknown = JSON.parse(await readFile(this.#path, 'utf8'))
-      return Array.isArray(list) ? list.filter(isWritten).slice(0, HISTORIES_MAX) : []
-    } catch {
-      return []
-    }
+    const text = await readFile(this.#path, 'utf8').catch(() => '')
+    const list: unknown = quietly(() => JSON.parse(text))
+    return Array.isArray(list) ? list.filter(isWritten).slice(0, HISTORIES_MAX) : []
   }
 
   async add(written: Written): Promise<void> {

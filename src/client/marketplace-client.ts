@@ -69,6 +69,7 @@ export type {
   NewVersion,
   PublishReceipt,
   Reflected,
+  ResolutionAnswer,
   SearchAnswer,
   SearchRequest,
   VersionAnswer,

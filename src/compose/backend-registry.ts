@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SharedBlobs } from '../blob/shared-blobs.js'
-import { type EmbeddedRegistry, embedded, openLocalState, openSearch, solver } from '../embedded.js'
+import { type EmbeddedRegistry, embedded, openSearch, solver } from '../embedded.js'
 import { assert } from '../model/assert.js'
 import { bytesToHex } from '../model/codec.js'
 import { CLUSTER_VERSION } from '../model/command.js'
@@ -28,7 +28,7 @@ import { folderLocked } from '../storage/data-folder.js'
 import { LevelFolderLock } from '../storage/level/level-folder-lock.js'
 import { LevelStateFolders } from '../storage/level/level-state-folders.js'
 import { makeDataFolder } from './node-core.js'
-import { makeRegistryContext } from './registry-context.js'
+import { makeRegistryContext, openLocalState } from './registry-context.js'
 
 export interface BackendOptions {
   /** What keeps the registry. The order comes from the first backend that has one, and the files of packages are in the last that takes them. */

@@ -4,9 +4,12 @@ import { GarbageCollector } from '../blob/garbage-collector.js'
 import type { KeptBlobStore } from '../blob/kept-blob-store.js'
 import { QuorumBlobStore, type QuorumBlobStoreOptions } from '../blob/quorum-blob-store.js'
 import { votersBut } from '../blob/voter-sets.js'
+import { bytesToHex } from '../model/codec.js'
 import type { Digest } from '../model/content-hash.js'
 import { LIMITS } from '../model/limit.js'
+import type { ClusterId, HistoryId } from '../model/node-id.js'
 import { newRequestId } from '../model/request-id.js'
+import { MemoryState } from '../node/memory-state.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import { PluginHost } from '../plugin/plugin-host.js'
 import type { RegistryContext } from '../registry/context.js'
@@ -34,6 +37,8 @@ import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
 import { Semaphore } from '../runtime/semaphore.js'
 import { SideThread } from '../runtime/side-thread.js'
 import type { SearchIndex } from '../search/search-index.js'
+import type { KeyValueStore } from '../state/key-value-store.js'
+import { LOCAL_NODE } from '../storage/registry-secret.js'
 import { NativeVerifier } from '../trust/native-verifier.js'
 import { UpstreamClient } from '../upstream/upstream-client.js'
 import { DOCUMENT_FUNCTIONS, UpstreamDocuments } from '../upstream/upstream-documents.js'
@@ -161,4 +166,11 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     random,
     logger,
   }
+}
+
+/** Opens the state of a registry that belongs to this process alone. An empty store gets new ids. */
+export function openLocalState(store: KeyValueStore): Promise<MemoryState> {
+  const clusterId = bytesToHex(nodeRandom.bytes(16)) as ClusterId
+  const historyId = bytesToHex(nodeRandom.bytes(16)) as HistoryId
+  return MemoryState.open({ nodeId: LOCAL_NODE, clusterId, historyId, store, clock: nodeClock })
 }

@@ -1,6 +1,5 @@
-import { MarketplaceError } from '../model/error.js'
 import { type NodeId, toNodeId } from '../model/node-id.js'
-import { Refusal, readAddress, type Setting, show } from './setting.js'
+import { orRefusal, Refusal, readAddress, type Setting, show } from './setting.js'
 
 /** One founding member of the cluster. */
 export interface MemberConfig {
@@ -58,13 +57,8 @@ function toMember(id: unknown, peer: unknown, client: unknown): MemberConfig {
     )
   const peerAddress = addressOf(peer, 'peer')
   const clientAddress = addressOf(client, 'client')
-  try {
-    return { id: toNodeId(id), peerAddress, clientAddress }
-  } catch (error) {
-    if (error instanceof MarketplaceError)
-      throw new Refusal(`has a member whose ${error.message}`, error.help)
-    throw error
-  }
+  const whose = (message: string) => `has a member whose ${message}`
+  return { id: orRefusal(() => toNodeId(id), whose), peerAddress, clientAddress }
 }
 
 function refuseTwins(members: readonly MemberConfig[]): void {

@@ -1,9 +1,18 @@
-import { MarketplaceError } from '../model/error.js'
 import { toNodeId } from '../model/node-id.js'
 import { readCache, readClientSecrets, readProxies, readPublicUrl } from './gateway-setting.js'
 import { membersSetting } from './member-setting.js'
 import { pluginsSetting } from './plugins-setting.js'
-import { address, addresses, fraction, oneOf, Refusal, type Setting, text, wholeNumber } from './setting.js'
+import {
+  address,
+  addresses,
+  fraction,
+  oneOf,
+  orRefusal,
+  Refusal,
+  type Setting,
+  text,
+  wholeNumber,
+} from './setting.js'
 import { storesSetting } from './stores-setting.js'
 import { readCollector } from './tracing-setting.js'
 import { witnessesSetting } from './witnesses-setting.js'
@@ -18,14 +27,11 @@ export const SERVER_SETTINGS = {
   'node.id': text({
     default: undefined,
     help: 'id of this node, one of the members',
-    check: (given) => {
-      try {
-        return toNodeId(given)
-      } catch (error) {
-        if (error instanceof MarketplaceError) throw new Refusal(`is ${JSON.stringify(given)}`, error.help)
-        throw error
-      }
-    },
+    check: (given) =>
+      orRefusal(
+        () => toNodeId(given),
+        () => `is ${JSON.stringify(given)}`,
+      ),
   }),
   'data.folder': text({ default: undefined, help: 'folder for all data of this node' }),
   'backend.order': text({

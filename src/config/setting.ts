@@ -102,15 +102,10 @@ export function oneOf<Word extends string>(options: {
 }
 
 /** An address to listen on, as host:port. Port 0 picks a free port. */
-export function address(options: { readonly default: string; readonly help: string }): Setting<string>
-export function address(options: {
-  readonly default: undefined
+export function address<Default extends string | undefined>(options: {
+  readonly default: Default
   readonly help: string
-}): Setting<string | undefined>
-export function address(options: {
-  readonly default: string | undefined
-  readonly help: string
-}): Setting<string | undefined> {
+}): Setting<string | Default> {
   return {
     ...options,
     parse: (given) => readAddress(given, `is ${show(given)}`, { portMin: 0 }),
@@ -133,12 +128,8 @@ export function addresses(options: { readonly help: string }): Setting<readonly 
 
 /** Parses host:port. @param refused the message of the {@link Refusal} if the address is invalid */
 export function readAddress(given: unknown, refused: string, options?: { readonly portMin: 0 | 1 }): string {
-  try {
-    return toAddress(typeof given === 'string' ? given : '', undefined, options)
-  } catch (error) {
-    if (error instanceof MarketplaceError) throw new Refusal(refused, error.help)
-    throw error
-  }
+  const read = () => toAddress(typeof given === 'string' ? given : '', undefined, options)
+  return orRefusal(read, () => refused)
 }
 
 /** Returns a value as JSON for an error message, without the credentials of a URL, cut to 80 characters. */
@@ -158,15 +149,15 @@ export function refuse(key: string, source: Source, refusal: Refusal): never {
   })
 }
 
-export function describeSource(source: Source): string {
-  switch (source.kind) {
-    case 'flag':
-      return `flag ${source.name}`
-    case 'environment':
-      return `variable ${source.name}`
-    case 'file':
-      return `file ${source.name}`
-    case 'default':
-      return 'default'
+export function describeSource({ kind, name }: Source): string {
+  return kind === 'default' ? kind : `${kind === 'environment' ? 'variable' : kind} ${name}`
+}
+
+/** Runs a parser of the model. @throws Refusal with the parser's help, and `what` of its message */
+export function orRefusal<T>(read: () => T, what: (message: string) => string): T {
+  try {
+    return read()
+  } catch (error) {
+    throw error instanceof MarketplaceError ? new Refusal(what(error.message), error.help) : error
   }
 }

@@ -1,6 +1,5 @@
-import { MarketplaceError } from '../model/error.js'
 import { parseWitnessKey } from '../trust/transparency/cosignature.js'
-import { Refusal, type Setting, show } from './setting.js'
+import { orRefusal, Refusal, type Setting, show } from './setting.js'
 
 /** Somebody outside the cluster who is asked to sign the transparency log. */
 export interface WitnessConfig {
@@ -51,13 +50,9 @@ function toWitness(entry: unknown): WitnessConfig {
 }
 
 function toKey(text: string): string {
-  try {
-    parseWitnessKey(text)
-    return text.trim()
-  } catch (error) {
-    if (!(error instanceof MarketplaceError)) throw error
-    throw new Refusal(`has a wrong key: ${error.message}`, error.help)
-  }
+  const wrong = (message: string) => `has a wrong key: ${message}`
+  orRefusal(() => parseWitnessKey(text), wrong)
+  return text.trim()
 }
 
 function toUrl(text: string, mayBePrivate: boolean): string {

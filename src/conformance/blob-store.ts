@@ -73,6 +73,17 @@ export async function reasonOf(promise: Promise<unknown>): Promise<string> {
   }
 }
 
+/** Returns what makes the store of a test. It is closed after the test. */
+function starter<T extends BlobStore>(make: () => Promise<BlobStoreHarness<T>>) {
+  let harness: BlobStoreHarness<T> | undefined
+  afterEach(() => harness?.close?.(), HOOK_MS)
+  return async () => {
+    harness = await make()
+    const { store, settle = atOnce } = harness
+    return { store, settle }
+  }
+}
+
 async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   const list: T[] = []
   for await (const item of items) list.push(item)
@@ -91,13 +102,7 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
  */
 export function blobStoreConformance(name: string, make: () => Promise<BlobStoreHarness>): void {
   suite(`blob store: ${name}`, () => {
-    let harness: BlobStoreHarness | undefined
-    async function start() {
-      harness = await make()
-      const { store, settle = atOnce } = harness
-      return { store, settle }
-    }
-    afterEach(() => harness?.close?.(), HOOK_MS)
+    const start = starter(make)
 
     for (const sizeBytes of [0, 1, 65_536, 262_144, 262_145, 3_000_001]) {
       test(`a blob of ${sizeBytes} bytes comes back as it was written`, async () => {
@@ -267,13 +272,7 @@ export function keptBlobStoreConformance(
   blobStoreConformance(name, make)
 
   suite(`leases: ${name}`, () => {
-    let harness: BlobStoreHarness<KeptBlobStore> | undefined
-    async function start() {
-      harness = await make()
-      const { store, settle = atOnce } = harness
-      return { store, settle }
-    }
-    afterEach(() => harness?.close?.(), HOOK_MS)
+    const start = starter(make)
 
     test('a promise is listed, whether made with the write or later', async () => {
       const { store, settle } = await start()

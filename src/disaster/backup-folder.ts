@@ -6,6 +6,7 @@ import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import type { HistoryId } from '../model/node-id.js'
 import { makeFolder } from '../runtime/make-folder.js'
+import { once } from '../runtime/streams.js'
 import { syncWhole } from '../runtime/sync-file.js'
 import { syncFolder } from '../runtime/sync-folder.js'
 import { type BackupManifest, decodeManifest, encodeManifest } from './backup-manifest.js'
@@ -126,13 +127,7 @@ export class BackupFolder {
     const shards = (await readdir(blobs)).filter((name) => SHARD.test(name))
     for (const path of [...shards.map((name) => join(blobs, name)), blobs, this.path])
       await onDisk(path, () => syncFolder(path))
-    const bytes = encodeManifest(manifest)
-    await writeWhole(
-      join(this.path, MANIFEST),
-      (async function* () {
-        yield bytes
-      })(),
-    )
+    await writeWhole(join(this.path, MANIFEST), once(encodeManifest(manifest)))
     await onDisk(this.path, () => syncFolder(this.path))
     for (const name of await readdir(this.path)) {
       if (OURS.test(name) && ![manifest.state.file, MANIFEST, BLOBS].includes(name))

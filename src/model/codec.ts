@@ -348,3 +348,8 @@ export function bytesEqual(a: Uint8Array, b: Uint8Array): boolean {
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
   return true
 }
+
+/** The same bytes in pieces of at most bytesMax. No bytes yield nothing. */
+export function* pieces(bytes: Uint8Array, bytesMax: number): Iterable<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += bytesMax) yield bytes.subarray(at, at + bytesMax)
+}

@@ -44,33 +44,20 @@ export function encodeMetadata(out: Encoder, metadata: PackageMetadata): void {
 
 export function decodeMetadata(input: Decoder): PackageMetadata {
   const text = () => input.text()
-  const id = decodePackageId(input)
-  const kind = input.text()
-  const description = input.optional(text)
-  const authors = input.list(text)
-  const license = input.optional(text)
-  const repository = input.optional(text)
-  const homepage = input.optional(text)
-  const keywords = input.list(text)
-  const categories = input.list(text)
-  const language = input.optional(text)
-  const capabilities = input.list(text)
-  const dependencies = input.list(() => decodeDependency(input))
-  const readmeSha256 = input.optional(() => input.hex(32) as Digest)
   return {
-    id,
-    kind,
-    description,
-    authors,
-    license,
-    repository,
-    homepage,
-    keywords,
-    categories,
-    language,
-    capabilities,
-    dependencies,
-    readmeSha256,
+    id: decodePackageId(input),
+    kind: input.text(),
+    description: input.optional(text),
+    authors: input.list(text),
+    license: input.optional(text),
+    repository: input.optional(text),
+    homepage: input.optional(text),
+    keywords: input.list(text),
+    categories: input.list(text),
+    language: input.optional(text),
+    capabilities: input.list(text),
+    dependencies: input.list(() => decodeDependency(input)),
+    readmeSha256: input.optional(() => input.hex(32) as Digest),
   }
 }
 

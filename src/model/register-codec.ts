@@ -39,19 +39,14 @@ export function encodeRegister(out: Encoder, command: RegisterCommand): void {
 }
 
 export function decodeRegister(input: Decoder, requestId: RequestId, form: RegisterForm): RegisterCommand {
-  const metadata = decodeMetadata(input)
-  const signatures = decodeSignatures(input)
-  const verifiedKeys = input.list(() => decodeVerifiedKey(input))
-  const signedFormSha256 = input.hex(32) as Digest
-  const content = input.optional(() => decodeContent(input))
   const command: RegisterCommand = {
     type: 'register',
     requestId,
-    metadata,
-    signatures,
-    verifiedKeys,
-    signedFormSha256,
-    content,
+    metadata: decodeMetadata(input),
+    signatures: decodeSignatures(input),
+    verifiedKeys: input.list(() => decodeVerifiedKey(input)),
+    signedFormSha256: input.hex(32) as Digest,
+    content: input.optional(() => decodeContent(input)),
     holders: input.list(() => input.text() as NodeId),
     leaseEndMs: input.uint(),
   }

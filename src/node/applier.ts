@@ -65,10 +65,6 @@ export class Applier {
     private readonly options: ApplierOptions,
   ) {}
 
-  get queued(): number {
-    return this.#queue.length
-  }
-
   enqueue(entries: readonly Entry[]): void {
     this.parts.traces?.committed(entries)
     for (const entry of entries) this.#queue.push(entry)

@@ -1,19 +1,7 @@
 import { MarketplaceError } from '../model/error.js'
-import type { Raft } from '../raft/raft.js'
-import type { Logger } from '../runtime/logger.js'
-import type { LogStore } from '../storage/log-store.js'
-import type { StateFolders } from '../storage/state-folders.js'
-import type { NodeOptions } from './node-options.js'
-import type { StateHolder } from './state-holder.js'
+import type { NodeParts } from './node-parts.js'
 
-export interface CompactorParts {
-  readonly raft: Raft
-  readonly log: LogStore
-  readonly folders: StateFolders
-  readonly holder: StateHolder
-  readonly logger: Logger
-  readonly options: NodeOptions
-}
+export type CompactorParts = Pick<NodeParts, 'raft' | 'log' | 'folders' | 'holder' | 'logger' | 'options'>
 
 /** The outcome of a requested compaction. */
 export interface LogCut {

@@ -1,19 +1,11 @@
 import type { NodeId } from '../model/node-id.js'
 import type { Member } from '../raft/configuration.js'
-import type { Raft, RaftStatus } from '../raft/raft.js'
-import type { PeerTransport } from '../rpc/peer-transport.js'
-import type { Clock, Timer } from '../runtime/clock.js'
+import type { RaftStatus } from '../raft/raft.js'
+import type { Timer } from '../runtime/clock.js'
 import { Introductions } from './identity/introduction.js'
-import type { MemberList } from './identity/member-list.js'
+import type { NodeParts } from './node-parts.js'
 
-export interface MemberConnectionsParts {
-  readonly raft: Raft
-  readonly members: MemberList
-  readonly transport: PeerTransport
-  readonly clock: Clock
-  /** Called after each change of the member list. */
-  readonly onMembers?: () => void
-}
+export type MemberConnectionsParts = Pick<NodeParts, 'raft' | 'members' | 'transport' | 'clock' | 'onMembers'>
 
 /** Updates the member list and the connections to the members whenever the configuration in force changes. */
 export class MemberConnections {

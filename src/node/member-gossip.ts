@@ -3,26 +3,19 @@ import { bytesToHex } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
 import type { Raft } from '../raft/raft.js'
-import type { Clock, Timer } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
+import type { Timer } from '../runtime/clock.js'
+import type { Runtime } from '../runtime/runtime.js'
 import { ClockWatch } from './clock-watch.js'
 import { howToHeal } from './node-fault.js'
+import type { NodeOptions } from './node-options.js'
 import { type HashVerdict, type OwnHashes, StateHashWatch } from './state-hash-watch.js'
 import { encodeForward, type Gossip } from './write/forward-codec.js'
 
-export interface MemberGossipOptions {
-  readonly clockSkewMaxMs: number
-  readonly clockGossipMs: number
-  readonly hashGraceMs: number
-}
+export type MemberGossipOptions = Pick<NodeOptions, 'clockSkewMaxMs' | 'clockGossipMs' | 'hashGraceMs'>
 
-export interface MemberGossipParts {
+export interface MemberGossipParts extends Omit<Runtime, 'random'> {
   readonly self: NodeId
   readonly raft: Pick<Raft, 'status' | 'transferLeadership'>
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
   /** All members but this node. */
   peers(): readonly NodeId[]
   send(to: NodeId, message: Uint8Array): void

@@ -2,9 +2,7 @@ import type { MarketplaceError } from '../model/error.js'
 import type { ClusterId, HistoryId, NodeId } from '../model/node-id.js'
 import type { Raft } from '../raft/raft.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
-import type { Clock } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { LogStore } from '../storage/log-store.js'
 import type { StateFolders } from '../storage/state-folders.js'
 import type { DiskWait } from './disk-wait.js'
@@ -14,7 +12,7 @@ import type { StateHolder } from './state-holder.js'
 import type { WriteTraces } from './write/write-traces.js'
 
 /** Everything that a node consists of. `openNode` puts it together. */
-export interface NodeParts {
+export interface NodeParts extends Omit<Runtime, 'random'> {
   readonly id: NodeId
   readonly raft: Raft
   readonly log: LogStore
@@ -23,9 +21,6 @@ export interface NodeParts {
   /** The log and the holder wait in it while the disk is full. */
   readonly disk: DiskWait
   readonly transport: PeerTransport
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
   /** Absent if the node records no traces. */
   readonly traces?: WriteTraces | undefined
   readonly options: NodeOptions

@@ -10,10 +10,8 @@ import type { RecoveredState } from '../raft/log.js'
 import { Raft } from '../raft/raft.js'
 import { reconcile } from '../raft/recovery.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
-import { type Clock, pause } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
-import type { Random } from '../runtime/random.js'
+import { pause } from '../runtime/clock.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { Tracer } from '../runtime/tracer.js'
 import type { LogStore, RecoveredLog } from '../storage/log-store.js'
 import type { StateFolders } from '../storage/state-folders.js'
@@ -55,7 +53,7 @@ export interface KnownCluster {
   readonly members: readonly KnownMember[]
 }
 
-export interface OpenNodeParts {
+export interface OpenNodeParts extends Runtime {
   readonly id: NodeId
   readonly beginning: Beginning
   /** This function keeps it up to date. The transport's handshake shows its index, and checks other nodes against it. */
@@ -66,10 +64,6 @@ export interface OpenNodeParts {
   readonly identity: IdentityFolder & { readonly historyId: HistoryId }
   /** Already listening. Its handshake shows `identity`, and checks other nodes against it (`checkIdentity`). */
   readonly transport: PeerTransport
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
   /** Absent if the node records no traces. */
   readonly tracer?: Tracer | undefined
   readonly options: NodeOptions

@@ -2,20 +2,14 @@ import { assert } from '../model/assert.js'
 import type { NodeId } from '../model/node-id.js'
 import { decodeConfiguration } from '../raft/configuration.js'
 import type { SnapshotMark } from '../raft/entry.js'
-import type { Raft } from '../raft/raft.js'
-import type { Logger } from '../runtime/logger.js'
-import type { LogStore } from '../storage/log-store.js'
 import type { Applier } from './applier.js'
 import type { LogCompactor } from './log-compactor.js'
-import type { StateHolder } from './state-holder.js'
+import type { NodeParts } from './node-parts.js'
 
-export interface StateInstallerParts {
-  readonly raft: Raft
-  readonly log: LogStore
-  readonly holder: StateHolder
+export interface StateInstallerParts extends Pick<NodeParts, 'raft' | 'log' | 'holder' | 'logger'> {
   readonly applier: Applier
   readonly compactor: LogCompactor
-  readonly logger: Logger
+
   /** The error that says why this node no longer takes part; undefined if it does. */
   halted(): Error | undefined
   /** Called with the new applied index once a state is installed. */

@@ -6,9 +6,8 @@ import { DiskWait } from '../node/disk-wait.js'
 import { raiseTo } from '../node/identity/cluster-version.js'
 import { StateHolder } from '../node/state-holder.js'
 import { type Configuration, encodeConfiguration } from '../raft/configuration.js'
-import type { Clock } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
 import type { Random } from '../runtime/random.js'
+import type { Runtime } from '../runtime/runtime.js'
 import { readSnapshot } from '../state/snapshot/snapshot.js'
 import type { StateFolders } from '../storage/state-folders.js'
 import type { CommandOrder, NewEntry, OrderMark } from './command-order.js'
@@ -17,15 +16,12 @@ import { OrderedState } from './ordered-state.js'
 import { placeRecord, readPlace } from './place-record.js'
 import { type NodeFacts, Presence } from './presence.js'
 
-export interface OpenOrderedStateParts {
+export interface OpenOrderedStateParts extends Omit<Runtime, 'metrics'> {
   readonly id: NodeId
   readonly order: CommandOrder
   /** Keeps this node's copy of the state. It may be lost: then the node makes a new one. */
   readonly folders: StateFolders
   readonly facts: () => NodeFacts
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
   readonly onFault?: ((fault: MarketplaceError) => void) | undefined
 }
 

@@ -15,9 +15,8 @@ import type { Applied, Flush, ReplicatedState, ViewOptions } from '../node/repli
 import { soleStatus } from '../node/sole-status.js'
 import type { StateHolder } from '../node/state-holder.js'
 import { type Configuration, encodeConfiguration } from '../raft/configuration.js'
-import type { Clock, Timer } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { Random } from '../runtime/random.js'
+import { inTime, type Timer } from '../runtime/clock.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { StateView } from '../state/state-view.js'
 import type { CommandOrder, OrderMark } from './command-order.js'
 import { LastPlace } from './last-place.js'
@@ -35,7 +34,7 @@ const ROOM_MS = 10 * 60_000
 /** How long a new node may read and apply what the order holds. */
 const CATCH_UP_MS = 60 * 60_000
 
-export interface OrderedStateParts {
+export interface OrderedStateParts extends Omit<Runtime, 'metrics'> {
   readonly id: NodeId
   readonly order: CommandOrder
   /** Holds everything up to `flushed`. */
@@ -44,9 +43,6 @@ export interface OrderedStateParts {
   readonly disk: DiskWait
   readonly flushed: OrderMark
   readonly presence: Presence
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
   /** Called once if this node cannot go on with its state. Opened again, it makes a new one. */
   readonly onFault?: ((fault: MarketplaceError) => void) | undefined
 }
@@ -179,7 +175,9 @@ export class OrderedState implements ReplicatedState {
     let wanted = options.minIndex ?? 0
     if (options.consistency !== 'stale') {
       if (this.#refusal !== undefined) throw this.#refusal
-      wanted = Math.max(wanted, (await this.#inTime(this.#lastPlace.ask(), endMs)).index)
+      const leftMs = Math.max(0, endMs - clock.monotonicMs())
+      const last = await inTime(clock, leftMs, this.#lastPlace.ask(), tooSlow)
+      wanted = Math.max(wanted, last.index)
     }
     if (wanted > this.#flushWatch.flushed) {
       if (this.#refusal !== undefined) throw this.#refusal
@@ -274,14 +272,6 @@ export class OrderedState implements ReplicatedState {
     order
       .append([{ type: 'command', payload }])
       .catch((error: unknown) => logger.warn({ error: String(error) }, 'could not go on with the upgrade'))
-  }
-
-  #inTime<T>(promise: Promise<T>, endMs: number): Promise<T> {
-    const { clock } = this.parts
-    return new Promise((resolve, reject) => {
-      const timer = clock.after(Math.max(0, endMs - clock.monotonicMs()), () => reject(tooSlow()))
-      promise.then(resolve, reject).finally(() => timer.cancel())
-    })
   }
 
   #quiet(): void {

@@ -1,4 +1,4 @@
-import type { BlobInfo, BlobRange } from '../blob/blob-store.js'
+import type { BlobRange, OpenedBlob } from '../blob/blob-store.js'
 import type { Digest } from '../model/content-hash.js'
 import type { ClusterId } from '../model/node-id.js'
 
@@ -15,10 +15,7 @@ export interface SharedRegistry {
   /** Peers of other registries have nothing to say to this one. */
   readonly clusterId: ClusterId
   /** Opens a part of a package file. Undefined if it is not on this node, or not for everybody. */
-  open(
-    digest: Digest,
-    range: BlobRange,
-  ): Promise<{ readonly info: BlobInfo; readonly body: AsyncIterable<Uint8Array> } | undefined>
+  open(digest: Digest, range: BlobRange): Promise<OpenedBlob | undefined>
   /** Undefined if this node has nothing newer. */
   checkpoint(knownSize: number): Promise<PassedCheckpoint | undefined>
 }

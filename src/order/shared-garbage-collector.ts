@@ -7,9 +7,8 @@ import { LIMITS } from '../model/limit.js'
 import type { NodeId } from '../model/node-id.js'
 import { newRequestId } from '../model/request-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
-import { type Clock, pause, type Timer } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { Random } from '../runtime/random.js'
+import { pause, type Timer } from '../runtime/clock.js'
+import type { Runtime } from '../runtime/runtime.js'
 
 /** Pause between two runs. A blob that nobody needs stays for a day anyway. */
 const RUN_MS = 60 * 60_000
@@ -20,12 +19,9 @@ const DELETING_MS_MAX = 60 * 60_000
 /** Longer than the steps of any clock, so that the next upload begins after the deletion in log time too. */
 const APART_MS = 20
 
-export interface SharedGarbageParts {
+export interface SharedGarbageParts extends Omit<Runtime, 'metrics'> {
   readonly state: ReplicatedState
   readonly store: BlobStore
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
 }
 
 /**

@@ -1,7 +1,7 @@
+import { isTable, type Table } from '../model/table.js'
 import type { HookName, HookTypes } from './plugin.js'
 
 type Answers = { readonly [Name in HookName]: HookTypes[Name]['answer'] }
-type Table = Readonly<Record<string, unknown>>
 
 /** Texts of plugins are cut to this length. */
 const TEXT_LENGTH_MAX = 1_000
@@ -70,7 +70,7 @@ const CHECKS: {
 }
 
 function tableOf(value: unknown): Table {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Table
+  if (isTable(value)) return value
   throw new Error('its answer is not a JSON object')
 }
 

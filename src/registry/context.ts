@@ -1,4 +1,4 @@
-import type { BlobInfo, BlobRange, BlobStore } from '../blob/blob-store.js'
+import type { BlobInfo, BlobRange, BlobStore, OpenedBlob } from '../blob/blob-store.js'
 import type { CopyFolders } from '../blob/copy-folders.js'
 import type { GarbageCollector } from '../blob/garbage-collector.js'
 import type { HeldBlob } from '../blob/replication.js'
@@ -10,10 +10,8 @@ import type { PackageId } from '../model/package-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { PluginHost } from '../plugin/plugin-host.js'
 import type { DependencySolver } from '../resolver/solver.js'
-import type { Clock } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
 import type { Outbound } from '../runtime/outbound/outbound.js'
-import type { Random } from '../runtime/random.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { Semaphore } from '../runtime/semaphore.js'
 import type { SearchIndex } from '../search/search-index.js'
 import type { TransparencyLog } from '../transparency/transparency-log.js'
@@ -61,10 +59,7 @@ export interface ReplicatedBlobs extends BlobStore {
    * @throws BLOB_MISSING if one was deleted meanwhile; NO_QUORUM
    */
   findCommonHolders(blobs: readonly ReplicatedBlob[]): Promise<Pick<ReplicatedBlob, 'holders' | 'leaseEndMs'>>
-  read(
-    digest: Digest,
-    range?: BlobRange,
-  ): Promise<{ readonly info: BlobInfo; readonly body: AsyncIterable<Uint8Array> }>
+  read(digest: Digest, range?: BlobRange): Promise<OpenedBlob>
   /**
    * Copies a blob to a member, unless it has the blob already.
    * @throws BLOB_NOT_FOUND, UNREACHABLE
@@ -78,7 +73,7 @@ export interface DownloadTally {
 }
 
 /** The dependencies of the use cases. `registry-context.ts` creates it. */
-export interface RegistryContext {
+export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly state: ReplicatedState
   readonly blobs: ReplicatedBlobs
   readonly verifier: SignatureVerifier
@@ -116,9 +111,6 @@ export interface RegistryContext {
   readonly pinnedPlugins: PinnedPlugins
   /** Limits how many plugins are tried at once. */
   readonly pluginTrials: Semaphore
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
 }
 
 /** Who makes a call. */

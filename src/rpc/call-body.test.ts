@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
+import { pieces } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
-import { CallBody, pieces } from './call-body.js'
+import { CallBody } from './call-body.js'
 import type { CallFrame } from './gen/ggen/raft/v1/CallFrame.js'
 import { messageType } from './services.js'
 
@@ -75,7 +76,8 @@ test('a reader that leaves early ends the body once', async () => {
 })
 
 test('chunks are cut to the size of a frame, and empty ones vanish', () => {
-  const sizes = (size: number) => [...pieces(new Uint8Array(size))].map((piece) => piece.length)
+  const sizes = (size: number) =>
+    [...pieces(new Uint8Array(size), LIMITS.chunkBytesMax)].map((piece) => piece.length)
   expect(sizes(0)).toEqual([])
   expect(sizes(LIMITS.chunkBytesMax)).toEqual([LIMITS.chunkBytesMax])
   expect(sizes(LIMITS.chunkBytesMax * 2 + 1)).toEqual([LIMITS.chunkBytesMax, LIMITS.chunkBytesMax, 1])

@@ -1,4 +1,3 @@
-import { LIMITS } from '../model/limit.js'
 import type { CallFrame__Output } from './gen/ggen/raft/v1/CallFrame.js'
 import { fromFailure } from './peer-failure.js'
 
@@ -59,12 +58,5 @@ export class CallBody implements AsyncIterable<Uint8Array>, AsyncIterator<Uint8A
     if (this.#ended) return
     this.#ended = true
     this.source.over(early)
-  }
-}
-
-/** Splits a chunk into pieces that fit into a frame. An empty chunk yields nothing. */
-export function* pieces(chunk: Uint8Array): Iterable<Uint8Array> {
-  for (let at = 0; at < chunk.length; at += LIMITS.chunkBytesMax) {
-    yield chunk.subarray(at, at + LIMITS.chunkBytesMax)
   }
 }

@@ -1,6 +1,7 @@
 import { type ClientDuplexStream, type ServerDuplexStream, status } from '@grpc/grpc-js'
-import type { Clock } from '../runtime/clock.js'
-import { pieces } from './call-body.js'
+import { pieces } from '../model/codec.js'
+import { LIMITS } from '../model/limit.js'
+import { type Clock, inTime } from '../runtime/clock.js'
 import { asBuffer } from './frame-bytes.js'
 import type { CallFrame, CallFrame__Output } from './gen/ggen/raft/v1/CallFrame.js'
 import { peerCertificate } from './peer-certificate.js'
@@ -78,7 +79,7 @@ export class CallStream {
   async writeBody(body: AsyncIterable<Uint8Array>, wanted: () => boolean): Promise<void> {
     let bodyBytes = 0
     for await (const chunk of namingItsErrors(body)) {
-      for (const piece of pieces(chunk)) {
+      for (const piece of pieces(chunk, LIMITS.chunkBytesMax)) {
         if (!wanted()) return
         await this.write({ chunk: asBuffer(piece) })
         bodyBytes += piece.length
@@ -101,10 +102,7 @@ export class CallStream {
 
   /** Returns the result of a promise. @throws Silence if it takes longer than `limitMs` */
   within<T>(promise: Promise<T>, limitMs = this.silenceMs): Promise<T> {
-    return new Promise((resolve, reject) => {
-      const timer = this.clock.after(limitMs, () => reject(new Silence(`no response for ${limitMs} ms`)))
-      promise.then(resolve, reject).finally(() => timer.cancel())
-    })
+    return inTime(this.clock, limitMs, promise, () => new Silence(`no response for ${limitMs} ms`))
   }
 
   #break(error: Error): void {

@@ -1,20 +1,18 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js'
 import { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
-import type { Clock, Timer } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
-import type { Random } from '../runtime/random.js'
+import type { Timer } from '../runtime/clock.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { Tracer } from '../runtime/tracer.js'
 import { openExchange } from './exchange-method.js'
 import type { ExchangeFrame, ExchangeFrame__Output } from './gen/ggen/raft/v1/ExchangeFrame.js'
 import type { PeerServiceClient } from './gen/ggen/raft/v1/PeerService.js'
+import type { GrpcTransportOptions } from './grpc-transport.js'
 import { deliverBatch, MessageQueue } from './message-queue.js'
 import { peerCertificate } from './peer-certificate.js'
 import { createPeerChannel } from './peer-channel.js'
 import { errorToSend, refusalFrom, toFailure } from './peer-failure.js'
-import { type Admit, acceptHello, type PeerHello, toHello } from './peer-hello.js'
-import type { PeerSecurity } from './peer-security.js'
+import { acceptHello, toHello } from './peer-hello.js'
 import type { PeerTiming } from './peer-timing.js'
 import type { Lane, MessageHandler } from './peer-transport.js'
 
@@ -22,22 +20,13 @@ import type { Lane, MessageHandler } from './peer-transport.js'
 const PARTING_MS = 500
 
 /** Everything that all peer connections of a node share. */
-export interface PeerParts {
-  readonly self: Omit<PeerHello, 'protocol'>
-  readonly admit: Admit
-  /** Checks an admitted peer again after the members may have changed. */
-  readonly review: Admit
-  /** Called for each refusal, by either side, on a connection that this node opened. */
-  readonly onRefused: (refusal: MarketplaceError) => void
-  /** Called if a peer opened a connection, was admitted, and then refuses this node. */
-  readonly onRefusalReport: (from: NodeId, refusal: MarketplaceError) => void
+export interface PeerParts
+  extends Runtime,
+    Required<
+      Pick<GrpcTransportOptions, 'self' | 'security' | 'admit' | 'review' | 'onRefused' | 'onRefusalReport'>
+    > {
   /** Called with each message of an admitted peer, whichever side opened the connection. */
   readonly deliver: MessageHandler
-  readonly security: PeerSecurity
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
   readonly tracer: Tracer | undefined
   readonly timing: PeerTiming
 }

@@ -1,10 +1,7 @@
 import { coreStep } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
-import type { Clock } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
-import type { Random } from '../runtime/random.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { Tracer } from '../runtime/tracer.js'
 import { ExchangeLink, type PeerParts } from './exchange-link.js'
 import { peerServiceDefinition } from './exchange-method.js'
@@ -26,7 +23,7 @@ import type {
   PeerTransport,
 } from './peer-transport.js'
 
-export interface GrpcTransportOptions {
+export interface GrpcTransportOptions extends Runtime {
   /** Identity that this node sends to its peers. */
   readonly self: Omit<PeerHello, 'protocol'>
   /** Address for the peer service of this node, host:port. Port 0 picks a free port. */
@@ -49,10 +46,6 @@ export interface GrpcTransportOptions {
    * identity of the peer is proven.
    */
   readonly onRefusalReport?: (from: NodeId, refusal: MarketplaceError) => void
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
   /** Records the calls between members. Absent if the node records no traces. */
   readonly tracer?: Tracer | undefined
   readonly timing?: Partial<PeerTiming>

@@ -31,3 +31,11 @@ export function startTimer(delayMs: number, callback: () => void): Timer {
   wait(delayMs)
   return { cancel: () => clearTimeout(handle) }
 }
+
+/** Returns the result of `work`. @throws what `late` makes, if it takes longer than `limitMs` */
+export function inTime<T>(clock: Clock, limitMs: number, work: Promise<T>, late: () => Error): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = clock.after(limitMs, () => reject(late()))
+    work.then(resolve, reject).finally(() => timer.cancel())
+  })
+}

@@ -94,11 +94,7 @@ export function memberOf(node: Node, id: NodeId) {
 function nodeOptions({ raft, state, compaction, snapshots }: ServerConfig): NodeOptions {
   return {
     ...NODE_DEFAULTS,
-    tickMs: raft.tickMs,
-    electionTicks: raft.electionTicks,
-    heartbeatTicks: raft.heartbeatTicks,
-    readLease: raft.readLease,
-    priority: raft.priority,
+    ...raft,
     compactEntries: compaction.entries,
     compactBytes: compaction.bytes,
     tailEntries: compaction.tailEntries,

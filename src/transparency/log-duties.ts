@@ -1,9 +1,8 @@
 import type { NodeId } from '../model/node-id.js'
 import { newRequestId } from '../model/request-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
-import { type Clock, pause } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { Random } from '../runtime/random.js'
+import { pause } from '../runtime/clock.js'
+import type { Runtime } from '../runtime/runtime.js'
 import { isSameSigners, type StoredCheckpoint } from '../state/transparency/log-signers.js'
 import { TREE_CLUSTER_VERSION } from '../state/transparency/record-event.js'
 import type { TransparencyLog } from './transparency-log.js'
@@ -18,14 +17,11 @@ const HAND_OVER_MS = 5 * 60_000
 /** A change of members that was announced and has not come after this long is no longer expected. */
 const EXPECTED_MS = 30_000
 
-export interface LogDutiesParts {
+export interface LogDutiesParts extends Omit<Runtime, 'metrics'> {
   readonly state: ReplicatedState
   readonly log: TransparencyLog
   /** Absent if nobody outside signs the log. */
   readonly witnesses?: Pick<Witnesses, 'sign' | 'close'> | undefined
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
 }
 
 /**

@@ -4,9 +4,8 @@ import { decodeMemberMessage } from '../model/member-message.js'
 import type { NodeId } from '../model/node-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
-import type { Clock, Timer } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
+import type { Timer } from '../runtime/clock.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { StateView } from '../state/state-view.js'
 import { isSameSigners, type SignerSet, type StoredCheckpoint } from '../state/transparency/log-signers.js'
 import type { SignatureVerifier } from '../trust/public-key.js'
@@ -42,14 +41,11 @@ export interface MemberKeys {
   peerKey(id: NodeId): Uint8Array | undefined
 }
 
-export interface TransparencyLogParts {
+export interface TransparencyLogParts extends Omit<Runtime, 'random'> {
   readonly state: ReplicatedState
   readonly transport: PeerTransport
   readonly keys: MemberKeys
   readonly verifier: SignatureVerifier
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
 }
 
 export interface SignedCheckpoint extends StoredCheckpoint {

@@ -1,9 +1,7 @@
 import { MarketplaceError } from '../model/error.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
-import type { Clock } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
 import type { Outbound } from '../runtime/outbound/outbound.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { StoredCheckpoint } from '../state/transparency/log-signers.js'
 import type { SignatureVerifier } from '../trust/public-key.js'
 import { type Checkpoint, parseCheckpoint } from '../trust/transparency/checkpoint.js'
@@ -15,13 +13,10 @@ export const ROUND_MS = 3_000
 /** A witness that did not sign is left alone for so long. */
 export const RETRY_MS = 10_000
 
-export interface WitnessesParts {
+export interface WitnessesParts extends Omit<Runtime, 'random'> {
   readonly state: Pick<ReplicatedState, 'view'>
   readonly outbound: Outbound
   readonly verifier: SignatureVerifier
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
 }
 
 interface AskedWitness {

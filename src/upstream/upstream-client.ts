@@ -2,11 +2,9 @@ import type { Upstream } from '../access/upstream.js'
 import { FORMATS } from '../format/format.js'
 import { withSchemeOf } from '../model/archive-url.js'
 import { MarketplaceError } from '../model/error.js'
-import type { Clock } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
 import type { Outbound, OutboundStream } from '../runtime/outbound/outbound.js'
 import type { Random } from '../runtime/random.js'
+import type { Runtime } from '../runtime/runtime.js'
 import { UpstreamFailure } from './upstream-failure.js'
 
 /** An upstream registry with its secret. */
@@ -52,12 +50,9 @@ export interface UpstreamRequest {
 /** An answer that is no redirect and asks for no retry. Its body throws UPSTREAM_FAILED if it breaks off. */
 export type UpstreamResponse = Omit<OutboundStream, 'close'>
 
-export interface UpstreamClientParts {
+export interface UpstreamClientParts extends Omit<Runtime, 'random'> {
   readonly outbound: Pick<Outbound, 'open'>
-  readonly clock: Clock
   readonly random: Pick<Random, 'below'>
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
 }
 
 interface Health {

@@ -2,11 +2,9 @@ import { MarketplaceError } from '../model/error.js'
 import { newRequestId } from '../model/request-id.js'
 import { hasArrived, type WebhookDelivery, type WebhookUpdate } from '../model/webhook-delivery.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
-import type { Clock, Timer } from '../runtime/clock.js'
-import type { Logger } from '../runtime/logger.js'
-import type { MetricsCollector } from '../runtime/metrics.js'
+import type { Timer } from '../runtime/clock.js'
 import type { Outbound } from '../runtime/outbound/outbound.js'
-import type { Random } from '../runtime/random.js'
+import type { Runtime } from '../runtime/runtime.js'
 import type { Webhook } from '../state/access/webhooks.js'
 import type { StateView } from '../state/state-view.js'
 import {
@@ -37,13 +35,9 @@ const UNNOTED_INDEXES_MAX = 1_000
 const ANSWER_MS = 15_000
 const ERROR_LENGTH_MAX = 200
 
-export interface WebhookSenderParts {
+export interface WebhookSenderParts extends Runtime {
   readonly state: Pick<ReplicatedState, 'applied' | 'historyId' | 'onLanded' | 'propose' | 'status' | 'view'>
   readonly outbound: Outbound
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
-  readonly metrics: MetricsCollector
 }
 
 /**

@@ -1,3 +1,5 @@
+import { isTable, type Table } from '../../model/table.js'
+
 /** A package in the lock of npm, by its name at the registry. */
 export interface LockedNpmPackage {
   readonly name: string
@@ -12,8 +14,6 @@ export interface NpmLock {
   readonly leftOut: number
 }
 
-type Fields = Readonly<Record<string, unknown>>
-
 const FOLDER = 'node_modules/'
 /** What `resolved` or `version` begins with if a package comes from somewhere else than a registry. */
 const ELSEWHERE = /^(git|file:|link:|workspace:|bitbucket:|gist:|https?:\/\/[^/]*\/[^?#]*\.git\/?(#|$))/
@@ -24,9 +24,9 @@ const VERSION = /^[v=\s]*\d/
  * @returns undefined if it is none
  */
 export function readNpmLock(content: unknown): NpmLock | undefined {
-  if (!isObject(content)) return undefined
-  if (isObject(content.packages)) return fromFolders(content.packages)
-  if (isObject(content.dependencies)) return fromTree(content.dependencies)
+  if (!isTable(content)) return undefined
+  if (isTable(content.packages)) return fromFolders(content.packages)
+  if (isTable(content.dependencies)) return fromTree(content.dependencies)
   // A project without dependencies.
   return content.lockfileVersion === undefined ? undefined : { packages: [], leftOut: 0 }
 }
@@ -44,12 +44,12 @@ export function versionsByName(
   return new Map([...found].map(([name, versions]) => [name, [...versions]]))
 }
 
-function fromFolders(folders: Fields): NpmLock {
+function fromFolders(folders: Table): NpmLock {
   const packages: LockedNpmPackage[] = []
   let leftOut = 0
   for (const [folder, entry] of Object.entries(folders)) {
     // The project itself and its workspaces.
-    if (!folder.includes(FOLDER) || !isObject(entry)) continue
+    if (!folder.includes(FOLDER) || !isTable(entry)) continue
     const path = folder.split(FOLDER).slice(1).map(withoutSlash)
     const { name = path.at(-1), version, resolved, link } = entry
     const isElsewhere = link === true || (typeof resolved === 'string' && ELSEWHERE.test(resolved))
@@ -84,15 +84,15 @@ class NestedPackage implements LockedNpmPackage {
   }
 }
 
-function fromTree(root: Fields): NpmLock {
+function fromTree(root: Table): NpmLock {
   const packages: LockedNpmPackage[] = []
   let leftOut = 0
-  const waiting: { readonly dependencies: Fields; readonly place?: Place }[] = [{ dependencies: root }]
+  const waiting: { readonly dependencies: Table; readonly place?: Place }[] = [{ dependencies: root }]
   for (let tree = waiting.pop(); tree !== undefined; tree = waiting.pop()) {
     for (const [folder, entry] of Object.entries(tree.dependencies)) {
-      if (!isObject(entry)) continue
+      if (!isTable(entry)) continue
       const place = { folder, above: tree.place }
-      if (isObject(entry.dependencies)) waiting.push({ dependencies: entry.dependencies, place })
+      if (isTable(entry.dependencies)) waiting.push({ dependencies: entry.dependencies, place })
       const found = nameAndVersion(folder, entry.version)
       if (found === undefined) leftOut++
       else packages.push(new NestedPackage(found.name, found.version, place))
@@ -113,8 +113,4 @@ function nameAndVersion(
 
 function withoutSlash(text: string): string {
   return text.endsWith('/') ? text.slice(0, -1) : text
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

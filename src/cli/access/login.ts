@@ -57,8 +57,9 @@ export const logoutCommand: AddCommand = (parent, context) => {
     .description('Log out of this registry')
     .addHelpText('after', example('logout'))
     .action(async (_, command) => {
-      const { logins, output, endpoints } = inContext(context(command))
-      const changed = await logins.remove(endpoints())
+      const own = context(command)
+      const { logins, output } = own
+      const changed = await logins.remove(own.endpoints())
       output.result({ changed }, [changed ? 'logged out' : 'you were not logged in'])
     })
 }
@@ -95,10 +96,6 @@ async function whoami(context: CommandContext): Promise<void> {
       claimed ? `the registry is ${mode}` : 'the registry has no admin, so everybody can do everything',
     ],
   )
-}
-
-function inContext(context: CommandContext) {
-  return { logins: context.logins, output: context.output, endpoints: () => context.endpoints() }
 }
 
 async function readToken(context: CommandContext): Promise<string> {

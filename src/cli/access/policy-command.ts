@@ -7,17 +7,13 @@ import { formatPackageId } from '../../model/package-id.js'
 import { parseQuotaScope } from '../../model/quota-scope.js'
 import { formatBytes } from '../../model/size.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
-import { type AddCommand, example, keyOption } from '../add-command.js'
+import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { newPolicyOf, type PolicyOptions, parsePurge, withPolicyOptions } from './policy-options.js'
 import { addPolicyTestCommand } from './policy-test.js'
 
 const NAMESPACE = 'Namespace, or / for packages without one'
 const SCOPE = `${NAMESPACE}, or '*' for the whole registry`
-
-interface SetOptions extends PolicyOptions {
-  readonly key?: string
-}
 
 /** `ggen-market policy …` */
 export const policyCommand: AddCommand = (parent, context) => {
@@ -65,7 +61,7 @@ export const policyCommand: AddCommand = (parent, context) => {
     .action((namespace, options, command) => remove(context(command), namespace, options))
 }
 
-async function set(context: CommandContext, name: string, options: SetOptions): Promise<void> {
+async function set(context: CommandContext, name: string, options: PolicyOptions & KeyOption): Promise<void> {
   const namespace = parsePolicyScope(bareNamespace(name), 'NAMESPACE')
   const rules = newPolicyOf(options)
   if (Object.values(rules).every((rule) => rule === undefined)) throw nothingSet(name)
@@ -109,7 +105,7 @@ async function list(context: CommandContext): Promise<void> {
 async function preview(
   context: CommandContext,
   name: string,
-  { purgePrereleases }: Pick<SetOptions, 'purgePrereleases'>,
+  { purgePrereleases }: Pick<PolicyOptions & KeyOption, 'purgePrereleases'>,
 ): Promise<void> {
   if (name === EVERYWHERE) throw oneAtATime('preview')
   const namespace = parseQuotaScope(bareNamespace(name), 'NAMESPACE')

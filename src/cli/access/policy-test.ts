@@ -4,13 +4,13 @@ import { toMetadata } from '../../archive/manifest.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { formatPackageId } from '../../model/package-id.js'
+import { sha256Hex } from '../../trust/sha256.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatId } from '../packages/format-version.js'
 import { addManifestFlags, type ManifestFlags, manifestOptionsOf } from '../packages/manifest-flags.js'
 import { parseNameAndVersion } from '../packages/package-argument.js'
 import { prepare } from '../packages/publish.js'
-import { sha256Of } from '../sha256.js'
 
 /** `ggen-market policy test [WHAT]` */
 export const addPolicyTestCommand: AddCommand = (parent, context) => {
@@ -47,7 +47,7 @@ async function metadataIn(
   { output }: CommandContext,
 ): Promise<PackageMetadata> {
   await using prepared = await prepare(path, manifestOptionsOf(flags), output)
-  return toMetadata(prepared.manifest, prepared.readme && sha256Of(prepared.readme))
+  return toMetadata(prepared.manifest, prepared.readme && sha256Hex(prepared.readme))
 }
 
 async function publishedMetadata(client: MarketplaceClient, name: string): Promise<PackageMetadata> {

@@ -7,14 +7,9 @@ import { formatTrustPath } from '../../trust/trust-path.js'
 import { type AddCommand, example, REQUESTED } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatId } from '../packages/format-version.js'
-import { findInstallation } from './installation-place.js'
+import { findInstallation, type InstallOptions } from './installation-place.js'
 import { installFor } from './installer.js'
 import { formatMoved, movedLines } from './moved-package.js'
-
-interface AddOptions {
-  readonly global?: boolean
-  readonly optional?: boolean
-}
 
 /** `ggen-market add [NAME[@REQUIREMENT]…]` installs packages with all their dependencies, or nothing. */
 export const addCommand: AddCommand = (parent, context) => {
@@ -33,7 +28,11 @@ export const addCommand: AddCommand = (parent, context) => {
     .action((names, options, command) => add(context(command), names, options))
 }
 
-async function add(context: CommandContext, names: readonly string[], options: AddOptions): Promise<void> {
+async function add(
+  context: CommandContext,
+  names: readonly string[],
+  options: InstallOptions,
+): Promise<void> {
   const { output } = context
   const place = findInstallation(context.shell, options)
   const wanted = names.map(parseWanted)
@@ -92,7 +91,7 @@ function optionalOfNothing(): MarketplaceError {
   })
 }
 
-function nothingNamed({ folder, addCommand }: Installation, { global }: AddOptions): MarketplaceError {
+function nothingNamed({ folder, addCommand }: Installation, { global }: InstallOptions): MarketplaceError {
   const where = global === true ? `in ${folder}` : 'here or above'
   return new MarketplaceError({
     reason: 'INVALID_ARGUMENT',

@@ -6,11 +6,7 @@ import { foldedKey, formatPackageId, packageKey } from '../../model/package-id.j
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatId } from '../packages/format-version.js'
-import { findInstallation } from './installation-place.js'
-
-interface ListOptions {
-  readonly global?: boolean
-}
+import { findInstallation, type InstallOptions } from './installation-place.js'
 
 /** `ggen-market list` */
 export const listCommand: AddCommand = (parent, context) => {
@@ -22,7 +18,7 @@ export const listCommand: AddCommand = (parent, context) => {
     .action((options, command) => list(context(command), options))
 }
 
-async function list(context: CommandContext, options: ListOptions): Promise<void> {
+async function list(context: CommandContext, options: InstallOptions): Promise<void> {
   const place = findInstallation(context.shell, options)
   const project = place.folder
   const lock = (await readLock(project)) ?? EMPTY_LOCK

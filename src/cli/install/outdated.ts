@@ -8,11 +8,7 @@ import { compareVersions } from '../../model/version.js'
 import { type AddCommand, example, GLOBAL, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { formatId } from '../packages/format-version.js'
-import { findInstallation } from './installation-place.js'
-
-interface OutdatedOptions extends StaleOption {
-  readonly global?: boolean
-}
+import { findInstallation, type InstallOptions } from './installation-place.js'
 
 /** `ggen-market outdated` shows installed packages that have a newer version, or are yanked or deprecated. */
 export const outdatedCommand: AddCommand = (parent, context) => {
@@ -25,7 +21,7 @@ export const outdatedCommand: AddCommand = (parent, context) => {
     .action((options, command) => outdated(context(command), options))
 }
 
-async function outdated(context: CommandContext, options: OutdatedOptions): Promise<void> {
+async function outdated(context: CommandContext, options: InstallOptions & StaleOption): Promise<void> {
   const { output, shell } = context
   const place = findInstallation(shell, options)
   const lock = (await readLock(place.folder)) ?? EMPTY_LOCK

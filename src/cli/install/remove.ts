@@ -16,13 +16,9 @@ import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatId } from '../packages/format-version.js'
-import { findInstallation } from './installation-place.js'
+import { findInstallation, type InstallOptions } from './installation-place.js'
 import { formatMoved, movedLines } from './moved-package.js'
 import { notInstalled } from './update.js'
-
-interface RemoveOptions {
-  readonly global?: boolean
-}
 
 /** `ggen-market remove NAME…` removes packages, and dependencies that nothing else needs. It does not contact the registry. */
 export const removeCommand: AddCommand = (parent, context) => {
@@ -40,7 +36,7 @@ export const removeCommand: AddCommand = (parent, context) => {
 async function remove(
   context: CommandContext,
   names: readonly string[],
-  options: RemoveOptions,
+  options: InstallOptions,
 ): Promise<void> {
   const place = findInstallation(context.shell, options)
   const refs = names.map((name) => parseTypedPackage(name, 'NAME'))

@@ -5,10 +5,7 @@ import type { ResolvedDependency, ResolvedPackage } from '../../model/resolution
 import { type AddCommand, example, REQUESTED, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { formatHash, formatId } from '../packages/format-version.js'
-
-interface ResolveCommandOptions extends StaleOption {
-  readonly optional?: boolean
-}
+import type { InstallOptions } from './installation-place.js'
 
 /** `ggen-market resolve NAME[@REQUIREMENT]…` shows the versions that `add` would install in an empty project. */
 export const resolveCommand: AddCommand = (parent, context) => {
@@ -28,7 +25,7 @@ export const resolveCommand: AddCommand = (parent, context) => {
 async function resolve(
   context: CommandContext,
   names: readonly string[],
-  options: ResolveCommandOptions,
+  options: Pick<InstallOptions, 'optional'> & StaleOption,
 ): Promise<void> {
   const wanted = names.map(parseWanted)
   const { packages, index } = await context.withClient((client) =>

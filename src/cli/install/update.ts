@@ -6,14 +6,9 @@ import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { type AddCommand, example, GLOBAL } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatId } from '../packages/format-version.js'
-import { findInstallation } from './installation-place.js'
+import { findInstallation, type InstallOptions } from './installation-place.js'
 import { installFor } from './installer.js'
 import { formatMoved, movedLines } from './moved-package.js'
-
-interface UpdateOptions {
-  readonly global?: boolean
-  readonly optional?: boolean
-}
 
 /** `ggen-market update [NAME…]` installs the newest versions that the requirements of the project allow, or nothing. */
 export const updateCommand: AddCommand = (parent, context) => {
@@ -33,7 +28,7 @@ export const updateCommand: AddCommand = (parent, context) => {
 async function update(
   context: CommandContext,
   names: readonly string[],
-  options: UpdateOptions,
+  options: InstallOptions,
 ): Promise<void> {
   const place = findInstallation(context.shell, options)
   const lock = (await readLock(place.folder)) ?? EMPTY_LOCK

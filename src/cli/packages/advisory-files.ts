@@ -8,8 +8,8 @@ import { type JsonText, JsonValues } from '../../archive/json-values.js'
 import { ZipDamage, zippedFiles } from '../../archive/zip-file.js'
 import { MarketplaceError } from '../../model/error.js'
 import { markedEncoding } from '../../model/file-text.js'
+import { startingWith } from '../../runtime/streams.js'
 import type { Shell } from '../command-context.js'
-import { startingWith } from './imported-lines.js'
 
 /** Far more than the longest record of osv.dev. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024
@@ -122,7 +122,7 @@ async function* unpacked(
   })()
   const first = await all.next()
   if (first.done === true) return
-  const rest = startingWith(first.value, all)
+  const rest = startingWith([first.value], all)
   const isGzip = first.value[0] === 0x1f && first.value[1] === 0x8b
   if (!isGzip) return yield* rest
   try {

@@ -6,12 +6,13 @@ import type { FileLine } from '../../model/file-text.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { formatPackageId, type Namespace, toNamespace } from '../../model/package-id.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
+import { startingWith } from '../../runtime/streams.js'
 import type { Signer } from '../../trust/signer.js'
 import type { CommandContext } from '../command-context.js'
 import { asMarketplaceError } from '../output.js'
 import { startCount } from '../progress.js'
 import { endAllRefused, isOutage } from './import.js'
-import { importedLines, startingWith } from './imported-lines.js'
+import { importedLines } from './imported-lines.js'
 
 export interface ImportRecordsOptions {
   readonly key?: string
@@ -57,7 +58,7 @@ export async function importRecords(
   const told = () =>
     `${tally.published} registered, ${tally.unchanged} already existed, ${tally.refused.length} refused`
   const importAll = async (client: MarketplaceClient) => {
-    for await (const [record, outcome] of registered(client, signer, startingWith(first.value, records))) {
+    for await (const [record, outcome] of registered(client, signer, startingWith([first.value], records))) {
       if (outcome instanceof MarketplaceError) {
         if (isOutage(outcome)) throw outcome
         tally.refused.push({ record, error: outcome })

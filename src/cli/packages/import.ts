@@ -1,8 +1,7 @@
 import { realpath, stat } from 'node:fs/promises'
 import { basename, join, relative, resolve } from 'node:path'
-import { type Manifest, toMetadata } from '../../archive/manifest.js'
+import { toMetadata } from '../../archive/manifest.js'
 import { packArchive, readPackageFolder } from '../../archive/package-folder.js'
-import type { Content } from '../../client/calls/publish-call.js'
 import { warningsBeforePublish } from '../../client/hidden-names.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import type { Digest } from '../../model/content-hash.js'
@@ -16,6 +15,7 @@ import { asMarketplaceError, type Output } from '../output.js'
 import { startProgress } from '../progress.js'
 import { installedPackages } from './installed-packages.js'
 import { refusePrivate } from './kept-private.js'
+import type { Prepared } from './publish.js'
 
 export interface ImportOptions {
   readonly key?: string
@@ -67,11 +67,7 @@ async function packInstalled(folder: string): Promise<PackedFolder> {
   }
 }
 
-interface PackedFolder extends AsyncDisposable {
-  readonly manifest: Manifest
-  readonly readme: Uint8Array | undefined
-  readonly content: Content
-}
+type PackedFolder = Omit<Prepared, 'files' | 'ignored'>
 
 /** Folders below `root` that are packages. */
 interface FolderSource {

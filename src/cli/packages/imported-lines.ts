@@ -4,6 +4,7 @@ import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { MarketplaceError } from '../../model/error.js'
 import { type FileLine, FileLineDecoder } from '../../model/file-text.js'
+import { startingWith } from '../../runtime/streams.js'
 import type { Shell } from '../command-context.js'
 
 /** Far more than the largest metadata of one version. */
@@ -84,7 +85,7 @@ async function* unpacked(
       `unpack it first: ${command} FILE | ggen-market import ${source} -`,
     )
   }
-  const all = startingWith(start, bytes)
+  const all = startingWith([start], bytes)
   if (!beginsWith(start, GZIP)) return yield* all
   try {
     yield* pipeline(all, createGunzip(), () => {})
@@ -96,12 +97,6 @@ async function* unpacked(
       'download the file again',
     )
   }
-}
-
-/** Yields a first element that was already read, then the rest. */
-export async function* startingWith<T>(first: T, rest: AsyncIterable<T>): AsyncGenerator<T, void, undefined> {
-  yield first
-  yield* rest
 }
 
 function beginsWith(bytes: Uint8Array, start: readonly number[]): boolean {

@@ -7,13 +7,9 @@ import { parsePackageRef, toNamespace } from '../../model/package-id.js'
 import { typedNamespace } from '../../model/typed-namespace.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import type { Signer } from '../../trust/signer.js'
-import { type AddCommand, example, keyOption, staleOption } from '../add-command.js'
+import { type AddCommand, example, type KeyOption, keyOption, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { findPublicKey, isKeyId, PUBLIC_KEY } from '../public-key-argument.js'
-
-interface OwnerOptions {
-  readonly key?: string
-}
 
 const SCOPE = 'NAME, NAMESPACE/NAME, or @NAMESPACE for a whole namespace'
 const HOW_TO_GET_KEY =
@@ -35,7 +31,9 @@ export const ownerCommand: AddCommand = (parent, context) => {
       'after',
       example('owner add acme/web-framework colleague.pub.pem', 'owner add acme/ colleague.pub.pem'),
     )
-    .action((scope, key, options, command) => ownerAdd(context(command), scope, key, options))
+    .action((scope, key, options, command) =>
+      addOrTransfer(context(command), 'addOwner', scope, key, options),
+    )
   owner
     .command('remove')
     .summary('Remove an owner')
@@ -63,20 +61,23 @@ export const ownerCommand: AddCommand = (parent, context) => {
     .argument('<key>', PUBLIC_KEY)
     .addOption(keyOption())
     .addHelpText('after', example('owner transfer acme/web-framework colleague.pub.pem'))
-    .action((scope, key, options, command) => ownerTransfer(context(command), scope, key, options))
+    .action((scope, key, options, command) =>
+      addOrTransfer(context(command), 'transferOwnership', scope, key, options),
+    )
 }
 
 /** `ggen-market owner add SCOPE KEY` */
-async function ownerAdd(
+async function addOrTransfer(
   context: CommandContext,
+  action: 'addOwner' | 'transferOwnership',
   name: string,
   key: string,
-  options: OwnerOptions,
+  options: KeyOption,
 ): Promise<void> {
   const scope = parseScope(name)
   const publicKey = await findPublicKey(context, key)
   await change(context, scope, keyIdOf(publicKey), options, (client, signer) =>
-    client.addOwner(scope, publicKey, signer),
+    client[action](scope, publicKey, signer),
   )
 }
 
@@ -85,25 +86,11 @@ async function ownerRemove(
   context: CommandContext,
   name: string,
   key: string,
-  options: OwnerOptions,
+  options: KeyOption,
 ): Promise<void> {
   const scope = parseScope(name)
   const keyId = isKeyId(key) ? key : keyIdOf(await findPublicKey(context, key))
   await change(context, scope, keyId, options, (client, signer) => client.removeOwner(scope, keyId, signer))
-}
-
-/** `ggen-market owner transfer SCOPE KEY` */
-async function ownerTransfer(
-  context: CommandContext,
-  name: string,
-  key: string,
-  options: OwnerOptions,
-): Promise<void> {
-  const scope = parseScope(name)
-  const publicKey = await findPublicKey(context, key)
-  await change(context, scope, keyIdOf(publicKey), options, (client, signer) =>
-    client.transferOwnership(scope, publicKey, signer),
-  )
 }
 
 /** `ggen-market owner list SCOPE` */
@@ -133,7 +120,7 @@ async function change(
   context: CommandContext,
   scope: OwnerScope,
   owner: KeyId,
-  options: OwnerOptions,
+  options: KeyOption,
   send: (client: MarketplaceClient, signer: Signer) => Promise<{ changed: boolean; index: number }>,
 ): Promise<void> {
   const { signer } = await context.signingKey(options.key, { make: false })

@@ -1,12 +1,8 @@
 import { formatPackageId } from '../../model/package-id.js'
-import { type AddCommand, example, keyOption } from '../add-command.js'
+import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatId } from './format-version.js'
 import { parseExactId } from './package-argument.js'
-
-interface UnyankOptions {
-  readonly key?: string
-}
 
 /** `ggen-market unyank NAME@VERSION` */
 export const unyankCommand: AddCommand = (parent, context) => {
@@ -19,7 +15,7 @@ export const unyankCommand: AddCommand = (parent, context) => {
     .action((id, options, command) => unyank(context(command), id, options))
 }
 
-async function unyank(context: CommandContext, name: string, options: UnyankOptions): Promise<void> {
+async function unyank(context: CommandContext, name: string, options: KeyOption): Promise<void> {
   const id = parseExactId(name)
   const { signer } = await context.signingKey(options.key, { make: false })
   const receipt = await context.withClient((client) => client.unyank(id, signer))

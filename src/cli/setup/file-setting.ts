@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { isTable } from '../../model/table.js'
 
 /** One setting in a file of another tool. */
 export interface FileSetting {
@@ -17,8 +18,6 @@ export interface FileSetting {
  */
 export type EditSetting = (text: string, setting: FileSetting) => string | undefined
 
-type Table = Readonly<Record<string, unknown>>
-
 export function isSet(data: unknown, { at, value, isEntry }: FileSetting): boolean {
   const found = at.reduce<unknown>((table, key) => (isTable(table) ? table[key] : undefined), data)
   return isEntry ? Array.isArray(found) && found.includes(value) : found === value
@@ -34,10 +33,6 @@ function withSetting(data: unknown, [key, ...rest]: readonly string[], setting: 
   if (key === undefined) return isEntry ? [value, ...(Array.isArray(data) ? data : [])] : value
   const table = isTable(data) ? data : {}
   return { ...table, [key]: withSetting(table[key], rest, setting) }
-}
-
-function isTable(value: unknown): value is Table {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 /** Inserts whole lines before the line that begins at `offset`, with the line ends of the text. */

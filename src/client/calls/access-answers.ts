@@ -4,6 +4,7 @@ import type { Role } from '../../access/role.js'
 import type { IdentityUse } from '../../access/trusted-identity.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { ChainLink } from '../../interface/trust-chain.js'
+import type { SignedStatement } from '../../model/command.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { ClusterId } from '../../model/node-id.js'
 import type { PackageId } from '../../model/package-id.js'
@@ -103,13 +104,9 @@ export interface ShownAccount {
 }
 
 /** A change to access as it was signed. */
-export interface ShownAccessChange {
+export interface ShownAccessChange extends SignedStatement {
   readonly index: number
   readonly changedAtMs: number
-  /** JSON. */
-  readonly text: string
-  readonly publicKey: Uint8Array
-  readonly signature: Uint8Array
 }
 
 /** Who allowed the signers of a version to publish it. `client.crypto.verifyTrust` checks it. */

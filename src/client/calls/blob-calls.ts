@@ -1,14 +1,12 @@
 import type { Reflected } from '../../interface/answer.js'
+import type { CompactReport } from '../../interface/package-store.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import { contentHashToMessage } from '../../wire/package-id-message.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 
 /** Result of a garbage collection on one node. */
-export interface CompactReceipt extends Reflected {
+export interface CompactReceipt extends CompactReport, Reflected {
   readonly nodeId: string
-  readonly examined: number
-  readonly removed: number
-  readonly removedBytes: number
   /** Unreferenced blobs that are kept because their lease is still running. */
   readonly leased: number
 }

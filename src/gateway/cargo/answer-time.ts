@@ -1,3 +1,5 @@
+import { inTime } from '../../runtime/clock.js'
+import { nodeClock } from '../../runtime/node-clock.js'
 import { HttpError } from '../gateway-error.js'
 
 /** Cargo gives up after 30 seconds of silence, and then says nothing of what happened. */
@@ -8,16 +10,8 @@ export const ANSWER_MS = 25_000
  * @param next what the user can do to see how it ended
  * @throws DEADLINE
  */
-export async function inTimeForCargo<T>(write: Promise<T>, next: string): Promise<T> {
-  let timer: NodeJS.Timeout | undefined
-  const silence = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(unconfirmed(next)), ANSWER_MS)
-  })
-  try {
-    return await Promise.race([write, silence])
-  } finally {
-    clearTimeout(timer)
-  }
+export function inTimeForCargo<T>(write: Promise<T>, next: string): Promise<T> {
+  return inTime(nodeClock, ANSWER_MS, write, () => unconfirmed(next))
 }
 
 function unconfirmed(next: string): HttpError {

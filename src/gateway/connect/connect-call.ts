@@ -4,7 +4,7 @@ import type { NamedService } from '../../client/transport/endpoint.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { MessageForm, NamedMethod } from '../../rpc/named-method.js'
 import type { Message } from '../../rpc/proto-json.js'
-import type { Clock } from '../../runtime/clock.js'
+import { type Clock, inTime } from '../../runtime/clock.js'
 import { BODIES } from '../edge/route-table.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest } from '../gateway-error.js'
@@ -28,7 +28,8 @@ export async function callUnary(parts: GatewayParts, call: ConnectCall): Promise
   const message = read(form, body)
   const timeoutMs = timeoutIn(request)
   const answer = calls.unary(method, message)
-  return form.writeAnswer(await (timeoutMs === undefined ? answer : inTime(parts.clock, timeoutMs, answer)))
+  if (timeoutMs === undefined) return form.writeAnswer(await answer)
+  return form.writeAnswer(await inTime(parts.clock, timeoutMs, answer, () => late(timeoutMs)))
 }
 
 /** Yields the answers of a server-streaming method, each in its envelope. An error is part of the last one, since the status was sent long before. */
@@ -91,13 +92,6 @@ function timeoutIn({ headers }: FastifyRequest): number | undefined {
     'use a whole number with at most 10 digits',
     'connect-timeout-ms',
   )
-}
-
-function inTime<T>(clock: Clock, timeoutMs: number, work: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = clock.after(timeoutMs, () => reject(late(timeoutMs)))
-    work.then(resolve, reject).finally(() => timer.cancel())
-  })
 }
 
 function late(timeoutMs: number | undefined): MarketplaceError {

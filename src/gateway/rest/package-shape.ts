@@ -2,7 +2,7 @@ import type { Owner, PackageAnswer, VersionAnswer } from '../../interface/regist
 import { bytesToBase64 } from '../../model/codec.js'
 import { type ContentHash, sha256Hash } from '../../model/content-hash.js'
 import type { NamedText } from '../../model/index-metadata.js'
-import type { Dependency } from '../../model/metadata.js'
+import type { Dependency, PackageVersion } from '../../model/metadata.js'
 import type { DescribedVersion } from '../../model/package-description.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
 import type { PackageSummary, VersionSummary } from '../../model/summary.js'
@@ -182,10 +182,13 @@ export function formatOwner({ keyId, publicKey }: Owner): ValueOf<typeof ownerSh
 }
 
 export function formatVersionSummary(summary: VersionSummary): ValueOf<typeof versionSummaryShape> {
-  const { id, sizeBytes, publishedAtMs, registeredAtMs, yanked, yankReason, deprecated, contentHash } =
-    summary
+  return { id: formatId(summary.id), ...formatState(summary) }
+}
+
+/** What every description of a version says about its archive and its fate. */
+function formatState(state: Omit<VersionSummary, 'id'>) {
+  const { sizeBytes, contentHash, publishedAtMs, registeredAtMs, yanked, yankReason, deprecated } = state
   return {
-    id: formatId(id),
     sizeBytes,
     contentHash: formatHash(contentHash),
     publishedAt: formatTime(publishedAtMs),
@@ -194,6 +197,14 @@ export function formatVersionSummary(summary: VersionSummary): ValueOf<typeof ve
     yankReason,
     deprecated,
   }
+}
+
+function formatStateOf({ content, ...version }: PackageVersion) {
+  return formatState({
+    ...version,
+    sizeBytes: content?.sizeBytes ?? 0,
+    contentHash: content && sha256Hash(content.sha256),
+  })
 }
 
 export function formatPackageSummary(summary: PackageSummary): ValueOf<typeof packageSummaryShape> {
@@ -237,16 +248,9 @@ function formatPackageVersion({
   version,
   facts: { npm, cargo },
 }: DescribedVersion): ValueOf<typeof packageVersionShape> {
-  const { metadata, content, publishedAtMs, registeredAtMs, yanked, yankReason, deprecated } = version
   return {
-    version: metadata.id.version,
-    sizeBytes: content?.sizeBytes ?? 0,
-    contentHash: content && formatHash(sha256Hash(content.sha256)),
-    publishedAt: formatTime(publishedAtMs),
-    registeredAt: registeredAtMs === undefined ? undefined : formatTime(registeredAtMs),
-    yanked,
-    yankReason,
-    deprecated,
+    version: version.metadata.id.version,
+    ...formatStateOf(version),
     npm: npm && {
       bin: asMap(npm.bin),
       engines: asMap(npm.engines),
@@ -269,8 +273,7 @@ export function formatVersionJson({
   publicKeys,
   resembles,
 }: VersionAnswer): ValueOf<typeof versionShape> {
-  const { metadata, content, signatures, publishedAtMs, registeredAtMs, yanked, yankReason, deprecated } =
-    version
+  const { metadata, signatures } = version
   const { id, dependencies, ...described } = metadata
   return {
     id: formatId(id),
@@ -286,13 +289,7 @@ export function formatVersionJson({
     capabilities: described.capabilities,
     dependencies: dependencies.map(formatDependency),
     readmeSha256: described.readmeSha256,
-    sizeBytes: content?.sizeBytes ?? 0,
-    contentHash: content && formatHash(sha256Hash(content.sha256)),
-    publishedAt: formatTime(publishedAtMs),
-    registeredAt: registeredAtMs === undefined ? undefined : formatTime(registeredAtMs),
-    yanked,
-    yankReason,
-    deprecated,
+    ...formatStateOf(version),
     signatures: signatures.map(({ keyId, algorithm, value }) => ({
       keyId,
       algorithm,

@@ -1,3 +1,5 @@
+import { quietly } from '../../model/quietly.js'
+
 /** What the gateway needs to know again when the browser comes back from the issuer. The browser keeps it, so any gateway can go on. */
 export interface StartedSignIn {
   readonly issuer: string
@@ -35,11 +37,8 @@ export function readCookie(header: string | undefined): StartedSignIn | undefine
     .find((each) => each.startsWith(`${NAME}=`))
     ?.slice(NAME.length + 1)
   if (!value) return undefined
-  try {
-    const found = JSON.parse(Buffer.from(value, 'base64url').toString())
-    const { issuer, state, nonce, verifier } = found ?? {}
-    if ([issuer, state, nonce, verifier].every((each) => typeof each === 'string' && each !== ''))
-      return { issuer, state, nonce, verifier }
-  } catch {}
-  return undefined
+  const found = quietly(() => JSON.parse(Buffer.from(value, 'base64url').toString()))
+  const { issuer, state, nonce, verifier } = found ?? {}
+  const isWhole = [issuer, state, nonce, verifier].every((each) => typeof each === 'string' && each !== '')
+  return isWhole ? { issuer, state, nonce, verifier } : undefined
 }

@@ -4,11 +4,10 @@ import { decodeMemberMessage } from '../../model/member-message.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { Configuration, Member } from '../../raft/configuration.js'
 import type { RaftStatus } from '../../raft/raft.js'
-import type { PeerTransport } from '../../rpc/peer-transport.js'
-import { type Clock, pause, type Timer } from '../../runtime/clock.js'
-import type { Logger } from '../../runtime/logger.js'
+import { pause, type Timer } from '../../runtime/clock.js'
 import { membersOf } from '../identity/member-list.js'
 import type { Node } from '../node.js'
+import type { NodeParts } from '../node-parts.js'
 import { checkAddress } from './member-address.js'
 import { notReady, type ReadinessParts } from './member-readiness.js'
 import { busy, noLeader, notCaughtUp, obstacleOf, outcomeUnknown, refused } from './membership-refusal.js'
@@ -37,11 +36,8 @@ const FORWARD_MARGIN_MS_MAX = 1_000
 /** How long this node watches its own log for the effect of a request whose answer was lost. */
 const SEEN_HERE_MS = 2_000
 
-export interface MembershipParts extends ReadinessParts {
+export interface MembershipParts extends ReadinessParts, Pick<NodeParts, 'transport' | 'clock' | 'logger'> {
   readonly node: Pick<Node, 'nodeId' | 'status' | 'changeMembership' | 'transferLeadership'>
-  readonly transport: PeerTransport
-  readonly clock: Clock
-  readonly logger: Logger
   /**
    * Resolves if the member answers at its address.
    * @throws CLUSTER_MISMATCH if another node answers; UNREACHABLE or DEADLINE if none does; the member's own error if it

@@ -1,17 +1,13 @@
 import type { NodeId } from '../../model/node-id.js'
 import type { SnapshotMark } from '../../raft/entry.js'
-import type { Clock, Timer } from '../../runtime/clock.js'
-import type { Logger } from '../../runtime/logger.js'
+import type { Timer } from '../../runtime/clock.js'
 import type { KeyValueStore } from '../../state/key-value-store.js'
 import { SnapshotReception } from '../../state/snapshot/snapshot.js'
 import { snapshotCorrupt } from '../../state/snapshot/snapshot-header.js'
-import type { StateFolders } from '../../storage/state-folders.js'
+import type { NodeParts } from '../node-parts.js'
 import { isNewer, type PartAnswer, type PartHeader, type TransferId } from './snapshot-part.js'
 
-export interface SnapshotReceiverParts {
-  readonly folders: StateFolders
-  readonly clock: Clock
-  readonly logger: Logger
+export interface SnapshotReceiverParts extends Pick<NodeParts, 'folders' | 'clock' | 'logger'> {
   /**
    * Called once a complete and checked state lies beside the current one. Resolves to true once it is installed, or to
    * false if it is not needed.

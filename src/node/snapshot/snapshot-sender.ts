@@ -1,21 +1,18 @@
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { NodeId } from '../../model/node-id.js'
-import type { PeerTransport } from '../../rpc/peer-transport.js'
-import { type Clock, pause } from '../../runtime/clock.js'
-import type { Logger } from '../../runtime/logger.js'
+import { pause } from '../../runtime/clock.js'
+import { partsOf } from '../../runtime/streams.js'
 import type { KeyValueSnapshot } from '../../state/key-value-store.js'
 import { writeSnapshot } from '../../state/snapshot/snapshot.js'
 import { snapshotHeader } from '../../state/snapshot/snapshot-header.js'
+import type { NodeParts } from '../node-parts.js'
 import type { Bandwidth } from './bandwidth.js'
 import type { SnapshotTransferOptions } from './snapshot-options.js'
 import { decodePartAnswer, encodePartHeader, type PartAnswer, type TransferId } from './snapshot-part.js'
 
 export const PART = 'snapshot.part'
 
-export interface SnapshotSenderParts {
-  readonly transport: PeerTransport
-  readonly clock: Clock
-  readonly logger: Logger
+export interface SnapshotSenderParts extends Pick<NodeParts, 'transport' | 'clock' | 'logger'> {
   /** Returns a frozen view of the current state. The caller closes it. */
   snapshot(): Promise<KeyValueSnapshot>
   /** Resolves once the state may be sent to others. @throws UNREACHABLE if it may not: see StateConfirmation */
@@ -159,25 +156,6 @@ export class SnapshotSender {
 
 /** Bytes that are sent, checked and stored as one unit. */
 const CHUNK_BYTES = 256 * 1024
-
-/** Splits a stream into parts of `partBytes` bytes. The last one may be shorter. */
-async function* partsOf(chunks: AsyncIterable<Uint8Array>, partBytes: number): AsyncGenerator<Uint8Array> {
-  let part = new Uint8Array(partBytes)
-  let filled = 0
-  for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length; ) {
-      const some = chunk.subarray(at, at + partBytes - filled)
-      part.set(some, filled)
-      filled += some.length
-      at += some.length
-      if (filled < partBytes) continue
-      yield part
-      part = new Uint8Array(partBytes)
-      filled = 0
-    }
-  }
-  if (filled > 0) yield part.subarray(0, filled)
-}
 
 function unreachable(to: NodeId, why: string): MarketplaceError {
   return new MarketplaceError({

@@ -3,16 +3,9 @@ import { DecodeError, Decoder, Encoder } from '../../model/codec.js'
 import type { NodeId } from '../../model/node-id.js'
 
 /** Why a leader refused a forwarded write. For every one of these reasons, the write is certainly not in the log. */
-export type RefusalReason =
-  | 'not-leader'
-  | 'overloaded'
-  | 'transferring'
-  | 'clock-skew'
-  | 'stopping'
-  | 'not-understood'
-  | 'members-outdated'
+export type RefusalReason = (typeof REFUSALS)[number]
 
-const REFUSALS: readonly RefusalReason[] = [
+const REFUSALS = [
   'not-leader',
   'overloaded',
   'transferring',
@@ -20,7 +13,7 @@ const REFUSALS: readonly RefusalReason[] = [
   'stopping',
   'not-understood',
   'members-outdated',
-]
+] as const
 
 /** A message on the forward lane between members. */
 export type ForwardMessage =

@@ -1,6 +1,6 @@
 import { MarketplaceError } from '../../model/error.js'
 import { packageKey, parsePackageRef } from '../../model/package-id.js'
-import type { Timer } from '../../runtime/clock.js'
+import { inTime } from '../../runtime/clock.js'
 import type { PackageRecord } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
 import type { RegistryContext } from '../context.js'
@@ -65,14 +65,6 @@ export class RemovedVersions {
       message: 'the plugins of the registry took too long for this resolution',
       help: 'try again later, or ask an admin of the registry about its plugins',
     })
-    let timer: Timer | undefined
-    const end = new Promise<never>((_, reject) => {
-      timer = this.context.clock.after(this.leftMs(), () => reject(error))
-    })
-    try {
-      return await Promise.race([answer, end])
-    } finally {
-      timer?.cancel()
-    }
+    return inTime(this.context.clock, this.leftMs(), answer, () => error)
   }
 }

@@ -4,9 +4,8 @@ import { formatPackageId, type PackageId, type PackageRef } from '../../model/pa
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
-import { type Clock, pause, type Timer } from '../../runtime/clock.js'
-import type { Logger } from '../../runtime/logger.js'
-import type { Random } from '../../runtime/random.js'
+import { pause, type Timer } from '../../runtime/clock.js'
+import type { Runtime } from '../../runtime/runtime.js'
 import type { Policy, PurgeRule } from '../../state/policy/policies.js'
 import { LongWork } from '../long-work.js'
 import { outdatedPackages, type PurgeSearch, purgeableVersions } from './purge-search.js'
@@ -20,11 +19,8 @@ const VERSIONS_MAX = 50
 const BATCH_MS = 200
 const CALM_MS = 1_000
 
-export interface PurgerParts {
+export interface PurgerParts extends Omit<Runtime, 'metrics'> {
   readonly state: Pick<ReplicatedState, 'propose' | 'status' | 'view'>
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
 }
 
 /**

@@ -3,6 +3,7 @@ import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageMetadata } from '../../model/metadata.js'
+import { once } from '../../runtime/streams.js'
 import type { RegistryContext, ReplicatedBlob } from '../context.js'
 
 /** Returns the bytes of a readme. @throws BLOB_NOT_FOUND, BLOB_CORRUPT, UNREACHABLE */
@@ -63,8 +64,4 @@ export async function storeReadme(
   if (digest === undefined) return undefined
   if (readme.length === 0) return context.blobs.ensure(digest)
   return context.blobs.write(once(readme), { digest, sizeBytes: readme.length })
-}
-
-async function* once(bytes: Uint8Array): AsyncIterable<Uint8Array> {
-  yield bytes
 }

@@ -1,3 +1,4 @@
+import type { FacetsAnswer } from '../../interface/search-engine.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import {
@@ -10,12 +11,13 @@ import {
 } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { type FacetCounts, SEARCH_FACETS, type SearchFacet } from '../../model/search-facet.js'
+import { SEARCH_FACETS, type SearchFacet } from '../../model/search-facet.js'
 import { typedName } from '../../model/typed-name.js'
 import { parseQueryText, withQualifiers } from '../../search/query-text.js'
 import type { SearchFilter } from '../../search/search-index.js'
 import { latestOf } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
+import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { summarizePackage } from '../package/listing.js'
 import { findVersion } from '../package/lookup.js'
@@ -110,13 +112,7 @@ export async function facets(
   context: RegistryContext,
   demand: FacetsDemand,
   options: CallOptions = {},
-): Promise<
-  OfIndex & {
-    readonly facets: readonly FacetCounts[]
-    readonly total: number
-    readonly relaxed: boolean
-  }
-> {
+): Promise<Unstamped<FacetsAnswer>> {
   checkSearch(demand.text, demand.filter)
   const limit = limitOf(demand.limit, LIMITS.facetValuesDefault, LIMITS.facetValuesMax)
   const wanted = demand.facets.length === 0 ? SEARCH_FACETS : [...new Set(demand.facets.map(toFacet))]

@@ -1,5 +1,7 @@
+import type { RebuildReport } from '../../interface/search-engine.js'
 import { LIMITS } from '../../model/limit.js'
 import { pause } from '../../runtime/clock.js'
+import type { Unstamped } from '../answer.js'
 import type { RegistryContext } from '../context.js'
 import { checkHistory } from '../read-view.js'
 import { limitOf } from './discovery.js'
@@ -8,22 +10,13 @@ import type { PopularSearch } from './popular-searches.js'
 /** Time between two progress reports of a rebuild. */
 const TELL_MS = 500
 
-/** Progress of a rebuild of this node's search index. */
-export interface RebuildProgress {
-  /** Packages indexed so far. */
-  readonly documents: number
-  readonly done: boolean
-  /** Log index that the index reflects. */
-  readonly index: number
-}
-
 /**
  * Rebuilds this node's search index from its state. Searches use the old index meanwhile. Only one
  * rebuild runs at a time. It continues if the caller disconnects.
  */
 export async function* rebuildSearch(
   context: RegistryContext,
-): AsyncGenerator<RebuildProgress, void, undefined> {
+): AsyncGenerator<Unstamped<RebuildReport>, void, undefined> {
   let documents = 0
   const rebuilt = context.searchFeed.rebuild((taken) => {
     documents = taken

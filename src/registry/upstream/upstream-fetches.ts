@@ -9,6 +9,7 @@ import { newRequestId } from '../../model/request-id.js'
 import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
 import { pause } from '../../runtime/clock.js'
 import { Semaphore } from '../../runtime/semaphore.js'
+import { once, startingWith } from '../../runtime/streams.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
 import { refusalError } from '../../state/command-result.js'
 import { strongestHash, withHash } from '../../upstream/integrity.js'
@@ -69,16 +70,9 @@ export class UpstreamFetches {
   #fetchedMs = Number.NEGATIVE_INFINITY
 
   constructor(private readonly context: UpstreamContext) {
-    this.#fetches = new Semaphore(FETCHES_MAX, {
-      clock: context.clock,
-      waitingMax: WAITING_MAX,
-      what: 'upstream download',
-    })
-    this.#stores = new Semaphore(STORES_MAX, {
-      clock: context.clock,
-      waitingMax: WAITING_MAX,
-      what: 'upstream download',
-    })
+    const queue = { clock: context.clock, waitingMax: WAITING_MAX, what: 'upstream download' } as const
+    this.#fetches = new Semaphore(FETCHES_MAX, queue)
+    this.#stores = new Semaphore(STORES_MAX, queue)
   }
 
   /**
@@ -244,10 +238,6 @@ async function licenseOf(archive: AsyncIterable<Uint8Array>): Promise<string | u
   }
 }
 
-async function* once(bytes: Uint8Array): AsyncIterable<Uint8Array> {
-  yield bytes
-}
-
 /**
  * Reads the begin of a stream.
  * @returns `start` alone if that is everything; else `rest` with all bytes, also those of the start
@@ -263,16 +253,8 @@ async function readStart(
     if (next.done === true) return { start: Buffer.concat(chunks) }
     chunks.push(next.value)
     bytes += next.value.length
-    if (bytes > bytesMax) return { start: new Uint8Array(), rest: withStart(chunks, source) }
+    if (bytes > bytesMax) return { start: new Uint8Array(), rest: startingWith(chunks, source) }
   }
-}
-
-async function* withStart(
-  start: readonly Uint8Array[],
-  source: AsyncGenerator<Uint8Array, void, undefined>,
-): AsyncIterable<Uint8Array> {
-  yield* start
-  yield* source
 }
 
 async function* withinLimit(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {

@@ -87,8 +87,3 @@ export function frame(type: number, payload: Uint8Array): Uint8Array {
 function frameCrc(whole: Uint8Array): number {
   return crc32(whole.subarray(FRAME_HEAD_BYTES), crc32(whole.subarray(0, 5)))
 }
-
-/** The same bytes in pieces of at most bytesMax. */
-export function* pieces(bytes: Uint8Array, bytesMax: number): Iterable<Uint8Array> {
-  for (let at = 0; at < bytes.length; at += bytesMax) yield bytes.subarray(at, at + bytesMax)
-}
