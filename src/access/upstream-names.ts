@@ -13,8 +13,16 @@ export function isUpstreamPackageName(protocol: UpstreamProtocol, name: string):
 
 /** Whether a pattern stands for a name. Names that look alike count as one, so nobody can slip in between them. */
 export function fits(pattern: NamePattern, name: string): boolean {
-  const [folded, wanted] = [foldName(name), foldName(pattern)]
-  return wanted.endsWith('*') ? folded.startsWith(wanted.slice(0, -1)) : folded === wanted
+  return matches(foldName(pattern), foldName(name))
+}
+
+/** As {@link fits}, for a pattern that allows something: it must not admit another package with a similar name. */
+export function fitsExactly(protocol: UpstreamProtocol, pattern: NamePattern, name: string): boolean {
+  return FORMATS[protocol].hasSimilarNames ? matches(pattern, name) : fits(pattern, name)
+}
+
+function matches(pattern: string, name: string): boolean {
+  return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern
 }
 
 /** Whether a name is reserved for this registry, and never asked for outside. */

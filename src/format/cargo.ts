@@ -9,6 +9,7 @@ export const CARGO: PackageManagerFormat = {
   hasName: ({ namespace }) => namespace === CRATES_NAMESPACE,
   qualifiedName: (name) => `${CRATES_NAMESPACE}/${name}`,
   canonicalName: (name) => name.toLowerCase(),
+  hasSimilarNames: false,
   ownedBy: 'name',
   osvEcosystem: 'crates.io',
   noun: 'crate',

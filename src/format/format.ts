@@ -26,6 +26,8 @@ export interface PackageManagerFormat extends Format {
   qualifiedName(nativeName: string): string
   /** Returns one spelling for all that its registries take for the same name. */
   canonicalName(nativeName: string): string
+  /** Whether its registries can have two packages such as `a-b` and `a_b`. */
+  readonly hasSimilarNames: boolean
   /** What the first publish in a namespace claims. */
   readonly ownedBy: 'namespace' | 'name'
   readonly osvEcosystem: 'npm' | 'crates.io'

@@ -7,6 +7,7 @@ export const NPM: PackageManagerFormat = {
   hasName: () => true,
   qualifiedName: (name) => name,
   canonicalName: (name) => name,
+  hasSimilarNames: true,
   ownedBy: 'namespace',
   osvEcosystem: 'npm',
   noun: 'package',

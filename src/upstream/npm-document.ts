@@ -3,6 +3,8 @@ import type { SideModules } from '../runtime/side-thread.js'
 /** What rules need to know of a version. */
 export interface OfferedVersion {
   readonly version: string
+  /** How the upstream spells the name, if it was asked for in another spelling. */
+  readonly spelling?: string | undefined
   readonly publishedAtMs?: number | undefined
   /** An SPDX expression, if there is one. */
   readonly license?: string | undefined

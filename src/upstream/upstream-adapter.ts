@@ -26,6 +26,8 @@ interface UpstreamAdapter {
   ): Promise<(Source & Pick<UpstreamRequest, 'needsToken'>) | undefined>
   /** Returns `OfferedVersion.hash`, given `Source.manifest`. */
   hashIn(manifest: string): string
+  /** Returns the name in a `Source.manifest`, if it can differ from the one that was asked for. */
+  spellingIn?(manifest: string): string
   readonly licenseIn: 'document' | 'archive'
   /** Whether the registries list keys at `/-/npm/v1/keys`. */
   readonly hasNpmKeys: boolean
@@ -66,6 +68,7 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
       return source && { ...source, needsToken: isAuthRequired }
     },
     hashIn: hashInManifest,
+    spellingIn: (line) => JSON.parse(line).name,
     licenseIn: 'archive',
     hasNpmKeys: false,
     // cargo needs a list also with a lock file.

@@ -115,3 +115,12 @@ test('malware is held back, unless a rule allows exactly that name and version',
   const others = [{}, { cwes: ['CWE-506'] }, { aliases: ['MAL-2026-1'] }]
   expect(others.map((more) => isMalware({ ...advisory, id: 'GHSA-1', ...more }))).toEqual([false, true, true])
 })
+
+test('a rule blocks similar names too, but allows them only where they are the same package', () => {
+  const packages = toNamePattern('Foo-bar')
+  const rules = [rule({ kind: 'block' }, { packages }), rule({ kind: 'allow' }, { packages })]
+  const blocks = (protocol: 'npm' | 'cargo', name: string) =>
+    verdictOn(rules, { protocol, name }, { version: '1.0.0' }, NOW_MS).refusedBy !== undefined
+  expect(['Foo-bar', 'foo-bar', 'Foo_bar'].map((name) => blocks('npm', name))).toEqual([false, true, true])
+  expect(['Foo-bar', 'foo-bar', 'Foo_bar'].map((name) => blocks('cargo', name))).toEqual([false, false, false])
+})

@@ -1,7 +1,7 @@
 import semver from 'semver'
 import satisfiesLicenses from 'spdx-satisfies'
 import type { UpstreamRule } from '../access/upstream.js'
-import { fits } from '../access/upstream-names.js'
+import { fits, fitsExactly } from '../access/upstream-names.js'
 import { affects, type PackageAdvisory } from '../model/advisory.js'
 import { quietly } from '../model/quietly.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
@@ -39,13 +39,13 @@ export function verdictOn(
   const own = rules.filter(
     (rule) =>
       (rule.protocol ?? protocol) === protocol &&
-      fits(rule.packages, name) &&
+      (rule.demand.kind === 'allow' ? fitsExactly(protocol, rule.packages, name) : fits(rule.packages, name)) &&
       (rule.versions === undefined || isWithin(offered.version, rule.versions, rule.demand.kind === 'allow')),
   )
   const allowing = own.filter(({ demand }) => demand.kind === 'allow')
   const malware = advisories.find((each) => isAbout(each, offered.version))
   const isExcepted = allowing.some(
-    ({ packages, versions }) => packages === name && versions === offered.version,
+    ({ packages, versions }) => !packages.endsWith('*') && versions === offered.version,
   )
   if (malware !== undefined && !isExcepted) return { isAllowed: false, malware }
   if (allowing.length > 0) return { isAllowed: true }

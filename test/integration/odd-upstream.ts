@@ -86,7 +86,8 @@ export class OddUpstream implements AsyncDisposable {
     )
   }
 
-  #index(name: string, response: ServerResponse): void {
+  #index(path: string, response: ServerResponse): void {
+    const name = [...this.#versions.keys()].find((each) => each.toLowerCase() === path) ?? path
     const versions = this.#versions.get(name)
     if (versions === undefined) return void response.writeHead(404).end()
     const lines = [...versions].map(([vers, { bytes }]) =>

@@ -465,6 +465,21 @@ test('a version with a malware advisory is not served, even if it is cached', as
   )
 })
 
+test('a malware advisory holds for a crate with capital letters, cached or not', async () => {
+  for (const version of ['1.0.0', '1.0.1', '1.0.2']) upstream.publish('Wormhole', version)
+  await keptBytesOf((await client().fetch('cargo', 'wormhole', '1.0.1')).sha256)
+  const affected = [{ package: { ecosystem: 'crates.io', name: 'Wormhole' }, versions: ['1.0.1', '1.0.2'] }]
+  const file = join(cluster.folder, 'malware.json')
+  await writeFile(file, JSON.stringify({ id: 'MAL-2026-2', modified: '2026-01-02T00:00:00Z', affected }))
+  expect(await adminCommand('import', 'advisories', file)).toMatchObject({ code: 0 })
+  await using gateway = await startGateway(cluster.endpoints, silentLogger)
+  const statusOf = async (version: string) =>
+    (await fetch(`${gateway.publicUrl}/cargo/api/v1/crates/Wormhole/${version}/download`)).status
+  expect(await Promise.all(['1.0.0', '1.0.1', '1.0.2'].map(statusOf))).toEqual([200, 403, 403])
+  const index = await (await fetch(`${gateway.publicUrl}/cargo/index/wo/rm/wormhole`)).text()
+  expect(index.trim().split('\n').map((line) => JSON.parse(line).yanked)).toEqual([false, true, true])
+})
+
 test('adding an upstream tries its address from a node', async () => {
   await using other = await OddUpstream.start()
   const add = () =>

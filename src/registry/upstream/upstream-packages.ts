@@ -5,7 +5,7 @@ import type { PackageAdvisory } from '../../model/advisory.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
 import { newRequestId } from '../../model/request-id.js'
-import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
+import type { UpstreamVersionId } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
@@ -62,10 +62,12 @@ export class UpstreamPackages {
 
   /** @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED, INDEX_NOT_REACHED */
   async find(of: UpstreamPackageId, minIndex = 0): Promise<FoundUpstreamPackage> {
-    const { settings, kept } = await this.#look(of, (view) => view.upstreams.versions(of), minIndex)
+    const { settings: asked, kept } = await this.#look(of, (view) => view.upstreams.versions(of), minIndex)
+    const outcome = await this.#askWithNews(asked, of, kept)
+    const offered = versionsOf(outcome)
+    const settings = await this.#withSpellings(asked, of, [...kept, ...offered.values()])
     const judge = (version: Parameters<typeof verdictOn>[2]) =>
       verdictOn(settings.rules, of, version, this.context.clock.wallMs(), settings.malware)
-    const outcome = await this.#askWithNews(settings, of, kept)
     if (outcome.kind === 'away') {
       const shown = kept.filter((each) => isShown(each, judge(each)))
       if (shown.length === 0 || !mayListCached(of, outcome.error)) throw outcome.error
@@ -73,7 +75,6 @@ export class UpstreamPackages {
       const failure = outcome.error instanceof UpstreamFailure ? outcome.error.message : undefined
       return withRevision({ hidden: [], kept: shown, withdrawn, failure })
     }
-    const offered = versionsOf(outcome)
     const failure = staleBecause(outcome)?.message
     if (isCertain(outcome)) this.#noteWithdrawn(kept, offered)
     const isGone = (each: StoredVersion) =>
@@ -101,7 +102,7 @@ export class UpstreamPackages {
   /** @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, NO_QUORUM, DISK_FULL, INDEX_NOT_REACHED */
   async fetch(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
     const { settings, kept } = await this.#look(id, async (view) => view.upstreams.version(id), minIndex)
-    if (kept !== undefined) return this.#allowed(settings, kept, kept)
+    if (kept !== undefined) return this.#allowed(settings, kept)
     let outcome = await this.#ask(settings, id)
     // It may have been published after the answer that is remembered.
     if (outcome.kind !== 'away' && !versionsOf(outcome).has(id.version))
@@ -109,17 +110,18 @@ export class UpstreamPackages {
     const offered = versionsOf(outcome).get(id.version)
     if (outcome.kind !== 'document' || offered === undefined) {
       const newest = await this.#newest(id)
-      if (newest !== undefined) return this.#allowed(settings, newest, newest)
+      if (newest !== undefined) return this.#allowed(settings, newest)
       if (outcome.kind === 'away') throw outcome.error
       throw outcome.kind === 'absent'
         ? packageMissing(id, settings)
         : (staleBecause(outcome) ?? versionMissing(id))
     }
-    refuseIfHeldBack({ ...offered, ...id }, this.#evaluateOffer(settings, id, offered, false))
+    const spelled = await this.#withSpellings(settings, id, [offered])
+    refuseIfHeldBack({ ...offered, ...id }, this.#evaluateOffer(spelled, id, offered, false))
     const upstream = upstreamFor(settings.upstreams, id.protocol, id.name)
     if (upstream === undefined) throw packageMissing(id)
     const { kept: fetched, archive } = await this.#fetches.fetch(upstream, id, outcome.document, offered)
-    return { ...this.#allowed(settings, { ...fetched, withdrawn: false }, fetched), archive }
+    return { ...(await this.#allowed(settings, { ...fetched, withdrawn: false })), archive }
   }
 
   /** A crate says its license only in its archive. Until that is here, no rule for licenses holds it back. */
@@ -135,15 +137,27 @@ export class UpstreamPackages {
     return verdictOn(applying, of, offered, this.context.clock.wallMs(), malware)
   }
 
-  #allowed(
-    settings: PackageSettings,
-    version: StoredVersion,
-    { sha256, sizeBytes }: CachedVersion,
-  ): FetchedVersion {
-    const verdict = verdictOn(settings.rules, version, version, this.context.clock.wallMs(), settings.malware)
+  async #allowed(settings: PackageSettings, version: StoredVersion): Promise<FetchedVersion> {
+    const { rules, malware } = await this.#withSpellings(settings, version, [version])
+    const verdict = verdictOn(rules, version, version, this.context.clock.wallMs(), malware)
     refuseIfHeldBack(version, verdict)
     const notice = version.withdrawn && !verdict.isAllowed ? noticeOf(version) : undefined
-    return { sha256, sizeBytes, notice }
+    return { sha256: version.sha256, sizeBytes: version.sizeBytes, notice }
+  }
+
+  /** Advisories spell a name as the upstream does, while cargo asks for `Inflector` as `inflector`. Adds the malware under those spellings. */
+  async #withSpellings(
+    settings: PackageSettings,
+    { protocol, name }: UpstreamPackageId,
+    versions: readonly (StoredVersion | OfferedVersion)[],
+  ): Promise<PackageSettings> {
+    const { spellingIn } = UPSTREAM_ADAPTERS[protocol]
+    const spellings = new Set(versions.map((each) => ('manifest' in each ? spellingIn?.(each.manifest) : each.spelling) ?? name))
+    spellings.delete(name)
+    if (spellings.size === 0) return settings
+    await using view = await this.context.state.view({ consistency: 'stale' })
+    const more = [...spellings].flatMap((spelling) => malwareOf(view, { protocol, name: spelling }))
+    return { ...settings, malware: [...settings.malware, ...more] }
   }
 
   /**
@@ -161,9 +175,7 @@ export class UpstreamPackages {
     const { settings } = view.upstreams
     if (isReserved(settings.reserved, of.name)) throw reserved(of)
     if (ownPackageNamed(view, of) !== undefined) throw own(of)
-    const ecosystem = FORMATS[of.protocol].osvEcosystem
-    const malware = view.advisories.of({ ecosystem, name: of.name }).filter(isMalware)
-    return { settings: { ...settings, malware }, kept: await read(view) }
+    return { settings: { ...settings, malware: malwareOf(view, of) }, kept: await read(view) }
   }
 
   /** Reads a version that another node may have fetched a moment ago. */
@@ -216,6 +228,10 @@ export class UpstreamPackages {
         logger.warn({ error: String(error) }, 'could not note which versions an upstream withdrew'),
       )
   }
+}
+
+function malwareOf(view: StateView, { protocol, name }: UpstreamPackageId): PackageAdvisory[] {
+  return view.advisories.of({ ecosystem: FORMATS[protocol].osvEcosystem, name }).filter(isMalware)
 }
 
 function versionsOf(outcome: UpstreamResponse): ReadonlyMap<string, OfferedVersion> {
