@@ -90,7 +90,7 @@ export function Choice({
 export function ScopeField({ required = false }: { readonly required?: boolean }) {
   return (
     <label>
-      Where
+      Scope
       <input
         name="scope"
         required={required}
@@ -112,7 +112,7 @@ export function DaysField({
 }) {
   return (
     <label>
-      Ends in days
+      Expires in days
       <input
         name="days"
         type="number"

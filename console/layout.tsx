@@ -41,7 +41,7 @@ export function Layout({ title, query, place, signsFor, isStart = false, childre
       </head>
       <body>
         <a class="skip" href="#content">
-          Skip to the content
+          Skip to content
         </a>
         <header class="top">
           {!isStart && (

@@ -35,8 +35,8 @@ export function RolesPart({ account: { name, roles, ended }, rights }: AccountPa
           <thead>
             <tr>
               <th scope="col">Role</th>
-              <th scope="col">Where</th>
-              <th scope="col">Ends</th>
+              <th scope="col">Scope</th>
+              <th scope="col">Expires</th>
               <th scope="col">
                 <span class="unseen">Change</span>
               </th>
@@ -54,8 +54,8 @@ export function RolesPart({ account: { name, roles, ended }, rights }: AccountPa
                   {rights.governs(scope) && (
                     <AskedChange
                       id={`role-${at}`}
-                      label="Withdraw"
-                      title={`Withdraw the role ${role} in ${placeInWords(scope)}`}
+                      label="Revoke"
+                      title={`Revoke the role ${role} in ${placeInWords(scope)}`}
                       change="withdrawRole"
                       values={{ name, scope }}
                     >
@@ -164,8 +164,8 @@ export function TokensPart({ account: { name, keys, ended }, rights, isOwn }: Ac
         <table class="ledger">
           <thead>
             <tr>
-              <th scope="col">For</th>
-              <th scope="col">Can</th>
+              <th scope="col">Label</th>
+              <th scope="col">Role</th>
               <UseColumns />
             </tr>
           </thead>
@@ -178,13 +178,13 @@ export function TokensPart({ account: { name, keys, ended }, rights, isOwn }: Ac
       )}
       {isOwn && !ended && (
         <details class="signs">
-          <summary>Make a token</summary>
+          <summary>Create a token</summary>
           <ChangeForm change="createToken" values={{ name }}>
             <label>
-              For
+              Label
               <input name="label" maxLength={100} required placeholder="CI of acme" />
             </label>
-            <Choice label="It can" name="role" values={TOKEN_ROLES} />
+            <Choice label="Role" name="role" values={TOKEN_ROLES} />
             <ScopeField />
             <DaysField value="90" required />
             <button type="submit">Make</button>
@@ -226,7 +226,7 @@ function UseColumns() {
   return (
     <>
       <th scope="col">Last used</th>
-      <th scope="col">Ends</th>
+      <th scope="col">Expires</th>
       <th scope="col">
         <span class="unseen">Change</span>
       </th>

@@ -28,7 +28,7 @@ export function ProblemPage({
           {status === 401 ? (
             <Link to={`/account?next=${encodeURIComponent(asked)}`}>Sign in</Link>
           ) : (
-            <Link to="/">Go to the start page</Link>
+            <Link to="/">Go to the home page</Link>
           )}
         </p>
       </section>

@@ -32,7 +32,7 @@ export function SignInPage({ me, issuers, problem, next, isOut = false }: SignIn
       <div class="ways">
         {issuers.length > 0 && (
           <section>
-            <h2>With your usual login</h2>
+            <h2>With single sign-on (SSO)</h2>
             <p class="actions">
               {issuers.map(({ issuer, title }) => (
                 <button type="button" data-issuer={issuer} disabled>

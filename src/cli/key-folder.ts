@@ -15,7 +15,7 @@ import { hideFromPackages, noHome, refuseUnwritable } from './user-folder.js'
 const SUFFIX = '.pem'
 const DEFAULT_NAME = 'default'
 
-/** What is known of a key without its pass phrase. */
+/** What is known of a key without its passphrase. */
 export interface ListedKey {
   readonly keyId: KeyId
   readonly publicKey: Uint8Array
@@ -39,7 +39,7 @@ export interface NewKeyOptions {
 export class KeyFolder {
   /**
    * @param userFolder undefined if the user has none; then keys can only be named by their paths
-   * @param findPassphrase returns the pass phrase for an encrypted file; undefined if there is none
+   * @param findPassphrase returns the passphrase for an encrypted file; undefined if there is none
    */
   constructor(
     private readonly userFolder: string | undefined,
@@ -68,7 +68,7 @@ export class KeyFolder {
   }
 
   /**
-   * Copies a key into the folder. An encrypted one stays as it is, with the same pass phrase. It replaces the file of the same key.
+   * Copies a key into the folder. An encrypted one stays as it is, with the same passphrase. It replaces the file of the same key.
    * @throws FILE_INVALID
    */
   async import(path: string, { makeDefault }: Pick<NewKeyOptions, 'makeDefault'> = {}): Promise<StoredKey> {
@@ -80,7 +80,7 @@ export class KeyFolder {
     return this.#keep(signer, pem, makeDefault)
   }
 
-  /** Returns all keys, sorted by id. Needs no pass phrase for keys that this class wrote. */
+  /** Returns all keys, sorted by id. Needs no passphrase for keys that this class wrote. */
   async list(): Promise<readonly ListedKey[]> {
     const names = await readdir(this.#folder).catch(absent(() => [] as string[]))
     const defaultId = await this.#defaultId()

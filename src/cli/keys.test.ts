@@ -41,8 +41,8 @@ async function cli(args: readonly string[], env: Record<string, string> = {}, an
 const json = async (args: readonly string[], env?: Record<string, string>) =>
   JSON.parse((await cli([...args, '--json'], env)).out)
 
-describe('a key with a pass phrase', () => {
-  test('is encrypted on disk, listed without the pass phrase, and signs with it alone', async () => {
+describe('a key with a passphrase', () => {
+  test('is encrypted on disk, listed without the passphrase, and signs with it alone', async () => {
     const made = await json(['keys', 'generate', '--passphrase'], WITH)
     expect(made).toMatchObject({ default: true, encrypted: true })
     const file = await readFile(made.file, 'utf8')
@@ -54,7 +54,7 @@ describe('a key with a pass phrase', () => {
     const yank = ['yank', 'x@1.0.0']
     expect(await cli(yank)).toMatchObject({
       code: EXIT.usage,
-      err: expect.stringMatching(/is encrypted, and there is no pass phrase[\s\S]*GGEN_MARKET_PASSPHRASE/),
+      err: expect.stringMatching(/is encrypted, and there is no passphrase[\s\S]*GGEN_MARKET_PASSPHRASE/),
     })
     expect(await cli(yank, { GGEN_MARKET_PASSPHRASE: 'eight cows' })).toMatchObject({
       code: EXIT.usage,
@@ -65,19 +65,19 @@ describe('a key with a pass phrase', () => {
 
   test('asks in a terminal: twice when it is made, once when it signs', async () => {
     const made = await cli(['keys', 'generate', '--passphrase'], {}, [PASSPHRASE, PASSPHRASE])
-    expect(made).toMatchObject({ code: EXIT.ok, asked: ['New pass phrase: ', 'The same again: '] })
+    expect(made).toMatchObject({ code: EXIT.ok, asked: ['New passphrase: ', 'The same again: '] })
     const shown = await cli(['keys', 'export'], {}, [PASSPHRASE])
     expect(shown).toMatchObject({
       code: EXIT.ok,
-      asked: [expect.stringMatching(/^Pass phrase for .*\.pem: $/)],
+      asked: [expect.stringMatching(/^Passphrase for .*\.pem: $/)],
     })
   })
 
-  test('is not made without a good pass phrase', async () => {
+  test('is not made without a good passphrase', async () => {
     const generate = ['keys', 'generate', '--passphrase']
     expect((await cli(generate)).err).toContain('set GGEN_MARKET_PASSPHRASE')
-    expect((await cli(generate, {}, [PASSPHRASE, 'other'])).err).toContain('the two pass phrases differ')
-    expect((await cli(generate, {}, ['', ''])).err).toContain('the pass phrase is empty')
+    expect((await cli(generate, {}, [PASSPHRASE, 'other'])).err).toContain('the two passphrases differ')
+    expect((await cli(generate, {}, ['', ''])).err).toContain('the passphrase is empty')
     expect((await cli(generate, { GGEN_MARKET_PASSPHRASE: 'é'.repeat(501) })).err).toContain('has 1002 bytes')
     expect((await json(['keys', 'list'])).keys).toEqual([])
   })
@@ -108,7 +108,7 @@ describe('keys import', () => {
   })
 
   test.skipIf(!hasOpenssl)(
-    'keeps a key as openssl has encrypted it, which needs its pass phrase once',
+    'keeps a key as openssl has encrypted it, which needs its passphrase once',
     async () => {
       const path = join(folder, 'openssl.pem')
       execFileSync('openssl', [
@@ -121,7 +121,7 @@ describe('keys import', () => {
         '-out',
         path,
       ])
-      expect((await cli(['keys', 'import', path])).err).toContain('there is no pass phrase')
+      expect((await cli(['keys', 'import', path])).err).toContain('there is no passphrase')
       expect((await json(['keys', 'list'])).keys).toEqual([])
       const added = await json(['keys', 'import', path], WITH)
       expect(added).toMatchObject({ default: true, encrypted: true })
@@ -133,7 +133,7 @@ describe('keys import', () => {
   )
 })
 
-test('config does not show the pass phrase, nor a token', async () => {
+test('config does not show the passphrase, nor a token', async () => {
   const env = { ...WITH, GGEN_MARKET_TOKEN: 'ggm_secret' }
   const { variables } = await json(['config'], env)
   for (const variable of Object.keys(env))

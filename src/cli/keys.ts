@@ -18,7 +18,7 @@ export const keysCommand: AddCommand = (parent, context) => {
     .option('--default', 'Make it your default key')
     .option(
       '--passphrase',
-      'Ask for a pass phrase (or take GGEN_MARKET_PASSPHRASE), and encrypt the key with it',
+      'Ask for a passphrase (or take GGEN_MARKET_PASSPHRASE), and encrypt the key with it',
     )
     .addHelpText('after', example('keys generate', 'keys generate --default --passphrase'))
     .action((options, command) => keysGenerate(context(command), options))
@@ -38,7 +38,7 @@ export const keysCommand: AddCommand = (parent, context) => {
     .command('import')
     .summary('Add a signing key from a file')
     .description(
-      'Add a signing key from a PEM file that another machine or program wrote, such as openssl. An encrypted key keeps its pass phrase.',
+      'Add a signing key from a PEM file that another machine or program wrote, such as openssl. An encrypted key keeps its passphrase.',
     )
     .argument('<file>', 'Private key (Ed25519, PKCS #8 PEM)')
     .option('--default', 'Make it your default key')
@@ -102,7 +102,7 @@ async function keysImport(context: CommandContext, file: string, options: NewKey
   const key = await context.keys.import(path, { makeDefault: options.default })
   context.output.result(formatKey(key), [
     `added key ${key.keyId}${key.isDefault ? ', your default key' : ''}`,
-    `saved in ${key.path}, ${key.isEncrypted ? 'encrypted with the same pass phrase' : 'readable only by you'}`,
+    `saved in ${key.path}, ${key.isEncrypted ? 'encrypted with the same passphrase' : 'readable only by you'}`,
   ])
 }
 
@@ -132,7 +132,7 @@ async function keysTrust(
 
 /** `ggen-market keys export [KEY]` prints the public key. */
 async function keysExport(context: CommandContext, named: string | undefined): Promise<void> {
-  // The public half of the user's own keys is known without their pass phrases.
+  // The public half of the user's own keys is known without their passphrases.
   const own = named !== undefined && isKeyId(named) ? await context.keys.list() : []
   const publicKey =
     own.find(({ keyId }) => keyId === named)?.publicKey ??

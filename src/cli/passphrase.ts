@@ -6,7 +6,7 @@ const VARIABLE = 'GGEN_MARKET_PASSPHRASE'
 /** OpenSSL reads no longer one. */
 const BYTES_MAX = 1_000
 
-/** Where commands get the pass phrases of encrypted keys: from the variable, or from the user. */
+/** Where commands get the passphrases of encrypted keys: from the variable, or from the user. */
 export class Passphrases {
   /** A command that reads a key twice asks once. */
   readonly #given = new Map<string, SecretText>()
@@ -17,32 +17,32 @@ export class Passphrases {
     private readonly interactive: boolean,
   ) {}
 
-  /** Returns the pass phrase for a key file. Undefined if there is none. */
+  /** Returns the passphrase for a key file. Undefined if there is none. */
   async find(path: string): Promise<SecretText | undefined> {
     const known = this.#ofVariable() ?? this.#given.get(path)
     if (known !== undefined) return known
-    const text = await this.#ask(`Pass phrase for ${path}: `)
+    const text = await this.#ask(`Passphrase for ${path}: `)
     if (text === undefined || text === '') return undefined
     const given = new SecretText(text)
     this.#given.set(path, given)
     return given
   }
 
-  /** Returns the pass phrase for a new key. The user types it twice. @throws CONFIG_INVALID, INVALID_ARGUMENT */
+  /** Returns the passphrase for a new key. The user types it twice. @throws CONFIG_INVALID, INVALID_ARGUMENT */
   async choose(): Promise<SecretText> {
     const ofVariable = this.#ofVariable()
     if (ofVariable !== undefined) return checked(ofVariable)
-    const text = await this.#ask('New pass phrase: ')
+    const text = await this.#ask('New passphrase: ')
     if (text === undefined)
       throw new MarketplaceError({
         reason: 'CONFIG_INVALID',
         field: VARIABLE,
-        message: 'there is no terminal to ask for the pass phrase',
+        message: 'there is no terminal to ask for the passphrase',
         help: `set ${VARIABLE}`,
       })
     const passphrase = checked(new SecretText(text))
     if ((await this.#ask('The same again: ')) === text) return passphrase
-    throw refused('the two pass phrases differ')
+    throw refused('the two passphrases differ')
   }
 
   #ofVariable(): SecretText | undefined {
@@ -57,8 +57,8 @@ export class Passphrases {
 
 function checked(passphrase: SecretText): SecretText {
   const { length } = new TextEncoder().encode(passphrase.reveal())
-  if (length === 0) throw refused('the pass phrase is empty')
-  if (length > BYTES_MAX) throw refused(`the pass phrase has ${length} bytes, the limit is ${BYTES_MAX}`)
+  if (length === 0) throw refused('the passphrase is empty')
+  if (length > BYTES_MAX) throw refused(`the passphrase has ${length} bytes, the limit is ${BYTES_MAX}`)
   return passphrase
 }
 

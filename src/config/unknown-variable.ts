@@ -16,7 +16,7 @@ export const COMMAND_VARIABLES = {
   GGEN_MARKET_KEY: 'key id or PEM file to sign with, if there is no --key',
   GGEN_MARKET_SOURCE_TOKEN: 'token for the registry that `import registry` reads',
   GGEN_MARKET_PASSPHRASE:
-    'pass phrase of your encrypted keys, for programs; in a terminal, commands ask for it',
+    'passphrase of your encrypted keys, for programs; in a terminal, commands ask for it',
   GGEN_MARKET_PASSWORD:
     'new password for `access password`, for programs; in a terminal, the command asks for it',
   GGEN_MARKET_TOKEN: 'token to use instead of your login, for CI jobs and other programs',

@@ -7,7 +7,7 @@ const DAY_SECONDS = 86_400
 type Asked = Pick<FastifyRequest, 'headers' | 'method'>
 
 /**
- * Returns the token that a browser sends by itself, as a header `authorization`. It counts for requests that change something only if a page of
+ * Returns the token that a browser sends by itself, as a header `authorization`. Against CSRF, it counts for requests that change something only if a page of
  * this gateway makes them: a page of another site could make them too, in the name of whoever looks at it.
  */
 export function sessionIn({ headers, method }: Asked): string | undefined {

@@ -1,4 +1,4 @@
-/** A text that nobody may read by accident, such as a pass phrase. It prints as `[redacted]`, also as JSON and in `util.inspect`. */
+/** A text that nobody may read by accident, such as a passphrase. It prints as `[redacted]`, also as JSON and in `util.inspect`. */
 export class SecretText {
   readonly #text: string
 

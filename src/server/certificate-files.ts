@@ -170,9 +170,7 @@ export async function readCertificate(paths: CertificatePaths): Promise<Certific
     'certificate',
     () => new X509Certificate(cert),
   )
-  const secret = parsed('tls.key', paths.key, 'private key without a pass phrase', () =>
-    createPrivateKey(key),
-  )
+  const secret = parsed('tls.key', paths.key, 'private key without a passphrase', () => createPrivateKey(key))
   if (certificate.checkPrivateKey(secret)) {
     // This also reads the certificates after the first one. A file may be read while it is being written.
     parsed('tls.certificate', paths.certificate, 'chain of certificates that OpenSSL accepts', () =>

@@ -21,18 +21,16 @@ const openssl = (args: readonly string[], input: string) =>
   })
 
 describe('an encrypted key', () => {
-  test('is the same key when it is read with its pass phrase', () => {
+  test('is the same key when it is read with its passphrase', () => {
     expect(Ed25519Signer.fromPem(pem, 'k.pem', passphrase).keyId).toBe(signer.keyId)
     expect(Ed25519Signer.fromPem(pem.replaceAll('\n', ' '), 'k.pem', passphrase).keyId).toBe(signer.keyId)
   })
 
-  test('is refused with a wrong pass phrase, and without one, each in its own words', () => {
+  test('is refused with a wrong passphrase, and without one, each in its own words', () => {
     const read = (given?: SecretText) => () => Ed25519Signer.fromPem(pem, 'k.pem', given)
-    expect(read()).toThrow('k.pem is encrypted, and there is no pass phrase for it')
+    expect(read()).toThrow('k.pem is encrypted, and there is no passphrase for it')
     for (const wrong of ['', 'grüne Wiese, 8 cows', 'x'.repeat(5_000)])
-      expect(read(new SecretText(wrong))).toThrow(
-        'the pass phrase for k.pem is wrong, or the file is damaged',
-      )
+      expect(read(new SecretText(wrong))).toThrow('the passphrase for k.pem is wrong, or the file is damaged')
   })
 
   test('looks different each time, and shows its public half only', () => {

@@ -6,7 +6,7 @@ import { invalidKeyFile, normalPem } from './pem.js'
 import { type Ed25519Signer, publicKeyFromPem, publicKeyPem } from './signer.js'
 
 /**
- * What each guess of a pass phrase costs: 16 MiB of memory, five times. OpenSSL refuses keys that need more than 32 MiB. The cipher options
+ * What each guess of a passphrase costs: 16 MiB of memory, five times. OpenSSL refuses keys that need more than 32 MiB. The cipher options
  * of Node derive the key with 2,048 rounds of PBKDF2, so a guess there costs a thousandth of this.
  */
 const SCRYPT = { N: 16_384, r: 8, p: 5 }

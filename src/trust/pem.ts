@@ -22,7 +22,7 @@ export function describePem(pem: string): string {
   return label === undefined ? 'it contains no PEM block' : `its PEM block is labelled ${label}`
 }
 
-/** Whether a private key needs a pass phrase. */
+/** Whether a private key needs a passphrase. */
 export function isEncryptedPem(pem: string): boolean {
   return pem.includes('-----BEGIN ENCRYPTED PRIVATE KEY-----')
 }
@@ -38,23 +38,23 @@ export function invalidKeyFile(where: string, what: string, cause?: unknown): Ma
   })
 }
 
-/** The error for an encrypted key without its pass phrase. */
+/** The error for an encrypted key without its passphrase. */
 export function passphraseMissing(where: string): MarketplaceError {
   return new MarketplaceError({
     reason: 'FILE_INVALID',
     field: where,
-    message: `${where} is encrypted, and there is no pass phrase for it`,
+    message: `${where} is encrypted, and there is no passphrase for it`,
     help: 'set GGEN_MARKET_PASSPHRASE, or run the command in a terminal, where it asks; `openssl pkey` writes the key without encryption',
   })
 }
 
-/** A wrong pass phrase and a damaged file look the same. */
+/** A wrong passphrase and a damaged file look the same. */
 export function passphraseWrong(where: string, cause: unknown): MarketplaceError {
   return new MarketplaceError({
     reason: 'FILE_INVALID',
     field: where,
-    message: `the pass phrase for ${where} is wrong, or the file is damaged`,
-    help: 'check the pass phrase (GGEN_MARKET_PASSPHRASE, if it is set)',
+    message: `the passphrase for ${where} is wrong, or the file is damaged`,
+    help: 'check the passphrase (GGEN_MARKET_PASSPHRASE, if it is set)',
     cause,
   })
 }

@@ -35,7 +35,12 @@ export function readIndexDocument(
     if (entry.name.toLowerCase() !== name.toLowerCase()) throw new Error(`it is not the index of ${name}`)
     lines.push(line)
     const publishedAtMs = Date.parse(String(entry.pubtime))
-    versions.push({ version: entry.vers, hash: entry.cksum, ...(publishedAtMs > 0 && { publishedAtMs }), ...(entry.name !== name && { spelling: entry.name }) })
+    versions.push({
+      version: entry.vers,
+      hash: entry.cksum,
+      ...(publishedAtMs > 0 && { publishedAtMs }),
+      ...(entry.name !== name && { spelling: entry.name }),
+    })
   }
   // A copy, as in `readNpmDocument`.
   return { document: new Uint8Array(zlib.gzipSync(`${lines.join('\n')}\n`)), versions }

@@ -122,5 +122,9 @@ test('a rule blocks similar names too, but allows them only where they are the s
   const blocks = (protocol: 'npm' | 'cargo', name: string) =>
     verdictOn(rules, { protocol, name }, { version: '1.0.0' }, NOW_MS).refusedBy !== undefined
   expect(['Foo-bar', 'foo-bar', 'Foo_bar'].map((name) => blocks('npm', name))).toEqual([false, true, true])
-  expect(['Foo-bar', 'foo-bar', 'Foo_bar'].map((name) => blocks('cargo', name))).toEqual([false, false, false])
+  expect(['Foo-bar', 'foo-bar', 'Foo_bar'].map((name) => blocks('cargo', name))).toEqual([
+    false,
+    false,
+    false,
+  ])
 })

@@ -39,7 +39,9 @@ export function verdictOn(
   const own = rules.filter(
     (rule) =>
       (rule.protocol ?? protocol) === protocol &&
-      (rule.demand.kind === 'allow' ? fitsExactly(protocol, rule.packages, name) : fits(rule.packages, name)) &&
+      (rule.demand.kind === 'allow'
+        ? fitsExactly(protocol, rule.packages, name)
+        : fits(rule.packages, name)) &&
       (rule.versions === undefined || isWithin(offered.version, rule.versions, rule.demand.kind === 'allow')),
   )
   const allowing = own.filter(({ demand }) => demand.kind === 'allow')

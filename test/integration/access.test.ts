@@ -129,6 +129,9 @@ test('a key without an account reads nothing; a reader reads; a publisher publis
   await using publisher = clientOf(bob)
   expect(await reasonOf(anybody.stats())).toBe('NOT_ALLOWED')
   const { metadata, content } = await packageFixture('acme/web@1.0.0')
+  await expect(anybody.publish({ metadata, signers: [stranger] }, content)).rejects.toThrow(
+    'the role publisher',
+  )
   await expect(reader.publish({ metadata, signers: [carl] }, content)).rejects.toMatchObject({
     reason: 'NOT_ALLOWED',
     message: expect.stringContaining('account carl may not publish acme/web'),

@@ -477,7 +477,12 @@ test('a malware advisory holds for a crate with capital letters, cached or not',
     (await fetch(`${gateway.publicUrl}/cargo/api/v1/crates/Wormhole/${version}/download`)).status
   expect(await Promise.all(['1.0.0', '1.0.1', '1.0.2'].map(statusOf))).toEqual([200, 403, 403])
   const index = await (await fetch(`${gateway.publicUrl}/cargo/index/wo/rm/wormhole`)).text()
-  expect(index.trim().split('\n').map((line) => JSON.parse(line).yanked)).toEqual([false, true, true])
+  expect(
+    index
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line).yanked),
+  ).toEqual([false, true, true])
 })
 
 test('adding an upstream tries its address from a node', async () => {

@@ -30,7 +30,7 @@ export const addIssuerCommand: AddCommand = (parent, context) => {
     .command('add')
     .summary('Add an issuer, or change it')
     .description(
-      'Add an issuer, or change it. Nobody can sign in until an account trusts somebody there: see `ggen-market access trust`.',
+      'Add an OIDC issuer, or change it. For SSO, give --client-id. Nobody can sign in until an identity is linked to an account: see `ggen-market access trust`.',
     )
     .argument('<issuer>', ISSUER)
     .option('--public-url <url>', 'Let CI jobs sign in. Their tokens must name this address of the registry')
@@ -70,7 +70,7 @@ async function add(context: CommandContext, name: string, options: IssuerOptions
   const { changed, index } = await context.changeAccess({ action: 'setIssuer', ...listed })
   context.output.result({ ...listed, changed, index }, [
     `${listed.title} is an issuer${changed ? ' now' : ' already'}: ${issuer}`,
-    'let an account trust somebody there: ggen-market access trust',
+    'link an identity to an account: ggen-market access trust',
   ])
 }
 

@@ -25,7 +25,7 @@ export const addTrustCommands: AddCommand = (parent, context) => {
     .summary('Let a CI job publish for an account (trusted publishing), or a person sign in to it (SSO)')
     .description(
       'Let a CI job publish for an account without a token (trusted publishing), or let a person sign in to it (SSO). An account can do this for itself, and an admin for all. ' +
-        'The repository is remembered by its number, which nobody else can get.',
+        'The repository is stored by its id, which nobody else can get.',
     )
     .argument('<name>', 'Name of the account')
     .argument(

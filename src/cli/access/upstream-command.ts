@@ -58,7 +58,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .argument('<name>', 'Its name, as `upstream list` shows it')
     .addHelpText('after', example('upstream remove npmjs'))
     .action((name, _, command) => remove(context(command), name))
-  const names = 'Names, such as acme-web, or the begin of many, such as @acme/*'
+  const names = 'Names, such as acme-web, or prefixes with a star, such as @acme/*'
   upstream
     .command('reserve')
     .description('Never ask upstreams for these names (against dependency confusion)')
@@ -140,7 +140,7 @@ async function list(context: CommandContext): Promise<void> {
   )
   context.output.result({ upstreams, reserved, rules, indexAliases, index }, [
     ...(upstreams.length === 0 ? ['there is no upstream'] : upstreams.map(lineOf)),
-    ...(reserved.length === 0 ? [] : [`never asked for there: ${reserved.join(', ')}`]),
+    ...(reserved.length === 0 ? [] : [`reserved names: ${reserved.join(', ')}`]),
     ...rules.map((rule) => `rule ${ruleLine(rule)}`),
     ...indexAliases.map((url) => `alias of this registry for cargo: ${url}`),
   ])

@@ -34,11 +34,11 @@ export const addUpstreamRuleCommand: AddCommand = (parent: Command, context) => 
       'Block or allow versions of upstreams. A rule of the same name is replaced. No other rule blocks what --allow allows.',
     )
     .argument('<name>', 'Name of the rule. People see it when it stops them')
-    .option('--packages <name>', "A name, or the begin of many, such as '@types/*'", '*')
+    .option('--packages <name>', "A name, or a prefix with a star, such as '@types/*'", '*')
     .option('--versions <range>', "Only these versions, such as '<1.2.3'")
     .option('--min-age <days>', 'Versions must be this old, such as 3d')
     .option('--licenses <list>', 'Versions must have one of these licenses, such as MIT,ISC')
-    .option('--block', 'Hold the versions back')
+    .option('--block', 'Block the versions')
     .option('--allow', 'Let the versions through, whatever other rules say')
     .option('--comment <text>', 'Why. People see it when the rule stops them')
     .option('--npm', 'Only packages of npm registries')
@@ -154,7 +154,7 @@ function demandText(demand: UpstreamDemand): string {
     case 'licenses':
       return `must have the license ${demand.licenses.join(' or ')}`
     case 'block':
-      return 'are held back'
+      return 'are blocked'
     case 'allow':
       return 'are let through'
     default:

@@ -87,7 +87,7 @@ function ownPackage(name: string): MarketplaceError {
   return new MarketplaceError({
     reason: 'PACKAGE_NOT_FOUND',
     field: 'NAME',
-    message: `${name} is a package of this registry, so others are never asked for it`,
+    message: `${name} is a package of this registry, so no upstream is asked for it`,
     help: 'see `ggen-market info`. If it hides the one that you want, an admin runs `ggen-market upstream unhide`',
   })
 }
@@ -124,7 +124,7 @@ function overview(
   const stopping = new Set(states.flatMap(({ rule }) => (rule === undefined ? [] : [rule])))
   const held = [...stopping].map((name) => {
     const versions = states.filter(({ rule }) => rule === name)
-    return `held back: ${shortList(versions)}, by ${described(name, rules)}`
+    return `blocked: ${shortList(versions)}, by ${described(name, rules)}`
   })
   const offered = [...free, ...onlyHere]
   return [
@@ -148,7 +148,7 @@ function lineOf(
   stale: boolean,
 ): string {
   const id = `${name}@${version}`
-  if (rule !== undefined) return `${id} is held back by ${described(rule, rules)}`
+  if (rule !== undefined) return `${id} is blocked by ${described(rule, rules)}`
   if (!isOnlyHere) return `${id} can be installed`
   if (isWithdrawn) return `${id} is kept here for lock files; the other registry has withdrawn it`
   return stale ? `${id} is kept here` : `${id} is kept here; the other registry has withdrawn it`

@@ -27,7 +27,7 @@ export const webhookCommand: AddCommand = (parent, context) => {
       'Add a webhook, or change one of the same scope. Prints the secret with which the receiver verifies events. It is shown only once. You must own the scope.',
     )
     .argument('<name>', 'Its name in the registry, such as ci')
-    .argument('<url>', 'Address that is told of changes')
+    .argument('<url>', 'URL that receives the events')
     .option(
       '--scope <scope>',
       'Whose changes: NAME, NAMESPACE/NAME, NAMESPACE/, or * for all, which needs an admin',
@@ -87,7 +87,7 @@ async function add(context: CommandContext, name: string, url: string, options: 
   const scope = formatAccessScope(settings.scope)
   context.output.result({ name: webhook, ...shown, scope, secret: text, index }, [text])
   if (!context.output.json)
-    context.output.note(`webhook ${name} is told of changes in ${scope}; its secret is not shown again`)
+    context.output.note(`webhook ${name} receives the events of ${scope}; its secret is not shown again`)
 }
 
 async function list(context: CommandContext, name?: string): Promise<void> {
@@ -133,7 +133,7 @@ async function remove(context: CommandContext, name: string): Promise<void> {
     const scope = parseScopeArgument(found.scope, 'scope')
     return { scope: found.scope, ...(await webhooks.remove(signer, { webhook: toWebhookName(name), scope })) }
   })
-  context.output.result({ name, scope, index }, [`webhook ${name} is told of nothing more`])
+  context.output.result({ name, scope, index }, [`removed the webhook ${name}`])
 }
 
 async function ping(context: CommandContext, name: string): Promise<void> {

@@ -78,7 +78,7 @@ export const clusterReplaceCommand: AddCommand = (parent, context) => {
     .description(
       'Put a new node in the place of a member whose data is lost. Start the new node first, with an empty data folder.',
     )
-    .argument('<lost>', 'Id of the lost member, also without the letters that a later node of this name has')
+    .argument('<lost>', 'Id of the lost member, also without its suffix')
     .argument(
       '[new]',
       'Id of the new node (default: the one with the same name, else the only one that waits)',

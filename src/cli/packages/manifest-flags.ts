@@ -14,7 +14,10 @@ export function ignoreDependenciesOption(): Option {
 }
 
 export function addManifestFlags(command: Command): void {
-  const keep = new Option('--keep-dependencies', 'The dependencies in a manifest of ggen are packages here')
+  const keep = new Option(
+    '--keep-dependencies',
+    'Treat the dependencies of a ggen manifest as packages of this registry',
+  )
   command
     .option('--manifest <file>', 'Manifest to use, if the folder has several')
     .addOption(ignoreDependenciesOption())

@@ -277,7 +277,7 @@ export class CallerCheck {
     // Anonymous callers do not learn who the admins are.
     const admins =
       holder.account === undefined ? '' : ` (${this.parts.state.applied.access?.admins.join(', ')})`
-    const role = need === 'administer' ? 'admin' : 'reader'
+    const role = need === 'administer' ? 'admin' : need === 'publish' ? 'publisher' : 'reader'
     return new MarketplaceError({
       reason: 'NOT_ALLOWED',
       message:
@@ -287,7 +287,7 @@ export class CallerCheck {
       help:
         holder.key === undefined
           ? 'a token works only in the registry that made it: make one here with `ggen-market token create`. If this is your own key, `ggen-market login` shows how an admin adds it'
-          : `an admin${admins} can grant it`,
+          : `an admin${admins} can grant it: ggen-market access grant ${holder.account?.name ?? 'NAME'} ${role}`,
       details: { role, scope: '*' },
     })
   }

@@ -117,7 +117,7 @@ export class UpstreamPackages {
         : (staleBecause(outcome) ?? versionMissing(id))
     }
     const spelled = await this.#withSpellings(settings, id, [offered])
-    refuseIfHeldBack({ ...offered, ...id }, this.#evaluateOffer(spelled, id, offered, false))
+    refuseIfBlocked({ ...offered, ...id }, this.#evaluateOffer(spelled, id, offered, false))
     const upstream = upstreamFor(settings.upstreams, id.protocol, id.name)
     if (upstream === undefined) throw packageMissing(id)
     const { kept: fetched, archive } = await this.#fetches.fetch(upstream, id, outcome.document, offered)
@@ -140,7 +140,7 @@ export class UpstreamPackages {
   async #allowed(settings: PackageSettings, version: StoredVersion): Promise<FetchedVersion> {
     const { rules, malware } = await this.#withSpellings(settings, version, [version])
     const verdict = verdictOn(rules, version, version, this.context.clock.wallMs(), malware)
-    refuseIfHeldBack(version, verdict)
+    refuseIfBlocked(version, verdict)
     const notice = version.withdrawn && !verdict.isAllowed ? noticeOf(version) : undefined
     return { sha256: version.sha256, sizeBytes: version.sizeBytes, notice }
   }
@@ -152,7 +152,9 @@ export class UpstreamPackages {
     versions: readonly (StoredVersion | OfferedVersion)[],
   ): Promise<PackageSettings> {
     const { spellingIn } = UPSTREAM_ADAPTERS[protocol]
-    const spellings = new Set(versions.map((each) => ('manifest' in each ? spellingIn?.(each.manifest) : each.spelling) ?? name))
+    const spellings = new Set(
+      versions.map((each) => ('manifest' in each ? spellingIn?.(each.manifest) : each.spelling) ?? name),
+    )
     spellings.delete(name)
     if (spellings.size === 0) return settings
     await using view = await this.context.state.view({ consistency: 'stale' })
@@ -280,7 +282,7 @@ function withRevision(found: Omit<FoundUpstreamPackage, 'revision'>): FoundUpstr
   return { ...found, revision: hash('sha256', JSON.stringify(parts), 'base64url').slice(0, 27) }
 }
 
-function refuseIfHeldBack(
+function refuseIfBlocked(
   { name, version, publishedAtMs }: UpstreamVersionId & Pick<OfferedVersion, 'publishedAtMs'>,
   { refusedBy, malware }: Verdict,
 ): void {
@@ -299,7 +301,7 @@ function refuseIfHeldBack(
     throw new MarketplaceError({
       reason: 'UPSTREAM_REFUSED',
       field: 'version',
-      message: `the rule ${rule} holds ${quoted(`${name}@${version}`)} back: its upstream does not say when it was published, so waiting does not help`,
+      message: `the rule ${rule} blocks ${quoted(`${name}@${version}`)}: its upstream does not say when it was published, so waiting does not help`,
       help: `ask an admin to limit the rule with --npm, --cargo or --packages, or to allow the version: ${allow}`,
       details: { rule },
     })
@@ -312,7 +314,7 @@ function refuseIfHeldBack(
   throw new MarketplaceError({
     reason: 'UPSTREAM_REFUSED',
     field: 'version',
-    message: `the rule ${rule} holds ${quoted(`${name}@${version}`)} back: ${comment ?? why}`,
+    message: `the rule ${rule} blocks ${quoted(`${name}@${version}`)}: ${comment ?? why}`,
     help: `choose another version, or ask an admin to allow it: ${allow}`,
     details: { rule },
   })
