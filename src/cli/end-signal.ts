@@ -1,4 +1,4 @@
-import { readIfAny } from '../runtime/absent.js'
+import { readFileSync } from 'node:fs'
 
 type Signals = readonly (readonly [NodeJS.Signals, number])[]
 
@@ -23,11 +23,14 @@ export function endSignals(env: Readonly<Record<string, string | undefined>>): S
 }
 
 function doesParentIgnoreHangup(): boolean {
-  const ignored = /^SigIgn:\s*[0-9a-f]*([0-9a-f])$/m.exec(
-    readIfAny(`/proc/${process.ppid}/status`) ?? '',
-  )?.[1]
-  // SIGHUP is signal 1, the lowest bit.
-  return Number.parseInt(ignored ?? '0', 16) % 2 === 1
+  try {
+    const status = readFileSync(`/proc/${process.ppid}/status`, 'utf8')
+    const ignored = /^SigIgn:\s*[0-9a-f]*([0-9a-f])$/m.exec(status)?.[1]
+    // SIGHUP is signal 1, the lowest bit.
+    return Number.parseInt(ignored ?? '0', 16) % 2 === 1
+  } catch {
+    return false
+  }
 }
 
 /** How long the process waits for connections that are still closing. */
