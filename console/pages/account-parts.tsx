@@ -187,7 +187,7 @@ export function TokensPart({ account: { name, keys, ended }, rights, isOwn }: Ac
             <Choice label="Role" name="role" values={TOKEN_ROLES} />
             <ScopeField />
             <DaysField value="90" required />
-            <button type="submit">Make</button>
+            <button type="submit">Create</button>
           </ChangeForm>
         </details>
       )}

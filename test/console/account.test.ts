@@ -128,7 +128,7 @@ describe.skipIf(browserPath === undefined)('the pages of accounts', () => {
     await signIn(page)
     await page.getByText('Create a token').click()
     await page.getByLabel('Label').fill('build of acme')
-    await page.getByRole('button', { name: 'Make', exact: true }).click()
+    await page.getByRole('button', { name: 'Create', exact: true }).click()
     await page.getByText('Nobody can show it again').waitFor()
     const token = await page.locator('#made .command code').innerText()
     const read = () => fetch(`${site.url}/api/v1/packages`, { headers: { authorization: `Bearer ${token}` } })
