@@ -19,7 +19,10 @@ const GROUPS = [
   // All that `--version` and `--help` need.
   ['program', /src\/cli\/program\.ts$/],
   // What most commands have in common.
-  ['command', /src\/(model\/.*|config\/.*|cli\/command-context|client\/pages|runtime\/process-identity)\.ts$/],
+  [
+    'command',
+    /src\/(model\/.*|config\/.*|cli\/command-context|client\/pages|runtime\/process-identity)\.ts$/,
+  ],
   // gRPC is in here.
   ['registry-client', /src\/cli\/registry-place\.ts$/],
   ['archive', /src\/archive\/(?!npm-manifest).*\.ts$/],
