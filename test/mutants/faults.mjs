@@ -524,6 +524,7 @@ export const FAULTS = [
     file: 'src/registry/transparency/transparency.ts',
     find: 'if (found.size < known) found = await log.checkpoint(known)',
     replace: '',
+    runner: ['vitest', 'run', 'src/registry/transparency/transparency.test.ts'],
   },
   {
     name: 'some publishes are left out of the transparency log',
