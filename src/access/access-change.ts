@@ -373,6 +373,9 @@ function readFields(action: string, fields: JsonFields): AccessChange {
     case 'releaseNames':
     case 'setUpstreamRule':
     case 'removeUpstreamRule':
+    case 'setUpstreamCacheLimit':
+    case 'pinUpstreamPackages':
+    case 'unpinUpstreamPackages':
       return readUpstreamChange(action as UpstreamChange['action'], fields)
     case 'importAdvisories':
       return readAdvisoryChange(fields)

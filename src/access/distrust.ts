@@ -135,6 +135,8 @@ export function distrustedBy(
       case 'setUpstream':
       case 'setUpstreamRule':
       case 'releaseNames':
+      case 'setUpstreamCacheLimit':
+      case 'unpinUpstreamPackages':
       case 'setPlugin':
       case 'addIndexAlias':
       case 'unhidePackage':

@@ -5,6 +5,7 @@ import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { JsonFields } from './json-fields.js'
 import {
+  type CacheLimit,
   type NamePattern,
   toArchiveOrigins,
   toNamePattern,
@@ -28,8 +29,21 @@ export type UpstreamChange =
   | { readonly action: 'releaseNames'; readonly packages: NamePattern }
   | ({ readonly action: 'setUpstreamRule' } & UpstreamRule)
   | { readonly action: 'removeUpstreamRule'; readonly rule: UpstreamName }
+  | CacheChange
+
+/** A change to what is evicted from the cache. A limit replaces the one before as a whole. */
+export type CacheChange =
+  | ({ readonly action: 'setUpstreamCacheLimit' } & CacheLimit)
+  | { readonly action: 'pinUpstreamPackages' | 'unpinUpstreamPackages'; readonly packages: NamePattern }
+
+const CACHE_ACTIONS = ['setUpstreamCacheLimit', 'pinUpstreamPackages', 'unpinUpstreamPackages'] as const
+
+export function isCacheChange(change: { readonly action: string }): change is CacheChange {
+  return (CACHE_ACTIONS as readonly string[]).includes(change.action)
+}
 
 export const UPSTREAM_ACTIONS = [
+  ...CACHE_ACTIONS,
   'setUpstream',
   'removeUpstream',
   'reserveNames',
@@ -54,7 +68,11 @@ export function upstreamChangeArguments(change: UpstreamChange) {
       return { upstream: change.upstream }
     case 'reserveNames':
     case 'releaseNames':
+    case 'pinUpstreamPackages':
+    case 'unpinUpstreamPackages':
       return { packages: change.packages }
+    case 'setUpstreamCacheLimit':
+      return { sizeBytesMax: change.sizeBytesMax, unusedDaysMax: change.unusedDaysMax }
     case 'setUpstreamRule': {
       const { rule, protocol, packages, versions, demand, comment } = change
       return { rule, protocol, packages, versions, comment, ...demandArguments(demand) }
@@ -88,7 +106,15 @@ export function readUpstreamChange(action: UpstreamChange['action'], fields: Jso
       return { action, upstream: toUpstreamName(fields.text('upstream'), 'arguments.upstream') }
     case 'reserveNames':
     case 'releaseNames':
+    case 'pinUpstreamPackages':
+    case 'unpinUpstreamPackages':
       return { action, packages: toNamePattern(fields.text('packages'), 'arguments.packages') }
+    case 'setUpstreamCacheLimit':
+      return {
+        action,
+        sizeBytesMax: optionalLimit(fields, 'sizeBytesMax'),
+        unusedDaysMax: optionalLimit(fields, 'unusedDaysMax'),
+      }
     case 'setUpstreamRule':
       return {
         action,
@@ -156,4 +182,11 @@ function optionalShort(fields: JsonFields, name: string): string | undefined {
   return fields.optionalText(name) === undefined
     ? undefined
     : fields.shortText(name, LIMITS.upstreamTextLengthMax)
+}
+
+/** Elsewhere 0 often means no limit. Here it would empty the cache. */
+function optionalLimit(fields: JsonFields, name: string): number | undefined {
+  const limit = fields.optionalCount(name)
+  if (limit === 0) throw fields.refused(name, 'is 0; leave it out for no limit')
+  return limit
 }

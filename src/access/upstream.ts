@@ -45,6 +45,12 @@ export interface UpstreamRule {
   readonly comment?: string | undefined
 }
 
+/** What the cache of upstream versions may hold. Without any field, nothing is evicted. */
+export interface CacheLimit {
+  readonly sizeBytesMax?: number | undefined
+  readonly unusedDaysMax?: number | undefined
+}
+
 const NAME_LENGTH_MAX = 64
 const NAME = /^[a-z0-9][a-z0-9-]*$/
 /** npm allows 214 characters. */

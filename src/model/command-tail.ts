@@ -1,5 +1,12 @@
 import { DecodeError, Decoder, Encoder } from './codec.js'
-import type { Command, RegisterCommand } from './command.js'
+import type { Command, RegisterCommand, UpstreamCommand } from './command.js'
+import {
+  decodePauses,
+  decodeVersionId,
+  encodePauses,
+  encodeVersionId,
+  type UpstreamVersionId,
+} from './upstream-package.js'
 
 /** An optional field that follows the body of a command, as tag, length and bytes. */
 interface TailField {
@@ -22,6 +29,31 @@ const TAIL_FIELDS: readonly TailField[] = [
     sinceClusterVersion: 4,
     write: (out, text: string) => out.text(text),
     read: (input) => input.text(),
+  },
+  {
+    tag: 2,
+    types: ['upstream'],
+    name: 'used' satisfies keyof UpstreamCommand,
+    sinceClusterVersion: 4,
+    write: (out, ids: readonly UpstreamVersionId[]) => out.list(ids, (id) => encodeVersionId(out, id)),
+    read: (input) => input.list(() => decodeVersionId(input)),
+  },
+  {
+    tag: 3,
+    types: ['upstream'],
+    name: 'evicted' satisfies keyof UpstreamCommand,
+    sinceClusterVersion: 4,
+    write: (out, { seenIndex, ids }: NonNullable<UpstreamCommand['evicted']>) =>
+      out.uint(seenIndex).list(ids, (id) => encodeVersionId(out, id)),
+    read: (input) => ({ seenIndex: input.uint(), ids: input.list(() => decodeVersionId(input)) }),
+  },
+  {
+    tag: 4,
+    types: ['upstream'],
+    name: 'paused' satisfies keyof UpstreamCommand,
+    sinceClusterVersion: 4,
+    write: encodePauses,
+    read: decodePauses,
   },
 ]
 

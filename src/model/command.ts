@@ -5,7 +5,7 @@ import type { NodeId } from './node-id.js'
 import type { NpmSignature } from './npm-signature.js'
 import type { OwnerScope } from './owner-scope.js'
 import type { Namespace, PackageId } from './package-id.js'
-import type { CachedVersion, UpstreamVersionId } from './upstream-package.js'
+import type { CachedVersion, EvictionPause, UpstreamVersionId } from './upstream-package.js'
 import type { WebhookUpdate } from './webhook-delivery.js'
 
 /** 32 hex digits (16 bytes). The client makes one for each logical write and keeps it for retries. */
@@ -191,7 +191,7 @@ export interface WebhookDeliveriesCommand {
 }
 
 /**
- * Notes what a node has learned from an upstream registry. A repeated command changes nothing. At most one of its parts is set.
+ * Notes what a node has learned from an upstream registry. A repeated command changes nothing.
  */
 export interface UpstreamCommand {
   readonly type: 'upstream'
@@ -202,6 +202,12 @@ export interface UpstreamCommand {
   readonly withdrawn?: readonly (UpstreamVersionId & { readonly withdrawn: boolean })[] | undefined
   /** Keys with which an upstream signs for npm: JSON texts. */
   readonly npmKeys?: readonly string[] | undefined
+  /** Kept versions that were downloaded today. */
+  readonly used?: readonly UpstreamVersionId[] | undefined
+  /** Versions that the limit evicts, as of the state at `seenIndex`. Apply leaves out what has changed since. */
+  readonly evicted?: { readonly seenIndex: number; readonly ids: readonly UpstreamVersionId[] } | undefined
+  /** All upstreams for which eviction is paused now. */
+  readonly paused?: readonly EvictionPause[] | undefined
 }
 
 /**

@@ -74,6 +74,7 @@ export const LIMITS = {
   upstreamPatternsMax: 64,
   reservedNamesMax: 1_000,
   upstreamRulesMax: 1_000,
+  upstreamPinsMax: 1_000,
   upstreamTextLengthMax: 1_024,
   /**
    * Longest time that a policy keeps old pre-releases for. Apply uses this limit, so it may change only with a new cluster version.

@@ -25,6 +25,22 @@ export interface CachedVersion extends UpstreamVersionId {
   readonly license?: string | undefined
 }
 
+/** An upstream whose versions are not evicted, because it cannot confirm that it still has them. */
+export interface EvictionPause {
+  readonly upstream: string
+  /** How it failed. */
+  readonly failure: string
+}
+
+export function encodePauses(out: Encoder, pauses: readonly EvictionPause[]): Encoder {
+  return out.list(pauses, ({ upstream, failure }) => out.text(upstream).text(failure))
+}
+
+/** @throws DecodeError */
+export function decodePauses(input: Decoder): EvictionPause[] {
+  return input.list(() => ({ upstream: input.text(), failure: input.text() }))
+}
+
 export function encodeVersionId(out: Encoder, { protocol, name, version }: UpstreamVersionId): Encoder {
   return out.byte(PACKAGE_MANAGERS.indexOf(protocol)).text(name).text(version)
 }
@@ -67,4 +83,22 @@ export interface SharedName {
   readonly isReserved: boolean
   /** Whether versions of the upstream's package are cached here, because somebody has installed them. */
   readonly isCached: boolean
+}
+
+/** Some cached versions, and the size of their archives. */
+export interface Amount {
+  readonly versions: number
+  readonly bytes: number
+}
+
+/** What the cache holds of one upstream. The other amounts are parts of `cached`. */
+export interface CacheUsage {
+  /** Undefined for the versions that no upstream is asked for any more. */
+  readonly upstream: string | undefined
+  readonly protocol: UpstreamProtocol
+  readonly cached: Amount
+  readonly pinned: Amount
+  readonly withdrawn: Amount
+  /** What the limit frees, if the upstream still has it. */
+  readonly evictable: Amount
 }

@@ -32,6 +32,7 @@ import {
   WEBHOOK_COMMANDS,
   WITNESS_COMMANDS,
 } from '../../test/state/newest-history.js'
+import { CACHE_COMMANDS } from '../../test/state/upstream-cache.js'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
 import type { Command } from '../model/command.js'
 import { decodeCommand, encodeCommand } from '../model/command-codec.js'
@@ -205,6 +206,11 @@ describe('golden files of format 1', () => {
         claim: AUDITED_COMMANDS.claim as Command,
         ...PRIVATE_UPSTREAM_COMMANDS,
       },
+    ],
+    [
+      'the upstream cache',
+      'cache',
+      { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...CACHE_COMMANDS },
     ],
     ['security advisories', 'advisory', KNOWN_COMMANDS],
     ['policies', 'policy', { 'raise-version-to-3': raise(3), ...POLICY_COMMANDS }],

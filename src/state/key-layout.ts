@@ -79,7 +79,16 @@ const LOCAL = { markersFrom: 1, marker: 2, pieces: 3, piece: 4, place: 5 } as co
 const WEBHOOK = { list: 1, webhook: 2, progress: 3 } as const
 
 /** Second byte of the keys in the upstream table; never reused. */
-const UPSTREAM = { settings: 1, version: 2, npmKeys: 3, indexAliases: 4, unhidden: 5 } as const
+const UPSTREAM = {
+  settings: 1,
+  version: 2,
+  npmKeys: 3,
+  indexAliases: 4,
+  unhidden: 5,
+  cache: 6,
+  usesSince: 7,
+  pauses: 8,
+} as const
 /** Second byte of the keys in the advisory table; never reused. */
 const ADVISORY = { package: 1, id: 2, import: 3 } as const
 
@@ -330,6 +339,9 @@ export const keys = {
   upstreamVersion: ({ protocol, name, version }: UpstreamVersionId) =>
     builder.of(TABLE.upstream).byte(UPSTREAM.version).text(protocol).text(name).text(version).finish(),
   upstreamNpmKeys: () => builder.of(TABLE.upstream).byte(UPSTREAM.npmKeys).finish(),
+  /** Limit and pins of the cache; the day since which uses are recorded; upstreams for which eviction is paused. */
+  upstreamCache: (record: 'cache' | 'usesSince' | 'pauses') =>
+    builder.of(TABLE.upstream).byte(UPSTREAM[record]).finish(),
   /** Old addresses of the cargo index, for one crate or for all. */
   indexAliases: (crate: PackageRef | undefined) =>
     builder
@@ -382,6 +394,7 @@ export const ranges = {
     ranges.prefix(builder.of(TABLE.access).byte(ACCESS.scope).text(scope).finish()),
   identityAccounts: (issuer: string, claim: string): KeyRange =>
     ranges.prefix(builder.of(TABLE.access).byte(ACCESS.identity).text(issuer).text(claim).finish()),
+  allUpstreamVersions: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.upstream, UPSTREAM.version)),
   upstreamVersions: ({ protocol, name }: Omit<UpstreamVersionId, 'version'>): KeyRange =>
     ranges.prefix(builder.of(TABLE.upstream).byte(UPSTREAM.version).text(protocol).text(name).finish()),
   dependents: (on: PackageRef): KeyRange => ranges.prefix(refKey(TABLE.dependent, on).finish()),

@@ -3,8 +3,10 @@ import { JsonFields } from '../../access/json-fields.js'
 import { isMoveChange } from '../../access/move-change.js'
 import { ONE_TIME_CLUSTER_VERSION } from '../../access/one-time-token.js'
 import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/people-change.js'
+import { isCacheChange } from '../../access/upstream-change.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
+import { EVICTION_CLUSTER_VERSION } from '../upstream/cache-settings.js'
 import { MOVES_CLUSTER_VERSION } from '../upstream/moved-packages.js'
 import { UPSTREAM_HOSTS_CLUSTER_VERSION } from '../upstream/upstream-settings.js'
 
@@ -23,7 +25,9 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
       ? MOVES_CLUSTER_VERSION
       : isPeopleChange({ action })
         ? PEOPLE_CLUSTER_VERSION
-        : 0
+        : isCacheChange({ action })
+          ? EVICTION_CLUSTER_VERSION
+          : 0
     if (clusterVersion >= since)
       return readAccessChange(action, given, unknown, namespaceRuleOf(clusterVersion))
     // Arguments that are no object are refused first.

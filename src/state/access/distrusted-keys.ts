@@ -9,6 +9,7 @@ import { keys } from '../key-layout.js'
 import { removeDistrustedPlugins } from '../policy/pinned-plugins.js'
 import { removeDistrustedRule } from '../policy/policies.js'
 import { bodyEncoder, readBody, type StateReader } from '../stored-value.js'
+import { removeDistrustedCacheChanges } from '../upstream/cache-settings.js'
 import { removeDistrustedMove } from '../upstream/moved-packages.js'
 import { removeDistrustedUpstreams } from '../upstream/upstream-settings.js'
 import { removePassword } from './passwords.js'
@@ -60,6 +61,7 @@ export function distrustKey(
     each.change.action === 'releaseNames' && distrusted.indexes.has(each.index) ? [each.change.packages] : [],
   )
   removeDistrustedUpstreams(writer, distrusted.indexes, released)
+  removeDistrustedCacheChanges(context, changes, distrusted.indexes)
   for (const { change, index } of changes)
     if (isMoveChange(change) && distrusted.indexes.has(index)) removeDistrustedMove(writer, change)
   removeDistrustedPlugins(context, distrusted.indexes)

@@ -1,22 +1,39 @@
+import { upstreamFor } from '../../access/upstream-names.js'
 import type { UpstreamCommand } from '../../model/command.js'
 import {
   type CachedVersion,
   decodeCachedVersion,
+  decodePauses,
+  type EvictionPause,
   encodeCachedVersion,
+  encodePauses,
   type UpstreamVersionId,
 } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
-import { addBlobReference } from '../blob/blob-references.js'
+import { addBlobReference, removeBlobReference } from '../blob/blob-references.js'
 import { checkHolders } from '../blob/holders.js'
 import { checkNotCollected } from '../blob/shared-garbage.js'
 import { type CommandResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'
+import { dayOf } from '../statistics/download-days.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+import {
+  EVICTION_CLUSTER_VERSION,
+  hasLimit,
+  isPinned,
+  readCacheSettings,
+  startUses,
+} from './cache-settings.js'
+import { readUpstreamSettings } from './upstream-settings.js'
 
 /** A version of another registry that is cached here, as stored. */
 export interface StoredVersion extends CachedVersion {
   /** Whether the upstream no longer has it. */
   readonly withdrawn: boolean
+  /** Set if its archive is gone. The hash stays, and a new fetch must have it. */
+  readonly evicted?: true | undefined
+  /** The day of its last use, and the log index of the first use on that day. Absent: not since uses are recorded. */
+  readonly used?: { readonly day: number; readonly index: number } | undefined
 }
 
 type Kept = NonNullable<UpstreamCommand['kept']>
@@ -27,27 +44,72 @@ type Kept = NonNullable<UpstreamCommand['kept']>
  */
 export function applyUpstream(context: ApplyContext, command: UpstreamCommand): CommandResult {
   const { writer } = context
-  const { kept, withdrawn = [], npmKeys = [] } = command
+  const { kept, withdrawn = [], npmKeys = [], used = [], evicted, paused } = command
   for (const id of withdrawn) {
     const before = readCachedVersion(writer, id)
     if (before !== undefined && before.withdrawn !== id.withdrawn)
       writeCachedVersion(writer, { ...before, withdrawn: id.withdrawn })
   }
   if (npmKeys.length > 0) addNpmKeys(writer, npmKeys)
+  for (const id of used) {
+    const before = readCachedVersion(writer, id)
+    if (before !== undefined && !before.evicted && before.used?.day !== dayOf(context.counters.logTimeMs))
+      writeCachedVersion(writer, { ...before, used: useNow(context) })
+  }
+  if (evicted !== undefined) evictByLimit(context, evicted)
+  if (paused !== undefined)
+    writer.put(keys.upstreamCache('pauses'), encodePauses(bodyEncoder(), paused).view())
   return (kept && keep(context, kept)) ?? { type: 'ticked' }
 }
 
 function keep(context: ApplyContext, kept: Kept): CommandResult | undefined {
   const { writer, counters, index, changes } = context
   const before = readCachedVersion(writer, kept)
-  if (before !== undefined) return before.sha256 === kept.sha256 ? undefined : otherContent(before, kept)
+  if (before !== undefined && before.sha256 !== kept.sha256) return otherContent(before, kept)
+  if (before !== undefined && !before.evicted) return undefined
   const missing = checkHolders(context, kept) ?? checkNotCollected(context, [kept.sha256], kept.leaseEndMs)
   if (missing !== undefined) return missing
-  writeCachedVersion(writer, { ...kept, withdrawn: false })
+  const used = context.clusterVersion >= EVICTION_CLUSTER_VERSION ? useNow(context) : undefined
+  writeCachedVersion(writer, { ...(before ?? kept), withdrawn: false, evicted: undefined, used })
   addBlobReference(writer, kept.sha256, kept.sizeBytes)
   // Members that missed the upload fetch it at once.
   changes.push({ index, logTimeMs: counters.logTimeMs, records: [], blobs: [kept.sha256] })
   return undefined
+}
+
+function useNow(context: ApplyContext): StoredVersion['used'] {
+  startUses(context)
+  return { day: dayOf(context.counters.logTimeMs), index: context.index }
+}
+
+export function readPauses(reader: StateReader): readonly EvictionPause[] {
+  return readBody(reader, keys.upstreamCache('pauses'), decodePauses) ?? []
+}
+
+/** Leaves out what the leader could not know, so that a late or repeated command is harmless. */
+function evictByLimit(
+  context: ApplyContext,
+  { seenIndex, ids }: NonNullable<UpstreamCommand['evicted']>,
+): void {
+  const { writer } = context
+  const { limit, limitIndex, pins } = readCacheSettings(writer)
+  if (!hasLimit(limit) || limitIndex > seenIndex) return
+  const { upstreams } = readUpstreamSettings(writer)
+  for (const id of ids) {
+    const version = readCachedVersion(writer, id)
+    if (version === undefined || version.withdrawn || isPinned(pins, id.name)) continue
+    const upstream = upstreamFor(upstreams, id.protocol, id.name)
+    if (upstream !== undefined && Math.max(upstream.setIndex, version.used?.index ?? 0) <= seenIndex)
+      evictVersion(context, id)
+  }
+}
+
+/** Drops the reference to the archive of a version, whatever the pins say, and keeps its hash. Does nothing if it has none. */
+export function evictVersion({ writer }: Pick<ApplyContext, 'writer'>, id: UpstreamVersionId): void {
+  const before = readCachedVersion(writer, id)
+  if (before === undefined || before.evicted) return
+  writeCachedVersion(writer, { ...before, evicted: true })
+  removeBlobReference(writer, before.sha256)
 }
 
 export function readCachedVersion(reader: StateReader, id: UpstreamVersionId): StoredVersion | undefined {
@@ -55,14 +117,19 @@ export function readCachedVersion(reader: StateReader, id: UpstreamVersionId): S
 }
 
 export function decodeStoredVersion(input: Parameters<typeof decodeCachedVersion>[0]): StoredVersion {
-  return { ...decodeCachedVersion(input), withdrawn: input.bool() }
+  const version = { ...decodeCachedVersion(input), withdrawn: input.bool() }
+  if (input.remaining === 0) return version
+  const evicted = input.bool() || undefined
+  return { ...version, evicted, used: input.optional(() => ({ day: input.uint(), index: input.uint() })) }
 }
 
 function writeCachedVersion(writer: StateWriter, version: StoredVersion): void {
-  writer.put(
-    keys.upstreamVersion(version),
-    encodeCachedVersion(bodyEncoder(), version).bool(version.withdrawn).view(),
-  )
+  const { withdrawn, evicted = false, used } = version
+  const out = encodeCachedVersion(bodyEncoder(), version).bool(withdrawn)
+  // Without this tail, the bytes are those of cluster version 3.
+  if (evicted || used !== undefined)
+    out.bool(evicted).optional(used, ({ day, index }) => out.uint(day).uint(index))
+  writer.put(keys.upstreamVersion(version), out.view())
 }
 
 export function readNpmKeys(reader: StateReader): readonly string[] {

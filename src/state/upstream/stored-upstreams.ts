@@ -1,12 +1,19 @@
 import { FORMATS } from '../../format/format.js'
 import type { IndexAlias } from '../../model/index-alias.js'
 import type { PackageRef } from '../../model/package-id.js'
-import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import type { EvictionPause, UpstreamVersionId } from '../../model/upstream-package.js'
 import { readAccessSettings } from '../access/state-access-store.js'
 import { ranges } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
 import { decodeBody, type StateReader } from '../stored-value.js'
-import { decodeStoredVersion, readCachedVersion, readNpmKeys, type StoredVersion } from './cached-versions.js'
+import { type CacheSettings, readCacheSettings, readUsesSinceDay } from './cache-settings.js'
+import {
+  decodeStoredVersion,
+  readCachedVersion,
+  readNpmKeys,
+  readPauses,
+  type StoredVersion,
+} from './cached-versions.js'
 import { isUnhidden, readIndexAliases } from './moved-packages.js'
 import { readUpstreamSettings, type UpstreamSettings } from './upstream-settings.js'
 
@@ -22,6 +29,19 @@ export class StoredUpstreams {
 
   get settings(): UpstreamSettings {
     return readUpstreamSettings(this.reader)
+  }
+
+  get cache(): CacheSettings {
+    return readCacheSettings(this.reader)
+  }
+
+  /** The day that counts as the last use of versions without one. Undefined: today. */
+  get usesSinceDay(): number | undefined {
+    return readUsesSinceDay(this.reader)
+  }
+
+  get pauses(): readonly EvictionPause[] {
+    return readPauses(this.reader)
   }
 
   /** Keys with which upstreams sign for npm, as JSON texts. */
@@ -52,7 +72,13 @@ export class StoredUpstreams {
     return readCachedVersion(this.reader, id)
   }
 
-  /** All kept versions of a package, in the order of their texts. */
+  /** The versions of all packages, also evicted ones. */
+  async *allVersions(): AsyncIterable<StoredVersion> {
+    for await (const [key, body] of this.ranges.pairs(ranges.allUpstreamVersions()))
+      yield decodeBody(key, body, decodeStoredVersion)
+  }
+
+  /** All kept versions of a package, also evicted ones, in the order of their texts. */
   versions(of: Omit<UpstreamVersionId, 'version'>, limit = VERSIONS_MAX): Promise<StoredVersion[]> {
     const range = { ...ranges.upstreamVersions(of), limit }
     return this.ranges.list(range, (key, body) => decodeBody(key, body, decodeStoredVersion))

@@ -6,7 +6,7 @@ import {
   type UpstreamName,
   type UpstreamRule,
 } from '../../access/upstream.js'
-import type { UpstreamChange } from '../../access/upstream-change.js'
+import { type CacheChange, isCacheChange, type UpstreamChange } from '../../access/upstream-change.js'
 import { PACKAGE_MANAGERS } from '../../format/format.js'
 import { assertNever } from '../../model/assert.js'
 import { bytesToHex, type Decoder, type Encoder } from '../../model/codec.js'
@@ -17,6 +17,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { sha256 } from '../chain-hash.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+import { changeCache } from './cache-settings.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -51,10 +52,12 @@ const NO_SETTINGS: UpstreamSettings = { upstreams: [], reserved: [], rules: [] }
  * @throws INVALID_ARGUMENT, LIMIT_EXCEEDED. Apply stores these refusals with the request, so their texts never change.
  */
 export function changeUpstreams(
-  { writer, index, clusterVersion }: Pick<ApplyContext, 'writer' | 'index' | 'clusterVersion'>,
+  context: ApplyContext,
   change: UpstreamChange,
   token: Uint8Array | undefined,
 ): boolean {
+  if (isCacheChange(change)) return changeCache(context, change)
+  const { writer, index, clusterVersion } = context
   const before = readUpstreamSettings(writer)
   const text =
     change.action === 'setUpstream' ? checkedToken(change.tokenSha256, token, clusterVersion) : undefined
@@ -94,7 +97,7 @@ export function removeDistrustedUpstreams(
 
 function changed(
   before: UpstreamSettings,
-  change: UpstreamChange,
+  change: Exclude<UpstreamChange, CacheChange>,
   token: string | undefined,
   setIndex: number,
 ): UpstreamSettings {

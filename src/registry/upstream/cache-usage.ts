@@ -1,0 +1,120 @@
+import type { CacheLimit } from '../../access/upstream.js'
+import { isReserved, upstreamFor } from '../../access/upstream-names.js'
+import type { Amount, CacheUsage, UpstreamVersionId } from '../../model/upstream-package.js'
+import type { StateView } from '../../state/state-view.js'
+import { dayOf } from '../../state/statistics/download-days.js'
+import { isPinned } from '../../state/upstream/cache-settings.js'
+import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
+import { ownPackageNamed } from './upstream-names.js'
+
+/** A cached version, without its manifest. */
+export interface CacheEntry extends UpstreamVersionId {
+  readonly sizeBytes: number
+  readonly unusedDays: number
+  readonly withdrawn: boolean
+  readonly isPinned: boolean
+  /** From which it could be fetched again. */
+  readonly upstream: StoredUpstream | undefined
+}
+
+/** Lists the versions whose archives are cached, the least recently used first. It reads them all. */
+export async function cacheEntries(view: StateView, nowMs: number): Promise<CacheEntry[]> {
+  const { upstreams } = view
+  const { settings, cache } = upstreams
+  const today = dayOf(Math.max(nowMs, view.logTimeMs))
+  const sinceDay = upstreams.usesSinceDay ?? today
+  const entries: (CacheEntry & { readonly usedIndex: number })[] = []
+  for await (const {
+    protocol,
+    name,
+    version,
+    sizeBytes,
+    withdrawn,
+    evicted,
+    used,
+  } of upstreams.allVersions()) {
+    if (evicted) continue
+    const last = entries.at(-1)
+    const { isPinned, upstream } =
+      last?.name === name && last.protocol === protocol ? last : about({ protocol, name })
+    const [unusedDays, usedIndex] = [today - (used?.day ?? sinceDay), used?.index ?? 0]
+    entries.push({ protocol, name, version, sizeBytes, withdrawn, unusedDays, usedIndex, isPinned, upstream })
+  }
+  return entries.sort((one, other) => one.usedIndex - other.usedIndex)
+
+  function about(of: Omit<UpstreamVersionId, 'version'>) {
+    const upstream = mayAskFor(view, of, settings.reserved)
+      ? upstreamFor(settings.upstreams, of.protocol, of.name)
+      : undefined
+    return { isPinned: isPinned(cache.pins, of.name), upstream }
+  }
+}
+
+/** Whether an upstream may learn of a name. */
+export function mayAskFor(
+  view: StateView,
+  of: Omit<UpstreamVersionId, 'version'>,
+  reserved = view.upstreams.settings.reserved,
+): boolean {
+  return (
+    !isReserved(reserved, of.name) &&
+    !view.upstreams.isRestricted(of) &&
+    ownPackageNamed(view, of) === undefined
+  )
+}
+
+/** Whether a version is beyond a limit while the cache holds so many bytes. If not, none that was used later is. */
+export function exceeds(limit: CacheLimit, { unusedDays }: CacheEntry, cachedBytes: number): boolean {
+  const { sizeBytesMax = Number.POSITIVE_INFINITY, unusedDaysMax = Number.POSITIVE_INFINITY } = limit
+  return cachedBytes > sizeBytesMax || unusedDays > unusedDaysMax
+}
+
+export function bytesOf(entries: readonly CacheEntry[]): number {
+  return entries.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+}
+
+/** Returns what a limit evicts if the upstreams confirm that they still have it, in that order. */
+export function evictable(entries: readonly CacheEntry[], limit: CacheLimit): CacheEntry[] {
+  let cachedBytes = bytesOf(entries)
+  return entries.filter((each) => {
+    if (each.isPinned || each.withdrawn || each.upstream === undefined || !exceeds(limit, each, cachedBytes))
+      return false
+    cachedBytes -= each.sizeBytes
+    return true
+  })
+}
+
+/**
+ * Returns what the cache holds by upstream and format, and what a limit would free. It reads all cached versions, and asks no upstream.
+ * @param limit default: the present one
+ */
+export async function cacheUsage(
+  view: StateView,
+  nowMs: number,
+  limit = view.upstreams.cache.limit,
+): Promise<CacheUsage[]> {
+  return usageOf(await cacheEntries(view, nowMs), limit)
+}
+
+export function usageOf(entries: readonly CacheEntry[], limit: CacheLimit): CacheUsage[] {
+  const going = new Set(evictable(entries, limit))
+  const groups = new Map<string, CacheEntry[]>()
+  for (const each of entries) {
+    const key = `${each.protocol} ${each.upstream?.upstream ?? ''}`
+    if (groups.get(key)?.push(each) === undefined) groups.set(key, [each])
+  }
+  const amountOf = (some: readonly CacheEntry[]): Amount => ({ versions: some.length, bytes: bytesOf(some) })
+  return [...groups]
+    .sort(([one], [other]) => (one < other ? -1 : 1))
+    .map(([, group]) => {
+      const { protocol, upstream } = group[0] as CacheEntry
+      return {
+        upstream: upstream?.upstream,
+        protocol,
+        cached: amountOf(group),
+        pinned: amountOf(group.filter((each) => each.isPinned)),
+        withdrawn: amountOf(group.filter((each) => each.withdrawn)),
+        evictable: amountOf(group.filter((each) => going.has(each))),
+      }
+    })
+}
