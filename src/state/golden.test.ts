@@ -32,7 +32,7 @@ import {
   WEBHOOK_COMMANDS,
   WITNESS_COMMANDS,
 } from '../../test/state/newest-history.js'
-import { CACHE_COMMANDS } from '../../test/state/upstream-cache.js'
+import { cacheCommands } from '../../test/state/upstream-cache.js'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
 import type { Command } from '../model/command.js'
 import { decodeCommand, encodeCommand } from '../model/command-codec.js'
@@ -210,7 +210,7 @@ describe('golden files of format 1', () => {
     [
       'the upstream cache',
       'cache',
-      { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...CACHE_COMMANDS },
+      { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...cacheCommands() },
     ],
     ['security advisories', 'advisory', KNOWN_COMMANDS],
     ['policies', 'policy', { 'raise-version-to-3': raise(3), ...POLICY_COMMANDS }],

@@ -22,7 +22,7 @@ import {
   setTag,
   unpublish,
 } from './package-change.js'
-import { CACHE_COMMANDS } from './upstream-cache.js'
+import { cacheCommands } from './upstream-cache.js'
 
 const anna = { verifiedKeys: [realKey('anna')] }
 const password = encodePassword({
@@ -469,11 +469,11 @@ export function newestHistory(): Log {
   log.command(...Object.values(ruleCommands(log.entries.length + 1)))
   log.stampMs += 61_000
   log.command(...Object.values(UPSTREAM_COMMANDS))
-  log.stampMs += 61_000
-  log.command(...Object.values(CACHE_COMMANDS))
   log.configuration({ ...configuration(), historyId: 'b3'.repeat(16) as HistoryId })
   log.command(access({ action: 'confirmTokens' }, 'anna', { request: 68 }), collect(false))
   log.stampMs += PURGE_AFTER_MS
+  log.command(...Object.values(cacheCommands(log.stampMs)))
+  log.stampMs += 61_000
   log.command(...Object.values(moveCommands(log.stampMs)))
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',

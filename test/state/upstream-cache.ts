@@ -39,10 +39,12 @@ const signed = [
 ] as const
 
 /** The limit of the upstream cache, from cluster version 4. Golden files hold their bytes. */
-export const CACHE_COMMANDS: Readonly<Record<string, Command>> = {
-  ...Object.fromEntries(signed.map((each, at) => [each.action, access(each, 'anna', { request: 190 + at })])),
+export const cacheCommands = (signedAtMs = NOON_MS): Readonly<Record<string, Command>> => ({
+  ...Object.fromEntries(
+    signed.map((each, at) => [each.action, access(each, 'anna', { request: 190 + at, signedAtMs })]),
+  ),
   keep: keepVersion('old'),
   use: upstreamCommand({ used: [npmVersion('old')] }),
   evict: upstreamCommand({ evicted: { seenIndex: 1_000, ids: [npmVersion('old')] } }),
   pause: upstreamCommand({ paused: [{ upstream: 'public', failure: 'no answer' }] }),
-}
+})
