@@ -277,7 +277,10 @@ export function cancellable<Request, Response>(
 export function clientStream<Request, Response>(
   context: ApiContext,
   method: ApiMethod,
-  handle: (call: ReadableCall, options: CallOptions) => Promise<Response>,
+  handle: (
+    call: ReadableCall & { sendMetadata(headers: Metadata): void },
+    options: CallOptions,
+  ) => Promise<Response>,
   limit: CallLimit,
 ): handleClientStreamingCall<Request, Response> {
   return (call, callback) => {

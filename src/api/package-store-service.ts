@@ -1,4 +1,6 @@
+import { Metadata } from '@grpc/grpc-js'
 import { sha256Hash } from '../model/content-hash.js'
+import type { Declared } from '../model/declared-blob.js'
 import { MarketplaceError } from '../model/error.js'
 import { compactBlobs, copyBlob, copyBlobToStore, deleteBlob } from '../registry/blob/upkeep.js'
 import type { CallOptions, RegistryContext } from '../registry/context.js'
@@ -10,9 +12,9 @@ import {
   indexOf,
   listBlobs,
   requireBlob,
-  upload,
   verifyIntegrity,
 } from '../registry/publish/content.js'
+import { upload } from '../registry/publish/upload.js'
 import type { PackageStoreServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PackageStoreService.js'
 import { type Received, type Sent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
@@ -39,15 +41,22 @@ export function packageStoreService(
       api,
       'Upload',
       async (call, options): Promise<Sent<'UploadResponse'>> => {
-        const { header, chunks } = await openUpload<Received<'UploadHeader'>>(call, api.clock)
+        const { header, chunks } = await openUpload<Received<'UploadHeader'>, Received<'UploadTrailer'>>(
+          call,
+          api.clock,
+        )
         requestIdFromMessage(header.requestId)
-        const contentHash = contentHashFromMessage(header.contentHash, 'content_hash')
-        const sizeBytes = toCount(header.sizeBytes, 'size_bytes')
-        const held = await upload(registry, contentHash, sizeBytes, chunks, options)
+        async function* source() {
+          // Like 100 Continue: a client that can read its source only once waits for this.
+          call.sendMetadata(new Metadata())
+          const trailer = yield* chunks
+          return trailer && declaredIn(trailer)
+        }
+        const held = await upload(registry, declaredIn(header), source(), options)
         return {
           index: held.index,
           historyId,
-          contentHash: contentHashToMessage(contentHash),
+          contentHash: contentHashToMessage(sha256Hash(held.digest)),
           sizeBytes: held.sizeBytes,
           holders: [...held.holders],
           leaseEndMs: held.leaseEndMs,
@@ -127,6 +136,13 @@ export function packageStoreService(
       () => 256,
       limits.checks,
     ),
+  }
+}
+
+function declaredIn({ contentHash, sizeBytes }: Received<'UploadTrailer'>): Declared {
+  return {
+    ...(contentHash && { digest: contentHashFromMessage(contentHash, 'content_hash').digest }),
+    ...(sizeBytes !== 0 && { sizeBytes: toCount(sizeBytes, 'size_bytes') }),
   }
 }
 

@@ -9,10 +9,11 @@ export interface ReadableCall extends Readable {
   readonly cancelled: boolean
 }
 
-/** A message of an upload: either its header or a chunk. */
-export interface UploadPart<Header> {
+/** A message of an upload: its header, a chunk or its trailer. */
+export interface UploadPart<Header, Trailer = never> {
   readonly header?: Header | null | undefined
   readonly chunk?: Uint8Array | null | undefined
+  readonly trailer?: Trailer | null | undefined
 }
 
 /** A stream that sends nothing for this long is aborted. */
@@ -21,14 +22,14 @@ const SEND_AGAIN =
   'an incomplete upload has no effect; send it again from the start, with the same request id if it has one'
 
 /**
- * Reads the header of an upload, and returns it with the chunks that follow. Chunks are read only on demand.
+ * Reads the header of an upload, and returns it with the chunks that follow. Chunks are read only on demand. They return the trailer.
  * @throws INVALID_ARGUMENT if the stream does not start with a header; UPLOAD_INCOMPLETE if it breaks or stalls
  */
-export async function openUpload<Header>(
+export async function openUpload<Header, Trailer = never>(
   call: ReadableCall,
   clock: Clock,
-): Promise<{ readonly header: Header; readonly chunks: AsyncIterable<Uint8Array> }> {
-  const parts = readMessages<UploadPart<Header>>(call, clock, IDLE_MS)
+): Promise<{ readonly header: Header; readonly chunks: AsyncGenerator<Uint8Array, Trailer | undefined> }> {
+  const parts = readMessages<UploadPart<Header, Trailer>>(call, clock, IDLE_MS)
   const first = await parts.next()
   const header = first.done === true ? undefined : first.value.header
   if (header === undefined || header === null) {
@@ -42,13 +43,14 @@ export async function openUpload<Header>(
   return { header, chunks: chunksOf(parts) }
 }
 
-async function* chunksOf<Header>(
-  parts: AsyncIterator<UploadPart<Header>>,
-): AsyncGenerator<Uint8Array, void, undefined> {
+async function* chunksOf<Trailer>(
+  parts: AsyncIterator<UploadPart<unknown, Trailer>>,
+): AsyncGenerator<Uint8Array, Trailer | undefined, undefined> {
   for (let at = 0; ; at++) {
     const next = await parts.next()
-    if (next.done === true) return
-    const { chunk } = next.value
+    if (next.done === true) return undefined
+    const { chunk, trailer } = next.value
+    if (trailer && (await parts.next()).done === true) return trailer
     if (chunk === undefined || chunk === null) throw noChunk(at)
     yield checkChunk(chunk)
   }
@@ -106,7 +108,7 @@ function noChunk(at: number): MarketplaceError {
     reason: 'INVALID_ARGUMENT',
     field: 'chunk',
     message: `message ${at + 1} after the header has no chunk`,
-    help: 'send one header, and then only chunks',
+    help: 'send one header, and then only chunks. An Upload can end with one trailer',
   })
 }
 

@@ -1,14 +1,15 @@
 import type { Digest } from '../model/content-hash.js'
+import { checkDeclared, type Declared, sizeMismatch } from '../model/declared-blob.js'
 import { OwnDiskFull } from '../model/disk-full.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { DISK_CURES, FileError } from '../runtime/file-system.js'
 import type { BlobInfo } from './blob-store.js'
 
-/** Digest and size that a writer declares before it sends the bytes. */
-export interface Expectation {
-  readonly digest?: Digest
-  readonly sizeBytes?: number
+/** What the bytes of a write must be. */
+export interface Expectation extends Declared {
+  /** Called once the bytes are hashed, before any node stores them under their name. It throws to refuse them. */
+  readonly check?: (info: BlobInfo) => void
 }
 
 export function blobNotFound(digest: Digest): MarketplaceError {
@@ -54,28 +55,10 @@ export function checkGrowth(sizeBytes: number, expect: Expectation): void {
     })
 }
 
-/** @throws SIZE_MISMATCH or HASH_MISMATCH if the bytes that arrived are not the declared ones */
+/** @throws SIZE_MISMATCH, HASH_MISMATCH, or the error of `expect.check` */
 export function checkArrived(info: BlobInfo, expect: Expectation): void {
-  if (expect.sizeBytes !== undefined && info.sizeBytes !== expect.sizeBytes)
-    throw sizeMismatch(expect.sizeBytes, String(info.sizeBytes))
-  if (expect.digest !== undefined && info.digest !== expect.digest)
-    throw new MarketplaceError({
-      reason: 'HASH_MISMATCH',
-      message: `the bytes hash to ${info.digest}, not to the declared ${expect.digest}`,
-      help: 'hash the bytes again and send the same ones',
-      field: 'contentHash',
-      details: { declared: expect.digest, actual: info.digest },
-    })
-}
-
-function sizeMismatch(declared: number, actual: string): MarketplaceError {
-  return new MarketplaceError({
-    reason: 'SIZE_MISMATCH',
-    message: `${actual} bytes arrived, ${declared} were declared`,
-    help: 'declare the exact size of the bytes that you send',
-    field: 'sizeBytes',
-    details: { declared: String(declared), actual },
-  })
+  checkDeclared(info, expect)
+  expect.check?.(info)
 }
 
 /** Returns where a range of a blob starts and ends, in bytes. @throws INVALID_ARGUMENT */

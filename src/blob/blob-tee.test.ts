@@ -41,6 +41,7 @@ describe('BlobTee', () => {
     const { tee, main, other, drops } = open()
     const drunk = Promise.all([drink(main), drink(other)])
     await tee.run(pieces(100), main, [other], () => true)
+    other.channel.end()
     const wanted = await digestOfPieces(100)
     expect(await drunk).toEqual([wanted, wanted])
     expect(drops).toEqual([])

@@ -45,7 +45,8 @@ export class BlobTee {
   }
 
   /**
-   * Copies until the source ends or fails, or `main` stops reading. The readers then end, or fail with the same error.
+   * Copies until the source ends or fails, or `main` stops reading. Then `main` ends, or all readers fail with the same
+   * error. The caller ends the others.
    * @param others all other readers
    * @param mayGoOn whether to pull the next chunk from the source; `keepUp` says whether a reader keeps up
    */
@@ -61,10 +62,7 @@ export class BlobTee {
     try {
       while (!main.channel.over) {
         const next = await iterator.next()
-        if (next.done === true) {
-          for (const reader of readers) reader.channel.end()
-          return
-        }
+        if (next.done === true) return main.channel.end()
         for (const reader of readers) reader.channel.push(next.value)
         this.#dropStragglers(others)
         await this.#room(main, others, mayGoOn)

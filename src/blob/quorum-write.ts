@@ -48,10 +48,15 @@ export class QuorumWrite {
   /** Resolves once a majority of each half, including this node, holds the blob and a lease for it. Call it only once. */
   async run(source: AsyncIterable<Uint8Array>, expect: Expectation): Promise<HeldBlob> {
     const { self, ownDisk, leaseEndMs, patience, halves, recipients } = this.parts
-    const storing = ownDisk.write(this.#main.channel, expect, { keepUntilMs: leaseEndMs })
+    const readers = [...this.#peerOf.keys()]
+    // A peer stores whatever ends properly, so its stream ends only once the bytes are known to be right.
+    const check = (info: BlobInfo) => {
+      expect.check?.(info)
+      for (const reader of readers) reader.channel.end()
+    }
+    const storing = ownDisk.write(this.#main.channel, { ...expect, check }, { keepUntilMs: leaseEndMs })
     storing.catch(() => this.#main.channel.leave())
     const sending = [...this.#peerOf].map(([reader, peer]) => this.#send(peer, reader, expect, storing))
-    const readers = [...this.#peerOf.keys()]
     await this.#tee.run(source, this.#main, readers, (keepUp) => this.#mayGoOn(keepUp))
     const info = await storing.catch((error) => {
       for (const reader of readers) reader.channel.fail(error)

@@ -1,9 +1,10 @@
+import { createHash } from 'node:crypto'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { blobMissing } from '../model/missing-blob.js'
 import type { NodeId } from '../model/node-id.js'
-import type { Expectation } from './blob-error.js'
+import { checkArrived, type Expectation } from './blob-error.js'
 import type { BlobInfo, BlobRange, BlobStore } from './blob-store.js'
 import type { HeldBlob, Holding } from './replication.js'
 
@@ -20,9 +21,10 @@ export class SharedBlobs implements BlobStore {
   constructor(private readonly parts: SharedBlobsParts) {}
 
   /** The lease starts before the first byte: what was removed in between is noticed then. */
-  async write(source: AsyncIterable<Uint8Array>, expect?: Expectation): Promise<HeldBlob> {
+  async write(source: AsyncIterable<Uint8Array>, { check, ...expect }: Expectation = {}): Promise<HeldBlob> {
     const holding = await this.#holding()
-    return { ...(await this.parts.store.write(source, expect)), ...holding }
+    const body = check === undefined ? source : checked(source, expect, check)
+    return { ...(await this.parts.store.write(body, expect)), ...holding }
   }
 
   hold(source: AsyncIterable<Uint8Array>, expect?: Expectation): Promise<BlobInfo> {
@@ -89,4 +91,21 @@ export class SharedBlobs implements BlobStore {
       leaseEndMs: (await this.parts.leaseStartMs()) + LIMITS.blobLeaseMs,
     }
   }
+}
+
+/** Runs `check` before the stream ends, because a store need not know it. */
+async function* checked(
+  source: AsyncIterable<Uint8Array>,
+  expect: Expectation,
+  check: (info: BlobInfo) => void,
+) {
+  const hash = createHash('sha256')
+  let sizeBytes = 0
+  for await (const chunk of source) {
+    // The store checks a declared digest.
+    if (expect.digest === undefined) hash.update(chunk)
+    sizeBytes += chunk.length
+    yield chunk
+  }
+  checkArrived({ digest: expect.digest ?? (hash.digest('hex') as Digest), sizeBytes }, { ...expect, check })
 }

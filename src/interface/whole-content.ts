@@ -25,7 +25,7 @@ export function contentOf(bytes: Uint8Array, sha256: Digest): Content {
  * Reads content and checks that it has at least the declared size. The receiver must refuse surplus bytes.
  * @throws SIZE_MISMATCH if the content ends early. Sending it again would not help.
  */
-export async function* bytesOf(content: Content): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* bytesOf(content: Content): AsyncGenerator<Uint8Array, undefined, undefined> {
   const { sha256, sizeBytes } = content
   let given = 0
   for await (const chunk of content.read()) {

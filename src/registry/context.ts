@@ -1,4 +1,5 @@
 import type { Visibility } from '../access/people/visibility.js'
+import type { Expectation } from '../blob/blob-error.js'
 import type { BlobInfo, BlobRange, BlobStore, OpenedBlob } from '../blob/blob-store.js'
 import type { CopyFolders } from '../blob/copy-folders.js'
 import type { GarbageCollector } from '../blob/garbage-collector.js'
@@ -40,10 +41,7 @@ export type ReplicatedBlob = HeldBlob
  */
 export interface ReplicatedBlobs extends BlobStore {
   /** @throws NO_QUORUM, and the errors of {@link BlobStore.write} */
-  write(
-    source: AsyncIterable<Uint8Array>,
-    expect?: { readonly digest?: Digest; readonly sizeBytes?: number },
-  ): Promise<ReplicatedBlob>
+  write(source: AsyncIterable<Uint8Array>, expect?: Expectation): Promise<ReplicatedBlob>
   /**
    * Stores a blob on this node alone, which takes less time. Call {@link ensure} soon after.
    * @throws the errors of {@link BlobStore.write}

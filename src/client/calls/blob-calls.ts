@@ -3,6 +3,7 @@ import type { CompactReport } from '../../interface/package-store.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import { contentHashToMessage } from '../../wire/package-id-message.js'
 import type { RpcClient } from '../transport/rpc-client.js'
+import { type UploadOptions, type UploadReceipt, uploadOnce } from './upload-call.js'
 
 /** Result of a garbage collection on one node. */
 export interface CompactReceipt extends CompactReport, Reflected {
@@ -14,6 +15,11 @@ export interface CompactReceipt extends CompactReport, Reflected {
 /** Maintenance of package files on the nodes of a cluster. Available as `client.blobs`. */
 export class BlobCalls {
   constructor(private readonly cluster: () => Promise<RpcClient>) {}
+
+  /** Uploads a source that can be read only once, for a later `register`. See `ClusterPackageStore.uploadStream`. */
+  async upload(source: AsyncIterable<Uint8Array>, options: UploadOptions = {}): Promise<UploadReceipt> {
+    return uploadOnce(await this.cluster(), source, options)
+  }
 
   /**
    * Deletes an unreferenced blob from all nodes.

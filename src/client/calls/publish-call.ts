@@ -13,7 +13,7 @@ import { StallGuard } from '../transport/stall-guard.js'
 export type { Content } from '../../interface/package-store.js'
 
 /** The node unpacks and hashes the content before it answers. If it is slower than this, the call counts as stalled. */
-const INSPECTED_BYTES_PER_MS = 10 * 1024
+export const INSPECTED_BYTES_PER_MS = 10 * 1024
 
 /** Publishes a version through one node. */
 export function sendPublish(
@@ -36,7 +36,7 @@ export function sendUpload(
   content: Content,
 ): Promise<Received<'UploadResponse'>> {
   const open: OpenCall<Sent<'UploadHeader'>, Received<'UploadResponse'>> = (callback) =>
-    endpoint.store.upload(new Metadata(), callback)
+    endpoint.store.upload(caller.metadata(), callback)
   return sendContent(endpoint, caller, open, header, content, () => {})
 }
 
@@ -86,19 +86,27 @@ export async function sendStream<Message, Response>(
     call = open(callback)
     return call
   })
-  const done = answer
-    .then(
-      () => {},
-      () => {},
-    )
-    .then(() => {
-      settled = true
+  // Not Promise.race: each race would stay in memory, with its chunk, until the answer comes.
+  let wake = () => {}
+  const unlessAnswered = <T>(work: Promise<T>) =>
+    new Promise<T | undefined>((resolve, reject) => {
+      wake = () => resolve(undefined)
+      work.then(resolve, reject)
     })
+  const settle = () => {
+    settled = true
+    wake()
+  }
+  const done = answer.then(settle, settle)
+  const iterator = messages[Symbol.asyncIterator]()
   try {
-    for await (const message of messages) {
-      if (settled) break
+    while (!settled) {
+      // A slow source is not the node's silence.
+      guard.stop()
+      const next = await unlessAnswered(iterator.next())
+      if (next === undefined || next.done === true) break
       guard.moved(stallMs)
-      if (call !== undefined && !call.write(message)) await Promise.race([drained(call), done])
+      if (call !== undefined && !call.write(next.value) && !settled) await unlessAnswered(drained(call))
     }
     if (!settled) call?.end()
     guard.moved(stallMs + workMs())
@@ -110,6 +118,7 @@ export async function sendStream<Message, Response>(
     throw fromCallError(error, endpoint.address)
   } finally {
     guard.stop()
+    iterator.return?.().catch(() => {})
   }
 }
 

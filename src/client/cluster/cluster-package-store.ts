@@ -5,6 +5,7 @@ import type {
   Content,
   IntegrityReport,
   PackageStore,
+  StoredContent,
   StreamOptions,
   StreamRequest,
 } from '../../interface/package-store.js'
@@ -18,6 +19,7 @@ import { BlobCalls } from '../calls/blob-calls.js'
 import { downloadBlob } from '../calls/download-call.js'
 import { listToMessage } from '../calls/paging.js'
 import { sendUpload, stalled } from '../calls/publish-call.js'
+import { type UploadOptions, type UploadReceipt, uploadOnce } from '../calls/upload-call.js'
 import { fromCallError } from '../transport/call-error.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import { StallGuard } from '../transport/stall-guard.js'
@@ -38,7 +40,15 @@ export class ClusterPackageStore implements PackageStore {
     return this.uploadStream(contentOf(bytes, createHash('sha256').update(bytes).digest('hex') as Digest))
   }
 
-  async uploadStream(content: Content) {
+  uploadStream(content: Content): Promise<StoredContent>
+  /**
+   * Uploads a source that can be read only once, and hashes it on the way. The source is read once a node has accepted the call.
+   * Another node is tried only while at most 1 MiB was read. Chunks must not change after they were yielded.
+   * @throws UNSUPPORTED if the node is of an older release (`details.readBytes` is `0` if the source is untouched); the error of the source
+   */
+  uploadStream(source: AsyncIterable<Uint8Array>, options?: UploadOptions): Promise<UploadReceipt>
+  async uploadStream(content: Content | AsyncIterable<Uint8Array>, options: UploadOptions = {}) {
+    if (!('sha256' in content)) return uploadOnce(this.caller, content, options)
     const { sha256, sizeBytes } = content
     const requestId = newRequestId(this.caller.random)
     const header = {

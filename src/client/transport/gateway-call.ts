@@ -43,6 +43,8 @@ export class GatewayCall implements Call {
 
   start(_metadata: Metadata, listener: Listener): void {
     this.#listener = listener
+    // The headers of the answer come only after the upload, so nobody must wait for them.
+    if (this.#upload !== undefined) process.nextTick(() => listener.onReceiveMetadata(new Metadata()))
     if (Number.isFinite(this.deadlineMs))
       this.#timer = webClock.after(Math.max(0, this.deadlineMs - Date.now()), () =>
         this.#end(status.DEADLINE_EXCEEDED, 'the deadline has passed'),

@@ -11,9 +11,9 @@ import {
   download,
   listBlobs,
   requireBlob,
-  upload,
   verifyIntegrity,
 } from '../publish/content.js'
+import { upload } from '../publish/upload.js'
 import { listDemand, withoutEmptyToken } from './in-process-registry.js'
 
 /**
@@ -34,7 +34,7 @@ export class InProcessPackageStore implements PackageStore {
 
   async uploadStream(content: Content) {
     const { sha256, sizeBytes } = content
-    await upload(this.context, sha256Hash(sha256), sizeBytes, bytesOf(content))
+    await upload(this.context, { digest: sha256, sizeBytes }, bytesOf(content))
     return { sha256, sizeBytes }
   }
 

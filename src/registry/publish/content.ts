@@ -1,16 +1,14 @@
 import type { BlobInfo } from '../../blob/blob-store.js'
 import { type ContentHash, type Digest, sha256Hash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
-import { checkBlobSize } from '../../model/metadata-rules.js'
 import { formatPackageId } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import type { BlobUsage, StateView } from '../../state/state-view.js'
-import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
+import type { CallOptions, RegistryContext } from '../context.js'
 import type { ListDemand } from '../package/listing.js'
 import { findVersion, refuseGone } from '../package/lookup.js'
 import { type Page, type PlaceCodec, requestedPage } from '../page.js'
 import { openView } from '../read-view.js'
-import { exactly } from './publish.js'
 import { isHiddenBlob } from './uploaded-blob.js'
 
 export interface DownloadDemand extends ReadDemand {
@@ -115,32 +113,6 @@ function unreferenced(digest: Digest): MarketplaceError {
     message: `no version has content with sha256 ${digest}, and a mirror serves nothing else`,
     help: 'check the hash. If the version is new, or not registered yet, ask a member that is no mirror',
   })
-}
-
-export interface Uploaded extends ReplicatedBlob {
-  /** Log index that this node had applied after the upload. */
-  readonly index: number
-}
-
-/**
- * Stores a blob on a majority, so that a later `register` can refer to it. If none does, it is
- * deleted after its lease ends.
- * @throws LIMIT_EXCEEDED, INVALID_ARGUMENT, HASH_MISMATCH, SIZE_MISMATCH, UPLOAD_INCOMPLETE,
- *   NO_QUORUM
- */
-export async function upload(
-  context: RegistryContext,
-  contentHash: ContentHash,
-  sizeBytes: number,
-  source: AsyncIterable<Uint8Array>,
-  { caller }: CallOptions = {},
-): Promise<Uploaded> {
-  checkBlobSize(sizeBytes)
-  await context.uploads.check(caller, sizeBytes)
-  const { digest } = contentHash
-  const held = await context.blobs.write(exactly(source, sizeBytes, digest), { digest, sizeBytes })
-  context.uploads.add(caller, [held])
-  return { ...held, index: context.state.status().appliedIndex }
 }
 
 /** Returns digest and size of a blob, or undefined if no reachable member has it. */

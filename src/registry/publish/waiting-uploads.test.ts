@@ -11,9 +11,9 @@ import { sha256Hash, toDigest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { sha256Hex } from '../../trust/sha256.js'
-import { upload } from './content.js'
 import { publish } from './publish.js'
 import { register } from './register.js'
+import { upload } from './upload.js'
 import { WaitingUploads } from './waiting-uploads.js'
 
 const GIB = 1024 ** 3
@@ -74,7 +74,7 @@ test('uploads wait until their package is registered, and a publish leaves nothi
   const metadata = metadataOf('acme/web@1.0.0')
   const bytes = await archiveOf(metadata)
   const digest = toDigest(sha256Hex(bytes))
-  await upload(context, sha256Hash(digest), bytes.length, inChunks(bytes), { caller: one })
+  await upload(context, { digest, sizeBytes: bytes.length }, inChunks(bytes), { caller: one })
   expect(context.uploads.bytesOf(one)).toBeGreaterThan(0)
   await register(context, signedVersion(metadata, { contentHash: sha256Hash(digest) }), { caller: one })
   expect(context.uploads.bytesOf(one)).toBe(0)

@@ -285,6 +285,7 @@ import type { UpdateState as ggen_marketplace_v1_UpdateState, UpdateState__Outpu
 import type { UploadHeader as ggen_marketplace_v1_UploadHeader, UploadHeader__Output as ggen_marketplace_v1_UploadHeader__Output } from './ggen/marketplace/v1/UploadHeader.js'
 import type { UploadRequest as ggen_marketplace_v1_UploadRequest, UploadRequest__Output as ggen_marketplace_v1_UploadRequest__Output } from './ggen/marketplace/v1/UploadRequest.js'
 import type { UploadResponse as ggen_marketplace_v1_UploadResponse, UploadResponse__Output as ggen_marketplace_v1_UploadResponse__Output } from './ggen/marketplace/v1/UploadResponse.js'
+import type { UploadTrailer as ggen_marketplace_v1_UploadTrailer, UploadTrailer__Output as ggen_marketplace_v1_UploadTrailer__Output } from './ggen/marketplace/v1/UploadTrailer.js'
 import type { Upstream as ggen_marketplace_v1_Upstream, Upstream__Output as ggen_marketplace_v1_Upstream__Output } from './ggen/marketplace/v1/Upstream.js'
 import type { UpstreamRule as ggen_marketplace_v1_UpstreamRule, UpstreamRule__Output as ggen_marketplace_v1_UpstreamRule__Output } from './ggen/marketplace/v1/UpstreamRule.js'
 import type { UpstreamServiceClient as ggen_marketplace_v1_UpstreamServiceClient, UpstreamServiceDefinition as ggen_marketplace_v1_UpstreamServiceDefinition } from './ggen/marketplace/v1/UpstreamService.js'
@@ -663,6 +664,7 @@ export interface Messages {
   'ggen.marketplace.v1.UploadHeader': { input: ggen_marketplace_v1_UploadHeader; output: ggen_marketplace_v1_UploadHeader__Output }
   'ggen.marketplace.v1.UploadRequest': { input: ggen_marketplace_v1_UploadRequest; output: ggen_marketplace_v1_UploadRequest__Output }
   'ggen.marketplace.v1.UploadResponse': { input: ggen_marketplace_v1_UploadResponse; output: ggen_marketplace_v1_UploadResponse__Output }
+  'ggen.marketplace.v1.UploadTrailer': { input: ggen_marketplace_v1_UploadTrailer; output: ggen_marketplace_v1_UploadTrailer__Output }
   'ggen.marketplace.v1.Upstream': { input: ggen_marketplace_v1_Upstream; output: ggen_marketplace_v1_Upstream__Output }
   'ggen.marketplace.v1.UpstreamRule': { input: ggen_marketplace_v1_UpstreamRule; output: ggen_marketplace_v1_UpstreamRule__Output }
   'ggen.marketplace.v1.UsedTogether': { input: ggen_marketplace_v1_UsedTogether; output: ggen_marketplace_v1_UsedTogether__Output }
