@@ -29,6 +29,12 @@ import {
   readPluginChange,
 } from './plugin-change.js'
 import { type PolicyChange, policyChangeArguments, readPolicyChange } from './policy-change.js'
+import {
+  isRetentionChange,
+  type RetentionChange,
+  readRetentionChange,
+  retentionArguments,
+} from './policy-retention.js'
 import { ROLES, type Role } from './role.js'
 import {
   isUpstreamChange,
@@ -144,6 +150,7 @@ export type AccessChange =
   | UpstreamChange
   | AdvisoryChange
   | PolicyChange
+  | RetentionChange
   | PluginChange
   | MoveChange
   | PeopleChange
@@ -165,6 +172,7 @@ export type SignedArguments = {
 export function accessArguments(change: AccessChange): SignedArguments {
   if (isUpstreamChange(change)) return upstreamChangeArguments(change)
   if (isPluginChange(change)) return pluginChangeArguments(change)
+  if (isRetentionChange(change)) return retentionArguments(change)
   if (isMoveChange(change)) return moveChangeArguments(change)
   if (isPeopleChange(change)) return peopleChangeArguments(change)
   switch (change.action) {
@@ -381,6 +389,9 @@ function readFields(action: string, fields: JsonFields): AccessChange {
       return readAdvisoryChange(fields)
     case 'setPolicy':
       return readPolicyChange(fields)
+    case 'setRetentionRule':
+    case 'removeRetentionRule':
+      return readRetentionChange(action as RetentionChange['action'], fields)
     case 'setPlugin':
     case 'removePlugin':
       return readPluginChange(action as PluginChange['action'], fields)

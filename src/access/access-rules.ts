@@ -8,7 +8,8 @@ import { notAllowed } from './change-refusal.js'
 import { checkOneTime, isOneTime } from './one-time-token.js'
 import { backupRightOf } from './people/backup-right.js'
 import { ssoRuleOf } from './people/sso-rule.js'
-import { policyScope } from './policy-change.js'
+import { needsAdmin, policyScope } from './policy-change.js'
+import { isRetentionChange } from './policy-retention.js'
 import type { Role } from './role.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
@@ -29,6 +30,8 @@ export function checkMay(context: AccessContext, holder: KeyHolder, change: Acce
   if (settings === undefined) {
     // Nobody has accounts yet, but a namespace has owners.
     if (change.action === 'setPolicy' && governs(context, holder, policyScope(change))) return
+    if (isRetentionChange(change) && !needsAdmin(change) && governs(context, holder, policyScope(change)))
+      return
     throw notClaimed()
   }
   if (isOneTime(holder)) {
@@ -56,9 +59,9 @@ export function checkMay(context: AccessContext, holder: KeyHolder, change: Acce
   if (change.action === 'trustIdentity' && change.use === 'person' && ssoRuleOf(settings, change.issuer))
     throw needs(settings, 'admin', {})
   if (OF_ACCOUNT.has(change.action) && 'name' in change && isAccountItself(holder, change.name)) return
-  if (change.action === 'setPolicy') {
+  if (change.action === 'setPolicy' || isRetentionChange(change)) {
     const scope = policyScope(change)
-    if (change.signersMin !== undefined || isWholeRegistry(scope)) throw needs(settings, 'admin', {})
+    if (needsAdmin(change) || isWholeRegistry(scope)) throw needs(settings, 'admin', {})
     if (!governs(context, holder, scope)) throw needs(settings, 'owner', scope)
     return
   }

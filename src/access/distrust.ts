@@ -128,6 +128,7 @@ export function distrustedBy(
         webhooks.add(change.webhook)
         break
       case 'setPolicy':
+      case 'setRetentionRule':
         policies.add(change.namespace)
         break
       case 'createTeam':

@@ -9,6 +9,7 @@ import { MOVE_ACTIONS } from './move-change.js'
 import { isOneTime } from './one-time-token.js'
 import { changePeople } from './people/apply-people-change.js'
 import { isPeopleChange } from './people/people-change.js'
+import { RETENTION_ACTIONS } from './policy-retention.js'
 import { UPSTREAM_ACTIONS } from './upstream-change.js'
 
 /** Actions that change something else than accounts, keys, roles and the mode. */
@@ -17,6 +18,7 @@ const ELSEWHERE = [
   ...(['setQuota', 'setPolicy', 'setPassword', 'setWebhook', 'removeWebhook', 'importAdvisories'] as const),
   ...UPSTREAM_ACTIONS,
   ...MOVE_ACTIONS,
+  ...RETENTION_ACTIONS,
 ] as const
 
 /** A change to accounts, keys, roles or the mode. */

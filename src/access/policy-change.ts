@@ -1,6 +1,7 @@
 import { LIMITS } from '../model/limit.js'
 import type { AccessScope } from './access-scope.js'
 import type { JsonFields } from './json-fields.js'
+import type { RetentionChange } from './policy-retention.js'
 import { EVERYWHERE, formatPolicyScope, type PolicyScope, parsePolicyScope } from './policy-scope.js'
 import { type PublishRuleChange, publishRuleArguments, readPublishRules } from './publish-rules.js'
 
@@ -19,8 +20,14 @@ export interface PolicyChange extends PublishRuleChange {
   readonly signersMin?: number | undefined
 }
 
-/** Whoever owns this scope may change its rules, except how many people sign. */
-export function policyScope({ namespace }: PolicyChange): AccessScope {
+/** Whether a change of rules needs an admin, whoever owns its scope. */
+export function needsAdmin(change: PolicyChange | RetentionChange): boolean {
+  if (change.action === 'setPolicy') return change.signersMin !== undefined
+  return change.action === 'setRetentionRule' && change.releases
+}
+
+/** Whoever owns this scope may make the other changes to its rules. */
+export function policyScope({ namespace }: Pick<PolicyChange, 'namespace'>): AccessScope {
   return namespace === EVERYWHERE ? {} : { namespace }
 }
 

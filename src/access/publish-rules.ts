@@ -84,7 +84,7 @@ function toRequirable(text: string, fields: JsonFields): Requirable {
 }
 
 /** Reads a list with commas, in a fixed order, so that the same rules are always the same bytes. */
-function listOf(fields: JsonFields, name: string): readonly string[] | undefined {
+export function listOf(fields: JsonFields, name: string): readonly string[] | undefined {
   const text = fields.optionalText(name)
   if (text === undefined) return undefined
   if (text === '') return []

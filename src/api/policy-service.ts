@@ -1,8 +1,9 @@
+import { checkConditions, type RetentionRule } from '../access/policy-retention.js'
 import { formatPolicyScope } from '../access/policy-scope.js'
 import { parseQuotaScope } from '../model/quota-scope.js'
 import type { RegistryContext } from '../registry/context.js'
 import { checkVersion } from '../registry/policy/evaluate-policies.js'
-import { listPolicies, previewPurge } from '../registry/policy/policies.js'
+import { listPolicies, prereleaseRule, previewPurge } from '../registry/policy/policies.js'
 import type { PolicyServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PolicyService.js'
 import { required } from '../wire/message.js'
 import { metadataFromMessage } from '../wire/metadata-message.js'
@@ -17,7 +18,7 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
   return {
     ListPolicies: unary(api, 'ListPolicies', async (request, options) => {
       const { index, policies } = await listPolicies(registry, readDemandFromMessage(request), options)
-      const shown = policies.map(({ scope, purge, signersMin, publish }) => ({
+      const shown = policies.map(({ scope, purge, signersMin, publish, retention }) => ({
         namespace: formatPolicyScope(scope),
         purgePrereleasesDays: purge?.days ?? 0,
         signersMin,
@@ -25,19 +26,22 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
         names: [...publish.names],
         required: [...publish.required],
         minDependencyAgeDays: publish.minDependencyAgeDays,
+        retentionRules: retention.map(ruleToMessage),
       }))
       return { index, historyId, policies: shown }
     }),
     PreviewPurge: unary(api, 'PreviewPurge', async (request, options) => {
-      const { versions, ...found } = await previewPurge(
+      const { rule, ruleName, purgePrereleasesDays } = request
+      if (rule) checkConditions(rule, (name) => `rule.${name.replace(/[A-Z]/g, '_$&').toLowerCase()}`)
+      const { versions, rules, ...found } = await previewPurge(
         registry,
         parseQuotaScope(request.namespace),
-        request.purgePrereleasesDays,
+        rule ?? (ruleName || prereleaseRule(purgePrereleasesDays)),
         readDemandFromMessage(request),
         options,
       )
       const shown = versions.map(({ id, ...rest }) => ({ id: packageIdToMessage(id), ...rest }))
-      return { ...found, historyId, versions: shown }
+      return { ...found, historyId, versions: shown, rules: rules.map(ruleToMessage) }
     }),
     CheckVersion: unary(api, 'CheckVersion', async (request, options) => {
       const metadata = metadataFromMessage(required(request.metadata, 'metadata'))
@@ -46,4 +50,8 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
     }),
     ...pluginMethods(registry, api),
   }
+}
+
+function ruleToMessage(rule: RetentionRule) {
+  return { ...rule, packages: [...rule.packages], versions: [...rule.versions] }
 }

@@ -1,5 +1,6 @@
 import { DecodeError, Decoder, Encoder } from './codec.js'
-import type { Command, RegisterCommand, UpstreamCommand } from './command.js'
+import type { Command, DownloadsCommand, RegisterCommand, UpstreamCommand } from './command.js'
+import type { Digest } from './content-hash.js'
 import {
   decodePauses,
   decodeVersionId,
@@ -54,6 +55,14 @@ const TAIL_FIELDS: readonly TailField[] = [
     sinceClusterVersion: 4,
     write: encodePauses,
     read: decodePauses,
+  },
+  {
+    tag: 5,
+    types: ['dailyDownloads'],
+    name: 'digests' satisfies keyof DownloadsCommand,
+    sinceClusterVersion: 4,
+    write: (out, digests: readonly Digest[]) => out.list(digests, (digest) => out.hex(digest, 32)),
+    read: (input) => input.list(() => input.hex(32)),
   },
 ]
 

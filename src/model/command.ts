@@ -91,6 +91,8 @@ export interface DownloadsCommand {
   readonly nodeId: NodeId
   readonly epoch: number
   readonly counts: readonly { readonly id: PackageId; readonly count: number }[]
+  /** Blobs that were downloaded by their hash alone. That is use, but no count. From cluster version 4 on. */
+  readonly digests?: readonly Digest[] | undefined
 }
 
 /** Advances log time and lets remembered requests expire. Changes nothing else. */
@@ -211,7 +213,7 @@ export interface UpstreamCommand {
 }
 
 /**
- * Takes the content of old pre-releases, as the policies of their namespaces say. The leader proposes it by itself. Apply leaves out every
+ * Takes the content of versions, as the retention rules of their namespaces say. The leader proposes it by itself. Apply leaves out every
  * version that must stay, so a repeated command changes nothing.
  */
 export interface PurgeCommand {

@@ -80,6 +80,8 @@ export const LIMITS = {
    * Longest time that a policy keeps old pre-releases for. Apply uses this limit, so it may change only with a new cluster version.
    */
   purgeDaysMax: 36_500,
+  /** Named retention rules of one namespace. Apply uses it, so it may change only with a new cluster version. */
+  retentionRulesMax: 16,
   /** Rules for publishes: longest age, and length of each list. Apply uses these limits, so they may change only with a new cluster version. */
   ruleDaysMax: 3_650,
   ruleTextLengthMax: 1_024,

@@ -4,7 +4,7 @@ import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
 import type { StartupContext } from './startup.js'
 
-/** Begins to purge old pre-releases whenever this node leads. */
+/** Begins to purge versions whenever this node leads. */
 export function startPurger({ logger, closers }: StartupContext, state: ReplicatedState): void {
   const purger = new Purger({ state, clock: nodeClock, random: nodeRandom, logger })
   purger.start()

@@ -39,7 +39,7 @@ export function applyIdempotent(context: ApplyContext, command: IdempotentComman
   switch (command.type) {
     case 'downloads':
     case 'dailyDownloads':
-      return applyDownloads(writer, counters, command)
+      return applyDownloads(context, command)
     case 'keyUses':
       return applyKeyUses(writer, counters, command)
     case 'webhookDeliveries':

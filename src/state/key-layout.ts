@@ -55,6 +55,7 @@ export const TABLE = {
   signerSet: 0x30,
   judge: 0x2e,
   npmManifest: 0x31,
+  lastDownload: 0x33,
 } as const
 
 export type Table = (typeof TABLE)[keyof typeof TABLE]
@@ -297,6 +298,9 @@ export const keys = {
       .of(TABLE.namespaceUse)
       .text(namespace ?? '')
       .finish(),
+  /** Since when the last downloads are recorded. */
+  downloadsRecorded: () => builder.of(TABLE.lastDownload).finish(),
+  lastDownload: (digest: Digest) => builder.of(TABLE.lastDownload).raw(hexToBytes(digest)).finish(),
   downloadEpoch: (node: NodeId) => builder.of(TABLE.downloadEpoch).text(node).finish(),
   audit: (index: number) => builder.of(TABLE.audit).number(index).finish(),
   accessSettings: () => builder.of(TABLE.access).byte(ACCESS.settings).finish(),

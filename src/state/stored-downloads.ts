@@ -1,5 +1,7 @@
+import type { Digest } from '../model/content-hash.js'
 import type { PackageId, PackageRef } from '../model/package-id.js'
 import { ranges } from './key-layout.js'
+import type { RetentionFacts } from './policy/retention.js'
 import type { RangeReader } from './range-reader.js'
 import {
   countsUpTo,
@@ -11,6 +13,7 @@ import {
   sumOfDays,
 } from './statistics/download-days.js'
 import { readPackageDownloads, readVersionDownloads } from './statistics/downloads.js'
+import { isUnrecorded, retentionFacts } from './statistics/last-downloads.js'
 import { decodeBody, type StateReader } from './stored-value.js'
 
 /** Reads the download counts of one frozen state. */
@@ -27,6 +30,15 @@ export class StoredDownloads {
 
   ofVersion(id: PackageId): number {
     return readVersionDownloads(this.reader, id)
+  }
+
+  retentionFacts(nowMs: number): RetentionFacts {
+    return retentionFacts(this.reader, nowMs)
+  }
+
+  /** Whether a download of this blob now would be the first one that is recorded today. */
+  isUnrecorded(digest: Digest, nowMs: number): boolean {
+    return isUnrecorded(this.reader, digest, dayOf(nowMs))
   }
 
   /** Downloads per day of a package, or of the whole registry. Days are in log time, newest first and without gaps. */

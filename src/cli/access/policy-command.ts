@@ -146,7 +146,7 @@ function policyOf(
   return (
     found ?? {
       ...{ namespace, purgePrereleasesDays: 0, signersMin: 1 },
-      ...{ licenses: [], names: [], required: [], minDependencyAgeDays: 0 },
+      ...{ licenses: [], names: [], required: [], minDependencyAgeDays: 0, retentionRules: [] },
     }
   )
 }

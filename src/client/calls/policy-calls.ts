@@ -1,8 +1,10 @@
 import type { PolicyChange } from '../../access/policy-change.js'
+import { NO_CONDITIONS, type RetentionRule } from '../../access/policy-retention.js'
 import { type PolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
 import { toNameRule } from '../../access/publish-rules.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
+import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import type { PackageId } from '../../model/package-id.js'
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
@@ -30,24 +32,33 @@ export interface NamespacePolicy {
   readonly required: readonly string[]
   /** For each dependency of a new version, a version of this age must fit. 0: no such rule. */
   readonly minDependencyAgeDays: number
+  /** By name. A suspended one purges nothing until an admin confirms the tokens of a restored registry. */
+  readonly retentionRules: readonly (RetentionRule & { readonly suspended: boolean })[]
 }
+
+/** A retention rule with its name, and at least one condition. */
+export type NewRetentionRule = Partial<RetentionRule> & Pick<RetentionRule, 'rule'>
 
 /** Some rules of a namespace. What is absent stays as it is, and an empty list removes a rule. */
 export interface NewPolicy extends Omit<PolicyChange, 'action' | 'names'> {
   readonly names?: readonly string[] | undefined
 }
 
-/** What a rule would purge now. */
+/** What retention rules would purge. */
 export interface PurgePreview extends Reflected {
   /** At most 1,000, by package. */
   readonly versions: readonly {
     readonly id: PackageId
     readonly sizeBytes: number
     readonly publishedAtMs: number
+    /** The name of the rule that purges it. */
+    readonly rule: string
   }[]
   /** Of all that would go, listed or not. */
   readonly versionCount: number
   readonly sizeBytes: number
+  /** Why the other versions of the namespace stay. `KeptVersions` in policy_service.proto lists the reasons. */
+  readonly kept: readonly { readonly reason: string; readonly versionCount: number }[]
 }
 
 /** Rules of namespaces. Available as `client.policies`. */
@@ -67,6 +78,19 @@ export class PolicyCalls {
   ): Promise<Reflected & { readonly changed: boolean }> {
     const checked = names?.map((name) => toNameRule(name, 'names'))
     return this.access.change(signer, { action: 'setPolicy', ...change, names: checked })
+  }
+
+  /**
+   * Adds or replaces a named retention rule. {@link preview} it first. Owners may set one, but `releases` needs an admin.
+   * @throws NOT_ALLOWED, INVALID_ARGUMENT, INVALID_NAME, LIMIT_EXCEEDED, MEMBERS_OUTDATED
+   */
+  setRetentionRule(signer: Signer, namespace: QuotaScope, rule: NewRetentionRule) {
+    return this.access.change(signer, { ...NO_CONDITIONS, ...rule, action: 'setRetentionRule', namespace })
+  }
+
+  /** @throws NOT_ALLOWED, INVALID_NAME, MEMBERS_OUTDATED */
+  removeRetentionRule(signer: Signer, namespace: QuotaScope, rule: string) {
+    return this.access.change(signer, { action: 'removeRetentionRule', namespace, rule })
   }
 
   /**
@@ -90,24 +114,38 @@ export class PolicyCalls {
   }
 
   /**
-   * Returns what would be purged now. Changes nothing.
-   * @param days how long pre-releases would be kept. Absent: as the rule in force says
-   * @throws DEADLINE
+   * Returns what would be purged. Changes nothing.
+   * @param wanted a rule or `purgePrereleasesDays`, as if it were set; or the name of a rule that is set. Absent: all that are set
+   * @throws INVALID_ARGUMENT, DEADLINE, MEMBERS_OUTDATED
    */
-  async preview(namespace: QuotaScope, days = 0, demand: ReadDemand = {}): Promise<PurgePreview> {
+  async preview(
+    namespace: QuotaScope,
+    wanted: NewRetentionRule | string | number = 0,
+    demand: ReadDemand = {},
+  ): Promise<PurgePreview> {
+    const rule = typeof wanted === 'object' ? { ...NO_CONDITIONS, ...wanted } : undefined
     const request = {
       namespace: formatQuotaScope(namespace),
-      purgePrereleasesDays: days,
+      purgePrereleasesDays: typeof wanted === 'number' ? wanted : 0,
+      ruleName: typeof wanted === 'string' ? wanted : '',
+      ...(rule && { rule: { ...rule, packages: [...rule.packages], versions: [...rule.versions] } }),
       ...readDemandToMessage(demand),
     }
     const answer = await (await this.cluster()).read('policies', 'previewPurge', request)
-    const { versions, versionCount, sizeBytes, index, historyId } = answer
+    const { versions, versionCount, sizeBytes, kept, index, historyId } = answer
+    // An older node ignores the rule, and answers about another one.
+    if (typeof wanted !== 'number' && answer.rules.length === 0)
+      throw new MarketplaceError({
+        reason: 'MEMBERS_OUTDATED',
+        message: 'the node that answered knows no named retention rules',
+        help: 'upgrade all members; `ggen-market cluster status` shows their releases',
+      })
     return {
       versions: versions.map(({ id, ...rest }, at) => ({
         ...rest,
         id: packageIdFromMessage(required(id, 'id'), `versions[${at}].id`),
       })),
-      ...{ versionCount, sizeBytes, index, historyId },
+      ...{ versionCount, sizeBytes, kept, index, historyId },
     }
   }
 }

@@ -62,10 +62,12 @@ async function readVersion(
 }
 
 /** Refuses a version whose content was taken: what is left of it is no longer what its author signed. @throws PURGED */
-export function refuseGone({ metadata: { id }, unpublished }: PackageVersion): void {
+export function refuseGone({ metadata: { id }, unpublished, yankReason }: PackageVersion): void {
   if (unpublished === undefined) return
   const { purged, atMs, contentSha256 } = unpublished
-  const who = purged ? 'was purged as an old pre-release' : 'was unpublished by its owner'
+  // A named rule leaves its name as the reason.
+  const why = yankReason === 'purged' ? 'purged as an old pre-release' : yankReason
+  const who = purged ? `was ${why}` : 'was unpublished by its owner'
   throw new MarketplaceError({
     reason: 'PURGED',
     field: 'version',

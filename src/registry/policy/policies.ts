@@ -1,61 +1,83 @@
+import { NO_CONDITIONS, type RetentionRule } from '../../access/policy-retention.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import { quoted } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import type { Policy } from '../../state/policy/policies.js'
+import { retentionRulesOf, ruleOf } from '../../state/policy/policies.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
 import { openView } from '../read-view.js'
-import { outdatedPackages, type PurgeableVersion, purgeableVersions } from './purge-search.js'
+import { planPurge } from './purge-search.js'
 
 /** Lists the rules of all namespaces that have some. */
 export async function listPolicies(
   context: Pick<RegistryContext, 'state'>,
   demand: ReadDemand,
   options: CallOptions = {},
-): Promise<{ readonly index: number; readonly policies: readonly Policy[] }> {
+) {
   await using view = await openView(context, demand, options)
-  return { index: view.appliedIndex, policies: await view.policies.list() }
-}
-
-/** What a rule would purge now. */
-export interface PurgePreview {
-  readonly index: number
-  /** Not more than a page has. */
-  readonly versions: readonly (PurgeableVersion & { readonly sizeBytes: number })[]
-  readonly versionCount: number
-  readonly sizeBytes: number
+  const policies = (await view.policies.list()).map((policy) => ({
+    ...policy,
+    retention: policy.retention.map((rule) => ({
+      ...ruleOf(rule),
+      suspended: view.policies.isSuspended(rule),
+    })),
+  }))
+  return { index: view.appliedIndex, policies }
 }
 
 /**
- * Finds what would be purged now if pre-releases were kept for so many days.
- * @param days 0: as long as the rule in force says
+ * Finds what retention rules would purge, and why the other versions stay. Suspended rules count too.
+ * @param wanted a rule with conditions, as if it were set; or the name of one that is set. Absent: all that are set
  * @throws INVALID_ARGUMENT, DEADLINE, CANCELLED
  */
 export async function previewPurge(
   context: Pick<RegistryContext, 'state' | 'clock'>,
   scope: QuotaScope,
-  days: number,
+  wanted: RetentionRule | string | undefined,
   demand: ReadDemand,
   options: CallOptions = {},
-): Promise<PurgePreview> {
-  if (days < 0 || days > LIMITS.purgeDaysMax) throw outside(days)
+) {
   await using view = await openView(context, demand, options)
   const { clock } = context
-  const work = new LongWork(clock, 'the search for old pre-releases', LIMITS.matchMs, options)
-  const rule = days === 0 ? view.policies.in(scope).purge : { days }
-  if (rule === undefined) throw noRule(scope)
-  const versions: PurgePreview['versions'][number][] = []
-  let [versionCount, sizeBytes] = [0, 0]
-  const search = { days: rule.days, nowMs: Math.max(view.logTimeMs, clock.wallMs()), work }
-  for await (const record of outdatedPackages(view, scope, search))
-    for (const each of await purgeableVersions(view, record, search)) {
-      const size = view.shownVersion(each.id)?.content?.sizeBytes ?? 0
-      if (versions.length < LIMITS.pageEntriesMax) versions.push({ ...each, sizeBytes: size })
-      versionCount++
-      sizeBytes += size
-    }
-  return { index: view.appliedIndex, versions, versionCount, sizeBytes }
+  const work = new LongWork(clock, 'the search for versions to purge', LIMITS.matchMs, options)
+  const stored = retentionRulesOf(view.policies.in(scope)).map(ruleOf)
+  const shown = typeof wanted === 'object' ? [wanted] : stored.filter(({ rule }) => rule === (wanted ?? rule))
+  if (shown.length === 0) throw noRule(scope, wanted as string | undefined)
+  const isShown = (name: string) => shown.some(({ rule }) => rule === name)
+  // The other rules count too: what they purge needs nothing any more.
+  const rules = [...shown, ...stored.filter(({ rule }) => !isShown(rule))]
+  const nowMs = Math.max(view.logTimeMs, clock.wallMs())
+  const kept = new Map<string, number>()
+  const keep = (reason: string) => kept.set(reason, (kept.get(reason) ?? 0) + 1)
+  const planned = await planPurge(view, scope, { rules, nowMs, work }, (reasons) =>
+    // The first rule that is about the version says most.
+    keep(
+      reasons.slice(0, shown.length).find((each) => each !== 'pattern' && each !== 'release') ??
+        reasons[0] ??
+        'pattern',
+    ),
+  )
+  const versions = planned.flatMap(({ rules: names, ...version }) => {
+    const rule = names.find(isShown)
+    if (rule === undefined) keep('otherRule')
+    return rule === undefined ? [] : [{ ...version, rule }]
+  })
+  return {
+    index: view.appliedIndex,
+    rules: shown,
+    versions: versions.slice(0, LIMITS.pageEntriesMax),
+    versionCount: versions.length,
+    sizeBytes: versions.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    kept: [...kept].map(([reason, versionCount]) => ({ reason, versionCount })),
+  }
+}
+
+/** Returns the rule that `purgePrereleasesDays` stands for; undefined for 0. @throws INVALID_ARGUMENT */
+export function prereleaseRule(days: number): RetentionRule | undefined {
+  if (days < 0 || days > LIMITS.purgeDaysMax) throw outside(days)
+  return days === 0 ? undefined : { ...NO_CONDITIONS, rule: '', olderThanDays: days }
 }
 
 function outside(days: number): MarketplaceError {
@@ -67,12 +89,12 @@ function outside(days: number): MarketplaceError {
   })
 }
 
-function noRule(scope: QuotaScope): MarketplaceError {
+function noRule(scope: QuotaScope, rule: string | undefined): MarketplaceError {
   const name = formatQuotaScope(scope)
   return new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
-    field: 'purge_prereleases_days',
-    message: `${name} has no rule about old pre-releases`,
-    help: `name after how many days they may go: ggen-market policy preview ${name} --purge-prereleases 90d`,
+    field: rule === undefined ? 'purge_prereleases_days' : 'rule',
+    message: `${name} has no retention rule${rule === undefined ? '' : ` ${quoted(rule)}`}`,
+    help: `\`ggen-market policy list\` shows the rules. To try one: ggen-market policy preview ${name} --older-than 90d`,
   })
 }

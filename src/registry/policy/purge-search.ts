@@ -1,11 +1,11 @@
+import type { RetentionRule } from '../../access/policy-retention.js'
 import { foldedKey, type PackageId, type PackageRef } from '../../model/package-id.js'
 import { quietly } from '../../model/quietly.js'
 import type { QuotaScope } from '../../model/quota-scope.js'
 import { parseRequirement, requirementMatcher } from '../../model/requirement.js'
 import type { Version } from '../../model/version.js'
-import type { PackageRecord, VersionListing } from '../../state/package/packages.js'
-import type { PurgeRule } from '../../state/policy/policies.js'
-import { outdatedPrereleases } from '../../state/policy/purge.js'
+import type { PackageRecord } from '../../state/package/packages.js'
+import { type KeptReason, keptBy } from '../../state/policy/retention.js'
 import type { StateView } from '../../state/state-view.js'
 import type { LongWork } from '../long-work.js'
 
@@ -13,82 +13,155 @@ import type { LongWork } from '../long-work.js'
 const BATCH = 256
 
 /** What to look for. */
-export interface PurgeSearch extends Pick<PurgeRule, 'days'> {
+export interface PurgeSearch {
+  /** A version goes if one of them purges it. */
+  readonly rules: readonly RetentionRule[]
   /** Log time, or the clock of this node: log time stands still while nobody writes. */
   readonly nowMs: number
   readonly work: Pick<LongWork, 'step'>
 }
 
-/** A version that would go now. */
+/** A version that goes unless something needs it. */
 export interface PurgeableVersion {
   readonly id: PackageId
   readonly publishedAtMs: number
+  /** Names of the rules that purge it. */
+  readonly rules: readonly string[]
 }
 
-/** Lists the packages of a namespace with pre-releases that are old enough to go, after the given one. */
+/** One requirement on a package, and the versions that have it. */
+interface Need {
+  readonly admits: (version: Version) => boolean
+  readonly dependents: string[]
+}
+
+/**
+ * Lists the packages of a namespace with versions that the rules purge, needed or not.
+ * @param onKept is told of each other version
+ */
 export async function* outdatedPackages(
   view: StateView,
   scope: QuotaScope,
   search: PurgeSearch,
-): AsyncGenerator<PackageRecord, void, undefined> {
+  onKept?: (reasons: readonly KeptReason[]) => void,
+): AsyncGenerator<{ readonly ref: PackageRef; readonly versions: readonly PurgeableVersion[] }> {
   for (let after: PackageRef | undefined; ; ) {
     // The packages without a namespace are stored under an empty one.
     const batch = await view.listPackages({ namespace: scope ?? '', after, limit: BATCH })
     for (const record of batch) {
-      await search.work.step()
-      if (outdatedPrereleases(record, search, search.nowMs).length > 0) yield record
+      const versions = await outdatedVersions(view, record, search, onKept)
+      if (versions.length > 0) yield { ref: record.ref, versions }
     }
     after = batch.at(-1)?.ref
     if (batch.length < BATCH) return
   }
 }
 
-/** Returns the versions of a package that would go now: old pre-releases that no dependency in the registry admits. */
+/** Returns the versions of a package that would go now: outdated ones that no dependency in the registry admits. */
 export async function purgeableVersions(
   view: StateView,
   record: PackageRecord,
   search: PurgeSearch,
 ): Promise<readonly PurgeableVersion[]> {
-  let left = outdatedPrereleases(record, search, search.nowMs)
-  const seen = new Set<string>()
-  for (let after: PackageRef | undefined; left.length > 0; ) {
-    const batch = await view.listDependents(record.ref, { after, limit: BATCH })
-    for (const dependent of batch)
-      for (const listing of dependent.record.versions) {
-        await search.work.step()
-        left = withoutAdmitted(left, requirementsOn(view, dependent.record.ref, listing, record.ref, seen))
+  const versions = await outdatedVersions(view, record, search)
+  return unneeded(versions, await needsOf(view, record.ref, versions, search), search)
+}
+
+/**
+ * Returns what the rules purge in a namespace. That includes versions that only purged ones need, which follow in the leader's next rounds.
+ * @param onKept is told why each other version stays, once for each rule
+ */
+export async function planPurge(
+  view: StateView,
+  scope: QuotaScope,
+  search: PurgeSearch,
+  onKept?: (reasons: readonly KeptReason[]) => void,
+): Promise<readonly (PurgeableVersion & { readonly sizeBytes: number })[]> {
+  const packages = []
+  for await (const { ref, versions } of outdatedPackages(view, scope, search, onKept))
+    packages.push({ versions, needs: await needsOf(view, ref, versions, search) })
+  const gone = new Set<string>()
+  for (let before = -1; before < gone.size; ) {
+    before = gone.size
+    for (const { versions, needs } of packages) {
+      const standing = needs.filter(({ dependents }) => dependents.some((key) => !gone.has(key)))
+      for (const { id } of await unneeded(versions, standing, search)) gone.add(keyOf(id))
+    }
+  }
+  const found = []
+  for (const each of packages.flatMap(({ versions }) => versions)) {
+    await search.work.step()
+    if (!gone.has(keyOf(each.id))) onKept?.(['needed'])
+    else found.push({ ...each, sizeBytes: view.shownVersion(each.id)?.content?.sizeBytes ?? 0 })
+  }
+  return found
+}
+
+async function outdatedVersions(
+  view: StateView,
+  record: PackageRecord,
+  { rules, nowMs, work }: PurgeSearch,
+  onKept?: (reasons: readonly KeptReason[]) => void,
+): Promise<readonly PurgeableVersion[]> {
+  const facts = view.downloads.retentionFacts(nowMs)
+  const judges = rules.map((rule) => keptBy(rule, record, facts))
+  const found: PurgeableVersion[] = []
+  for (const listing of record.versions) {
+    await work.step()
+    const { version, publishedAtMs, unpublished } = listing
+    if (unpublished) continue
+    const reasons = judges.map((judge) => judge(listing))
+    const names = rules.filter((_, at) => reasons[at] === undefined).map(({ rule }) => rule)
+    if (names.length > 0) found.push({ id: { ...record.ref, version }, publishedAtMs, rules: names })
+    else onKept?.(reasons.filter((reason) => reason !== undefined))
+  }
+  return found
+}
+
+/** Reads what the versions in the registry require of a package. Reads nothing if it has no outdated version. */
+async function needsOf(
+  view: StateView,
+  on: PackageRef,
+  versions: readonly PurgeableVersion[],
+  { work }: PurgeSearch,
+): Promise<readonly Need[]> {
+  const needs = new Map<string, Need>()
+  const wanted = foldedKey(on)
+  for (let after: PackageRef | undefined; versions.length > 0; ) {
+    const batch = await view.listDependents(on, { after, limit: BATCH })
+    for (const { record } of batch)
+      for (const { version, unpublished } of record.versions) {
+        await work.step()
+        const id = { ...record.ref, version }
+        for (const dependency of unpublished ? [] : (view.version(id)?.metadata.dependencies ?? [])) {
+          if (foldedKey(dependency) !== wanted) continue
+          const { requirement } = dependency
+          const need = needs.get(requirement) ?? { admits: matcherOf(requirement), dependents: [] }
+          need.dependents.push(keyOf(id))
+          needs.set(requirement, need)
+        }
       }
     after = batch.at(-1)?.record.ref
     if (batch.length < BATCH) break
   }
-  return left.map(({ version, publishedAtMs }) => ({ id: { ...record.ref, version }, publishedAtMs }))
+  return [...needs.values()]
 }
 
-/** The requirements of a version on a package, without those that were seen before. */
-function requirementsOn(
-  view: StateView,
-  ref: PackageRef,
-  { version, unpublished }: VersionListing,
-  on: PackageRef,
-  seen: Set<string>,
-): readonly string[] {
-  if (unpublished) return []
-  const wanted = foldedKey(on)
-  const dependencies = view.version({ ...ref, version })?.metadata.dependencies ?? []
-  const found = dependencies.flatMap((each) =>
-    foldedKey(each) === wanted && !seen.has(each.requirement) ? [each.requirement] : [],
-  )
-  for (const requirement of found) seen.add(requirement)
-  return found
+async function unneeded(
+  versions: readonly PurgeableVersion[],
+  needs: readonly Need[],
+  { work }: PurgeSearch,
+): Promise<readonly PurgeableVersion[]> {
+  let left = versions
+  for (const { admits } of needs) {
+    await work.step()
+    left = left.filter(({ id }) => !admits(id.version))
+  }
+  return left
 }
 
-function withoutAdmitted(
-  versions: readonly VersionListing[],
-  requirements: readonly string[],
-): readonly VersionListing[] {
-  if (requirements.length === 0) return versions
-  const matchers = requirements.map(matcherOf)
-  return versions.filter(({ version }) => !matchers.some((admits) => admits(version)))
+function keyOf(id: PackageId): string {
+  return `${foldedKey(id)}@${id.version}`
 }
 
 /** An imported requirement that nobody can read may mean any version. */

@@ -1,4 +1,3 @@
-import { EVERYWHERE } from '../../access/policy-scope.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatPackageId, type PackageId, type PackageRef } from '../../model/package-id.js'
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
@@ -6,7 +5,6 @@ import { newRequestId } from '../../model/request-id.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import { pause, type Timer } from '../../runtime/clock.js'
 import type { Runtime } from '../../runtime/runtime.js'
-import type { Policy, PurgeRule } from '../../state/policy/policies.js'
 import { LongWork } from '../long-work.js'
 import { outdatedPackages, type PurgeSearch, purgeableVersions } from './purge-search.js'
 
@@ -19,12 +17,14 @@ const VERSIONS_MAX = 50
 const BATCH_MS = 200
 const CALM_MS = 1_000
 
+type Rules = PurgeSearch['rules']
+
 export interface PurgerParts extends Omit<Runtime, 'metrics'> {
   readonly state: Pick<ReplicatedState, 'propose' | 'status' | 'view'>
 }
 
 /**
- * Purges old pre-releases as the policies of their namespaces say, while this node leads. The next leader begins again: what has gone is
+ * Purges versions as the retention rules of their namespaces say, while this node leads. The next leader begins again: what has gone is
  * not found any more.
  */
 export class Purger implements AsyncDisposable {
@@ -65,27 +65,26 @@ export class Purger implements AsyncDisposable {
       const found = await (async () => {
         // Stale is enough: apply checks the policy again, and the next look sees a new one.
         await using view = await state.view({ consistency: 'stale' })
-        return await view.policies.list()
+        return await view.policies.retention()
       })()
       const policies = JSON.stringify(found)
       if (this.#done?.policies === policies && atMs - this.#done.atMs < ROUND_MS) return
-      for (const policy of found) await this.#purge(policy)
+      for (const { scope, rules } of found) await this.#purge(scope, rules)
       if (this.#leads) this.#done = { policies, atMs }
     } catch (error) {
       if (!(error instanceof MarketplaceError)) throw error
-      logger.debug({ reason: error.reason }, 'could not purge old pre-releases; trying again')
+      logger.debug({ reason: error.reason }, 'could not purge versions; trying again')
     }
   }
 
-  async #purge({ scope, purge: rule }: Policy): Promise<void> {
-    if (rule === undefined || scope === EVERYWHERE) return
+  async #purge(scope: QuotaScope, rules: Rules): Promise<void> {
     const { state, random, clock, logger } = this.parts
-    let left = await this.#outdated(scope, rule)
+    let left = await this.#outdated(scope, rules)
     let count = 0
     let lastFirst: string | undefined
     let purgedIndex = 0
     while (left.length > 0 && this.#leads) {
-      const { seenIndex, ids, done } = await this.#nextBatch(left, rule, purgedIndex)
+      const { seenIndex, ids, done } = await this.#nextBatch(left, rules, purgedIndex)
       const first = ids[0] && formatPackageId(ids[0])
       if (first !== undefined && first === lastFirst) {
         // Apply left it out, because somebody wrote too much at the same time. The next round finds it again.
@@ -100,15 +99,14 @@ export class Purger implements AsyncDisposable {
       count += ids.length
       await pause(clock, CALM_MS)
     }
-    if (count > 0)
-      logger.info({ namespace: formatQuotaScope(scope), versions: count }, 'purged old pre-releases')
+    if (count > 0) logger.info({ namespace: formatQuotaScope(scope), versions: count }, 'purged versions')
   }
 
-  async #outdated(scope: QuotaScope, rule: PurgeRule): Promise<readonly PackageRef[]> {
+  async #outdated(scope: QuotaScope, rules: Rules): Promise<readonly PackageRef[]> {
     const found: PackageRef[] = []
     // Stale is enough: the next round finds the rest.
     await using view = await this.parts.state.view({ consistency: 'stale' })
-    for await (const { ref } of outdatedPackages(view, scope, this.#search(rule))) found.push(ref)
+    for await (const { ref } of outdatedPackages(view, scope, this.#search(rules))) found.push(ref)
     return found
   }
 
@@ -116,11 +114,11 @@ export class Purger implements AsyncDisposable {
    * Finds what to purge in the next packages, in a new view, so that apply has little to look at. A stale view is enough, because apply
    * checks each version again. It must have the batch before, at `minIndex`. `done` is how many of these packages have nothing more.
    */
-  async #nextBatch(refs: readonly PackageRef[], rule: PurgeRule, minIndex: number) {
+  async #nextBatch(refs: readonly PackageRef[], rules: Rules, minIndex: number) {
     const { state, clock } = this.parts
     await using view = await state.view({ consistency: 'stale', minIndex })
     const endMs = clock.monotonicMs() + BATCH_MS
-    const search = this.#search(rule)
+    const search = this.#search(rules)
     const ids: PackageId[] = []
     let done = 0
     for (const ref of refs) {
@@ -135,10 +133,10 @@ export class Purger implements AsyncDisposable {
     return { seenIndex: view.appliedIndex, ids, done }
   }
 
-  #search({ days }: PurgeRule): PurgeSearch {
+  #search(rules: Rules): PurgeSearch {
     const { clock } = this.parts
     const { signal } = this.#ended
-    const work = new LongWork(clock, 'the search for old pre-releases', ROUND_MS, { signal })
-    return { days, nowMs: clock.wallMs(), work }
+    const work = new LongWork(clock, 'the search for versions to purge', ROUND_MS, { signal })
+    return { rules, nowMs: clock.wallMs(), work }
   }
 }

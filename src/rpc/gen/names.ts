@@ -112,6 +112,7 @@ import type { IsYankedRequest as ggen_marketplace_v1_IsYankedRequest, IsYankedRe
 import type { IsYankedResponse as ggen_marketplace_v1_IsYankedResponse, IsYankedResponse__Output as ggen_marketplace_v1_IsYankedResponse__Output } from './ggen/marketplace/v1/IsYankedResponse.js'
 import type { Issuer as ggen_marketplace_v1_Issuer, Issuer__Output as ggen_marketplace_v1_Issuer__Output } from './ggen/marketplace/v1/Issuer.js'
 import type { KeptVersion as ggen_marketplace_v1_KeptVersion, KeptVersion__Output as ggen_marketplace_v1_KeptVersion__Output } from './ggen/marketplace/v1/KeptVersion.js'
+import type { KeptVersions as ggen_marketplace_v1_KeptVersions, KeptVersions__Output as ggen_marketplace_v1_KeptVersions__Output } from './ggen/marketplace/v1/KeptVersions.js'
 import type { LeafProof as ggen_marketplace_v1_LeafProof, LeafProof__Output as ggen_marketplace_v1_LeafProof__Output } from './ggen/marketplace/v1/LeafProof.js'
 import type { ListAccessChangesRequest as ggen_marketplace_v1_ListAccessChangesRequest, ListAccessChangesRequest__Output as ggen_marketplace_v1_ListAccessChangesRequest__Output } from './ggen/marketplace/v1/ListAccessChangesRequest.js'
 import type { ListAccessChangesResponse as ggen_marketplace_v1_ListAccessChangesResponse, ListAccessChangesResponse__Output as ggen_marketplace_v1_ListAccessChangesResponse__Output } from './ggen/marketplace/v1/ListAccessChangesResponse.js'
@@ -233,6 +234,7 @@ import type { ResolvedDependency as ggen_marketplace_v1_ResolvedDependency, Reso
 import type { ResolvedPackage as ggen_marketplace_v1_ResolvedPackage, ResolvedPackage__Output as ggen_marketplace_v1_ResolvedPackage__Output } from './ggen/marketplace/v1/ResolvedPackage.js'
 import type { RestoreRequest as ggen_marketplace_v1_RestoreRequest, RestoreRequest__Output as ggen_marketplace_v1_RestoreRequest__Output } from './ggen/marketplace/v1/RestoreRequest.js'
 import type { RestoreResponse as ggen_marketplace_v1_RestoreResponse, RestoreResponse__Output as ggen_marketplace_v1_RestoreResponse__Output } from './ggen/marketplace/v1/RestoreResponse.js'
+import type { RetentionRule as ggen_marketplace_v1_RetentionRule, RetentionRule__Output as ggen_marketplace_v1_RetentionRule__Output } from './ggen/marketplace/v1/RetentionRule.js'
 import type { RoleOwner as ggen_marketplace_v1_RoleOwner, RoleOwner__Output as ggen_marketplace_v1_RoleOwner__Output } from './ggen/marketplace/v1/RoleOwner.js'
 import type { ScoreParts as ggen_marketplace_v1_ScoreParts, ScoreParts__Output as ggen_marketplace_v1_ScoreParts__Output } from './ggen/marketplace/v1/ScoreParts.js'
 import type { SearchFilter as ggen_marketplace_v1_SearchFilter, SearchFilter__Output as ggen_marketplace_v1_SearchFilter__Output } from './ggen/marketplace/v1/SearchFilter.js'
@@ -497,6 +499,7 @@ export interface Messages {
   'ggen.marketplace.v1.IsYankedResponse': { input: ggen_marketplace_v1_IsYankedResponse; output: ggen_marketplace_v1_IsYankedResponse__Output }
   'ggen.marketplace.v1.Issuer': { input: ggen_marketplace_v1_Issuer; output: ggen_marketplace_v1_Issuer__Output }
   'ggen.marketplace.v1.KeptVersion': { input: ggen_marketplace_v1_KeptVersion; output: ggen_marketplace_v1_KeptVersion__Output }
+  'ggen.marketplace.v1.KeptVersions': { input: ggen_marketplace_v1_KeptVersions; output: ggen_marketplace_v1_KeptVersions__Output }
   'ggen.marketplace.v1.LeafProof': { input: ggen_marketplace_v1_LeafProof; output: ggen_marketplace_v1_LeafProof__Output }
   'ggen.marketplace.v1.ListAccessChangesRequest': { input: ggen_marketplace_v1_ListAccessChangesRequest; output: ggen_marketplace_v1_ListAccessChangesRequest__Output }
   'ggen.marketplace.v1.ListAccessChangesResponse': { input: ggen_marketplace_v1_ListAccessChangesResponse; output: ggen_marketplace_v1_ListAccessChangesResponse__Output }
@@ -615,6 +618,7 @@ export interface Messages {
   'ggen.marketplace.v1.ResolvedPackage': { input: ggen_marketplace_v1_ResolvedPackage; output: ggen_marketplace_v1_ResolvedPackage__Output }
   'ggen.marketplace.v1.RestoreRequest': { input: ggen_marketplace_v1_RestoreRequest; output: ggen_marketplace_v1_RestoreRequest__Output }
   'ggen.marketplace.v1.RestoreResponse': { input: ggen_marketplace_v1_RestoreResponse; output: ggen_marketplace_v1_RestoreResponse__Output }
+  'ggen.marketplace.v1.RetentionRule': { input: ggen_marketplace_v1_RetentionRule; output: ggen_marketplace_v1_RetentionRule__Output }
   'ggen.marketplace.v1.RoleOwner': { input: ggen_marketplace_v1_RoleOwner; output: ggen_marketplace_v1_RoleOwner__Output }
   'ggen.marketplace.v1.ScoreParts': { input: ggen_marketplace_v1_ScoreParts; output: ggen_marketplace_v1_ScoreParts__Output }
   'ggen.marketplace.v1.SearchFilter': { input: ggen_marketplace_v1_SearchFilter; output: ggen_marketplace_v1_SearchFilter__Output }

@@ -8,6 +8,7 @@ import { isMoveChange, MOVE_ACTIONS } from '../../access/move-change.js'
 import { checkTeams } from '../../access/people/apply-people-change.js'
 import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/people-change.js'
 import { isPluginChange } from '../../access/plugin-change.js'
+import { isRetentionChange } from '../../access/policy-retention.js'
 import { isUpstreamChange } from '../../access/upstream-change.js'
 import type { AccessCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -19,7 +20,7 @@ import { checkKeyId } from '../package/ownership.js'
 import { readKey } from '../package/signing-keys.js'
 import { importAdvisories } from '../policy/advisories.js'
 import { changePlugins } from '../policy/pinned-plugins.js'
-import { changePolicy } from '../policy/policies.js'
+import { changePolicy, changeRetention } from '../policy/policies.js'
 import { writeQuota } from '../policy/quota.js'
 import { recordAccessChange } from '../transparency/record-event.js'
 import { changeMove, MOVES_CLUSTER_VERSION } from '../upstream/moved-packages.js'
@@ -83,6 +84,7 @@ function makeSigned(
   if (change.action === 'setQuota')
     return writeQuota(writer, change.namespace, change.quota) ? action : undefined
   if (change.action === 'setPolicy') return changePolicy(context, change, statement) ? action : undefined
+  if (isRetentionChange(change)) return changeRetention(context, change, statement) ? action : undefined
   if (isPluginChange(change)) return changePlugins(context, change) ? action : undefined
   if (change.action === 'setPassword') return changePassword(context, change, password) ? action : undefined
   if (change.action === 'setWebhook') return setWebhook(context, change, attachment) ? action : undefined

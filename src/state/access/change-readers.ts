@@ -3,6 +3,7 @@ import { JsonFields } from '../../access/json-fields.js'
 import { isMoveChange } from '../../access/move-change.js'
 import { ONE_TIME_CLUSTER_VERSION } from '../../access/one-time-token.js'
 import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/people-change.js'
+import { isRetentionChange, RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
 import { isCacheChange } from '../../access/upstream-change.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
@@ -27,7 +28,9 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
         ? PEOPLE_CLUSTER_VERSION
         : isCacheChange({ action })
           ? EVICTION_CLUSTER_VERSION
-          : 0
+          : isRetentionChange({ action })
+            ? RETENTION_CLUSTER_VERSION
+            : 0
     if (clusterVersion >= since)
       return readAccessChange(action, given, unknown, namespaceRuleOf(clusterVersion))
     // Arguments that are no object are refused first.

@@ -1,5 +1,6 @@
 import type { AccessChange } from '../../access/access-change.js'
 import { formatAccessScope } from '../../access/access-scope.js'
+import { isRetentionChange } from '../../access/policy-retention.js'
 import { formatPolicyScope } from '../../access/policy-scope.js'
 import { readSignedText } from '../../access/signed-change.js'
 import { assertNever } from '../../model/assert.js'
@@ -86,6 +87,7 @@ function ofAccess(change: AccessChange): WriteSubject {
   const { action } = change
   if (action === 'setQuota') return { action, scope: formatQuotaScope(change.namespace) }
   if (action === 'setPolicy') return { action, scope: formatPolicyScope(change.namespace) }
+  if (isRetentionChange(change)) return { action, scope: formatQuotaScope(change.namespace) }
   if (action === 'unhidePackage') return { action, scope: packageKey(change.ref) }
   if (action === 'revokeKey') return { action, aboutKeyId: change.keyId }
   if ('team' in change) return { action, account: 'name' in change ? change.name : change.team }

@@ -62,8 +62,10 @@ export function removeBlobReference(writer: StateWriter, digest: Digest): void {
   const before = readBlobReference(writer, digest)
   if (before === undefined) throw stateCorrupt(`blob ${digest} has no references, but a version refers to it`)
   const { references } = before
-  if (references > 1) writeBlobReference(writer, digest, { ...before, references: references - 1 })
-  else writer.delete(keys.blob(digest))
+  if (references > 1) return writeBlobReference(writer, digest, { ...before, references: references - 1 })
+  writer.delete(keys.blob(digest))
+  // The chain hash covers deletions too, and older cluster versions have no such key.
+  if (writer.get(keys.lastDownload(digest)) !== undefined) writer.delete(keys.lastDownload(digest))
 }
 
 /** Notes which blobs tiered storage holds, or has lost. One that nothing refers to any more is left out. */

@@ -1,5 +1,6 @@
 import type { PolicyChange } from '../../access/policy-change.js'
-import type { PolicyScope } from '../../access/policy-scope.js'
+import { NO_CONDITIONS, type RetentionChange, type RetentionRule } from '../../access/policy-retention.js'
+import { EVERYWHERE, type PolicyScope } from '../../access/policy-scope.js'
 import {
   NO_PUBLISH_RULES,
   type PublishRuleChange,
@@ -7,15 +8,20 @@ import {
   type Requirable,
 } from '../../access/publish-rules.js'
 import type { NamePattern } from '../../access/upstream.js'
-import type { Decoder } from '../../model/codec.js'
+import type { Decoder, Encoder } from '../../model/codec.js'
 import type { SignedStatement } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
+import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { proofOfSignature } from '../../trust/transparency/registry-event.js'
+import { readAccessSettings } from '../access/state-access-store.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys, ranges, TABLE } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
+import { recordLastDownloads } from '../statistics/last-downloads.js'
 import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 import { readPlugins, type StoredPlugin } from './pinned-plugins.js'
 import { noteRuleChange, readRulesIndex } from './rules-index.js'
@@ -28,11 +34,19 @@ export interface PurgeRule {
   readonly proofSha256: Digest
 }
 
+/** A retention rule, and who signed it. */
+export interface SignedRule extends RetentionRule, Omit<PurgeRule, 'days'> {
+  /** Log index at which it was set. Absent for the rule without a name. */
+  readonly setIndex?: number
+}
+
 /** The rules of a namespace. */
 export interface Policy {
   readonly scope: PolicyScope
-  /** Absent: nothing is purged. */
+  /** The retention rule without a name. */
   readonly purge?: PurgeRule | undefined
+  /** The named ones, by name. */
+  readonly retention: readonly Required<SignedRule>[]
   /** How many people must sign a version. */
   readonly signersMin: number
   /** What new versions must be like. */
@@ -41,7 +55,12 @@ export interface Policy {
 
 export function readPolicy(reader: StateReader, scope: PolicyScope): Policy {
   return (
-    readBody(reader, keys.policy(scope), decodePolicy) ?? { scope, signersMin: 1, publish: NO_PUBLISH_RULES }
+    readBody(reader, keys.policy(scope), decodePolicy) ?? {
+      scope,
+      signersMin: 1,
+      publish: NO_PUBLISH_RULES,
+      retention: [],
+    }
   )
 }
 
@@ -61,9 +80,62 @@ export function changePolicy(
   if (sameDays && sameRules && signers === before.signersMin) return false
   const rule = { days, keyId: keyIdOf(publicKey), proofSha256: proofOfSignature(signature) }
   const purge = sameDays ? before.purge : days === 0 ? undefined : rule
-  writePolicy(writer, { scope, purge, signersMin: signers, publish })
+  writePolicy(writer, { ...before, purge, signersMin: signers, publish })
   if (!sameRules) noteRuleChange(writer, index)
   return true
+}
+
+/** Returns whether something changed. @throws LIMIT_EXCEEDED */
+export function changeRetention(
+  context: ApplyContext,
+  change: RetentionChange,
+  { publicKey, signature }: SignedStatement,
+): boolean {
+  const { writer, index } = context
+  const before = readPolicy(writer, change.namespace)
+  const old = before.retention.find(({ rule }) => rule === change.rule)
+  const retention = before.retention.filter((each) => each !== old)
+  if (change.action === 'setRetentionRule') {
+    const isSame = old !== undefined && JSON.stringify(ruleOf(old)) === JSON.stringify(ruleOf(change))
+    if (isSame && !isSuspended(writer, old)) return false
+    if (retention.length >= LIMITS.retentionRulesMax) throw tooMany(change.namespace)
+    const signed = { keyId: keyIdOf(publicKey), proofSha256: proofOfSignature(signature), setIndex: index }
+    retention.push({ ...ruleOf(change), ...signed })
+    retention.sort((a, b) => (a.rule < b.rule ? -1 : 1))
+    // Also in a registry from which nobody downloads, the days count from now on.
+    recordLastDownloads(context)
+  } else if (old === undefined) return false
+  writePolicy(writer, { ...before, retention })
+  return true
+}
+
+/** Only the name and the conditions, always in the same order. */
+export function ruleOf(given: RetentionRule): RetentionRule {
+  const { rule, keepLast, olderThanDays, notDownloadedDays, packages, versions, releases } = given
+  return { rule, keepLast, olderThanDays, notDownloadedDays, packages, versions, releases }
+}
+
+/** All retention rules of a policy. The one without a name comes first. */
+export function retentionRulesOf({ purge, retention }: Policy): readonly SignedRule[] {
+  if (purge === undefined) return retention
+  const { days, ...signed } = purge
+  return [{ ...NO_CONDITIONS, rule: '', olderThanDays: days, ...signed }, ...retention]
+}
+
+/** After a restore, named rules wait for an admin: they may have been removed since, or be the reason for the restore. */
+export function isSuspended(reader: StateReader, { setIndex }: SignedRule): boolean {
+  return setIndex !== undefined && setIndex <= (readAccessSettings(reader)?.restoredIndex ?? 0)
+}
+
+function tooMany(scope: QuotaScope): MarketplaceError {
+  const name = formatQuotaScope(scope)
+  return new MarketplaceError({
+    reason: 'LIMIT_EXCEEDED',
+    field: 'arguments.rule',
+    message: `${name} has ${LIMITS.retentionRulesMax} retention rules, the limit`,
+    help: `remove one first: ggen-market policy remove ${name} RULE`,
+    details: { limit: String(LIMITS.retentionRulesMax) },
+  })
 }
 
 /** The fields are always in the same order. */
@@ -82,20 +154,47 @@ export function removeDistrustedRule(
   scope: PolicyScope,
   stolen: { has(keyId: KeyId): boolean },
 ): void {
-  const { purge, ...others } = readPolicy(writer, scope)
-  if (purge !== undefined && stolen.has(purge.keyId)) writePolicy(writer, others)
+  const before = readPolicy(writer, scope)
+  const purge = before.purge && stolen.has(before.purge.keyId) ? undefined : before.purge
+  const retention = before.retention.filter(({ keyId }) => !stolen.has(keyId))
+  if (purge !== before.purge || retention.length < before.retention.length)
+    writePolicy(writer, { ...before, purge, retention })
 }
 
-function writePolicy(writer: StateWriter, { scope, purge, signersMin, publish }: Policy): void {
+function writePolicy(writer: StateWriter, { scope, purge, signersMin, publish, retention }: Policy): void {
   const { licenses, names, required, minDependencyAgeDays } = publish
-  const hasRules = licenses.length + names.length + required.length + minDependencyAgeDays > 0
+  const hasRules =
+    licenses.length + names.length + required.length + minDependencyAgeDays + retention.length > 0
   if (purge === undefined && signersMin === 1 && !hasRules) return writer.delete(keys.policy(scope))
   const out = bodyEncoder()
   out.optional(scope, (namespace) => out.text(namespace)).uint(signersMin)
   out.optional(purge, ({ days, keyId, proofSha256 }) => out.uint(days).hex(keyId, 8).hex(proofSha256, 32))
   for (const list of [licenses, names, required]) out.list(list, (entry) => out.text(entry))
   out.uint(minDependencyAgeDays)
+  // Without named rules, a policy keeps the form of cluster version 3.
+  if (retention.length > 0) out.list(retention, (rule) => encodeRule(out, rule))
   writer.put(keys.policy(scope), out.view())
+}
+
+function encodeRule(out: Encoder, rule: Required<SignedRule>): void {
+  out.text(rule.rule).uint(rule.keepLast).uint(rule.olderThanDays).uint(rule.notDownloadedDays)
+  for (const list of [rule.packages, rule.versions]) out.list(list, (pattern) => out.text(pattern))
+  out.bool(rule.releases).hex(rule.keyId, 8).hex(rule.proofSha256, 32).uint(rule.setIndex)
+}
+
+function decodeRule(input: Decoder): Required<SignedRule> {
+  return {
+    rule: input.text(),
+    keepLast: input.uint(),
+    olderThanDays: input.uint(),
+    notDownloadedDays: input.uint(),
+    packages: input.list(() => input.text()),
+    versions: input.list(() => input.text()),
+    releases: input.bool(),
+    keyId: input.hex(8) as KeyId,
+    proofSha256: input.hex(32) as Digest,
+    setIndex: input.uint(),
+  }
 }
 
 function decodePolicy(input: Decoder): Policy {
@@ -113,6 +212,7 @@ function decodePolicy(input: Decoder): Policy {
       required: input.list(() => input.text() as Requirable),
       minDependencyAgeDays: input.uint(),
     },
+    retention: input.remaining === 0 ? [] : input.list(() => decodeRule(input)),
   }
 }
 
@@ -138,6 +238,20 @@ export class StoredPolicies {
 
   in(scope: PolicyScope): Policy {
     return readPolicy(this.reader, scope)
+  }
+
+  isSuspended(rule: SignedRule): boolean {
+    return isSuspended(this.reader, rule)
+  }
+
+  /** The retention rules in force, of all namespaces that have some. */
+  retention(): Promise<{ readonly scope: QuotaScope; readonly rules: readonly SignedRule[] }[]> {
+    return this.list().then((all) =>
+      all.flatMap((policy) => {
+        const rules = retentionRulesOf(policy).filter((rule) => !this.isSuspended(rule))
+        return policy.scope === EVERYWHERE || rules.length === 0 ? [] : [{ scope: policy.scope, rules }]
+      }),
+    )
   }
 
   /** The rules of all namespaces that have some, by name. */

@@ -10,7 +10,7 @@ import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../st
  */
 export const DOWNLOAD_DAYS_MAX = 90
 
-const DAY_MS = 86_400_000
+export const DAY_MS = 86_400_000
 
 /** Downloads per day up to `newest`, newest first; at most {@link DOWNLOAD_DAYS_MAX} days. */
 export interface DownloadDays {

@@ -1,10 +1,12 @@
 import type { DownloadsCommand } from '../../model/command.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
+import type { ApplyContext } from '../apply-context.js'
 import type { CountedResult } from '../command-result.js'
 import { keys } from '../key-layout.js'
-import { type Counters, encodeNumber, readNumber } from '../meta.js'
-import type { StateReader, StateWriter } from '../stored-value.js'
+import { encodeNumber, readNumber } from '../meta.js'
+import type { StateReader } from '../stored-value.js'
 import { addPackageDay, addRegistryDay, dayOf, sum } from './download-days.js'
+import { recordLastDownloads } from './last-downloads.js'
 
 /** Downloads of all versions: the popularity of a package. */
 export function readPackageDownloads(reader: StateReader, ref: PackageRef): number {
@@ -19,11 +21,8 @@ export function readVersionDownloads(reader: StateReader, id: PackageId): number
  * Counts each batch of a node once: an epoch at or below the last one counted is a replay. Unknown versions are
  * skipped.
  */
-export function applyDownloads(
-  writer: StateWriter,
-  counters: Counters,
-  command: DownloadsCommand,
-): CountedResult {
+export function applyDownloads(context: ApplyContext, command: DownloadsCommand): CountedResult {
+  const { writer, counters } = context
   const epochKey = keys.downloadEpoch(command.nodeId)
   const last = readNumber(writer, epochKey)
   if (last !== undefined && command.epoch <= last) return { type: 'counted', counted: false }
@@ -42,5 +41,10 @@ export function applyDownloads(
     if (day !== undefined) addPackageDay(writer, id, day, count)
   }
   if (day !== undefined && total > 0) addRegistryDay(writer, day, total)
+  recordLastDownloads(
+    context,
+    command.counts.map(({ id }) => id),
+    command.digests,
+  )
   return { type: 'counted', counted: true }
 }

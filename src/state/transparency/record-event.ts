@@ -9,7 +9,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { type AuditRecord, readAudit } from '../audit.js'
 import { readPackage } from '../package/packages.js'
 import { readShownVersion } from '../package/versions.js'
-import type { PurgeRule } from '../policy/policies.js'
+import type { SignedRule } from '../policy/policies.js'
 import type { StateReader } from '../stored-value.js'
 
 /** The first cluster version with a transparency tree. Every accepted change since then is a leaf of its own. */
@@ -69,8 +69,8 @@ export function recordPackageChange(
   })
 }
 
-/** Records that the policy of its namespace has taken a version. */
-export function recordPurge(context: ApplyContext, id: PackageId, { keyId, proofSha256 }: PurgeRule): void {
+/** Records that a retention rule has taken a version. The leaf that set the rule has the same proof. */
+export function recordPurge(context: ApplyContext, id: PackageId, { keyId, proofSha256 }: SignedRule): void {
   const { counters, index } = context
   const recorded = { index, logTimeMs: counters.logTimeMs, keyIds: [keyId], proofSha256 }
   record(context, () => ({ ...recorded, action: 'purge', id }))

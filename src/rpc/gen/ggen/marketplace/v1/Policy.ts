@@ -1,5 +1,6 @@
 // Generated from proto/ggen/marketplace/v1/policy_service.proto by `npm run proto`; do not edit.
 
+import type { RetentionRule as _ggen_marketplace_v1_RetentionRule, RetentionRule__Output as _ggen_marketplace_v1_RetentionRule__Output } from '../../../ggen/marketplace/v1/RetentionRule.js';
 
 export interface Policy {
   'namespace'?: (string);
@@ -9,6 +10,7 @@ export interface Policy {
   'names'?: (string)[];
   'required'?: (string)[];
   'minDependencyAgeDays'?: (number);
+  'retentionRules'?: (_ggen_marketplace_v1_RetentionRule)[];
 }
 
 export interface Policy__Output {
@@ -19,4 +21,5 @@ export interface Policy__Output {
   'names': (string)[];
   'required': (string)[];
   'minDependencyAgeDays': (number);
+  'retentionRules': (_ggen_marketplace_v1_RetentionRule__Output)[];
 }

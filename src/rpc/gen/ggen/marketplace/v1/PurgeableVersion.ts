@@ -7,10 +7,12 @@ export interface PurgeableVersion {
   'id'?: (_ggen_marketplace_v1_PackageId | null);
   'sizeBytes'?: (number | string | Long);
   'publishedAtMs'?: (number | string | Long);
+  'rule'?: (string);
 }
 
 export interface PurgeableVersion__Output {
   'id': (_ggen_marketplace_v1_PackageId__Output | null);
   'sizeBytes': (number);
   'publishedAtMs': (number);
+  'rule': (string);
 }

@@ -1,0 +1,115 @@
+import { MarketplaceError } from '../model/error.js'
+import { LIMITS } from '../model/limit.js'
+import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../model/quota-scope.js'
+import { quoted } from '../model/quoted.js'
+import type { JsonFields } from './json-fields.js'
+import { listOf } from './publish-rules.js'
+import { toUpstreamName } from './upstream.js'
+
+// The errors of this file are stored with their requests and hashed, so released texts never change.
+
+/** The first cluster version with named retention rules, and with the day of the last download. */
+export const RETENTION_CLUSTER_VERSION = 4
+
+/** Which versions a retention rule purges: those for which all conditions hold. 0 and an empty list stand for no condition. */
+export interface RetentionConditions {
+  /** It is neither among this many highest versions, nor among this many last published. Releases and pre-releases count separately. */
+  readonly keepLast: number
+  readonly olderThanDays: number
+  readonly notDownloadedDays: number
+  /** Its name without the namespace fits one of these. `*` stands for any text. */
+  readonly packages: readonly string[]
+  /** Its version without build metadata fits one of these. */
+  readonly versions: readonly string[]
+  /** Whether releases go too. Only an admin sets such a rule. */
+  readonly releases: boolean
+}
+
+export const NO_CONDITIONS: RetentionConditions = {
+  ...{ keepLast: 0, olderThanDays: 0, notDownloadedDays: 0 },
+  ...{ packages: [], versions: [], releases: false },
+}
+
+export interface RetentionRule extends RetentionConditions {
+  /** Empty for the rule that `purgePrereleasesDays` sets. */
+  readonly rule: string
+}
+
+/** Adds, replaces or removes a named retention rule. */
+export type RetentionChange = { readonly namespace: QuotaScope } & (
+  | ({ readonly action: 'setRetentionRule' } & RetentionRule)
+  | { readonly action: 'removeRetentionRule'; readonly rule: string }
+)
+
+export const RETENTION_ACTIONS = ['setRetentionRule', 'removeRetentionRule'] as const
+
+export function isRetentionChange(change: { readonly action: string }): change is RetentionChange {
+  return RETENTION_ACTIONS.some((action) => action === change.action)
+}
+
+export function retentionArguments(change: RetentionChange) {
+  const named = { namespace: formatQuotaScope(change.namespace), rule: change.rule }
+  if (change.action === 'removeRetentionRule') return named
+  return {
+    ...named,
+    keepLast: change.keepLast || undefined,
+    olderThanDays: change.olderThanDays || undefined,
+    notDownloadedDays: change.notDownloadedDays || undefined,
+    packages: change.packages.join(',') || undefined,
+    versions: change.versions.join(',') || undefined,
+    releases: change.releases || undefined,
+  }
+}
+
+/** @throws INVALID_ARGUMENT, INVALID_NAME */
+export function readRetentionChange(action: RetentionChange['action'], fields: JsonFields): RetentionChange {
+  const namespace = parseQuotaScope(fields.text('namespace'), 'arguments.namespace', fields.namespaceRule)
+  const rule = toUpstreamName(fields.text('rule'), 'arguments.rule')
+  if (action === 'removeRetentionRule') return { action, namespace, rule }
+  const conditions = {
+    keepLast: fields.optionalCount('keepLast') ?? 0,
+    olderThanDays: fields.optionalCount('olderThanDays') ?? 0,
+    notDownloadedDays: fields.optionalCount('notDownloadedDays') ?? 0,
+    packages: listOf(fields, 'packages') ?? [],
+    versions: listOf(fields, 'versions') ?? [],
+    releases: fields.flag('releases') ?? false,
+  }
+  checkConditions(conditions, (name) => `arguments.${name}`)
+  return { action, namespace, rule, ...conditions }
+}
+
+export function hasCondition(conditions: RetentionConditions): boolean {
+  const { keepLast, olderThanDays, notDownloadedDays, packages, versions } = conditions
+  const narrows = (patterns: readonly string[]) =>
+    patterns.length > 0 && patterns.every((pattern) => /[^*]/.test(pattern))
+  return keepLast + olderThanDays + notDownloadedDays > 0 || narrows(packages) || narrows(versions)
+}
+
+const NUMBERS_MAX = [
+  ['keepLast', LIMITS.versionsPerPackageMax],
+  ['olderThanDays', LIMITS.purgeDaysMax],
+  ['notDownloadedDays', LIMITS.purgeDaysMax],
+] as const
+const PATTERN = /^[A-Za-z0-9._*-]+$/
+
+/** @param fieldOf returns what the caller calls a condition @throws INVALID_ARGUMENT */
+export function checkConditions(
+  conditions: RetentionConditions,
+  fieldOf: (name: keyof RetentionConditions) => string,
+): void {
+  const refused = (name: keyof RetentionConditions, message: string, help: string) =>
+    new MarketplaceError({ reason: 'INVALID_ARGUMENT', field: fieldOf(name), message, help })
+  for (const [name, max] of NUMBERS_MAX)
+    if (!(conditions[name] >= 0 && conditions[name] <= max))
+      throw refused(name, `${fieldOf(name)} is ${conditions[name]}`, `use a number from 1 to ${max}`)
+  for (const name of ['packages', 'versions'] as const) {
+    const wrong = conditions[name].find((pattern) => !PATTERN.test(pattern))
+    const help = "use patterns such as 'web-*' without the namespace, or '*-nightly.*'. Ranges do not work"
+    if (wrong !== undefined) throw refused(name, `${quoted(wrong)} is not a pattern of ${name}`, help)
+    if (conditions[name].join(',').length > LIMITS.ruleTextLengthMax)
+      throw refused(name, `the patterns have more than ${LIMITS.ruleTextLengthMax} characters`, help)
+  }
+  if (hasCondition(conditions)) return
+  const some = NUMBERS_MAX.map(([name]) => fieldOf(name)).join(', ')
+  throw refused('keepLast', 'the rule has no condition', `name a pattern, or one of ${some}`)
+}

@@ -1,0 +1,91 @@
+import type { RetentionConditions } from '../../access/policy-retention.js'
+import { foldName, type PackageId } from '../../model/package-id.js'
+import { isPrerelease, versionIdentity } from '../../model/version.js'
+import type { PackageRecord, VersionListing } from '../package/packages.js'
+import { tagsOf } from '../package/tags.js'
+import { DAY_MS, dayOf } from '../statistics/download-days.js'
+
+/** Why a rule leaves a version. Only the leader can tell `needed`. Apply cannot list dependents. */
+export type KeptReason =
+  | ('pattern' | 'release' | 'tagged' | 'newest' | 'newestOfMajor' | 'keepLast')
+  | ('young' | 'downloaded' | 'downloadsUnknown' | 'needed')
+
+/** What a rule depends on, beside the record of the package. */
+export interface RetentionFacts {
+  readonly nowMs: number
+  /** The day since which all downloads are recorded. Undefined: none yet. */
+  readonly recordedSinceDay: number | undefined
+  /** The last day on which a version was downloaded. Undefined: on none that was recorded. */
+  lastDownloadDay(id: PackageId): number | undefined
+}
+
+/**
+ * Returns the function that says why a rule leaves a version of a package, or undefined if it purges it. Preview, leader and apply all use
+ * it. Purging a version never makes the same rule purge another one.
+ */
+export function keptBy(
+  rule: RetentionConditions,
+  record: PackageRecord,
+  facts: RetentionFacts,
+): (listing: VersionListing) => KeptReason | undefined {
+  if (!fitsAny(rule.packages.map(foldName), foldName(record.ref.name))) return () => 'pattern'
+  const fits = ({ version }: VersionListing) => fitsAny(rule.versions, versionIdentity(version))
+  const there = record.versions.filter(({ unpublished }) => !unpublished)
+  const lastIndex = there.reduce((max, { publishedIndex }) => Math.max(max, publishedIndex), 0)
+  const tagged = new Set(tagsOf(record).map(({ version }) => versionIdentity(version)))
+  const releases = rule.releases ? there.filter(({ version }) => !isPrerelease(version)) : []
+  const majors = new Map(releases.filter(({ yanked }) => !yanked).map((each) => [majorOf(each), each]))
+  const kinds = rule.keepLast === 0 ? [] : [releases, there.filter(({ version }) => isPrerelease(version))]
+  const last = new Set(kinds.flatMap((kind) => lastOf(kind.filter(fits), rule.keepLast)))
+  return (listing) => {
+    const { version, publishedAtMs } = listing
+    if (!fits(listing)) return 'pattern'
+    if (!rule.releases && !isPrerelease(version)) return 'release'
+    if (tagged.has(versionIdentity(version))) return 'tagged'
+    if (listing === there.at(-1) || listing.publishedIndex === lastIndex) return 'newest'
+    if (last.has(listing)) return 'keepLast'
+    if (majors.get(majorOf(listing)) === listing) return 'newestOfMajor'
+    if (rule.olderThanDays > 0 && facts.nowMs - publishedAtMs <= rule.olderThanDays * DAY_MS) return 'young'
+    if (rule.notDownloadedDays === 0) return undefined
+    // Only whole days count.
+    const firstDay = dayOf(facts.nowMs) - rule.notDownloadedDays
+    if (dayOf(publishedAtMs) >= firstDay) return 'young'
+    if ((facts.lastDownloadDay({ ...record.ref, version }) ?? -1) >= firstDay) return 'downloaded'
+    // A version without content is used without any download.
+    const isKnown = listing.hasContent && (facts.recordedSinceDay ?? firstDay) < firstDay
+    return isKnown ? undefined : 'downloadsUnknown'
+  }
+}
+
+/** The highest versions, and the last published ones, so that a backport stays. Yanked ones among them take no place. */
+function lastOf(ascending: readonly VersionListing[], count: number): readonly VersionListing[] {
+  const byTime = ascending.toSorted((a, b) => a.publishedIndex - b.publishedIndex)
+  return [ascending, byTime].flatMap((versions) => {
+    const first = versions.filter(({ yanked }) => !yanked).at(-count)
+    return first === undefined ? versions : versions.slice(versions.indexOf(first))
+  })
+}
+
+/** `2` for 2.1.0. Below 1.0.0, each minor version is incompatible with the others, so `0.3` for 0.3.1. */
+function majorOf({ version }: VersionListing): string {
+  return version.split('.', version.startsWith('0.') ? 2 : 1).join('.')
+}
+
+function fitsAny(patterns: readonly string[], text: string): boolean {
+  return patterns.length === 0 || patterns.some((pattern) => fitsPattern(pattern, text))
+}
+
+/** Without a regular expression, whose time would grow with the power of the number of stars. */
+function fitsPattern(pattern: string, text: string): boolean {
+  const [first = '', ...inner] = pattern.split('*')
+  const last = inner.pop()
+  if (last === undefined) return text === first
+  if (!text.startsWith(first)) return false
+  let at = first.length
+  for (const part of inner) {
+    at = text.indexOf(part, at)
+    if (at < 0) return false
+    at += part.length
+  }
+  return text.slice(at).endsWith(last)
+}

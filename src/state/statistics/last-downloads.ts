@@ -1,0 +1,64 @@
+import { RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
+import type { Digest } from '../../model/content-hash.js'
+import type { PackageId } from '../../model/package-id.js'
+import type { ApplyContext } from '../apply-context.js'
+import { keys } from '../key-layout.js'
+import { encodeNumber, readConfiguration, readNumber } from '../meta.js'
+import { readShownVersion } from '../package/versions.js'
+import type { RetentionFacts } from '../policy/retention.js'
+import { bodyEncoder, readBody, type StateReader } from '../stored-value.js'
+import { dayOf } from './download-days.js'
+
+// The day of the last download is stored by the hash of the content, because a client may name nothing else.
+
+/** Records that these versions and blobs were downloaded today. The first call in a history begins the recording. */
+export function recordLastDownloads(
+  { writer, counters, clusterVersion }: Pick<ApplyContext, 'writer' | 'counters' | 'clusterVersion'>,
+  ids: readonly PackageId[] = [],
+  digests: readonly Digest[] = [],
+): void {
+  if (clusterVersion < RETENTION_CLUSTER_VERSION) return
+  const today = dayOf(counters.logTimeMs)
+  if (readRecordedSinceDay(writer) === undefined)
+    writer.put(keys.downloadsRecorded(), bodyEncoder().text(historyOf(writer)).uint(today).view())
+  for (const digest of [...ids.map((id) => contentOf(writer, id)), ...digests])
+    if (digest !== undefined && isUnrecorded(writer, digest, today))
+      writer.put(keys.lastDownload(digest), encodeNumber(today))
+}
+
+/** Whether a download of this blob on this day would change the state. */
+export function isUnrecorded(reader: StateReader, digest: Digest, day: number): boolean {
+  return (
+    (readNumber(reader, keys.lastDownload(digest)) ?? -1) < day &&
+    (readNumber(reader, keys.clusterVersion()) ?? 0) >= RETENTION_CLUSTER_VERSION &&
+    reader.get(keys.blob(digest)) !== undefined
+  )
+}
+
+export function retentionFacts(reader: StateReader, nowMs: number): RetentionFacts {
+  return {
+    nowMs,
+    recordedSinceDay: readRecordedSinceDay(reader),
+    lastDownloadDay(id) {
+      const digest = contentOf(reader, id)
+      return digest && readNumber(reader, keys.lastDownload(digest))
+    },
+  }
+}
+
+/** A restore begins another history. What was downloaded after its backup is unknown. */
+function readRecordedSinceDay(reader: StateReader): number | undefined {
+  const found = readBody(reader, keys.downloadsRecorded(), (input) => ({
+    historyId: input.text(),
+    day: input.uint(),
+  }))
+  return found?.historyId === historyOf(reader) ? found.day : undefined
+}
+
+function historyOf(reader: StateReader): string {
+  return readConfiguration(reader)?.historyId ?? ''
+}
+
+function contentOf(reader: StateReader, id: PackageId): Digest | undefined {
+  return readShownVersion(reader, id)?.content?.sha256
+}
