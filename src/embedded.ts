@@ -318,6 +318,7 @@ export function memoryContext(
   context.searchFeed.start()
   context.popularityFeed.start()
   context.pinnedPlugins.start()
+  context.takedowns.start()
   closers.use('downloads', context.downloads)
   closers.add('watches', () => context.changes.stop())
   return { context, close: () => closers.close(logger) }

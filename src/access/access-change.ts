@@ -36,6 +36,7 @@ import {
   retentionArguments,
 } from './policy-retention.js'
 import { ROLES, type Role } from './role.js'
+import { readTakedownChange, type TakedownChange, targetArguments } from './takedown-change.js'
 import {
   isUpstreamChange,
   readUpstreamChange,
@@ -153,6 +154,7 @@ export type AccessChange =
   | RetentionChange
   | PluginChange
   | MoveChange
+  | TakedownChange
   | PeopleChange
 
 export type AccessAction = AccessChange['action']
@@ -176,6 +178,8 @@ export function accessArguments(change: AccessChange): SignedArguments {
   if (isMoveChange(change)) return moveChangeArguments(change)
   if (isPeopleChange(change)) return peopleChangeArguments(change)
   switch (change.action) {
+    case 'takedown':
+      return { ...targetArguments(change.target), reason: change.reason }
     case 'claimRegistry':
     case 'endAccount':
       return { name: change.name }
@@ -385,6 +389,8 @@ function readFields(action: string, fields: JsonFields): AccessChange {
     case 'pinUpstreamPackages':
     case 'unpinUpstreamPackages':
       return readUpstreamChange(action as UpstreamChange['action'], fields)
+    case 'takedown':
+      return readTakedownChange(fields)
     case 'importAdvisories':
       return readAdvisoryChange(fields)
     case 'setPolicy':

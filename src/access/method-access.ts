@@ -124,6 +124,7 @@ export const METHOD_ACCESS = {
   SetQuota: 'administer',
   ListWrites: 'administer',
   PreviewDeletion: 'administer',
+  PreviewTakedown: 'administer',
   Delete: 'administer',
   CopyTo: 'administer',
   Compact: 'administer',

@@ -2,6 +2,7 @@ import { timingSafeEqual } from 'node:crypto'
 import { isClaimable } from '../access/access-store.js'
 import type { AccessMode } from '../access/mode.js'
 import { accountUntilMs } from '../access/people/membership.js'
+import { targetArguments } from '../access/takedown-change.js'
 import { MarketplaceError } from '../model/error.js'
 import { quietly } from '../model/quietly.js'
 import { changeAccess, listAccessChanges, listAccounts, whyRevoked } from '../registry/access/access.js'
@@ -12,6 +13,7 @@ import { type FoundChain, TrustChains } from '../registry/access/trust-chains.js
 import { inVisibleScopes } from '../registry/access/visible-access.js'
 import { listWrites, type WriteRecord } from '../registry/access/writes.js'
 import type { RegistryContext } from '../registry/context.js'
+import { previewTakedown } from '../registry/takedown/takedown-preview.js'
 import type { TrustServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/TrustService.js'
 import { required, type Sent } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
@@ -51,6 +53,14 @@ export function trustService(
   return {
     ...loginMethods(logins, api),
     ...peopleMethods(registry, api),
+    PreviewTakedown: unary(api, 'PreviewTakedown', async ({ version, upstream }, options) => {
+      const found = await previewTakedown(registry, version, upstream, options)
+      return {
+        ...{ ...found, historyId, target: targetArguments(found.target) },
+        sameArchive: found.sameArchive.map(targetArguments),
+        sameReadme: found.sameReadme.map(targetArguments),
+      }
+    }),
     WhoAmI: unary(api, 'WhoAmI', async (_request, { caller }) => {
       const { access } = state.applied
       const known = caller?.known

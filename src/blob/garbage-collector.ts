@@ -38,7 +38,11 @@ const PAGE_DIGESTS = 200
 /** A frozen view of the state, reduced to what garbage collection needs. */
 export interface Referrer extends AsyncDisposable {
   readonly logTimeMs: number
-  readonly blobs: { isReferenced(digest: Digest): boolean }
+  readonly blobs: {
+    isReferenced(digest: Digest): boolean
+    /** For a blob that was taken down: leases that end by this log time do not count. No later version can rely on them. */
+    leasesVoidUntilMs?(digest: Digest): number | undefined
+  }
 }
 
 export interface GarbageCollectorOptions {
@@ -233,9 +237,12 @@ export class GarbageCollector implements AsyncDisposable {
       if (state.blobs.isReferenced(digest)) return { collected: { state: 'referenced' }, bytes: 0 }
       const info = await ownDisk.info(digest)
       const known = Math.max(promised.get(digest) ?? -1, ownDisk.promisedUntil(digest) ?? -1, this.#floorMs)
-      if (info !== undefined && known < 0) return { collected: await this.#promise(digest), bytes: 0 }
-      if (known >= state.logTimeMs) return { collected: { state: 'leased', untilMs: known }, bytes: 0 }
-      if (!(await ownDisk.collect(digest, state.logTimeMs))) {
+      const voidUntilMs = state.blobs.leasesVoidUntilMs?.(digest)
+      if (info !== undefined && known < 0 && voidUntilMs === undefined)
+        return { collected: await this.#promise(digest), bytes: 0 }
+      const fromMs = Math.max(state.logTimeMs, (voidUntilMs ?? -1) + 1)
+      if (known >= fromMs) return { collected: { state: 'leased', untilMs: known }, bytes: 0 }
+      if (!(await ownDisk.collect(digest, fromMs))) {
         const untilMs = ownDisk.promisedUntil(digest) ?? known
         return { collected: { state: 'leased', untilMs }, bytes: 0 }
       }

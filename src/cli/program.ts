@@ -86,6 +86,10 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       summary: 'Make a yanked version available again',
       load: async () => (await import('./packages/unyank.js')).unyankCommand,
     },
+    takedown: {
+      summary: 'Remove the files of a version for good',
+      load: async () => (await import('./packages/takedown.js')).takedownCommand,
+    },
     owner: {
       summary: 'Manage who can publish and change a package',
       load: async () => (await import('./packages/owner.js')).ownerCommand,

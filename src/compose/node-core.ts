@@ -180,6 +180,7 @@ export async function openNodeCore(options: NodeCoreOptions, closers: Closers): 
       context.searchFeed.start()
       context.popularityFeed.start()
       context.pinnedPlugins.start()
+      context.takedowns.start()
       garbage.start()
       log?.serve()
       logDuties?.start()

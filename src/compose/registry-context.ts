@@ -24,6 +24,7 @@ import { PopularityFeed } from '../registry/search/popularity-feed.js'
 import { SearchFeed } from '../registry/search/search-feed.js'
 import { DownloadCounter } from '../registry/statistics/download-counter.js'
 import { UsualDependencies } from '../registry/statistics/usual-dependencies.js'
+import { TakedownSweeper } from '../registry/takedown/takedown-sweeper.js'
 import { ChangeHub } from '../registry/watch/change-hub.js'
 import type { DependencySolver } from '../resolver/solver.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
@@ -60,7 +61,8 @@ export interface BlobParts {
 /** What differs between a node, a registry in a folder, one in memory and one in a shared store. */
 export interface ContextParts
   extends Pick<BlobParts, 'state' | 'logger' | 'metrics'>,
-    Pick<RegistryContext, 'blobs' | 'garbage' | 'signForNpm' | 'log' | 'isMirror'> {
+    Pick<RegistryContext, 'blobs' | 'signForNpm' | 'log' | 'isMirror'> {
+  readonly garbage: RegistryContext['garbage'] & { collect(digest: Digest): Promise<unknown> }
   readonly search: SearchIndex
   readonly solver: DependencySolver
   /** Folders that packages can be copied to, by name; default: none. */
@@ -123,6 +125,8 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   const searchFeed = closers.use('search feed', new SearchFeed({ state, index: search, clock, logger }))
   const popularityFeed = new PopularityFeed({ state, index: search, clock, logger })
   closers.use('popularity feed', popularityFeed)
+  const takedowns = new TakedownSweeper({ state, remove: (digest) => garbage.collect(digest), clock, logger })
+  closers.use('takedowns', takedowns)
   const outbound = new NodeOutbound()
   closers.add('requests to other servers', () => outbound.close())
   const upstreamClient = new UpstreamClient({ outbound, clock, random, logger, metrics })
@@ -146,6 +150,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
       what: 'resolution',
     }),
     garbage,
+    takedowns,
     uploads: new WaitingUploads(state),
     stores: new CopyFolders(sources.stores ?? new Map(), random),
     downloads: new DownloadCounter({ state, clock, random, logger }),

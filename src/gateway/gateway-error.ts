@@ -29,6 +29,7 @@ export class HttpError extends MarketplaceError {
 
 export function httpStatusOf(error: MarketplaceError): number {
   if (error instanceof HttpError) return error.status
+  if (error.details.takenDownAt !== undefined) return 410
   return STATUS[error.code] ?? 500
 }
 

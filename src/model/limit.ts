@@ -187,6 +187,8 @@ export const LIMITS = {
   resolveMs: 10_000,
   /** Longest time to find a matching version, or to compare installed versions with the registry. */
   matchMs: 10_000,
+  /** The reason of a takedown, in characters. */
+  takedownReasonLengthMax: 500,
   /** Concurrent resolutions on a node, each on its own thread, and resolutions that wait in the queue. */
   resolutionsMax: 4,
   resolutionsWaitingMax: 256,

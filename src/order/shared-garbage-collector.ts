@@ -55,6 +55,16 @@ export class SharedGarbageCollector implements AsyncDisposable {
     return this.#running
   }
 
+  /** Removes an archive that was taken down, unless a version still refers to it. None can begin to, so this needs no steps. */
+  async collect(digest: Digest): Promise<void> {
+    const { state, store } = this.parts
+    {
+      await using view = await state.view({ consistency: 'stale' })
+      if (view.blobs.isReferenced(digest) || view.takedowns.archiveRefusal(digest) === undefined) return
+    }
+    if ((await store.info(digest)) !== undefined) await store.delete(digest)
+  }
+
   /** Says why a blob stays, for the one that keeps it. It goes by itself when it was unused for a day. */
   async collectEverywhere(
     digest: Digest,

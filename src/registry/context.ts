@@ -30,6 +30,7 @@ import type { WaitingUploads } from './publish/waiting-uploads.js'
 import type { PopularSearches } from './search/popular-searches.js'
 import type { SearchFeed } from './search/search-feed.js'
 import type { UsualDependencies } from './statistics/usual-dependencies.js'
+import type { TakedownSweeper } from './takedown/takedown-sweeper.js'
 import type { ChangeHub } from './watch/change-hub.js'
 
 /** A blob that a majority of the cluster holds. */
@@ -85,6 +86,8 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   /** Limits how many dependency resolutions run at once, and how many wait. */
   readonly resolutions: Semaphore
   readonly garbage: Pick<GarbageCollector, 'collectEverywhere' | 'run'>
+  /** Removes the files of versions that were taken down. */
+  readonly takedowns: TakedownSweeper
   /** Uploads that no package refers to yet. */
   readonly uploads: WaitingUploads
   /** The folders in this node's settings that blobs can be copied to. */

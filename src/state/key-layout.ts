@@ -55,6 +55,7 @@ export const TABLE = {
   signerSet: 0x30,
   judge: 0x2e,
   npmManifest: 0x31,
+  takedown: 0x32,
   lastDownload: 0x33,
 } as const
 
@@ -95,6 +96,9 @@ const ADVISORY = { package: 1, id: 2, import: 3 } as const
 
 /** Second byte of the keys in the table about what evaluates publishes; never reused. */
 const JUDGE = { rulesIndex: 1, plugins: 2 } as const
+
+/** Second byte of the keys in the takedown table; never reused. */
+const TAKEDOWN = { version: 1, upstream: 2, blob: 3 } as const
 
 /** Second byte of the keys in the access table; never reused. */
 const ACCESS = {
@@ -214,6 +218,8 @@ function refKey(table: Table, ref: PackageRef): KeyBuilder {
     .text(ref.namespace ?? '')
     .text(foldName(ref.name))
 }
+
+const takedowns = (kind: number) => builder.of(TABLE.takedown).byte(kind)
 
 export const keys = {
   format: () => builder.of(TABLE.meta).byte(META.format).finish(),
@@ -379,6 +385,15 @@ export const keys = {
   rulesIndex: () => builder.of(TABLE.judge).byte(JUDGE.rulesIndex).finish(),
   /** The plugins that all nodes run. */
   plugins: () => builder.of(TABLE.judge).byte(JUDGE.plugins).finish(),
+  takedown: ({ namespace = '' as Namespace, name }: PackageRef, version: Version) =>
+    takedowns(TAKEDOWN.version).text(namespace).text(foldName(name)).text(versionIdentity(version)).finish(),
+  upstreamTakedown: ({ protocol, name, version }: UpstreamVersionId) =>
+    takedowns(TAKEDOWN.upstream)
+      .text(protocol)
+      .text(name)
+      .text(versionIdentity(version as Version))
+      .finish(),
+  blobTakedown: (digest: Digest) => takedowns(TAKEDOWN.blob).raw(hexToBytes(digest)).finish(),
   chain: (slot: number) => builder.of(TABLE.chain).byte(slot).finish(),
 } as const
 
@@ -401,6 +416,9 @@ export const ranges = {
   allUpstreamVersions: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.upstream, UPSTREAM.version)),
   upstreamVersions: ({ protocol, name }: Omit<UpstreamVersionId, 'version'>): KeyRange =>
     ranges.prefix(builder.of(TABLE.upstream).byte(UPSTREAM.version).text(protocol).text(name).finish()),
+  upstreamTakedowns: ({ protocol, name }: Omit<UpstreamVersionId, 'version'>): KeyRange =>
+    ranges.prefix(takedowns(TAKEDOWN.upstream).text(protocol).text(name).finish()),
+  blobTakedowns: (): KeyRange => ranges.prefix(takedowns(TAKEDOWN.blob).finish()),
   dependents: (on: PackageRef): KeyRange => ranges.prefix(refKey(TABLE.dependent, on).finish()),
 } as const
 

@@ -42,6 +42,7 @@ import { StoredBlobs } from './stored-blobs.js'
 import { StoredDownloads } from './stored-downloads.js'
 import { StoredOwners } from './stored-owners.js'
 import { decodeBody, readBody, type StateReader, snapshotReader, stateCorrupt } from './stored-value.js'
+import { StoredTakedowns } from './takedown/takedowns.js'
 import { TransparencyTree } from './transparency/tree-store.js'
 import { StoredUpstreams } from './upstream/stored-upstreams.js'
 import { visiblePairs } from './visible-keys.js'
@@ -226,6 +227,10 @@ export class StateView implements AsyncDisposable {
   /** Registries behind this one, and the versions of theirs that are kept here. */
   get upstreams(): StoredUpstreams {
     return new StoredUpstreams(this.#reader, this.#ranges)
+  }
+
+  get takedowns(): StoredTakedowns {
+    return new StoredTakedowns(this.#reader, this.#ranges)
   }
 
   get advisories(): StoredAdvisories {

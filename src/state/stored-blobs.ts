@@ -11,6 +11,7 @@ import { listLeft, readUnused, type Unused } from './blob/shared-garbage.js'
 import { keys, ranges, successor, TABLE } from './key-layout.js'
 import type { RangeReader } from './range-reader.js'
 import { decodeBody, type StateReader } from './stored-value.js'
+import { readLeasesVoidUntilMs } from './takedown/takedowns.js'
 
 /** Reads which blobs one frozen state refers to. */
 export class StoredBlobs {
@@ -25,6 +26,11 @@ export class StoredBlobs {
 
   reference(digest: Digest): BlobReference | undefined {
     return readBlobReference(this.reader, digest)
+  }
+
+  /** Set for a blob that was taken down: see {@link readLeasesVoidUntilMs}. */
+  leasesVoidUntilMs(digest: Digest): number | undefined {
+    return readLeasesVoidUntilMs(this.reader, digest)
   }
 
   /** See {@link Unused}. Undefined for a blob that is in use, or that nobody has looked at. */

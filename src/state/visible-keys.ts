@@ -30,6 +30,8 @@ export function visiblePairs(visibility: Visibility): PairFilter {
         return sees(key, afterText(key, afterText(key, 1)))
       case TABLE.downloadDays:
         return key.length === 2 || sees(key, 2)
+      case TABLE.takedown:
+        return key[1] !== 1 || sees(key, 2)
       case TABLE.policy:
         return knows(key, 1)
       case TABLE.owner:

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { type AccessChange, readAccessChange } from '../../access/access-change.js'
+import { distrustedBy } from '../../access/distrust.js'
 import { EVERYBODY, type SsoSettings } from '../../access/people/sso-rule.js'
 import { allEntries } from '../../client/pages.js'
 import { bytesToHex } from '../../model/codec.js'
@@ -8,6 +9,7 @@ import { counted } from '../../model/count.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
 import type { KeyId } from '../../model/metadata.js'
+import { keyIdOf } from '../../trust/public-key.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 
@@ -17,11 +19,13 @@ const OF_LATER = ['denyBackup', 'unmapGroup', 'removeTeamMember']
 /** What takes access away. */
 const REVOKING = [
   ...['revokeKey', 'endAccount', 'withdrawRole', 'distrustIdentity', 'removeIssuer', 'removeWebhook'],
-  ...[...OF_LATER, 'removeSsoRule', 'setSsoRule', 'confirmBackups', 'restrictScope'],
+  ...[...OF_LATER, 'removeSsoRule', 'setSsoRule', 'confirmBackups', 'restrictScope', 'takedown'],
 ]
 
 /** A signed change as `access log --json` shows it. */
 interface LoggedChange {
+  readonly index?: number
+  readonly changedAt?: string
   readonly keyId?: KeyId
   readonly signature?: string
   readonly statement: { readonly action: string; readonly arguments: unknown }
@@ -33,7 +37,7 @@ export const addRestoredCommand: AddCommand = (parent, context) => {
     .command('restored')
     .summary('Confirm the tokens after a restore')
     .description(
-      'Let the tokens of a registry that was restored from a backup be used again. With the output of `access log --json` from before the restore, first take away everything that was taken away since the backup.',
+      'Let the tokens of a registry that was restored from a backup be used again. With the output of `access log --json` from before the restore, first repeat the revocations and takedowns since the backup.',
     )
     .option('--log <file>', 'Output of `ggen-market access log --json`')
     .addHelpText('after', example('access restored --log access-log.json'))
@@ -48,7 +52,13 @@ async function restored(context: CommandContext, { log }: { readonly log?: strin
     const kept = logged.length === 0 ? [] : await allEntries((page) => access.changes(page))
     const known = new Set(kept.map(({ signature }) => bytesToHex(signature)))
     let repeated = 0
-    for (const each of revocationsOf(logged.filter(({ signature = '' }) => !known.has(signature)))) {
+    const stolen = stolenTakedowns(logged)
+    const lost = logged.filter((each) => !known.has(each.signature ?? '') && !stolen.includes(each))
+    for (const { statement } of stolen)
+      context.output.note(
+        `not repeated, because a stolen key signed it: takedown ${JSON.stringify(statement.arguments)}`,
+      )
+    for (const each of revocationsOf(lost)) {
       const change = each.action === 'setSsoRule' ? narrowed((await people.settings()).ssoRules, each) : each
       if (change !== undefined && (await repeat(change))) repeated++
     }
@@ -93,6 +103,21 @@ export function revocationsOf(changes: readonly LoggedChange[]): AccessChange[] 
   return found.reverse()
 }
 
+/** A restore is the only way back from a takedown, so those of a stolen key must not be repeated. */
+export function stolenTakedowns(changes: readonly LoggedChange[]): LoggedChange[] {
+  const takedowns = changes.filter(({ statement }) => statement.action === 'takedown')
+  if (takedowns.length === 0) return []
+  const history = changes.map(({ index = 0, changedAt = '', keyId, statement }) => ({
+    ...{ index, changedAtMs: Date.parse(changedAt), signer: keyId as KeyId },
+    change: readAccessChange(statement.action, statement.arguments),
+  }))
+  const indexes = history.flatMap(({ change }, at) => {
+    if (change.action !== 'revokeKey' || change.compromisedSinceMs === undefined) return []
+    return [...distrustedBy(history.slice(0, at), change.keyId, change.compromisedSinceMs, keyIdOf).indexes]
+  })
+  return takedowns.filter(({ index = 0 }) => indexes.includes(index))
+}
+
 /**
  * Returns the change that leaves of a rule only what a later one allows too. Nothing is given again, because a stolen key may have
  * signed the later one.
@@ -127,6 +152,7 @@ async function changesIn(path: string): Promise<LoggedChange[]> {
   try {
     const { changes } = JSON.parse(text) as { changes: LoggedChange[] }
     revocationsOf(changes)
+    stolenTakedowns(changes)
     return changes
   } catch (cause) {
     throw new MarketplaceError({

@@ -48,6 +48,7 @@ import {
 import { explainedByVersion, isTooNew } from './outdated-members.js'
 import { listToMessage, pageOf, reflected } from './paging.js'
 import { signInChange } from './sign-in-change.js'
+import { previewTakedown, type TakedownPreview } from './takedown-calls.js'
 
 const NO_BYTES = new Uint8Array(0)
 
@@ -105,6 +106,19 @@ export class AccessCalls {
     attachment: Uint8Array,
   ): Promise<Reflected & { readonly changed: boolean }> {
     return this.#send(signer, change, { attachment })
+  }
+
+  /**
+   * Returns what the change `takedown` would affect. Only admins can call it.
+   * @param version such as `acme/web@1.2.0`
+   * @param options.upstream means the version of an upstream, even if it is not cached
+   * @throws INVALID_NAME, INVALID_VERSION, VERSION_NOT_FOUND, MEMBERS_OUTDATED
+   */
+  async previewTakedown(
+    version: string,
+    options: { readonly upstream?: boolean } = {},
+  ): Promise<TakedownPreview> {
+    return previewTakedown(await this.cluster(), version, options.upstream === true)
   }
 
   async #send(

@@ -55,15 +55,20 @@ async function readVersion(
 ): Promise<FoundVersion> {
   await using view = await openView(context, demand, options)
   const version = view.dated(findVersion(view, query))
-  refuseGone(version)
+  refuseGone(view, version)
   const keys = signersOf(view, version).map((key) => ({ ...key, account: view.access.accountOf(key.keyId) }))
   const resembles = await context.lookAlikes.resembledBy(view, version.metadata.id)
   return { index: view.appliedIndex, version, keys, resembles }
 }
 
 /** Refuses a version whose content was taken: what is left of it is no longer what its author signed. @throws PURGED */
-export function refuseGone({ metadata: { id }, unpublished, yankReason }: PackageVersion): void {
+export function refuseGone(
+  view: StateView,
+  { metadata: { id }, unpublished, yankReason }: PackageVersion,
+): void {
   if (unpublished === undefined) return
+  const takenDown = view.takedowns.refusal(id)
+  if (takenDown !== undefined) throw takenDown
   const { purged, atMs, contentSha256 } = unpublished
   // A named rule leaves its name as the reason.
   const why = yankReason === 'purged' ? 'purged as an old pre-release' : yankReason
@@ -157,10 +162,10 @@ export function findVersion(view: StateView, query: PackageQuery): PackageVersio
   if (query.version !== undefined) {
     const id = { ...query, version: query.version }
     const refusal = view.distrusted.refusal(id)
-    if (refusal !== undefined) throw refusal
+    if (refusal !== undefined) throw view.takedowns.refusal(id) ?? refusal
     const found = view.version(id)
     if (found !== undefined) return found
-    throw versionNotFound(requirePackage(view, query), query.version)
+    throw view.takedowns.refusal(id) ?? versionNotFound(requirePackage(view, query), query.version)
   }
   const record = requirePackage(view, query)
   const latest = latestOf(record)

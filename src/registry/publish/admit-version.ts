@@ -109,9 +109,14 @@ async function checkOwnerAndQuota(
   caller: KnownCaller | undefined,
 ): Promise<void> {
   const { id } = version.metadata
+  const isNew = (view: StateView) => view.version(id) === undefined
   const refusalIn = (view: StateView) =>
     view.owners.refusal(id, sender ?? signers) ??
-    (view.version(id) === undefined
+    view.takedowns.publishRefusal(
+      id,
+      isNew(view) && version.contentHash ? [version.contentHash.digest] : [],
+    ) ??
+    (isNew(view)
       ? (view.owners.signerCountRefusal(id, signers) ?? checkQuota(view.quotas.use(id.namespace), sizeBytes))
       : undefined)
   if (sizeBytes <= STALE_CHECK_BYTES_MAX) {

@@ -83,12 +83,14 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
       throw context.isMirror && !demand.withDistrusted ? unreferenced(digest) : blobNotFound(digest)
     const refusal = demand.withDistrusted ? undefined : await context.distrustedContent.refusal(view, digest)
     if (refusal !== undefined) throw refusal
+    const takenDown = view.blobs.isReferenced(digest) ? undefined : view.takedowns.archiveRefusal(digest)
+    if (takenDown !== undefined) throw takenDown
     if (context.isMirror && !demand.withDistrusted && !view.blobs.isReferenced(digest))
       throw unreferenced(digest)
     return { index, digest, yanked: false }
   }
   const version = findVersion(view, demand.id)
-  refuseGone(version)
+  refuseGone(view, version)
   const { id } = version.metadata
   const digest = version.content?.sha256
   if (digest === undefined) throw noContent(formatPackageId(id))

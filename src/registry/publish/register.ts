@@ -8,6 +8,7 @@ import type { NpmSignature } from '../../model/npm-signature.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { SignedVersion } from '../../model/signed-write.js'
+import { once } from '../../runtime/streams.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
 import { type CommandResult, refusalError } from '../../state/command-result.js'
 import {
@@ -117,8 +118,12 @@ export async function proposeVersion(
     if (tries === TRIES_MAX) break
     if (isAboutRules(result)) await evaluateAgain(applied.index)
     // Without holders, the blobs are copied to a majority of the current members.
-    else if (isAboutCopies(result)) copies = blobs.map((blob) => ({ ...blob, holders: [] }))
-    else break
+    else if (isAboutCopies(result)) {
+      copies = blobs.map((blob) => ({ ...blob, holders: [] }))
+      // The takedown of another version may have removed the readme.
+      if (version.readme.length > 0)
+        await context.blobs.write(once(version.readme), { sizeBytes: version.readme.length })
+    } else break
   }
   if (result.type === 'refused') throw refusalError(result)
   assert(result.type === 'registered', () => `a register command had the unexpected result ${result.type}`)

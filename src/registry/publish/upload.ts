@@ -1,4 +1,5 @@
 import type { BlobInfo } from '../../blob/blob-store.js'
+import type { Digest } from '../../model/content-hash.js'
 import { checkDeclared, type Declared } from '../../model/declared-blob.js'
 import { MarketplaceError } from '../../model/error.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
@@ -27,6 +28,7 @@ export async function upload(
   let trailer: Declared = {}
   async function* chunks() {
     trailer = (yield* source) ?? {}
+    await refuseTakenDown(context, digest ?? trailer.digest)
   }
   const check = (info: BlobInfo) => {
     if ((digest ?? trailer.digest) === undefined) throw noHash(info.sizeBytes)
@@ -37,6 +39,13 @@ export async function upload(
   const held = await context.blobs.write(body, { ...header, check })
   context.uploads.add(caller, [held])
   return { ...held, index: context.state.status().appliedIndex }
+}
+
+/** Call it before the stream ends: then no node gives the file its name. @throws PURGED */
+async function refuseTakenDown({ state }: RegistryContext, digest: Digest | undefined): Promise<void> {
+  await using view = await state.view({ consistency: 'stale' })
+  const refusal = digest && view.takedowns.archiveRefusal(digest)
+  if (refusal) throw refusal
 }
 
 function noHash(received: number): MarketplaceError {

@@ -6,6 +6,7 @@ import { hasReason, MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
+import { type Version, versionIdentity } from '../../model/version.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
@@ -28,6 +29,8 @@ type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
 /** What decides about the versions of one package. */
 interface PackageSettings extends UpstreamSettings {
   readonly malware: readonly PackageAdvisory[]
+  /** Versions, without build metadata. */
+  readonly takenDown: readonly string[]
 }
 
 /** What this registry tells about a package of an upstream. */
@@ -92,7 +95,8 @@ export class UpstreamPackages {
     const hidden = [...offered.values()].flatMap((each) => {
       const known = { ...each, license: each.license ?? licenses.get(each.version) }
       const { refusedBy, malware } = this.#evaluateOffer(settings, of, known, licenses.has(each.version))
-      const rule = malware?.id ?? refusedBy?.rule
+      const isTakenDown = settings.takenDown.includes(versionIdentity(each.version as Version))
+      const rule = isTakenDown ? 'takedown' : (malware?.id ?? refusedBy?.rule)
       return rule === undefined ? [] : [{ version: each.version, rule }]
     })
     const document = outcome.kind === 'document' ? outcome.document : undefined
@@ -168,7 +172,7 @@ export class UpstreamPackages {
    * @throws PACKAGE_NOT_FOUND if the name belongs to this registry
    */
   async #look<T>(
-    of: UpstreamPackageId,
+    of: UpstreamPackageId | UpstreamVersionId,
     read: (view: StateView) => Promise<T>,
     minIndex: number,
   ): Promise<{ readonly settings: PackageSettings; readonly kept: T }> {
@@ -178,7 +182,10 @@ export class UpstreamPackages {
     if (view.upstreams.isRestricted(of)) throw packageMissing(of)
     if (isReserved(settings.reserved, of.name)) throw reserved(of)
     if (ownPackageNamed(view, of) !== undefined) throw own(of)
-    return { settings: { ...settings, malware: malwareOf(view, of) }, kept: await read(view) }
+    const refusal = 'version' in of ? view.takedowns.refusal(of) : undefined
+    if (refusal !== undefined) throw refusal
+    const takenDown = 'version' in of ? [] : await view.takedowns.upstreamVersions(of)
+    return { settings: { ...settings, malware: malwareOf(view, of), takenDown }, kept: await read(view) }
   }
 
   /** Reads a version that another node may have fetched a moment ago. */

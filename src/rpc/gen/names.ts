@@ -52,6 +52,7 @@ import type { DayDownloads as ggen_marketplace_v1_DayDownloads, DayDownloads__Ou
 import type { DeleteRequest as ggen_marketplace_v1_DeleteRequest, DeleteRequest__Output as ggen_marketplace_v1_DeleteRequest__Output } from './ggen/marketplace/v1/DeleteRequest.js'
 import type { DeleteResponse as ggen_marketplace_v1_DeleteResponse, DeleteResponse__Output as ggen_marketplace_v1_DeleteResponse__Output } from './ggen/marketplace/v1/DeleteResponse.js'
 import type { Dependency as ggen_marketplace_v1_Dependency, Dependency__Output as ggen_marketplace_v1_Dependency__Output } from './ggen/marketplace/v1/Dependency.js'
+import type { DependentVersion as ggen_marketplace_v1_DependentVersion, DependentVersion__Output as ggen_marketplace_v1_DependentVersion__Output } from './ggen/marketplace/v1/DependentVersion.js'
 import type { DescribedVersion as ggen_marketplace_v1_DescribedVersion, DescribedVersion__Output as ggen_marketplace_v1_DescribedVersion__Output } from './ggen/marketplace/v1/DescribedVersion.js'
 import type { DiskUse as ggen_marketplace_v1_DiskUse, DiskUse__Output as ggen_marketplace_v1_DiskUse__Output } from './ggen/marketplace/v1/DiskUse.js'
 import type { DownloadHeader as ggen_marketplace_v1_DownloadHeader, DownloadHeader__Output as ggen_marketplace_v1_DownloadHeader__Output } from './ggen/marketplace/v1/DownloadHeader.js'
@@ -200,6 +201,8 @@ import type { PreviewPurgeRequest as ggen_marketplace_v1_PreviewPurgeRequest, Pr
 import type { PreviewPurgeResponse as ggen_marketplace_v1_PreviewPurgeResponse, PreviewPurgeResponse__Output as ggen_marketplace_v1_PreviewPurgeResponse__Output } from './ggen/marketplace/v1/PreviewPurgeResponse.js'
 import type { PreviewRevocationRequest as ggen_marketplace_v1_PreviewRevocationRequest, PreviewRevocationRequest__Output as ggen_marketplace_v1_PreviewRevocationRequest__Output } from './ggen/marketplace/v1/PreviewRevocationRequest.js'
 import type { PreviewRevocationResponse as ggen_marketplace_v1_PreviewRevocationResponse, PreviewRevocationResponse__Output as ggen_marketplace_v1_PreviewRevocationResponse__Output } from './ggen/marketplace/v1/PreviewRevocationResponse.js'
+import type { PreviewTakedownRequest as ggen_marketplace_v1_PreviewTakedownRequest, PreviewTakedownRequest__Output as ggen_marketplace_v1_PreviewTakedownRequest__Output } from './ggen/marketplace/v1/PreviewTakedownRequest.js'
+import type { PreviewTakedownResponse as ggen_marketplace_v1_PreviewTakedownResponse, PreviewTakedownResponse__Output as ggen_marketplace_v1_PreviewTakedownResponse__Output } from './ggen/marketplace/v1/PreviewTakedownResponse.js'
 import type { PromotePeerRequest as ggen_marketplace_v1_PromotePeerRequest, PromotePeerRequest__Output as ggen_marketplace_v1_PromotePeerRequest__Output } from './ggen/marketplace/v1/PromotePeerRequest.js'
 import type { PromotePeerResponse as ggen_marketplace_v1_PromotePeerResponse, PromotePeerResponse__Output as ggen_marketplace_v1_PromotePeerResponse__Output } from './ggen/marketplace/v1/PromotePeerResponse.js'
 import type { ProveVersionsRequest as ggen_marketplace_v1_ProveVersionsRequest, ProveVersionsRequest__Output as ggen_marketplace_v1_ProveVersionsRequest__Output } from './ggen/marketplace/v1/ProveVersionsRequest.js'
@@ -264,6 +267,7 @@ import type { SuggestRequest as ggen_marketplace_v1_SuggestRequest, SuggestReque
 import type { SuggestResponse as ggen_marketplace_v1_SuggestResponse, SuggestResponse__Output as ggen_marketplace_v1_SuggestResponse__Output } from './ggen/marketplace/v1/SuggestResponse.js'
 import type { Suggestion as ggen_marketplace_v1_Suggestion, Suggestion__Output as ggen_marketplace_v1_Suggestion__Output } from './ggen/marketplace/v1/Suggestion.js'
 import type { Tag as ggen_marketplace_v1_Tag, Tag__Output as ggen_marketplace_v1_Tag__Output } from './ggen/marketplace/v1/Tag.js'
+import type { TakedownTarget as ggen_marketplace_v1_TakedownTarget, TakedownTarget__Output as ggen_marketplace_v1_TakedownTarget__Output } from './ggen/marketplace/v1/TakedownTarget.js'
 import type { Team as ggen_marketplace_v1_Team, Team__Output as ggen_marketplace_v1_Team__Output } from './ggen/marketplace/v1/Team.js'
 import type { TeamMember as ggen_marketplace_v1_TeamMember, TeamMember__Output as ggen_marketplace_v1_TeamMember__Output } from './ggen/marketplace/v1/TeamMember.js'
 import type { TextPart as ggen_marketplace_v1_TextPart, TextPart__Output as ggen_marketplace_v1_TextPart__Output } from './ggen/marketplace/v1/TextPart.js'
@@ -439,6 +443,7 @@ export interface Messages {
   'ggen.marketplace.v1.DeleteRequest': { input: ggen_marketplace_v1_DeleteRequest; output: ggen_marketplace_v1_DeleteRequest__Output }
   'ggen.marketplace.v1.DeleteResponse': { input: ggen_marketplace_v1_DeleteResponse; output: ggen_marketplace_v1_DeleteResponse__Output }
   'ggen.marketplace.v1.Dependency': { input: ggen_marketplace_v1_Dependency; output: ggen_marketplace_v1_Dependency__Output }
+  'ggen.marketplace.v1.DependentVersion': { input: ggen_marketplace_v1_DependentVersion; output: ggen_marketplace_v1_DependentVersion__Output }
   'ggen.marketplace.v1.DescribedVersion': { input: ggen_marketplace_v1_DescribedVersion; output: ggen_marketplace_v1_DescribedVersion__Output }
   'ggen.marketplace.v1.DiskUse': { input: ggen_marketplace_v1_DiskUse; output: ggen_marketplace_v1_DiskUse__Output }
   'ggen.marketplace.v1.DownloadHeader': { input: ggen_marketplace_v1_DownloadHeader; output: ggen_marketplace_v1_DownloadHeader__Output }
@@ -585,6 +590,8 @@ export interface Messages {
   'ggen.marketplace.v1.PreviewPurgeResponse': { input: ggen_marketplace_v1_PreviewPurgeResponse; output: ggen_marketplace_v1_PreviewPurgeResponse__Output }
   'ggen.marketplace.v1.PreviewRevocationRequest': { input: ggen_marketplace_v1_PreviewRevocationRequest; output: ggen_marketplace_v1_PreviewRevocationRequest__Output }
   'ggen.marketplace.v1.PreviewRevocationResponse': { input: ggen_marketplace_v1_PreviewRevocationResponse; output: ggen_marketplace_v1_PreviewRevocationResponse__Output }
+  'ggen.marketplace.v1.PreviewTakedownRequest': { input: ggen_marketplace_v1_PreviewTakedownRequest; output: ggen_marketplace_v1_PreviewTakedownRequest__Output }
+  'ggen.marketplace.v1.PreviewTakedownResponse': { input: ggen_marketplace_v1_PreviewTakedownResponse; output: ggen_marketplace_v1_PreviewTakedownResponse__Output }
   'ggen.marketplace.v1.PromotePeerRequest': { input: ggen_marketplace_v1_PromotePeerRequest; output: ggen_marketplace_v1_PromotePeerRequest__Output }
   'ggen.marketplace.v1.PromotePeerResponse': { input: ggen_marketplace_v1_PromotePeerResponse; output: ggen_marketplace_v1_PromotePeerResponse__Output }
   'ggen.marketplace.v1.ProveVersionsRequest': { input: ggen_marketplace_v1_ProveVersionsRequest; output: ggen_marketplace_v1_ProveVersionsRequest__Output }
@@ -647,6 +654,7 @@ export interface Messages {
   'ggen.marketplace.v1.SuggestResponse': { input: ggen_marketplace_v1_SuggestResponse; output: ggen_marketplace_v1_SuggestResponse__Output }
   'ggen.marketplace.v1.Suggestion': { input: ggen_marketplace_v1_Suggestion; output: ggen_marketplace_v1_Suggestion__Output }
   'ggen.marketplace.v1.Tag': { input: ggen_marketplace_v1_Tag; output: ggen_marketplace_v1_Tag__Output }
+  'ggen.marketplace.v1.TakedownTarget': { input: ggen_marketplace_v1_TakedownTarget; output: ggen_marketplace_v1_TakedownTarget__Output }
   'ggen.marketplace.v1.Team': { input: ggen_marketplace_v1_Team; output: ggen_marketplace_v1_Team__Output }
   'ggen.marketplace.v1.TeamMember': { input: ggen_marketplace_v1_TeamMember; output: ggen_marketplace_v1_TeamMember__Output }
   'ggen.marketplace.v1.TextPart': { input: ggen_marketplace_v1_TextPart; output: ggen_marketplace_v1_TextPart__Output }

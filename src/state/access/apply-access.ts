@@ -22,6 +22,7 @@ import { importAdvisories } from '../policy/advisories.js'
 import { changePlugins } from '../policy/pinned-plugins.js'
 import { changePolicy, changeRetention } from '../policy/policies.js'
 import { writeQuota } from '../policy/quota.js'
+import { takeDown } from '../takedown/apply-takedown.js'
 import { recordAccessChange } from '../transparency/record-event.js'
 import { changeMove, MOVES_CLUSTER_VERSION } from '../upstream/moved-packages.js'
 import { changeUpstreams } from '../upstream/upstream-settings.js'
@@ -59,6 +60,7 @@ const REROUTING: ReadonlySet<AccessChange['action']> = new Set([
   ...MOVE_ACTIONS,
   'reserveNames',
   'releaseNames',
+  'takedown',
 ])
 
 /** Gateways drop their documents when the index of the last change to access grows. */
@@ -90,6 +92,7 @@ function makeSigned(
   if (change.action === 'setWebhook') return setWebhook(context, change, attachment) ? action : undefined
   if (change.action === 'removeWebhook') return removeWebhook(writer, change) ? action : undefined
   if (isUpstreamChange(change)) return changeUpstreams(context, change, attachment) ? action : undefined
+  if (change.action === 'takedown') return takeDown(context, change) ? action : undefined
   if (isMoveChange(change)) return changeMove(writer, change) ? action : undefined
   if (change.action === 'importAdvisories')
     return importAdvisories(context, change, attachment) ? action : undefined

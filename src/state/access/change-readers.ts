@@ -4,6 +4,7 @@ import { isMoveChange } from '../../access/move-change.js'
 import { ONE_TIME_CLUSTER_VERSION } from '../../access/one-time-token.js'
 import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/people-change.js'
 import { isRetentionChange, RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
+import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
 import { isCacheChange } from '../../access/upstream-change.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
@@ -22,21 +23,20 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
     ...(clusterVersion < PEOPLE_CLUSTER_VERSION ? ['backup'] : []),
   ]
   return (action, given) => {
-    const since = isMoveChange({ action })
-      ? MOVES_CLUSTER_VERSION
-      : isPeopleChange({ action })
-        ? PEOPLE_CLUSTER_VERSION
-        : isCacheChange({ action })
-          ? EVICTION_CLUSTER_VERSION
-          : isRetentionChange({ action })
-            ? RETENTION_CLUSTER_VERSION
-            : 0
-    if (clusterVersion >= since)
+    if (clusterVersion >= firstVersionWith(action))
       return readAccessChange(action, given, unknown, namespaceRuleOf(clusterVersion))
     // Arguments that are no object are refused first.
     new JsonFields(given, 'arguments')
     throw unknownAction(action)
   }
+}
+
+function firstVersionWith(action: string): number {
+  if (isMoveChange({ action })) return MOVES_CLUSTER_VERSION
+  if (isPeopleChange({ action })) return PEOPLE_CLUSTER_VERSION
+  if (isCacheChange({ action })) return EVICTION_CLUSTER_VERSION
+  if (isRetentionChange({ action })) return RETENTION_CLUSTER_VERSION
+  return action === 'takedown' ? TAKEDOWN_CLUSTER_VERSION : 0
 }
 
 export function packageReader(clusterVersion: number): ReadChange<PackageChange> {

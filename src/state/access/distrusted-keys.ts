@@ -9,6 +9,7 @@ import { keys } from '../key-layout.js'
 import { removeDistrustedPlugins } from '../policy/pinned-plugins.js'
 import { removeDistrustedRule } from '../policy/policies.js'
 import { bodyEncoder, readBody, type StateReader } from '../stored-value.js'
+import { removeDistrustedTakedown } from '../takedown/apply-takedown.js'
 import { removeDistrustedCacheChanges } from '../upstream/cache-settings.js'
 import { removeDistrustedMove } from '../upstream/moved-packages.js'
 import { removeDistrustedUpstreams } from '../upstream/upstream-settings.js'
@@ -62,8 +63,10 @@ export function distrustKey(
   )
   removeDistrustedUpstreams(writer, distrusted.indexes, released)
   removeDistrustedCacheChanges(context, changes, distrusted.indexes)
-  for (const { change, index } of changes)
-    if (isMoveChange(change) && distrusted.indexes.has(index)) removeDistrustedMove(writer, change)
+  for (const { change } of changes.filter((each) => distrusted.indexes.has(each.index))) {
+    if (isMoveChange(change)) removeDistrustedMove(writer, change)
+    if (change.action === 'takedown') removeDistrustedTakedown(writer, change)
+  }
   removeDistrustedPlugins(context, distrusted.indexes)
   const before = readDistrustedTimes(writer)
   const fromMs = Math.min(sinceMs, before?.fromMs ?? sinceMs)

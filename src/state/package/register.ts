@@ -13,6 +13,7 @@ import { appendChanges } from '../change-feed.js'
 import { type CommandResult, type RefusedResult, refusalOf, refused } from '../command-result.js'
 import { checkQuota, countVersion, QUOTA_CLUSTER_VERSION, readUse } from '../policy/quota.js'
 import { checkRulesIndex } from '../policy/rules-index.js'
+import { checkNotTakenDown, readTakedown } from '../takedown/takedowns.js'
 import { recordPublish } from '../transparency/record-event.js'
 import { isUnhidden } from '../upstream/moved-packages.js'
 import { checkNameIsOwn } from '../upstream/own-names.js'
@@ -36,7 +37,7 @@ import { readVersion, writeVersion } from './versions.js'
 /**
  * Creates one version. Checks replicated facts only, by point reads, in this order: name and version syntax, spelling
  * (NAME_TAKEN), a name of an upstream (NAME_NOT_RESERVED), ownership (NOT_OWNER), existence (the same content succeeds and changes nothing, other content is
- * VERSION_EXISTS), rules that evaluated it (RULES_CHANGED), number of signers (SECOND_SIGNATURE_MISSING), blob holders (BLOB_MISSING), lease (LEASE_EXPIRED), versions per package and
+ * VERSION_EXISTS), takedowns, rules that evaluated it (RULES_CHANGED), number of signers (SECOND_SIGNATURE_MISSING), blob holders (BLOB_MISSING), lease (LEASE_EXPIRED), versions per package and
  * size of the index metadata (LIMIT_EXCEEDED), sizes of the signature for npm, quota of the namespace (QUOTA_EXCEEDED), the tag that the
  * publish sets. A refused tag refuses the whole publish.
  */
@@ -56,16 +57,15 @@ export function applyRegister(context: ApplyContext, command: RegisterCommand): 
     checkSigners(writer, facts, id, command.verifiedKeys, ownership)
   if (refusal !== undefined) return refusal
   const existing = before === undefined ? undefined : readVersion(writer, id)
-  if (existing !== undefined) return answerExisting(existing, command)
+  if (existing !== undefined && readTakedown(writer, id) === undefined)
+    return answerExisting(existing, command)
+  const digests = blobsOf(command).map(([digest]) => digest)
   const blocked =
+    checkNotTakenDown(context, id, digests, command.leaseEndMs) ??
     checkRulesIndex(context, command) ??
     checkSignerCount(writer, facts, id, command.verifiedKeys, ownership) ??
-    (blobsOf(command).length === 0 ? undefined : checkHolders(context, command)) ??
-    checkNotCollected(
-      context,
-      blobsOf(command).map(([digest]) => digest),
-      command.leaseEndMs,
-    ) ??
+    (digests.length === 0 ? undefined : checkHolders(context, command)) ??
+    checkNotCollected(context, digests, command.leaseEndMs) ??
     checkVersionCount(context, before, id) ??
     checkIndexMetadata(command.facts) ??
     checkNpmSignature(command.npmSignature) ??

@@ -17,6 +17,7 @@ import { type CommandResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { dayOf } from '../statistics/download-days.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+import { blockArchive, checkNotTakenDown, readTakedown } from '../takedown/takedowns.js'
 import {
   EVICTION_CLUSTER_VERSION,
   hasLimit,
@@ -64,10 +65,19 @@ export function applyUpstream(context: ApplyContext, command: UpstreamCommand): 
 
 function keep(context: ApplyContext, kept: Kept): CommandResult | undefined {
   const { writer, counters, index, changes } = context
+  const takedown = readTakedown(writer, kept)
+  if (takedown !== undefined) {
+    // It was fetched before its takedown, and has just been stored.
+    blockArchive(writer, kept, { ...takedown, sha256: takedown.sha256 ?? kept.sha256 })
+    return undefined
+  }
   const before = readCachedVersion(writer, kept)
   if (before !== undefined && before.sha256 !== kept.sha256) return otherContent(before, kept)
   if (before !== undefined && !before.evicted) return undefined
-  const missing = checkHolders(context, kept) ?? checkNotCollected(context, [kept.sha256], kept.leaseEndMs)
+  const missing =
+    checkNotTakenDown(context, kept, [kept.sha256], kept.leaseEndMs) ??
+    checkHolders(context, kept) ??
+    checkNotCollected(context, [kept.sha256], kept.leaseEndMs)
   if (missing !== undefined) return missing
   const used = context.clusterVersion >= EVICTION_CLUSTER_VERSION ? useNow(context) : undefined
   writeCachedVersion(writer, { ...(before ?? kept), withdrawn: false, evicted: undefined, used })

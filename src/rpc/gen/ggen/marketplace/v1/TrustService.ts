@@ -34,6 +34,8 @@ import type { PreviewDeletionRequest as _ggen_marketplace_v1_PreviewDeletionRequ
 import type { PreviewDeletionResponse as _ggen_marketplace_v1_PreviewDeletionResponse, PreviewDeletionResponse__Output as _ggen_marketplace_v1_PreviewDeletionResponse__Output } from '../../../ggen/marketplace/v1/PreviewDeletionResponse.js';
 import type { PreviewRevocationRequest as _ggen_marketplace_v1_PreviewRevocationRequest, PreviewRevocationRequest__Output as _ggen_marketplace_v1_PreviewRevocationRequest__Output } from '../../../ggen/marketplace/v1/PreviewRevocationRequest.js';
 import type { PreviewRevocationResponse as _ggen_marketplace_v1_PreviewRevocationResponse, PreviewRevocationResponse__Output as _ggen_marketplace_v1_PreviewRevocationResponse__Output } from '../../../ggen/marketplace/v1/PreviewRevocationResponse.js';
+import type { PreviewTakedownRequest as _ggen_marketplace_v1_PreviewTakedownRequest, PreviewTakedownRequest__Output as _ggen_marketplace_v1_PreviewTakedownRequest__Output } from '../../../ggen/marketplace/v1/PreviewTakedownRequest.js';
+import type { PreviewTakedownResponse as _ggen_marketplace_v1_PreviewTakedownResponse, PreviewTakedownResponse__Output as _ggen_marketplace_v1_PreviewTakedownResponse__Output } from '../../../ggen/marketplace/v1/PreviewTakedownResponse.js';
 import type { WhoAmIRequest as _ggen_marketplace_v1_WhoAmIRequest, WhoAmIRequest__Output as _ggen_marketplace_v1_WhoAmIRequest__Output } from '../../../ggen/marketplace/v1/WhoAmIRequest.js';
 import type { WhoAmIResponse as _ggen_marketplace_v1_WhoAmIResponse, WhoAmIResponse__Output as _ggen_marketplace_v1_WhoAmIResponse__Output } from '../../../ggen/marketplace/v1/WhoAmIResponse.js';
 
@@ -182,6 +184,15 @@ export interface TrustServiceClient extends grpc.Client {
   previewRevocation(argument: _ggen_marketplace_v1_PreviewRevocationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewRevocationResponse__Output>): grpc.ClientUnaryCall;
   previewRevocation(argument: _ggen_marketplace_v1_PreviewRevocationRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewRevocationResponse__Output>): grpc.ClientUnaryCall;
   
+  PreviewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
+  PreviewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
+  PreviewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
+  PreviewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
+  previewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
+  previewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
+  previewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
+  previewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
+  
   WhoAmI(argument: _ggen_marketplace_v1_WhoAmIRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_WhoAmIResponse__Output>): grpc.ClientUnaryCall;
   WhoAmI(argument: _ggen_marketplace_v1_WhoAmIRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_WhoAmIResponse__Output>): grpc.ClientUnaryCall;
   WhoAmI(argument: _ggen_marketplace_v1_WhoAmIRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_WhoAmIResponse__Output>): grpc.ClientUnaryCall;
@@ -226,6 +237,8 @@ export interface TrustServiceHandlers extends grpc.UntypedServiceImplementation 
   
   PreviewRevocation: grpc.handleUnaryCall<_ggen_marketplace_v1_PreviewRevocationRequest__Output, _ggen_marketplace_v1_PreviewRevocationResponse>;
   
+  PreviewTakedown: grpc.handleUnaryCall<_ggen_marketplace_v1_PreviewTakedownRequest__Output, _ggen_marketplace_v1_PreviewTakedownResponse>;
+  
   WhoAmI: grpc.handleUnaryCall<_ggen_marketplace_v1_WhoAmIRequest__Output, _ggen_marketplace_v1_WhoAmIResponse>;
   
 }
@@ -247,5 +260,6 @@ export interface TrustServiceDefinition extends grpc.ServiceDefinition {
   LogIn: MethodDefinition<_ggen_marketplace_v1_LogInRequest, _ggen_marketplace_v1_LogInResponse, _ggen_marketplace_v1_LogInRequest__Output, _ggen_marketplace_v1_LogInResponse__Output>
   PreviewDeletion: MethodDefinition<_ggen_marketplace_v1_PreviewDeletionRequest, _ggen_marketplace_v1_PreviewDeletionResponse, _ggen_marketplace_v1_PreviewDeletionRequest__Output, _ggen_marketplace_v1_PreviewDeletionResponse__Output>
   PreviewRevocation: MethodDefinition<_ggen_marketplace_v1_PreviewRevocationRequest, _ggen_marketplace_v1_PreviewRevocationResponse, _ggen_marketplace_v1_PreviewRevocationRequest__Output, _ggen_marketplace_v1_PreviewRevocationResponse__Output>
+  PreviewTakedown: MethodDefinition<_ggen_marketplace_v1_PreviewTakedownRequest, _ggen_marketplace_v1_PreviewTakedownResponse, _ggen_marketplace_v1_PreviewTakedownRequest__Output, _ggen_marketplace_v1_PreviewTakedownResponse__Output>
   WhoAmI: MethodDefinition<_ggen_marketplace_v1_WhoAmIRequest, _ggen_marketplace_v1_WhoAmIResponse, _ggen_marketplace_v1_WhoAmIRequest__Output, _ggen_marketplace_v1_WhoAmIResponse__Output>
 }

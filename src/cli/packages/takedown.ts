@@ -1,0 +1,125 @@
+import { Option } from 'commander'
+import { formatTarget, isOfUpstream, type TakedownTarget } from '../../access/takedown-change.js'
+import type { TakedownPreview } from '../../client/calls/takedown-calls.js'
+import { counted } from '../../model/count.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import { splitAtVersion } from '../../model/package-id.js'
+import { type AddCommand, example } from '../add-command.js'
+import type { CommandContext } from '../command-context.js'
+import { parseExactId } from './package-argument.js'
+
+/** Entries of a list that are printed. `--json` has up to 1000. */
+const SHOWN_MAX = 20
+
+interface TakedownOptions {
+  readonly reason?: string
+  readonly upstream?: boolean
+  readonly preview?: boolean
+  readonly yes?: boolean
+}
+
+/** `ggen-market takedown NAME@VERSION… --reason TEXT` */
+export const takedownCommand: AddCommand = (parent, context) => {
+  parent
+    .command('takedown')
+    .description(
+      'Remove the archive and the readme of a version from all nodes for good, whatever depends on it. Only admins can. It also works for versions of upstreams.',
+    )
+    .argument('<id...>', 'NAME@VERSION, NAMESPACE/NAME@VERSION or crates/NAME@VERSION')
+    .option('--reason <text>', 'Shown to everybody who asks for the version. Do not put the secret into it')
+    .option('--upstream', "Mean the upstream's version, even if it is not cached")
+    .option('--preview', 'Show what would happen, and change nothing')
+    .addOption(new Option('-y, --yes', 'Do not ask').conflicts('preview'))
+    .addHelpText('after', example('takedown acme/web@1.2.0 --reason "contained a credential"'))
+    .action((ids, options, command) => takedown(context(command), ids, options))
+}
+
+async function takedown(context: CommandContext, ids: string[], options: TakedownOptions): Promise<void> {
+  // Names of upstreams follow other rules, so only a missing version is refused here.
+  for (const id of ids) if (splitAtVersion(id).rest === undefined) parseExactId(id)
+  const reason = options.preview === true ? '' : reasonOf(options)
+  const previews = await context.withCluster(async ({ access }) => {
+    const found = new Map<string, TakedownPreview>()
+    for (const id of ids) {
+      const preview = await access.previewTakedown(id, options)
+      found.set(labelOf(preview.target), preview)
+    }
+    const others = (targets: readonly TakedownTarget[]) => targets.filter((each) => !found.has(labelOf(each)))
+    return [...found.values()].map((each) => ({
+      ...each,
+      dependents: each.dependents.filter(({ version }) => !found.has(version)),
+      ...{ sameArchive: others(each.sameArchive), sameReadme: others(each.sameReadme) },
+    }))
+  })
+  const lines = previews.flatMap(previewLines)
+  if (options.preview === true) return context.output.result({ versions: previews.map(jsonOf) }, lines)
+  if (!context.output.json) for (const line of lines) context.output.note(line)
+  const names = previews.flatMap((each) => (each.reason === undefined ? labelOf(each.target) : [])).join(', ')
+  const asks = options.yes !== true && names !== ''
+  if (asks && (await context.confirm(`Take down ${names}? This cannot be undone.`)) !== true)
+    throw new MarketplaceError({
+      reason: 'CANCELLED',
+      message: 'nothing was taken down',
+      help: 'use --yes to take it down without a question',
+    })
+  const versions = []
+  for (const preview of previews) {
+    const change = { action: 'takedown', target: preview.target, reason } as const
+    const { changed, index } = await context.changeAccess(change)
+    versions.push({ ...jsonOf(preview), reason: preview.reason ?? reason, changed, index })
+  }
+  context.output.result({ versions }, [
+    ...versions.map(({ id, changed }) => (changed ? `took down ${id}` : `${id} was taken down before`)),
+    'copies remain in backups and in the caches of clients. If it had a secret, replace the secret',
+  ])
+}
+
+function reasonOf(options: TakedownOptions): string {
+  const reason = (options.reason ?? '').replace(/\s+/g, ' ').trim()
+  const lengthMax = LIMITS.takedownReasonLengthMax
+  if (reason !== '' && reason.length <= lengthMax) return reason
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: '--reason',
+    message:
+      reason === ''
+        ? 'a takedown needs a reason'
+        : `the reason has ${reason.length} characters, the limit is ${lengthMax}`,
+    help: 'say in a few words what those who ask for the version should know: --reason "contained a credential"',
+  })
+}
+
+function labelOf(target: TakedownTarget): string {
+  return `${formatTarget(target)}${isOfUpstream(target) ? ' (upstream)' : ''}`
+}
+
+function jsonOf({ target, sameArchive, sameReadme, ...rest }: TakedownPreview) {
+  const named = (each: TakedownTarget) => ({ id: formatTarget(each), upstream: isOfUpstream(each) })
+  return { ...named(target), ...rest, sameArchive: sameArchive.map(named), sameReadme: sameReadme.map(named) }
+}
+
+function previewLines(preview: TakedownPreview): string[] {
+  const { target, sha256, reason, dependents, sameArchive, sameReadme, partial } = preview
+  const list = (heading: string, entries: readonly string[]) => [
+    ...(entries.length === 0 ? [] : [`  ${heading}`]),
+    ...entries.slice(0, SHOWN_MAX).map((each) => `    ${each}`),
+    ...(entries.length > SHOWN_MAX ? [`    and ${counted(entries.length - SHOWN_MAX, 'more version')}`] : []),
+  ]
+  const needing = dependents.map(({ version, requirement }) => `${version} (${requirement})`)
+  return [
+    `${labelOf(target)}: ${sha256 === undefined ? 'no archive here' : `sha256 ${sha256}`}`,
+    ...(reason === undefined ? [] : [`  taken down before: ${reason}`]),
+    ...(needing.length === 0 && !partial ? ['  no package of this registry depends on it'] : []),
+    ...list('these depend on it:', needing),
+    ...list(
+      'these have the same archive, which stays unless you take them down too:',
+      sameArchive.map(labelOf),
+    ),
+    ...list(
+      'these have the same readme, which stays unless you take them down too:',
+      sameReadme.map(labelOf),
+    ),
+    ...(partial ? ['  there may be more: the registry is too large to list all'] : []),
+  ]
+}

@@ -1,0 +1,48 @@
+import { JsonFields } from '../../access/json-fields.js'
+import { readTarget, type TakedownTarget } from '../../access/takedown-change.js'
+import { hasReason } from '../../model/error.js'
+import type { TakedownTarget__Output } from '../../rpc/gen/ggen/marketplace/v1/TakedownTarget.js'
+import type { RpcClient } from '../transport/rpc-client.js'
+import { explainedByVersion } from './outdated-members.js'
+
+/** What a takedown would do. */
+export interface TakedownPreview {
+  /** For the change `takedown`. */
+  readonly target: TakedownTarget
+  /** Of its archive. Absent if the registry never had one. */
+  readonly sha256?: string | undefined
+  /** Set if it was taken down before. */
+  readonly reason?: string | undefined
+  /** Versions of this registry with a requirement that admits it. */
+  readonly dependents: readonly { readonly version: string; readonly requirement: string }[]
+  /** Other versions with the same file, which stays for them. */
+  readonly sameArchive: readonly TakedownTarget[]
+  readonly sameReadme: readonly TakedownTarget[]
+  /** Whether the lists may lack entries. */
+  readonly partial: boolean
+}
+
+/** @throws INVALID_NAME, INVALID_VERSION, VERSION_NOT_FOUND, MEMBERS_OUTDATED */
+export async function previewTakedown(
+  caller: RpcClient,
+  version: string,
+  upstream: boolean,
+): Promise<TakedownPreview> {
+  const answer = await caller.read('trust', 'previewTakedown', { version, upstream }).catch(async (error) => {
+    throw hasReason(error, 'UNSUPPORTED') ? await explainedByVersion(caller, error) : error
+  })
+  return {
+    target: targetOf(answer.target),
+    sha256: answer.sha256 || undefined,
+    reason: answer.reason || undefined,
+    dependents: answer.dependents,
+    sameArchive: answer.sameArchive.map(targetOf),
+    sameReadme: answer.sameReadme.map(targetOf),
+    partial: answer.partial,
+  }
+}
+
+function targetOf(message: TakedownTarget__Output | null): TakedownTarget {
+  const { upstream, ...own } = message ?? {}
+  return readTarget(new JsonFields(upstream ? message : own, 'target'))
+}

@@ -1,0 +1,169 @@
+import { formatTarget, isOfUpstream, type TakedownTarget } from '../../access/takedown-change.js'
+import { isUpstreamPackageName } from '../../access/upstream-names.js'
+import { FORMATS, managerOf } from '../../format/format.js'
+import type { Digest } from '../../model/content-hash.js'
+import { MarketplaceError, undefinedOn, unlessRefused } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import {
+  foldedKey,
+  formatPackageId,
+  type PackageRef,
+  parsePackageRef,
+  splitAtVersion,
+} from '../../model/package-id.js'
+import { parseRequirement, requirementMatcher } from '../../model/requirement.js'
+import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import { parseVersion, type Version, versionIdentity } from '../../model/version.js'
+import type { StateView } from '../../state/state-view.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { LongWork } from '../long-work.js'
+import { openView } from '../read-view.js'
+
+/** Records read from the state at once. */
+const BATCH = 256
+
+/** What a takedown would do. Each list has at most a page of entries. */
+export interface TakedownPreview {
+  readonly index: number
+  readonly target: TakedownTarget
+  /** Of its archive. Absent if the registry never had one. */
+  readonly sha256?: Digest | undefined
+  /** Set if it was taken down before. */
+  readonly reason?: string | undefined
+  /** Versions of this registry with a requirement that admits it. */
+  readonly dependents: { version: string; requirement: string }[]
+  /** Other versions with the same file, which stays for them. */
+  readonly sameArchive: TakedownTarget[]
+  readonly sameReadme: TakedownTarget[]
+  /** Whether the search for those ended at its time limit, or a list is cut. */
+  readonly partial: boolean
+}
+
+/**
+ * @param text `NAME@VERSION`
+ * @param ofUpstream whether it means the version of an upstream, cached or not. Otherwise that of this registry comes first
+ * @throws INVALID_NAME, INVALID_VERSION, VERSION_NOT_FOUND, CANCELLED
+ */
+export async function previewTakedown(
+  context: Pick<RegistryContext, 'state' | 'clock'>,
+  text: string,
+  ofUpstream: boolean,
+  options: CallOptions = {},
+): Promise<TakedownPreview> {
+  await using view = (await openView(context, {}, options)).unfiltered
+  const { target, ref } = await findTarget(view, text, ofUpstream)
+  const own = isOfUpstream(target) ? undefined : view.version(target)
+  const takedown = view.takedowns.of(target)
+  const sha256 = isOfUpstream(target)
+    ? (view.upstreams.version(target)?.sha256 ?? takedown?.sha256)
+    : (own?.content?.sha256 ?? own?.unpublished?.contentSha256)
+  const readme = own?.metadata.readmeSha256 ?? own?.unpublished?.readmeSha256
+  const dependents: TakedownPreview['dependents'] = []
+  const [sameArchive, sameReadme]: [TakedownTarget[], TakedownTarget[]] = [[], []]
+  const work = new LongWork(context.clock, 'the preview', LIMITS.matchMs / 2, options)
+  // A large registry must not keep an admin from removing a secret.
+  const isWhole = await (async () => {
+    const referencesOf = (digest?: Digest) => (digest && view.blobs.reference(digest)?.references) || 0
+    let left = referencesOf(sha256) + referencesOf(readme)
+    for await (const each of left === 0 ? [] : storedFiles(view)) {
+      await work.step()
+      const isOther =
+        formatTarget(each.target) !== formatTarget(target) ||
+        isOfUpstream(each.target) !== isOfUpstream(target)
+      for (const digest of each.digests) {
+        if (digest === undefined || (digest !== sha256 && digest !== readme)) continue
+        if (isOther) (digest === sha256 ? sameArchive : sameReadme).push(each.target)
+        left--
+      }
+      if (left === 0) break
+    }
+    if (ref !== undefined) await findDependents(view, ref, parseVersion(target.version), work, dependents)
+    return true
+  })().catch(undefinedOn('DEADLINE'))
+  const cuts = [dependents, sameArchive, sameReadme].flatMap((list: unknown[]) =>
+    list.splice(LIMITS.pageEntriesMax),
+  )
+  return {
+    ...{ index: view.appliedIndex, target, sha256, reason: takedown?.reason },
+    ...{ dependents, sameArchive, sameReadme, partial: isWhole !== true || cuts.length > 0 },
+  }
+}
+
+/** `ref` is absent if no package of this registry can have the name. */
+async function findTarget(
+  view: StateView,
+  text: string,
+  ofUpstream: boolean,
+): Promise<{ readonly target: TakedownTarget; readonly ref: PackageRef | undefined }> {
+  const { ref: typed, rest = '' } = splitAtVersion(text)
+  const version = parseVersion(rest, 'version')
+  const upstream = upstreamPackageNamed(typed)
+  const ref = upstream ? unlessRefused(() => parsePackageRef(typed)) : parsePackageRef(typed, 'version')
+  if (ref !== undefined && !ofUpstream) {
+    const id = { ...ref, version }
+    const found = view.version(id)?.metadata.id ?? (view.takedowns.of(id) && id)
+    if (found !== undefined) return { target: found, ref }
+  }
+  if (upstream !== undefined) {
+    const isSame = (each: UpstreamVersionId) => each.version.split('+')[0] === versionIdentity(version)
+    const cached = (await view.upstreams.versions(upstream)).find(isSame)
+    const target = { ...upstream, version: cached?.version ?? version }
+    if (ofUpstream || cached !== undefined || view.takedowns.of(target) !== undefined) return { target, ref }
+  }
+  throw new MarketplaceError({
+    reason: 'VERSION_NOT_FOUND',
+    field: 'version',
+    message: `${text} was neither published here nor cached from an upstream`,
+    help: "check the name and the version. To keep an upstream's version from being fetched, add --upstream",
+  })
+}
+
+/** @param typed `lodash`, `@types/node`, `types/node` or `crates/serde` */
+function upstreamPackageNamed(typed: string): Omit<UpstreamVersionId, 'version'> | undefined {
+  const [, namespace, name = typed] = /^@?([^/]+)\/(.+)$/.exec(typed) ?? []
+  const protocol = managerOf({ namespace })
+  const native = FORMATS[protocol].nativeName({ namespace, name } as PackageRef)
+  if (!isUpstreamPackageName(protocol, native)) return undefined
+  return { protocol, name: FORMATS[protocol].canonicalName(native) }
+}
+
+/** Yields every version with the files that it keeps: those of this registry newest first, then those of upstreams. */
+async function* storedFiles(
+  view: StateView,
+): AsyncIterable<{ readonly target: TakedownTarget; readonly digests: readonly (Digest | undefined)[] }> {
+  for (let before: number | undefined; before !== 0; ) {
+    const batch = await view.listRecent(before, BATCH)
+    for (const { id } of batch) {
+      const version = view.version(id)
+      yield { target: id, digests: [version?.content?.sha256, version?.metadata.readmeSha256] }
+    }
+    before = batch.at(-1)?.publishedIndex ?? 0
+  }
+  for await (const { protocol, name, version, sha256, evicted } of view.upstreams.allVersions())
+    yield { target: { protocol, name, version }, digests: evicted ? [] : [sha256] }
+}
+
+async function findDependents(
+  view: StateView,
+  on: PackageRef,
+  version: Version,
+  work: LongWork,
+  found: TakedownPreview['dependents'],
+): Promise<void> {
+  for (let after: PackageRef | undefined; found.length <= LIMITS.pageEntriesMax; ) {
+    const batch = await view.listDependents(on, { after, limit: BATCH })
+    for (const { record } of batch)
+      for (const listing of record.versions.filter(({ unpublished }) => !unpublished).reverse()) {
+        await work.step()
+        const id = { ...record.ref, version: listing.version }
+        for (const { requirement, ...each } of view.version(id)?.metadata.dependencies ?? []) {
+          if (foldedKey(each) !== foldedKey(on)) continue
+          // An imported requirement that nobody can read may mean any version.
+          if (unlessRefused(() => requirementMatcher(parseRequirement(requirement))(version)) !== false)
+            found.push({ version: formatPackageId(id), requirement })
+        }
+      }
+    after = batch.at(-1)?.record.ref
+    if (batch.length < BATCH) return
+  }
+}

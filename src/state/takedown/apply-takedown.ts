@@ -1,0 +1,71 @@
+import { isOfUpstream, type TakedownChange } from '../../access/takedown-change.js'
+import type { Digest } from '../../model/content-hash.js'
+import type { PackageId } from '../../model/package-id.js'
+import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import type { ApplyContext } from '../apply-context.js'
+import { readBlobReference } from '../blob/blob-references.js'
+import { appendChanges } from '../change-feed.js'
+import { keys } from '../key-layout.js'
+import { changedNow, readPackage, writePackage } from '../package/packages.js'
+import { withoutContent } from '../package/unpublish.js'
+import { readVersion } from '../package/versions.js'
+import type { StateWriter } from '../stored-value.js'
+import { evictVersion, readCachedVersion } from '../upstream/cached-versions.js'
+import { blockArchive, readBlobTakedown, readTakedown, takedownKey, writeTakedown } from './takedowns.js'
+
+interface Files {
+  readonly sha256?: Digest | undefined
+  readonly readmeSha256?: Digest | undefined
+}
+
+/**
+ * Takes a version down. It need not be here: an upstream's is then never fetched, and after a restore of an older backup the number stays
+ * used. A file that another version has too stays for that version.
+ * @returns whether something changed
+ */
+export function takeDown(context: ApplyContext, { target, reason }: TakedownChange): boolean {
+  const { writer, index, counters } = context
+  if (readTakedown(writer, target) !== undefined) return false
+  const { sha256, readmeSha256 } = isOfUpstream(target)
+    ? removeCached(context, target)
+    : removeOwn(context, target)
+  const takedown = { index, atMs: counters.logTimeMs, reason, sha256 }
+  blockArchive(writer, target, takedown)
+  if (readmeSha256 === undefined || readBlobReference(writer, readmeSha256) !== undefined) return true
+  if (readBlobTakedown(writer, readmeSha256)?.sha256 !== readmeSha256)
+    writeTakedown(writer, keys.blobTakedown(readmeSha256), takedown)
+  return true
+}
+
+/** The files of a version that was unpublished or purged may still be on the disks. */
+function removeOwn(context: ApplyContext, id: PackageId): Files {
+  const { writer } = context
+  const [record, version] = [readPackage(writer, id), readVersion(writer, id)]
+  if (record === undefined || version === undefined) return {}
+  const { metadata, content, unpublished } = version
+  if (unpublished !== undefined) return { ...unpublished, sha256: unpublished.contentSha256 }
+  const after = withoutContent(context, record, version, 'taken down')
+  writePackage(writer, changedNow(context, after))
+  const hasLostTag = after.tags?.length !== record.tags?.length
+  // Released clients know no other kind of change for it.
+  appendChanges(context, [
+    { kind: 'unpublished', id: metadata.id },
+    ...(hasLostTag ? [{ kind: 'tagsChanged' as const, scope: record.ref }] : []),
+  ])
+  return { sha256: content?.sha256, readmeSha256: metadata.readmeSha256 }
+}
+
+function removeCached(context: ApplyContext, id: UpstreamVersionId): Files {
+  evictVersion(context, id)
+  return { sha256: readCachedVersion(context.writer, id)?.sha256 }
+}
+
+/** Takes back what a stolen key did to a version of an upstream, which can be fetched again. Those of this registry are gone. */
+export function removeDistrustedTakedown(writer: StateWriter, { target }: TakedownChange): void {
+  const takedown = isOfUpstream(target) ? readTakedown(writer, target) : undefined
+  if (takedown === undefined) return
+  writer.delete(takedownKey(target))
+  const { sha256, index } = takedown
+  if (sha256 !== undefined && readBlobTakedown(writer, sha256)?.index === index)
+    writer.delete(keys.blobTakedown(sha256))
+}
