@@ -103,7 +103,11 @@ export async function sendArchive(
     .header('etag', etag)
     // npm prints no notice of an answer that it may keep. The edge makes it private if the request has a token.
     .header('cache-control', notice === undefined ? 'public, max-age=31536000, immutable' : 'no-store')
-  if (hasTag(headers['if-none-match'], etag)) return reply.code(304).send()
+  if (hasTag(headers['if-none-match'], etag)) {
+    // The client installs its own copy, so retention rules must see the version as used.
+    if (method === 'GET') count(caller, archive.counted)
+    return reply.code(304).send()
+  }
   reply.type(type).header('content-length', to - from)
   if (name !== undefined) reply.header('content-disposition', `attachment; filename="${name}"`)
   if (range !== undefined) reply.code(206).header('content-range', `bytes ${from}-${to - 1}/${sizeBytes}`)
@@ -127,8 +131,7 @@ async function bytesOf(
   // A download that goes on was counted when it began.
   const counted = from === 0 ? id : undefined
   if (found !== undefined) {
-    // The count is not worth a failure.
-    if (counted !== undefined) client.registry.recordDownload(counted).catch(() => {})
+    count({ client }, counted)
     return found
   }
   // The hash says which bytes are right, so they can come from a node that has lost the majority.
@@ -143,6 +146,11 @@ async function bytesOf(
   const first = await chunks.next()
   if (first.done === true) return Buffer.alloc(0)
   return Readable.from(withFirst(first.value, chunks), { objectMode: false })
+}
+
+/** Counts a download that no node sends. The count is not worth a failure. */
+function count({ client }: Pick<GatewayCaller, 'client'>, id: PackageId | undefined): void {
+  if (id !== undefined) client.registry.recordDownload(id).catch(() => {})
 }
 
 function beyond(range: string | undefined, sizeBytes: number): HttpError {

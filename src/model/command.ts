@@ -91,7 +91,7 @@ export interface DownloadsCommand {
   readonly nodeId: NodeId
   readonly epoch: number
   readonly counts: readonly { readonly id: PackageId; readonly count: number }[]
-  /** Blobs that were downloaded by their hash alone. That is use, but no count. From cluster version 4 on. */
+  /** Blobs whose download began, also by their hash alone. That is use, but no count. From cluster version 4 on. */
   readonly digests?: readonly Digest[] | undefined
 }
 

@@ -71,6 +71,8 @@ export interface ReplicatedBlobs extends BlobStore {
 /** Counts downloads. */
 export interface DownloadTally {
   count(id: PackageId): void
+  /** Records that a download of a blob began today, for retention rules. Needs cluster version 4. */
+  use(digest: Digest): void
 }
 
 /** The dependencies of the use cases. `registry-context.ts` creates it. */

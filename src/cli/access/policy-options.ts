@@ -72,7 +72,7 @@ export function parsePurge(text: string, none?: string): number {
 }
 
 /** Reads `90d` or `90`. */
-function parseDays(text: string, option: string, daysMax: number, none?: string): number {
+export function parseDays(text: string, option: string, daysMax: number, none?: string): number {
   if (text === none) return 0
   const days = Number(/^(\d{1,5})d?$/.exec(text)?.[1])
   if (days >= 1 && days <= daysMax) return days

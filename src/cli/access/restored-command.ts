@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import { type AccessChange, readAccessChange } from '../../access/access-change.js'
 import { distrustedBy } from '../../access/distrust.js'
 import { EVERYBODY, type SsoSettings } from '../../access/people/sso-rule.js'
+import { isRetentionChange, RETENTION_ACTIONS } from '../../access/policy-retention.js'
 import { allEntries } from '../../client/pages.js'
 import { bytesToHex } from '../../model/codec.js'
 import { counted } from '../../model/count.js'
@@ -20,6 +21,7 @@ const OF_LATER = ['denyBackup', 'unmapGroup', 'removeTeamMember']
 const REVOKING = [
   ...['revokeKey', 'endAccount', 'withdrawRole', 'distrustIdentity', 'removeIssuer', 'removeWebhook'],
   ...[...OF_LATER, 'removeSsoRule', 'setSsoRule', 'confirmBackups', 'restrictScope', 'takedown'],
+  ...RETENTION_ACTIONS,
 ]
 
 /** A signed change as `access log --json` shows it. */
@@ -95,6 +97,9 @@ export function revocationsOf(changes: readonly LoggedChange[]): AccessChange[] 
     if (action !== 'setWebhook' && !REVOKING.includes(action)) continue
     const change = readAccessChange(action, statement.arguments)
     if (change.action === 'setWebhook') readded.add(change.webhook)
+    // A rule that was set again may purge less than that of the backup. A stolen key may have signed it, so it is not repeated.
+    else if (isRetentionChange(change))
+      found.push({ action: 'removeRetentionRule', namespace: change.namespace, rule: change.rule })
     else if (change.action === 'setSsoRule') {
       if (!issuers.has(change.issuer)) found.push(change)
       issuers.add(change.issuer)

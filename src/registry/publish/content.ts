@@ -76,6 +76,11 @@ export async function download(
 async function locate(context: RegistryContext, demand: DownloadDemand, options: CallOptions) {
   await using view = await openView(context, demand, options)
   const index = view.appliedIndex
+  // A backup reads everything, which is no use.
+  const use = (digest: Digest) => {
+    if (!demand.withDistrusted && view.downloads.isUnrecorded(digest, context.clock.wallMs()))
+      context.downloads.use(digest)
+  }
   if (demand.id === undefined) {
     if (demand.contentHash === undefined) throw nothingNamed()
     const { digest } = demand.contentHash
@@ -87,6 +92,7 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     if (takenDown !== undefined) throw takenDown
     if (context.isMirror && !demand.withDistrusted && !view.blobs.isReferenced(digest))
       throw unreferenced(digest)
+    use(digest)
     return { index, digest, yanked: false }
   }
   const version = findVersion(view, demand.id)
@@ -104,6 +110,7 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
       details: { found: digest, expected: asked },
     })
   }
+  use(digest)
   return { index, digest, id, yanked: version.yanked, yankReason: version.yankReason }
 }
 

@@ -1,5 +1,6 @@
 import { assert } from '../../model/assert.js'
 import type { DownloadsCommand } from '../../model/command.js'
+import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import { newRequestId } from '../../model/request-id.js'
@@ -31,6 +32,7 @@ interface Count {
  */
 export class DownloadCounter implements DownloadTally, AsyncDisposable {
   #gathering = new Map<string, Count>()
+  #used = new Set<Digest>()
   #batch: Batch | undefined
   #epoch = 0
   #timer: Timer | undefined
@@ -54,6 +56,13 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
       if (this.#gathering.size >= BATCH_ENTRIES_MAX) return
     }
     this.#gathering.set(name, { id, count: 1 })
+    this.#again()
+  }
+
+  use(digest: Digest): void {
+    if (this.#used.size >= BATCH_ENTRIES_MAX) void this.flush()
+    if (this.#stopped || this.#used.size >= BATCH_ENTRIES_MAX) return
+    this.#used.add(digest)
     this.#again()
   }
 
@@ -89,7 +98,7 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
       this.#batch = undefined
       // Not counted at the first attempt: the epoch is too old, because the clock went back between
       // two runs of this node. The counts are proposed again with a later epoch.
-      if (!result.counted && !batch.uncertain) this.#giveBack(batch.counts)
+      if (!result.counted && !batch.uncertain) this.#giveBack(batch)
     } catch (error) {
       if (!(error instanceof MarketplaceError)) throw error
       if (error.reason === 'OUTCOME_UNKNOWN') batch.uncertain = true
@@ -98,13 +107,15 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
         'could not propose a batch of download counts; trying again later',
       )
     }
-    if (this.#batch !== undefined || this.#gathering.size > 0) this.#again()
+    if (this.#batch !== undefined || this.#gathering.size + this.#used.size > 0) this.#again()
   }
 
   #take(): Batch | undefined {
-    if (this.#gathering.size === 0) return undefined
+    if (this.#gathering.size + this.#used.size === 0) return undefined
     const counts = this.#gathering
+    const digests = [...this.#used]
     this.#gathering = new Map()
+    this.#used = new Set()
     this.#epoch = Math.max(this.#epoch + 1, this.context.clock.wallMs())
     return {
       counts,
@@ -115,11 +126,13 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
         nodeId: this.context.state.nodeId,
         epoch: this.#epoch,
         counts: [...counts.values()].map(({ id, count }) => ({ id, count })),
+        ...(digests.length > 0 && { digests }),
       },
     }
   }
 
-  #giveBack(counts: Map<string, Count>): void {
+  #giveBack({ counts, command }: Batch): void {
+    for (const digest of command.digests ?? []) this.#used.add(digest)
     this.#epoch += EPOCH_LEAP_MS
     for (const [name, { id, count }] of counts) {
       const known = this.#gathering.get(name)

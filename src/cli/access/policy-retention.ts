@@ -1,0 +1,228 @@
+import type { Command } from 'commander'
+import {
+  checkConditions,
+  type RetentionConditions,
+  type RetentionRule,
+} from '../../access/policy-retention.js'
+import { EVERYWHERE } from '../../access/policy-scope.js'
+import { toUpstreamName } from '../../access/upstream.js'
+import type { PurgePreview } from '../../client/calls/policy-calls.js'
+import { formatAge } from '../../model/age.js'
+import { counted } from '../../model/count.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import { formatPackageId } from '../../model/package-id.js'
+import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import { quoted } from '../../model/quoted.js'
+import { formatBytes } from '../../model/size.js'
+import { bareNamespace } from '../../model/typed-namespace.js'
+import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
+import type { CommandContext } from '../command-context.js'
+import { parseDays, parsePurge } from './policy-options.js'
+
+export const NAMESPACE = 'Namespace, or / for packages without one'
+
+interface ConditionOptions {
+  readonly keepLast?: string
+  readonly olderThan?: string
+  readonly notDownloadedFor?: string
+  readonly packages?: string
+  readonly versions?: string
+  readonly releases?: true
+}
+
+const FLAGS: Readonly<Record<keyof RetentionConditions, string>> = {
+  ...{ keepLast: '--keep-last', olderThanDays: '--older-than', notDownloadedDays: '--not-downloaded-for' },
+  ...{ packages: '--packages', versions: '--versions', releases: '--releases' },
+}
+
+/** Why versions stay, in the order in which they are shown. */
+const KEPT = new Map([
+  ['needed', 'admitted by a dependency of a version that stays'],
+  ['tagged', 'tagged'],
+  ['newest', 'the highest or last published of a package'],
+  ['keepLast', 'within --keep-last'],
+  ['newestOfMajor', 'the highest release of a major version'],
+  ['young', 'published too recently'],
+  ['downloaded', 'downloaded too recently'],
+  ['downloadsUnknown', 'downloads are not recorded for that long yet'],
+  ['release', 'releases, which only --releases purges'],
+  ['pattern', 'outside the patterns'],
+  ['otherRule', 'left to another rule, which purges them'],
+])
+
+/** `ggen-market policy retention` and `ggen-market policy preview` */
+export const addRetentionCommands: AddCommand = (policy, context) => {
+  const setCommand = policy
+    .command('retention')
+    .summary('Set a rule that purges old versions')
+    .description(
+      'Add or replace a rule that purges the versions for which all its conditions hold. Shows what would go, and asks first.',
+    )
+    .argument('<namespace>', NAMESPACE)
+    .argument('<rule>', 'Name of the rule')
+  withConditions(setCommand)
+    .option('--yes', 'Do not ask')
+    .addOption(keyOption())
+    .addHelpText('after', example('policy retention acme nightly --older-than 30d --keep-last 5'))
+    .action((namespace, rule, options, command) => set(context(command), namespace, rule, options))
+  const previewCommand = policy
+    .command('preview')
+    .summary('List the versions that would be purged')
+    .description('List the versions that would be purged, and say why the others stay. Changes nothing.')
+    .argument('<namespace>', NAMESPACE)
+    .argument('[rule]', 'Name of one rule (default: all rules, or the one that the options describe)')
+  withConditions(previewCommand)
+    .option('--purge-prereleases <days>', 'As if `policy set` had set this')
+    .addHelpText('after', example('policy preview acme', 'policy preview acme --not-downloaded-for 180d'))
+    .action((namespace, rule, options, command) => preview(context(command), namespace, rule, options))
+}
+
+function withConditions(command: Command): Command {
+  return command
+    .option('--keep-last <n>', 'Keep the n highest and the n last published versions of each package')
+    .option('--older-than <days>', 'Only versions published longer ago than this: 30d')
+    .option('--not-downloaded-for <days>', 'Only versions that nobody downloaded for this long: 180d')
+    .option('--packages <list>', "Only these packages, without namespace: 'web-*,kit'")
+    .option('--versions <list>', "Only these versions: '*-nightly.*'")
+    .option('--releases', 'Purge releases too, not only pre-releases; needs an admin')
+}
+
+async function set(
+  context: CommandContext,
+  name: string,
+  ruleName: string,
+  options: ConditionOptions & KeyOption & { readonly yes?: true },
+): Promise<void> {
+  const namespace = oneNamespace(name)
+  const rule = { rule: toUpstreamName(ruleName, 'RULE'), ...conditionsOf(options) }
+  const { signer } = await context.signingKey(options.key, { make: false })
+  await context.withCluster(async ({ policies }) => {
+    const found = await policies.preview(namespace, rule)
+    const text = ruleLine(namespace, rule)
+    if (!context.output.json) for (const line of previewLines(found)) context.output.note(line)
+    if (options.yes !== true && (await context.confirm(`${text}. Set this rule?`)) !== true)
+      throw new MarketplaceError({
+        reason: 'CANCELLED',
+        message: `the rule ${rule.rule} was not set: ${total(found)}`,
+        help: 'use --yes to set it without a question',
+      })
+    const { changed, index } = await policies.setRetentionRule(signer, namespace, rule)
+    const json = { namespace: formatQuotaScope(namespace), rule, preview: jsonOf(found), changed, index }
+    context.output.result(json, [text + (changed ? '' : '; nothing changed')])
+  })
+}
+
+async function preview(
+  context: CommandContext,
+  name: string,
+  rule: string | undefined,
+  { purgePrereleases, ...options }: ConditionOptions & { readonly purgePrereleases?: string },
+): Promise<void> {
+  const namespace = oneNamespace(name)
+  const isDescribed = Object.keys(options).length > 0
+  if (purgePrereleases !== undefined && (isDescribed || rule !== undefined))
+    throw invalid(
+      '--purge-prereleases',
+      '--purge-prereleases is a rule of its own',
+      'use --older-than with other conditions',
+    )
+  const days = purgePrereleases === undefined ? undefined : parsePurge(purgePrereleases)
+  // No rule can be named `?`, so it replaces none.
+  const wanted = isDescribed ? { rule: rule ?? '?', ...conditionsOf(options) } : (rule ?? days)
+  const found = await context.withCluster((client) => client.policies.preview(namespace, wanted))
+  context.output.result(jsonOf(found), previewLines(found, wanted === undefined))
+}
+
+/** @throws INVALID_ARGUMENT, INVALID_NAME */
+export function oneNamespace(name: string): QuotaScope {
+  if (name !== EVERYWHERE) return parseQuotaScope(bareNamespace(name), 'NAMESPACE')
+  const why = 'versions are purged in one namespace at a time, not in the whole registry'
+  throw invalid('NAMESPACE', why, 'name a namespace, or / for packages without one')
+}
+
+function conditionsOf(options: ConditionOptions): RetentionConditions {
+  const { keepLast, olderThan, notDownloadedFor, packages, versions, releases = false } = options
+  if (keepLast !== undefined && !/^[1-9]\d{0,8}$/.test(keepLast))
+    throw invalid(
+      FLAGS.keepLast,
+      `${quoted(keepLast)} is not a number from 1`,
+      'write for example --keep-last 5',
+    )
+  const days = (text: string | undefined, flag: string) =>
+    text === undefined ? 0 : parseDays(text, flag, LIMITS.purgeDaysMax)
+  const list = (text: string | undefined) => text?.split(',').map((entry) => entry.trim()) ?? []
+  const conditions = {
+    keepLast: Number(keepLast ?? 0),
+    olderThanDays: days(olderThan, FLAGS.olderThanDays),
+    notDownloadedDays: days(notDownloadedFor, FLAGS.notDownloadedDays),
+    ...{ packages: list(packages), versions: list(versions), releases },
+  }
+  checkConditions(conditions, (name) => FLAGS[name])
+  return conditions
+}
+
+/** `acme, rule nightly: purges pre-releases older than 30 days, beyond the last 5` */
+export function ruleLine(
+  namespace: QuotaScope,
+  rule: RetentionRule & { readonly suspended?: boolean },
+): string {
+  const { keepLast, olderThanDays, notDownloadedDays, packages, versions } = rule
+  const conditions = [
+    packages.length > 0 && `of the packages ${packages.join(' or ')}`,
+    versions.length > 0 && `that fit ${versions.join(' or ')}`,
+    olderThanDays > 0 && `older than ${counted(olderThanDays, 'day')}`,
+    notDownloadedDays > 0 && `not downloaded for ${counted(notDownloadedDays, 'day')}`,
+    keepLast > 0 && `beyond the last ${keepLast}`,
+  ].filter((each) => each !== false)
+  const what = `${rule.releases ? 'releases and ' : ''}pre-releases ${conditions.join(', ')}`
+  const note = rule.suspended
+    ? '; suspended after a restore, until an admin runs `ggen-market access restored`'
+    : ''
+  return `${formatQuotaScope(namespace)}, rule ${rule.rule}: purges ${what}${note}`
+}
+
+function previewLines(found: PurgePreview, withRule = false): readonly string[] {
+  const more = found.versionCount - found.versions.length
+  const order = [...KEPT.keys()]
+  const kept = found.kept.toSorted((a, b) => order.indexOf(a.reason) - order.indexOf(b.reason))
+  return [
+    ...found.versions.map(({ id, publishedAtMs, sizeBytes, rule }) =>
+      [
+        formatPackageId(id),
+        formatAge(publishedAtMs, Date.now()),
+        formatBytes(sizeBytes),
+        withRule ? rule : '',
+      ]
+        .join('  ')
+        .trimEnd(),
+    ),
+    ...(more > 0 ? [`and ${more} more`] : []),
+    ...kept.map(
+      ({ reason, versionCount: count }) =>
+        `${count} ${count === 1 ? 'stays' : 'stay'}: ${KEPT.get(reason) ?? reason}`,
+    ),
+    total(found),
+  ]
+}
+
+function total({ versionCount, sizeBytes }: PurgePreview): string {
+  if (versionCount === 0) return 'nothing would be purged now'
+  return `${counted(versionCount, 'version')} would be purged now, ${formatBytes(sizeBytes)}`
+}
+
+function jsonOf({ versions, versionCount, sizeBytes, kept, index }: PurgePreview) {
+  return {
+    versions: versions.map(({ id, publishedAtMs, ...rest }) => ({
+      id: formatPackageId(id),
+      publishedAt: new Date(publishedAtMs).toISOString(),
+      ...rest,
+    })),
+    kept: Object.fromEntries(kept.map(({ reason, versionCount: count }) => [reason, count])),
+    ...{ versionCount, sizeBytes, index },
+  }
+}
+
+function invalid(field: string, message: string, help: string): MarketplaceError {
+  return new MarketplaceError({ reason: 'INVALID_ARGUMENT', field, message, help })
+}
