@@ -141,6 +141,7 @@ export function distrustedBy(
       case 'setPlugin':
       case 'addIndexAlias':
       case 'unhidePackage':
+      case 'takedown':
         break
       default:
         continue

@@ -126,7 +126,9 @@ test("a secret in npm's archive and readme leaves every data folder, also that o
   expect((await get(tarball)).status).toBe(200)
 
   await registry.cluster.stopNode(2)
-  expect(await command('takedown acme/web@1.0.1 --reason leaked-token', { answer: 'y' })).toMatchObject({
+  expect(
+    await command('takedown acme/web@1.0.1 --reason leaked-token', { json: false, answer: 'y' }),
+  ).toMatchObject({
     code: 0,
   })
   await untilOn([2], archive)

@@ -61,7 +61,7 @@ export class TakedownSweeper implements AsyncDisposable {
     this.#timer?.cancel()
     try {
       const digests = await this.#unreferenced()
-      if (digests.length === 0) return
+      if (digests === undefined) return
       for (const digest of digests)
         if (this.#unlisten !== undefined) await remove(digest).catch((error) => this.#failed(error, digest))
     } catch (error) {
@@ -72,8 +72,10 @@ export class TakedownSweeper implements AsyncDisposable {
     this.#pauseMs = Math.min(PAUSE_MS_MAX, this.#pauseMs * 2)
   }
 
-  async #unreferenced(): Promise<Digest[]> {
+  /** Undefined if nothing was ever taken down. Otherwise a file may come to be among them without another takedown. */
+  async #unreferenced(): Promise<Digest[] | undefined> {
     await using view = await this.parts.state.view({ consistency: 'stale', minIndex: this.#accessIndex ?? 0 })
+    if (await view.takedowns.isEmpty()) return undefined
     return (await view.takedowns.blobs()).filter((digest) => !view.blobs.isReferenced(digest))
   }
 

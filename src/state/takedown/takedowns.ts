@@ -6,7 +6,7 @@ import { LIMITS } from '../../model/limit.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
 import { type RefusedResult, refused } from '../command-result.js'
-import { keys, ranges } from '../key-layout.js'
+import { keys, ranges, TABLE } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 
@@ -149,6 +149,10 @@ export class StoredTakedowns {
   upstreamVersions(of: Omit<UpstreamVersionId, 'version'>): Promise<string[]> {
     const range = ranges.upstreamTakedowns(of)
     return this.ranges.list(range, (key) => new TextDecoder().decode(key.subarray(range.from.length, -2)))
+  }
+
+  async isEmpty(): Promise<boolean> {
+    return (await this.ranges.list({ ...ranges.table(TABLE.takedown), limit: 1 }, () => true)).length === 0
   }
 
   /** Lists the archives and readmes of all takedowns. Other versions may refer to some of them. */
