@@ -14,6 +14,7 @@ import { PrometheusMetrics } from './runtime/prometheus-metrics.js'
 import { takeStrayErrors } from './runtime/stray-errors.js'
 import { startOnBackends } from './server/backend-node.js'
 import { clientSecurity, serveClients } from './server/client-api.js'
+import { startEvictor } from './server/evictor.js'
 import { type Exchange, startExchange } from './server/exchange.js'
 import { openFolder } from './server/folder.js'
 import { foundOrJoin } from './server/found-or-join.js'
@@ -110,6 +111,7 @@ async function start(startup: StartupContext): Promise<RunningServer> {
   serveInvitations(startup, folder, transport, core, operator.membership)
   startWebhooks(startup, core.node)
   startPurger(startup, core.node)
+  startEvictor(startup, core.context)
   if (behind !== undefined) copier = startTieredStorage(startup, core, behind)
   startDiskLimit(startup, core, behind)
   exchange = await startExchange(startup, core)

@@ -138,6 +138,7 @@ def every_upstream_method(calls, upstreams, key, cluster_id):
         assert listed.upstreams[0].url == url and listed.reserved == ["@acme/*"], listed
         assert not upstreams.ListUpstreamKeys(upstream.ListUpstreamKeysRequest(), **proof).npm_keys
         assert upstreams.TryUpstream(upstream.TryUpstreamRequest(name="main"), **proof).outcome != "works"
+        assert not upstreams.GetUpstreamCache(upstream.GetUpstreamCacheRequest(), **proof).usage
         reserved = {"protocol": "npm", "name": "@acme/web"}
         for method, request in (
             (upstreams.FindUpstreamPackage, upstream.FindUpstreamPackageRequest(**reserved)),

@@ -77,6 +77,7 @@ export const METHOD_ACCESS = {
   FetchUpstreamVersion: 'read',
   ListUpstreamKeys: 'read',
   TryUpstream: 'read',
+  GetUpstreamCache: 'account',
   GetUpstreamAttestations: 'read',
   ListPolicies: 'read',
   PreviewPurge: 'read',

@@ -1,17 +1,19 @@
-import type { Upstream, UpstreamRule } from '../access/upstream.js'
+import type { CacheLimit, Upstream, UpstreamRule } from '../access/upstream.js'
 import { PACKAGE_MANAGERS } from '../format/format.js'
 import { MarketplaceError } from '../model/error.js'
+import { LIMITS } from '../model/limit.js'
 import { quoted } from '../model/quoted.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { RegistryContext } from '../registry/context.js'
 import { checkIndex, openView } from '../registry/read-view.js'
+import { cacheEntries, evictable, usageOf } from '../registry/upstream/cache-usage.js'
 import { tryUpstream } from '../registry/upstream/try-upstream.js'
 import { readAttestations } from '../registry/upstream/upstream-attestations.js'
 import { UpstreamKeys } from '../registry/upstream/upstream-keys.js'
 import { sharedNames } from '../registry/upstream/upstream-names.js'
 import { type FoundUpstreamPackage, UpstreamPackages } from '../registry/upstream/upstream-packages.js'
 import type { UpstreamServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
-import type { Sent } from '../wire/message.js'
+import type { Received, Sent } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { type ApiContext, unary } from './call.js'
@@ -66,6 +68,31 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
         return { sha256, sizeBytes, notice, archive: archive && toBuffer(archive) }
       },
     ),
+    GetUpstreamCache: unary(api, 'GetUpstreamCache', async (request, options) => {
+      await using view = await openView(registry, readDemandFromMessage(request), options)
+      const { cache, pauses } = view.upstreams
+      const limit = request.preview ? cacheLimitFromMessage(request.preview) : cache.limit
+      const entries = await cacheEntries(view, registry.clock.wallMs())
+      return {
+        ...{
+          index: view.appliedIndex,
+          historyId,
+          limit,
+          pauses: [...pauses],
+          usage: usageOf(entries, limit),
+        },
+        pins: cache.pins.filter((pattern) => view.visibility.seesNamed(pattern)),
+        evictable: evictable(entries, limit)
+          .slice(0, LIMITS.pageEntriesMax)
+          .map(({ protocol, name, version, sizeBytes, unusedDays }) => ({
+            protocol,
+            name,
+            version,
+            sizeBytes,
+            unusedDays,
+          })),
+      }
+    }),
     TryUpstream: unary(api, 'TryUpstream', ({ name }) => tryUpstream(registry, name)),
     GetUpstreamAttestations: unary(api, 'GetUpstreamAttestations', async ({ name, version }) => ({
       document: await readAttestations(registry, packages, name, version),
@@ -83,6 +110,18 @@ function protocolOf(text: string): UpstreamProtocol {
     field: 'protocol',
     message: `${quoted(text)} is not a kind of registry`,
     help: `use ${PACKAGE_MANAGERS.join(' or ')}`,
+  })
+}
+
+/** @throws INVALID_ARGUMENT */
+function cacheLimitFromMessage({ sizeBytesMax, unusedDaysMax }: Received<'UpstreamCacheLimit'>): CacheLimit {
+  if (sizeBytesMax >= 0 && unusedDaysMax >= 0)
+    return { sizeBytesMax: sizeBytesMax || undefined, unusedDaysMax: unusedDaysMax || undefined }
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'preview',
+    message: `the limit ${Math.min(sizeBytesMax, unusedDaysMax)} is negative`,
+    help: 'use 0 for no limit',
   })
 }
 

@@ -25,6 +25,7 @@ import { SearchFeed } from '../registry/search/search-feed.js'
 import { DownloadCounter } from '../registry/statistics/download-counter.js'
 import { UsualDependencies } from '../registry/statistics/usual-dependencies.js'
 import { TakedownSweeper } from '../registry/takedown/takedown-sweeper.js'
+import { VersionUses } from '../registry/upstream/version-uses.js'
 import { ChangeHub } from '../registry/watch/change-hub.js'
 import type { DependencySolver } from '../resolver/solver.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
@@ -166,6 +167,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     outbound,
     upstreamClient,
     upstreamDocuments: new UpstreamDocuments({ client: upstreamClient, clock, thread }),
+    upstreamUses: new VersionUses({ state, clock, random, logger }),
     plugins,
     pinnedPlugins,
     pluginTrials: new Semaphore(2, { clock, waitingMax: 16, what: 'plugin trial' }),

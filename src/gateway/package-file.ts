@@ -2,6 +2,7 @@ import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import type { PackageAnswer } from '../interface/registry.js'
 import type { Digest } from '../model/content-hash.js'
+import { hasReason } from '../model/error.js'
 import type { PackageId, PackageRef } from '../model/package-id.js'
 import { parseVersion, type Version, versionIdentity } from '../model/version.js'
 import { type ByteRange, rangeIn } from './byte-range.js'
@@ -77,6 +78,8 @@ export interface Archive {
   readonly restricted?: true | undefined
   /** What people who install it should know. */
   readonly notice?: string | undefined
+  /** Lets the registry fetch an evicted archive again. @returns its bytes, if they are not stored yet */
+  readonly refetch?: () => Promise<Uint8Array | undefined>
 }
 
 /** Answers with an archive, or with the part that the client asks for. Nothing compresses it on the way: clients check its hash. */
@@ -120,7 +123,7 @@ export async function sendArchive(
 async function bytesOf(
   { local, archives }: Pick<GatewayParts, 'local' | 'archives'>,
   { client }: GatewayCaller,
-  { sha256, sizeBytes, counted: id, stale = false, restricted }: Archive,
+  { sha256, sizeBytes, counted: id, stale = false, restricted, refetch }: Archive,
   { from, to }: ByteRange,
 ): Promise<Buffer | Readable> {
   const kept = archives.get(sha256)?.subarray(from, to)
@@ -136,13 +139,14 @@ async function bytesOf(
   }
   // The hash says which bytes are right, so they can come from a node that has lost the majority.
   const demand = stale ? ({ consistency: 'stale' } as const) : undefined
+  const download = (offset: number) => client.download({ sha256, id: counted, offset, demand })
   if (sizeBytes <= CACHED_BYTES_MAX) {
-    const archive = await whole(client.download({ sha256, id: counted, demand }))
+    const archive = await whole(orRefetched(download, 0, refetch))
     archives.put(sha256, archive, { restricted })
     return archive.subarray(from, to)
   }
   // The first chunk comes before the answer begins, so that an error still has its own status.
-  const chunks = upTo(to - from, client.download({ sha256, id: counted, offset: from, demand }))
+  const chunks = upTo(to - from, orRefetched(download, from, refetch))
   const first = await chunks.next()
   if (first.done === true) return Buffer.alloc(0)
   return Readable.from(withFirst(first.value, chunks), { objectMode: false })
@@ -151,6 +155,25 @@ async function bytesOf(
 /** Counts a download that no node sends. The count is not worth a failure. */
 function count({ client }: Pick<GatewayCaller, 'client'>, id: PackageId | undefined): void {
   if (id !== undefined) client.registry.recordDownload(id).catch(() => {})
+}
+
+/** An archive of an upstream can be evicted and removed after the registry has named it, also in the middle of a download. */
+async function* orRefetched(
+  download: (offset: number) => AsyncIterable<Uint8Array>,
+  from: number,
+  refetch: Archive['refetch'],
+): AsyncIterable<Uint8Array> {
+  let offset = from
+  try {
+    for await (const chunk of download(offset)) {
+      offset += chunk.length
+      yield chunk
+    }
+  } catch (error) {
+    if (refetch === undefined || !hasReason(error, 'BLOB_NOT_FOUND')) throw error
+    const bytes = await refetch()
+    yield* bytes === undefined ? download(offset) : [bytes.subarray(offset)]
+  }
 }
 
 function beyond(range: string | undefined, sizeBytes: number): HttpError {

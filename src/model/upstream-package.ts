@@ -102,3 +102,6 @@ export interface CacheUsage {
   /** What the limit frees, if the upstream still has it. */
   readonly evictable: Amount
 }
+
+/** Stands for the rule that hides an evicted version while its upstream fails. No rule can have this name. */
+export const EVICTED = '(evicted)'

@@ -31,6 +31,7 @@ import type { PopularSearches } from './search/popular-searches.js'
 import type { SearchFeed } from './search/search-feed.js'
 import type { UsualDependencies } from './statistics/usual-dependencies.js'
 import type { TakedownSweeper } from './takedown/takedown-sweeper.js'
+import type { VersionUses } from './upstream/version-uses.js'
 import type { ChangeHub } from './watch/change-hub.js'
 
 /** A blob that a majority of the cluster holds. */
@@ -112,6 +113,7 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly outbound: Outbound
   readonly upstreamClient: UpstreamClient
   readonly upstreamDocuments: UpstreamDocuments
+  readonly upstreamUses: VersionUses
   readonly plugins: PluginHost
   /** Keeps the plugins in the state among them. */
   readonly pinnedPlugins: PinnedPlugins

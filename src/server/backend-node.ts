@@ -14,6 +14,7 @@ import type { RunningServer } from '../server.js'
 import { NodeKeyFile } from '../storage/node-key-file.js'
 import { backendOperator } from './backend-operator.js'
 import { clientSecurity, serveClients } from './client-api.js'
+import { startEvictor } from './evictor.js'
 import { readiness, withGateway } from './health.js'
 import { loadBackend } from './load-backend.js'
 import { npmSigner } from './npm-signer.js'
@@ -78,6 +79,7 @@ export async function startOnBackends(
   await loadPlugins(startup, context)
   startWebhooks(startup, state)
   startPurger(startup, state)
+  startEvictor(startup, context)
   const operator = backendOperator(core, parts.onReopen)
   const bound = await serveClients(startup, security, { node: state, context }, operator)
   logger.info({ client: bound.address, http: http.address, build: parts.build }, 'serving')

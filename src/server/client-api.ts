@@ -50,6 +50,7 @@ export async function serveClients(
   const { config, logger, metrics, tracer, closers } = startup
   const server = createGrpcServer({ receiveBytesMax: API_SERVER_OPTIONS['grpc.max_receive_message_length'] })
   const uses = closers.use('uses of keys', new KeyUses(context))
+  closers.use('uses of cached versions', context.upstreamUses)
   const claimSecret = await claimSecretOf(config.dataFolder, !isClaimable(node.applied.access))
   const callers = new CallerCheck({
     backupKey: backupKeyOf(claimSecret).publicKey,

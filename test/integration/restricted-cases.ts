@@ -41,7 +41,7 @@ const CASES = {
     GET /webhooks, GET /account, GET /assets/:file, GET /login/key, GET /login/npm/:pageId, GET /login/cargo, GET /login/browser,
     FindAdvisories, CompareAdvisories, ListQuotas, List, Stats, SearchStats, VerifyIntegrity, ListPolicies, PreviewPurge, CheckVersion, ListPlugins,
     TryPlugin, ListNpmKeys, ListTrending, ListUsedTogether, ListSigners, ListLeaves, ProveVersions, WhoAmI, FindLogin, ListIssuers, FindIdentities,
-    ListAccounts, ListTeams, ListInvitations, GetAccessSettings, ListAccessChanges, ListWrites, IsRevoked, PreviewRevocation, ListUpstreams,
+    ListAccounts, ListTeams, ListInvitations, GetAccessSettings, ListAccessChanges, ListWrites, IsRevoked, PreviewRevocation, ListUpstreams, GetUpstreamCache,
     FindUpstreamPackage, FetchUpstreamVersion, ListUpstreamKeys, GetUpstreamAttestations, ListWebhooks, Backup, PreviewDeletion, PreviewTakedown`,
   /** The answer changes with the log or with the requests before it. So it is only searched for canaries. */
   varies: `

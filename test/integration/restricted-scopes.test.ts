@@ -117,6 +117,7 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ListAccessChanges: [{}, { pageSize: 2 }],
   PreviewRevocation: [ada, member].map(({ keyId }) => ({ keyId, compromisedSinceMs: 1 })),
   IsRevoked: [{ keyId: member.keyId }],
+  GetUpstreamCache: [{}, { preview: { sizeBytesMax: 1 } }],
   ListUpstreams: [{ packages: ['payroll/zebracanary'] }],
   ...{ FindUpstreamPackage: UPSTREAM, FetchUpstreamVersion: UPSTREAM, GetUpstreamAttestations: UPSTREAM },
   ...{

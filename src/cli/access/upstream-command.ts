@@ -13,6 +13,7 @@ import {
 } from '../moving/upstream-commands.js'
 import { parsePatternArgument } from './scope-argument.js'
 import { addressIn, originIn, readUpstreamToken } from './upstream-address.js'
+import { addUpstreamCacheCommands } from './upstream-cache.js'
 import { openNamespaces, reserveCommand } from './upstream-reserved.js'
 import { addUpstreamRuleCommand, ruleLine } from './upstream-rule.js'
 import { addUpstreamShowCommand } from './upstream-show.js'
@@ -73,6 +74,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .action((patterns, _, command) => setReserved(context(command), 'releaseNames', patterns))
   addUpstreamRuleCommand(upstream, context)
   addUpstreamShowCommand(upstream, context)
+  addUpstreamCacheCommands(upstream, context)
   addUpstreamMoveCommands(upstream, context)
 }
 

@@ -88,7 +88,7 @@ function protocolOf({ npm, cargo }: RuleOptions): 'npm' | 'cargo' | undefined {
 /** @throws INVALID_ARGUMENT unless there is exactly one */
 function demandOf({ minAge, licenses, block, allow }: RuleOptions): UpstreamDemand {
   const demands: UpstreamDemand[] = [
-    ...(minAge === undefined ? [] : [{ kind: 'minimumAge', days: daysOf(minAge) } as const]),
+    ...(minAge === undefined ? [] : [{ kind: 'minimumAge', days: daysOf(minAge, '--min-age') } as const]),
     ...(licenses === undefined
       ? []
       : [{ kind: 'licenses', licenses: licenses.split(',').map(checkedLicense) } as const]),
@@ -128,13 +128,14 @@ export function checkedLicense(text: string): string {
   })
 }
 
-function daysOf(text: string): number {
+/** Reads `3d`. @throws INVALID_ARGUMENT */
+export function daysOf(text: string, field: string): number {
   const days = Number(/^(\d{1,4})d?$/.exec(text)?.[1] ?? 0)
   if (days > 0) return days
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
-    field: '--min-age',
-    message: `--min-age ${JSON.stringify(text.slice(0, 40))} is not 1 to 9999 days`,
+    field,
+    message: `${field} ${JSON.stringify(text.slice(0, 40))} is not 1 to 9999 days`,
     help: 'use a number of days, such as 3d',
   })
 }

@@ -6,7 +6,7 @@ import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import { splitAtVersion } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
-import type { UpstreamProtocol } from '../../model/upstream-package.js'
+import { EVICTED, type UpstreamProtocol } from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { ruleLine } from './upstream-rule.js'
@@ -155,6 +155,7 @@ function lineOf(
 }
 
 function described(name: string, rules: readonly ShownUpstreamRule[]): string {
+  if (name === EVICTED) return 'its eviction from the cache, until the upstream answers'
   const rule = rules.find((each) => each.name === name)
   if (rule !== undefined) return `the rule ${ruleLine(rule)}`
   return name === name.toLowerCase() ? `the rule ${name}` : `the malware advisory ${name}`

@@ -1,10 +1,16 @@
-import type { UpstreamDemand } from '../../access/upstream.js'
+import type { CacheLimit, UpstreamDemand } from '../../access/upstream.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Digest } from '../../model/content-hash.js'
 import { LIMITS } from '../../model/limit.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import type { SharedName, UpstreamProtocol } from '../../model/upstream-package.js'
+import type {
+  CacheUsage,
+  EvictionPause,
+  SharedName,
+  UpstreamProtocol,
+  UpstreamVersionId,
+} from '../../model/upstream-package.js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import { deadlineAfter } from '../transport/endpoint.js'
@@ -42,6 +48,19 @@ export interface ShownUpstreams extends Reflected {
   readonly rules: readonly ShownUpstreamRule[]
   /** Old addresses of cargo indexes that mean this registry. */
   readonly indexAliases: readonly string[]
+}
+
+/** What the cache of upstream versions holds, and what a limit evicts. */
+export interface ShownUpstreamCache extends Reflected {
+  readonly limit: CacheLimit
+  readonly pins: readonly string[]
+  readonly pauses: readonly EvictionPause[]
+  readonly usage: readonly CacheUsage[]
+  /** The first 1,000, the least recently used first. */
+  readonly evictable: readonly (UpstreamVersionId & {
+    readonly sizeBytes: number
+    readonly unusedDays: number
+  })[]
 }
 
 /** What an upstream says about a package. */
@@ -107,6 +126,24 @@ export class UpstreamCalls {
       indexAliases: answer.indexAliases,
       index: answer.index,
       historyId: answer.historyId,
+    }
+  }
+
+  /** Says what the cache holds. It reads all cached versions. @param preview a limit to try instead of the present one */
+  async cache(preview?: CacheLimit, demand: ReadDemand = {}): Promise<ShownUpstreamCache> {
+    const answer = await this.#patient('upstreams', 'getUpstreamCache', {
+      preview,
+      ...readDemandToMessage(demand),
+    })
+    const { limit, usage } = answer
+    return {
+      ...answer,
+      limit: {
+        sizeBytesMax: limit?.sizeBytesMax || undefined,
+        unusedDaysMax: limit?.unusedDaysMax || undefined,
+      },
+      usage: usage.map((each) => ({ ...each, upstream: textOrAbsent(each.upstream) }) as CacheUsage),
+      evictable: answer.evictable as ShownUpstreamCache['evictable'],
     }
   }
 

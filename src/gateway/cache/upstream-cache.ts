@@ -8,6 +8,7 @@ import type { UpstreamProtocol } from '../../model/upstream-package.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 import type { GatewayCaller } from '../callers.js'
 import { orOwnCall } from '../gateway-error.js'
+import type { Archive } from '../package-file.js'
 import type { ArchiveCache } from './archive-cache.js'
 import type { ChangeFeed } from './change-feed.js'
 import { type Cached, type Found, PackageAbsent, type PackageCache } from './package-cache.js'
@@ -103,6 +104,13 @@ export class UpstreamCache {
       if (this.#fetched.get(key) === fetched) this.#fetched.delete(key)
       throw error
     }
+  }
+
+  /** As {@link fetch}, for a download. */
+  async archive(of: UpstreamPackageName, version: string, caller: GatewayCaller): Promise<Archive> {
+    // Without an index, the node knows of every eviction.
+    const refetch = async () => (await caller.client.upstreams.fetch(of.protocol, of.name, version)).archive
+    return { ...(await this.fetch(of, version, caller)), stale: true, refetch }
   }
 
   /** Keeps the archive, if it comes along, where whoever sends it looks first. */

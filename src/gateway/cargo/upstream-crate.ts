@@ -34,8 +34,8 @@ export class UpstreamCrate {
   }
 
   /** @throws VERSION_NOT_FOUND, UPSTREAM_FAILED; UPSTREAM_REFUSED if a rule holds the version back */
-  async archive(version: string): Promise<Archive> {
-    return { ...(await this.parts.upstreams.fetch(this.#id, version, this.caller)), stale: true }
+  archive(version: string): Promise<Archive> {
+    return this.parts.upstreams.archive(this.#id, version, this.caller)
   }
 }
 

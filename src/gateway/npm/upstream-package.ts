@@ -49,7 +49,7 @@ export class UpstreamNpmPackage {
     if (!file.startsWith(begin) || !file.endsWith(end))
       throw notFound(`${name} has no archive ${file}`, 'take the address from its document')
     const version = file.slice(begin.length, -end.length)
-    return { ...(await parts.upstreams.fetch(this.#id, version, caller)), stale: true }
+    return parts.upstreams.archive(this.#id, version, caller)
   }
 
   async #refuseAll({ hidden }: UpstreamPackage): Promise<never> {

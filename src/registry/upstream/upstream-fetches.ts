@@ -77,6 +77,7 @@ export class UpstreamFetches {
 
   /**
    * @param document in which the version is
+   * @param recorded the hash of an evicted version. Nobody gets other bytes
    * @throws UPSTREAM_FAILED, HASH_MISMATCH; for large archives the errors of the own disk, such as DISK_FULL
    */
   fetch(
@@ -84,13 +85,14 @@ export class UpstreamFetches {
     id: UpstreamVersionId,
     document: Uint8Array,
     offered: OfferedVersion,
+    recorded: Digest | undefined,
   ): Promise<Fetched> {
     const key = `${id.protocol} ${id.name} ${id.version}`
     const known = this.#underWay.get(key)
     if (known !== undefined) return known
     this.#fetching++
     const fetching = this.#fetches
-      .run(() => this.#fetch(upstream, id, document, offered), WAIT_MS)
+      .run(() => this.#fetch(upstream, id, document, offered, recorded), WAIT_MS)
       .finally(() => {
         this.#fetching--
         this.#fetchedMs = this.context.clock.monotonicMs()
@@ -108,6 +110,7 @@ export class UpstreamFetches {
     id: UpstreamVersionId,
     document: Uint8Array,
     offered: OfferedVersion,
+    recorded: Digest | undefined,
   ): Promise<Fetched> {
     const what = `${id.name}@${id.version}`
     const source = await this.context.upstreamDocuments.sourceOf(upstream, document, id.version)
@@ -126,7 +129,13 @@ export class UpstreamFetches {
       this.context.upstreamClient.get(upstream, request, async ({ status, headers, body }) => {
         if (status !== 200) throw unexpectedStatus(upstream, `the archive of ${what}`, status)
         isEncoded = headers['content-encoding'] === 'gzip'
-        return this.#receive(id, manifest, offered, withHash(withinLimit(decode(body)), expected, mismatch))
+        const promised = withHash(withinLimit(decode(body)), expected, mismatch)
+        return this.#receive(
+          id,
+          manifest,
+          offered,
+          recorded ? asRecorded(promised, recorded, upstream, what) : promised,
+        )
       })
     // Some servers say gzip of the archive itself, and others compress it once more. Only the hash can tell.
     return download((body) => body).catch((error: unknown) => {
@@ -174,7 +183,11 @@ export class UpstreamFetches {
       ...{ ...known, sha256, sizeBytes },
       license: await licenseIn(async () => (await blobs.read(sha256)).body),
     }
-    return { kept, stored: this.#store(kept, () => blobs.ensure(sha256)) }
+    if (this.context.isMirror !== true) return { kept, stored: this.#store(kept, () => blobs.ensure(sha256)) }
+    // A mirror serves only what its state refers to. The view makes it flush the reference.
+    await this.#propose(kept, await blobs.ensure(sha256))
+    await using _ = await this.context.state.view()
+    return { kept, stored: Promise.resolve() }
   }
 
   /** Stores an archive that somebody has already got. A failure is logged: then the upstream still has it. */
@@ -264,6 +277,24 @@ async function* withinLimit(source: AsyncIterable<Uint8Array>): AsyncIterable<Ui
     checkBlobSize(bytes)
     yield chunk
   }
+}
+
+/** Throws at the end of an archive that is not the one that was cached. */
+function asRecorded(
+  archive: AsyncIterable<Uint8Array>,
+  recorded: Digest,
+  { url }: ReachedUpstream,
+  what: string,
+) {
+  const expected = { algorithm: 'sha256', value: Buffer.from(recorded, 'hex').toString('base64') } as const
+  const changed = () =>
+    new MarketplaceError({
+      reason: 'HASH_MISMATCH',
+      field: 'version',
+      message: `${what} had sha256 ${recorded} before it was evicted from the cache, and ${url} now gives other bytes`,
+      help: 'a version never changes: choose another one, and tell whoever runs that registry',
+    })
+  return withHash(archive, expected, changed)
 }
 
 function otherHash(

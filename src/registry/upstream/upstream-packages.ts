@@ -5,7 +5,7 @@ import type { PackageAdvisory } from '../../model/advisory.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
 import { newRequestId } from '../../model/request-id.js'
-import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
+import { type CachedVersion, EVICTED, type UpstreamVersionId } from '../../model/upstream-package.js'
 import { type Version, versionIdentity } from '../../model/version.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
@@ -21,7 +21,15 @@ import { ownPackageNamed } from './upstream-names.js'
 
 export type UpstreamContext = Pick<
   RegistryContext,
-  'state' | 'blobs' | 'upstreamClient' | 'upstreamDocuments' | 'clock' | 'random' | 'logger'
+  | 'state'
+  | 'blobs'
+  | 'upstreamClient'
+  | 'upstreamDocuments'
+  | 'upstreamUses'
+  | 'clock'
+  | 'random'
+  | 'logger'
+  | 'isMirror'
 >
 
 type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
@@ -55,7 +63,7 @@ export interface FetchedVersion extends Pick<CachedVersion, 'sha256' | 'sizeByte
   readonly archive?: Uint8Array | undefined
 }
 
-/** Packages of other registries, as far as the rules allow them. What was installed once can be installed again, with the upstream gone. */
+/** Packages of other registries, as far as the rules allow them. What is cached can be installed with the upstream gone. */
 export class UpstreamPackages {
   readonly #fetches: UpstreamFetches
 
@@ -65,10 +73,18 @@ export class UpstreamPackages {
 
   /** @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED, INDEX_NOT_REACHED */
   async find(of: UpstreamPackageId, minIndex = 0): Promise<FoundUpstreamPackage> {
-    const { settings: asked, kept } = await this.#look(of, (view) => view.upstreams.versions(of), minIndex)
+    const { settings: asked, kept: stored } = await this.#look(
+      of,
+      (view) => view.upstreams.versions(of),
+      minIndex,
+    )
+    const isTakenDown = ({ version }: { readonly version: string }) =>
+      asked.takenDown.includes(versionIdentity(version as Version))
+    const known = stored.filter((each) => !isTakenDown(each))
+    const [kept, evicted] = [known.filter((each) => !each.evicted), known.filter((each) => each.evicted)]
     const outcome = await this.#askWithNews(asked, of, kept)
     const offered = versionsOf(outcome)
-    const settings = await this.#withSpellings(asked, of, [...kept, ...offered.values()])
+    const settings = await this.#withSpellings(asked, of, [...known, ...offered.values()])
     const judge = (version: Parameters<typeof verdictOn>[2]) =>
       verdictOn(settings.rules, of, version, this.context.clock.wallMs(), settings.malware)
     if (outcome.kind === 'away') {
@@ -76,27 +92,32 @@ export class UpstreamPackages {
       if (shown.length === 0 || !mayListCached(of, outcome.error)) throw outcome.error
       const withdrawn = kept.filter((each) => each.withdrawn).map(({ version }) => version)
       const failure = outcome.error instanceof UpstreamFailure ? outcome.error.message : undefined
-      return withRevision({ hidden: [], kept: shown, withdrawn, failure })
+      // Cargo needs the line of a locked version, also if it has the archive itself. It sees a hidden one as yanked.
+      const hidden = evicted.map(({ version }) => ({ version, rule: EVICTED }))
+      return withRevision({ hidden, kept: [...shown, ...evicted], withdrawn, failure })
     }
     const failure = staleBecause(outcome)?.message
     if (isCertain(outcome)) this.#noteWithdrawn(kept, offered)
     const isGone = (each: StoredVersion) =>
       !offered.has(each.version) && (isCertain(outcome) || each.withdrawn)
-    const shown = kept.filter((each) => {
+    const shown = known.filter((each) => {
       const now = offered.get(each.version)
       // A version never changes, so the first content counts, also if the upstream has published another one since.
       if (now !== undefined) return now.hash !== UPSTREAM_ADAPTERS[of.protocol].hashIn(each.manifest)
+      if (each.evicted) return false
       // Another node may have fetched a version that is newer than a stale document.
       return failure === undefined ? judge(each).isAllowed : isShown(each, judge(each))
     })
     if (outcome.kind === 'absent' && shown.length === 0) throw packageMissing(of, settings)
     const withdrawn = kept.filter(isGone).map(({ version }) => version)
-    const licenses = new Map(kept.map(({ version, license }) => [version, license]))
+    const licenses = new Map(known.map(({ version, license }) => [version, license]))
+    const unavailable = new Set(failure === undefined ? [] : evicted.map(({ version }) => version))
     const hidden = [...offered.values()].flatMap((each) => {
-      const known = { ...each, license: each.license ?? licenses.get(each.version) }
-      const { refusedBy, malware } = this.#evaluateOffer(settings, of, known, licenses.has(each.version))
-      const isTakenDown = settings.takenDown.includes(versionIdentity(each.version as Version))
-      const rule = isTakenDown ? 'takedown' : (malware?.id ?? refusedBy?.rule)
+      const licensed = { ...each, license: each.license ?? licenses.get(each.version) }
+      const { refusedBy, malware } = this.#evaluateOffer(settings, of, licensed, licenses.has(each.version))
+      const rule = isTakenDown(each)
+        ? 'takedown'
+        : (malware?.id ?? refusedBy?.rule ?? (unavailable.has(each.version) ? EVICTED : undefined))
       return rule === undefined ? [] : [{ version: each.version, rule }]
     })
     const document = outcome.kind === 'document' ? outcome.document : undefined
@@ -106,7 +127,7 @@ export class UpstreamPackages {
   /** @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, NO_QUORUM, DISK_FULL, INDEX_NOT_REACHED */
   async fetch(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
     const { settings, kept } = await this.#look(id, async (view) => view.upstreams.version(id), minIndex)
-    if (kept !== undefined) return this.#allowed(settings, kept)
+    if (kept !== undefined && !kept.evicted) return this.#use(settings, kept)
     let outcome = await this.#ask(settings, id)
     // It may have been published after the answer that is remembered.
     if (outcome.kind !== 'away' && !versionsOf(outcome).has(id.version))
@@ -114,7 +135,7 @@ export class UpstreamPackages {
     const offered = versionsOf(outcome).get(id.version)
     if (outcome.kind !== 'document' || offered === undefined) {
       const newest = await this.#newest(id)
-      if (newest !== undefined) return this.#allowed(settings, newest)
+      if (newest !== undefined && !newest.evicted) return this.#use(settings, newest)
       if (outcome.kind === 'away') throw outcome.error
       throw outcome.kind === 'absent'
         ? packageMissing(id, settings)
@@ -124,8 +145,21 @@ export class UpstreamPackages {
     refuseIfBlocked({ ...offered, ...id }, this.#evaluateOffer(spelled, id, offered, false))
     const upstream = upstreamFor(settings.upstreams, id.protocol, id.name)
     if (upstream === undefined) throw packageMissing(id)
-    const { kept: fetched, archive } = await this.#fetches.fetch(upstream, id, outcome.document, offered)
+    const { kept: fetched, archive } = await this.#fetches.fetch(
+      upstream,
+      id,
+      outcome.document,
+      offered,
+      kept?.sha256,
+    )
     return { ...(await this.#allowed(settings, { ...fetched, withdrawn: false })), archive }
+  }
+
+  /** Gateways ask for each download, wherever they take the bytes from. So this sees every use. */
+  async #use(settings: PackageSettings, version: StoredVersion): Promise<FetchedVersion> {
+    const allowed = await this.#allowed(settings, version)
+    this.context.upstreamUses.note(version)
+    return allowed
   }
 
   /** A crate says its license only in its archive. Until that is here, no rule for licenses holds it back. */

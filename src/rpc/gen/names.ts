@@ -19,6 +19,7 @@ import type { BackupHeader as ggen_marketplace_v1_BackupHeader, BackupHeader__Ou
 import type { BackupRequest as ggen_marketplace_v1_BackupRequest, BackupRequest__Output as ggen_marketplace_v1_BackupRequest__Output } from './ggen/marketplace/v1/BackupRequest.js'
 import type { BackupResponse as ggen_marketplace_v1_BackupResponse, BackupResponse__Output as ggen_marketplace_v1_BackupResponse__Output } from './ggen/marketplace/v1/BackupResponse.js'
 import type { Blob as ggen_marketplace_v1_Blob, Blob__Output as ggen_marketplace_v1_Blob__Output } from './ggen/marketplace/v1/Blob.js'
+import type { CachedAmount as ggen_marketplace_v1_CachedAmount, CachedAmount__Output as ggen_marketplace_v1_CachedAmount__Output } from './ggen/marketplace/v1/CachedAmount.js'
 import type { Call as ggen_marketplace_v1_Call, Call__Output as ggen_marketplace_v1_Call__Output } from './ggen/marketplace/v1/Call.js'
 import type { CallAnswer as ggen_marketplace_v1_CallAnswer, CallAnswer__Output as ggen_marketplace_v1_CallAnswer__Output } from './ggen/marketplace/v1/CallAnswer.js'
 import type { CallFailure as ggen_marketplace_v1_CallFailure, CallFailure__Output as ggen_marketplace_v1_CallFailure__Output } from './ggen/marketplace/v1/CallFailure.js'
@@ -60,6 +61,8 @@ import type { DownloadRequest as ggen_marketplace_v1_DownloadRequest, DownloadRe
 import type { DownloadResponse as ggen_marketplace_v1_DownloadResponse, DownloadResponse__Output as ggen_marketplace_v1_DownloadResponse__Output } from './ggen/marketplace/v1/DownloadResponse.js'
 import type { Error as ggen_marketplace_v1_Error, Error__Output as ggen_marketplace_v1_Error__Output } from './ggen/marketplace/v1/Error.js'
 import type { ErrorFact as ggen_marketplace_v1_ErrorFact, ErrorFact__Output as ggen_marketplace_v1_ErrorFact__Output } from './ggen/marketplace/v1/ErrorFact.js'
+import type { EvictableVersion as ggen_marketplace_v1_EvictableVersion, EvictableVersion__Output as ggen_marketplace_v1_EvictableVersion__Output } from './ggen/marketplace/v1/EvictableVersion.js'
+import type { EvictionPause as ggen_marketplace_v1_EvictionPause, EvictionPause__Output as ggen_marketplace_v1_EvictionPause__Output } from './ggen/marketplace/v1/EvictionPause.js'
 import type { ExistsRequest as ggen_marketplace_v1_ExistsRequest, ExistsRequest__Output as ggen_marketplace_v1_ExistsRequest__Output } from './ggen/marketplace/v1/ExistsRequest.js'
 import type { ExistsResponse as ggen_marketplace_v1_ExistsResponse, ExistsResponse__Output as ggen_marketplace_v1_ExistsResponse__Output } from './ggen/marketplace/v1/ExistsResponse.js'
 import type { Facet as ggen_marketplace_v1_Facet, Facet__Output as ggen_marketplace_v1_Facet__Output } from './ggen/marketplace/v1/Facet.js'
@@ -98,6 +101,8 @@ import type { GetTrustChainRequest as ggen_marketplace_v1_GetTrustChainRequest, 
 import type { GetTrustChainResponse as ggen_marketplace_v1_GetTrustChainResponse, GetTrustChainResponse__Output as ggen_marketplace_v1_GetTrustChainResponse__Output } from './ggen/marketplace/v1/GetTrustChainResponse.js'
 import type { GetUpstreamAttestationsRequest as ggen_marketplace_v1_GetUpstreamAttestationsRequest, GetUpstreamAttestationsRequest__Output as ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output } from './ggen/marketplace/v1/GetUpstreamAttestationsRequest.js'
 import type { GetUpstreamAttestationsResponse as ggen_marketplace_v1_GetUpstreamAttestationsResponse, GetUpstreamAttestationsResponse__Output as ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output } from './ggen/marketplace/v1/GetUpstreamAttestationsResponse.js'
+import type { GetUpstreamCacheRequest as ggen_marketplace_v1_GetUpstreamCacheRequest, GetUpstreamCacheRequest__Output as ggen_marketplace_v1_GetUpstreamCacheRequest__Output } from './ggen/marketplace/v1/GetUpstreamCacheRequest.js'
+import type { GetUpstreamCacheResponse as ggen_marketplace_v1_GetUpstreamCacheResponse, GetUpstreamCacheResponse__Output as ggen_marketplace_v1_GetUpstreamCacheResponse__Output } from './ggen/marketplace/v1/GetUpstreamCacheResponse.js'
 import type { GrantedRole as ggen_marketplace_v1_GrantedRole, GrantedRole__Output as ggen_marketplace_v1_GrantedRole__Output } from './ggen/marketplace/v1/GrantedRole.js'
 import type { GroupMapping as ggen_marketplace_v1_GroupMapping, GroupMapping__Output as ggen_marketplace_v1_GroupMapping__Output } from './ggen/marketplace/v1/GroupMapping.js'
 import type { HealRequest as ggen_marketplace_v1_HealRequest, HealRequest__Output as ggen_marketplace_v1_HealRequest__Output } from './ggen/marketplace/v1/HealRequest.js'
@@ -293,6 +298,8 @@ import type { UploadRequest as ggen_marketplace_v1_UploadRequest, UploadRequest_
 import type { UploadResponse as ggen_marketplace_v1_UploadResponse, UploadResponse__Output as ggen_marketplace_v1_UploadResponse__Output } from './ggen/marketplace/v1/UploadResponse.js'
 import type { UploadTrailer as ggen_marketplace_v1_UploadTrailer, UploadTrailer__Output as ggen_marketplace_v1_UploadTrailer__Output } from './ggen/marketplace/v1/UploadTrailer.js'
 import type { Upstream as ggen_marketplace_v1_Upstream, Upstream__Output as ggen_marketplace_v1_Upstream__Output } from './ggen/marketplace/v1/Upstream.js'
+import type { UpstreamCacheLimit as ggen_marketplace_v1_UpstreamCacheLimit, UpstreamCacheLimit__Output as ggen_marketplace_v1_UpstreamCacheLimit__Output } from './ggen/marketplace/v1/UpstreamCacheLimit.js'
+import type { UpstreamCacheUsage as ggen_marketplace_v1_UpstreamCacheUsage, UpstreamCacheUsage__Output as ggen_marketplace_v1_UpstreamCacheUsage__Output } from './ggen/marketplace/v1/UpstreamCacheUsage.js'
 import type { UpstreamRule as ggen_marketplace_v1_UpstreamRule, UpstreamRule__Output as ggen_marketplace_v1_UpstreamRule__Output } from './ggen/marketplace/v1/UpstreamRule.js'
 import type { UpstreamServiceClient as ggen_marketplace_v1_UpstreamServiceClient, UpstreamServiceDefinition as ggen_marketplace_v1_UpstreamServiceDefinition } from './ggen/marketplace/v1/UpstreamService.js'
 import type { UsedTogether as ggen_marketplace_v1_UsedTogether, UsedTogether__Output as ggen_marketplace_v1_UsedTogether__Output } from './ggen/marketplace/v1/UsedTogether.js'
@@ -412,6 +419,7 @@ export interface Messages {
   'ggen.marketplace.v1.BackupRequest': { input: ggen_marketplace_v1_BackupRequest; output: ggen_marketplace_v1_BackupRequest__Output }
   'ggen.marketplace.v1.BackupResponse': { input: ggen_marketplace_v1_BackupResponse; output: ggen_marketplace_v1_BackupResponse__Output }
   'ggen.marketplace.v1.Blob': { input: ggen_marketplace_v1_Blob; output: ggen_marketplace_v1_Blob__Output }
+  'ggen.marketplace.v1.CachedAmount': { input: ggen_marketplace_v1_CachedAmount; output: ggen_marketplace_v1_CachedAmount__Output }
   'ggen.marketplace.v1.Call': { input: ggen_marketplace_v1_Call; output: ggen_marketplace_v1_Call__Output }
   'ggen.marketplace.v1.CallAnswer': { input: ggen_marketplace_v1_CallAnswer; output: ggen_marketplace_v1_CallAnswer__Output }
   'ggen.marketplace.v1.CallFailure': { input: ggen_marketplace_v1_CallFailure; output: ggen_marketplace_v1_CallFailure__Output }
@@ -451,6 +459,8 @@ export interface Messages {
   'ggen.marketplace.v1.DownloadResponse': { input: ggen_marketplace_v1_DownloadResponse; output: ggen_marketplace_v1_DownloadResponse__Output }
   'ggen.marketplace.v1.Error': { input: ggen_marketplace_v1_Error; output: ggen_marketplace_v1_Error__Output }
   'ggen.marketplace.v1.ErrorFact': { input: ggen_marketplace_v1_ErrorFact; output: ggen_marketplace_v1_ErrorFact__Output }
+  'ggen.marketplace.v1.EvictableVersion': { input: ggen_marketplace_v1_EvictableVersion; output: ggen_marketplace_v1_EvictableVersion__Output }
+  'ggen.marketplace.v1.EvictionPause': { input: ggen_marketplace_v1_EvictionPause; output: ggen_marketplace_v1_EvictionPause__Output }
   'ggen.marketplace.v1.ExistsRequest': { input: ggen_marketplace_v1_ExistsRequest; output: ggen_marketplace_v1_ExistsRequest__Output }
   'ggen.marketplace.v1.ExistsResponse': { input: ggen_marketplace_v1_ExistsResponse; output: ggen_marketplace_v1_ExistsResponse__Output }
   'ggen.marketplace.v1.Facet': { input: ggen_marketplace_v1_Facet; output: ggen_marketplace_v1_Facet__Output }
@@ -489,6 +499,8 @@ export interface Messages {
   'ggen.marketplace.v1.GetTrustChainResponse': { input: ggen_marketplace_v1_GetTrustChainResponse; output: ggen_marketplace_v1_GetTrustChainResponse__Output }
   'ggen.marketplace.v1.GetUpstreamAttestationsRequest': { input: ggen_marketplace_v1_GetUpstreamAttestationsRequest; output: ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output }
   'ggen.marketplace.v1.GetUpstreamAttestationsResponse': { input: ggen_marketplace_v1_GetUpstreamAttestationsResponse; output: ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output }
+  'ggen.marketplace.v1.GetUpstreamCacheRequest': { input: ggen_marketplace_v1_GetUpstreamCacheRequest; output: ggen_marketplace_v1_GetUpstreamCacheRequest__Output }
+  'ggen.marketplace.v1.GetUpstreamCacheResponse': { input: ggen_marketplace_v1_GetUpstreamCacheResponse; output: ggen_marketplace_v1_GetUpstreamCacheResponse__Output }
   'ggen.marketplace.v1.GrantedRole': { input: ggen_marketplace_v1_GrantedRole; output: ggen_marketplace_v1_GrantedRole__Output }
   'ggen.marketplace.v1.GroupMapping': { input: ggen_marketplace_v1_GroupMapping; output: ggen_marketplace_v1_GroupMapping__Output }
   'ggen.marketplace.v1.HealRequest': { input: ggen_marketplace_v1_HealRequest; output: ggen_marketplace_v1_HealRequest__Output }
@@ -678,6 +690,8 @@ export interface Messages {
   'ggen.marketplace.v1.UploadResponse': { input: ggen_marketplace_v1_UploadResponse; output: ggen_marketplace_v1_UploadResponse__Output }
   'ggen.marketplace.v1.UploadTrailer': { input: ggen_marketplace_v1_UploadTrailer; output: ggen_marketplace_v1_UploadTrailer__Output }
   'ggen.marketplace.v1.Upstream': { input: ggen_marketplace_v1_Upstream; output: ggen_marketplace_v1_Upstream__Output }
+  'ggen.marketplace.v1.UpstreamCacheLimit': { input: ggen_marketplace_v1_UpstreamCacheLimit; output: ggen_marketplace_v1_UpstreamCacheLimit__Output }
+  'ggen.marketplace.v1.UpstreamCacheUsage': { input: ggen_marketplace_v1_UpstreamCacheUsage; output: ggen_marketplace_v1_UpstreamCacheUsage__Output }
   'ggen.marketplace.v1.UpstreamRule': { input: ggen_marketplace_v1_UpstreamRule; output: ggen_marketplace_v1_UpstreamRule__Output }
   'ggen.marketplace.v1.UsedTogether': { input: ggen_marketplace_v1_UsedTogether; output: ggen_marketplace_v1_UsedTogether__Output }
   'ggen.marketplace.v1.VerifyFinding': { input: ggen_marketplace_v1_VerifyFinding; output: ggen_marketplace_v1_VerifyFinding__Output }

@@ -8,6 +8,8 @@ import type { FindUpstreamPackageRequest as _ggen_marketplace_v1_FindUpstreamPac
 import type { FindUpstreamPackageResponse as _ggen_marketplace_v1_FindUpstreamPackageResponse, FindUpstreamPackageResponse__Output as _ggen_marketplace_v1_FindUpstreamPackageResponse__Output } from '../../../ggen/marketplace/v1/FindUpstreamPackageResponse.js';
 import type { GetUpstreamAttestationsRequest as _ggen_marketplace_v1_GetUpstreamAttestationsRequest, GetUpstreamAttestationsRequest__Output as _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamAttestationsRequest.js';
 import type { GetUpstreamAttestationsResponse as _ggen_marketplace_v1_GetUpstreamAttestationsResponse, GetUpstreamAttestationsResponse__Output as _ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamAttestationsResponse.js';
+import type { GetUpstreamCacheRequest as _ggen_marketplace_v1_GetUpstreamCacheRequest, GetUpstreamCacheRequest__Output as _ggen_marketplace_v1_GetUpstreamCacheRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamCacheRequest.js';
+import type { GetUpstreamCacheResponse as _ggen_marketplace_v1_GetUpstreamCacheResponse, GetUpstreamCacheResponse__Output as _ggen_marketplace_v1_GetUpstreamCacheResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamCacheResponse.js';
 import type { ListUpstreamKeysRequest as _ggen_marketplace_v1_ListUpstreamKeysRequest, ListUpstreamKeysRequest__Output as _ggen_marketplace_v1_ListUpstreamKeysRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamKeysRequest.js';
 import type { ListUpstreamKeysResponse as _ggen_marketplace_v1_ListUpstreamKeysResponse, ListUpstreamKeysResponse__Output as _ggen_marketplace_v1_ListUpstreamKeysResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamKeysResponse.js';
 import type { ListUpstreamsRequest as _ggen_marketplace_v1_ListUpstreamsRequest, ListUpstreamsRequest__Output as _ggen_marketplace_v1_ListUpstreamsRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamsRequest.js';
@@ -42,6 +44,15 @@ export interface UpstreamServiceClient extends grpc.Client {
   getUpstreamAttestations(argument: _ggen_marketplace_v1_GetUpstreamAttestationsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>): grpc.ClientUnaryCall;
   getUpstreamAttestations(argument: _ggen_marketplace_v1_GetUpstreamAttestationsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>): grpc.ClientUnaryCall;
   getUpstreamAttestations(argument: _ggen_marketplace_v1_GetUpstreamAttestationsRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>): grpc.ClientUnaryCall;
+  
+  GetUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
   
   ListUpstreamKeys(argument: _ggen_marketplace_v1_ListUpstreamKeysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamKeysResponse__Output>): grpc.ClientUnaryCall;
   ListUpstreamKeys(argument: _ggen_marketplace_v1_ListUpstreamKeysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamKeysResponse__Output>): grpc.ClientUnaryCall;
@@ -79,6 +90,8 @@ export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementati
   
   GetUpstreamAttestations: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse>;
   
+  GetUpstreamCache: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamCacheRequest__Output, _ggen_marketplace_v1_GetUpstreamCacheResponse>;
+  
   ListUpstreamKeys: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamKeysRequest__Output, _ggen_marketplace_v1_ListUpstreamKeysResponse>;
   
   ListUpstreams: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamsRequest__Output, _ggen_marketplace_v1_ListUpstreamsResponse>;
@@ -91,6 +104,7 @@ export interface UpstreamServiceDefinition extends grpc.ServiceDefinition {
   FetchUpstreamVersion: MethodDefinition<_ggen_marketplace_v1_FetchUpstreamVersionRequest, _ggen_marketplace_v1_FetchUpstreamVersionResponse, _ggen_marketplace_v1_FetchUpstreamVersionRequest__Output, _ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>
   FindUpstreamPackage: MethodDefinition<_ggen_marketplace_v1_FindUpstreamPackageRequest, _ggen_marketplace_v1_FindUpstreamPackageResponse, _ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse__Output>
   GetUpstreamAttestations: MethodDefinition<_ggen_marketplace_v1_GetUpstreamAttestationsRequest, _ggen_marketplace_v1_GetUpstreamAttestationsResponse, _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>
+  GetUpstreamCache: MethodDefinition<_ggen_marketplace_v1_GetUpstreamCacheRequest, _ggen_marketplace_v1_GetUpstreamCacheResponse, _ggen_marketplace_v1_GetUpstreamCacheRequest__Output, _ggen_marketplace_v1_GetUpstreamCacheResponse__Output>
   ListUpstreamKeys: MethodDefinition<_ggen_marketplace_v1_ListUpstreamKeysRequest, _ggen_marketplace_v1_ListUpstreamKeysResponse, _ggen_marketplace_v1_ListUpstreamKeysRequest__Output, _ggen_marketplace_v1_ListUpstreamKeysResponse__Output>
   ListUpstreams: MethodDefinition<_ggen_marketplace_v1_ListUpstreamsRequest, _ggen_marketplace_v1_ListUpstreamsResponse, _ggen_marketplace_v1_ListUpstreamsRequest__Output, _ggen_marketplace_v1_ListUpstreamsResponse__Output>
   TryUpstream: MethodDefinition<_ggen_marketplace_v1_TryUpstreamRequest, _ggen_marketplace_v1_TryUpstreamResponse, _ggen_marketplace_v1_TryUpstreamRequest__Output, _ggen_marketplace_v1_TryUpstreamResponse__Output>

@@ -1,0 +1,148 @@
+import type { CacheLimit } from '../../access/upstream.js'
+import type { ShownUpstreamCache } from '../../client/calls/upstream-calls.js'
+import { counted } from '../../model/count.js'
+import { MarketplaceError } from '../../model/error.js'
+import { formatBytes } from '../../model/size.js'
+import type { Amount, CacheUsage } from '../../model/upstream-package.js'
+import { type AddCommand, example } from '../add-command.js'
+import { parseByteSize } from '../byte-size.js'
+import type { CommandContext } from '../command-context.js'
+import { parsePatternArgument } from './scope-argument.js'
+import { daysOf } from './upstream-rule.js'
+
+interface CacheOptions {
+  readonly maxSize?: string
+  readonly maxUnused?: string
+  readonly preview?: boolean
+}
+
+/** Versions that a preview prints. `--json` has more. */
+const SHOWN_MAX = 20
+
+/** `ggen-market upstream cache`, `pin` and `unpin` */
+export const addUpstreamCacheCommands: AddCommand = (parent, context) => {
+  parent
+    .command('cache')
+    .summary('Show the cache of upstream packages, or limit it')
+    .description(
+      'Show the cache of upstream packages, or limit it. The least recently used versions are evicted first, and fetched again on demand. A limit that you omit stays as it is.',
+    )
+    .option('--max-size <size>', 'Evict above this size, such as 50GiB, or `none`')
+    .option('--max-unused <days>', 'Evict what was not downloaded for this long, such as 90d, or `none`')
+    .option('--preview', 'List what would be evicted, and change nothing')
+    .addHelpText(
+      'after',
+      example('upstream cache', 'upstream cache --max-size 50GiB --max-unused 90d --preview'),
+    )
+    .action((options, command) => cache(context(command), options))
+  for (const [name, description] of [
+    ['pin', 'Never evict cached versions of these packages'],
+    ['unpin', 'Remove pins'],
+  ] as const)
+    parent
+      .command(name)
+      .description(description)
+      .argument('<names...>', 'Names, such as react, or prefixes with a star, such as @types/*')
+      .addHelpText('after', example(`upstream ${name} react '@types/*'`))
+      .action((patterns, _, command) => setPinned(context(command), name === 'pin', patterns))
+}
+
+async function cache(
+  context: CommandContext,
+  { maxSize, maxUnused, preview = false }: CacheOptions,
+): Promise<void> {
+  const given: CacheLimit = {
+    ...(maxSize !== undefined && { sizeBytesMax: maxSize === 'none' ? undefined : sizeOf(maxSize) }),
+    ...(maxUnused !== undefined && {
+      unusedDaysMax: maxUnused === 'none' ? undefined : daysOf(maxUnused, '--max-unused'),
+    }),
+  }
+  const isGiven = Object.keys(given).length > 0
+  const shown = await context.withCluster(async ({ upstreams }) => {
+    const present = await upstreams.cache()
+    return isGiven ? upstreams.cache({ ...present.limit, ...given }) : present
+  })
+  const made =
+    isGiven && !preview
+      ? await context.changeAccess({ action: 'setUpstreamCacheLimit', ...shown.limit })
+      : undefined
+  const { historyId: _, ...json } = shown
+  context.output.result(
+    { ...json, preview, changed: made?.changed ?? false, index: made?.index ?? shown.index },
+    linesOf(shown, preview),
+  )
+}
+
+/** @throws INVALID_ARGUMENT */
+function sizeOf(text: string): number {
+  const bytes = parseByteSize(text, '--max-size')
+  if (bytes > 0) return bytes
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: '--max-size',
+    message: `--max-size ${text} would empty the cache`,
+    help: 'use a size such as 50GiB, or `none` for no limit',
+  })
+}
+
+function linesOf({ limit, pins, pauses, usage, evictable }: ShownUpstreamCache, preview: boolean): string[] {
+  const { sizeBytesMax, unusedDaysMax } = limit
+  const limits = [
+    ...(sizeBytesMax === undefined ? [] : [formatBytes(sizeBytesMax)]),
+    ...(unusedDaysMax === undefined ? [] : [`${counted(unusedDaysMax, 'day')} without use`]),
+  ]
+  const total = (part: 'cached' | 'evictable'): Amount => ({
+    versions: usage.reduce((sum, each) => sum + each[part].versions, 0),
+    bytes: usage.reduce((sum, each) => sum + each[part].bytes, 0),
+  })
+  const going = total('evictable')
+  const leftBytes = total('cached').bytes - going.bytes
+  const listed = preview ? evictable.slice(0, SHOWN_MAX) : []
+  return [
+    ...(usage.length === 0 ? ['the cache is empty'] : usage.map(usageLine)),
+    ...(pins.length === 0 ? [] : [`pinned: ${pins.join(', ')}`]),
+    ...(limits.length === 0
+      ? ['limit: none, so nothing is evicted']
+      : [`limit: ${limits.join(', ')}`, `${preview ? 'would evict' : 'to evict'}: ${amountText(going)}`]),
+    ...listed.map(
+      ({ protocol, name, version, sizeBytes, unusedDays }) =>
+        `  ${protocol}  ${name}@${version}  ${formatBytes(sizeBytes)}  unused for ${counted(unusedDays, 'day')}`,
+    ),
+    ...(preview && going.versions > listed.length ? [`  and ${going.versions - listed.length} more`] : []),
+    ...(leftBytes > (sizeBytesMax ?? leftBytes)
+      ? [`${formatBytes(leftBytes)} stay, above the limit: they are pinned, or cannot be fetched again`]
+      : []),
+    ...pauses.map(({ upstream, failure }) => `eviction is paused for ${upstream}: ${failure}`),
+    ...(preview ? ['nothing was changed'] : []),
+  ]
+}
+
+function usageLine({ upstream = '(no upstream)', protocol, cached, pinned, withdrawn }: CacheUsage): string {
+  const parts = Object.entries({ pinned, withdrawn }).filter(([, { versions }]) => versions > 0)
+  const notes = parts.map(([what, amount]) => `; ${what}: ${amountText(amount)}`)
+  return `${upstream}  ${protocol}  ${amountText(cached)}${notes.join('')}`
+}
+
+function amountText({ versions, bytes }: Amount): string {
+  return `${counted(versions, 'version')}, ${formatBytes(bytes)}`
+}
+
+async function setPinned(context: CommandContext, pinned: boolean, given: readonly string[]): Promise<void> {
+  const action = pinned ? 'pinUpstreamPackages' : 'unpinUpstreamPackages'
+  const patterns = given.map((each) => parsePatternArgument(each, 'NAMES'))
+  const { signer } = await context.signingKey(undefined, { make: false })
+  const names = await context.withCluster(async ({ access }) => {
+    const names = []
+    for (const packages of patterns)
+      names.push({ packages, changed: (await access.change(signer, { action, packages })).changed })
+    return names
+  })
+  context.output.result(
+    { pinned, names },
+    names.map(({ packages, changed }) =>
+      changed
+        ? `${pinned ? 'pinned' : 'unpinned'} ${packages}`
+        : `${packages} was ${pinned ? 'pinned already' : 'not among the pins'}`,
+    ),
+  )
+}

@@ -1,0 +1,43 @@
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { expect, test } from 'vitest'
+import { MarketplaceError } from '../model/error.js'
+import { ArchiveCache } from './cache/archive-cache.js'
+import { sendArchive } from './package-file.js'
+
+test.each([
+  { sizeBytes: 100, sentBytes: 0, comesAlong: true },
+  { sizeBytes: 2_000_000, sentBytes: 0, comesAlong: false },
+  { sizeBytes: 2_000_000, sentBytes: 1_000, comesAlong: false },
+  { sizeBytes: 2_000_000, sentBytes: 1_000, comesAlong: true },
+])(
+  'an archive of $sizeBytes bytes that is removed after $sentBytes is fetched again',
+  async ({ sizeBytes, sentBytes, comesAlong }) => {
+    const bytes = Buffer.alloc(sizeBytes, 'archive')
+    let isStored = false
+    async function* download({ offset }: { readonly offset: number }): AsyncGenerator<Buffer, void, void> {
+      if (isStored) return yield bytes.subarray(offset)
+      if (offset < sentBytes) yield bytes.subarray(offset, sentBytes)
+      throw new MarketplaceError({ reason: 'BLOB_NOT_FOUND', message: 'removed', help: '' })
+    }
+    async function refetch() {
+      isStored = !comesAlong
+      return comesAlong ? bytes : undefined
+    }
+    let body: Buffer | Readable = Buffer.alloc(0)
+    const reply: object = {
+      ...{ request: { headers: {}, method: 'GET' }, header: () => reply, type: () => reply },
+      send(sent: typeof body) {
+        body = sent
+      },
+    }
+    const [parts, caller] = [{ archives: new ArchiveCache(1) }, { client: { download } }]
+    await sendArchive(
+      parts as never,
+      caller as never,
+      { sha256: 'a' as never, sizeBytes, refetch },
+      reply as never,
+    )
+    expect((await buffer(Readable.from(body))).equals(bytes)).toBe(true)
+  },
+)

@@ -1,0 +1,257 @@
+import type { UpstreamCommand } from '../../model/command.js'
+import { MarketplaceError } from '../../model/error.js'
+import { newRequestId } from '../../model/request-id.js'
+import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import type { ReplicatedState } from '../../node/replicated-state.js'
+import { pause, type Timer } from '../../runtime/clock.js'
+import type { Runtime } from '../../runtime/runtime.js'
+import type { StateView } from '../../state/state-view.js'
+import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
+import type { UpstreamDocuments, UpstreamResponse } from '../../upstream/upstream-documents.js'
+import { UpstreamFailure } from '../../upstream/upstream-failure.js'
+import { bytesOf, type CacheEntry, cacheEntries, exceeds, mayAskFor } from './cache-usage.js'
+
+export const EVICTION_LIMITS = {
+  /** How often the leader looks whether limit, pins or upstreams have changed. */
+  lookMs: 10_000,
+  /** Between two rounds if they have not. */
+  roundMs: 15 * 60_000,
+  /** Versions in one log entry. */
+  batchVersionsMax: 100,
+  /** A batch ends after this long, so that the upstream's answers are recent. */
+  batchMs: 5_000,
+  /** After each batch. */
+  calmMs: 500,
+} as const
+
+export interface EvictorParts extends Runtime {
+  readonly state: Pick<ReplicatedState, 'propose' | 'status' | 'view'>
+  readonly upstreamDocuments: Pick<UpstreamDocuments, 'find'>
+}
+
+/** What a round works with. */
+interface Round {
+  readonly settings: string
+  readonly seenIndex: number
+  /** What the cache would hold if all upstreams worked. So an outage of one costs the others nothing. */
+  expectedBytes: number
+  cachedBytes: number
+  /** By upstream, if its last answer was a failure. */
+  readonly failures: Map<string, unknown>
+  batch: Batch
+}
+
+interface Batch {
+  readonly endMs: number
+  /** By format and name. */
+  readonly answers: Map<string, UpstreamResponse>
+  readonly evicted: CacheEntry[]
+  readonly withdrawn: (UpstreamVersionId & { readonly withdrawn: boolean })[]
+}
+
+/**
+ * Keeps the upstream cache within its limit while this node leads. It evicts only what the upstream has just listed with the same hash: a
+ * withdrawal is noticed only by asking. The next leader begins again.
+ */
+export class Evictor implements AsyncDisposable {
+  #timer: Timer | undefined
+  #looking: Promise<void> | undefined
+  #stopped = false
+  /** Ends the wait for an upstream. */
+  #interrupt: (() => void) | undefined
+  /** The settings of the last complete round, and when it ended. */
+  #done: { readonly settings: string; readonly atMs: number } | undefined
+
+  constructor(private readonly parts: EvictorParts) {}
+
+  start(): void {
+    this.#timer = this.parts.clock.after(EVICTION_LIMITS.lookMs, () => {
+      this.#looking = this.#look().finally(() => {
+        if (!this.#stopped) this.start()
+      })
+    })
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stopped = true
+    this.#timer?.cancel()
+    this.#interrupt?.()
+    await this.#looking
+  }
+
+  /** Runs one round now, if this node leads. It ends early if the settings change. @throws the errors of `propose` and `view` */
+  async run(): Promise<void> {
+    const { state, clock } = this.parts
+    if (!this.#leads) return
+    const { entries, limit, pauses, ...seen } = await this.#read()
+    const cachedBytes = bytesOf(entries)
+    const round: Round = {
+      ...seen,
+      cachedBytes,
+      expectedBytes: cachedBytes,
+      failures: new Map(),
+      batch: this.#newBatch(),
+    }
+    for (const entry of entries) {
+      if (!exceeds(limit, entry, round.expectedBytes)) break
+      if (entry.isPinned || entry.upstream === undefined) continue
+      if (!(await this.#consider(round, entry, entry.upstream))) return
+      const { evicted, withdrawn, endMs } = round.batch
+      if (
+        evicted.length + withdrawn.length >= EVICTION_LIMITS.batchVersionsMax ||
+        clock.monotonicMs() >= endMs
+      )
+        await this.#commit(round, EVICTION_LIMITS.calmMs)
+    }
+    await this.#commit(round, 0)
+    const paused = [...round.failures].map(([upstream, error]) => ({
+      upstream,
+      failure: (error as Error).message,
+    }))
+    // The text of a failure can differ each time, and is not worth a write.
+    if (paused.length !== pauses.length || pauses.some(({ upstream }) => !round.failures.has(upstream)))
+      await state.propose(this.#command({ paused }))
+    this.#report(round.cachedBytes, limit.sizeBytesMax ?? 0, paused.length)
+    this.#done = { settings: round.settings, atMs: clock.monotonicMs() }
+  }
+
+  get #leads(): boolean {
+    return !this.#stopped && this.parts.state.status().role === 'leader'
+  }
+
+  async #look(): Promise<void> {
+    try {
+      if (await this.#isDue()) await this.run()
+    } catch (error) {
+      if (!(error instanceof MarketplaceError)) throw error
+      this.parts.logger.debug({ reason: error.reason }, 'could not evict cached versions; trying again')
+    }
+  }
+
+  async #isDue(): Promise<boolean> {
+    if (!this.#leads) {
+      if (this.#done !== undefined) this.#report(0, 0, 0)
+      this.#done = undefined
+      return false
+    }
+    // Stale is enough: the next look sees a change.
+    await using view = await this.parts.state.view({ consistency: 'stale' })
+    return (
+      this.#done?.settings !== settingsOf(view) ||
+      this.parts.clock.monotonicMs() - this.#done.atMs >= EVICTION_LIMITS.roundMs
+    )
+  }
+
+  async #read() {
+    await using view = await this.parts.state.view()
+    const { cache, pauses } = view.upstreams
+    const entries = await cacheEntries(view, this.parts.clock.wallMs())
+    return { entries, limit: cache.limit, pauses, settings: settingsOf(view), seenIndex: view.appliedIndex }
+  }
+
+  /** Adds a version to the batch if it can be fetched again. @returns whether the round goes on */
+  async #consider(round: Round, entry: CacheEntry, upstream: StoredUpstream): Promise<boolean> {
+    const { batch, failures } = round
+    const { protocol, name, version, sizeBytes } = entry
+    if (!isOutage(failures.get(upstream.upstream))) {
+      const manifest = await this.#manifestOf(round, entry)
+      if (manifest === undefined) return false
+      const answer = batch.answers.get(`${protocol} ${name}`) ?? (await this.#ask(upstream, name))
+      if (answer === undefined || !this.#leads) return false
+      batch.answers.set(`${protocol} ${name}`, answer)
+      const failure =
+        answer.kind === 'away' ? answer.error : answer.kind === 'document' ? answer.staleBecause : undefined
+      if (failure === undefined) {
+        failures.delete(upstream.upstream)
+        if (answer.kind === 'absent' && answer.isDoubtful) return true
+        const offered =
+          answer.kind === 'document' ? answer.versions.find((each) => each.version === version) : undefined
+        if (entry.withdrawn !== (offered === undefined))
+          batch.withdrawn.push({ protocol, name, version, withdrawn: !entry.withdrawn })
+        if (offered?.hash !== UPSTREAM_ADAPTERS[protocol].hashIn(manifest)) return true
+        batch.evicted.push(entry)
+        round.expectedBytes -= sizeBytes
+        return true
+      }
+      failures.set(upstream.upstream, failure)
+      if (!isOutage(failure)) return true
+    }
+    if (!entry.withdrawn) round.expectedBytes -= sizeBytes
+    return true
+  }
+
+  /** Undefined if the round is outdated. The read is linearizable, since no upstream may learn of a name that was just reserved. */
+  async #manifestOf(round: Round, entry: CacheEntry): Promise<string | undefined> {
+    if (!this.#leads) return undefined
+    await using view = await this.parts.state.view()
+    const isCurrent = settingsOf(view) === round.settings && mayAskFor(view, entry)
+    return isCurrent ? view.upstreams.version(entry)?.manifest : undefined
+  }
+
+  #ask(upstream: StoredUpstream, name: string): Promise<UpstreamResponse | undefined> {
+    return new Promise((resolve, reject) => {
+      this.#interrupt = () => resolve(undefined)
+      if (this.#stopped) resolve(undefined)
+      else this.parts.upstreamDocuments.find(upstream, name, { isNew: true }).then(resolve, reject)
+    })
+  }
+
+  /** Proposes the batch, and begins the next one after a pause. */
+  async #commit(round: Round, pauseMs: number): Promise<void> {
+    const { state, clock, metrics, logger } = this.parts
+    const { evicted, withdrawn } = round.batch
+    if (evicted.length + withdrawn.length > 0) {
+      const ids = evicted.map(({ protocol, name, version }) => ({ protocol, name, version }))
+      const { index } = await state.propose(
+        this.#command({ withdrawn, evicted: { seenIndex: round.seenIndex, ids } }),
+      )
+      // Apply leaves out what was used meanwhile.
+      await using view = await state.view({ consistency: 'stale', minIndex: index })
+      const gone = evicted.filter((each) => view.upstreams.version(each)?.evicted)
+      const bytes = bytesOf(gone)
+      round.cachedBytes -= bytes
+      round.expectedBytes += bytesOf(evicted) - bytes
+      metrics.counter('upstream_evictions_total', 'Cached versions that the limit evicted.', gone.length)
+      metrics.counter('upstream_evicted_bytes_total', 'Size of the versions that the limit evicted.', bytes)
+      if (gone.length > 0)
+        logger.info({ versions: gone.length, bytes }, 'evicted cached versions of upstream registries')
+    }
+    if (pauseMs > 0) await pause(clock, pauseMs)
+    round.batch = this.#newBatch()
+  }
+
+  #newBatch(): Batch {
+    return {
+      endMs: this.parts.clock.monotonicMs() + EVICTION_LIMITS.batchMs,
+      answers: new Map(),
+      evicted: [],
+      withdrawn: [],
+    }
+  }
+
+  #command(parts: Pick<UpstreamCommand, 'withdrawn' | 'evicted' | 'paused'>): UpstreamCommand {
+    return { type: 'upstream', requestId: newRequestId(this.parts.random), ...parts }
+  }
+
+  #report(cachedBytes: number, limitBytes: number, paused: number): void {
+    const { metrics } = this.parts
+    metrics.gauge('upstream_cache_bytes', 'Size of the cached upstream versions, on the leader.', cachedBytes)
+    metrics.gauge('upstream_cache_limit_bytes', 'Limit of that size, on the leader. 0: none.', limitBytes)
+    metrics.gauge(
+      'upstream_eviction_paused',
+      'Upstreams whose failure pauses eviction, on the leader.',
+      paused,
+    )
+  }
+}
+
+/** Changes with everything that an admin can say about eviction. */
+function settingsOf({ upstreams: { cache, settings } }: StateView): string {
+  return JSON.stringify([cache, settings.upstreams.map(({ setIndex }) => setIndex)])
+}
+
+/** An unusable answer may be about one package only, and must not hold back the others for ever. */
+function isOutage(failure: unknown): boolean {
+  return failure instanceof UpstreamFailure && failure.kind !== 'unusable'
+}
