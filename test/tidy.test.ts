@@ -109,6 +109,7 @@ const WAITING_FILES = [
     'state/blob/shared-garbage.ts',
     'state/stored-blobs.ts',
     'state/stored-downloads.ts',
+    'state/upstream/stored-upstreams.ts',
   ],
   // Send, receive and restore snapshots.
   ...[
