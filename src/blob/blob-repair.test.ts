@@ -268,6 +268,19 @@ describe('blob repair', () => {
     expect(repair.missing()).toBe(0)
   })
 
+  test('a blob that loses its last reference is neither fetched nor counted, without waiting for a scrub', async () => {
+    const cluster = await SimBlobCluster.start(3)
+    const { repair, ownDisk } = cluster.node(1)
+    cluster.referenced.add(digest)
+    repair.start()
+    await until(cluster, 'seen missing', () => repair.scrubbed && repair.missing() === 1)
+    await cluster.run(100)
+    cluster.referenced.delete(digest)
+    await cluster.settle(cluster.node(2).ownDisk.write(streamOf(bytes)))
+    await until(cluster, 'forgotten', () => repair.missing() === 0)
+    expect(await cluster.settle(ownDisk.info(digest))).toBeUndefined()
+  })
+
   test('a blob that could not be fetched is tried again while others are still fetched', async () => {
     const cluster = await SimBlobCluster.start(3, 1, { repair: { fetchesMax: 1 } })
     const { repair, ownDisk } = cluster.node(3)
@@ -282,11 +295,13 @@ describe('blob repair', () => {
       while (waiting.length < 3 && others.length > 0) {
         const next = digestOf(others.pop() ?? bytes)
         waiting.push(next)
+        cluster.referenced.add(next)
         repair.wanted([next])
       }
       return waiting.length > 0
     }
     follow()
+    cluster.referenced.add(digest)
     repair.wanted([digest])
     await until(cluster, 'looked for in vain', () => follow() && !repair.isComing(digest))
     await cluster.settle(cluster.node(1).ownDisk.write(streamOf(bytes)))

@@ -53,6 +53,8 @@ export interface BlobRepairOptions {
   readonly ownDisk: KeptBlobStore
   /** Lists the blobs that the applied state refers to, in ascending order of digest, starting after `after`. */
   referenced(after: Digest | undefined): AsyncIterable<ReferencedBlob>
+  /** Whether the applied state still refers to a blob. Without it, only the next scrub finds out. */
+  isReferenced?(digest: Digest): Promise<boolean>
   /** Whether this node can do without blobs that tiered storage holds. Default false. */
   readonly leavesCopied?: boolean | undefined
   readonly clock: Clock
@@ -181,7 +183,8 @@ export class BlobRepair implements AsyncDisposable {
   async #bring(digest: Digest): Promise<void> {
     const { ownDisk, store } = this.options
     try {
-      if (!(await ownDisk.holds(digest))) {
+      // A takedown or an eviction may have dropped the reference since the blob was queued.
+      if (!(await ownDisk.holds(digest)) && (await this.options.isReferenced?.(digest)) !== false) {
         this.#queue.foundMissing(digest, this.#currentScrub)
         // A peer is already sending it, so a fetch would transfer it twice.
         if (store.isArriving(digest)) return this.#queue.defer(digest)

@@ -81,7 +81,7 @@ export class RepairQueue {
     entry.missingInScrub = scrub
   }
 
-  /** Ends the fetch of a blob that this node now holds. */
+  /** Ends the fetch of a blob that this node now holds, or no longer needs. */
   held(digest: Digest): void {
     const entry = this.#entry(digest)
     this.#remove(digest, entry)

@@ -10,7 +10,7 @@ import type { Node } from '../node/node.js'
 import type { NodeOptions } from '../node/node-options.js'
 import { type OpenedNode, type OpenNodeParts, openNode } from '../node/open-node.js'
 import { TracedState } from '../node/traced-state.js'
-import { BlobFeed, referencedBlobs } from '../registry/blob/blob-feed.js'
+import { BlobFeed, isReferencedBlob, referencedBlobs } from '../registry/blob/blob-feed.js'
 import type { RegistryContext } from '../registry/context.js'
 import type { DependencySolver } from '../resolver/solver.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
@@ -273,6 +273,7 @@ async function openBlobs(
     store: blobs,
     ownDisk,
     referenced: (after) => referencedBlobs(node, after),
+    isReferenced: (digest) => isReferencedBlob(node, digest),
     leavesCopied,
     clock: nodeClock,
     random: nodeRandom,

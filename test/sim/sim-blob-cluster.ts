@@ -120,6 +120,7 @@ export class SimBlobCluster {
       store,
       ownDisk,
       referenced: (after) => this.referencedAfter(after),
+      isReferenced: async (digest) => this.referenced.has(digest),
       leavesCopied: this.limits.behind !== undefined,
       clock,
       random: random.fork(`repair ${id}`),

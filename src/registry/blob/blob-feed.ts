@@ -138,3 +138,12 @@ export async function* referencedBlobs(
     if (page.length < pageEntries) return
   }
 }
+
+/** Stale is enough: the feed reports a blob again if a later flush refers to it. */
+export async function isReferencedBlob(
+  state: Pick<ReplicatedState, 'view'>,
+  digest: Digest,
+): Promise<boolean> {
+  await using view = await state.view({ consistency: 'stale' })
+  return view.blobs.isReferenced(digest)
+}
