@@ -142,7 +142,7 @@ test("a secret in npm's archive and readme leaves every data folder, also that o
   expect(await npm('ci', 'app')).toEqual({ ok: false, said: expect.stringMatching(/410.*leaked-token/) })
   // A build that runs again does not bring it back.
   expect(await npm('publish', 'web')).toEqual({ ok: false, said: expect.stringContaining('was taken down') })
-  await expect(registry.admin.blobs.uploadStream(contentOf(archive).read())).rejects.toMatchObject({
+  await expect(registry.admin.blobs.upload(contentOf(archive).read())).rejects.toMatchObject({
     reason: 'PURGED',
   })
   await untilOn([], secret, archive)
