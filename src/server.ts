@@ -18,6 +18,7 @@ import { startEvictor } from './server/evictor.js'
 import { type Exchange, startExchange } from './server/exchange.js'
 import { openFolder } from './server/folder.js'
 import { foundOrJoin } from './server/found-or-join.js'
+import { DiskSpace } from './server/disk-space.js'
 import { serveHealth } from './server/health.js'
 import { serveInvitations } from './server/invitations.js'
 import { type MirrorAge, startMirror } from './server/mirror-age.js'
@@ -77,6 +78,9 @@ async function start(startup: StartupContext): Promise<RunningServer> {
   // A missing certificate ends the start before anything is written.
   const security = await clientSecurity(startup)
   const folder = await openFolder(startup)
+  const space = closers.use('disk space', new DiskSpace(config.dataFolder, nodeClock))
+  await space.read()
+  const disk = () => space.last
 
   let core: NodeCore | undefined
   let clients: BoundServer | undefined
@@ -85,6 +89,7 @@ async function start(startup: StartupContext): Promise<RunningServer> {
   let copier: StoreCopier | undefined
   let mirror: MirrorAge | undefined
   const http = await serveHealth(startup, folder, refusals, () => core, {
+    disk,
     copier: () => copier,
     mirror: () => mirror,
   })
@@ -104,7 +109,7 @@ async function start(startup: StartupContext): Promise<RunningServer> {
     { members, waiting },
     transport,
     core,
-    () => clients?.open,
+    { clients: () => clients?.open, disk },
   )
   core.start()
   closers.add('operator services', () => operator.stop())

@@ -145,8 +145,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The disk with the data folder of {{ $labels.instance }} has {{ $value | humanizePercentage }} free space.'
-          action: 'Make the disk larger, or delete packages that nobody needs. A node with a full disk takes no packages, and in the end it serves nothing until there is room.'
+          action: 'Make the disk larger, or free space: see `ggen-market cluster usage`. A node with a full disk takes no packages, and in the end it serves nothing until there is room.'
           docs: docs/metrics.md#is-the-disk-full
+
+      - alert: GgenMarketDiskFullSoon
+        # The most free space of six hours counts, because uploads in progress and the Raft log give theirs back.
+        expr: >-
+          floor(clamp_min(max_over_time(ggen_disk_free_bytes[6h]) - max_over_time(ggen_disk_reserve_bytes[6h]), 0)
+          / (max_over_time(ggen_disk_daily_growth_bytes[6h]) > 0)) < 14
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} is full in {{ $value }} days, at the rate of the last week.'
+          action: 'Make the disk larger, or free space. `ggen-market cluster usage` shows what takes it.'
+          docs: docs/disk-usage.md
 
       - alert: GgenMarketPackagesMissing
         expr: ggen_blobs_missing > 0

@@ -1,4 +1,5 @@
 import { isAddress } from '../model/address.js'
+import type { DiskUse } from '../model/disk-use.js'
 import { MarketplaceError } from '../model/error.js'
 import { type NodeId, toNodeId } from '../model/node-id.js'
 import { quoted } from '../model/quoted.js'
@@ -255,8 +256,16 @@ function memberToMessage(member: MemberStatus, hashIndex: number): Sent<'NodeSta
         ? null
         : { ...report.clients, plainTextFrom: [...report.clients.plainTextFrom] },
     ...(clockAheadMs !== undefined && { clockAheadMs }),
-    disk: report.disk ?? null,
+    disk: report.disk === undefined ? null : diskToMessage(report.disk),
     mirror: report.isMirror,
+  }
+}
+
+function diskToMessage({ reserveBytes, growthBytesPerDay, ...space }: DiskUse): Sent<'DiskUse'> {
+  return {
+    ...space,
+    ...(reserveBytes !== undefined && { reserveBytes }),
+    ...(growthBytesPerDay !== undefined && { growthBytesPerDay }),
   }
 }
 

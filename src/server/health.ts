@@ -2,12 +2,13 @@ import { getHeapStatistics } from 'node:v8'
 import type { StoreCopier } from '../blob/store-copier.js'
 import type { NodeCore } from '../compose/node-core.js'
 import { HttpServer, type Readiness } from '../gateway/http-server.js'
+import type { DiskUse } from '../model/disk-use.js'
 import { MarketplaceError } from '../model/error.js'
 import type { PeerRefusals } from '../node/identity/peer-refusals.js'
 import { observeNode, observeOpening } from '../node/operator/node-gauges.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { PrometheusMetrics } from '../runtime/prometheus-metrics.js'
-import { DiskGauges } from './disk-gauges.js'
+import { observeDisk } from './disk-gauges.js'
 import type { ServerFolder } from './folder.js'
 import type { MirrorAge } from './mirror-age.js'
 import type { ServerParts, StartupContext } from './startup.js'
@@ -15,8 +16,9 @@ import type { ServerParts, StartupContext } from './startup.js'
 /** A node whose linearizable read takes longer is not ready. */
 const READY_READ_MS = 1_500
 
-/** Parts that only some nodes have, once they have begun. */
+/** What the metrics show beside the core. Only some nodes have a copier or are mirrors. */
 interface Observed {
+  disk(): DiskUse | undefined
   /** Copies packages to tiered storage. */
   copier(): StoreCopier | undefined
   mirror(): MirrorAge | undefined
@@ -45,12 +47,10 @@ export async function serveHealth(
     const found = await readiness(node)
     return { ...found, facts: { ...facts, ...found.facts } }
   }
-  const disk = new DiskGauges(metrics, config.dataFolder)
-  await disk.read()
   const heapBytesMax = getHeapStatistics().heap_size_limit
   metrics.gauge('heap_limit_bytes', 'The process ends if its heap needs more.', heapBytesMax)
   const collect = async () => {
-    void disk.read()
+    observeDisk(metrics, more.disk())
     const opened = core()
     if (opened === undefined) observeOpening(metrics)
     else await observe(metrics, opened)

@@ -13,10 +13,8 @@ import { heal, mustRestart } from '../node/operator/healing.js'
 import { MembershipChanger } from '../node/operator/membership-changer.js'
 import { StateExport } from '../node/operator/state-export.js'
 import type { GrpcTransport } from '../rpc/grpc-transport.js'
-import type { OpenConnections } from '../rpc/secure-port.js'
 import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
-import { DiskSpace } from './disk-space.js'
 import type { ServerFolder } from './folder.js'
 import { memberOf } from './node.js'
 import type { KnownNodes } from './peers.js'
@@ -29,12 +27,10 @@ export function openOperatorServices(
   { members, waiting }: Pick<KnownNodes, 'members' | 'waiting'>,
   transport: GrpcTransport,
   core: NodeCore,
-  clients: () => OpenConnections | undefined,
+  { clients, disk }: Pick<ClusterStatusOwn, 'clients' | 'disk'>,
 ) {
   const { node, repair, blobFeed, context } = core
   const isRemembered = (id: NodeId) => identity.knownPeer(id) !== undefined
-  const disk = new DiskSpace(config.dataFolder)
-  void disk.read()
   const own: ClusterStatusOwn = {
     blobsMissing: () => repair.missing(),
     blobsMissingAt: (index) => {
@@ -49,7 +45,7 @@ export function openOperatorServices(
     // A former member is remembered, and cannot be added again.
     waiting: () => waiting.all.filter(({ id }) => !isRemembered(id)),
     clients: () => (config.tls.mode === 'off' ? undefined : clients()),
-    disk: () => disk.last,
+    disk,
     isMirror: config.mirror !== undefined,
   }
   const status = new ClusterStatusReader(node, transport, own, nodeClock)

@@ -16,7 +16,7 @@ const VARIABLES = { job: 'ggen-market', instance: '.*', __rate_interval: '15s' }
 const ONLY_IN_FAILURES = ['ggen_errors_total']
 
 /** A busy machine with a full disk gives these a reason, however well the cluster is. */
-const OF_THE_MACHINE = /(Slow|DiskFilling|Elections)$/
+const OF_THE_MACHINE = /(Slow|DiskFilling|DiskFullSoon|Elections)$/
 
 function run(...command) {
   const { status } = spawnSync(command[0], command.slice(1), { stdio: 'inherit' })
@@ -44,6 +44,8 @@ function queries(rules) {
 }
 
 const RECORDED = join(root, 'test/monitoring/alerts.test.yaml')
+/** A forecast takes days to record, so its series are written. */
+const FORECAST = join(root, 'test/monitoring/forecast.test.yaml')
 
 const missing = missingTools()
 if (missing !== undefined) {
@@ -51,7 +53,7 @@ if (missing !== undefined) {
   process.exit(1)
 }
 run('promtool', 'check', 'rules', ALERTS)
-run('promtool', 'test', 'rules', RECORDED)
+run('promtool', 'test', 'rules', RECORDED, FORECAST)
 
 const certificates = makeCertificates()
 const cluster = await ProcessCluster.make(3, { settings: certificates.settings('require') })
@@ -72,7 +74,7 @@ try {
       if ((await prometheus.query(query)).length > 0) waiting.delete(place)
   wrong = [...waiting].map(([place, query]) => `${place} has no data: ${query}`)
 
-  const recorded = readFileSync(RECORDED, 'utf8')
+  const recorded = readFileSync(RECORDED, 'utf8') + readFileSync(FORECAST, 'utf8')
   for (const { name } of rules)
     if (!recorded.includes(`: ${name}"`)) wrong.push(`no recorded failure fires alert ${name}`)
   for (const { name, state, health, lastError, alerts } of await prometheus.rules()) {

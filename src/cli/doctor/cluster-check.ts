@@ -7,6 +7,7 @@ import { checkShownCertificates } from './certificate-check.js'
 import { judgeClocks } from './clock-check.js'
 import { type Finding, ok, problem } from './finding.js'
 import { judgeMembers } from './member-check.js'
+import { judgeSpace } from './space-check.js'
 
 /** How long the command tries to reach a node: one that should answer, and one that may not have been started yet. */
 const TIMEOUT_SECONDS = 8
@@ -35,6 +36,7 @@ export async function checkCluster(
     )
     return [
       ...judgeMembers(status),
+      ...judgeSpace(status),
       // Without a leader, that read would only wait.
       ...(status.leader ? await context.withCluster(checkBackupRights, TIMEOUT_SECONDS, endpoints) : []),
       ...judgeClocks(status, askedAt),

@@ -1,3 +1,4 @@
+import type { DiskUse } from '../../model/disk-use.js'
 import type { ClusterId } from '../../model/node-id.js'
 import { type Received, required, textOrAbsent } from '../../wire/message.js'
 
@@ -38,7 +39,7 @@ interface NodeReport {
   /** How far its clock is ahead of that of the answering node; negative if it is behind. Absent if the node does not report it. */
   readonly clockAheadMs?: number | undefined
   /** The disk with its data. Absent if the node does not report it. */
-  readonly disk?: { readonly freeBytes: number; readonly sizeBytes: number } | undefined
+  readonly disk?: DiskUse | undefined
   /** Whether it is a mirror, which never votes. */
   readonly mirror?: true | undefined
 }
@@ -140,6 +141,11 @@ function nodeFromMessage(message: Received<'NodeStatus'>): NodeState {
     clients: message.clients ?? undefined,
     clockAheadMs: message.clockAheadMs ?? undefined,
     mirror: message.mirror || undefined,
-    disk: message.disk ?? undefined,
+    disk: message.disk ? diskFromMessage(message.disk) : undefined,
   }
+}
+
+function diskFromMessage(message: Received<'DiskUse'>): DiskUse {
+  const { freeBytes, sizeBytes, reserveBytes, growthBytesPerDay } = message
+  return { freeBytes, sizeBytes, reserveBytes, growthBytesPerDay }
 }

@@ -1,4 +1,5 @@
 import { bytesToHex, DecodeError, Decoder, Encoder } from '../../model/codec.js'
+import type { DiskUse } from '../../model/disk-use.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodeMemberMessage } from '../../model/member-message.js'
 import type { NodeId } from '../../model/node-id.js'
@@ -62,12 +63,6 @@ export interface MemberReport {
   readonly disk: DiskUse | undefined
   /** Whether it is a mirror, which never votes. */
   readonly isMirror: boolean
-}
-
-export interface DiskUse {
-  /** What the node could still write. */
-  readonly freeBytes: number
-  readonly sizeBytes: number
 }
 
 /** The build that a member runs. */
@@ -266,6 +261,8 @@ function encodeReport(report: MemberReport, hash: Uint8Array | undefined): Uint8
   out.optional(report.clockMs, (clockMs) => out.uint(Math.round(clockMs)))
   out.optional(report.disk, ({ freeBytes, sizeBytes }) => out.uint(freeBytes).uint(sizeBytes))
   out.bool(report.isMirror)
+  out.optional(report.disk?.reserveBytes, (bytes) => out.uint(bytes))
+  out.optional(report.disk?.growthBytesPerDay, (bytes) => out.uint(bytes))
   return out.finish()
 }
 
@@ -290,8 +287,11 @@ function decodeReport(bytes: Uint8Array): { report: MemberReport; hash: string |
   const build = input.remaining === 0 ? undefined : input.optional(() => buildOf(input))
   const clients = input.remaining === 0 ? undefined : input.optional(() => connectionsOf(input))
   const clockMs = input.remaining === 0 ? undefined : input.optional(() => input.uint())
-  const disk = input.remaining === 0 ? undefined : input.optional(() => diskOf(input))
+  const space = input.remaining === 0 ? undefined : input.optional(() => diskOf(input))
   const isMirror = input.remaining > 0 && input.bool()
+  const reserveBytes = input.remaining === 0 ? undefined : input.optional(() => input.uint())
+  const growthBytesPerDay = input.remaining === 0 ? undefined : input.optional(() => input.uint())
+  const disk = space && { ...space, reserveBytes, growthBytesPerDay }
   return { report: { ...report, build, clients, clockMs, disk, isMirror }, hash }
 }
 

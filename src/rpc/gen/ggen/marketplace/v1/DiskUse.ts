@@ -5,9 +5,17 @@ import type { Long } from '@grpc/proto-loader';
 export interface DiskUse {
   'freeBytes'?: (number | string | Long);
   'sizeBytes'?: (number | string | Long);
+  'reserveBytes'?: (number | string | Long);
+  'growthBytesPerDay'?: (number | string | Long);
+  '_reserveBytes'?: "reserveBytes";
+  '_growthBytesPerDay'?: "growthBytesPerDay";
 }
 
 export interface DiskUse__Output {
   'freeBytes': (number);
   'sizeBytes': (number);
+  'reserveBytes'?: (number);
+  'growthBytesPerDay'?: (number);
+  '_reserveBytes'?: "reserveBytes";
+  '_growthBytesPerDay'?: "growthBytesPerDay";
 }
