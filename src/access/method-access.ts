@@ -123,6 +123,7 @@ export const METHOD_ACCESS = {
   Restore: 'administer',
   Snapshot: 'administer',
   SetQuota: 'administer',
+  GetUsage: 'administer',
   ListWrites: 'administer',
   PreviewDeletion: 'administer',
   PreviewTakedown: 'administer',

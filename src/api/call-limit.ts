@@ -46,6 +46,7 @@ export interface StreamLimits {
   readonly backups: CallLimit
   readonly restores: CallLimit
   readonly verifications: CallLimit
+  readonly usages: CallLimit
   readonly watches: CallLimit
   readonly rebuilds: CallLimit
 }
@@ -63,6 +64,7 @@ export function streamLimits(): StreamLimits {
     backups: new CallLimit('backups', 2),
     restores: new CallLimit('restores', 1),
     verifications: new CallLimit('cluster verifications', 2),
+    usages: new CallLimit('usage reports', 2),
     // A watch has no queue. It holds only its position and the data that its connection has not taken yet.
     watches: new CallLimit('watches', 1_000),
     // Only one rebuild runs at a time. The other calls wait for it.

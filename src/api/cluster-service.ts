@@ -15,11 +15,12 @@ import type { MemberVerification } from '../node/operator/verification.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { CallOptions, RegistryContext } from '../registry/context.js'
 import { checkHistory } from '../registry/read-view.js'
+import { registryUsage } from '../registry/usage/registry-usage.js'
 import type { ClusterServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/ClusterService.js'
 import { type Received, type Sent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
-import { type ApiContext, serverStream, unary } from './call.js'
+import { type ApiContext, cancellable, serverStream, unary } from './call.js'
 import type { StreamLimits } from './call-limit.js'
 import { quotaMethods } from './quota-methods.js'
 import { type NodeRestorer, restoreMethod } from './restore-method.js'
@@ -38,7 +39,7 @@ export interface ClusterParts {
 
 /** Implements ggen.marketplace.v1.ClusterService: decodes requests, calls the node's parts, and encodes answers. */
 export function clusterService(
-  registry: Pick<RegistryContext, 'state' | 'random'>,
+  registry: RegistryContext,
   { status: cluster, membership, export: exported, verifier, heal, compactor, restorer }: ClusterParts,
   api: ApiContext,
   limits: StreamLimits,
@@ -62,6 +63,14 @@ export function clusterService(
   }
   return {
     ...quotaMethods(registry, api),
+    GetUsage: cancellable(api, 'GetUsage', async (_request, options) => {
+      const usage = await limits.usages.hold(() => registryUsage(registry, options))
+      const { namespaces, formats, upstreams, retention, cacheLimit = null } = usage
+      return {
+        ...{ ...usage, historyId: state.historyId, cacheLimit, retention: [...retention] },
+        ...{ namespaces: [...namespaces], formats: [...formats], upstreams: [...upstreams] },
+      }
+    }),
     Status: unary(api, 'Status', async (_request, { caller }) => {
       const isAnonymous = caller !== undefined && caller.known?.reads !== true
       if (isAnonymous && state.applied.access?.mode === 'private')

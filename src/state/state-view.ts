@@ -276,9 +276,10 @@ export class StateView implements AsyncDisposable {
       yield this.#decoded(key, body)
   }
 
-  /** The packages of a namespace, with their distrusted versions too. */
-  async *storedRecords(namespace: string): AsyncIterable<PackageRecord> {
-    for await (const [key, body] of this.#ranges.pairs(ranges.packagesOf(namespace)))
+  /** The packages of a namespace, or all, with their distrusted versions too. */
+  async *storedRecords(namespace?: string): AsyncIterable<PackageRecord> {
+    const range = namespace === undefined ? ranges.table(TABLE.package) : ranges.packagesOf(namespace)
+    for await (const [key, body] of this.#ranges.pairs(range))
       yield decodeBody(key, body, decodePackage)
   }
 

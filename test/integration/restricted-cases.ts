@@ -46,7 +46,7 @@ const CASES = {
   /** The answer changes with the log or with the requests before it. So it is only searched for canaries. */
   varies: `
     GET /readyz, GET /cluster, GET /log/checkpoint, GET /log/tile/*, POST /npm/-/v1/login,
-    Status, ReplicationLag, GetCheckpoint, GetTile, PopularSearches, Verify`,
+    Status, ReplicationLag, GetCheckpoint, GetTile, PopularSearches, GetUsage, Verify`,
   /** A member could change something here, so only outsiders try. */
   writes: `
     PUT /npm/:name, PUT /npm/:name/-rev/:rev, DELETE /npm/:name/-rev/:rev, DELETE /npm/:name/-/:file/-rev/:rev,

@@ -15,6 +15,7 @@ import { clusterRestoreCommand } from './cluster-restore.js'
 import { clusterReplaceCommand, clusterScaleCommand } from './cluster-scale.js'
 import { clusterSnapshotCommand } from './cluster-snapshot.js'
 import { clusterStatusCommand } from './cluster-status.js'
+import { clusterUsageCommand } from './cluster-usage.js'
 import { clusterVerifyCommand } from './cluster-verify.js'
 
 /** The commands in the order of the help. */
@@ -27,6 +28,7 @@ const COMMANDS: readonly AddCommand[] = [
   clusterScaleCommand,
   clusterReplaceCommand,
   clusterTransferCommand,
+  clusterUsageCommand,
   clusterQuotaCommand,
   clusterVerifyCommand,
   clusterHealCommand,

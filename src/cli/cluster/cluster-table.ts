@@ -67,12 +67,17 @@ const NUMBERS: ReadonlySet<string> = new Set(['TERM', 'COMMITTED', 'APPLIED', 'V
 function tableLines(status: ClusterStatus): readonly string[] {
   const committed = committedIndex(status)
   const rows = [[...HEAD], ...status.nodes.map((node) => cells(node, committed))]
-  const widths = HEAD.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)))
+  return alignedLines(rows, (column) => NUMBERS.has(HEAD[column] ?? ''))
+}
+
+/** Returns rows as lines whose columns are aligned: numbers to the right, all others to the left. */
+export function alignedLines(rows: readonly (readonly string[])[], isNumber: (column: number) => boolean): string[] {
+  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)))
   return rows.map((row) =>
     row
       .map((cell, column) => {
         const width = widths[column] ?? 0
-        return NUMBERS.has(HEAD[column] ?? '') ? cell.padStart(width) : cell.padEnd(width)
+        return isNumber(column) ? cell.padStart(width) : cell.padEnd(width)
       })
       .join('  ')
       .trimEnd(),

@@ -1,7 +1,8 @@
 import type { AccessChange } from '../../access/access-change.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { textOrAbsent } from '../../wire/message.js'
+import { type RegistryUsage, USAGE_MS_MAX } from '../../model/registry-usage.js'
+import { type Received, textOrAbsent } from '../../wire/message.js'
 import { AccessCalls } from '../calls/access-calls.js'
 import { AdvisoryCalls } from '../calls/advisory-calls.js'
 import { openStateStream, type StateStream } from '../calls/backup-call.js'
@@ -16,6 +17,7 @@ import { type BackupToRestore, type RestoreAnswer, sendBackup } from '../calls/r
 import { UpstreamCalls } from '../calls/upstream-calls.js'
 import { type Verification, verifyCluster } from '../calls/verify-call.js'
 import { WebhookCalls } from '../calls/webhook-calls.js'
+import { deadlineAfter } from '../transport/endpoint.js'
 import type { ForwardedProof, RpcClient } from '../transport/rpc-client.js'
 import {
   type MembersAnswer,
@@ -82,6 +84,18 @@ export abstract class ClusterAdministration {
   async clusterStatus(): Promise<ClusterStatus> {
     const answer = await (await this.cluster()).read('cluster', 'status', {})
     return clusterStatusFromMessage(answer)
+  }
+
+  /** Returns what takes the space of the registry. It reads every version, which may take minutes. For admins. @throws NOT_ALLOWED, DEADLINE */
+  async usage(): Promise<RegistryUsage> {
+    const caller = await this.cluster()
+    const deadline = deadlineAfter(caller.clock.wallMs(), caller.times.allMs ?? USAGE_MS_MAX)
+    const answer = await caller.attempts('read', (endpoint) =>
+      endpoint.unary<Received<'GetUsageResponse'>>((callback) =>
+        endpoint.cluster.getUsage({}, caller.metadata(), { deadline }, callback),
+      ),
+    )
+    return { ...answer, cacheLimit: answer.cacheLimit ?? undefined }
   }
 
   /**

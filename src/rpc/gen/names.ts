@@ -19,6 +19,7 @@ import type { BackupHeader as ggen_marketplace_v1_BackupHeader, BackupHeader__Ou
 import type { BackupRequest as ggen_marketplace_v1_BackupRequest, BackupRequest__Output as ggen_marketplace_v1_BackupRequest__Output } from './ggen/marketplace/v1/BackupRequest.js'
 import type { BackupResponse as ggen_marketplace_v1_BackupResponse, BackupResponse__Output as ggen_marketplace_v1_BackupResponse__Output } from './ggen/marketplace/v1/BackupResponse.js'
 import type { Blob as ggen_marketplace_v1_Blob, Blob__Output as ggen_marketplace_v1_Blob__Output } from './ggen/marketplace/v1/Blob.js'
+import type { CacheLimitUsage as ggen_marketplace_v1_CacheLimitUsage, CacheLimitUsage__Output as ggen_marketplace_v1_CacheLimitUsage__Output } from './ggen/marketplace/v1/CacheLimitUsage.js'
 import type { CachedAmount as ggen_marketplace_v1_CachedAmount, CachedAmount__Output as ggen_marketplace_v1_CachedAmount__Output } from './ggen/marketplace/v1/CachedAmount.js'
 import type { Call as ggen_marketplace_v1_Call, Call__Output as ggen_marketplace_v1_Call__Output } from './ggen/marketplace/v1/Call.js'
 import type { CallAnswer as ggen_marketplace_v1_CallAnswer, CallAnswer__Output as ggen_marketplace_v1_CallAnswer__Output } from './ggen/marketplace/v1/CallAnswer.js'
@@ -103,8 +104,11 @@ import type { GetUpstreamAttestationsRequest as ggen_marketplace_v1_GetUpstreamA
 import type { GetUpstreamAttestationsResponse as ggen_marketplace_v1_GetUpstreamAttestationsResponse, GetUpstreamAttestationsResponse__Output as ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output } from './ggen/marketplace/v1/GetUpstreamAttestationsResponse.js'
 import type { GetUpstreamCacheRequest as ggen_marketplace_v1_GetUpstreamCacheRequest, GetUpstreamCacheRequest__Output as ggen_marketplace_v1_GetUpstreamCacheRequest__Output } from './ggen/marketplace/v1/GetUpstreamCacheRequest.js'
 import type { GetUpstreamCacheResponse as ggen_marketplace_v1_GetUpstreamCacheResponse, GetUpstreamCacheResponse__Output as ggen_marketplace_v1_GetUpstreamCacheResponse__Output } from './ggen/marketplace/v1/GetUpstreamCacheResponse.js'
+import type { GetUsageRequest as ggen_marketplace_v1_GetUsageRequest, GetUsageRequest__Output as ggen_marketplace_v1_GetUsageRequest__Output } from './ggen/marketplace/v1/GetUsageRequest.js'
+import type { GetUsageResponse as ggen_marketplace_v1_GetUsageResponse, GetUsageResponse__Output as ggen_marketplace_v1_GetUsageResponse__Output } from './ggen/marketplace/v1/GetUsageResponse.js'
 import type { GrantedRole as ggen_marketplace_v1_GrantedRole, GrantedRole__Output as ggen_marketplace_v1_GrantedRole__Output } from './ggen/marketplace/v1/GrantedRole.js'
 import type { GroupMapping as ggen_marketplace_v1_GroupMapping, GroupMapping__Output as ggen_marketplace_v1_GroupMapping__Output } from './ggen/marketplace/v1/GroupMapping.js'
+import type { GroupUsage as ggen_marketplace_v1_GroupUsage, GroupUsage__Output as ggen_marketplace_v1_GroupUsage__Output } from './ggen/marketplace/v1/GroupUsage.js'
 import type { HealRequest as ggen_marketplace_v1_HealRequest, HealRequest__Output as ggen_marketplace_v1_HealRequest__Output } from './ggen/marketplace/v1/HealRequest.js'
 import type { HealResponse as ggen_marketplace_v1_HealResponse, HealResponse__Output as ggen_marketplace_v1_HealResponse__Output } from './ggen/marketplace/v1/HealResponse.js'
 import type { HiddenVersion as ggen_marketplace_v1_HiddenVersion, HiddenVersion__Output as ggen_marketplace_v1_HiddenVersion__Output } from './ggen/marketplace/v1/HiddenVersion.js'
@@ -243,6 +247,7 @@ import type { ResolvedPackage as ggen_marketplace_v1_ResolvedPackage, ResolvedPa
 import type { RestoreRequest as ggen_marketplace_v1_RestoreRequest, RestoreRequest__Output as ggen_marketplace_v1_RestoreRequest__Output } from './ggen/marketplace/v1/RestoreRequest.js'
 import type { RestoreResponse as ggen_marketplace_v1_RestoreResponse, RestoreResponse__Output as ggen_marketplace_v1_RestoreResponse__Output } from './ggen/marketplace/v1/RestoreResponse.js'
 import type { RetentionRule as ggen_marketplace_v1_RetentionRule, RetentionRule__Output as ggen_marketplace_v1_RetentionRule__Output } from './ggen/marketplace/v1/RetentionRule.js'
+import type { RetentionUsage as ggen_marketplace_v1_RetentionUsage, RetentionUsage__Output as ggen_marketplace_v1_RetentionUsage__Output } from './ggen/marketplace/v1/RetentionUsage.js'
 import type { RoleOwner as ggen_marketplace_v1_RoleOwner, RoleOwner__Output as ggen_marketplace_v1_RoleOwner__Output } from './ggen/marketplace/v1/RoleOwner.js'
 import type { ScoreParts as ggen_marketplace_v1_ScoreParts, ScoreParts__Output as ggen_marketplace_v1_ScoreParts__Output } from './ggen/marketplace/v1/ScoreParts.js'
 import type { SearchFilter as ggen_marketplace_v1_SearchFilter, SearchFilter__Output as ggen_marketplace_v1_SearchFilter__Output } from './ggen/marketplace/v1/SearchFilter.js'
@@ -419,6 +424,7 @@ export interface Messages {
   'ggen.marketplace.v1.BackupRequest': { input: ggen_marketplace_v1_BackupRequest; output: ggen_marketplace_v1_BackupRequest__Output }
   'ggen.marketplace.v1.BackupResponse': { input: ggen_marketplace_v1_BackupResponse; output: ggen_marketplace_v1_BackupResponse__Output }
   'ggen.marketplace.v1.Blob': { input: ggen_marketplace_v1_Blob; output: ggen_marketplace_v1_Blob__Output }
+  'ggen.marketplace.v1.CacheLimitUsage': { input: ggen_marketplace_v1_CacheLimitUsage; output: ggen_marketplace_v1_CacheLimitUsage__Output }
   'ggen.marketplace.v1.CachedAmount': { input: ggen_marketplace_v1_CachedAmount; output: ggen_marketplace_v1_CachedAmount__Output }
   'ggen.marketplace.v1.Call': { input: ggen_marketplace_v1_Call; output: ggen_marketplace_v1_Call__Output }
   'ggen.marketplace.v1.CallAnswer': { input: ggen_marketplace_v1_CallAnswer; output: ggen_marketplace_v1_CallAnswer__Output }
@@ -501,8 +507,11 @@ export interface Messages {
   'ggen.marketplace.v1.GetUpstreamAttestationsResponse': { input: ggen_marketplace_v1_GetUpstreamAttestationsResponse; output: ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output }
   'ggen.marketplace.v1.GetUpstreamCacheRequest': { input: ggen_marketplace_v1_GetUpstreamCacheRequest; output: ggen_marketplace_v1_GetUpstreamCacheRequest__Output }
   'ggen.marketplace.v1.GetUpstreamCacheResponse': { input: ggen_marketplace_v1_GetUpstreamCacheResponse; output: ggen_marketplace_v1_GetUpstreamCacheResponse__Output }
+  'ggen.marketplace.v1.GetUsageRequest': { input: ggen_marketplace_v1_GetUsageRequest; output: ggen_marketplace_v1_GetUsageRequest__Output }
+  'ggen.marketplace.v1.GetUsageResponse': { input: ggen_marketplace_v1_GetUsageResponse; output: ggen_marketplace_v1_GetUsageResponse__Output }
   'ggen.marketplace.v1.GrantedRole': { input: ggen_marketplace_v1_GrantedRole; output: ggen_marketplace_v1_GrantedRole__Output }
   'ggen.marketplace.v1.GroupMapping': { input: ggen_marketplace_v1_GroupMapping; output: ggen_marketplace_v1_GroupMapping__Output }
+  'ggen.marketplace.v1.GroupUsage': { input: ggen_marketplace_v1_GroupUsage; output: ggen_marketplace_v1_GroupUsage__Output }
   'ggen.marketplace.v1.HealRequest': { input: ggen_marketplace_v1_HealRequest; output: ggen_marketplace_v1_HealRequest__Output }
   'ggen.marketplace.v1.HealResponse': { input: ggen_marketplace_v1_HealResponse; output: ggen_marketplace_v1_HealResponse__Output }
   'ggen.marketplace.v1.HiddenVersion': { input: ggen_marketplace_v1_HiddenVersion; output: ggen_marketplace_v1_HiddenVersion__Output }
@@ -638,6 +647,7 @@ export interface Messages {
   'ggen.marketplace.v1.RestoreRequest': { input: ggen_marketplace_v1_RestoreRequest; output: ggen_marketplace_v1_RestoreRequest__Output }
   'ggen.marketplace.v1.RestoreResponse': { input: ggen_marketplace_v1_RestoreResponse; output: ggen_marketplace_v1_RestoreResponse__Output }
   'ggen.marketplace.v1.RetentionRule': { input: ggen_marketplace_v1_RetentionRule; output: ggen_marketplace_v1_RetentionRule__Output }
+  'ggen.marketplace.v1.RetentionUsage': { input: ggen_marketplace_v1_RetentionUsage; output: ggen_marketplace_v1_RetentionUsage__Output }
   'ggen.marketplace.v1.RoleOwner': { input: ggen_marketplace_v1_RoleOwner; output: ggen_marketplace_v1_RoleOwner__Output }
   'ggen.marketplace.v1.ScoreParts': { input: ggen_marketplace_v1_ScoreParts; output: ggen_marketplace_v1_ScoreParts__Output }
   'ggen.marketplace.v1.SearchFilter': { input: ggen_marketplace_v1_SearchFilter; output: ggen_marketplace_v1_SearchFilter__Output }

@@ -6,6 +6,8 @@ import type { AddPeerRequest as _ggen_marketplace_v1_AddPeerRequest, AddPeerRequ
 import type { AddPeerResponse as _ggen_marketplace_v1_AddPeerResponse, AddPeerResponse__Output as _ggen_marketplace_v1_AddPeerResponse__Output } from '../../../ggen/marketplace/v1/AddPeerResponse.js';
 import type { BackupRequest as _ggen_marketplace_v1_BackupRequest, BackupRequest__Output as _ggen_marketplace_v1_BackupRequest__Output } from '../../../ggen/marketplace/v1/BackupRequest.js';
 import type { BackupResponse as _ggen_marketplace_v1_BackupResponse, BackupResponse__Output as _ggen_marketplace_v1_BackupResponse__Output } from '../../../ggen/marketplace/v1/BackupResponse.js';
+import type { GetUsageRequest as _ggen_marketplace_v1_GetUsageRequest, GetUsageRequest__Output as _ggen_marketplace_v1_GetUsageRequest__Output } from '../../../ggen/marketplace/v1/GetUsageRequest.js';
+import type { GetUsageResponse as _ggen_marketplace_v1_GetUsageResponse, GetUsageResponse__Output as _ggen_marketplace_v1_GetUsageResponse__Output } from '../../../ggen/marketplace/v1/GetUsageResponse.js';
 import type { HealRequest as _ggen_marketplace_v1_HealRequest, HealRequest__Output as _ggen_marketplace_v1_HealRequest__Output } from '../../../ggen/marketplace/v1/HealRequest.js';
 import type { HealResponse as _ggen_marketplace_v1_HealResponse, HealResponse__Output as _ggen_marketplace_v1_HealResponse__Output } from '../../../ggen/marketplace/v1/HealResponse.js';
 import type { ListQuotasRequest as _ggen_marketplace_v1_ListQuotasRequest, ListQuotasRequest__Output as _ggen_marketplace_v1_ListQuotasRequest__Output } from '../../../ggen/marketplace/v1/ListQuotasRequest.js';
@@ -43,6 +45,15 @@ export interface ClusterServiceClient extends grpc.Client {
   Backup(argument: _ggen_marketplace_v1_BackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_ggen_marketplace_v1_BackupResponse__Output>;
   backup(argument: _ggen_marketplace_v1_BackupRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_ggen_marketplace_v1_BackupResponse__Output>;
   backup(argument: _ggen_marketplace_v1_BackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_ggen_marketplace_v1_BackupResponse__Output>;
+  
+  GetUsage(argument: _ggen_marketplace_v1_GetUsageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
+  GetUsage(argument: _ggen_marketplace_v1_GetUsageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
+  GetUsage(argument: _ggen_marketplace_v1_GetUsageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
+  GetUsage(argument: _ggen_marketplace_v1_GetUsageRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
+  getUsage(argument: _ggen_marketplace_v1_GetUsageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
+  getUsage(argument: _ggen_marketplace_v1_GetUsageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
+  getUsage(argument: _ggen_marketplace_v1_GetUsageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
+  getUsage(argument: _ggen_marketplace_v1_GetUsageRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUsageResponse__Output>): grpc.ClientUnaryCall;
   
   Heal(argument: _ggen_marketplace_v1_HealRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_HealResponse__Output>): grpc.ClientUnaryCall;
   Heal(argument: _ggen_marketplace_v1_HealRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_HealResponse__Output>): grpc.ClientUnaryCall;
@@ -146,6 +157,8 @@ export interface ClusterServiceHandlers extends grpc.UntypedServiceImplementatio
   
   Backup: grpc.handleServerStreamingCall<_ggen_marketplace_v1_BackupRequest__Output, _ggen_marketplace_v1_BackupResponse>;
   
+  GetUsage: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUsageRequest__Output, _ggen_marketplace_v1_GetUsageResponse>;
+  
   Heal: grpc.handleUnaryCall<_ggen_marketplace_v1_HealRequest__Output, _ggen_marketplace_v1_HealResponse>;
   
   ListQuotas: grpc.handleUnaryCall<_ggen_marketplace_v1_ListQuotasRequest__Output, _ggen_marketplace_v1_ListQuotasResponse>;
@@ -173,6 +186,7 @@ export interface ClusterServiceHandlers extends grpc.UntypedServiceImplementatio
 export interface ClusterServiceDefinition extends grpc.ServiceDefinition {
   AddPeer: MethodDefinition<_ggen_marketplace_v1_AddPeerRequest, _ggen_marketplace_v1_AddPeerResponse, _ggen_marketplace_v1_AddPeerRequest__Output, _ggen_marketplace_v1_AddPeerResponse__Output>
   Backup: MethodDefinition<_ggen_marketplace_v1_BackupRequest, _ggen_marketplace_v1_BackupResponse, _ggen_marketplace_v1_BackupRequest__Output, _ggen_marketplace_v1_BackupResponse__Output>
+  GetUsage: MethodDefinition<_ggen_marketplace_v1_GetUsageRequest, _ggen_marketplace_v1_GetUsageResponse, _ggen_marketplace_v1_GetUsageRequest__Output, _ggen_marketplace_v1_GetUsageResponse__Output>
   Heal: MethodDefinition<_ggen_marketplace_v1_HealRequest, _ggen_marketplace_v1_HealResponse, _ggen_marketplace_v1_HealRequest__Output, _ggen_marketplace_v1_HealResponse__Output>
   ListQuotas: MethodDefinition<_ggen_marketplace_v1_ListQuotasRequest, _ggen_marketplace_v1_ListQuotasResponse, _ggen_marketplace_v1_ListQuotasRequest__Output, _ggen_marketplace_v1_ListQuotasResponse__Output>
   PromotePeer: MethodDefinition<_ggen_marketplace_v1_PromotePeerRequest, _ggen_marketplace_v1_PromotePeerResponse, _ggen_marketplace_v1_PromotePeerRequest__Output, _ggen_marketplace_v1_PromotePeerResponse__Output>
