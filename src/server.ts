@@ -14,11 +14,11 @@ import { PrometheusMetrics } from './runtime/prometheus-metrics.js'
 import { takeStrayErrors } from './runtime/stray-errors.js'
 import { startOnBackends } from './server/backend-node.js'
 import { clientSecurity, serveClients } from './server/client-api.js'
+import { DiskSpace } from './server/disk-space.js'
 import { startEvictor } from './server/evictor.js'
 import { type Exchange, startExchange } from './server/exchange.js'
 import { openFolder } from './server/folder.js'
 import { foundOrJoin } from './server/found-or-join.js'
-import { DiskSpace } from './server/disk-space.js'
 import { serveHealth } from './server/health.js'
 import { serveInvitations } from './server/invitations.js'
 import { type MirrorAge, startMirror } from './server/mirror-age.js'
@@ -103,14 +103,10 @@ async function start(startup: StartupContext): Promise<RunningServer> {
     bring: async (digest) => exchange?.bring(digest) ?? false,
   })
   await loadPlugins(startup, core.context)
-  const operator = openOperatorServices(
-    startup,
-    folder,
-    { members, waiting },
-    transport,
-    core,
-    { clients: () => clients?.open, disk },
-  )
+  const operator = openOperatorServices(startup, folder, { members, waiting }, transport, core, {
+    clients: () => clients?.open,
+    disk,
+  })
   core.start()
   closers.add('operator services', () => operator.stop())
   serveInvitations(startup, folder, transport, core, operator.membership)

@@ -13,7 +13,13 @@ export interface DiskUse {
 }
 
 /** Returns the whole days until only the reserve is free: infinite if the use does not grow, undefined if the growth is unknown. */
-export function daysUntilFull({ freeBytes, reserveBytes = 0, growthBytesPerDay }: DiskUse): number | undefined {
+export function daysUntilFull({
+  freeBytes,
+  reserveBytes = 0,
+  growthBytesPerDay,
+}: DiskUse): number | undefined {
   if (freeBytes <= reserveBytes) return 0
-  return growthBytesPerDay === undefined ? undefined : Math.floor((freeBytes - reserveBytes) / growthBytesPerDay)
+  return growthBytesPerDay === undefined
+    ? undefined
+    : Math.floor((freeBytes - reserveBytes) / growthBytesPerDay)
 }

@@ -5,7 +5,10 @@ const DAY_MS = 86_400_000
 
 /** Offers a reading each day. */
 const sampled = (used: readonly number[]) =>
-  used.reduce<readonly DiskSample[]>((all, usedBytes, day) => withSample(all, { atMs: day * DAY_MS, usedBytes }), [])
+  used.reduce<readonly DiskSample[]>(
+    (all, usedBytes, day) => withSample(all, { atMs: day * DAY_MS, usedBytes }),
+    [],
+  )
 
 test.each([
   ['two days are too few', [0, 10, 20], undefined],

@@ -279,8 +279,7 @@ export class StateView implements AsyncDisposable {
   /** The packages of a namespace, or all, with their distrusted versions too. */
   async *storedRecords(namespace?: string): AsyncIterable<PackageRecord> {
     const range = namespace === undefined ? ranges.table(TABLE.package) : ranges.packagesOf(namespace)
-    for await (const [key, body] of this.#ranges.pairs(range))
-      yield decodeBody(key, body, decodePackage)
+    for await (const [key, body] of this.#ranges.pairs(range)) yield decodeBody(key, body, decodePackage)
   }
 
   /** Packages with a version that names the author. The author may be given as whole text, name or mail address. */

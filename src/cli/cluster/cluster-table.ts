@@ -71,7 +71,10 @@ function tableLines(status: ClusterStatus): readonly string[] {
 }
 
 /** Returns rows as lines whose columns are aligned: numbers to the right, all others to the left. */
-export function alignedLines(rows: readonly (readonly string[])[], isNumber: (column: number) => boolean): string[] {
+export function alignedLines(
+  rows: readonly (readonly string[])[],
+  isNumber: (column: number) => boolean,
+): string[] {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)))
   return rows.map((row) =>
     row

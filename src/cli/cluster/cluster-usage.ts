@@ -29,11 +29,14 @@ async function clusterUsage(context: CommandContext): Promise<void> {
     usage: await client.usage(),
   }))
   const warnings = judgeSpace({ nodes }).map(({ message }) => message)
-  context.output.result({ ...usage, cacheLimit: usage.cacheLimit ?? null, nodes: nodes.map(shown), warnings }, [
-    ...usageLines(usage),
-    ...table(['NODE', 'USED', 'FREE', 'GROWTH A DAY', 'FULL IN'], nodes.map(diskCells)),
-    ...warnings.flatMap((message, at) => [...(at === 0 ? [''] : []), `warning: ${message}`]),
-  ])
+  context.output.result(
+    { ...usage, cacheLimit: usage.cacheLimit ?? null, nodes: nodes.map(shown), warnings },
+    [
+      ...usageLines(usage),
+      ...table(['NODE', 'USED', 'FREE', 'GROWTH A DAY', 'FULL IN'], nodes.map(diskCells)),
+      ...warnings.flatMap((message, at) => [...(at === 0 ? [''] : []), `warning: ${message}`]),
+    ],
+  )
 }
 
 function usageLines(usage: RegistryUsage): readonly string[] {
@@ -43,7 +46,8 @@ function usageLines(usage: RegistryUsage): readonly string[] {
       [title, 'VERSIONS', 'SIZE', 'SHARED'],
       all.map((each) => [...cells(each.name || '(none)', each), formatBytes(each.sharedBytes)]),
     )
-  const more = (count: number) => (count > ROWS_MAX ? [`and ${formatCount(count - ROWS_MAX)} more: see --json`] : [])
+  const more = (count: number) =>
+    count > ROWS_MAX ? [`and ${formatCount(count - ROWS_MAX)} more: see --json`] : []
   return [
     `${formatBytes(usage.bytes)} in the archives of ${counted(usage.versions, 'version')}`,
     `${formatBytes(usage.garbageBytes)} more wait for garbage collection on ${usage.nodeId}`,

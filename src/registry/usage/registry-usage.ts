@@ -21,7 +21,12 @@ export async function registryUsage(
   await using view = await openView(context, { consistency: 'stale' }, options)
   const work = new LongWork(context.clock, 'adding up the usage', USAGE_MS_MAX, options)
   const nowMs = Math.max(view.logTimeMs, context.clock.wallMs())
-  const [all, namespaces, formats, upstreams] = [new UsageGroups(), new UsageGroups(), new UsageGroups(), new UsageGroups()]
+  const [all, namespaces, formats, upstreams] = [
+    new UsageGroups(),
+    new UsageGroups(),
+    new UsageGroups(),
+    new UsageGroups(),
+  ]
   const add = (groups: UsageGroups, name: string, format: string, content?: Omit<Archive, 'references'>) => {
     if (content === undefined) return
     const { sha256, sizeBytes } = content
@@ -48,7 +53,9 @@ export async function registryUsage(
     add(upstreams, each.upstream?.upstream ?? '', each.protocol, view.upstreams.version(each))
   }
   const { limit } = view.upstreams.cache
-  const evicted = Object.values(limit).some((each) => each !== undefined) ? evictable(cached, limit) : undefined
+  const evicted = Object.values(limit).some((each) => each !== undefined)
+    ? evictable(cached, limit)
+    : undefined
 
   const retention = (await retentionUsage(view, { nowMs, work })).map((each) => ({
     namespace: formatQuotaScope(each.namespace),
