@@ -85,7 +85,7 @@ export class Exchange implements AsyncDisposable {
     await Promise.all([this.#scope.close(), this.#peers?.[Symbol.asyncDispose]()])
   }
 
-  /** If the registry is private or has a restricted scope, only peers with the common key are no strangers. */
+  /** If the registry is private or has a restricted scope, the exchange runs only among peers with the common key. */
   #isAllowed(): boolean {
     const { mode, restricted = [] } = this.parts.context.state.applied.access ?? {}
     return this.#peers?.isClosed === true || (mode !== 'private' && restricted.length === 0)

@@ -238,7 +238,7 @@ describe('a restricted scope', () => {
     expect(seen()).toBe('111')
   })
 
-  test('takes no write from a role in the whole registry, an owner by key, or a stranger', async () => {
+  test('takes no write from a role in the whole registry, an owner by key, or an unknown key', async () => {
     const at = await restricted()
     for (const by of ['wide', 'old']) {
       expect(await at.publish('payroll/api', by)).toMatch(/^NOT_/)

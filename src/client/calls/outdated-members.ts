@@ -13,7 +13,7 @@ export function isTooNew(error: unknown, change: AccessChange): boolean {
 /** Returns MEMBERS_OUTDATED if the cluster version is older than that of this client, and otherwise the error itself. */
 export async function explainedByVersion(caller: RpcClient, error: unknown): Promise<unknown> {
   const status = await caller.read('cluster', 'status', {}).catch(() => undefined)
-  // Strangers are not told the members.
+  // Anonymous callers are not told the members.
   if (status === undefined || status.nodes.length === 0 || status.clusterVersion >= CLUSTER_VERSION)
     return error
   const members = status.nodes.filter((node) => node.clusterVersionMax < CLUSTER_VERSION).map(({ id }) => id)
