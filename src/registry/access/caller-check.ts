@@ -1,12 +1,10 @@
 import { LRUCache } from 'lru-cache'
-import { type AccessContext, isClaimable } from '../../access/access-store.js'
+import { isClaimable } from '../../access/access-store.js'
 import { canRead, holderOf, isAdmin, type KeyHolder } from '../../access/authority.js'
 import { JsonFields } from '../../access/json-fields.js'
 import { type ApiMethod, METHOD_ACCESS, type Need } from '../../access/method-access.js'
 import type { AccessMode } from '../../access/mode.js'
-import { backupRefusal, backupRightOf } from '../../access/people/backup-right.js'
-import { accountUntilMs } from '../../access/people/membership.js'
-import { SEES_ALL, Visibility, visibilityOf } from '../../access/people/visibility.js'
+import { backupRefusal } from '../../access/people/backup-right.js'
 import type { ClientProtocol } from '../../model/client-protocol.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -21,6 +19,7 @@ import { keyIdOf, type SignatureVerifier } from '../../trust/public-key.js'
 import { verifyStatement } from '../../trust/statement.js'
 import { tryCatchUp } from '../read-view.js'
 import type { KeyUses } from './key-uses.js'
+import { anonymousRights, type ReadRights, readRightsOf, UNRESTRICTED } from './read-rights.js'
 
 /** A key whose signature came with the call. */
 interface Proof {
@@ -45,17 +44,6 @@ export interface Credentials {
   /** Whether keys and roles count that were in force when the call began. An upload may outlast the key of a CI job. */
   readonly outlastsExpiry?: boolean | undefined
 }
-
-/** What a caller can read. */
-export interface ReadRights {
-  readonly visibility: Visibility
-  /** Whether it can take a backup, and so download all content by its hash. */
-  readonly backsUp: boolean
-  /** When its key or one of its roles expires. */
-  readonly expiresMs: number
-}
-
-const UNRESTRICTED: ReadRights = { visibility: SEES_ALL, backsUp: false, expiresMs: Number.POSITIVE_INFINITY }
 
 /** A caller that proved to have a key. */
 export interface KnownCaller extends ReadRights {
@@ -178,11 +166,7 @@ export class CallerCheck {
     const { restricted = [], changedIndex = 0 } = this.parts.state.applied.access ?? {}
     if (restricted.length === 0) return UNRESTRICTED
     if (this.#anonymous?.changedIndex !== changedIndex)
-      this.#anonymous = {
-        ...UNRESTRICTED,
-        visibility: new Visibility(new Set(restricted), new Set()),
-        changedIndex,
-      }
+      this.#anonymous = { ...anonymousRights(restricted), changedIndex }
     const anonymous = this.#anonymous
     const { authorization } = credentials
     if (authorization === undefined || METHOD_ACCESS[method] === 'nothing') return anonymous
@@ -321,18 +305,16 @@ export class CallerCheck {
     const facts = view.accessFacts(atMs ?? Math.max(view.logTimeMs, clock.wallMs()))
     this.#known.delete(authorization)
     const holder = holderOf(facts, keyId)
-    const expiresMs = nextEnd(facts, holder)
+    const rights = readRightsOf(facts, holder)
     const verdict = {
-      expiresMs,
+      ...rights,
       keyId,
       holder,
       reads: canRead(facts, holder),
-      visibility: visibilityOf(facts, holder),
       restricted: facts.book.settings?.restricted,
-      backsUp: backupRightOf(facts, holder) !== undefined,
       administers: isAdmin(facts, holder),
       changedIndex: facts.book.settings?.changedIndex ?? 0,
-      untilMs: Math.min(expiresMs, endMs),
+      untilMs: Math.min(rights.expiresMs, endMs),
     }
     this.#known.set(authorization, verdict)
     return verdict
@@ -385,15 +367,6 @@ function isOpenFor(need: Need, mode: AccessMode): boolean {
 function hasIdentityToken(credentials: Credentials): boolean {
   const given = credentials.signedArguments()
   return typeof given === 'object' && given !== null && 'identityToken' in given
-}
-
-/** The next time at which a role or key of the holder expires. */
-function nextEnd({ nowMs }: AccessContext, { key, account, roles }: KeyHolder): number {
-  const ends = [key?.untilMs, accountUntilMs(account), ...roles.map(({ untilMs }) => untilMs)]
-  return ends.reduce<number>(
-    (least, ms) => (ms !== undefined && ms > nowMs && ms < least ? ms : least),
-    Number.POSITIVE_INFINITY,
-  )
 }
 
 function parsed(text: string): unknown {
