@@ -11,7 +11,7 @@ export interface MissingOwner {
   readonly name: string
   /** Scopes of the packages, such as `acme/web`. */
   readonly packages: readonly string[]
-  /** What an admin runs to add the account, as owner of the first of them. */
+  /** What an admin runs to invite them, as owner of the first of them. */
   readonly command: string
 }
 
@@ -64,7 +64,7 @@ export class Maintainers {
   get missing(): readonly MissingOwner[] {
     return [...this.#missing].map(([name, packages]) => {
       const account = isAccountName(name) ? name : 'ACCOUNT'
-      const command = `ggen-market access grant ${account} owner ${packages[0]} --key PUBLIC_KEY`
+      const command = `ggen-market invite ${account} --role owner --scope ${packages[0]}`
       return { name, packages, command }
     })
   }
