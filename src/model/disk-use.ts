@@ -1,5 +1,5 @@
-/** With less free space than this, a node soon cannot write its Raft log. Forecasts count such a disk as full. */
-export const DISK_RESERVE_BYTES = 512 * 1024 * 1024
+/** The most that uploads leave free for the Raft log. Forecasts count a disk with less as full. */
+export const DISK_RESERVE_BYTES = 1024 ** 3
 
 /** The disk with the data folder of a node. */
 export interface DiskUse {

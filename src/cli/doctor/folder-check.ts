@@ -2,15 +2,17 @@ import { constants } from 'node:fs'
 import { access, open, readdir, stat, statfs, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { DISK_RESERVE_BYTES } from '../../model/disk-use.js'
 import { formatBytes } from '../../model/size.js'
 import { DISK_CURES } from '../../runtime/file-system.js'
 import { fileErrorCodeOf } from '../../runtime/node-file-system-error.js'
 import { syncFolder } from '../../runtime/sync-folder.js'
 import { type Finding, ok, problem, warning } from './finding.js'
 
-const GIB = 1024 ** 3
+const MIB = 1024 * 1024
+const GIB = 1024 * MIB
 
+/** Below this, a node soon cannot write its log. */
+const FREE_BYTES_MIN = 512 * MIB
 /** Below both of these, it is time to act: a node that receives a new state keeps the old one until it has all of it. */
 const FREE_BYTES_LOW = 10 * GIB
 const FREE_PART_LOW = 0.1
@@ -133,7 +135,7 @@ async function checkSpace(folder: string): Promise<Finding> {
   const all = blocks * bsize
   const message = `${formatBytes(free)} of ${formatBytes(all)} are free`
   const help = 'free space on the disk, or make it larger'
-  if (free < DISK_RESERVE_BYTES) return problem('space', message, help)
+  if (free < FREE_BYTES_MIN) return problem('space', message, help)
   if (free < FREE_BYTES_LOW && free < all * FREE_PART_LOW) return warning('space', message, help)
   return ok('space', message)
 }
