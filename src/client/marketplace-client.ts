@@ -169,9 +169,17 @@ export class MarketplaceClient extends ClusterAdministration implements AsyncDis
     })
   }
 
-  /** Registers a version, either metadata only or with content that was uploaded before. */
-  register(version: NewVersion, contentHash?: ContentHash): Promise<PublishReceipt> {
-    return this.registry.register(this.#signed(version, contentHash))
+  /**
+   * Registers a version, either metadata only or with content that was uploaded before.
+   * @param options.sizeBytes of the content. A node reads all of it before it answers, so a large one gets more time.
+   */
+  async register(
+    version: NewVersion,
+    contentHash?: ContentHash,
+    options: { readonly sizeBytes?: number } = {},
+  ): Promise<PublishReceipt> {
+    const signed = this.#signed(version, contentHash)
+    return this.registry.register({ ...signed, ...options, ...(await this.#tagging(version, signed)) })
   }
 
   /** Registers many versions. Outcomes arrive in any order, each with the position of its version. */

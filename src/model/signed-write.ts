@@ -9,6 +9,8 @@ export interface SignedVersion {
   readonly metadata: PackageMetadata
   /** Absent on a metadata-only version. */
   readonly contentHash?: ContentHash | undefined
+  /** Size of the content, if the caller knows it. */
+  readonly sizeBytes?: number | undefined
   readonly signatures: readonly Signature[]
   /** Raw, 32 bytes each. */
   readonly publicKeys: readonly Uint8Array[]

@@ -48,11 +48,11 @@ import { packageSummaryFromMessage, versionSummaryFromMessage } from '../../wire
 import { changeOwners } from '../calls/owner-calls.js'
 import { getPackage } from '../calls/package-calls.js'
 import { listToMessage, pageOf, reflected } from '../calls/paging.js'
-import { sendPublish } from '../calls/publish-call.js'
+import { INSPECTED_BYTES_PER_MS, sendPublish } from '../calls/publish-call.js'
 import { registerMany } from '../calls/register-many.js'
 import { checkUpdates } from '../calls/statistics-calls.js'
 import { watch } from '../calls/watch-call.js'
-import type { RpcClient } from '../transport/rpc-client.js'
+import { byName, type RpcClient } from '../transport/rpc-client.js'
 
 /**
  * A {@link Registry} on a cluster's RegistryService. Every call is retried on one node after the other until one
@@ -68,7 +68,15 @@ export class ClusterRegistry implements Registry {
 
   async register(version: SignedVersion) {
     const request = versionToMessage(version, this.#requestId(version))
-    const answer = await this.caller.write('registry', 'register', request)
+    const { sizeBytes } = version
+    // The node reads the content before it answers, as in a publish.
+    const workMs =
+      sizeBytes === undefined ? 0 : this.caller.times.stallMs + sizeBytes / INSPECTED_BYTES_PER_MS
+    const answer = await byName((invoke) => this.caller.unary('write', invoke, workMs))(
+      'registry',
+      'register',
+      request,
+    )
     return receiptFromMessage(answer)
   }
 

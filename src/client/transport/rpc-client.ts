@@ -129,14 +129,14 @@ export class RpcClient {
     return pause(this.clock, this.random.below(backoffBoundMs(attempts)) + 1)
   }
 
-  /** Runs a unary call on one node after the other until one answers or refuses. */
-  unary<T>(kind: 'read' | 'write', invoke: Invoke<T>): Promise<T> {
+  /** Runs a unary call on one node after the other until one answers or refuses. @param workMs more time for each attempt */
+  unary<T>(kind: 'read' | 'write', invoke: Invoke<T>, workMs = 0): Promise<T> {
     const { clock, times } = this
     const endMs = clock.monotonicMs() + this.#totalMs(kind)
     return this.attempts(kind, (endpoint) =>
       endpoint.unary<T>((callback) => {
         const leftMs = this.#allowed(Math.max(LAST_ATTEMPT_MS, endMs - clock.monotonicMs()))
-        const deadline = deadlineAfter(clock.wallMs(), Math.min(times.attemptMs, leftMs))
+        const deadline = deadlineAfter(clock.wallMs(), Math.min(times.attemptMs + Math.ceil(workMs), leftMs))
         return invoke(endpoint, this.metadata(), { deadline }, callback)
       }),
     )
