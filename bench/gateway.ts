@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -20,6 +21,7 @@ const FOR_MS = 2_000
 const MANY_VERSIONS = 100
 const PACKAGE_BYTES = 50_000
 const LARGE_BYTES = 100_000_000
+const AT_ONCE = { count: 20, bytes: 80_000_000 } as const
 /** A follower that hears nothing for longer wants another leader. */
 const ELECTION_MS = 400
 const ASK_EVERY_MS = 5
@@ -108,6 +110,35 @@ async function besideVerdaccio(
       ELECTION_MS,
     ),
   ]
+}
+
+/** Many large publishes at once, each of another package. */
+export async function largePublishes(bed: Bed): Promise<Figure[]> {
+  const front = await startGateway(await bed.cluster())
+  try {
+    const client = new NpmClient(`${front.address}/npm`)
+    const bodies: [name: string, body: Buffer][] = []
+    for (let n = 0; n < AT_ONCE.count; n++) {
+      const name = `at-once-${n}`
+      bodies.push([name, client.publishBody(name, '1.0.0', await npmArchive(name, '1.0.0', AT_ONCE.bytes))])
+    }
+    let failed = 0
+    const fail = (error: unknown) => console.error(`${++failed}. failure: ${error}`)
+    const ms = await timed(() => Promise.all(bodies.map((each) => client.send(...each).catch(fail))))
+    const peakKib = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${front.pid}/status`, 'utf8'))?.[1])
+    return [
+      valueFigure(
+        `failures of ${AT_ONCE.count} npm publishes of ${AT_ONCE.bytes / 1e6} MB`,
+        failed,
+        'publishes',
+        1,
+      ),
+      valueFigure('peak memory of the gateway', peakKib / 1024, 'MiB', 250),
+      valueFigure('time for all', ms / 1_000, 's'),
+    ]
+  } finally {
+    front.stop()
+  }
 }
 
 /** The same searches over HTTP and over gRPC, one after the other: what the gateway adds to an answer. */

@@ -8,7 +8,7 @@ import { failover } from './failover.js'
 import type { Figure } from './figure.js'
 import { flood } from './flood.js'
 import { floors } from './floors.js'
-import { gateway } from './gateway.js'
+import { gateway, largePublishes } from './gateway.js'
 import { get } from './get.js'
 import { growthOfClients, growthOfMembers, growthOfPackages, growthOfSizes, latency } from './growth.js'
 import { importing } from './import.js'
@@ -103,6 +103,12 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'machine do that with the processor time of one. A small package is put in place in one step, and the gateway answers the same question again from ' +
       'memory. For a new search, a node reads each package that it shows.',
     measure: gateway,
+  },
+  publishes: {
+    title: 'Large publishes at once',
+    about:
+      'One token sends them through one gateway to three nodes. Memory is the resident set, from the start of the process.',
+    measure: largePublishes,
   },
   flood: {
     title: 'Beside callers without a valid token',
