@@ -22,6 +22,7 @@ export interface ArchiveContents {
   readonly topFolder: string
   /** The complete readme in the top folder, as it is in the archive. */
   readonly readme: Uint8Array | undefined
+  readonly readmeName: string | undefined
   /** Reads one manifest; undefined if the package lacks it. @throws ARCHIVE_INVALID; every error of {@link readManifest} */
   readonly manifestFor: (options: ManifestOptions) => Manifest | undefined
   /** Reads the manifests once more, for what package managers need to know of them. Skips those that cannot be read. */
@@ -60,7 +61,11 @@ export async function inspectArchive(
   knownSha256?: Digest,
   { onFile, ...options }: InspectOptions = {},
 ): Promise<ArchiveReport> {
-  const contents = await readArchive(source, knownSha256, onFile)
+  return withManifest(await readArchive(source, knownSha256, onFile), options)
+}
+
+/** @throws ARCHIVE_INVALID; every error of {@link readManifest} */
+export function withManifest(contents: ArchiveContents, options: ManifestOptions): ArchiveReport {
   const manifest = contents.manifestFor(options)
   if (manifest === undefined) throw noManifest(options)
   return { ...contents, manifest }
@@ -107,6 +112,7 @@ export async function readArchive(
   return {
     topFolder: reader.topFolder,
     readme: readme === undefined ? undefined : readmes.get(readme),
+    readmeName: readme,
     manifestFor(options) {
       const path = tooLarge.get(chosenManifest(manifests, options))
       if (path !== undefined)
@@ -137,11 +143,11 @@ export async function readArchive(
  * @param read reads the archive again, because a named file may come before its manifest
  */
 export async function readmeOf(
-  { manifest, readme }: ArchiveReport,
+  { manifest, readme, readmeName }: ArchiveReport,
   read: () => AsyncIterable<Uint8Array>,
 ): Promise<Uint8Array | undefined> {
   const path = namedReadme(manifest.readmePath)
-  if (path !== undefined)
+  if (path !== undefined && path !== readmeName)
     for await (const entry of new ArchiveReader(read()).entries())
       if (entry.kind === 'file' && entry.segments.join('/') === path && entry.sizeBytes <= README_BYTES_MAX)
         return fitReadme(await collect(entry.body, entry.sizeBytes)).bytes

@@ -18,6 +18,18 @@ export const GATEWAY_LIMITS = {
   archiveBytesMax: 64 * MIB,
   /** Largest body of a caller who may not read the registry. */
   anonymousBodyBytesMax: 64 * KIB,
+  /** An archive up to this size is held in memory, and published in one call. A larger one goes to a node while it arrives. */
+  heldArchiveBytesMax: 2 * MIB,
+  /** So much must have arrived before a body that is announced as large takes one of the uploads of a node. */
+  uploadStartBytes: 128 * KIB,
+  /** What such an upload counts as in a memory budget. So one account gets 24 of the 32 uploads that a node runs at once. */
+  uploadCostBytes: 10 * MIB,
+  /** An archive up to this size is also written to a temporary file, so that it can be sent to another node. */
+  spoolBytesMax: 128 * MIB,
+  /** npm's JSON without the archive. `npm deprecate` sends all versions of a package. */
+  npmDocumentBytesMax: 140 * MIB,
+  /** The JSON before a crate. It has the readme. */
+  crateDescriptionBytesMax: 16 * MIB,
   /** Between the heartbeats of a silent stream. Proxies end a connection after 30 to 60 idle seconds. */
   heartbeatMs: 10_000,
   /** How often a transfer is authorized again while it lasts. */

@@ -1,15 +1,21 @@
 import { hash } from 'node:crypto'
-import { inspectArchive, readmeOf } from '../archive/inspect.js'
+import { type ArchiveContents, readArchive, readmeOf, withManifest } from '../archive/inspect.js'
 import { toMetadata } from '../archive/manifest.js'
 import type { PackageManager } from '../format/format.js'
 import type { PublishReceipt } from '../interface/registry.js'
 import { contentOf } from '../interface/whole-content.js'
 import type { Digest } from '../model/content-hash.js'
+import type { ContentDigests } from '../model/metadata.js'
 import { formatPackageId, type PackageId, packageKey } from '../model/package-id.js'
 import type { TagName } from '../model/tag-name.js'
 import { versionIdentity } from '../model/version.js'
+import { ArchiveUpload } from './archive-upload.js'
 import type { GatewayCaller } from './callers.js'
+import { CHUNK_BYTES } from './edge/request-body.js'
+import type { StreamedBody } from './edge/streamed-body.js'
+import type { GatewayParts } from './gateway.js'
 import { badRequest, HttpError } from './gateway-error.js'
+import { GATEWAY_LIMITS } from './gateway-limits.js'
 
 export interface ArchiveToPublish {
   /** Whose manifest counts, and in whose way its names are meant. Default: the manifest of highest precedence. */
@@ -21,37 +27,88 @@ export interface ArchiveToPublish {
   readonly npmManifest?: string | undefined
   /** Throws if the package manager cannot unpack an archive with this top folder. */
   readonly checkFolder?: (topFolder: string, id: PackageId) => void
+  /** Throws if the client has declared other ones. */
+  readonly checkDigests?: (digests: ContentDigests) => void
 }
 
 /**
- * Publishes an archive in the name of a caller. The metadata comes from the manifest in the archive, whatever else the client sent.
- * @throws ARCHIVE_INVALID, FILE_INVALID, INVALID_ARGUMENT if the manifest names another package; every error of a publish
+ * The archive of a publish request. A small one is held in memory. A large one is inspected and uploaded while it arrives. What it is published
+ * as is said afterwards, since npm's JSON can have its fields in any order.
  */
-export async function publishArchive(
-  caller: GatewayCaller,
-  bytes: Uint8Array,
-  { manager, id, tag, npmManifest, checkFolder }: ArchiveToPublish,
-): Promise<PublishReceipt> {
-  const signer = caller.requiredSigner
-  const sha256 = hash('sha256', bytes, 'hex') as Digest
-  const content = contentOf(bytes, sha256)
-  const report = await inspectArchive(content.read(), sha256, { manager, foreign: 'keep' })
-  const inside = report.manifest.metadata.id
-  if (
-    packageKey(inside) !== packageKey(id) ||
-    versionIdentity(inside.version) !== versionIdentity(id.version)
-  )
-    throw badRequest(
-      `${report.manifest.file} in the archive names ${formatPackageId(inside)}, but ${formatPackageId(id)} is published`,
-      'pack it again',
+export class ReceivedArchive implements AsyncDisposable {
+  readonly #held: Uint8Array[] = []
+  #upload: ArchiveUpload | undefined
+  #contents: ArchiveContents | undefined
+  #isPublishing = false
+
+  constructor(
+    private readonly caller: GatewayCaller,
+    private readonly body: StreamedBody,
+    private readonly parts: Pick<GatewayParts, 'local' | 'logger'>,
+  ) {}
+
+  /** Reads the archive to its end. @throws ARCHIVE_INVALID, LIMIT_EXCEEDED, OVERLOADED; every error of the source */
+  async receive(source: AsyncIterable<Uint8Array> = this.body.chunks): Promise<void> {
+    const chunks = source[Symbol.asyncIterator]()
+    const held = this.#held
+    const { heldArchiveBytesMax, uploadStartBytes, uploadCostBytes } = GATEWAY_LIMITS
+    // Also in base64, such a body has a large archive. Holding its start would only cost memory.
+    const isLarge = this.body.announcedBytes > 2 * heldArchiveBytesMax
+    let heldBytes = 0
+    while (heldBytes <= (isLarge ? uploadStartBytes : heldArchiveBytesMax)) {
+      const next = await chunks.next()
+      if (next.done) return
+      const costBytes = Math.max(next.value.length, CHUNK_BYTES)
+      this.body.hold(costBytes)
+      heldBytes += costBytes
+      held.push(next.value)
+    }
+    this.body.hold(uploadCostBytes - heldBytes)
+    async function* all() {
+      for (let chunk = held.shift(); chunk !== undefined; chunk = held.shift()) yield chunk
+      yield* { [Symbol.asyncIterator]: () => chunks }
+    }
+    this.#upload = new ArchiveUpload(this.caller.client, this.parts)
+    this.#contents = await readArchive(this.#upload.send(all(), this.body.signal))
+  }
+
+  /**
+   * Publishes it in the name of the caller. The metadata comes from the manifest in the archive, whatever else the client sent.
+   * This goes on after the object is disposed of.
+   * @throws ARCHIVE_INVALID, FILE_INVALID, INVALID_ARGUMENT if the manifest names another package; every error of a publish
+   */
+  async publish(wanted: ArchiveToPublish): Promise<PublishReceipt> {
+    const { manager, id, tag, npmManifest, checkFolder, checkDigests } = wanted
+    const { client, requiredSigner } = this.caller
+    this.#isPublishing = true
+    await using upload = this.#upload
+    const bytes = Buffer.concat(this.#held.splice(0))
+    const held = contentOf(bytes, hash('sha256', bytes, 'hex') as Digest)
+    const contents = this.#contents ?? (await readArchive(held.read(), held.sha256))
+    const { digests } = contents
+    checkDigests?.(digests)
+    const report = withManifest(contents, { manager, foreign: 'keep' })
+    const inside = report.manifest.metadata.id
+    if (
+      packageKey(inside) !== packageKey(id) ||
+      versionIdentity(inside.version) !== versionIdentity(id.version)
     )
-  checkFolder?.(report.topFolder, inside)
-  const readme = await readmeOf(report, () => content.read())
-  const metadata = toMetadata(report.manifest, readme && (hash('sha256', readme, 'hex') as Digest))
-  const { client } = caller
-  const receipt = await client.publish({ metadata, readme, signers: [signer], tag, npmManifest }, content)
-  if (!receipt.created && (await client.registry.isYanked(id)).yanked) throw withdrawn(id)
-  return receipt
+      throw badRequest(
+        `${report.manifest.file} in the archive names ${formatPackageId(inside)}, but ${formatPackageId(id)} is published`,
+        'pack it again',
+      )
+    checkFolder?.(report.topFolder, inside)
+    const readme = await readmeOf(report, () => upload?.read(digests) ?? held.read())
+    const metadata = toMetadata(report.manifest, readme && (hash('sha256', readme, 'hex') as Digest))
+    const version = { metadata, readme, signers: [requiredSigner], tag, npmManifest }
+    const receipt = await (upload?.publish(version, digests) ?? client.publish(version, held))
+    if (!receipt.created && (await client.registry.isYanked(id)).yanked) throw withdrawn(id)
+    return receipt
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (!this.#isPublishing) await this.#upload?.[Symbol.asyncDispose]()
+  }
 }
 
 /** The same bytes count as published, but nobody would find them. */

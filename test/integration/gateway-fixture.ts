@@ -3,6 +3,7 @@ import { packTarGz } from '../../src/archive/tar-writer.js'
 import type { CallTimes } from '../../src/client/transport/rpc-client.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { Gateway, type GatewayOptions } from '../../src/gateway/gateway.js'
+import { GATEWAY_LIMITS } from '../../src/gateway/gateway-limits.js'
 import type { Logger } from '../../src/runtime/logger.js'
 import { nodeClock } from '../../src/runtime/node-clock.js'
 import { formatToken } from '../../src/trust/token-text.js'
@@ -84,4 +85,18 @@ export async function publishBody(
     _attachments: { [`${name}-${version}.tgz`]: { data, length: archive.length } },
   }
   return { body, archive }
+}
+
+/** An archive with these files that is too large for a gateway to hold. */
+export async function largeArchive(folder: string, texts: Readonly<Record<string, string>>): Promise<Buffer> {
+  const all = { ...texts, 'z.bin': randomBytes(GATEWAY_LIMITS.heldArchiveBytesMax + 500_000) }
+  const files = Object.entries(all).map(([path, content]) => ({
+    path: `${folder}/${path}`,
+    sizeBytes: Buffer.byteLength(content),
+    executable: false,
+    async *read() {
+      yield Buffer.from(content)
+    },
+  }))
+  return Buffer.from(await collect(packTarGz(files)))
 }

@@ -17,6 +17,11 @@ export class LocalPackages {
     this.#paths = new BlobPaths(folder)
   }
 
+  /** The node empties it when it starts. */
+  get temporaryFolder(): string {
+    return this.#paths.temporary
+  }
+
   /** Returns some bytes of a package, or undefined if this node does not have it. Clients check the hash. */
   async read(
     sha256: Digest,

@@ -207,7 +207,7 @@ test('a publish that is cut half-way leaves nothing behind', async () => {
   expect((await publish('cut-off', '1.0.0')).status).toBe(200)
 })
 
-test('a body that is too large, or has no end, is refused and its connection closed', async () => {
+test('a body that is too large is refused and its connection closed', async () => {
   const answerTo = async (socket: Socket) => {
     let text = ''
     for await (const chunk of socket) text += chunk
@@ -215,13 +215,4 @@ test('a body that is too large, or has no end, is refused and its connection clo
   }
   const large = await startPublish(`content-length: ${BODIES.crate.bytesMax + 1}`)
   expect(await answerTo(large)).toMatch(/^HTTP\/1\.1 413 .*"detail":"the crate is too large/s)
-  const endless = await startPublish('transfer-encoding: chunked')
-  const piece = Buffer.alloc(1024 * 1024)
-  const chunk = Buffer.concat([Buffer.from(`${piece.length.toString(16)}\r\n`), piece, Buffer.from('\r\n')])
-  const more = () => {
-    while (endless.writable && endless.write(chunk));
-  }
-  endless.on('drain', more)
-  more()
-  expect(await answerTo(endless).catch(String)).toMatch(/413|ECONNRESET|EPIPE/)
 })

@@ -5,10 +5,11 @@ import { packageKey } from '../../model/package-id.js'
 import { parseVersion } from '../../model/version.js'
 import { readNewest } from '../cache/quorum-watch.js'
 import { findOnEitherSide } from '../cache/upstream-cache.js'
+import type { StreamedBody } from '../edge/streamed-body.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest } from '../gateway-error.js'
 import { findArchive, sendArchive } from '../package-file.js'
-import { publishArchive } from '../publish-archive.js'
+import { ReceivedArchive } from '../publish-archive.js'
 import { inTimeForCargo } from './answer-time.js'
 import { checkFolder, parseCrateName } from './crate-name.js'
 import { isOwnIndex } from './index-file.js'
@@ -31,15 +32,17 @@ interface SearchQuery {
 
 /** Publishing, downloading, yanking and finding crates. */
 export function crateRoutes(app: FastifyInstance, parts: GatewayParts): void {
-  app.put<{ Body: Buffer }>('/api/v1/crates/new', async (request) => {
+  app.put<{ Body: StreamedBody }>('/api/v1/crates/new', async (request) => {
     const caller = parts.callerOf(request)
-    const { name, version, dependencies, archive } = readPublishBody(request.body)
+    const { name, version, dependencies, crate } = await readPublishBody(request.body)
     const ref = parseCrateName(name)
     checkRegistries(dependencies)
     const id = { ...ref, version: parseVersion(version) }
+    await using archive = new ReceivedArchive(caller, request.body, parts)
+    await archive.receive(crate)
     const hiding = await warningsBeforePublish(caller.client, ref)
     const { resembles } = await inTimeForCargo(
-      publishArchive(caller, archive, { manager: 'cargo', id, checkFolder }),
+      archive.publish({ manager: 'cargo', id, checkFolder }),
       `\`cargo info ${name}@${version}\` shows whether it is there; if not, publish again`,
     )
     const other = resembles.map(

@@ -1,15 +1,18 @@
 import { quietly } from '../../model/quietly.js'
 import { checkJson } from '../edge/json-body.js'
+import { CHUNK_BYTES } from '../edge/request-body.js'
 import { BODIES } from '../edge/route-table.js'
+import type { StreamedBody } from '../edge/streamed-body.js'
 import { badRequest } from '../gateway-error.js'
+import { GATEWAY_LIMITS } from '../gateway-limits.js'
 
 /** What `cargo publish` sends. */
 export interface PublishBody {
   readonly name: string
   readonly version: string
   readonly dependencies: readonly PublishedDependency[]
-  /** The .crate file. */
-  readonly archive: Uint8Array
+  /** The .crate file, as it arrives. @throws INVALID_ARGUMENT if the body does not end with it */
+  readonly crate: AsyncIterable<Uint8Array>
 }
 
 export interface PublishedDependency {
@@ -25,10 +28,12 @@ const LENGTH_BYTES = 4
  * numbers (Cargo Book, "Web API: Publish").
  * @throws INVALID_ARGUMENT
  */
-export function readPublishBody(body: Uint8Array): PublishBody {
-  const [text, afterText] = readPart(body, 0, 'description')
-  const [archive, end] = readPart(body, afterText, 'archive')
-  if (end !== body.length) throw invalid(`${body.length - end} bytes follow the archive`)
+export async function readPublishBody(body: Pick<StreamedBody, 'chunks' | 'hold'>): Promise<PublishBody> {
+  const parts = new PartReader(body)
+  const textBytes = (await parts.whole(LENGTH_BYTES, 'length of the description')).readUInt32LE()
+  const { crateDescriptionBytesMax: bytesMax } = GATEWAY_LIMITS
+  if (textBytes > bytesMax) throw invalid(`the description has ${textBytes} bytes, the limit is ${bytesMax}`)
+  const text = await parts.whole(textBytes, 'description')
   const { name, vers, deps } = parsed(text)
   if (typeof name !== 'string' || typeof vers !== 'string')
     throw invalid('the description has no name, or no version')
@@ -36,19 +41,56 @@ export function readPublishBody(body: Uint8Array): PublishBody {
     name: typeof each?.name === 'string' ? each.name : '',
     registry: typeof each?.registry === 'string' ? each.registry : undefined,
   }))
-  return { name, version: vers, dependencies, archive }
+  const crateBytes = (await parts.whole(LENGTH_BYTES, 'length of the archive')).readUInt32LE()
+  return { name, version: vers, dependencies, crate: parts.last(crateBytes, 'archive') }
 }
 
-function readPart(body: Uint8Array, at: number, what: string): [part: Uint8Array, end: number] {
-  const from = at + LENGTH_BYTES
-  if (body.length < from) throw invalid(`it ends before the length of the ${what}`)
-  const length = new DataView(body.buffer, body.byteOffset + at, LENGTH_BYTES).getUint32(0, true)
-  if (length <= body.length - from) return [body.subarray(from, from + length), from + length]
-  throw invalid(`the ${what} should have ${length} bytes, but only ${body.length - from} follow`)
+/** Cuts a stream into parts of known lengths. */
+class PartReader {
+  readonly #chunks: AsyncIterator<Buffer>
+  #rest: Buffer = Buffer.alloc(0)
+
+  constructor(private readonly body: Pick<StreamedBody, 'chunks' | 'hold'>) {
+    this.#chunks = body.chunks[Symbol.asyncIterator]()
+  }
+
+  async whole(sizeBytes: number, what: string): Promise<Buffer> {
+    const pieces: Buffer[] = []
+    for await (const piece of this.#part(sizeBytes, what)) {
+      this.body.hold(Math.max(piece.length, CHUNK_BYTES))
+      pieces.push(piece)
+    }
+    return Buffer.concat(pieces)
+  }
+
+  async *last(sizeBytes: number, what: string): AsyncGenerator<Buffer> {
+    yield* this.#part(sizeBytes, what)
+    if (await this.#hasMore()) throw invalid(`the ${what} should have ${sizeBytes} bytes, but more follow`)
+  }
+
+  async *#part(sizeBytes: number, what: string): AsyncGenerator<Buffer> {
+    for (let readBytes = 0; readBytes < sizeBytes; ) {
+      if (!(await this.#hasMore()))
+        throw invalid(`the ${what} should have ${sizeBytes} bytes, but only ${readBytes} follow`)
+      const piece = this.#rest.subarray(0, sizeBytes - readBytes)
+      this.#rest = this.#rest.subarray(piece.length)
+      readBytes += piece.length
+      yield piece
+    }
+  }
+
+  async #hasMore(): Promise<boolean> {
+    while (this.#rest.length === 0) {
+      const next = await this.#chunks.next()
+      if (next.done) return false
+      this.#rest = next.value
+    }
+    return true
+  }
 }
 
-function parsed(text: Uint8Array): Readonly<Record<string, unknown>> {
-  checkJson(Buffer.from(text.buffer, text.byteOffset, text.length), BODIES.crate)
+function parsed(text: Buffer): Readonly<Record<string, unknown>> {
+  checkJson(text, BODIES.crate)
   const value: unknown = quietly(() => JSON.parse(new TextDecoder().decode(text)))
   if (typeof value === 'object' && value !== null) return value as Readonly<Record<string, unknown>>
   throw invalid('the description is not a JSON object')

@@ -8,7 +8,7 @@ import type { Clock, Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
 import type { Callers, GatewayCaller } from '../callers.js'
 import { forwardedProofIn } from '../forwarded-proof.js'
-import { badRequest, HttpError, isAccessRefusal } from '../gateway-error.js'
+import { HttpError, isAccessRefusal } from '../gateway-error.js'
 import { BODY_BUDGET_BYTES, GATEWAY_LIMITS } from '../gateway-limits.js'
 import type { PublicUrls } from '../public-urls.js'
 import { refuseCrossOrigin, refuseOtherAudience } from '../request-guard.js'
@@ -18,11 +18,11 @@ import { setCacheControl } from './cache-control.js'
 import type { Connections } from './connections.js'
 import { MemoryBudget } from './memory-budget.js'
 import { ProofGrants } from './proof-grants.js'
-import { hasBody, readBody } from './request-body.js'
+import { cutOff, hasBody, readBody } from './request-body.js'
 import { RequestState } from './request-state.js'
 import { type BodyRule, EXPLAINS, type RouteRule } from './route-rule.js'
 import { routeTable } from './route-table.js'
-import { streamBody } from './streamed-body.js'
+import { StreamedBody, streamMessages } from './streamed-body.js'
 import { networkOf, THROTTLE_LIMITS, Throttle } from './throttle.js'
 
 export interface EdgeParts {
@@ -203,7 +203,7 @@ export class Edge {
           : 'readers'
     const memory = this.#budgets[kind].reserve(account === undefined ? networkOf(request.ip) : `@${account}`)
     const ended = new AbortController()
-    const cut = () => ended.abort(badRequest('the connection ended before the body', 'send it again'))
+    const cut = () => ended.abort(cutOff())
     if (state.isClosed) cut()
     reply.raw.once('close', cut)
     const watch = this.#whileAllowed(request, state, (refusal) => ended.abort(refusal))
@@ -214,16 +214,22 @@ export class Edge {
     const onAccepted = () => {
       if (this.#expecting.delete(request.raw)) reply.raw.writeContinue()
     }
+    const context = { rule, memory, clock: this.parts.clock, signal: ended.signal, capped, onAccepted }
+    const isStream = rule.format === 'stream' || rule.format === 'envelopes'
     try {
-      const context = { rule, memory, clock: this.parts.clock, signal: ended.signal, capped, onAccepted }
-      request.body =
-        rule.format === 'envelopes'
-          ? streamBody(request.raw, context)
-          : await readBody(request.raw, context).finally(endReading)
+      if (!isStream) request.body = await readBody(request.raw, context).finally(endReading)
+      else if (rule.format === 'stream') request.body = new StreamedBody(request.raw, context)
+      else request.body = streamMessages(request.raw, context)
       return await handle()
+    } catch (error) {
+      const isSending = !this.#expecting.has(request.raw)
+      const isTooLarge = error instanceof HttpError && error.status === 413
+      // A client that is still sending may show a broken pipe instead of the refusal.
+      if (request.body instanceof StreamedBody && isSending && !isTooLarge) await request.body.drain()
+      throw error
     } finally {
       endReading()
-      if (rule.format === 'envelopes') cut()
+      if (isStream || !request.raw.complete) cut()
       memory.release()
     }
   }

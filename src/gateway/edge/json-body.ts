@@ -36,7 +36,7 @@ export function checkJson(text: Buffer, { depthMax, valuesMax }: JsonLimits): vo
   }
 }
 
-/** Returns the place of the closing quote. Most of a publish is one string without escapes, which the first search skips. */
+/** Returns the place of the closing quote. Most strings have no escapes, and the first search skips them. */
 function endOfString(text: Buffer, start: number): number {
   const quote = text.indexOf(QUOTE, start + 1)
   if (quote === -1) return text.length

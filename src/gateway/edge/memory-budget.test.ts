@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { BODY_BUDGET_BYTES } from '../gateway-limits.js'
+import { BODY_BUDGET_BYTES, GATEWAY_LIMITS } from '../gateway-limits.js'
 import { MemoryBudget } from './memory-budget.js'
 import { BODIES } from './route-table.js'
 
@@ -27,8 +27,8 @@ test('the largest bodies fit their budgets, and those of two publishers at once'
   const { publishers, readers, anonymous } = BODY_BUDGET_BYTES
   const shared = new MemoryBudget(publishers)
   expect(() => {
-    for (const caller of ['ada', 'bob']) shared.reserve(caller).grow(BODIES.npmPackage.bytesMax)
-    new MemoryBudget(readers).reserve('carl').grow(BODIES.npmPackage.bytesMax)
+    for (const caller of ['ada', 'bob']) shared.reserve(caller).grow(GATEWAY_LIMITS.npmDocumentBytesMax)
+    new MemoryBudget(readers).reserve('carl').grow(GATEWAY_LIMITS.npmDocumentBytesMax)
     new MemoryBudget(anonymous).reserve('::1').grow(BODIES.audit.bytesMax)
   }).not.toThrow()
 })

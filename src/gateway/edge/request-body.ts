@@ -1,6 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
-import { createGunzip } from 'node:zlib'
-import { assert } from '../../model/assert.js'
+import { gunzipped } from '../../archive/gunzipped.js'
 import { inWords } from '../../model/duration.js'
 import { quoted } from '../../model/quoted.js'
 import type { Clock } from '../../runtime/clock.js'
@@ -43,24 +42,33 @@ export function mediaTypeOf(headers: IncomingHttpHeaders): string | undefined {
 
 /** Reads and parses a body as its rule says. @throws INVALID_ARGUMENT, LIMIT_EXCEEDED, OVERLOADED, DEADLINE */
 export async function readBody(request: IncomingMessage, context: BodyContext): Promise<unknown> {
-  const { rule } = context
-  assert(rule.format !== 'envelopes', 'a stream is not read at once')
-  const bytes = hasBody(request) ? await receive(request, context) : Buffer.alloc(0)
+  const { rule, memory } = context
+  const chunks: Buffer[] = []
+  for await (const chunk of chunksOf(request, context, (bytes) => memory.expect(bytes))) {
+    memory.grow(Math.max(chunk.length, CHUNK_BYTES))
+    chunks.push(chunk)
+  }
+  const bytes = Buffer.concat(chunks.splice(0))
   const type = mediaTypeOf(request.headers)
   if (rule.format === 'bytes') {
-    // Cargo has called the bytes of a crate JSON. Large ones are no JSON for any route.
-    if (type?.endsWith('json') && rule.tooLarge === undefined) checkJson(withoutEnvelope(bytes, type), rule)
+    if (type?.endsWith('json')) checkJson(withoutEnvelope(bytes, type), rule)
     return bytes
   }
   // Some clients send an empty body as JSON.
-  if (bytes.length > 0 && type !== MEDIA_TYPES[rule.format])
+  if (bytes.length > 0) checkType(request.headers, rule.format === 'form' ? 'form' : 'json')
+  if (rule.format === 'form') return new URLSearchParams(bytes.toString())
+  return bytes.length === 0 ? undefined : parseJson(bytes, rule)
+}
+
+/** @throws INVALID_ARGUMENT */
+export function checkType(headers: IncomingHttpHeaders, format: keyof typeof MEDIA_TYPES): void {
+  const type = mediaTypeOf(headers)
+  if (type !== MEDIA_TYPES[format])
     throw unsupported(
       'content-type',
       type === undefined ? 'the body has no type' : `the body is ${quoted(type)}`,
-      `send it with the header Content-Type: ${MEDIA_TYPES[rule.format]}`,
+      `send it with the header Content-Type: ${MEDIA_TYPES[format]}`,
     )
-  if (rule.format === 'form') return new URLSearchParams(bytes.toString())
-  return bytes.length === 0 ? undefined : parseJson(bytes, rule)
 }
 
 /** The message of a Connect stream follows its flags and its length. */
@@ -68,57 +76,77 @@ function withoutEnvelope(bytes: Buffer, type: string): Buffer {
   return type === 'application/connect+json' ? bytes.subarray(5) : bytes
 }
 
-function receive(request: IncomingMessage, context: BodyContext): Promise<Buffer> {
-  const { rule, memory, clock, signal } = context
-  const isGzip = isCompressed(request.headers, rule)
+/**
+ * Yields a body after decompression, and reads no further than it is taken.
+ * @param expect may refuse the body by its announced size
+ * @throws INVALID_ARGUMENT, LIMIT_EXCEEDED, OVERLOADED, DEADLINE
+ */
+export async function* chunksOf(
+  request: IncomingMessage,
+  context: BodyContext,
+  expect?: (bytes: number) => void,
+): AsyncGenerator<Buffer, void, undefined> {
+  if (!hasBody(request)) return
+  const isGzip = isCompressed(request.headers, context.rule)
   const announcedBytes = Number(request.headers['content-length'] ?? 0)
   checkSize(announcedBytes, context, `${announcedBytes}`)
-  memory.expect(announcedBytes)
-  if (isGzip) memory.grow(GUNZIP_BYTES)
-  signal.throwIfAborted()
+  expect?.(announcedBytes)
+  context.signal.throwIfAborted()
+  if (isGzip) context.memory.grow(GUNZIP_BYTES)
   context.onAccepted()
-  return new Promise((resolve, reject) => {
-    const gunzip = isGzip ? createGunzip() : undefined
-    const source = gunzip ?? request
-    let chunks: Buffer[] = []
-    let [sentBytes, sizeBytes] = [0, 0]
-    const end = (error?: unknown) => {
-      late.cancel()
-      signal.removeEventListener('abort', onAbort)
-      source.off('data', onData).off('end', end)
-      request.off('data', onCompressed).unpipe().pause()
-      gunzip?.destroy()
-      if (error === undefined) resolve(Buffer.concat(chunks))
-      else reject(error)
-      chunks = []
-    }
-    const guarded = (step: (chunk: Buffer) => void) => (chunk: Buffer) => {
-      try {
-        step(chunk)
-      } catch (error) {
-        end(error)
-      }
-    }
-    const onData = guarded((chunk) => {
+  if (!isGzip) return yield* arriving(request, context)
+  let sizeBytes = 0
+  try {
+    for await (const chunk of gunzipped(arriving(request, context))) {
       sizeBytes += chunk.length
       checkSize(sizeBytes, context)
-      memory.grow(Math.max(chunk.length, CHUNK_BYTES))
-      chunks.push(chunk)
-    })
-    // Any number of compressed bytes can stand for nothing.
-    const onCompressed = guarded(({ length }) => {
-      sentBytes += length
-      checkSize(sentBytes, context)
-    })
-    const onAbort = () => end(signal.reason)
-    const late = clock.after(rule.arrivalMs, () => end(tooSlow(rule)))
-    signal.addEventListener('abort', onAbort)
-    gunzip?.on('error', () =>
-      end(badRequest('the body is not valid gzip', 'compress it, or send it as it is')),
-    )
-    source.on('data', onData).once('end', end)
-    if (gunzip !== undefined) request.on('data', onCompressed).pipe(gunzip)
-  })
+      yield chunk as Buffer
+    }
+  } catch (error) {
+    if (!String((error as NodeJS.ErrnoException).code).startsWith('Z_')) throw error
+    throw badRequest('the body is not valid gzip', 'compress it, or send it as it is')
+  }
+}
+
+/** Yields the bytes as they were sent. Only the time that it waits for the client counts against that. */
+async function* arriving(request: IncomingMessage, context: BodyContext): AsyncGenerator<Buffer> {
+  const { rule, clock, signal } = context
+  const { arrivalMs, stepBytes = Number.POSITIVE_INFINITY } = rule
+  let [sizeBytes, stepEndBytes, leftMs, wake] = [0, stepBytes, arrivalMs, () => {}]
+  const onChange = () => wake()
+  request.on('readable', onChange).on('end', onChange)
+  signal.addEventListener('abort', onChange)
+  try {
+    for (;;) {
+      signal.throwIfAborted()
+      const chunk: Buffer | null = request.read()
+      if (chunk !== null) {
+        sizeBytes += chunk.length
+        checkSize(sizeBytes, context)
+        if (sizeBytes >= stepEndBytes) [stepEndBytes, leftMs] = [sizeBytes + stepBytes, arrivalMs]
+        yield chunk
+        continue
+      }
+      if (request.readableEnded) break
+      if (leftMs <= 0) throw tooSlow(rule)
+      const sinceMs = clock.monotonicMs()
+      const late = clock.after(Math.ceil(leftMs), onChange)
+      await new Promise<void>((resolve) => {
+        wake = resolve
+      })
+      late.cancel()
+      leftMs -= clock.monotonicMs() - sinceMs
+    }
+    // Over HTTP/2, a body that was cut off ends like a whole one.
+    if (request.aborted) throw cutOff()
+  } finally {
+    request.off('readable', onChange).off('end', onChange)
+    signal.removeEventListener('abort', onChange)
+  }
+}
+
+export function cutOff(): HttpError {
+  return badRequest('the connection ended before the body', 'send it again')
 }
 
 /** @throws INVALID_ARGUMENT if the route does not take the encoding */
@@ -134,7 +162,7 @@ function isCompressed(headers: IncomingHttpHeaders, { takesGzip = false }: BodyR
 
 export function checkSize(
   sizeBytes: number,
-  { rule: { bytesMax, tooLarge }, capped }: BodyContext,
+  { rule: { bytesMax, tooLarge }, capped }: Pick<BodyContext, 'rule' | 'capped'>,
   size = `at least ${sizeBytes}`,
 ): void {
   if (capped !== undefined && sizeBytes > capped.bytesMax) throw capped.refusal
@@ -149,10 +177,11 @@ export function checkSize(
   })
 }
 
-export function tooSlow({ arrivalMs }: BodyRule): HttpError {
+function tooSlow({ arrivalMs, stepBytes }: BodyRule): HttpError {
+  const what = stepBytes === undefined ? 'the body' : `the next ${stepBytes} bytes of the body`
   return new HttpError(408, {
     reason: 'DEADLINE',
-    message: `the body did not arrive within ${inWords(arrivalMs)}`,
+    message: `${what} did not arrive within ${inWords(arrivalMs)}`,
     help: 'send it again, over a faster connection',
   })
 }

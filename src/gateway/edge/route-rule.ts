@@ -22,12 +22,15 @@ export interface BodyRule extends JsonLimits {
   /**
    * What the handler gets: the parsed value, `URLSearchParams`, or a `Buffer`. Of `bytes`, those with a JSON media type are checked as JSON.
    * Of `envelopes`, it gets an `AsyncIterable` of the messages of a Connect stream, which are read only as it takes them.
+   * Of `stream`, it gets a `StreamedBody`.
    */
-  readonly format: 'json' | 'form' | 'bytes' | 'envelopes'
+  readonly format: 'json' | 'form' | 'bytes' | 'envelopes' | 'stream'
   /** Counted after decompression. */
   readonly bytesMax: number
-  /** Time for the whole body to arrive. */
+  /** Time for the whole body to arrive, or for each `stepBytes` of it. */
   readonly arrivalMs: number
+  /** If set, the body can take any time while it moves. A client cannot hold its memory by sending a byte now and then. */
+  readonly stepBytes?: number
   readonly takesGzip?: boolean
   /** The refusal of a larger body, if the route can say more than the sizes. */
   readonly tooLarge?: { readonly what: string; readonly help: string }

@@ -2,6 +2,7 @@ import { METHOD_ACCESS, methodOfPath } from '../../access/method-access.js'
 import { LIMITS } from '../../model/limit.js'
 import { parseCrateName } from '../cargo/crate-name.js'
 import { connectMethods, isSafe } from '../connect/connect-methods.js'
+import { GATEWAY_LIMITS } from '../gateway-limits.js'
 import { GRAPHQL_LIMITS } from '../graphql/query-limits.js'
 import { parseNpmName } from '../npm/npm-name.js'
 import { refIn } from '../rest/package-path.js'
@@ -11,7 +12,10 @@ const KIB = 1024
 const MIB = 1024 * KIB
 
 const SMALL = { bytesMax: 64 * KIB, depthMax: 32, valuesMax: 10_000, arrivalMs: 30_000 } as const
-const LARGE = { depthMax: 256, valuesMax: 1_000_000, arrivalMs: 10 * 60_000 } as const
+const LARGE = { depthMax: 256, valuesMax: 1_000_000 } as const
+/** About 1 KiB a second. */
+const MOVING = { arrivalMs: GATEWAY_LIMITS.silenceMs, stepBytes: 64 * KIB } as const
+const PUBLISH = { ...LARGE, ...MOVING, format: 'stream' } as const
 
 /** The bodies that routes take. */
 export const BODIES = {
@@ -19,17 +23,17 @@ export const BODIES = {
   bytes: { ...SMALL, format: 'bytes' },
   /** A token and the path of a page. */
   form: { ...SMALL, format: 'form', bytesMax: 8 * KIB },
-  /** An archive of 100 MB in base64, with its manifest. */
+  /** The largest archive in base64, with its manifest. */
   npmPackage: {
-    ...{ ...LARGE, format: 'json', takesGzip: true, bytesMax: 140 * MIB },
+    ...{ ...PUBLISH, takesGzip: true, bytesMax: 1_400 * MIB },
     tooLarge: { what: 'package', help: 'leave out files with `files` in package.json' },
   },
-  /** An archive of 100 MB, with its description. */
+  /** The largest archive, with its description. */
   crate: {
-    ...{ ...LARGE, format: 'bytes', bytesMax: 104 * MIB },
+    ...{ ...PUBLISH, bytesMax: LIMITS.blobBytesMax + GATEWAY_LIMITS.crateDescriptionBytesMax },
     tooLarge: { what: 'crate', help: 'leave out files with `exclude` in Cargo.toml' },
   },
-  archive: { ...LARGE, format: 'bytes', bytesMax: 100 * MIB },
+  archive: { ...PUBLISH, bytesMax: LIMITS.blobBytesMax },
   /** The tree of a project with tens of thousands of packages. */
   audit: {
     ...LARGE,
@@ -49,9 +53,9 @@ export const BODIES = {
     arrivalMs: 120_000,
   },
   /** The largest package, with its header and the envelopes of its chunks. */
-  upload: { ...SMALL, format: 'envelopes', bytesMax: LIMITS.blobBytesMax + 16 * MIB, arrivalMs: 60 * 60_000 },
+  upload: { ...SMALL, ...MOVING, format: 'envelopes', bytesMax: LIMITS.blobBytesMax + 16 * MIB },
   /** A whole registry. Only an admin may send it. */
-  backup: { ...SMALL, format: 'envelopes', bytesMax: Number.MAX_SAFE_INTEGER, arrivalMs: LIMITS.uploadMs },
+  backup: { ...SMALL, ...MOVING, format: 'envelopes', bytesMax: Number.MAX_SAFE_INTEGER },
 } as const satisfies Record<string, BodyRule>
 
 const ANYONE: RouteRule = { role: 'anyone' }

@@ -15,7 +15,7 @@ test('attachments mean a publish, whatever else the body has', () => {
     kind: 'publish',
     manifest: '{"name":"web"}',
     version: '1.0.0',
-    archive: 'AAAA',
+    declared: { length: 3 },
     tag: 'next',
   })
 })

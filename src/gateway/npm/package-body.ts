@@ -1,14 +1,22 @@
+import type { ContentDigests } from '../../model/metadata.js'
+import { quoted } from '../../model/quoted.js'
 import { parseVersion, type Version } from '../../model/version.js'
 import { badRequest } from '../gateway-error.js'
 import { deprecationOf } from './deprecation.js'
+
+/** What a client says about its archive, if anything. */
+interface Declared {
+  readonly length?: unknown
+  readonly shasum?: unknown
+  readonly integrity?: unknown
+}
 
 /** What a client wants to change about a package. All changes come to the same address; which fields the body has tells what is meant. */
 export type PackageWrite =
   | {
       readonly kind: 'publish'
       readonly version: Version
-      /** In base64. */
-      readonly archive: string
+      readonly declared: Declared
       readonly tag: string | undefined
       /** The fields of the version, as JSON. */
       readonly manifest: string
@@ -26,7 +34,7 @@ export type PackageWrite =
   | { readonly kind: 'owners'; readonly names: readonly string[] }
   | { readonly kind: 'stars' }
 
-/** @throws INVALID_ARGUMENT, INVALID_VERSION */
+/** @param body without the bytes of its archive. @throws INVALID_ARGUMENT, INVALID_VERSION */
 export function readPackageBody(body: unknown): PackageWrite {
   const { _attachments, versions, maintainers, users, _rev, ...rest } = fieldsOf(body, 'the body')
   const attachments = fieldsOf(_attachments ?? {}, '_attachments')
@@ -63,9 +71,9 @@ function readPublish(
   if (names.some((name) => name.endsWith('.sigstore')))
     throw badRequest('this registry does not keep provenance statements', 'publish without --provenance')
   const file = names.find((name) => name.endsWith('.tgz'))
-  const archive = file === undefined ? undefined : textOf(fieldsOf(attachments[file], file).data)
+  const { data, length } = fieldsOf(file === undefined ? {} : attachments[file], `${file}`)
   const [version, ...others] = Object.keys(versions)
-  if (archive === undefined || version === undefined)
+  if (typeof data !== 'string' || version === undefined)
     throw notReadable('the body has no archive, or no version')
   if (others.length > 0) throw notReadable('the body has several versions and one archive')
   // The archive has the readme too.
@@ -73,11 +81,24 @@ function readPublish(
   return {
     kind: 'publish',
     version: parseVersion(version),
-    archive,
+    declared: { ...(fields.dist as Declared | undefined), length },
     tag: Object.keys(tags)[0],
     manifest: JSON.stringify(fields),
     deprecated: deprecationOf(fields.deprecated),
   }
+}
+
+/** @throws INVALID_ARGUMENT if the archive is not the one that the client has packed */
+export function checkDeclared({ length, shasum, integrity }: Declared, digests: ContentDigests): void {
+  const check = (field: string, said: string, found: string) => {
+    if (said !== found)
+      throw badRequest(`${field} is ${quoted(said)}, but the archive has ${found}`, 'publish it again', field)
+  }
+  if (typeof length === 'number') check('length', `${length}`, `${digests.sizeBytes}`)
+  if (typeof shasum === 'string' && shasum !== '') check('shasum', shasum.toLowerCase(), digests.sha1)
+  // Subresource Integrity §3.5: hashes, each with its algorithm and maybe options.
+  for (const [said, name] of (textOf(integrity) ?? '').matchAll(/\b(sha1|sha256|sha512)-[^\s?]*/g))
+    check('integrity', said, `${name}-${Buffer.from(digests[name as 'sha1'], 'hex').toString('base64')}`)
 }
 
 function fieldsOf(value: unknown, what: string): Readonly<Record<string, unknown>> {

@@ -6,12 +6,15 @@ import { npmNameOf, type PackageId, type PackageRef } from '../../model/package-
 import { LATEST_TAG, toTagName } from '../../model/tag-name.js'
 import { parseVersion, versionIdentity } from '../../model/version.js'
 import type { GatewayCaller } from '../callers.js'
+import { checkType } from '../edge/request-body.js'
+import type { StreamedBody } from '../edge/streamed-body.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest, notOffered } from '../gateway-error.js'
-import { publishArchive } from '../publish-archive.js'
+import { ReceivedArchive } from '../publish-archive.js'
+import { AttachmentSplitter } from './attachment-splitter.js'
 import { parseNpmName } from './npm-name.js'
 import { changeOwners } from './owner-list.js'
-import { type PackageWrite, readPackageBody } from './package-body.js'
+import { checkDeclared, type PackageWrite, readPackageBody } from './package-body.js'
 import { checkRevision } from './package-revision.js'
 
 interface PackagePath {
@@ -26,13 +29,7 @@ interface TagPath {
 export function publishRoutes(app: FastifyInstance, parts: GatewayParts): void {
   const write = async (request: FastifyRequest<PackagePath>, reply: FastifyReply) => {
     const { name, rev } = request.params
-    const notices = await changePackage(
-      parts,
-      request,
-      parseNpmName(name),
-      readPackageBody(request.body),
-      rev,
-    )
+    const notices = await changePackage(parts, request, parseNpmName(name), rev)
     if (notices.length > 0) reply.header('npm-notice', notices.join('; ').replace(/[^ -~]+/g, ' '))
     return reply.code(201).send({ ok: true })
   }
@@ -77,13 +74,18 @@ async function changePackage(
   parts: GatewayParts,
   request: FastifyRequest,
   ref: PackageRef,
-  wanted: PackageWrite,
   rev: string | undefined,
 ): Promise<readonly string[]> {
   const caller = parts.callerOf(request)
+  checkType(request.headers, 'json')
+  const body = request.body as StreamedBody
+  const splitter = new AttachmentSplitter((bytes) => body.hold(bytes))
+  await using archive = new ReceivedArchive(caller, body, parts)
+  await archive.receive(splitter.archiveIn(body.chunks))
+  const wanted = readPackageBody(splitter.document())
   switch (wanted.kind) {
     case 'publish':
-      return publish(caller, ref, wanted)
+      return await publish(caller, ref, archive, wanted)
     case 'versions':
       if (rev === undefined) await deprecate(caller, ref, wanted.messages, wanted.rev)
       else await unpublishMissing(caller, ref, wanted.messages, rev)
@@ -105,11 +107,13 @@ async function changePackage(
 async function publish(
   caller: GatewayCaller,
   ref: PackageRef,
-  { version, archive, tag, manifest, deprecated }: Extract<PackageWrite, { kind: 'publish' }>,
+  archive: ReceivedArchive,
+  { version, declared, tag, manifest, deprecated }: Extract<PackageWrite, { kind: 'publish' }>,
 ): Promise<readonly string[]> {
   const warnings = await warningsBeforePublish(caller.client, ref)
-  const { id } = await publishArchive(caller, Buffer.from(archive, 'base64'), {
+  const { id } = await archive.publish({
     manager: 'npm',
+    checkDigests: (digests) => checkDeclared(declared, digests),
     npmManifest: manifest,
     id: { ...ref, version },
     tag: tag === undefined ? undefined : toTagName(tag),

@@ -3,8 +3,9 @@ import type { PackageId } from '../../model/package-id.js'
 import { quietly } from '../../model/quietly.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseVersion } from '../../model/version.js'
+import type { StreamedBody } from '../edge/streamed-body.js'
 import { badRequest } from '../gateway-error.js'
-import { publishArchive } from '../publish-archive.js'
+import { ReceivedArchive } from '../publish-archive.js'
 import { nameState } from './json-answer.js'
 import { refIn, versionPath } from './package-path.js'
 import { formatHash, formatId, formatRef, hashShape, idShape, refShape } from './package-shape.js'
@@ -48,8 +49,10 @@ export const writeRoutes: readonly Route[] = [
     },
     async handle({ caller, path, query, request, reply, parts }: RestCall<{ tag: string | undefined }>) {
       const { tag } = query
-      const archive = { id: idIn(path), tag: tag === undefined ? undefined : toTagName(tag) }
-      const receipt = await publishArchive(caller, bodyOf(request.body), archive)
+      const wanted = { id: idIn(path), tag: tag === undefined ? undefined : toTagName(tag) }
+      await using archive = new ReceivedArchive(caller, request.body as StreamedBody, parts)
+      await archive.receive()
+      const receipt = await archive.publish(wanted)
       if (receipt.created) reply.header('location', parts.url(`/api/v1${versionPath(receipt.id)}`, request))
       return nameState(reply, receipt)
         .code(receipt.created ? 201 : 200)
