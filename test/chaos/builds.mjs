@@ -65,20 +65,31 @@ export function releaseOf(commit) {
   return join(releaseFolder(commit), 'dist/cli/main.js')
 }
 
-/** The command line of the present build, but for its cluster version, which is higher by one. */
-export function nextRelease() {
-  const folder = emptyRelease('next')
+/** The command line of the present build, with changes of its text. Each pattern must match in exactly one file. */
+function changedBuild(name, changes) {
+  const folder = emptyRelease(name)
   for (const name of ['dist', 'proto', 'package.json'])
     cpSync(join(root, name), join(folder, name), { recursive: true })
-  const line = /^const CLUSTER_VERSION = (\d+);$/m
   const files = readdirSync(join(folder, 'dist/cli')).map((file) => join(folder, 'dist/cli', file))
-  const changed = files.filter((file) => file.endsWith('.js') && line.test(readFileSync(file, 'utf8')))
-  if (changed.length !== 1)
-    throw new Error(`the cluster version is not in one file of dist/cli, but in ${changed.length}`)
-  const text = readFileSync(changed[0], 'utf8')
-  writeFileSync(
-    changed[0],
-    text.replace(line, (_, version) => `const CLUSTER_VERSION = ${Number(version) + 1};`),
-  )
+  for (const [pattern, replacement] of changes) {
+    const changed = files.filter((file) => file.endsWith('.js') && pattern.test(readFileSync(file, 'utf8')))
+    if (changed.length !== 1)
+      throw new Error(`${pattern} is not in one file of dist/cli, but in ${changed.length}`)
+    writeFileSync(changed[0], readFileSync(changed[0], 'utf8').replace(pattern, replacement))
+  }
   return join(folder, 'dist/cli/main.js')
+}
+
+/** The command line of the present build, but for its cluster version, which is higher by one. */
+export function nextRelease() {
+  const raise = (_, version) => `const CLUSTER_VERSION = ${Number(version) + 1};`
+  return changedBuild('next', [[/^const CLUSTER_VERSION = (\d+);$/m, raise]])
+}
+
+/** The command line of the present build with a deliberate fault: a takedown removes a file that another version refers to. */
+export function faultyBuild() {
+  return changedBuild('faulty', [
+    [/(takedowns\.blobs\(\)\))\.filter\(.*;$/m, '$1;'],
+    [/if \(state\.blobs\.isReferenced\(digest\)\) return \{/, 'if (false) return {'],
+  ])
 }

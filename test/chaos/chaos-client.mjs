@@ -12,7 +12,7 @@ const OPERATIONS_A_KEY_MAX = 40
 const BYTES_MAX = 20_000
 const LARGE_BYTES_MAX = 2_000_000
 /** Shorter than the defaults: a client that waits for minutes tries little. */
-const PATIENT = {
+export const PATIENT = {
   connectMs: 1_000,
   attemptMs: 3_000,
   readTotalMs: 6_000,

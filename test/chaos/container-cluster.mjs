@@ -73,6 +73,12 @@ export class ContainerCluster {
     return this.nodes.map((node) => node.client)
   }
 
+  /** At which the nodes reach this process. */
+  async hostAddress() {
+    const { NetworkSettings } = await this.nodes[0].container.inspect()
+    return NetworkSettings.Networks[this.network.getName()].Gateway
+  }
+
   /** Where its data lies, as this process sees it. */
   dataFolder(node) {
     return join(node.volume.data, 'node')

@@ -2,7 +2,7 @@
 // is left broken then, `recover` in nemesis.mjs mends). `kind` says what two faults at once may not share: the life of processes.
 import { setTimeout as pause } from 'node:timers/promises'
 import { newBuilder } from './encryption.mjs'
-import { admin } from './identity.mjs'
+import { admin, operator } from './identity.mjs'
 
 const HASTY = { connectMs: 500, attemptMs: 2_000, readTotalMs: 2_000, writeTotalMs: 2_000 }
 
@@ -82,7 +82,7 @@ export const FAULTS = [
     name: 'leadership handed on, again and again',
     kind: 'call',
     run: async (c, r) => {
-      const client = newBuilder().withCluster(c.endpoints).withTimes(HASTY).build()
+      const client = newBuilder(undefined, operator).withCluster(c.endpoints).withTimes(HASTY).build()
       for (let times = 4 + r.below(6); times > 0; times--) {
         // Refused while it cannot be done; what counts is what it does to the others' calls.
         await client.transferLeadership(r.pick(c.nodes).id).catch(expectRefusal)

@@ -1,6 +1,7 @@
 // Three real nodes, clients that write down what they were told, and everything that can fail failing:
 //   node test/chaos/main.mjs --on containers --minutes 3 [--seed n] [--image ggen-market:dev]
-//   node test/chaos/main.mjs --on processes --minutes 1 [--seed n]
+//   node test/chaos/main.mjs --on processes --minutes 1 [--seed n] [--faulty]
+// With --faulty, a takedown removes files that are still needed, and the test passes only if the verdict says so.
 // At the end the history has to be linearizable and everything acknowledged has to be on every node. `make chaos`.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -9,7 +10,9 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { SeededRandom } from '../../.build/test/sim/seeded-random.js'
 import { requireEngine } from '../../deploy/image/engine.mjs'
+import { faultyBuild } from './builds.mjs'
 import { ChaosClient, KeySpace } from './chaos-client.mjs'
+import { ChaosRemover } from './chaos-remover.mjs'
 import { buildFaultLibrary } from './fault-control.mjs'
 import { HistoryRecorder } from './history-recorder.mjs'
 import { newSigner } from './identity.mjs'
@@ -31,6 +34,7 @@ const { values: given } = parseArgs({
     on: { type: 'string', default: 'containers' },
     minutes: { type: 'string', default: '3' },
     seed: { type: 'string' },
+    faulty: { type: 'boolean', default: false },
     image: { type: 'string', default: 'ggen-market:dev' },
     history: {
       type: 'string',
@@ -62,6 +66,7 @@ async function processes() {
     library: buildFaultLibrary(work),
     proxied: true,
   })
+  if (given.faulty) cluster.program = faultyBuild()
   return { cluster, kinds: ['call', 'process', 'control', 'sockets'] }
 }
 
@@ -78,8 +83,10 @@ const { cluster, kinds } = await (given.on === 'processes' ? processes() : conta
 for (const signal of ['SIGINT', 'SIGTERM'])
   process.once(signal, () => cluster.close().finally(() => process.exit(130)))
 let failed = false
+const remover = new ChaosRemover({ cluster, random: random.fork('remover'), recorder })
 try {
   await cluster.start()
+  await remover.start()
   const signer = newSigner(random.fork('key').bytes(32))
   const keys = new KeySpace()
   const member = (number, name, patient) =>
@@ -104,10 +111,10 @@ try {
       return (await witness.publish(id)) === 'ok'
     },
   })
-  const working = Promise.all(clients.map((client) => client.run()))
+  const working = Promise.all([...clients, remover].map((client) => client.run()))
   // A client that throws ends the run at once.
   await Promise.race([nemesis.run(Date.now() + Number(given.minutes) * 60_000), working])
-  for (const client of clients) client.stop()
+  for (const client of [...clients, remover]) client.stop()
   await working
   await witness.client.close()
   const { checked, status } = await judge({
@@ -116,15 +123,20 @@ try {
     keys: keys.all,
     signer,
     random,
+    remover,
+    // What the faulty build has lost never comes back.
+    ...(given.faulty && { settleMs: 5_000 }),
     blobFolder: (node) => join(cluster.dataFolder(node), 'blobs'),
   })
   report(nemesis, checked, status)
-  failed = recorder.violations.length > 0
+  failed = given.faulty ? remover.lostFiles === 0 : recorder.violations.length > 0
+  if (given.faulty) console.log(`the deliberate fault is ${failed ? 'MISSED' : 'caught'}`)
   if (recorder.acknowledged.size === 0) throw new Error('nothing was acknowledged, so nothing was tried')
 } catch (error) {
   failed = true
   console.error(error)
 } finally {
+  await remover.close()
   await recorder.close()
   // Beside the history, for whoever wants to know why.
   for (const node of cluster.nodes)
@@ -132,7 +144,9 @@ try {
   await cluster.close()
 }
 if (failed)
-  console.log(`again: node test/chaos/main.mjs --on ${given.on} --minutes ${given.minutes} --seed ${seed}`)
+  console.log(
+    `again: node test/chaos/main.mjs --on ${given.on} --minutes ${given.minutes} --seed ${seed}${given.faulty ? ' --faulty' : ''}`,
+  )
 console.log(
   failed ? `FAILED, ${recorder.violations.length} promises broken; history in ${recorder.path}` : 'passed',
 )

@@ -76,6 +76,11 @@ export class ProcessCluster {
     return this.nodes.map((node) => node.client)
   }
 
+  /** At which the nodes reach this process. */
+  hostAddress() {
+    return '127.0.0.1'
+  }
+
   dataFolder(node) {
     return node.data
   }

@@ -5,13 +5,24 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { ChaosClient, keyOf } from './chaos-client.mjs'
 import { newBuilder } from './encryption.mjs'
+import { operator } from './identity.mjs'
 
 const SETTLE_MS = 120_000
 const READERS = 8
 
-/** @param keys versions that may exist; `blobFolder` tells where a node keeps its blobs */
-export async function judge({ cluster, recorder, keys, signer, random, blobFolder }) {
-  const status = await untilAlike(cluster, recorder)
+/** @param keys versions that may exist; `blobFolder` tells where a node keeps its blobs; `remover` judges what it took down, if there is one */
+export async function judge({
+  cluster,
+  recorder,
+  keys,
+  signer,
+  random,
+  blobFolder,
+  remover,
+  settleMs = SETTLE_MS,
+}) {
+  const status = await untilAlike(cluster, recorder, settleMs)
+  if (remover !== undefined) console.log(await remover.judge())
   await readEverywhere({ cluster, recorder, keys, signer, random })
   await searchEverywhere(cluster, recorder)
   await hashBlobs({ cluster, recorder, blobFolder })
@@ -26,9 +37,9 @@ export async function judge({ cluster, recorder, keys, signer, random, blobFolde
 }
 
 /** All nodes at one index with one state hash, and no blob missing on any. */
-async function untilAlike(cluster, recorder) {
+async function untilAlike(cluster, recorder, settleMs) {
   const client = newBuilder().withCluster(cluster.endpoints).build()
-  const deadline = Date.now() + SETTLE_MS
+  const deadline = Date.now() + settleMs
   try {
     for (;;) {
       const status = await client.clusterStatus()
@@ -119,7 +130,7 @@ async function hashBlobs({ cluster, recorder, blobFolder }) {
 
 /** Every node reads all that it has and finds it whole: log, state, blobs, and one state hash of everything. */
 async function verifyAll(cluster, recorder) {
-  const client = newBuilder().withCluster(cluster.endpoints).build()
+  const client = newBuilder(undefined, operator).withCluster(cluster.endpoints).build()
   let last
   try {
     for await (const picture of client.verifyCluster()) last = picture
