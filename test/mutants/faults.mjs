@@ -2,7 +2,7 @@
  * Deliberate faults: each is one small wrong change of the source that breaks a promise. `make mutants` plants them one at a
  * time and runs the simulation, which must notice. `find` must stand exactly once in the file. Where a story is too long for
  * chance to tell it within some hundred seeds (figure 8 of the Raft paper), `runner` names the tests that tell it on purpose.
- * `drawing`: only seeds that draw this are tried, a class of acts, an act or `leases`, or several with a plus between; all others
+ * `drawing`: only seeds that draw this are tried, a class of acts, an act, `leases` or `removals`, or several with a plus between; all others
  * cannot tell.
  */
 export const FAULTS = [
@@ -112,8 +112,8 @@ export const FAULTS = [
   {
     name: 'a version that exists is written again',
     file: 'src/state/package/register.ts',
-    find: 'if (existing !== undefined) return answerExisting(existing, command)',
-    replace: 'if (existing !== undefined && existing.yanked) return answerExisting(existing, command)',
+    find: 'if (existing !== undefined && readTakedown',
+    replace: 'if (existing?.yanked && readTakedown',
   },
   {
     name: 'the log is cut before the state is synced',
@@ -156,7 +156,7 @@ export const FAULTS = [
   {
     name: 'garbage goes while it is still promised',
     file: 'src/blob/garbage-collector.ts',
-    find: "if (known >= state.logTimeMs) return { collected: { state: 'leased', untilMs: known }, bytes: 0 }",
+    find: "if (known >= fromMs) return { collected: { state: 'leased', untilMs: known }, bytes: 0 }",
     replace: '',
     also: [
       {
@@ -165,6 +165,90 @@ export const FAULTS = [
         replace: '',
       },
     ],
+  },
+  {
+    name: 'a version may rely on a lease that a takedown made void',
+    drawing: 'removals',
+    file: 'src/state/takedown/takedowns.ts',
+    find: 'if (lost === undefined) return undefined',
+    replace: 'return undefined',
+  },
+  {
+    name: 'a takedown removes a file that another version refers to',
+    drawing: 'swept',
+    file: 'src/registry/takedown/takedown-sweeper.ts',
+    find: '.filter((digest) => !view.blobs.isReferenced(digest))',
+    replace: '',
+    also: [
+      {
+        file: 'src/blob/garbage-collector.ts',
+        find: "if (state.blobs.isReferenced(digest)) return { collected: { state: 'referenced' }, bytes: 0 }",
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'a readme that was taken down is removed in spite of a later lease',
+    drawing: 'swept',
+    file: 'src/blob/garbage-collector.ts',
+    find: '(voidUntilMs ?? -1) + 1)',
+    replace: 'voidUntilMs === undefined ? 0 : Number.MAX_SAFE_INTEGER)',
+  },
+  {
+    name: 'leases delay a takedown',
+    drawing: 'swept',
+    file: 'src/blob/garbage-collector.ts',
+    find: '(voidUntilMs ?? -1) + 1)',
+    replace: '0)',
+  },
+  {
+    name: 'a takedown leaves the readme',
+    drawing: 'swept',
+    file: 'src/state/takedown/apply-takedown.ts',
+    find: 'writeTakedown(writer, keys.blobTakedown(readmeSha256), takedown)',
+    replace: 'return true',
+  },
+  {
+    name: 'a takedown leaves a damaged copy',
+    drawing: 'swept',
+    file: 'src/blob/file-blob-store.ts',
+    find: '[paths.damaged(digest), paths.unread(digest), paths.blob(digest)]',
+    replace: '[paths.blob(digest)]',
+  },
+  {
+    name: 'the sweeper does not run at the start',
+    drawing: 'swept',
+    file: 'src/registry/takedown/takedown-sweeper.ts',
+    find: 'state.onLanded(check)\n    check()',
+    replace: 'state.onLanded(check)\n    this.#accessIndex = state.applied.access?.changedIndex',
+  },
+  {
+    name: 'the sweeper does not look again',
+    drawing: 'swept',
+    file: 'src/registry/takedown/takedown-sweeper.ts',
+    find: 'this.#timer = clock.after(this.#pauseMs, () => void this.sweep())',
+    replace: '',
+  },
+  {
+    name: 'a repeated eviction drops a reference again',
+    drawing: 'removals',
+    file: 'src/state/upstream/cached-versions.ts',
+    find: 'if (before === undefined || before.evicted) return\n',
+    replace: 'if (before === undefined) return\n',
+    also: [
+      {
+        file: 'src/state/blob/blob-references.ts',
+        find: 'throw stateCorrupt(',
+        replace: 'return void (',
+      },
+    ],
+  },
+  {
+    name: 'an evicted version that is fetched again gets no reference',
+    drawing: 'collected',
+    file: 'src/state/upstream/cached-versions.ts',
+    find: 'addBlobReference(writer, kept.sha256, kept.sizeBytes)',
+    replace: 'if (before === undefined) addBlobReference(writer, kept.sha256, kept.sizeBytes)',
   },
   {
     name: 'blobs that a publish missed are not fetched',

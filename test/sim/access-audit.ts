@@ -101,7 +101,8 @@ async function packageEvents(view: StateView): Promise<Event[]> {
     const page = (await view.changes.after(after, PAGE)) ?? []
     for (const { index, records } of page)
       for (const record of records) {
-        if (!('id' in record)) continue
+        // Only takedowns unpublish here, and they are among the changes of access.
+        if (!('id' in record) || record.kind === 'unpublished') continue
         const { id, kind } = record
         const keyId = kind === 'published' ? view.version(id)?.signatures[0]?.keyId : view.audit(index)?.keyId
         const ref = packageKey(id)

@@ -94,6 +94,9 @@ export class Rulebook {
         return this.#addKey(name, newKey as KeyId)
       }
       case 'createTeam':
+      case 'setUpstream':
+      case 'setUpstreamCacheLimit':
+      case 'takedown':
         return
       case 'addTeamMember':
         holder.teams.add(given.team as string)

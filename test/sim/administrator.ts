@@ -88,18 +88,23 @@ export class Administrator {
       await this.#change(approvalOf(request), admin)
   }
 
+  async claim(): Promise<void> {
+    const [ada] = this.#admins as [Person]
+    await this.#change({ action: 'claimRegistry', name: ada.name }, ada)
+  }
+
   /** Works until it is told to stop. */
   async run(): Promise<void> {
     const { random, people } = this.options
-    const [ada, ben] = this.#admins as [Person, Person]
+    const [, ben] = this.#admins as [Person, Person]
     await this.#pause(random.below(CLAIM_MS))
-    await this.#change({ action: 'claimRegistry', name: ada.name }, ada)
+    await this.claim()
     for (const team of TEAMS) {
-      await this.#byAdmin({ action: 'createTeam', ...team })
+      await this.byAdmin({ action: 'createTeam', ...team })
       await this.#grant(team)
     }
     for (const person of [ben, ...people]) await this.#welcome(person)
-    await this.#byAdmin({ action: 'setAccessMode', mode: random.pick(['guarded', 'private']) })
+    await this.byAdmin({ action: 'setAccessMode', mode: random.pick(['guarded', 'private']) })
     while (!this.#stopped) {
       await this.#pause(random.below(PAUSE_MS))
       await this.#act()
@@ -115,7 +120,7 @@ export class Administrator {
     else if (draw < 63) await this.#changeKey(random.chance(300) ? random.pick(this.#admins) : person)
     else if (draw < 70) await this.#end(person)
     else if (draw < 78)
-      await this.#byAdmin({
+      await this.byAdmin({
         action: 'setAccessMode',
         mode: random.pick(['guarded', 'private', 'guarded', 'open']),
       })
@@ -124,7 +129,7 @@ export class Administrator {
     else if (draw < 120) await this.#invite(person, true)
     else {
       const action = random.pick(['addTeamMember', 'removeTeamMember'] as const)
-      await this.#byAdmin({ action, team: random.pick(TEAMS).name, name: person.name })
+      await this.byAdmin({ action, team: random.pick(TEAMS).name, name: person.name })
     }
   }
 
@@ -169,7 +174,7 @@ export class Administrator {
   async #welcome(person: Person): Promise<void> {
     if (this.options.random.chance(500) && (await this.#invite(person))) return
     const { name, signer } = person
-    const added = await this.#byAdmin({
+    const added = await this.byAdmin({
       action: 'addAccount',
       name,
       kind: 'person',
@@ -182,7 +187,7 @@ export class Administrator {
   async #grant(person: Named): Promise<void> {
     const { role, scope } = someRole(this.options.random)
     const { name } = person
-    if (await this.#byAdmin({ action: 'grantRole', name, role, scope })) this.#granted.push({ person, scope })
+    if (await this.byAdmin({ action: 'grantRole', name, role, scope })) this.#granted.push({ person, scope })
   }
 
   async #withdraw(): Promise<void> {
@@ -190,7 +195,7 @@ export class Administrator {
     const taken = this.options.random.pick(this.#granted)
     this.#granted = this.#granted.filter((each) => each !== taken)
     const { scope, person } = taken
-    await this.#byAdmin({ action: 'withdrawRole', name: person.name, scope })
+    await this.byAdmin({ action: 'withdrawRole', name: person.name, scope })
   }
 
   /** The old key ends before or after there is a new one, and its owner may go on with it for a while. */
@@ -199,12 +204,12 @@ export class Administrator {
     const old = person.signer
     const next = Ed25519Signer.fromSeed(random.bytes(32))
     const revoke = async () => {
-      if ((await this.#byAdmin({ action: 'revokeKey', keyId: old.keyId })) && person.signer === old)
+      if ((await this.byAdmin({ action: 'revokeKey', keyId: old.keyId })) && person.signer === old)
         person.hasKey = false
     }
     const add = async () => {
       const { name } = person
-      if (!(await this.#byAdmin({ action: 'addKey', name, publicKey: next.publicKey }))) return
+      if (!(await this.byAdmin({ action: 'addKey', name, publicKey: next.publicKey }))) return
       person.signer = next
       person.hasKey = true
     }
@@ -219,7 +224,7 @@ export class Administrator {
   /** An account ends, and its owner comes back under another name. */
   async #end(person: Person): Promise<void> {
     const { random } = this.options
-    if (!(await this.#byAdmin({ action: 'endAccount', name: person.name }))) return
+    if (!(await this.byAdmin({ action: 'endAccount', name: person.name }))) return
     person.hasKey = false
     this.#granted = this.#granted.filter((each) => each.person !== person)
     await this.#pause(random.below(PAUSE_MS))
@@ -251,7 +256,7 @@ export class Administrator {
     const isAdmin = this.#settings?.admins.includes(rival.name)
     const scope = WHOLE_REGISTRY
     if (admin === undefined) return
-    if (!isAdmin) await this.#byAdmin({ action: 'grantRole', name: rival.name, role: 'admin', scope })
+    if (!isAdmin) await this.byAdmin({ action: 'grantRole', name: rival.name, role: 'admin', scope })
     else
       await Promise.all([
         this.#change({ action: 'withdrawRole', name: rival.name, scope }, admin),
@@ -259,7 +264,8 @@ export class Administrator {
       ])
   }
 
-  async #byAdmin(change: AccessChange): Promise<boolean> {
+  /** @returns whether the change was made */
+  async byAdmin(change: AccessChange): Promise<boolean> {
     const { admin } = this
     return admin !== undefined && (await this.#change(change, admin)).type === 'accessChanged'
   }

@@ -26,23 +26,20 @@ export class CopyCount {
   /** An acknowledged publish lies on the disks of a majority, whatever happens in the next moment. */
   acknowledged(key: string, digest: Digest): void {
     this.#acknowledgedMs.set(digest, this.clock.now)
-    if (this.disturbance.disksLie || this.disturbance.membersChange) return
-    const copies = this.nodes.filter((node) => isSafe(node, digest)).length
-    if (copies * 2 <= this.nodes.length)
-      this.report(
-        `${key} was acknowledged with ${copies} safe copies of its bytes on ${this.nodes.length} nodes`,
-      )
+    this.requireMajority(digest, `${key} was acknowledged`)
   }
 
   /** A node has removed what it took for garbage: of acknowledged contents a majority still has its safe copies. */
   collected(by: SimNode, digest: Digest): void {
-    if (this.disturbance.disksLie || this.disturbance.membersChange || !this.#acknowledgedMs.has(digest))
-      return
+    if (this.#acknowledgedMs.has(digest))
+      this.requireMajority(digest, `${by.id} took acknowledged bytes for garbage`)
+  }
+
+  requireMajority(digest: Digest, why: string): void {
+    if (this.disturbance.disksLie || this.disturbance.membersChange) return
     const copies = this.nodes.filter((node) => isSafe(node, digest)).length
     if (copies * 2 <= this.nodes.length)
-      this.report(
-        `${by.id} took acknowledged bytes for garbage, which leaves ${copies} safe copies of ${digest.slice(0, 8)} on ${this.nodes.length} nodes`,
-      )
+      this.report(`${why}: ${copies} safe copies of ${digest.slice(0, 8)} on ${this.nodes.length} nodes`)
   }
 
   /** What had been acknowledged when a change of the members was asked for lies with a majority of those who vote after it. */

@@ -46,6 +46,7 @@ const ALTERS_PERMILLE = 120
 const ALTERATIONS_MAX = 3
 const LEASES_PERMILLE = 350
 const CLAIMED_PERMILLE = 500
+const REMOVALS_PERMILLE = 300
 
 /** An act is drawn with so many lots at most; the rarer ones of the frail with more. */
 const LOTS_MAX = 4
@@ -70,6 +71,11 @@ export interface FaultPlan {
   readonly leases: boolean
   /** Somebody claims the registry, and access changes in the storm. */
   readonly claimed: boolean
+  /**
+   * Versions are taken down and evicted in the storm. `swept`: leases outlast the run, and only the sweeper removes files.
+   * `collected`: leases end within seconds, and garbage collection runs all the time.
+   */
+  readonly removals?: 'swept' | 'collected' | undefined
   readonly stormMs: number
 }
 
@@ -118,6 +124,7 @@ export function drawPlan(random: SeededRandom): FaultPlan {
   }
   const alters = random.chance(ALTERS_PERMILLE)
   if (alters) acts.push(...drawAlterations(random.fork('alterations'), acts.length))
+  const removals = random.fork('removals')
   return {
     network,
     acts,
@@ -125,6 +132,7 @@ export function drawPlan(random: SeededRandom): FaultPlan {
     alters,
     leases: random.chance(LEASES_PERMILLE),
     claimed: random.fork('claimed').chance(CLAIMED_PERMILLE),
+    removals: removals.chance(REMOVALS_PERMILLE) ? removals.pick(['swept', 'collected']) : undefined,
     stormMs: STORM_MS,
   }
 }
@@ -158,7 +166,15 @@ export function narrowed(plan: FaultPlan, variant: Variant): FaultPlan {
 }
 
 /** The head of a trace: what is on, and how often it comes. */
-export function describePlan({ network, acts, alters, leases, claimed, stormMs }: FaultPlan): string {
+export function describePlan({
+  network,
+  acts,
+  alters,
+  leases,
+  claimed,
+  removals,
+  stormMs,
+}: FaultPlan): string {
   const counts = new Map<string, number>()
   for (const { act } of acts) counts.set(nameOf(act), (counts.get(nameOf(act)) ?? 0) + 1)
   const rates = NETWORK_FAULTS.flatMap((fault) => {
@@ -166,18 +182,19 @@ export function describePlan({ network, acts, alters, leases, claimed, stormMs }
     return permille === 0 ? [] : [`${fault} ${permille}‰`]
   })
   const planned = [...counts].map(([name, count]) => `${count}× ${name}`)
-  return `${leases ? 'reads under leases; ' : ''}${claimed ? 'access changes; ' : ''}${stormMs} ms of storm; network: latency up to ${network.latencyMaxMs} ms${rates.map((rate) => `, ${rate}`).join('')}; acts: ${planned.join(', ') || 'none'}${alters ? '; at last a state is altered' : ''}`
+  return `${leases ? 'reads under leases; ' : ''}${claimed ? 'access changes; ' : ''}${removals ? `removed files are ${removals}; ` : ''}${stormMs} ms of storm; network: latency up to ${network.latencyMaxMs} ms${rates.map((rate) => `, ${rate}`).join('')}; acts: ${planned.join(', ') || 'none'}${alters ? '; at last a state is altered' : ''}`
 }
 
 export function isMemberAct(act: ActKind): boolean {
   return [...ACT_CLASSES.members, ...ACT_CLASSES['member-changes']].some((each) => each === act)
 }
 
-/** Whether a plan has something of a class of acts, an act, reads under leases (`leases`), or changes to access (`access`); of all that is named with a plus between. */
-export function draws({ acts, leases, claimed }: FaultPlan, what: string): boolean {
+/** Whether a plan has something of a class of acts, an act, reads under leases (`leases`), changes to access (`access`), or `removals` (or a kind of them); of all that is named with a plus between. */
+export function draws({ acts, leases, claimed, removals }: FaultPlan, what: string): boolean {
   return what.split('+').every((part) => {
     if (part === 'leases') return leases
     if (part === 'access') return claimed
+    if (part === 'removals' || part === removals) return removals !== undefined
     const wanted: readonly string[] = ACT_CLASSES[part as ActClass] ?? [part]
     return acts.some(({ act }) => typeof act === 'string' && wanted.includes(act))
   })

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { formatHistory } from '../history/operation.js'
 import { drawPlan, draws, NETWORK_FAULTS, type Variant } from './fault-plan.js'
+import { REMOVAL_RACES } from './remover.js'
 import { SeededRandom } from './seeded-random.js'
 import { commandOf, kindOf, shrink } from './shrink.js'
 import { type Sightings, tellSightings } from './sightings.js'
@@ -15,6 +16,8 @@ import { inWords } from './story.js'
 const EXPLAINED_MAX = 2
 const EXPLAIN_MS = 60_000
 const STORY_LINES_MAX = 200
+/** So many seeds show every race of takedown and eviction. */
+const RACES_FROM_SEEDS = 100
 
 interface SeedReport {
   readonly seed: number
@@ -217,7 +220,10 @@ async function many(from: number, count: number, jobs: number): Promise<never> {
   )
   console.log(`what happened, how often and in how many seeds: ${tellSightings(seen).join(', ')}`)
   console.log(`${done - failed.length} passed, ${failed.length} failed`)
-  process.exit(failed.length === 0 && ranAll ? 0 : 1)
+  const mustRace = done >= RACES_FROM_SEEDS && values.drawing === undefined
+  const unseen = REMOVAL_RACES.filter((race) => mustRace && !seen.some((each) => race in each))
+  if (unseen.length > 0) console.log(`FAILED: no seed has shown: ${unseen.join(', ')}`)
+  process.exit(failed.length + unseen.length === 0 && ranAll ? 0 : 1)
 }
 
 if (values.worker) worker()

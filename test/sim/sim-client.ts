@@ -297,13 +297,14 @@ function idOf(key: string): PackageId {
 }
 
 /** A command as admission would have made it; signature arithmetic is tried elsewhere. */
-function registerCommand(
+export function registerCommand(
   key: string,
   as: VerifiedKey,
   requestId: RequestId,
   digest: Digest,
   sizeBytes: number,
   held: { readonly holders: RegisterCommand['holders']; readonly leaseEndMs: number },
+  readmeSha256?: Digest,
 ): RegisterCommand {
   const metadata: PackageMetadata = {
     id: idOf(key),
@@ -313,6 +314,7 @@ function registerCommand(
     categories: [],
     capabilities: [],
     dependencies: [],
+    ...(readmeSha256 && { readmeSha256 }),
   }
   const form = publishForm(metadata, sha256Hash(digest))
   const { keyId, publicKey } = as
@@ -321,7 +323,7 @@ function registerCommand(
     requestId,
     metadata,
     signatures: [{ keyId, algorithm: 'ed25519', value: simSignature(publicKey, form) }],
-    verifiedKeys: [as],
+    verifiedKeys: [{ keyId, publicKey }],
     signedFormSha256: signedFormSha256(form),
     content: { sha256: digest, sizeBytes, sha1: '00'.repeat(20), sha512: '00'.repeat(64), tarSha256: digest },
     holders: held.holders,
@@ -365,6 +367,6 @@ function nanoseconds(clock: SimClock): number {
   return Math.round(clock.now * 1e6)
 }
 
-async function* once(content: Uint8Array): AsyncIterable<Uint8Array> {
+export async function* once(content: Uint8Array): AsyncIterable<Uint8Array> {
   yield content
 }

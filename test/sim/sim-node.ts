@@ -17,7 +17,8 @@ import { type KnownCluster, openNode } from '../../src/node/open-node.js'
 import type { MembershipChanger } from '../../src/node/operator/membership-changer.js'
 import { bootstrapConfiguration, type ClusterSeed } from '../../src/raft/bootstrap.js'
 import type { Raft } from '../../src/raft/raft.js'
-import { BlobFeed } from '../../src/registry/blob/blob-feed.js'
+import { BlobFeed, isReferencedBlob } from '../../src/registry/blob/blob-feed.js'
+import { TakedownSweeper } from '../../src/registry/takedown/takedown-sweeper.js'
 import type { PeerTransport } from '../../src/rpc/peer-transport.js'
 import { isOutOfSpace } from '../../src/runtime/file-system.js'
 import { type Logger, silentLogger } from '../../src/runtime/logger.js'
@@ -27,6 +28,7 @@ import { Wal } from '../../src/storage/wal/wal.js'
 import { LogDuties } from '../../src/transparency/log-duties.js'
 import { type MemberKeys, TransparencyLog } from '../../src/transparency/transparency-log.js'
 import { signerOf } from '../state/access.js'
+import { blobPath } from './copy-count.js'
 import { ProcessGate } from './process-gate.js'
 import type { SeededRandom } from './seeded-random.js'
 import type { SimClock, SimNodeClock } from './sim-clock.js'
@@ -69,6 +71,8 @@ export interface SimNodeOptions {
   readonly readLease?: boolean
   /** How long blobs are promised, where they are let go of within a run; else nobody collects them. */
   readonly leaseMs?: number
+  /** Whether it removes the files of versions that were taken down. */
+  readonly sweeps?: boolean
   /** Whether it signs the transparency log. */
   readonly signsLog?: boolean
   /** Told of every blob that was removed as garbage. */
@@ -94,6 +98,7 @@ interface Life {
   raft: Raft | undefined
   membership: MembershipChanger | undefined
   blobs: QuorumBlobStore | undefined
+  ownDisk?: FileBlobStore
   repair: BlobRepair | undefined
   feed: BlobFeed | undefined
   log?: TransparencyLog
@@ -146,6 +151,8 @@ export class SimNode {
   copy: MachineCopy | undefined
   readonly #copying: SeededRandom
   readonly #gate: ProcessGate
+  /** Called when its process is about to remove a blob. */
+  beforeCollect: ((digest: Digest) => void) | undefined
   /** Errors of an opening that no injected fault explains. */
   readonly unexpected: string[] = []
 
@@ -183,6 +190,10 @@ export class SimNode {
 
   get blobs(): QuorumBlobStore | undefined {
     return this.#life?.blobs
+  }
+
+  get ownDisk(): FileBlobStore | undefined {
+    return this.#life?.ownDisk
   }
 
   get feed(): BlobFeed | undefined {
@@ -374,6 +385,7 @@ export class SimNode {
     this.admitted = true
     life.node = node
     life.raft = raft
+    life.ownDisk = ownDisk
     const { leaseMs } = this.options
     life.blobs = new QuorumBlobStore({
       ...(leaseMs !== undefined && { leaseMs }),
@@ -391,6 +403,7 @@ export class SimNode {
       store: life.blobs,
       ownDisk,
       referenced: (after) => referencedBlobs(node, after),
+      isReferenced: (digest) => isReferencedBlob(node, digest),
       clock: life.clock,
       random: nodeRandom,
       limits: { verifyIntervalMs: VERIFY_INTERVAL_MS },
@@ -411,8 +424,11 @@ export class SimNode {
       repair: life.repair,
       feed,
     })
-    if (leaseMs !== undefined) this.#collectGarbage(life, node, ownDisk, transport, leaseMs)
+    const garbage = this.#garbageCollector(life, node, ownDisk, transport)
+    if (leaseMs !== undefined) garbage.start()
     node.start()
+    const remove = (digest: Digest) => garbage.collect(digest)
+    if (this.options.sweeps) new TakedownSweeper({ state: node, remove, clock: life.clock, logger }).start()
     if (this.options.signsLog) {
       const parts = { clock: life.clock, logger, metrics: silentMetrics }
       life.log = new TransparencyLog({
@@ -429,24 +445,25 @@ export class SimNode {
     trace(`${id} is up, applied ${holder.machine.appliedIndex}`)
   }
 
-  #collectGarbage(
+  #garbageCollector(
     life: Life,
     node: Node,
     ownDisk: FileBlobStore,
     transport: PeerTransport,
-    leaseMs: number,
-  ): void {
-    const { id, random, trace, onCollected } = this.options
+  ): GarbageCollector {
+    const { id, random, trace, onCollected, leaseMs } = this.options
     const collect = ownDisk.collect.bind(ownDisk)
     ownDisk.collect = async (digest, logTimeMs) => {
+      this.beforeCollect?.(digest)
+      const wasHere = this.disk.durable(blobPath(digest)) !== undefined
       const gone = await collect(digest, logTimeMs)
-      if (!gone || this.#life !== life) return gone
+      if (!gone || !wasHere || this.#life !== life) return gone
       trace(`${id} removed ${digest.slice(0, 8)} as garbage`)
       onCollected?.(this, digest)
       return gone
     }
     const lifeRandom = random.fork(`garbage ${life.number}`)
-    new GarbageCollector({
+    return new GarbageCollector({
       self: id,
       ownDisk,
       referrer: () => node.view({ consistency: 'stale' }),
@@ -458,9 +475,9 @@ export class SimNode {
       transport,
       clock: life.clock,
       random: lifeRandom,
-      leaseMs,
+      ...(leaseMs !== undefined && { leaseMs }),
       limits: GARBAGE_TIMES,
-    }).start()
+    })
   }
 
   /** A state that was found wrong does not mend itself: somebody starts the node again. */

@@ -3,10 +3,12 @@ import { forbidRealWorld } from './forbidden-globals.js'
 import { runSimulation } from './simulation.js'
 
 test('a handful of seeds keep every promise', async () => {
-  for (const seed of [4, 9]) {
-    const { violations, history } = await runSimulation(seed, {})
+  // Files that were taken down are swept in seed 9, and collected in seed 5.
+  for (const seed of [4, 5, 9]) {
+    const { violations, history, seen } = await runSimulation(seed, {})
     expect({ seed, violations }).toEqual({ seed, violations: [] })
     expect(history.some(({ op, result }) => op === 'publish' && result === 'ok')).toBe(true)
+    expect('takedown done' in seen).toBe(seed !== 4)
   }
 })
 

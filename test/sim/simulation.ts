@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { bytesToHex } from '../../src/model/codec.js'
+import type { Digest } from '../../src/model/content-hash.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { type NodeId, toNodeId } from '../../src/model/node-id.js'
 import { membersOf } from '../../src/node/identity/member-list.js'
@@ -11,6 +12,7 @@ import { AccessAudit } from './access-audit.js'
 import { Administrator, newPerson, type Person } from './administrator.js'
 import { CopyCount } from './copy-count.js'
 import { describePlan, drawPlan, type FaultPlan, isMemberAct, narrowed, type Variant } from './fault-plan.js'
+import { FileLedger, findSecret } from './file-ledger.js'
 import { forbidRealWorld, quiet, turn } from './forbidden-globals.js'
 import { isHeldWhole, lacksOf } from './held-content.js'
 import { KeySpace } from './key-space.js'
@@ -19,6 +21,7 @@ import { Nemesis } from './nemesis.js'
 import { Observer } from './observer.js'
 import { openHandles } from './open-handles.js'
 import { Operator } from './operator.js'
+import { Remover } from './remover.js'
 import { SeededRandom } from './seeded-random.js'
 import { SightingCounter, type Sightings } from './sightings.js'
 import { SimClient } from './sim-client.js'
@@ -35,6 +38,10 @@ const EVENTS_MAX = 3_000_000
 const TRACED_CHARS_MAX = 64 * 1024
 /** How long blobs are promised where garbage is collected: longer than a client goes on trying. */
 const LEASE_MS = 12_000
+/** So short that evicted files go while they are fetched again. */
+const EVICTION_LEASE_MS = 2_500
+/** Between two searches of all disks. */
+const SEARCH_MS = 500
 
 export interface SimulationOptions {
   /** Told every line of the trace. */
@@ -92,6 +99,8 @@ class Simulation {
   #traced = ''
   #events = 0
   readonly #copies: CopyCount
+  readonly #ledger: FileLedger
+  readonly #remover: Remover | undefined
   readonly #operator: Operator
   readonly #audit = new AccessAudit()
   /** Those who publish; each has a key of their own if somebody claims the registry. */
@@ -108,9 +117,8 @@ class Simulation {
   ) {
     this.#random = new SeededRandom(seed)
     this.#drawn = drawPlan(this.#random)
-    this.#collectsGarbage = this.#random.fork('garbage').below(3) === 0
-    const { leases } = this.#drawn
-    const garbage = this.#collectsGarbage
+    const { leases, removals } = this.#drawn
+    this.#collectsGarbage = removals ? removals === 'collected' : this.#random.fork('garbage').below(3) === 0
     const acts = this.#drawn.acts.map(({ act }) => act)
     const membersChange = acts.some((act) => typeof act === 'string' && isMemberAct(act))
     // Members hand over to new ones before they change, which the operator here does not ask for.
@@ -143,20 +151,20 @@ class Simulation {
           : random.below(400) - 200,
         readLease: leases,
         signsLog,
-        ...(garbage && {
-          leaseMs: LEASE_MS,
-          onCollected: (by, digest) => {
-            this.#sightings.saw('garbage removed')
-            this.#copies.collected(by, digest)
-          },
-        }),
+        ...(this.#collectsGarbage && { leaseMs: removals ? EVICTION_LEASE_MS : LEASE_MS }),
+        sweeps: removals !== undefined,
+        onCollected: (by, digest) => {
+          this.#sightings.saw('garbage removed')
+          this.#copies.collected(by, digest)
+          this.#remover?.collected(by, digest)
+        },
         heard: (message, fields) => this.#sightings.heard(message, fields),
         trace,
         traceDetail: (line) => this.#traceWire(line),
       })
     }
     this.#nodes = ids.map((id) => machine(id))
-    if (this.#drawn.claimed)
+    if (this.#drawn.claimed || removals)
       this.#administrator = new Administrator({
         nodes: this.#nodes,
         clock: this.#clock,
@@ -193,6 +201,18 @@ class Simulation {
       disksLie: acts.some((act) => typeof act !== 'string'),
       membersChange,
     })
+    this.#ledger = new FileLedger(this.#copies)
+    if (removals && this.#administrator !== undefined)
+      this.#remover = new Remover({
+        nodes: this.#nodes,
+        clock: this.#clock,
+        random: this.#random.fork('remover'),
+        administrator: this.#administrator,
+        ledger: this.#ledger,
+        tally: this.#tally,
+        trace,
+        saw: (what) => this.#sightings.saw(what),
+      })
     this.#observer = new Observer(this.#nodes, (text) => this.#violate(text))
   }
 
@@ -217,7 +237,9 @@ class Simulation {
       await this.#until(() => this.#leader() !== undefined, CALM_MS, 'no leader at the beginning')
       const working = clients.map((client) => client.run())
       if (plan.leases) working.push((clients[0] as SimClient).watch())
-      if (this.#administrator !== undefined) working.push(this.#administrator.run())
+      if (this.#administrator !== undefined)
+        working.push(plan.claimed ? this.#administrator.run() : this.#administrator.claim())
+      if (this.#remover !== undefined) working.push(this.#remover.run())
       for (const follower of this.#followers) working.push(follower.run())
       for (const work of working)
         work.catch((error: unknown) => this.#violate(`a client broke: ${describe(error)}`))
@@ -226,6 +248,7 @@ class Simulation {
       await this.#until(() => this.#clock.now >= stormEnd, plan.stormMs * 2, 'the storm does not end')
       for (const client of clients) client.stop()
       this.#administrator?.stop()
+      this.#remover?.stop()
       for (const follower of this.#followers) follower.stop()
       nemesis.heal()
       await this.#until(() => nemesis.idle, CALM_MS, 'a node does not stop')
@@ -239,6 +262,7 @@ class Simulation {
       const client = clients[0] as SimClient
       const publishOwn = (name: string) => client.publishOwn(name, this.#administrator?.admin?.signer)
       await this.#settle(() => publishOwn('after-the-storm'))
+      if (this.#remover !== undefined) await this.#checkRemovals(this.#remover, publishOwn)
       if (plan.alters && this.#nodes.length > 1) {
         nemesis.alter()
         await this.#settle(() => publishOwn('after-the-alteration'))
@@ -264,7 +288,7 @@ class Simulation {
   #clients(): SimClient[] {
     const keys = new KeySpace()
     const count = 3 + this.#random.below(3)
-    if (this.#administrator !== undefined)
+    if (this.#drawn.claimed)
       for (let i = 0; i < count; i++)
         this.#people.push(newPerson(`client-${i}`, this.#random.fork(`key of client ${i}`)))
     return Array.from(
@@ -376,7 +400,7 @@ class Simulation {
       CALM_MS,
       'the members stay between two configurations after healing',
     )
-    for (const node of alive()) await this.#heal(node)
+    for (const node of alive()) await this.#heal(node, this.#tally.acknowledged.values())
     const limit = SIM_NODE_OPTIONS.compactEntries + SIM_NODE_OPTIONS.tailEntries
     await this.#until(
       () =>
@@ -395,16 +419,48 @@ class Simulation {
   }
 
   /** Damaged copies are found by reading them, set aside, and fetched again. */
-  async #heal({ id, blobs, repair }: SimNode): Promise<void> {
+  async #heal({ id, blobs, repair }: SimNode, digests: Iterable<Digest>): Promise<void> {
     if (blobs === undefined || repair === undefined) return
     await this.#await(async () => {
-      for (const digest of this.#tally.acknowledged.values()) {
+      for (const digest of digests) {
         while (!(await isHeldWhole(blobs, digest))) {
           repair.wanted([digest])
           await new Promise<void>((resolve) => this.#clock.schedule(200, resolve))
         }
       }
     }, `damaged blobs of ${id} are not fetched again`)
+  }
+
+  /** Files that were taken down leave every disk, also that of a node that dies at the worst moment. Every node has all others. */
+  async #checkRemovals(remover: Remover, publishOwn: (name: string) => Promise<void>): Promise<void> {
+    await this.#checkFiles()
+    const victim = this.#random.fork('victim').pick(this.#alive())
+    await this.#await(() => remover.takeDownAmidKill(victim), 'a takedown is not swept after healing')
+    await this.#settle(() => publishOwn('after-the-takedown'))
+    await this.#checkFiles()
+  }
+
+  async #checkFiles(): Promise<void> {
+    const saw = (what: string) => this.#sightings.saw(what)
+    for (const simNode of this.#alive()) {
+      const endMs = this.#clock.now + CALM_MS
+      let live: Digest[] = []
+      let found: string | undefined = 'it is not up'
+      while (found !== undefined) {
+        await this.#await(async () => {
+          await using view = await simNode.node?.view({ consistency: 'stale' })
+          if (view === undefined || simNode.ownDisk === undefined) return
+          for (const text of this.#ledger.wrongCounts(view)) this.#violate(`${simNode.id}: ${text}`)
+          live = this.#ledger.liveFiles(view)
+          found = findSecret(simNode, await this.#ledger.secrets(view, simNode.ownDisk, saw))
+        }, `searching ${simNode.id}`)
+        if (this.#clock.now > endMs)
+          throw new Stuck(`a file that was taken down stays on ${simNode.id}: ${found}`)
+        const nextMs = this.#clock.now + (found === undefined ? 0 : SEARCH_MS)
+        await this.#until(() => this.#clock.now >= nextMs, CALM_MS, 'time stands still')
+      }
+      await this.#heal(simNode, live)
+    }
   }
 
   async #check(): Promise<void> {
