@@ -108,7 +108,7 @@ describe('garbage', () => {
     expect(await run(cluster, 3)).toMatchObject({ removed: 1 })
   })
 
-  test('gets a full lease where a record of promises cannot be read', async () => {
+  test('gets a full lease if a lease record cannot be read, unless it was taken down', async () => {
     const cluster = await uploaded()
     await cluster.close(2)
     const files = cluster.disk(2).fileSystem()
@@ -120,6 +120,8 @@ describe('garbage', () => {
     await cluster.boot(cluster.id(2))
     cluster.logTimeMs += LIMITS.blobLeaseMs + 1
     expect(await run(cluster, 2)).toMatchObject({ leased: 1, removed: 0 })
+    cluster.leasesVoidUntilMs.set(digest, cluster.logTimeMs)
+    expect(await run(cluster, 2)).toMatchObject({ leased: 0, removed: 1 })
   })
 
   test('on an idle cluster goes too: somebody moves log time on', async () => {

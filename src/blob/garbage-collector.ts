@@ -236,8 +236,10 @@ export class GarbageCollector implements AsyncDisposable {
     try {
       if (state.blobs.isReferenced(digest)) return { collected: { state: 'referenced' }, bytes: 0 }
       const info = await ownDisk.info(digest)
-      const known = Math.max(promised.get(digest) ?? -1, ownDisk.promisedUntil(digest) ?? -1, this.#floorMs)
       const voidUntilMs = state.blobs.leasesVoidUntilMs?.(digest)
+      // An unreadable record must not delay a takedown. A torn one was never acknowledged, and a rotten one costs only this copy.
+      const floorMs = voidUntilMs === undefined ? this.#floorMs : -1
+      const known = Math.max(promised.get(digest) ?? -1, ownDisk.promisedUntil(digest) ?? -1, floorMs)
       if (info !== undefined && known < 0 && voidUntilMs === undefined)
         return { collected: await this.#promise(digest), bytes: 0 }
       const fromMs = Math.max(state.logTimeMs, (voidUntilMs ?? -1) + 1)

@@ -235,7 +235,7 @@ function filesOf({ archive, readme }) {
   return readme === undefined ? [archive] : [archive, readme]
 }
 
-/** A readme may come back, so a lease that began after its takedown, by the clock of the node, holds it. An unreadable one might. */
+/** A readme may come back, so a lease that began after its takedown, by the clock of the node, holds it. */
 async function leasedReadmes(folder, versions) {
   const voidUntilMs = new Map()
   for (const { readme, takenDownAt } of versions)
@@ -248,10 +248,7 @@ async function leasedReadmes(folder, versions) {
   const log = await LeaseLog.open(new NodeFileSystem(folder), 'blobs/leases', new Semaphore(1))
   for await (const lease of log.all()) leases.push(lease)
   return [...voidUntilMs.keys()].filter((readme) =>
-    leases.some(
-      (lease) =>
-        lease === 'unreadable' || (lease.digest === readme.sha256 && lease.untilMs > voidUntilMs.get(readme)),
-    ),
+    leases.some((lease) => lease.digest === readme.sha256 && lease.untilMs > voidUntilMs.get(readme)),
   )
 }
 

@@ -81,19 +81,19 @@ export class FileLedger {
       ({ target, storedIndex }) => storedIndex > 0 && view.takedowns.of(target) !== undefined,
     )
     const secrets = new Set(gone.flatMap(filesOf).filter(({ digest }) => !live.has(digest)))
-    const leases: (Lease | 'unreadable')[] = []
-    for await (const lease of ownDisk.leases()) leases.push(lease)
-    // A readme may come back, so a lease that began after its takedown, by the clock of this node, holds it. An unreadable one might.
+    const leases: Lease[] = []
+    for await (const lease of ownDisk.leases()) if (lease !== 'unreadable') leases.push(lease)
+    // A readme may come back, so a lease that began after its takedown, by the clock of this node, holds it.
     for (const { readme } of gone) {
       if (readme === undefined || !secrets.has(readme)) continue
       const { digest } = readme
       const voidUntilMs = view.blobs.leasesVoidUntilMs(digest) ?? Number.POSITIVE_INFINITY
       const holding = [{ digest, untilMs: ownDisk.promisedUntil(digest) ?? 0 }, ...leases].find(
-        (lease) => lease === 'unreadable' || (lease.digest === digest && lease.untilMs > voidUntilMs),
+        (lease) => lease.digest === digest && lease.untilMs > voidUntilMs,
       )
       if (holding === undefined || (await ownDisk.info(digest)) === undefined) continue
       secrets.delete(readme)
-      saw(`readme held by ${holding === 'unreadable' ? 'an unreadable' : 'a later'} lease`)
+      saw('readme held by a later lease')
     }
     return [...secrets]
   }

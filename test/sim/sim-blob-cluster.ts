@@ -42,6 +42,8 @@ export class SimBlobCluster {
   readonly sizes = new Map<Digest, number>()
   /** What the state says that tiered storage has. */
   readonly copied = new Set<Digest>()
+  /** Of blobs that were taken down. */
+  readonly leasesVoidUntilMs = new Map<Digest, number>()
   logTimeMs = 1_000_000
   /** Entries proposed to move log time on. */
   ticks = 0
@@ -137,7 +139,10 @@ export class SimBlobCluster {
         const referenced = new Set(this.referenced)
         return {
           logTimeMs: this.logTimeMs,
-          blobs: { isReferenced: (digest) => referenced.has(digest) },
+          blobs: {
+            isReferenced: (digest) => referenced.has(digest),
+            leasesVoidUntilMs: (digest) => this.leasesVoidUntilMs.get(digest),
+          },
           async [Symbol.asyncDispose]() {},
         }
       },
