@@ -91,6 +91,16 @@ export function canRead({ nowMs }: AccessContext, { roles }: Pick<KeyHolder, 'ro
   return roles.some((role) => isInForce(role, nowMs))
 }
 
+/** Whether a role lets a holder publish somewhere, within the limits of its token. */
+export function isPublisher(context: AccessContext, holder: KeyHolder): boolean {
+  const token = holder.key?.token
+  const scopes = [...holder.roles, ...(token ? [token] : [])].map(({ scope }) => scope)
+  return (
+    token?.purpose === undefined &&
+    scopes.some((scope) => includesRole(grantedRole(context, holder, scope), 'publisher'))
+  )
+}
+
 export function isAdmin(context: AccessContext, holder: KeyHolder): boolean {
   return grantedRole(context, holder, {}) === 'admin'
 }

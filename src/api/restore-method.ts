@@ -86,7 +86,7 @@ class Parts {
         )
       this.#next = undefined
       const digest = toDigest(required(at.blobSha256, 'blob_sha256'), 'blob_sha256')
-      yield { digest, body: this.#chunks(LIMITS.blobBytesMax, `blob ${digest}`) }
+      yield { digest, body: this.#chunks(LIMITS.largeBlobBytesMax, `blob ${digest}`) }
     }
   }
 

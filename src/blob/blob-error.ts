@@ -46,11 +46,11 @@ export function storageFailure(error: unknown): unknown {
 export function checkGrowth(sizeBytes: number, expect: Expectation): void {
   if (expect.sizeBytes !== undefined && sizeBytes > expect.sizeBytes)
     throw sizeMismatch(expect.sizeBytes, `at least ${sizeBytes}`)
-  if (sizeBytes > LIMITS.blobBytesMax)
+  if (sizeBytes > LIMITS.largeBlobBytesMax)
     throw new MarketplaceError({
       reason: 'LIMIT_EXCEEDED',
-      message: `the blob is larger than ${LIMITS.blobBytesMax} bytes`,
-      help: 'publish a smaller package',
+      message: `the blob is larger than ${LIMITS.largeBlobBytesMax} bytes`,
+      help: 'split it into smaller blobs',
       field: 'sizeBytes',
     })
 }

@@ -20,7 +20,7 @@ export class BlobPackageStore implements PackageStore {
   }
 
   async uploadStream({ sha256, sizeBytes, read }: Content) {
-    if (sizeBytes > LIMITS.blobBytesMax) throw tooLarge(sizeBytes)
+    if (sizeBytes > LIMITS.largeBlobBytesMax) throw tooLarge(sizeBytes)
     return stored(await this.blobs.write(read(), { digest: sha256, sizeBytes }))
   }
 
@@ -147,8 +147,8 @@ function tooLarge(sizeBytes: number): MarketplaceError {
   return new MarketplaceError({
     reason: 'LIMIT_EXCEEDED',
     field: 'size_bytes',
-    message: `the content has ${sizeBytes} bytes, the limit is ${LIMITS.blobBytesMax}`,
+    message: `the content has ${sizeBytes} bytes, the limit is ${LIMITS.largeBlobBytesMax}`,
     help: 'split the package, or leave out what its users do not need',
-    details: { limit: String(LIMITS.blobBytesMax) },
+    details: { limit: String(LIMITS.largeBlobBytesMax) },
   })
 }

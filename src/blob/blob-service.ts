@@ -46,10 +46,14 @@ export class BlobService {
 
   async #store(call: PeerCall): Promise<PeerReply> {
     const expect = decodeStoreRequest(call.header)
-    const leaseEndMs = this.leaseEndMs()
+    let leaseEndMs = 0
+    const keepUntilMs = () => {
+      leaseEndMs = this.leaseEndMs()
+      return leaseEndMs
+    }
     this.#arrives(expect.digest, 1)
     try {
-      const info = await this.ownDisk.write(call.body ?? empty(), expect, { keepUntilMs: leaseEndMs })
+      const info = await this.ownDisk.write(call.body ?? empty(), expect, { keepUntilMs })
       return { header: encodeStoreReply({ ...info, leaseEndMs }) }
     } finally {
       this.#arrives(expect.digest, -1)

@@ -67,10 +67,10 @@ export class BlobTee {
         this.#dropStragglers(others)
         await this.#room(main, others, mayGoOn)
       }
-      iterator.return?.()?.catch(() => {})
     } catch (error) {
       for (const reader of readers) reader.channel.fail(error)
     }
+    iterator.return?.()?.catch(() => {})
   }
 
   /** Fails the stream with this error for all readers. */

@@ -20,7 +20,8 @@ import { BlobFileReader } from './blob-file-reader.js'
 import { BlobPaths, digestOfFile, SHARDS, shardOf } from './blob-path.js'
 import { BlobShards } from './blob-shards.js'
 import type { BlobInfo, BlobRange, OpenedBlob } from './blob-store.js'
-import type { KeptBlobStore, Lease } from './kept-blob-store.js'
+import { leavingReserve } from './disk-reserve.js'
+import type { KeptBlobStore, Lease, WriteOptions } from './kept-blob-store.js'
 import { LeaseLog } from './lease-log.js'
 import { verifyByReading } from './read-through.js'
 import { SlicedFileWriter } from './sliced-file-writer.js'
@@ -39,6 +40,8 @@ export interface FileBlobStoreOptions {
   readonly sliceBytes?: number
   /** Written bytes of one blob after which a sync starts. Default 16 MiB. */
   readonly syncEveryBytes?: number
+  /** A blob is refused unless as many bytes as it has stay free, up to this many. Default 0. Blobs within `sliceBytes` are exempt. */
+  readonly reserveBytesMax?: number
   /** Bytes per read. Default 256 KiB; at most {@link LIMITS.chunkBytesMax}. */
   readonly readBytes?: number
 }
@@ -52,6 +55,8 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   #temporary = 0
   /** Latest end of the leases taken out since the store was opened. `dropLeases` removes those that have expired. */
   readonly #promises = new Map<Digest, number>()
+  /** Blobs that one write has created, and that nothing else relies on yet. */
+  readonly #sole = new Set<Digest>()
   #closed = false
   readonly #sliceBytes: number
   readonly #placeFile: PlaceFile
@@ -100,7 +105,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   async write(
     source: AsyncIterable<Uint8Array>,
     expect: Expectation = {},
-    options: { readonly keepUntilMs?: number } = {},
+    options: WriteOptions = {},
   ): Promise<BlobInfo> {
     if (this.#closed) throw shuttingDown()
     const temporary = `${this.paths.temporary}/${this.#temporary++}`
@@ -142,6 +147,14 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     }
   }
 
+  withdraw(digest: Digest): Promise<void> {
+    return this.shards.exclusive(shardOf(digest), async () => {
+      if (!this.#sole.delete(digest)) return
+      this.#promises.delete(digest)
+      await this.#remove(digest).catch(failStorage)
+    })
+  }
+
   promisedUntil(digest: Digest): number | undefined {
     return this.#promises.get(digest)
   }
@@ -168,6 +181,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   }
 
   async holds(digest: Digest): Promise<boolean> {
+    this.#sole.delete(digest)
     const shard = shardOf(digest)
     try {
       return await this.shards.exclusive(shard, async () => {
@@ -226,7 +240,8 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   }
 
   async dropLeases(beforeMs: number): Promise<void> {
-    for (const [digest, untilMs] of this.#promises) if (untilMs < beforeMs) this.#promises.delete(digest)
+    for (const [digest, untilMs] of this.#promises)
+      if (untilMs < beforeMs) for (const each of [this.#promises, this.#sole]) each.delete(digest)
     await this.leaseLog.drop(beforeMs).catch(failStorage)
   }
 
@@ -243,7 +258,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     source: AsyncIterable<Uint8Array>,
     expect: Expectation,
     temporary: string,
-    keepUntilMs: number | undefined,
+    keepUntilMs: WriteOptions['keepUntilMs'],
   ): Promise<BlobInfo> {
     const { info, bytes } = await wholeBlob(source, expect)
     const { digest } = info
@@ -261,7 +276,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     source: AsyncIterable<Uint8Array>,
     expect: Expectation,
     temporary: string,
-    keepUntilMs: number | undefined,
+    keepUntilMs: WriteOptions['keepUntilMs'],
   ): Promise<BlobInfo> {
     const file = await this.slots.run(() => this.files.open(temporary, 'create'))
     try {
@@ -281,7 +296,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     source: AsyncIterable<Uint8Array>,
     expect: Expectation,
     file: FileHandle,
-    keepUntilMs: number | undefined,
+    keepUntilMs: WriteOptions['keepUntilMs'],
   ): Promise<BlobInfo> {
     const sliceBytes = this.#sliceBytes
     const syncEveryBytes = this.options.syncEveryBytes ?? 16 * 1024 * 1024
@@ -289,7 +304,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     const hash = createHash('sha256')
     let sizeBytes = 0
     try {
-      for await (const chunk of source) {
+      for await (const chunk of leavingReserve(source, expect, this.files, this.options.reserveBytesMax)) {
         sizeBytes += chunk.length
         checkGrowth(sizeBytes, expect)
         for (let offset = 0; offset < chunk.length; offset += sliceBytes) {
@@ -325,17 +340,23 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   async #landed(info: BlobInfo, { replacedBytes, unsynced }: Placed): Promise<void> {
     const shard = shardOf(info.digest)
     this.shards.changed(shard, replacedBytes === undefined ? 1 : 0, info.sizeBytes - (replacedBytes ?? 0))
+    if (replacedBytes !== undefined) this.#sole.delete(info.digest)
     if (unsynced === undefined) return this.shards.synced(shard)
     // A second sync could succeed without writing anything, and `keep` would rely on it. So the next write must start over.
     if (replacedBytes === undefined) await this.#forget(info)
     throw unsynced
   }
 
-  async #leased(digest: Digest, keepUntilMs: number | undefined): Promise<void> {
-    if (keepUntilMs !== undefined) await this.leaseLog.add(this.#promise(digest, keepUntilMs))
+  async #leased(digest: Digest, keepUntilMs: WriteOptions['keepUntilMs']): Promise<void> {
+    if (keepUntilMs === undefined) return
+    const isFirst = !this.#promises.has(digest)
+    const lease = this.#promise(digest, typeof keepUntilMs === 'number' ? keepUntilMs : keepUntilMs())
+    if (isFirst) this.#sole.add(digest)
+    await this.leaseLog.add(lease)
   }
 
   #promise(digest: Digest, untilMs: number): Lease {
+    this.#sole.delete(digest)
     this.#promises.set(digest, Math.max(untilMs, this.#promises.get(digest) ?? 0))
     return { digest, untilMs }
   }

@@ -9,14 +9,17 @@ export interface Lease {
   readonly untilMs: number
 }
 
+export interface WriteOptions {
+  /** End of a lease, in log time. A function is called after the last byte, so that a slow upload does not use the lease up. */
+  readonly keepUntilMs?: number | (() => number)
+}
+
 /** A store on this node's own disk. It can take out leases for its blobs, and they survive a crash. */
 export interface KeptBlobStore extends BlobStore {
-  /** As in {@link BlobStore}. With `keepUntilMs` (log time), a lease until then is durable too once this resolves. */
-  write(
-    source: AsyncIterable<Uint8Array>,
-    expect?: Expectation,
-    options?: { readonly keepUntilMs?: number },
-  ): Promise<BlobInfo>
+  /** As in {@link BlobStore}. A lease is durable too once this resolves. */
+  write(source: AsyncIterable<Uint8Array>, expect?: Expectation, options?: WriteOptions): Promise<BlobInfo>
+  /** Undoes a write with a lease that was never acknowledged, unless the blob was here before, or anything else may rely on it. */
+  withdraw?(digest: Digest): Promise<void>
   /** Makes the blob and a lease until `untilMs` (log time) durable. Returns undefined if the blob is not here. */
   keep(digest: Digest, untilMs: number): Promise<BlobInfo | undefined>
   /** Returns the latest end (log time) of the blob's leases since the store was opened, or undefined if there are none. */

@@ -3,7 +3,7 @@ import type { Digest } from '../model/content-hash.js'
 import { LIMITS } from '../model/limit.js'
 import { blobNotFound, boundsOf, type Expectation } from './blob-error.js'
 import type { BlobInfo, BlobRange, OpenedBlob } from './blob-store.js'
-import type { KeptBlobStore, Lease } from './kept-blob-store.js'
+import type { KeptBlobStore, Lease, WriteOptions } from './kept-blob-store.js'
 import { wholeBlob } from './whole-blob.js'
 
 /** Stores blobs in this process's memory, for tests and temporary registries. */
@@ -14,11 +14,11 @@ export class MemoryBlobStore implements KeptBlobStore {
   async write(
     source: AsyncIterable<Uint8Array>,
     expect: Expectation = {},
-    options: { readonly keepUntilMs?: number } = {},
+    { keepUntilMs: until }: WriteOptions = {},
   ): Promise<BlobInfo> {
     const { info, bytes } = await wholeBlob(source, expect)
     this.#blobs.set(info.digest, bytes)
-    if (options.keepUntilMs !== undefined) await this.keep(info.digest, options.keepUntilMs)
+    if (until !== undefined) await this.keep(info.digest, typeof until === 'number' ? until : until())
     return info
   }
 

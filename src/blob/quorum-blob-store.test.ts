@@ -172,14 +172,14 @@ describe('writing to a majority', () => {
     expect(error.details.failures).toContain(`node-2: stored ${other.digest} instead`)
   })
 
-  test('no peer in reach: NO_QUORUM names who holds it; the own copy stays, and a second try succeeds', async () => {
+  test('no peer in reach: NO_QUORUM names who holds it; the own copy goes, and a second try succeeds', async () => {
     const cluster = await SimBlobCluster.start(3)
     cluster.network.partition([cluster.id(1)], [cluster.id(2), cluster.id(3)])
     const error = await cluster.settle(errorOf(cluster.node(1).store.write(streamOf(bytes), { digest })))
     expect(error).toMatchObject({ reason: 'NO_QUORUM', code: 'UNAVAILABLE', details: { holders: 'node-1' } })
     expect(error.message).toContain('1 of 3 voters (node-1)')
     expect(error.message).toContain('node-2: UNREACHABLE; node-3: UNREACHABLE')
-    expect(await holdersOf(cluster, digest)).toEqual([1])
+    expect(await holdersOf(cluster, digest)).toEqual([])
     cluster.network.heal()
     await cluster.run(1000)
     const held = await cluster.settle(cluster.node(1).store.write(streamOf(bytes), { digest }))
@@ -280,6 +280,55 @@ describe('writing to a majority', () => {
       message: expect.stringContaining('the disks of node-2, node-3 are full'),
       details: { disk: 'full' },
     })
+    await cluster.run(5000)
+    for (const i of [1, 2, 3])
+      expect(
+        cluster
+          .disk(i)
+          .files()
+          .filter(({ path }) => /^blobs\/(tmp|..)\//.test(path)),
+      ).toEqual([])
+  })
+
+  test('if full disks leave no majority, the rest of the source is not read', async () => {
+    const cluster = await SimBlobCluster.start(3)
+    for (const full of [2, 3]) cluster.disk(full).capacityBytes = 100_000
+    const cutLater = streamOf(blobBytes(4_000_000), 64 * 1024, 3_000_000)
+    expect(await cluster.settle(reasonOf(cluster.node(1).store.write(cutLater)))).toBe('STORAGE_FAILED')
+  })
+
+  test.each(['before', 'meanwhile'])(
+    'a write without a majority spares a copy that was promised %s',
+    async (when) => {
+      const cluster = await SimBlobCluster.start(3)
+      cluster.network.partition([cluster.id(1)], [cluster.id(2), cluster.id(3)])
+      const { store, ownDisk } = cluster.node(1)
+      if (when === 'before') await cluster.settle(ownDisk.write(streamOf(bytes)))
+      const failed = reasonOf(store.write(streamOf(bytes)))
+      await cluster.run(2000)
+      if (when === 'meanwhile') await cluster.settle(ownDisk.keep(digest, 1))
+      expect(await cluster.settle(failed)).toBe('NO_QUORUM')
+      expect(await holdersOf(cluster, digest)).toEqual([1])
+    },
+  )
+
+  test('a copy that keeps moving may take longer than the wait for a majority', async () => {
+    const cluster = await SimBlobCluster.start(2)
+    await cluster.settle(cluster.node(1).store.hold(streamOf(bytes)))
+    cluster.network.setFaults({ bytesPerMs: 10, windowBytes: 16 * 1024 })
+    const beganMs = cluster.clock.now
+    expect((await cluster.settle(cluster.node(1).store.ensure(digest))).holders).toHaveLength(2)
+    expect(cluster.clock.now - beganMs).toBeGreaterThan(2 * QUORUM_LIMITS.majorityMs)
+  })
+
+  test('the leases of a slow upload start at its last byte', async () => {
+    const cluster = await SimBlobCluster.start(3)
+    async function* slow() {
+      yield* streamOf(bytes)
+      cluster.logTimeMs += 2 * LIMITS.blobLeaseMs
+    }
+    const held = await cluster.settle(cluster.node(1).store.write(slow()))
+    expect(held.leaseEndMs).toBe(cluster.logTimeMs + LIMITS.blobLeaseMs)
   })
 
   test('the source is not pulled far ahead of a majority that is slow', async () => {

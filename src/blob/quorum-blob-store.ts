@@ -88,8 +88,7 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
   /**
    * Streams a blob to the own disk and to the other voters at the same time. A large blob goes only to as many voters as
    * a majority needs.
-   * @throws as {@link BlobStore.write}; NO_QUORUM if no majority holds it in time (this node keeps its copy, so sending the
-   * blob again is cheap and safe); SHUTTING_DOWN
+   * @throws as {@link BlobStore.write}; NO_QUORUM if no majority holds it in time; SHUTTING_DOWN
    */
   async write(source: AsyncIterable<Uint8Array>, expect: Expectation = {}): Promise<HeldBlob> {
     this.#scope.check()
@@ -105,7 +104,7 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
       patience: this.#scope,
       clock,
       limits: this.#limits,
-      leaseEndMs: this.#service.leaseEndMs(),
+      leaseEndMs: () => this.#service.leaseEndMs(),
       dropped: (peer, why) => this.#dropped(peer, why),
       ended: (peer, well) => (well ? this.#troubled.delete(peer) : this.#troubled.add(peer)),
     })
@@ -125,7 +124,7 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
    */
   async hold(source: AsyncIterable<Uint8Array>, expect: Expectation = {}): Promise<BlobInfo> {
     this.#scope.check()
-    return this.options.ownDisk.write(source, expect, { keepUntilMs: this.#service.leaseEndMs() })
+    return this.options.ownDisk.write(source, expect, { keepUntilMs: () => this.#service.leaseEndMs() })
   }
 
   /**
@@ -316,13 +315,13 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
   }
 
   /**
-   * Returns the peers to stream to: all of them for a small blob, or else a random majority that prefers peers without a
+   * Returns the peers to stream to: all of them for a small or a huge blob, or else a random majority that prefers peers without a
    * recent failure.
    */
   #recipients(halves: VoterHalves, { sizeBytes = 0 }: Expectation): readonly NodeId[] {
     const { self, random } = this.options
     const peers = votersBut(halves, self)
-    if (sizeBytes < this.#limits.fewestFromBytes) return peers
+    if (sizeBytes < this.#limits.fewestFromBytes || sizeBytes >= this.#limits.allFromBytes) return peers
     const left = [...peers]
     const shuffled = peers.flatMap(() => left.splice(random.below(left.length), 1))
     const sound = shuffled.filter((peer) => !this.#troubled.has(peer))

@@ -16,11 +16,11 @@ export interface QuorumWriteParts {
   readonly peers: BlobPeers
   readonly patience: TaskScope
   readonly clock: Clock
-  readonly limits: TeeLimits & ReplicationLimits & { readonly silenceMs: number; readonly stepInMs: number }
+  readonly limits: TeeLimits & ReplicationLimits & { readonly stepInMs: number }
   /** The peers to stream to. If there is no majority in time, the blob is sent to the other voters too. */
   readonly recipients: readonly NodeId[]
-  /** End of this node's own lease, in log time. */
-  readonly leaseEndMs: number
+  /** Returns the end of a lease that is taken out now, in log time. */
+  leaseEndMs(): number
   /** Called with a peer that was dropped for being too slow. */
   dropped(peer: NodeId, why: string): void
   /** Called with each recipient once its copy succeeded (`well`) or failed. */
@@ -47,14 +47,16 @@ export class QuorumWrite {
 
   /** Resolves once a majority of each half, including this node, holds the blob and a lease for it. Call it only once. */
   async run(source: AsyncIterable<Uint8Array>, expect: Expectation): Promise<HeldBlob> {
-    const { self, ownDisk, leaseEndMs, patience, halves, recipients } = this.parts
+    const { self, ownDisk, patience, halves, recipients } = this.parts
     const readers = [...this.#peerOf.keys()]
+    let leaseEndMs = 0
     // A peer stores whatever ends properly, so its stream ends only once the bytes are known to be right.
     const check = (info: BlobInfo) => {
       expect.check?.(info)
+      leaseEndMs = this.parts.leaseEndMs()
       for (const reader of readers) reader.channel.end()
     }
-    const storing = ownDisk.write(this.#main.channel, { ...expect, check }, { keepUntilMs: leaseEndMs })
+    const storing = ownDisk.write(this.#main.channel, { ...expect, check }, { keepUntilMs: () => leaseEndMs })
     storing.catch(() => this.#main.channel.leave())
     const sending = [...this.#peerOf].map(([reader, peer]) => this.#send(peer, reader, expect, storing))
     await this.#tee.run(source, this.#main, readers, (keepUp) => this.#mayGoOn(keepUp))
@@ -66,7 +68,10 @@ export class QuorumWrite {
     for (const seeThrough of sending) patience.run(() => seeThrough(info))
     for (const peer of votersBut(halves, self))
       if (!recipients.includes(peer)) patience.run(() => this.#stepIn(peer, info))
-    return await this.#replication.majority(info)
+    return await this.#replication.majority(info).catch(async (error) => {
+      if (!patience.closed) await ownDisk.withdraw?.(info.digest).catch(() => {})
+      throw error
+    })
   }
 
   /** Fails the stream for all readers with SHUTTING_DOWN. */
@@ -84,8 +89,7 @@ export class QuorumWrite {
     expect: Expectation,
     storing: Promise<BlobInfo>,
   ): (info: BlobInfo) => Promise<void> {
-    const { peers, patience, limits } = this.parts
-    const sending = peers.store(peer, expect, reader.channel).then(
+    const sending = this.#replication.send(peer, expect, reader.channel).then(
       async (reply) => {
         this.#replication.answered(peer, await storing, reply)
         this.parts.ended(peer, !this.#replication.hasFailed(peer))
@@ -98,8 +102,7 @@ export class QuorumWrite {
     sending.catch(() => {})
     void sending.finally(() => reader.channel.leave()).catch(() => {})
     return async (info) => {
-      const patienceMs = limits.silenceMs + info.sizeBytes / limits.slowestBytesPerMs
-      await patience.within(patienceMs, peer, sending).catch((error) => this.#replication.failed(peer, error))
+      await this.parts.patience.orClosed(sending).catch((error) => this.#replication.failed(peer, error))
       if (this.#replication.hasFailed(peer)) await this.#replication.push(peer, [info])
     }
   }
@@ -110,8 +113,12 @@ export class QuorumWrite {
     await this.#replication.push(peer, [info])
   }
 
-  /** Whether to pull more from the source: a majority keeps up, or there are too few peers left for a majority. */
+  /**
+   * Whether to pull more from the source: a majority keeps up, or there are too few peers left for a majority.
+   * @throws STORAGE_FAILED if that is because of full disks
+   */
   #mayGoOn(keepUp: (reader: TeeReader) => boolean): boolean {
+    this.#replication.checkRoom()
     const { halves, self } = this.parts
     const alive = new Set([self])
     const quick = new Set([self])

@@ -3,7 +3,7 @@ import { diskFull, isDiskFull } from '../model/disk-full.js'
 import { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
 import type { Clock } from '../runtime/clock.js'
-import type { StoreReply } from './blob-message.js'
+import type { StoreReply, StoreRequest } from './blob-message.js'
 import type { BlobPeers } from './blob-peers.js'
 import type { BlobInfo } from './blob-store.js'
 import type { KeptBlobStore } from './kept-blob-store.js'
@@ -22,9 +22,10 @@ export interface Holding {
 export interface HeldBlob extends BlobInfo, Holding {}
 
 export interface ReplicationLimits {
-  /** How long a majority may take once the own disk has the blob. The time for its size at `slowestBytesPerMs` is added. */
+  /** How long to wait for a majority, once the own disk has the blob, while no copy moves. */
   readonly majorityMs: number
-  readonly slowestBytesPerMs: number
+  /** Failed copies of one peer after which its further ones no longer prolong that wait. */
+  readonly brokenCopiesMax: number
   /** First pause before a failed peer is retried. It doubles with each failure. */
   readonly retryMinMs: number
   readonly retryMaxMs: number
@@ -37,6 +38,10 @@ export class Replication {
   /** Nodes whose last attempt met a full disk. */
   readonly #full = new Set<NodeId>()
   readonly #change: Signal
+  readonly #brokenCopies = new Map<NodeId, number>()
+  /** Peers that have taken bytes since their last failure. */
+  readonly #moving = new Set<NodeId>()
+  #movedMs = 0
   #over = false
 
   constructor(
@@ -67,6 +72,7 @@ export class Replication {
           ? error.message
           : String(error),
     )
+    if (this.#moving.delete(node)) this.#brokenCopies.set(node, (this.#brokenCopies.get(node) ?? 0) + 1)
     if (isDiskFull(error)) this.#full.add(node)
     else this.#full.delete(node)
     if (this.#full.size > 0) this.#change.wake()
@@ -80,6 +86,11 @@ export class Replication {
   answered(peer: NodeId, info: BlobInfo, reply: StoreReply): void {
     if (isAbout(info, reply)) this.holds(peer, reply.leaseEndMs)
     else this.failed(peer, `stored ${reply.digest} instead`)
+  }
+
+  /** Sends one copy, however long it takes. The call fails if the peer falls silent. */
+  send(peer: NodeId, request: StoreRequest, body: AsyncIterable<Uint8Array>): Promise<StoreReply> {
+    return this.peers.store(peer, request, this.#watched(peer, body))
   }
 
   /** Sends blobs from the own disk, with retries, until the peer holds them all or the replication is over. */
@@ -104,15 +115,15 @@ export class Replication {
 
   /**
    * Resolves once a majority of each half holds the blob.
-   * @throws STORAGE_FAILED at once if full disks leave no majority; NO_QUORUM if it takes too long; SHUTTING_DOWN
+   * @throws STORAGE_FAILED at once if full disks leave no majority; NO_QUORUM if no copy moves for too long; SHUTTING_DOWN
    */
   async majority(info: BlobInfo): Promise<HeldBlob> {
-    const { majorityMs, slowestBytesPerMs } = this.limits
-    const endMs = this.clock.monotonicMs() + majorityMs + info.sizeBytes / slowestBytesPerMs
+    const { majorityMs } = this.limits
+    this.#movedMs = this.clock.monotonicMs()
     try {
       while (!isMajority(this.halves, (voter) => this.#leaseEnds.has(voter))) {
-        if (this.#isOutOfRoom()) throw diskFull([...this.#full])
-        const leftMs = endMs - this.clock.monotonicMs()
+        this.checkRoom()
+        const leftMs = this.#movedMs + majorityMs - this.clock.monotonicMs()
         if (leftMs <= 0) throw this.#noQuorum(info)
         await this.#change.wait(leftMs)
         this.patience.check()
@@ -131,13 +142,22 @@ export class Replication {
     const { found } = await this.peers.info(peer, info.digest, true)
     if (found !== undefined) return { digest: info.digest, ...found }
     const { body } = await this.ownDisk.read(info.digest)
-    return this.peers.store(peer, info, body)
+    return this.send(peer, info, body)
   }
 
-  /** Whether a disk is full, and the voters that have not failed are no majority. */
-  #isOutOfRoom(): boolean {
+  async *#watched(peer: NodeId, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const counts = (this.#brokenCopies.get(peer) ?? 0) < this.limits.brokenCopiesMax
+    for await (const chunk of body) {
+      this.#moving.add(peer)
+      if (counts) this.#movedMs = this.clock.monotonicMs()
+      yield chunk
+    }
+  }
+
+  /** @throws STORAGE_FAILED if a disk is full, and the voters that have not failed are no majority */
+  checkRoom(): void {
     const mayHold = (voter: NodeId) => this.#leaseEnds.has(voter) || !this.#failures.has(voter)
-    return this.#full.size > 0 && !isMajority(this.halves, mayHold)
+    if (this.#full.size > 0 && !isMajority(this.halves, mayHold)) throw diskFull([...this.#full])
   }
 
   #votersThatHold(): readonly NodeId[] {

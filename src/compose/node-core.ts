@@ -5,6 +5,7 @@ import { FileBlobStore } from '../blob/file-blob-store.js'
 import type { QuorumBlobStore } from '../blob/quorum-blob-store.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
+import { LIMITS } from '../model/limit.js'
 import type { HistoryId, NodeId } from '../model/node-id.js'
 import type { Node } from '../node/node.js'
 import type { NodeOptions } from '../node/node-options.js'
@@ -265,6 +266,7 @@ async function openBlobs(
     logger,
     metrics,
     diskOperationsMax: diskWritesMax,
+    reserveBytesMax: LIMITS.diskReserveBytesMax,
   })
   closers.use('blob files', ownDisk)
   const blobs = replicatedBlobs({ state: node, ownDisk, transport, behind, bring, logger, metrics })

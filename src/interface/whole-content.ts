@@ -1,12 +1,23 @@
 import { concatBytes } from '../model/codec.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
+import { LIMITS } from '../model/limit.js'
 import type { Content, PackageStore, StoredContent } from './package-store.js'
 
-/** Reads a whole stream into one array. */
+/** Reads a whole stream into one array. @throws LIMIT_EXCEEDED above LIMITS.blobBytesMax */
 export async function collect(source: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const chunks: Uint8Array[] = []
-  for await (const chunk of source) chunks.push(chunk)
+  let sizeBytes = 0
+  for await (const chunk of source) {
+    sizeBytes += chunk.length
+    if (sizeBytes > LIMITS.blobBytesMax)
+      throw new MarketplaceError({
+        reason: 'LIMIT_EXCEEDED',
+        message: `the content has more than ${LIMITS.blobBytesMax} bytes, too many to return at once`,
+        help: 'read it as a stream',
+      })
+    chunks.push(chunk)
+  }
   return concatBytes(chunks)
 }
 

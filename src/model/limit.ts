@@ -134,7 +134,12 @@ export const LIMITS = {
   /** Old addresses of cargo indexes, for the registry and for one crate. */
   indexAliasesMax: 16,
   indexAliasLengthMax: 512,
+  /** Of an npm, cargo or ggen package, which released clients enforce, and of any other blob that no publisher uploads. */
   blobBytesMax: 1 * GIB,
+  /** Of a blob that a key with the role publisher uploads. It may wait for its package in addition to `waitingBytesMax`. */
+  largeBlobBytesMax: 16 * GIB,
+  /** A node stores a blob only if as many bytes as it has stay free on the disk, up to this many. */
+  diskReserveBytesMax: 1 * GIB,
   chunkBytesMin: 256 * KIB,
   chunkBytesMax: 1 * MIB,
   unaryMessageBytesMax: 4 * MIB,

@@ -9,6 +9,8 @@ import { peerCertificate } from './peer-certificate.js'
 export type CallerStream = ClientDuplexStream<CallFrame, CallFrame__Output>
 export type CalleeStream = ServerDuplexStream<CallFrame__Output, CallFrame>
 
+const QUEUED_FRAMES_MAX = 2
+
 /** Thrown if the other side does not respond in time. */
 export class Silence extends Error {
   override readonly name = 'Silence'
@@ -26,6 +28,7 @@ export class SourceFailed extends Error {
 export class CallStream {
   readonly #frames: AsyncIterator<CallFrame__Output>
   #broken: Error | undefined
+  #onSent: (() => void) | undefined
   #onBroken: ((error: Error) => void) | undefined
 
   constructor(
@@ -60,13 +63,12 @@ export class CallStream {
   /** Sends a frame, and resolves once there is room for the next one. @throws Silence if that takes too long */
   async write(frame: CallFrame): Promise<void> {
     if (this.#broken !== undefined) throw this.#broken
-    if (this.stream.write(frame)) return
+    this.stream.write(frame, () => this.#onSent?.())
+    // Not `drain`: on a slow line, all 16 frames of the stream's buffer take so long that it looks like silence.
+    if (this.stream.writableLength <= QUEUED_FRAMES_MAX) return
     const room = new Promise<void>((resolve, reject) => {
-      this.stream.once('drain', resolve)
-      this.#onBroken = (error) => {
-        this.stream.removeListener('drain', resolve)
-        reject(error)
-      }
+      this.#onSent = resolve
+      this.#onBroken = reject
     })
     await this.within(room)
   }

@@ -8,6 +8,8 @@ import type { PlaceFile } from './place-file.js'
 export interface FileSystem {
   /** Present if this file system puts whole files in place faster than step by step. */
   readonly place?: PlaceFile | undefined
+  /** Returns the free space of the disk, if it is known. */
+  freeBytes?(): Promise<number | undefined>
   /** Opens for reading and writing. `create`: must not exist; `open`: must exist; `open-or-create`: either. */
   open(path: string, mode: 'create' | 'open' | 'open-or-create'): Promise<FileHandle>
   readFile(path: string): Promise<Uint8Array>

@@ -41,6 +41,12 @@ export class NodeFileSystem implements FileSystem {
     return native && placeAtOnce(native, (path) => this.#absolute(path))
   }
 
+  async freeBytes(): Promise<number | undefined> {
+    const disk = await fs.statfs(this.#root).catch(() => undefined)
+    // Some network file systems report no size.
+    return disk?.blocks ? disk.bavail * disk.bsize : undefined
+  }
+
   async open(path: string, mode: 'create' | 'open' | 'open-or-create'): Promise<FileHandle> {
     const handle = await named('open', path, () => fs.open(this.#absolute(path), OPEN_FLAGS[mode], 0o600))
     return new NodeFileHandle(path, handle)

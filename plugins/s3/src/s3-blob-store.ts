@@ -39,6 +39,8 @@ export class S3BlobStore implements BlobStore, AsyncDisposable {
   constructor(
     private readonly bucket: Bucket,
     private readonly metrics: MetricsCollector,
+    /** S3 copies no larger object in one request. */
+    private readonly copyBytesMax = 5_000_000_000,
   ) {}
 
   /**
@@ -185,6 +187,19 @@ export class S3BlobStore implements BlobStore, AsyncDisposable {
     })
   }
 
+  async #copy(key: string, to: string, sizeBytes: number): Promise<void> {
+    if (sizeBytes <= this.copyBytesMax) return this.bucket.copy(key, to)
+    const upload = await MultipartUpload.begin(this.bucket, to)
+    try {
+      for await (const part of new ArrivingBlob(this.bucket.read(key, 0, sizeBytes), {}).parts(PART_BYTES))
+        await upload.add(part)
+      await upload.finish()
+    } catch (error) {
+      await upload.abort()
+      throw error
+    }
+  }
+
   /** Moves an object if its bytes are really damaged. */
   async #setAside(digest: Digest): Promise<boolean> {
     const key = keyOf(digest)
@@ -192,7 +207,7 @@ export class S3BlobStore implements BlobStore, AsyncDisposable {
     const hash = createHash('sha256')
     for await (const chunk of this.bucket.read(key, 0, before?.sizeBytes ?? 0)) hash.update(chunk)
     if (before === undefined || hash.digest('hex') === digest) return false
-    await this.bucket.copy(key, damagedKeyOf(digest))
+    await this.#copy(key, damagedKeyOf(digest), before.sizeBytes)
     // Another node may have moved it meanwhile, and a good copy may be in its place.
     if ((await this.bucket.find(key))?.version === before.version) await this.bucket.remove(key)
     this.bucket.logger.warn({ digest, found: damagedKeyOf(digest) }, 'a damaged blob was set aside')

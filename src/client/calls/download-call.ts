@@ -93,8 +93,10 @@ async function* chunksOf(
     if (next.done) return
     const { chunk } = next.value
     if (chunk === undefined || chunk === null || chunk.length === 0) continue
-    guard.moved(stallMs)
+    // A slow reader is not the node's silence.
+    guard.stop()
     yield chunk
+    guard.moved(stallMs)
   }
 }
 
@@ -125,7 +127,8 @@ async function openDownload(
     if (first.done) throw cutShort(endpoint.address, offset, undefined)
     const { header } = first.value
     if (header === undefined || header === null) throw noHeader(endpoint.address)
-    if (header.sizeBytes > LIMITS.blobBytesMax) throw tooLarge(endpoint.address, header.sizeBytes)
+    const bytesMax = request.id === undefined ? LIMITS.largeBlobBytesMax : LIMITS.blobBytesMax
+    if (header.sizeBytes > bytesMax) throw tooLarge(endpoint.address, header.sizeBytes, bytesMax)
     return { endpoint, call, messages, guard, sizeBytes: header.sizeBytes }
   } catch (error) {
     guard.stop()
@@ -171,8 +174,8 @@ function tooMuch(address: string, sizeBytes: number): MarketplaceError {
   return untrue(`${address} sends more than the ${sizeBytes} bytes that it announced`)
 }
 
-function tooLarge(address: string, sizeBytes: number): MarketplaceError {
-  return untrue(`${address} announces ${sizeBytes} bytes; no package has more than ${LIMITS.blobBytesMax}`)
+function tooLarge(address: string, sizeBytes: number, bytesMax: number): MarketplaceError {
+  return untrue(`${address} announces ${sizeBytes} bytes; no package has more than ${bytesMax}`)
 }
 
 function noHeader(address: string): MarketplaceError {

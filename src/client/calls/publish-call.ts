@@ -12,8 +12,12 @@ import { StallGuard } from '../transport/stall-guard.js'
 
 export type { Content } from '../../interface/package-store.js'
 
-/** The node unpacks and hashes the content before it answers. If it is slower than this, the call counts as stalled. */
-export const INSPECTED_BYTES_PER_MS = 10 * 1024
+/**
+ * After the last byte, the node may have to send the content to another peer, and cannot report progress. If it is slower than this, the
+ * call counts as stalled.
+ */
+export const RESENT_BYTES_PER_MS = 1024
+const QUEUED_MESSAGES_MAX = 2
 
 /** Publishes a version through one node. */
 export function sendPublish(
@@ -63,7 +67,7 @@ function sendContent<Header, Response>(
       onProgress(sent)
     }
   }
-  return sendStream(endpoint, caller, open, messages(), () => content.sizeBytes / INSPECTED_BYTES_PER_MS)
+  return sendStream(endpoint, caller, open, messages(), () => content.sizeBytes / RESENT_BYTES_PER_MS)
 }
 
 /**
@@ -88,6 +92,7 @@ export async function sendStream<Message, Response>(
   })
   // Not Promise.race: each race would stay in memory, with its chunk, until the answer comes.
   let wake = () => {}
+  let wakeWriter = () => {}
   const unlessAnswered = <T>(work: Promise<T>) =>
     new Promise<T | undefined>((resolve, reject) => {
       wake = () => resolve(undefined)
@@ -106,7 +111,14 @@ export async function sendStream<Message, Response>(
       const next = await unlessAnswered(iterator.next())
       if (next === undefined || next.done === true) break
       guard.moved(stallMs)
-      if (call !== undefined && !call.write(next.value) && !settled) await unlessAnswered(drained(call))
+      call?.write(next.value, () => wakeWriter())
+      // Not `drain`: on a slow line, all 16 messages of the stream's buffer take longer than `stallMs`.
+      if ((call?.writableLength ?? 0) > QUEUED_MESSAGES_MAX && !settled)
+        await unlessAnswered(
+          new Promise<void>((resolve) => {
+            wakeWriter = resolve
+          }),
+        )
     }
     if (!settled) call?.end()
     guard.moved(stallMs + workMs())
@@ -120,10 +132,6 @@ export async function sendStream<Message, Response>(
     guard.stop()
     iterator.return?.().catch(() => {})
   }
-}
-
-function drained(call: { once(event: 'drain', listener: () => void): unknown }): Promise<void> {
-  return new Promise((resolve) => call.once('drain', () => resolve()))
 }
 
 /** Splits a stream into pieces of at most LIMITS.chunkBytesMin, the size with the best throughput. */

@@ -8,7 +8,7 @@ import { toBuffer } from '../../wire/metadata-message.js'
 import { contentHashToMessage } from '../../wire/package-id-message.js'
 import type { Endpoint } from '../transport/endpoint.js'
 import type { RpcClient } from '../transport/rpc-client.js'
-import { chunked, INSPECTED_BYTES_PER_MS, type OpenStream, sendStream } from './publish-call.js'
+import { chunked, type OpenStream, RESENT_BYTES_PER_MS, sendStream } from './publish-call.js'
 
 export interface UploadOptions {
   /** Exact size of the source. With it, a node can refuse a blob before its first byte. */
@@ -132,13 +132,7 @@ async function send(
     yield { trailer: { contentHash, sizeBytes: sizeBytes ?? source.readBytes } }
   }
   try {
-    return await sendStream(
-      endpoint,
-      caller,
-      open,
-      messages(),
-      () => source.readBytes / INSPECTED_BYTES_PER_MS,
-    )
+    return await sendStream(endpoint, caller, open, messages(), () => source.readBytes / RESENT_BYTES_PER_MS)
   } finally {
     timer.cancel()
     signal?.removeEventListener('abort', cancel)

@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache'
 import { isClaimable } from '../../access/access-store.js'
-import { canRead, holderOf, isAdmin, type KeyHolder } from '../../access/authority.js'
+import { canRead, holderOf, isAdmin, isPublisher, type KeyHolder } from '../../access/authority.js'
 import { JsonFields } from '../../access/json-fields.js'
 import { type ApiMethod, METHOD_ACCESS, type Need } from '../../access/method-access.js'
 import type { AccessMode } from '../../access/mode.js'
@@ -51,6 +51,8 @@ export interface KnownCaller extends ReadRights {
   readonly holder: KeyHolder
   /** Whether it can read a private registry. */
   readonly reads: boolean
+  /** Whether it has the role publisher, or a higher one, in any scope. */
+  readonly publishes?: boolean | undefined
   /** All restricted namespaces, in the state by which its visibility was decided. */
   readonly restricted?: readonly Namespace[] | undefined
 }
@@ -138,7 +140,7 @@ export class CallerCheck {
     if (this.#hasBackupKey(method, credentials)) return this.#admitBackupKey(method, credentials)
     if (access === undefined || isOpenFor(need, access.mode)) {
       if (this.parts.isReplaying?.()) throw replaying()
-      return undefined
+      return method === 'Upload' && access !== undefined ? this.#publisher(credentials) : undefined
     }
     // Whoever claims the registry has no role yet, but knows the secret of a node.
     if (method === 'ChangeAccess' && isClaimable(access)) return undefined
@@ -204,6 +206,18 @@ export class CallerCheck {
     await using view = await state.view()
     if (isOpenFor(need, view.accessFacts().book.settings?.mode ?? 'open')) return undefined
     throw notLoggedIn()
+  }
+
+  /** Publishers may upload more, also to an open registry. Everybody else is anonymous there, because keys cost nothing. */
+  async #publisher(credentials: Credentials): Promise<KnownCaller | undefined> {
+    try {
+      this.#checkContact()
+      const known = await this.#identify('WhoAmI', credentials)
+      return known?.publishes ? known : undefined
+    } catch (error) {
+      if (error instanceof MarketplaceError) return undefined
+      throw error
+    }
   }
 
   /** Returns who makes a call, or undefined if it does not say. @throws CALLER_UNKNOWN, KEY_REVOKED */
@@ -311,6 +325,7 @@ export class CallerCheck {
       keyId,
       holder,
       reads: canRead(facts, holder),
+      publishes: isPublisher(facts, holder),
       restricted: facts.book.settings?.restricted,
       administers: isAdmin(facts, holder),
       changedIndex: facts.book.settings?.changedIndex ?? 0,

@@ -3,6 +3,7 @@ import { type ContentHash, type Digest, sha256Hash } from '../../model/content-h
 import { MarketplaceError } from '../../model/error.js'
 import { formatPackageId } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
+import type { Clock } from '../../runtime/clock.js'
 import type { BlobUsage, StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import type { ListDemand } from '../package/listing.js'
@@ -216,6 +217,19 @@ export interface IntegrityProgress {
 
 /** Number of blobs checked between two reports. */
 const REPORT_BLOBS = 100
+/** Longest time between two reports, so that a large blob does not look like a stalled node. */
+const REPORT_MS = 5_000
+
+function settlesBy(clock: Clock, atMs: number, work: Promise<unknown>): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = clock.after(Math.max(0, atMs - clock.monotonicMs()), () => resolve(false))
+    const settled = () => {
+      timer.cancel()
+      resolve(true)
+    }
+    work.then(settled, settled)
+  })
+}
 
 /**
  * Reads the blobs of this node and checks their hashes. Damaged ones are set aside, and the repair
@@ -227,11 +241,18 @@ export async function* verifyIntegrity(
   contentHash: ContentHash | undefined,
   options: CallOptions = {},
 ): AsyncGenerator<IntegrityProgress, void, undefined> {
+  const { clock } = context
   let checked = 0
   let damaged: ContentHash[] = []
+  let reportedMs = clock.monotonicMs()
   for await (const info of blobsToVerify(context, contentHash, options)) {
+    const verifying = context.blobs.verify(info.digest)
+    while (!(await settlesBy(clock, reportedMs + REPORT_MS, verifying))) {
+      yield { checked, damaged: [], done: false }
+      reportedMs = clock.monotonicMs()
+    }
     checked++
-    if (!(await context.blobs.verify(info.digest))) {
+    if (!(await verifying)) {
       damaged.push(sha256Hash(info.digest))
       context.logger.error(
         { digest: info.digest },

@@ -2,9 +2,12 @@ import type { BlobInfo } from '../../blob/blob-store.js'
 import type { Digest } from '../../model/content-hash.js'
 import { checkDeclared, type Declared } from '../../model/declared-blob.js'
 import { MarketplaceError } from '../../model/error.js'
-import { checkBlobSize } from '../../model/metadata-rules.js'
-import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
+import { LIMITS } from '../../model/limit.js'
+import type { CallOptions, Principal, RegistryContext, ReplicatedBlob } from '../context.js'
 import { exactly } from './publish.js'
+
+/** Members of an older release refuse larger blobs than packages. */
+const LARGE_BLOBS_CLUSTER_VERSION = 4
 
 export interface Uploaded extends ReplicatedBlob {
   /** Log index that this node had applied after the upload. */
@@ -23,20 +26,31 @@ export async function upload(
   { caller }: CallOptions = {},
 ): Promise<Uploaded> {
   const { digest, sizeBytes } = header
-  if (sizeBytes !== undefined) checkBlobSize(sizeBytes)
+  if (sizeBytes !== undefined) checkSize(context, caller, sizeBytes)
   await context.uploads.check(caller, sizeBytes ?? 0)
+  using arriving = context.uploads.arrive(caller)
   let trailer: Declared = {}
   async function* chunks() {
     trailer = (yield* source) ?? {}
     await refuseTakenDown(context, digest ?? trailer.digest)
   }
+  async function* counted(all: AsyncIterable<Uint8Array>) {
+    for await (const chunk of all) {
+      checkSize(context, caller, arriving.bytes + chunk.length)
+      await context.uploads.check(caller, chunk.length)
+      arriving.bytes += chunk.length
+      yield chunk
+    }
+  }
   const check = (info: BlobInfo) => {
     if ((digest ?? trailer.digest) === undefined) throw noHash(info.sizeBytes)
-    checkBlobSize(info.sizeBytes)
+    if (info.sizeBytes === 0) throw empty()
     checkDeclared(info, trailer)
   }
   const body = sizeBytes === undefined ? chunks() : exactly(chunks(), sizeBytes, digest ?? 'the blob')
-  const held = await context.blobs.write(body, { ...header, check })
+  // What is declared and no larger than a package counts only once it is stored, because most of it becomes a package at once.
+  const isSmall = sizeBytes !== undefined && sizeBytes <= LIMITS.blobBytesMax
+  const held = await context.blobs.write(isSmall ? body : counted(body), { ...header, check })
   context.uploads.add(caller, [held])
   return { ...held, index: context.state.status().appliedIndex }
 }
@@ -46,6 +60,34 @@ async function refuseTakenDown({ state }: RegistryContext, digest: Digest | unde
   await using view = await state.view({ consistency: 'stale' })
   const refusal = digest && view.takedowns.archiveRefusal(digest)
   if (refusal) throw refusal
+}
+
+/** A call from within this process has no caller, and counts as a publisher's. @throws LIMIT_EXCEEDED */
+function checkSize({ state }: RegistryContext, caller: Principal | undefined, sizeBytes: number): void {
+  const refuse = (bytesMax: number, help: string) => {
+    if (sizeBytes <= bytesMax) return
+    throw new MarketplaceError({
+      reason: 'LIMIT_EXCEEDED',
+      field: 'size_bytes',
+      message: `the blob has at least ${sizeBytes} bytes, the limit is ${bytesMax}`,
+      help,
+      details: { limit: String(bytesMax) },
+    })
+  }
+  if (caller !== undefined && !caller.known?.publishes)
+    refuse(LIMITS.blobBytesMax, 'split it, or log in with a key that has the role publisher')
+  if (state.applied.clusterVersion < LARGE_BLOBS_CLUSTER_VERSION)
+    refuse(LIMITS.blobBytesMax, 'split it, or upgrade all members of the cluster')
+  refuse(LIMITS.largeBlobBytesMax, 'split it into smaller blobs')
+}
+
+function empty(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'size_bytes',
+    message: 'the upload is empty',
+    help: 'send at least one byte; to publish a version without content, call Register without a content hash',
+  })
 }
 
 function noHash(received: number): MarketplaceError {

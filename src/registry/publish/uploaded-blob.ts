@@ -1,4 +1,5 @@
 import type { Digest } from '../../model/content-hash.js'
+import { checkBlobSize } from '../../model/metadata-rules.js'
 import { blobMissing } from '../../model/missing-blob.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
@@ -17,7 +18,7 @@ export async function isHiddenBlob(
   return (await restrictedContent.in(view))(digest).isHidden
 }
 
-/** Makes sure that a majority holds a blob which a new version names by its hash. @throws BLOB_MISSING, NO_QUORUM */
+/** Makes sure that a majority holds a blob which a new version names by its hash. @throws BLOB_MISSING, NO_QUORUM, LIMIT_EXCEEDED */
 export async function ensureBlob(
   context: BlobContext,
   digest: Digest,
@@ -27,5 +28,7 @@ export async function ensureBlob(
     await using view = await openView(context, {}, options)
     if (await isHiddenBlob(context, view, digest, options)) throw blobMissing(digest)
   }
-  return context.blobs.ensure(digest)
+  const blob = await context.blobs.ensure(digest)
+  if (blob.sizeBytes > 0) checkBlobSize(blob.sizeBytes)
+  return blob
 }

@@ -83,3 +83,35 @@ test('uploads wait until their package is registered, and a publish leaves nothi
   await publish(context, signedPublish(next, content), inChunks(content), { caller: one })
   expect(context.uploads.bytesOf(one)).toBe(0)
 })
+
+test('a publisher may let one large blob wait, too', async () => {
+  const publisher = { ...one, known: { keyId: 'a', publishes: true } as never }
+  const waiting = uploads()
+  waiting.add(publisher, [blob('a', 2 * GIB)])
+  expect(await reasonOf(waiting.check(publisher, 16 * GIB))).toBeUndefined()
+  expect(await reasonOf(waiting.check(publisher, 16 * GIB + 1))).toBe('QUOTA_EXCEEDED')
+})
+
+test('an upload of unknown size counts while it arrives, and no longer once it has failed', async () => {
+  await using registry = await openTestRegistry()
+  const { context } = registry
+  context.uploads.add(one, [blob('a', 2 * GIB - 2_500, Number.MAX_SAFE_INTEGER)])
+  let sent = 0
+  async function* endless() {
+    for (; ; sent++) yield new Uint8Array(1_000)
+  }
+  expect(await reasonOf(upload(context, {}, endless(), { caller: one }))).toBe('QUOTA_EXCEEDED')
+  expect([sent, context.uploads.bytesOf(one)]).toEqual([2, 2 * GIB - 2_500])
+})
+
+test('a blob above 1 GiB becomes neither the content nor the readme of a version', async () => {
+  await using registry = await openTestRegistry()
+  const large = blob('a', GIB + 1)
+  const context = { ...registry.context, blobs: { ensure: async () => large } as never }
+  const metadata = metadataOf('acme/web@1.0.0')
+  for (const version of [
+    signedVersion(metadata, { contentHash: sha256Hash(large.digest) }),
+    signedVersion({ ...metadata, readmeSha256: large.digest }),
+  ])
+    expect(await reasonOf(register(context, version))).toBe('LIMIT_EXCEEDED')
+})

@@ -20,11 +20,12 @@ interface WaitingBlob {
 
 /**
  * Counts the uploaded bytes that no package refers to yet, for each caller and on this node only. A caller is a key, or a machine if the call
- * does not depend on a key. Uploads in progress do not count, because most of them become a package at once.
+ * does not depend on a key. Uploads in progress count only if they report their bytes to `arrive`.
  */
 export class WaitingUploads {
   readonly #blobs = new Map<Digest, WaitingBlob>()
   readonly #bytes = new Map<string, number>()
+  readonly #arriving = new Set<{ readonly caller: string; bytes: number }>()
 
   constructor(private readonly state: Pick<RegistryContext['state'], 'view'>) {}
 
@@ -35,7 +36,8 @@ export class WaitingUploads {
   async check(caller: Principal | undefined, sizeBytes: number): Promise<void> {
     if (caller === undefined) return
     const name = nameOf(caller)
-    const isTooMuch = () => this.bytesOf(caller) + sizeBytes > LIMITS.waitingBytesMax
+    const bytesMax = LIMITS.waitingBytesMax + (caller.known?.publishes ? LIMITS.largeBlobBytesMax : 0)
+    const isTooMuch = () => this.bytesOf(caller) + sizeBytes > bytesMax
     if (!isTooMuch()) return
     // Linearizable: a stale view would count a blob whose package was just registered.
     await using view = await this.state.view()
@@ -44,15 +46,29 @@ export class WaitingUploads {
     throw new MarketplaceError({
       reason: 'QUOTA_EXCEEDED',
       field: 'size_bytes',
-      message: `${name} has uploaded ${this.bytesOf(caller)} bytes that no package refers to; with these ${sizeBytes} it would be more than the limit of ${LIMITS.waitingBytesMax}`,
+      message: `${name} has uploaded ${this.bytesOf(caller)} bytes that no package refers to; with these ${sizeBytes} it would be more than the limit of ${bytesMax}`,
       help: 'register the packages of these uploads first, or wait: what no package refers to is removed after a day',
-      details: { limit: String(LIMITS.waitingBytesMax) },
+      details: { limit: String(bytesMax) },
     })
   }
 
   /** Uploaded bytes of a caller that wait for a package. */
   bytesOf(caller: Principal): number {
-    return this.#bytes.get(nameOf(caller)) ?? 0
+    const name = nameOf(caller)
+    let bytes = this.#bytes.get(name) ?? 0
+    for (const each of this.#arriving) if (each.caller === name) bytes += each.bytes
+    return bytes
+  }
+
+  /** Counts an upload in progress with its `bytes`, until it is disposed. */
+  arrive(caller: Principal | undefined): { bytes: number } & Disposable {
+    const upload = {
+      caller: caller ? nameOf(caller) : '',
+      bytes: 0,
+      [Symbol.dispose]: () => void this.#arriving.delete(upload),
+    }
+    this.#arriving.add(upload)
+    return upload
   }
 
   /** Whether a caller with a key has uploaded a blob that still waits. */
