@@ -9,7 +9,7 @@ import { archiveInvalid, entrySegments, foldPath } from './entry-path.js'
 import { readTar, type TarEntry } from './tar-reader.js'
 
 /** An entry with a checked path, within all limits. */
-export interface ArchiveEntry extends Omit<TarEntry, 'sha256'> {
+export interface ArchiveEntry extends Omit<TarEntry, 'checksum'> {
   /** Path below the top folder. Never empty. */
   readonly segments: readonly string[]
 }
@@ -64,8 +64,8 @@ export class ArchiveReader {
       if (earlier === undefined) {
         this.#contents.claim(entry, path)
         yield { ...entry, segments }
-        if (entry.kind === 'file') hashes.set(path, await entry.sha256())
-      } else if (earlier !== (await entry.sha256()))
+        if (entry.kind === 'file') hashes.set(path, await entry.checksum())
+      } else if (earlier !== (await entry.checksum()))
         throw archiveInvalid(entry.path, 'another entry has the same path, and other content')
     }
     this.#digests = {
