@@ -68,6 +68,11 @@ export function residentMib(node: NodeProcess): number {
   return memoryMib(node, 'VmRSS')
 }
 
+/** The most that it has been. */
+export function peakMib(node: NodeProcess): number {
+  return memoryMib(node, 'VmHWM')
+}
+
 /** The same without mapped files, whose pages the system takes back when it needs them. */
 export function allocatedMib(node: NodeProcess): number {
   return memoryMib(node, 'RssAnon')

@@ -20,7 +20,7 @@ import { resolve } from './resolve.js'
 import { search } from './search.js'
 import { searchMemory, searchSize } from './search-size.js'
 import { teams } from './teams.js'
-import { transfer } from './transfer.js'
+import { largeBlob, transfer } from './transfer.js'
 import { transparency } from './transparency.js'
 import { watch } from './watch.js'
 import { indexing } from './write-cost.js'
@@ -65,6 +65,11 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'The client and every node hash all bytes of a publish, and one node also unpacks them. Three nodes write to the one disk that `cp` has for itself. That alone allows ' +
       'a third of its speed.',
     measure: transfer,
+  },
+  'large-blob': {
+    title: 'A blob of 4 GiB',
+    about: 'It goes to three nodes and back, once. It needs 13 GiB of disk.',
+    measure: largeBlob,
   },
   encryption: {
     title: 'Encrypted connections',

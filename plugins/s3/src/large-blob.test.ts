@@ -1,5 +1,6 @@
-import { readdirSync } from 'node:fs'
+import { readdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { ListMultipartUploadsCommand } from '@aws-sdk/client-s3'
 import { afterAll, afterEach, expect, test } from 'vitest'
 import { bytesOf, digestOf, partsOf, readAll } from '../test/blobs.mjs'
@@ -8,6 +9,7 @@ import { keyOf } from './blob-key.js'
 import { Bucket } from './bucket.js'
 import { withS3 } from './index.js'
 import { MultipartUpload, PART_BYTES, PARTS_AT_ONCE_MAX, removeOldUploads } from './multipart-upload.js'
+import { S3BlobStore } from './s3-blob-store.js'
 import { checkSettings } from './s3-settings.js'
 
 const server = await startS3()
@@ -92,4 +94,14 @@ test('the parts of a process that crashed are removed, once no upload can take t
 
 test('four parts of 8 MiB are on their way at most', () => {
   expect([PARTS_AT_ONCE_MAX, PART_BYTES]).toEqual([4, 8 * 1024 * 1024])
+})
+
+test('a damaged blob that is too large for one copy request is set aside in parts', async () => {
+  const bucket = new Bucket(checkSettings(settings), parts.logger)
+  bucket.copy = () => Promise.reject(new Error('too large'))
+  await using limited = new S3BlobStore(bucket, parts.metrics, PART_BYTES)
+  await limited.write(partsOf(bytes), { digest })
+  writeFileSync(join(server.folder, 'packages/large', keyOf(digest)), bytesOf(bytes.length, 2))
+  expect(await limited.verify(digest)).toBe(false)
+  expect(await server.keys('large')).toEqual([`large/damaged/${digest}`])
 })
