@@ -6,6 +6,7 @@ import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as scopes from '../../src/access/access-scope.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
+import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import type * as library from '../../src/index.js'
 import { CLUSTER_VERSION } from '../../src/model/command.js'
 import { MarketplaceError } from '../../src/model/error.js'
@@ -235,6 +236,22 @@ test('nodes take no package that is too large for it to download', () => {
   expect(limits.LIMITS.blobBytesMax).toBeLessThanOrEqual(
     released<typeof limits>('model/limit').LIMITS.blobBytesMax,
   )
+})
+
+test('a node of the release refuses an upload that names its hash last, before the source is read', async () => {
+  const nodes = await ProcessCluster.make(1)
+  try {
+    nodes.program = releaseOf(RELEASE)
+    await nodes.start()
+    await using client = new MarketplaceBuilder().withCluster(nodes.endpoints).build()
+    const source = { [Symbol.asyncIterator]: () => expect.unreachable('the source was read') }
+    await expect(client.blobs.upload(source)).rejects.toMatchObject({
+      reason: 'UNSUPPORTED',
+      details: { readBytes: '0' },
+    })
+  } finally {
+    await nodes.close()
+  }
 })
 
 test('a signed scope means to this build what it means to the release', () => {
