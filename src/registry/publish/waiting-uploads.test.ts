@@ -97,7 +97,7 @@ test('an upload of unknown size counts while it arrives, and no longer once it h
   const { context } = registry
   context.uploads.add(one, [blob('a', 2 * GIB - 2_500, Number.MAX_SAFE_INTEGER)])
   let sent = 0
-  async function* endless() {
+  async function* endless(): AsyncGenerator<Uint8Array, undefined> {
     for (; ; sent++) yield new Uint8Array(1_000)
   }
   expect(await reasonOf(upload(context, {}, endless(), { caller: one }))).toBe('QUOTA_EXCEEDED')
