@@ -52,8 +52,8 @@ export const BODIES = {
     valuesMax: 250_000,
     arrivalMs: 120_000,
   },
-  /** The largest package, with its header and the envelopes of its chunks. */
-  upload: { ...SMALL, ...MOVING, format: 'envelopes', bytesMax: LIMITS.blobBytesMax + 16 * MIB },
+  /** The largest blob, with its header and the envelopes of its chunks. */
+  upload: { ...SMALL, ...MOVING, format: 'envelopes', bytesMax: LIMITS.largeBlobBytesMax + 256 * MIB },
   /** A whole registry. Only an admin may send it. */
   backup: { ...SMALL, ...MOVING, format: 'envelopes', bytesMax: Number.MAX_SAFE_INTEGER },
 } as const satisfies Record<string, BodyRule>
