@@ -119,7 +119,9 @@ function overview(
   rules: readonly ShownUpstreamRule[],
 ): readonly string[] {
   const free = states.filter(({ rule, isOnlyHere }) => rule === undefined && !isOnlyHere)
-  const onlyHere = states.filter(({ isOnlyHere, isWithdrawn }) => isOnlyHere && !isWithdrawn)
+  const onlyHere = states.filter(
+    ({ rule, isOnlyHere, isWithdrawn }) => isOnlyHere && !isWithdrawn && rule === undefined,
+  )
   const withdrawn = states.filter(({ isWithdrawn }) => isWithdrawn)
   const stopping = new Set(states.flatMap(({ rule }) => (rule === undefined ? [] : [rule])))
   const held = [...stopping].map((name) => {
