@@ -1,6 +1,3 @@
-/** The most that uploads leave free for the Raft log. Forecasts count a disk with less as full. */
-export const DISK_RESERVE_BYTES = 1024 ** 3
-
 /** The disk with the data folder of a node. */
 export interface DiskUse {
   /** What the node could still write. */

@@ -1,5 +1,6 @@
 import { statfs } from 'node:fs/promises'
-import { DISK_RESERVE_BYTES, type DiskUse } from '../model/disk-use.js'
+import type { DiskUse } from '../model/disk-use.js'
+import { LIMITS } from '../model/limit.js'
 import type { Clock, Timer } from '../runtime/clock.js'
 import type { FileSystem } from '../runtime/file-system.js'
 import { NodeFileSystem } from '../runtime/node-file-system.js'
@@ -62,7 +63,7 @@ export class DiskSpace implements AsyncDisposable {
     this.#last = {
       freeBytes: bavail * bsize,
       sizeBytes: blocks * bsize,
-      reserveBytes: DISK_RESERVE_BYTES,
+      reserveBytes: LIMITS.diskReserveBytesMax,
       growthBytesPerDay: growthPerDay(samples),
     }
     if (samples.at(-1) !== now) return

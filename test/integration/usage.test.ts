@@ -7,7 +7,7 @@ import { NO_CONDITIONS } from '../../src/access/policy-retention.js'
 import { toNamePattern, toUpstreamName } from '../../src/access/upstream.js'
 import { EXIT } from '../../src/cli/exit-code.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
-import { DISK_RESERVE_BYTES } from '../../src/model/disk-use.js'
+import { LIMITS } from '../../src/model/limit.js'
 import type { Namespace } from '../../src/model/package-id.js'
 import { silentLogger } from '../../src/runtime/logger.js'
 import { sealText } from '../../src/storage/sealed-text.js'
@@ -101,7 +101,7 @@ test('the history of one member gives a warning through another, in usage and in
   })
   expect(nodes).toMatchObject([
     { disk: { growthBytesPerDay: null, daysUntilFull: null } },
-    { disk: { daysUntilFull: 0, reserveBytes: DISK_RESERVE_BYTES } },
+    { disk: { daysUntilFull: 0, reserveBytes: LIMITS.diskReserveBytesMax } },
   ])
   expect(warnings).toEqual([
     expect.stringContaining(`the disk of ${nodeId} is full, or will be within a day`),
