@@ -32,6 +32,7 @@ import {
   WEBHOOK_COMMANDS,
   WITNESS_COMMANDS,
 } from '../../test/state/newest-history.js'
+import { retentionCommands } from '../../test/state/retention.js'
 import { cacheCommands } from '../../test/state/upstream-cache.js'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
 import type { Command } from '../model/command.js'
@@ -221,6 +222,11 @@ describe('golden files of format 1', () => {
     ['witnesses of the log', 'witness', { 'raise-version-to-3': raise(3), ...WITNESS_COMMANDS }],
     ['versions of other registries', 'origin', { 'raise-version-to-3': raise(3), ...ORIGIN_COMMANDS }],
     ["npm's documents", 'manifest', { 'raise-version-to-4': raise(4), ...MANIFEST_COMMANDS }],
+    [
+      'retention rules',
+      'retention',
+      { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...retentionCommands() },
+    ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(
     'commands about %s, and what they write beside the rest, are the bytes on file',

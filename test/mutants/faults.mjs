@@ -7,6 +7,13 @@
  */
 export const FAULTS = [
   {
+    name: 'the days after a backup count as days without a download',
+    runner: ['vitest', 'run', 'src/state/policy/retention.test.ts'],
+    file: 'src/state/statistics/last-downloads.ts',
+    find: 'found?.historyId === historyOf(reader) ? found.day : undefined',
+    replace: 'found?.day',
+  },
+  {
     name: 'a state is passed on that the others contradict',
     runner: ['vitest', 'run', 'src/node/snapshot/snapshot-transfer.test.ts'],
     file: 'src/node/snapshot/snapshot-sender.ts',

@@ -22,6 +22,7 @@ import {
   setTag,
   unpublish,
 } from './package-change.js'
+import { retentionCommands } from './retention.js'
 import { cacheCommands } from './upstream-cache.js'
 
 const anna = { verifiedKeys: [realKey('anna')] }
@@ -466,7 +467,8 @@ export function newestHistory(): Log {
   log.command(...Object.values(WITNESS_COMMANDS))
   log.stampMs += 61_000
   log.command(...Object.values(ADVISORY_COMMANDS), ...Object.values(policyCommands))
-  log.command(...Object.values(ruleCommands(log.entries.length + 1)))
+  const firstRuleIndex = log.entries.length + 1
+  log.command(...Object.values(ruleCommands(firstRuleIndex)))
   log.stampMs += 61_000
   log.command(...Object.values(UPSTREAM_COMMANDS))
   log.configuration({ ...configuration(), historyId: 'b3'.repeat(16) as HistoryId })
@@ -474,6 +476,15 @@ export function newestHistory(): Log {
   log.stampMs += PURGE_AFTER_MS
   log.command(...Object.values(cacheCommands(log.stampMs)))
   log.stampMs += 61_000
+  const reserve = { action: 'reserveNames', packages: toNamePattern('@kept/*') } as const
+  log.command(access(reserve, 'anna', { request: 239, signedAtMs: log.stampMs }))
+  // Some tests allow a package only two versions.
+  const { 'kept/web@1.0.2': _, ...retention } = retentionCommands(
+    log.stampMs,
+    log.entries.length,
+    firstRuleIndex + 2,
+  )
+  log.command(...Object.values(retention))
   log.command(...Object.values(moveCommands(log.stampMs)))
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',

@@ -44,3 +44,12 @@ test.each([
 ] as const)('the rule %j, later %j, keeps what both allow', (kept, later, expected) => {
   expect(narrowed([{ ...rule, ...kept }], { ...rule, ...later })).toMatchObject(expected)
 })
+
+test('a retention rule that was changed since the backup is removed', () => {
+  const named = { namespace: 'acme', rule: 'ci' }
+  const changes = [
+    logged('setRetentionRule', { ...named, keepLast: 50 }),
+    logged('removeRetentionRule', named),
+  ]
+  expect(revocationsOf(changes)).toEqual(changes.map(() => ({ action: 'removeRetentionRule', ...named })))
+})

@@ -1,14 +1,16 @@
 import { beforeEach, expect, test } from 'vitest'
 import { runFor } from '../../../test/sim/run-until.js'
 import { SimClock } from '../../../test/sim/sim-clock.js'
-import { access, realKey } from '../../../test/state/access.js'
+import { access, changes, realKey } from '../../../test/state/access.js'
 import { NOON_MS, raise, register } from '../../../test/state/history.js'
 import { Replica } from '../../../test/state/replica.js'
+import { setRule } from '../../../test/state/retention.js'
 import type { Command } from '../../model/command.js'
 import { parsePackageRef, toNamespace } from '../../model/package-id.js'
 import type { ViewOptions } from '../../node/replicated-state.js'
 import { silentLogger } from '../../runtime/logger.js'
 import { Purger } from './purger.js'
+import { retentionUsage } from './retention-usage.js'
 
 const DAY_MS = 86_400_000
 const HOUR_MS = 3_600_000
@@ -127,4 +129,27 @@ test('each batch sees the one before, however late the node flushes', async () =
   node('one', ({ minIndex = 0 }) => (minIndex > flushed.machine.appliedIndex ? replica : flushed).view())
   await runFor(simulated, 2 * 60_000)
   expect(await left('acme/web')).toEqual(['1.0.0'])
+})
+
+test('releases go as the preview says: all that a staying version admits stay, and the others follow their dependents', async () => {
+  const publish = (id: string, on?: string) => {
+    const [name = '', requirement = ''] = on?.split('@') ?? []
+    const dependencies = on ? [{ ...parsePackageRef(name), requirement, kind: 'normal' as const }] : []
+    return replica.apply(register(id, { ...anna, metadata: { dependencies } }))
+  }
+  await replica.apply(raise(4))
+  for (const version of ['1.0.0', '1.1.0', '1.2.0', '1.3.0', '1.4.0']) await publish(`acme/core@${version}`)
+  await publish('other/app@1.0.0', 'acme/core@^1.2.0')
+  await publish('acme/web@1.0.0', 'acme/core@=1.0.0')
+  await publish('acme/web@1.1.0')
+  for (const change of [changes.claim('anna'), setRule('last', { keepLast: 1, releases: true })])
+    await replica.apply(access(change, 'anna'))
+  await using view = replica.view()
+  const usage = await retentionUsage(view, { nowMs: nowMs(), work: { step: () => undefined } })
+  node('one')
+  await runFor(simulated, 3 * HOUR_MS)
+  expect([await left('acme/core'), await left('acme/web')]).toEqual([['1.2.0', '1.3.0', '1.4.0'], ['1.1.0']])
+  await using after = replica.view()
+  const sizeBytes = view.quotas.use(namespace).bytes - after.quotas.use(namespace).bytes
+  expect(usage).toEqual([{ namespace, rule: 'last', versionCount: 3, sizeBytes }])
 })
