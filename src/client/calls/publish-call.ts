@@ -17,6 +17,8 @@ export type { Content } from '../../interface/package-store.js'
  * call counts as stalled.
  */
 export const RESENT_BYTES_PER_MS = 1024
+/** A node that unpacks and hashes stored content more slowly than this counts as stalled. */
+export const INSPECTED_BYTES_PER_MS = 10 * 1024
 const QUEUED_MESSAGES_MAX = 2
 
 /** Publishes a version through one node. */
