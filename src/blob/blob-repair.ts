@@ -121,6 +121,11 @@ export class BlobRepair implements AsyncDisposable {
     this.#pump()
   }
 
+  /** Reports a blob that has lost its last reference. If it is still looked for, a scrub checks that and ends the search. */
+  unwanted(digest: Digest): void {
+    if (this.#queue.has(digest)) this.scrubSoon()
+  }
+
   /** Reports that a peer became reachable: failed fetches are retried at once. */
   peersChanged(): void {
     this.#retryNow()

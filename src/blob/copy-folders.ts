@@ -13,7 +13,7 @@ const READ_BYTES = 256 * 1024
 
 /**
  * Named folders outside the data folder that blobs can be copied to, as `ab/cdef…` like in a node's own store. The
- * registry never removes a copy and never relies on one. Several nodes may share a folder.
+ * registry never relies on a copy, and removes one only after a takedown. Several nodes may share a folder.
  */
 export class CopyFolders {
   constructor(
@@ -58,6 +58,22 @@ export class CopyFolders {
       if (!(error instanceof FileError)) throw error
       throw failed(name, error)
     }
+  }
+
+  /** Removes the copies of a blob. @throws STORAGE_FAILED, after it has tried all folders */
+  async remove(digest: Digest): Promise<void> {
+    const shard = digest.slice(0, 2)
+    const path = `${shard}/${digest.slice(2)}`
+    let failure: unknown
+    for (const [name, files] of this.folders)
+      try {
+        if ((await files.stat(path)) === undefined) continue
+        await files.remove(path)
+        await files.syncFolder(shard)
+      } catch (error) {
+        failure = error instanceof FileError ? failed(name, error) : error
+      }
+    if (failure !== undefined) throw failure
   }
 }
 

@@ -35,6 +35,7 @@ async function start() {
       notes.push({ noted, lost })
       for (const digest of noted) lost ? cluster.copied.delete(digest) : cluster.copied.add(digest)
     },
+    written: async (digest) => (cluster.referenced.has(digest) ? undefined : behind.delete(digest)),
     limits: { notedMax: 5, compareIntervalMs: 10_000 },
   })
   copier.start()
@@ -73,6 +74,20 @@ test('the leader copies what is referenced, then what is published, and nobody e
   copier.wanted([later])
   expect(copier.lag().blobs).toBe(0)
   expect(await behind.info(later)).toBeUndefined()
+})
+
+test('a blob that is taken down during its copy does not stay, and does not count as copied', async () => {
+  const { behind, cluster, publish, copier, until } = await start()
+  await until(() => cluster.copied.size === COUNT)
+  const write = behind.write.bind(behind)
+  const next = await publish(70)
+  behind.write = (...args) => {
+    cluster.referenced.delete(next)
+    return write(...args)
+  }
+  copier.wanted([next])
+  await until(() => copier.lag().blobs === 0)
+  expect([await behind.info(next), cluster.copied.has(next)]).toEqual([undefined, false])
 })
 
 test('while the store is away, blobs wait; what it has lost or damaged is copied again', async () => {

@@ -1,5 +1,5 @@
 import type { Digest } from '../model/content-hash.js'
-import { hasReason } from '../model/error.js'
+import { hasReason, undefinedOn } from '../model/error.js'
 import type { Clock } from '../runtime/clock.js'
 import type { Logger } from '../runtime/logger.js'
 import type { ReferencedBlob } from './blob-repair.js'
@@ -40,6 +40,8 @@ export interface StoreCopierParts {
   isLeader(): boolean
   /** Replicates that tiered storage has these blobs, or has lost them. */
   note(digests: readonly Digest[], lost: boolean): Promise<void>
+  /** Called after each write to the store. The blob may have been taken down while it was on its way. */
+  written?(digest: Digest): Promise<void>
   readonly clock: Clock
   readonly logger: Logger
   readonly limits?: Partial<CopierLimits>
@@ -177,8 +179,10 @@ export class StoreCopier implements AsyncDisposable {
       })
       if (found === undefined) return false
       await this.#scope.orClosed(behind.write(found.body, found.info))
+      await this.#scope.orClosed(Promise.resolve(this.parts.written?.(digest)))
     }
-    if (await this.#scope.orClosed(behind.verify(digest))) return true
+    const isGood = await this.#scope.orClosed(behind.verify(digest)).catch(undefinedOn('BLOB_NOT_FOUND'))
+    if (isGood !== false) return isGood === true
     // A store that damages each copy must not keep this node busy: the next try comes after a pause.
     if (isAgain) throw new Error(`the store damages its copy of ${digest}`)
     logger.warn({ digest }, 'tiered storage had a damaged copy; it gets another one')

@@ -159,8 +159,9 @@ export async function openNodeCore(options: NodeCoreOptions, closers: Closers): 
   const logDuties =
     log && new LogDuties({ ...{ state: node, log, witnesses, clock: nodeClock, random: nodeRandom, logger } })
   const isMirror = options.mirror !== undefined
+  const unwanted = (digest: Digest) => repair.unwanted(digest)
   const context = makeRegistryContext(
-    { isMirror, state, blobs, garbage, search, solver, stores, signForNpm, log, logger, metrics },
+    { isMirror, state, blobs, garbage, unwanted, search, solver, stores, signForNpm, log, logger, metrics },
     closers,
   )
   return {

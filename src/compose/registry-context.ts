@@ -64,6 +64,8 @@ export interface ContextParts
   extends Pick<BlobParts, 'state' | 'logger' | 'metrics'>,
     Pick<RegistryContext, 'blobs' | 'signForNpm' | 'log' | 'isMirror'> {
   readonly garbage: RegistryContext['garbage'] & { collect(digest: Digest): Promise<unknown> }
+  /** Called with each blob that was taken down, so that nothing goes on fetching it. */
+  readonly unwanted?: (digest: Digest) => void
   readonly search: SearchIndex
   readonly solver: DependencySolver
   /** Folders that packages can be copied to, by name; default: none. */
@@ -126,7 +128,12 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   const searchFeed = closers.use('search feed', new SearchFeed({ state, index: search, clock, logger }))
   const popularityFeed = new PopularityFeed({ state, index: search, clock, logger })
   closers.use('popularity feed', popularityFeed)
-  const takedowns = new TakedownSweeper({ state, remove: (digest) => garbage.collect(digest), clock, logger })
+  const stores = new CopyFolders(sources.stores ?? new Map(), random)
+  const remove = (digest: Digest) => {
+    sources.unwanted?.(digest)
+    return garbage.collect(digest).finally(() => stores.remove(digest))
+  }
+  const takedowns = new TakedownSweeper({ state, remove, clock, logger })
   closers.use('takedowns', takedowns)
   const outbound = new NodeOutbound()
   closers.add('requests to other servers', () => outbound.close())
@@ -153,7 +160,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     garbage,
     takedowns,
     uploads: new WaitingUploads(state),
-    stores: new CopyFolders(sources.stores ?? new Map(), random),
+    stores,
     downloads: new DownloadCounter({ state, clock, random, logger }),
     changes: new ChangeHub({ state, clock }),
     lookAlikes: new TyposquatDetector({ state, clock, logger }),

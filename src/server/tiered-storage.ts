@@ -9,6 +9,7 @@ import { newRequestId } from '../model/request-id.js'
 import type { Backend, BackendParts, SharedStore } from '../order/backend.js'
 import { SharedGarbageCollector } from '../order/shared-garbage-collector.js'
 import { referencedBlobs } from '../registry/blob/blob-feed.js'
+import { TakedownSweeper } from '../registry/takedown/takedown-sweeper.js'
 import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
 import { loadBackend } from './load-backend.js'
@@ -110,7 +111,7 @@ export async function openTieredStorage(
   return store
 }
 
-/** Begins to copy packages to the store while this node leads, and to remove unused ones there. */
+/** Begins to copy packages to the store while this node leads, and to remove there what is unused or was taken down. */
 export function startTieredStorage(
   { logger, closers }: StartupContext,
   { node, context }: NodeCore,
@@ -118,10 +119,13 @@ export function startTieredStorage(
 ): StoreCopier {
   const clock = nodeClock
   const random = nodeRandom
+  const garbage = new SharedGarbageCollector({ ...{ state: node, store: behind, clock, random, logger } })
+  closers.use('garbage collection of tiered storage', garbage)
   const copier = new StoreCopier({
     ...{ blobs: context.blobs, behind, clock, logger },
     referenced: () => referencedBlobs(node, undefined),
     isLeader: () => node.status().role === 'leader' && node.applied.clusterVersion >= NOTED_SINCE_VERSION,
+    written: (digest) => garbage.removeIfTakenDown(digest),
     note: async (digests, lost) => {
       await node.propose({ type: 'copied', requestId: newRequestId(random), digests, lost })
     },
@@ -135,9 +139,14 @@ export function startTieredStorage(
     await copier[Symbol.asyncDispose]()
   })
   copier.start()
-  const garbage = new SharedGarbageCollector({ ...{ state: node, store: behind, clock, random, logger } })
-  closers.use('garbage collection of tiered storage', garbage)
   garbage.start()
+  const takedowns = new TakedownSweeper({
+    state: node,
+    remove: (digest) => garbage.collect(digest),
+    clock,
+    logger,
+  })
+  closers.use('takedowns in tiered storage', takedowns).start()
   return copier
 }
 

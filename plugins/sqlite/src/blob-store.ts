@@ -134,9 +134,13 @@ export class SqliteBlobStore implements BlobStore, AsyncDisposable {
 
   async delete(digest: Digest): Promise<void> {
     const found = this.file.read(() => this.#find.get(digest))
-    if (found === undefined) return
-    this.file.change({ sync: true }, () => this.#hide.run(found.file))
-    await this.#discard(found.file)
+    if (found !== undefined) {
+      this.file.change({ sync: true }, () => this.#hide.run(found.file))
+      await this.#discard(found.file)
+    }
+    await this.#discardAll('damaged_sha256 = ?', digest)
+    // The write-ahead log still has the bytes, and so has the file until the zeros of the log are moved there.
+    this.file.read(() => this.file.database.pragma('wal_checkpoint(TRUNCATE)'))
   }
 
   async *list(after?: Digest): AsyncGenerator<BlobInfo> {

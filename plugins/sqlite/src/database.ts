@@ -44,6 +44,8 @@ export function openDatabase(path: string): Database.Database {
     // Readers in other programs and this process do not wait for each other.
     if (database.pragma('journal_mode = WAL', { simple: true }) !== 'wal') throw noSharedMemory(path)
     database.pragma(`journal_size_limit = ${LOG_KEPT_BYTES}`)
+    // Otherwise a file that was taken down would stay in free pages.
+    database.pragma('secure_delete = ON')
     return database
   } catch (error) {
     database.close()

@@ -7,9 +7,13 @@ import { type CommandResult, type RefusedResult, refused } from '../command-resu
 import { keys, TABLE, ranges as tables } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
 import { bodyEncoder, decodeBody, readBody, type StateReader } from '../stored-value.js'
+import { readBlobTakedown } from '../takedown/takedowns.js'
 import { readBlobReference } from './blob-references.js'
 
 const STAGES = ['unused', 'leaving', 'gone'] as const
+
+/** If a node fails while it deletes a blob that was taken down, another one may go on after this long, not after a day. */
+export const TAKEDOWN_LEAVING_MS = 5 * 60_000
 
 /**
  * How far a blob without references has come, in a store that all nodes share. `unused`: it stays for the length of a lease. `leaving`: it is
@@ -23,7 +27,7 @@ export interface Unused {
   readonly by?: RequestId | undefined
 }
 
-/** Lets each of the blobs take its next step if it may. A repeated command changes nothing. */
+/** Lets each of the blobs take its next step if it may. One that was taken down begins to leave at once. A repeated command changes nothing. */
 export function applyCollect(context: ApplyContext, command: CollectCommand): CommandResult {
   for (const digest of command.digests) advance(context, digest, command)
   return { type: 'ticked' }
@@ -83,13 +87,14 @@ function advance(
   }
   if (deleted) {
     if (before?.stage === 'leaving' && before.by === requestId) enter('gone')
+  } else if (before?.stage === 'gone' && isOld) writer.delete(key)
+  else if (!isUsed && readBlobTakedown(writer, digest) !== undefined) {
+    if (before?.stage !== 'leaving' || before.sinceMs + TAKEDOWN_LEAVING_MS <= counters.logTimeMs)
+      enter('leaving')
   } else if (before === undefined) {
     if (!isUsed) enter('unused')
   } else if (before.stage === 'unused') {
     if (isUsed) writer.delete(key)
     else if (isOld) enter('leaving')
-  } else if (isOld) {
-    if (before.stage === 'leaving') enter('leaving')
-    else writer.delete(key)
-  }
+  } else if (isOld) enter('leaving')
 }

@@ -8,7 +8,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { type RefusedResult, refused } from '../command-result.js'
 import { keys, ranges, TABLE } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
-import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -117,6 +117,18 @@ export class StoredTakedowns {
 
   of(target: TakedownTarget): Takedown | undefined {
     return readTakedown(this.reader, target)
+  }
+
+  ofBlob(digest: Digest): Takedown | undefined {
+    return readBlobTakedown(this.reader, digest)
+  }
+
+  /** Returns the log time of the last takedown of a file after a log index, or 0. Reads all of them. */
+  async lastAtMs(afterIndex: number): Promise<number> {
+    const all = await this.ranges.list(ranges.blobTakedowns(), (key, body) =>
+      decodeBody(key, body, decodeTakedown),
+    )
+    return all.reduce((last, { index, atMs }) => (index > afterIndex ? Math.max(last, atMs) : last), 0)
   }
 
   /** Returns the error for whoever asks for a version. Its reason is one that released clients know. */
