@@ -120,6 +120,12 @@ export class BackupFolder {
     return await writeWhole(path, source)
   }
 
+  /** Removes a blob, and what an interrupted run has left of it. */
+  async removeBlob(digest: Digest): Promise<void> {
+    const path = this.blobPath(digest)
+    for (const each of [path, path + PARTIAL]) await onDisk(each, () => rm(each, { force: true }))
+  }
+
   /** Writes the manifest, which makes this backup valid, then removes the state file of the previous backup. */
   async complete(manifest: BackupManifest): Promise<void> {
     // Some network shares cannot sync folders. That is acceptable: each file is synced, and hashes reveal missing files.

@@ -1,5 +1,6 @@
 import type { StateStream } from '../client/calls/backup-call.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
+import type { Digest } from '../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../model/error.js'
 import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
 import type { ReferencedBlob } from '../state/state-view.js'
@@ -10,6 +11,8 @@ import type { BackupManifest } from './backup-manifest.js'
 const FETCHES_MAX = 4
 /** Attempts to fetch the state if the transfer breaks off. Each attempt asks another node. */
 const STATE_TRIES_MAX = 3
+/** Attempts if files go while the backup runs. */
+const BACKUP_TRIES_MAX = 3
 
 export interface BackupOptions {
   /** Whether to read without a quorum. The backup may then lack the newest writes. Default false. */
@@ -31,7 +34,8 @@ export interface BackupSummary extends BackupManifest {
 
 /**
  * Takes a consistent backup of a running cluster: the state at one log index, and every blob that it refers to. Undamaged blobs
- * from an earlier or interrupted backup are not fetched again. The hash of every blob is checked, old or new.
+ * from an earlier or interrupted backup are not fetched again. The hash of every blob is checked, old or new. Files that were
+ * taken down are removed from the folder.
  * @throws CLUSTER_MISMATCH if the folder holds a backup of another cluster; FILE_INVALID; errors of the cluster
  */
 export async function takeBackup(
@@ -40,6 +44,21 @@ export async function takeBackup(
   options: BackupOptions = {},
 ): Promise<BackupSummary> {
   const folder = await BackupFolder.openOrMake(path)
+  for (let attempt = 1; ; attempt++)
+    try {
+      return await takeOnce(client, folder, options)
+    } catch (error) {
+      // A takedown removes files at once. A newer state no longer refers to them.
+      if (!hasReason(error, 'PURGED', 'BLOB_NOT_FOUND')) throw error
+      if (attempt === BACKUP_TRIES_MAX) throw lacksFile(error)
+    }
+}
+
+async function takeOnce(
+  client: Pick<MarketplaceClient, 'stateStream' | 'download'>,
+  folder: BackupFolder,
+  options: BackupOptions,
+): Promise<BackupSummary> {
   const { header, state } = await fetchState(client, folder, options)
   const blobs = { count: 0, bytes: 0 }
   const fetched = { count: 0, bytes: 0 }
@@ -59,10 +78,18 @@ export async function takeBackup(
     blobs.bytes += kept.sizeBytes
     options.onProgress?.({ phase: 'blobs', bytes: blobs.bytes, blobs: blobs.count })
   }
-  await forEach(blobsInSnapshot(folder.readState(state.file)), take)
+  const takenDown = new Set<Digest>()
+  await forEach(
+    blobsInSnapshot(folder.readState(state.file), (digest) => takenDown.add(digest)),
+    take,
+  )
+  if (takenDown.size > 0)
+    for await (const { digest } of blobsInSnapshot(folder.readState(state.file))) takenDown.delete(digest)
   const { clusterId, historyId, index, term, logTimeMs } = header
   const manifest: BackupManifest = { clusterId, historyId, index, term, logTimeMs, state, blobs }
   await folder.complete(manifest)
+  // Only now: the previous backup needed them.
+  for (const digest of takenDown) await folder.removeBlob(digest)
   return { ...manifest, fetched }
 }
 
@@ -157,6 +184,12 @@ async function* counted(
     progress(bytes)
     yield piece
   }
+}
+
+function lacksFile({ reason, message, details }: MarketplaceError): MarketplaceError {
+  const help =
+    'if versions were taken down meanwhile, run the backup again. Otherwise run `ggen-market cluster verify`'
+  return new MarketplaceError({ reason, message: `the backup is not complete: ${message}`, help, details })
 }
 
 function ofAnotherCluster(path: string, known: BackupManifest, stream: StateStream): MarketplaceError {
