@@ -29,6 +29,10 @@ export class Readmes implements AsyncDisposable {
     await this.#end()
   }
 
+  clear(): void {
+    this.#kept.clear()
+  }
+
   /** Returns the HTML if it is known already. */
   find(key: Digest): string | undefined {
     return this.#kept.get(key)?.toString()

@@ -7,7 +7,7 @@ import { type GatewayCaller, tokenMissing } from '../src/gateway/callers.js'
 import { acceptsGzip } from '../src/gateway/document.js'
 import { EXPLAINS } from '../src/gateway/edge/route-rule.js'
 import type { GatewayParts } from '../src/gateway/gateway.js'
-import { httpStatusOf, notFound } from '../src/gateway/gateway-error.js'
+import { httpStatusOf, notFound, throwTakedownOr } from '../src/gateway/gateway-error.js'
 import { refusalOf } from '../src/gateway/refusal.js'
 import { LATEST, versionIn } from '../src/gateway/rest/package-path.js'
 import { sessionCookies, sessionIn } from '../src/gateway/session-cookie.js'
@@ -55,6 +55,7 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
   const assets = new Assets(folder)
   return (parts) => async (app) => {
     const readmes = new Readmes(join(folder, 'readme-worker.mjs'))
+    parts.purge.add(() => readmes.clear())
     app.addHook('onClose', () => readmes[Symbol.asyncDispose]())
     const path = (below: string, request: FastifyRequest) =>
       `${new URL(parts.url('', request)).pathname.replace(/\/$/, '')}${below}`
@@ -158,7 +159,8 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
           throw notFound(`a package has no page ${JSON.stringify(part)}`, 'follow a link on its first page')
         const isPart = (PACKAGE_PARTS as readonly string[]).includes(version ?? '')
         const query = versionIn({ ...ref, version: isPart ? LATEST : (version ?? LATEST) })
-        const data = await readPackage(caller, query)
+        const ask = () => query.version && caller.client.get(query)
+        const data = await readPackage(caller, query).catch((error) => throwTakedownOr(error, ask))
         const { cursor } = request.query
         return partOf(caller, data, isPart ? version : part, cursor)
       })

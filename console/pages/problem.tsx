@@ -13,7 +13,7 @@ export function ProblemPage({
   /** The page that was asked for. */
   readonly asked: string
 }) {
-  const title = status === 404 ? 'Not found' : status === 401 ? 'Sign in first' : 'This did not work'
+  const title = { 401: 'Sign in first', 404: 'Not found', 410: 'Taken down' }[status] ?? 'This did not work'
   return (
     <Layout title={title}>
       <section class="problem">

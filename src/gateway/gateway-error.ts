@@ -61,6 +61,24 @@ export function isAccessRefusal(error: unknown): error is MarketplaceError {
   return hasReason(error, 'CALLER_UNKNOWN', 'KEY_REVOKED', 'NOT_ALLOWED')
 }
 
+/**
+ * Listings lack a version that was taken down, and may lack its package.
+ * @param ask asks the registry for that very version
+ * @throws the takedown if that is why something was not found, or else the error
+ */
+export async function throwTakedownOr(
+  error: unknown,
+  ask: () => Promise<unknown> | undefined,
+): Promise<never> {
+  if (!hasReason(error, 'PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND')) throw error
+  try {
+    await ask()
+  } catch (refusal) {
+    if (refusal instanceof MarketplaceError && refusal.details.takenDownAt !== undefined) throw refusal
+  }
+  throw error
+}
+
 /** Returns the answer to a call that another caller made. If that one was refused, it makes a call of its own. */
 export function orOwnCall<T>(shared: Promise<T>, own: () => Promise<T>): Promise<T> {
   return shared.catch((error: unknown) => (isAccessRefusal(error) ? own() : Promise.reject(error)))

@@ -16,6 +16,7 @@ import type { Logger } from '../runtime/logger.js'
 import type { SharedCache } from '../runtime/shared-cache.js'
 import type { Tracer } from '../runtime/tracer.js'
 import { ArchiveCache } from './cache/archive-cache.js'
+import { CachePurge } from './cache/cache-purge.js'
 import { ChangeFeed } from './cache/change-feed.js'
 import { LocalPackages } from './cache/local-packages.js'
 import { PackageCache } from './cache/package-cache.js'
@@ -88,6 +89,7 @@ export interface GatewayParts {
   readonly clock: Clock
   readonly local: LocalPackages | undefined
   readonly archives: ArchiveCache
+  readonly purge: Pick<CachePurge, 'add'>
   readonly logins: LoginSessions
   readonly connect: Connect
   /** Makes calls without a token. */
@@ -157,9 +159,11 @@ export class Gateway implements AsyncDisposable {
       return found
     }
     const publicUrl = () => publicUrls().main
-    const archives = new ArchiveCache(GATEWAY_LIMITS.archiveBytesMax, options.cache)
     const { cache } = options
-    const documents = cache?.secret && new SharedDocuments(cache, cache.secret, publicUrl)
+    const purge = new CachePurge(clock, cache)
+    app.addHook('onClose', async () => purge[Symbol.dispose]())
+    const archives = new ArchiveCache(GATEWAY_LIMITS.archiveBytesMax, cache && purge)
+    const documents = cache?.secret && new SharedDocuments(purge, cache.secret, publicUrl)
     const changes = new ChangeFeed(clock)
     const authorizer = new Authorizer(changes, clock)
     const anonymous = callers.enter(undefined, 'http')
@@ -170,7 +174,7 @@ export class Gateway implements AsyncDisposable {
       publicUrls,
     })
     const parts: GatewayParts = {
-      ...{ changes, authorizer, archives, anonymous, logger, clock },
+      ...{ changes, authorizer, archives, purge, anonymous, logger, clock },
       url: (path, request) => `${publicUrls().of(request)}${path}`,
       packages: new PackageCache(changes, authorizer, GATEWAY_LIMITS.documentBytesMax, documents),
       upstreams: new UpstreamCache(clock, GATEWAY_LIMITS.upstreamDocumentBytesMax, archives, changes),
@@ -181,6 +185,8 @@ export class Gateway implements AsyncDisposable {
       stateOf: (request) => edge.stateOf(request),
       callerOf: (request, authorization) => edge.stateOf(request).caller(authorization),
     }
+    for (const each of [archives, parts.upstreams]) purge.add(() => each.clear())
+    changes.onTakedown((atMs) => purge.begin(atMs))
     app.setErrorHandler((error, request, reply) => refuse(error, request, reply, logger))
     app.setNotFoundHandler((request, reply) =>
       refuse(

@@ -10,7 +10,7 @@ import type { Cached } from './cache/package-cache.js'
 import type { GatewayCaller } from './callers.js'
 import { hasTag } from './document.js'
 import type { GatewayParts } from './gateway.js'
-import { HttpError, notFound } from './gateway-error.js'
+import { HttpError, notFound, throwTakedownOr } from './gateway-error.js'
 
 /** The archives of a package, by the version without build metadata. */
 interface PackageFiles extends Cached {
@@ -53,17 +53,30 @@ export async function findArchive(
   ref: PackageRef,
   versionText: string,
 ): Promise<Archive> {
-  const { item, stale } = await parts.packages.find('files', ref, caller, filesOf)
-  const wanted = parseVersion(versionText)
-  const file = item.files.get(versionIdentity(wanted))
+  const ask = () => askForVersion(parts, caller, ref, versionText)
+  const found = parts.packages.find('files', ref, caller, filesOf)
+  const { item, stale } = await found.catch((error) => throwTakedownOr(error, ask))
+  const file = item.files.get(versionIdentity(parseVersion(versionText)))
   if (file === undefined) {
-    const { index: minIndex, historyId } = parts.changes
     // The registry knows the reason, such as a signer that is distrusted.
-    await caller.client.get({ ...ref, version: wanted }, { consistency: 'stale', minIndex, historyId })
+    await ask()
     throw notFound(`there is no archive of version ${versionText}`, 'check the version')
   }
   const { sha256, sizeBytes, version } = file
   return { sha256, sizeBytes, counted: { ...ref, version }, stale, restricted: item.restricted }
+}
+
+/** Asks a node that knows at least as much as the caches. */
+export function askForVersion(
+  { changes: { index: minIndex, historyId } }: Pick<GatewayParts, 'changes'>,
+  { client }: GatewayCaller,
+  ref: PackageRef,
+  versionText: string,
+): Promise<unknown> {
+  return client.get(
+    { ...ref, version: parseVersion(versionText) },
+    { consistency: 'stale', minIndex, historyId },
+  )
 }
 
 /** An archive that the registry has. */

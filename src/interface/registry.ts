@@ -63,6 +63,8 @@ export interface ChangesAnswer extends Reflected {
   readonly accessIndex: number
   /** Log index of the last change to any package, also to one that is hidden from the caller. Absent or 0 at nodes of earlier releases. */
   readonly packagesIndex?: number | undefined
+  /** Log time of the last takedown among these changes. Absent or 0 if there was none. */
+  readonly takenDownAtMs?: number | undefined
 }
 
 export interface NpmKeysAnswer extends Reflected {

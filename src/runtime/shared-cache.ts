@@ -9,4 +9,6 @@ export interface SharedCache extends AsyncDisposable {
   get(key: string): Promise<Buffer | undefined>
   /** Keeps something for a while if there is room. Nobody waits for it, and it never fails. */
   put(key: string, value: Buffer): void
+  /** Removes all that gateways have kept, after a takedown. Returns false if it has to be tried again. Never fails. */
+  clear?(): Promise<boolean>
 }

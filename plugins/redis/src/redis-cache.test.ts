@@ -169,3 +169,18 @@ test('an encrypted connection names its server, by which proxies route', async (
   open(`rediss://localhost:${server.address().port}`)
   expect(await Promise.race([once(server, 'named'), once(server, 'tlsClientError')])).toEqual(['localhost'])
 })
+
+test('a takedown removes all entries of gateways and no others, once Redis is there', async () => {
+  const server = await startRedis()
+  const { cache } = open(server.url)
+  expect(await cache.clear()).toBe(false)
+  await keep(cache, 'a', 'text')
+  await server.ask(
+    'MSET',
+    'other',
+    '1',
+    ...Array.from({ length: 2_500 }, (_, i) => [`ggen-market:${i}`, '1']).flat(),
+  )
+  await expect.poll(() => cache.clear(), { timeout: PATIENCE_MS }).toBe(true)
+  expect(await server.ask('KEYS', '*')).toEqual(['other'])
+})

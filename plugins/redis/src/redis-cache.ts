@@ -12,6 +12,8 @@ const CONNECT_MS = 5_000
 const KEPT_S = 24 * 60 * 60
 /** What is on its way to Redis. More is not kept, because answers would have to wait for it. */
 export const SENDING_BYTES_MAX = 1024 * 1024
+/** Keys that Redis looks at in one step. */
+const SCAN_KEYS = 1_000
 const PREFIX = 'ggen-market:'
 
 type Client = ReturnType<typeof connectionTo>
@@ -63,6 +65,21 @@ export class RedisCache implements SharedCache {
       .finally(() => {
         this.#sendingBytes -= value.length
       })
+  }
+
+  async clear(): Promise<boolean> {
+    const client = this.#open
+    if (client === undefined) return false
+    try {
+      for await (const keys of client
+        .withTypeMapping({})
+        .scanIterator({ MATCH: `${PREFIX}*`, COUNT: SCAN_KEYS }))
+        if (keys.length > 0) await client.unlink(keys)
+      return true
+    } catch (error) {
+      this.#tell(error as Error)
+      return false
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -18,7 +18,7 @@ export class ArchiveCache {
   /** @param shared what other gateways have fetched */
   constructor(
     bytesMax: number,
-    private readonly shared?: SharedCache,
+    private readonly shared?: Pick<SharedCache, 'get' | 'put'>,
   ) {
     this.#archives = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ length }) => length || 1 })
   }
@@ -36,6 +36,11 @@ export class ArchiveCache {
     if (this.#archives.has(sha256)) return
     this.#archives.set(sha256, archive)
     if (!restricted && archive.length <= SHARED_BYTES_MAX) this.shared?.put(keyOf(sha256), archive)
+  }
+
+  /** Drops what is in memory. */
+  clear(): void {
+    this.#archives.clear()
   }
 
   /** Keeps an archive of the disk beside if it was read before: most are wanted once. */

@@ -28,6 +28,7 @@ export class ChangeFeed {
   readonly #quorum: QuorumWatch
   readonly #rounds = new Map<Consistency | undefined, Rounds>()
   readonly #listeners: Invalidate[] = []
+  readonly #takedownListeners: ((atMs: number) => void)[] = []
 
   constructor(clock: Clock) {
     this.#quorum = new QuorumWatch(clock)
@@ -69,6 +70,11 @@ export class ChangeFeed {
 
   onChange(listener: Invalidate): void {
     this.#listeners.push(listener)
+  }
+
+  /** The first answer reports the last takedown ever. @param listener gets its log time */
+  onTakedown(listener: (atMs: number) => void): void {
+    this.#takedownListeners.push(listener)
   }
 
   /**
@@ -123,9 +129,11 @@ export class ChangeFeed {
   }
 
   #take(answer: ChangesAnswer, afterIndex: number): void {
-    const { index, historyId, accessIndex, packagesIndex = 0, changes, complete } = answer
+    const { index, historyId, accessIndex, packagesIndex = 0, takenDownAtMs, changes, complete } = answer
     const isOtherAccess = accessIndex !== this.#accessIndex
     if (isOtherAccess) this.#accessGeneration++
+    if (isOtherAccess && takenDownAtMs)
+      for (const listener of this.#takedownListeners) listener(takenDownAtMs)
     // Names of accounts are part of documents. And if the index was set back meanwhile, the answer lacks the changes in between.
     if (isOtherAccess || !complete || afterIndex > this.#index) this.#invalidate(undefined)
     else if (changes.length > 0 || packagesIndex !== this.#packagesIndex) this.#invalidate(changes)

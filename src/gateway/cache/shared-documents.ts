@@ -18,7 +18,7 @@ export interface MadeFrom {
  */
 export class SharedDocuments {
   constructor(
-    private readonly cache: SharedCache,
+    private readonly cache: Pick<SharedCache, 'get' | 'put'>,
     private readonly secret: Uint8Array,
     /** The address of the gateways, which documents contain. */
     private readonly url: () => string,

@@ -113,6 +113,10 @@ export class UpstreamCache {
     return { ...(await this.fetch(of, version, caller)), stale: true, refetch }
   }
 
+  clear(): void {
+    this.#entries.clear()
+  }
+
   /** Keeps the archive, if it comes along, where whoever sends it looks first. */
   async #ask(
     client: MarketplaceClient,

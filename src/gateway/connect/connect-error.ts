@@ -1,7 +1,7 @@
 import type { MarketplaceError, StatusCode } from '../../model/error.js'
 import { messageType } from '../../rpc/services.js'
 import { errorInfoOf } from '../../wire/error-details.js'
-import { HttpError } from '../gateway-error.js'
+import { HttpError, httpStatusOf } from '../gateway-error.js'
 
 /** Code and HTTP status of each error (Connect protocol, "Error Codes"). */
 const CODES = {
@@ -23,7 +23,8 @@ const CODES = {
 } as const satisfies Record<StatusCode, readonly [code: string, status: number]>
 
 export function connectStatusOf(error: MarketplaceError): number {
-  return error instanceof HttpError ? error.status : CODES[error.code][1]
+  const hasOwnStatus = error instanceof HttpError || error.details.takenDownAt !== undefined
+  return hasOwnStatus ? httpStatusOf(error) : CODES[error.code][1]
 }
 
 /** Returns an error as Connect writes it: with the same details as over gRPC. */

@@ -8,8 +8,8 @@ import { findOnEitherSide } from '../cache/upstream-cache.js'
 import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, sendDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
-import { notFound } from '../gateway-error.js'
-import { findArchive, sendArchive } from '../package-file.js'
+import { notFound, throwTakedownOr } from '../gateway-error.js'
+import { askForVersion, findArchive, sendArchive } from '../package-file.js'
 import type { AskedName } from '../public-urls.js'
 import { parseNpmName, versionInTarball } from './npm-name.js'
 import { isOwnerCommand, ownerNames, withMaintainers } from './owner-list.js'
@@ -50,16 +50,19 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get<{ Params: { name: string; version: string } }>('/:name/:version', async (request, reply) => {
     const { name, version } = request.params
     const caller = parts.callerOf(request)
-    const found = await readPackument(asAsked(parts, request), caller, name)
+    const ref = ownRefOf(name)
+    const explain = (error: unknown) =>
+      throwTakedownOr(error, () => ref && askForVersion(parts, caller, ref, version))
+    const found = await readPackument(asAsked(parts, request), caller, name).catch(explain)
     const key = ownField(found['dist-tags'], version) ?? version
     const manifest = ownField(found.versions, key) ?? ownField(found.versions, key.replace(/^v|\+.*/g, ''))
     if (manifest === undefined) {
       // A rule may hold it back, and then the refusal names it.
-      await findOnEitherSide<unknown>(parts, caller, ownRefOf(name), {
+      await findOnEitherSide<unknown>(parts, caller, ref, {
         own: () => findOwnDocument(parts, name, caller, false),
         upstream: () => new UpstreamNpmPackage(parts, name, caller).check(version),
       })
-      throw notFound(`${name} has no version or tag ${version}`, `\`npm view ${name}\` lists them`)
+      return explain(notFound(`${name} has no version or tag ${version}`, `\`npm view ${name}\` lists them`))
     }
     return reply.header('cache-control', 'no-cache').send(manifest)
   })

@@ -21,6 +21,14 @@ const document = {
 const options = { text: JSON.stringify(document), registryUrl: 'http://r/npm', short: false }
 const none = { hidden: [], kept: [] }
 
+test.each([
+  ['2.0.0', ''],
+  ['1.0.0', 'Read me'],
+])('after a takedown of %s, the readme is "%s"', (version, readme) => {
+  const hidden = [{ version, rule: 'takedown' }]
+  expect(upstreamPackumentOf('@a.b/Web', { hidden, kept: [] }, options)).toMatchObject({ readme })
+})
+
 test('archives come from this registry, with the signatures of the other one', () => {
   expect(upstreamPackumentOf('@a.b/Web', none, options)).toMatchObject({
     name: '@a.b/Web',

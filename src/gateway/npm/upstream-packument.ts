@@ -48,6 +48,9 @@ export function upstreamPackumentOf(
       return [version, short ? abbreviated(shown) : shown]
     }),
   )
+  // The document has the readme of the latest version.
+  if (hidden.some(({ version, rule }) => rule === 'takedown' && version === tags?.[LATEST_TAG]))
+    rest.readme = ''
   const times = timesOf(time ?? {}, kept, held)
   const shared = { name, 'dist-tags': formatTags(tags ?? {}, versions), versions }
   // pnpm asks for the full document as well if the short one has no times.

@@ -22,7 +22,14 @@ export async function listChanges(
   checkIndex(afterIndex, 'after_index')
   await using view = await openView(context, demand, options)
   const accessIndex = view.accessFacts().book.settings?.changedIndex ?? 0
-  const answer = { index: view.appliedIndex, accessIndex, packagesIndex: view.changes.lastIndex }
+  // A takedown counts as a change to access.
+  const takenDownAtMs = accessIndex > afterIndex ? await view.takedowns.lastAtMs(afterIndex) : 0
+  const answer = {
+    index: view.appliedIndex,
+    accessIndex,
+    packagesIndex: view.changes.lastIndex,
+    takenDownAtMs,
+  }
   if (view.changes.lastIndex <= afterIndex) return { ...answer, changes: [], complete: true }
   const found = await view.changes.after(afterIndex, INDEXES_MAX + 1)
   if (found === undefined || found.length > INDEXES_MAX) return { ...answer, changes: [], complete: false }

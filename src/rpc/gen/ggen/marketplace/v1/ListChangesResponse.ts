@@ -10,6 +10,7 @@ export interface ListChangesResponse {
   'complete'?: (boolean);
   'accessIndex'?: (number | string | Long);
   'packagesIndex'?: (number | string | Long);
+  'takenDownAtMs'?: (number | string | Long);
 }
 
 export interface ListChangesResponse__Output {
@@ -19,4 +20,5 @@ export interface ListChangesResponse__Output {
   'complete': (boolean);
   'accessIndex': (number);
   'packagesIndex': (number);
+  'takenDownAtMs': (number);
 }
