@@ -37,7 +37,7 @@ async function expectGone(id: string, paths: readonly string[]) {
   }
   await site.takeDown(id)
   for (const [i, path] of paths.entries()) {
-    const ways = [
+    const ways: RequestInit[] = [
       { method: 'HEAD' },
       { headers: { range: 'bytes=0-9' } },
       { headers: { 'if-none-match': etags[i] ?? '' } },
@@ -89,7 +89,7 @@ test('the only version of a crate is gone with warm caches', async () => {
 test("an upstream's version leaves the documents, also if the upstream withdraws it or is away", async () => {
   for (const version of ['1.0.0', '1.1.0']) {
     upstream.publish('far', version)
-    upstream.publish('farcrate', version, {}, undefined, await crateOf('farcrate', version))
+    upstream.publish('farcrate', version, {}, undefined, Buffer.from(await crateOf('farcrate', version)))
     await site.get(`/npm/far/-/far-${version}.tgz`)
     await site.get(`/cargo/api/v1/crates/farcrate/${version}/download`)
   }

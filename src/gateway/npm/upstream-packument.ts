@@ -49,14 +49,13 @@ export function upstreamPackumentOf(
     }),
   )
   // The document has the readme of the latest version.
-  if (hidden.some(({ version, rule }) => rule === 'takedown' && version === tags?.[LATEST_TAG]))
-    rest.readme = ''
+  const isGone = hidden.some(({ version, rule }) => rule === 'takedown' && version === tags?.[LATEST_TAG])
   const times = timesOf(time ?? {}, kept, held)
   const shared = { name, 'dist-tags': formatTags(tags ?? {}, versions), versions }
   // pnpm asks for the full document as well if the short one has no times.
   return short
     ? { ...shared, modified: times.modified, time: times }
-    : { _id: name, ...rest, ...shared, time: times }
+    : { _id: name, ...rest, ...(isGone && { readme: '' }), ...shared, time: times }
 }
 
 /** The name of an archive in its URL: without the scope. Clients make such addresses themselves. */
