@@ -107,6 +107,8 @@ const WAITING_FILES = [
   ...[
     'state/package/dependents.ts',
     'state/blob/shared-garbage.ts',
+    'state/policy/policies.ts',
+    'state/takedown/takedowns.ts',
     'state/stored-blobs.ts',
     'state/stored-downloads.ts',
     'state/upstream/stored-upstreams.ts',
