@@ -95,6 +95,9 @@ async function fill(cluster: NodeCluster, size: typeof COMPANY, ends: (() => unk
   await change({ action: 'confirmBackups' })
   await times(size.restricted, (n) => change({ action: 'restrictScope', scope: scopeOf(n) }))
 
+  // Each segment adds to the cost of a search, and their number depends on how long the filling took.
+  await (await admin.searchEngine()).optimize()
+
   const builder = new MarketplaceBuilder().withCluster([leader.client])
   const client = builder.withIdentity(Ed25519Signer.fromSeed(seed)).build()
   ends.push(() => client.close())
