@@ -7,6 +7,7 @@ import type {
   Correction,
   FacetQuery,
   FacetResult,
+  HiddenPackages,
   HidingQuery,
   IndexPosition,
   OpenedIndex,
@@ -162,27 +163,27 @@ export class NativeSearchIndex implements SearchIndex {
 
   async search(query: SearchQuery): Promise<SearchResult> {
     const { more, ...found } = read<SearchResult & { readonly more: boolean }>(
-      await this.#native.search(encode(query)),
+      await this.#native.search(encodeQuery(query)),
     )
     const last = found.hits.at(-1)
     return more && last !== undefined ? { ...found, next: { score: last.score, key: last.key } } : found
   }
 
   async suggest(query: SuggestQuery): Promise<Suggestions> {
-    return read(await this.#native.suggest(encode(query)))
+    return read(await this.#native.suggest(encodeQuery(query)))
   }
 
   async correct(query: HidingQuery & { readonly text: string }): Promise<Correction> {
-    return read(await this.#native.correct(encode(query)))
+    return read(await this.#native.correct(encodeQuery(query)))
   }
 
   async facets(query: FacetQuery): Promise<FacetResult> {
-    return read(await this.#native.facets(encode(query)))
+    return read(await this.#native.facets(encodeQuery(query)))
   }
 
   async similar(query: SimilarQuery): Promise<SimilarResult> {
     checkNumbers(query.document)
-    return read(await this.#native.similar(encode(query)))
+    return read(await this.#native.similar(encodeQuery(query)))
   }
 
   async rebuild(
@@ -268,6 +269,18 @@ function read<T>(text: string): T {
   const known = REASONS[code]
   assert(known !== undefined, () => `the native module returned the unknown error code ${code}: ${message}`)
   throw new MarketplaceError({ reason: known.reason, help: known.help, message })
+}
+
+/** A caller hides the same packages in each of its searches. */
+const JOINED = new WeakMap<HiddenPackages, Record<keyof HiddenPackages, string>>()
+
+/** Sends each list of hidden names as one text, which Rust reads with one allocation. */
+function encodeQuery(query: HidingQuery): string {
+  const { hidden } = query
+  if (hidden === undefined) return encode(query)
+  if (!JOINED.has(hidden))
+    JOINED.set(hidden, { namespaces: hidden.namespaces.join(' '), exceptions: hidden.exceptions.join(' ') })
+  return encode({ ...query, hidden: JOINED.get(hidden) })
 }
 
 /** Encodes JSON that Rust can read. Rust refuses half a surrogate pair, so each one is replaced by U+FFFD. */

@@ -1,8 +1,8 @@
-use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
+use rustc_hash::FxHashMap;
 use serde::Serialize;
 use tantivy::SegmentReader;
 use tantivy::tokenizer::TokenizerManager;
@@ -82,7 +82,7 @@ pub struct Published {
     pub newest_ms: u64,
     /// Shared by all positions with the same content.
     pub answers: Arc<Answers>,
-    pub subsets: Mutex<HashMap<Hidden, Arc<Published>>>,
+    pub subsets: Mutex<FxHashMap<Hidden, Arc<Published>>>,
 }
 
 impl Published {

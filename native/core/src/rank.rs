@@ -119,9 +119,7 @@ impl Collector for Ranker {
         let floor = scores.get(self.limit - 1).copied().unwrap_or(f32::MIN);
         let mut hits = Vec::with_capacity(self.limit);
         for segment in &segments {
-            for best in segment.best.iter().filter(|(score, ..)| *score >= floor) {
-                hits.push(segment.ranked(best, self.explain)?);
-            }
+            hits.append(&mut segment.ranked(floor, self.explain)?);
         }
         hits.sort_by(Ranked::compare);
         hits.truncate(self.limit);
@@ -191,12 +189,22 @@ impl SegmentRanker {
         }
     }
 
-    fn ranked(&self, (score, ordinal, document): &Best, explain: bool) -> tantivy::Result<Ranked> {
-        let mut order = String::new();
-        if !self.merits.order.ord_to_str(*ordinal, &mut order)? {
-            return Err(io::Error::new(io::ErrorKind::InvalidData, format!("no order {ordinal}")).into());
+    /// The hits with at least this score. Their orders are read in one pass, because each lookup decodes a block from its beginning.
+    fn ranked(&self, floor: f32, explain: bool) -> tantivy::Result<Vec<Ranked>> {
+        let mut best: Vec<&Best> = self.best.iter().filter(|(score, ..)| *score >= floor).collect();
+        best.sort_unstable_by_key(|(_, ordinal, _)| *ordinal);
+        let mut hits = Vec::with_capacity(best.len());
+        let ordinals = best.iter().map(|(_, ordinal, _)| *ordinal);
+        let has_all = self.merits.order.dictionary().sorted_ords_to_term_cb(ordinals, |order| {
+            let (score, _, document) = *best[hits.len()];
+            let order = String::from_utf8(order.to_vec()).map_err(io::Error::other)?;
+            hits.push(Ranked { score, order, parts: explain.then(|| self.parts(document, score)) });
+            Ok(())
+        })?;
+        if !has_all {
+            return Err(io::Error::new(io::ErrorKind::InvalidData, format!("no order {}", best[hits.len()].1)).into());
         }
-        Ok(Ranked { score: *score, order, parts: explain.then(|| self.parts(*document, *score)) })
+        Ok(hits)
     }
 
     #[inline]

@@ -1,37 +1,41 @@
 //! The index without the packages that a caller must not see. They match nothing, and count in no statistic: otherwise scores and
 //! corrections would tell which words they have.
 
-use std::collections::HashMap;
 use std::hash::Hash;
 use std::sync::{Mutex, PoisonError};
 
+use rustc_hash::FxHashMap;
 use serde::Deserialize;
+use tantivy::postings::TermInfo;
 use tantivy::query::Bm25StatisticsProvider;
 use tantivy::schema::{Field, IndexRecordOption};
 use tantivy::{DocId, DocSet, Searcher, SegmentReader, TERMINATED, Term};
 
 use crate::document::{fold_name, split_key};
+use crate::matcher::{Places, WINDOW_DOCUMENTS};
 use crate::rank::documents_with;
 use crate::schema::Fields;
 
 /// Terms whose hidden documents are not counted again.
 const TERMS_MAX: usize = 2_048;
 
-/// See `HiddenPackages` in src/search/search-index.ts.
+/// See `HiddenPackages` in src/search/search-index.ts. Spaces separate the names, because each search brings all of them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Hidden {
-    pub namespaces: Vec<String>,
-    pub exceptions: Vec<String>,
+    pub namespaces: String,
+    pub exceptions: String,
 }
 
 pub struct Visible {
     pub searcher: Searcher,
     /// By segment, sorted. Includes deleted documents.
     hidden: Vec<Vec<DocId>>,
+    /// The same documents, by segment and window.
+    windows: Vec<Vec<Places>>,
     hidden_packages: u64,
-    hidden_with: Mutex<HashMap<Term, u64>>,
-    hidden_tokens: Mutex<HashMap<Field, u64>>,
+    hidden_with: Mutex<FxHashMap<Term, u64>>,
+    hidden_tokens: Mutex<FxHashMap<Field, u64>>,
 }
 
 impl Visible {
@@ -49,14 +53,28 @@ impl Visible {
         let segments = searcher.segment_readers().iter().zip(&hidden);
         let alive = segments.flat_map(|(segment, hidden)| hidden.iter().filter(|each| !segment.is_deleted(**each)));
         let hidden_packages = alive.count() as u64;
-        Self { searcher, hidden, hidden_packages, hidden_with: Mutex::default(), hidden_tokens: Mutex::default() }
+        let windows = hidden.iter().map(|documents| windows_of(documents)).collect();
+        Self {
+            searcher,
+            hidden,
+            windows,
+            hidden_packages,
+            hidden_with: Mutex::default(),
+            hidden_tokens: Mutex::default(),
+        }
     }
 
     pub fn packages(&self) -> u64 {
         self.searcher.num_docs() - self.hidden_packages
     }
 
-    pub fn hidden_in(&self, segment: usize) -> &[DocId] {
+    /// The hidden documents in the window that begins at `start`.
+    pub fn hidden_places(&self, segment: usize, start: DocId) -> Places {
+        let places = self.windows.get(segment).and_then(|windows| windows.get(start as usize / WINDOW_DOCUMENTS));
+        places.copied().unwrap_or(Places::NONE)
+    }
+
+    fn hidden_in(&self, segment: usize) -> &[DocId] {
         self.hidden.get(segment).map_or(&[], Vec::as_slice)
     }
 
@@ -82,9 +100,19 @@ impl Visible {
 
     /// How many hidden documents have the term.
     pub fn hidden_with(&self, term: &Term) -> tantivy::Result<u64> {
-        self.sum(&self.hidden_with, term, |segment, mut hidden| {
+        self.hidden_in_lists(term, |_, segment| Ok(segment.inverted_index(term.field())?.get_term_info(term)?))
+    }
+
+    /// The same, for a caller that knows the term's posting list in each segment.
+    pub fn hidden_in_lists(
+        &self,
+        term: &Term,
+        list_in: impl Fn(usize, &SegmentReader) -> tantivy::Result<Option<TermInfo>>,
+    ) -> tantivy::Result<u64> {
+        self.sum(&self.hidden_with, term, |ordinal, segment, mut hidden| {
+            let Some(list) = list_in(ordinal, segment)? else { return Ok(0) };
             let index = segment.inverted_index(term.field())?;
-            let Some(mut postings) = index.read_postings(term, IndexRecordOption::Basic)? else { return Ok(0) };
+            let mut postings = index.read_postings_from_terminfo(&list, IndexRecordOption::Basic)?;
             let mut count = 0;
             while postings.doc() != TERMINATED {
                 hidden = &hidden[hidden.partition_point(|document| *document < postings.doc())..];
@@ -99,9 +127,9 @@ impl Visible {
     /// Adds up the counts of the segments that have hidden documents.
     fn sum<K: Clone + Eq + Hash>(
         &self,
-        cache: &Mutex<HashMap<K, u64>>,
+        cache: &Mutex<FxHashMap<K, u64>>,
         key: &K,
-        count: impl Fn(&SegmentReader, &[DocId]) -> tantivy::Result<u64>,
+        count: impl Fn(usize, &SegmentReader, &[DocId]) -> tantivy::Result<u64>,
     ) -> tantivy::Result<u64> {
         if self.hidden.is_empty() {
             return Ok(0);
@@ -109,8 +137,9 @@ impl Visible {
         if let Some(known) = cache.lock().unwrap_or_else(PoisonError::into_inner).get(key) {
             return Ok(*known);
         }
-        let segments = self.searcher.segment_readers().iter().zip(&self.hidden);
-        let counts = segments.filter(|(_, hidden)| !hidden.is_empty()).map(|(segment, hidden)| count(segment, hidden));
+        let segments = self.searcher.segment_readers().iter().zip(&self.hidden).enumerate();
+        let hiding = segments.filter(|(_, (_, hidden))| !hidden.is_empty());
+        let counts = hiding.map(|(ordinal, (segment, hidden))| count(ordinal, segment, hidden));
         let sum = counts.sum::<tantivy::Result<u64>>()?;
         let mut cache = cache.lock().unwrap_or_else(PoisonError::into_inner);
         if cache.len() >= TERMS_MAX {
@@ -124,7 +153,7 @@ impl Visible {
 impl Bm25StatisticsProvider for Visible {
     /// The index rounds the lengths of long texts, so a few tokens of those stay in the sum.
     fn total_num_tokens(&self, field: Field) -> tantivy::Result<u64> {
-        let hidden = self.sum(&self.hidden_tokens, &field, |segment, hidden| {
+        let hidden = self.sum(&self.hidden_tokens, &field, |_, segment, hidden| {
             let lengths = segment.fieldnorms_readers().get_field(field)?;
             Ok(lengths.map_or(0, |lengths| hidden.iter().map(|each| u64::from(lengths.fieldnorm(*each))).sum()))
         })?;
@@ -141,11 +170,19 @@ impl Bm25StatisticsProvider for Visible {
     }
 }
 
+fn windows_of(documents: &[DocId]) -> Vec<Places> {
+    let mut windows = vec![Places::NONE; documents.last().map_or(0, |last| *last as usize / WINDOW_DOCUMENTS + 1)];
+    for document in documents {
+        windows[*document as usize / WINDOW_DOCUMENTS].insert(*document as usize % WINDOW_DOCUMENTS);
+    }
+    windows
+}
+
 fn hidden_documents(segment: &SegmentReader, fields: &Fields, hidden: &Hidden) -> tantivy::Result<Vec<DocId>> {
     let mut found = Vec::new();
-    for namespace in &hidden.namespaces {
+    for namespace in hidden.namespaces.split_terminator(' ') {
         let mut documents = documents_with(segment, &Term::from_field_text(fields.namespace, namespace))?;
-        for key in hidden.exceptions.iter().filter(|key| split_key(key).0 == Some(namespace.as_str())) {
+        for key in hidden.exceptions.split_terminator(' ').filter(|key| split_key(key).0 == Some(namespace)) {
             let excepted = documents_with(segment, &Term::from_field_text(fields.exact_key, &fold_name(key)))?;
             documents.retain(|document| !excepted.contains(document));
         }

@@ -5,6 +5,8 @@ import { isHiddenFrom, type KeyHolder } from '../authority.js'
 
 /** Which packages exist for a caller. Restricted scopes without a role look absent. */
 export class Visibility {
+  #lists: { readonly namespaces: readonly string[]; readonly exceptions: readonly string[] } | undefined
+
   /**
    * @param hidden restricted namespaces in which the caller has no role
    * @param exceptions packages in those that it has a role for, by `foldedKey`
@@ -16,6 +18,12 @@ export class Visibility {
 
   get seesAll(): boolean {
     return this.hidden.size === 0
+  }
+
+  /** Both sets as lists, for searches. Always the same object, so that the search index can cache what it makes of them. */
+  get lists() {
+    this.#lists ??= { namespaces: [...this.hidden], exceptions: [...this.exceptions] }
+    return this.#lists
   }
 
   /** Whether it can read a package, or all of a namespace. */

@@ -75,9 +75,11 @@ export async function search(
   let { next } = found
   let before: SearchCursor | undefined = after
   for (const hit of found.hits) {
-    const record = view.package(parsePackageRef(hit.key))
+    const ref = parsePackageRef(hit.key)
+    // Access may have changed since the search. One check for each hit costs less than one for each key that is read.
+    const record = view.visibility.sees(ref) ? view.unfiltered.package(ref) : undefined
     if (record !== undefined && latestOf(record) !== undefined) {
-      const summary = summarizePackage(view, record)
+      const summary = summarizePackage(view.unfiltered, record)
       const people = names && {
         publisher: names.publisherOf(view.version(summary.id) ?? { signatures: [] }) ?? '',
         owners: ownerNamesOf(await names.ownersOf(context, record.ref)),
@@ -159,8 +161,7 @@ export async function catchUp(
   if (wanted > 0) await context.searchFeed.reach(wanted, options.deadlineMs ?? LIMITS.indexWaitMs)
   await options.caller?.confirm?.()
   const visibility = options.caller?.visibility
-  if (visibility === undefined || visibility.seesAll) return undefined
-  return { namespaces: [...visibility.hidden], exceptions: [...visibility.exceptions] }
+  return visibility === undefined || visibility.seesAll ? undefined : visibility.lists
 }
 
 function listingQuery(demand: SearchDemand): ListingQuery {

@@ -32,7 +32,7 @@ impl TermLeaf {
         let lists = visible.searcher.segment_readers().iter().map(list).collect::<tantivy::Result<Vec<_>>>()?;
         let mut documents: u64 = lists.iter().flatten().map(|list| u64::from(list.doc_freq)).sum();
         if documents > 0 && boost.is_some() {
-            documents -= visible.hidden_with(term)?;
+            documents -= visible.hidden_in_lists(term, |ordinal, _| Ok(lists[ordinal].clone()))?;
         }
         if documents == 0 {
             return Ok(None);

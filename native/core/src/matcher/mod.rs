@@ -13,7 +13,8 @@ mod window;
 use tantivy::collector::{Collector, SegmentCollector};
 
 use self::node::Node;
-use self::window::{Places, Scores, WINDOW_DOCUMENTS, Window};
+pub use self::window::{Places, WINDOW_DOCUMENTS};
+use self::window::{Scores, Window};
 use crate::pattern::Pattern;
 use crate::visible::Visible;
 
@@ -28,14 +29,9 @@ pub fn collect<C: Collector>(visible: &Visible, pattern: &Pattern, collector: &C
     for (ordinal, segment) in visible.searcher.segment_readers().iter().enumerate() {
         root.enter(ordinal, segment)?;
         let mut collecting = collector.for_segment(ordinal as u32, segment)?;
-        let mut hidden = visible.hidden_in(ordinal).iter().peekable();
         for start in (0..segment.max_doc()).step_by(WINDOW_DOCUMENTS) {
             window.start = start;
-            let mut skipped = Places::first(0);
-            while let Some(document) = hidden.next_if(|document| **document < start + WINDOW_DOCUMENTS as u32) {
-                skipped.insert((document - start) as usize);
-            }
-            let among = Places::first((segment.max_doc() - start) as usize) & !skipped;
+            let among = Places::first((segment.max_doc() - start) as usize) & !visible.hidden_places(ordinal, start);
             let found = root.find(&mut window, &among, &mut scores);
             found.for_each(|place| {
                 let document = start + place as u32;
