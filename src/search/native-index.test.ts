@@ -181,3 +181,20 @@ test('with conditions and no text, packages come by popularity and quality, and 
   expect(hits[0]?.parts).toMatchObject({ relevance: 0, popularity: expect.closeTo(0.2) })
   expect(await found(index, '')).toEqual(['a', 'b', 'c'])
 })
+
+test('packages are hidden in each window of a large segment, also after one without any', async () => {
+  await using index = await openNativeIndex(folder(), history)
+  const isHidden = (n: number) => n % 7 === 0 && (n < 4_096 || n >= 8_192)
+  const numbers = Array.from({ length: 9_000 }, (_, n) => n)
+  await index.apply(
+    numbers.map((n) => upsert(`${isHidden(n) ? 'payroll' : 'acme'}/p${n}`, { packageNumber: n + 1 })),
+    1,
+  )
+  await index.optimize()
+  const hidden = { namespaces: ['other', 'payroll'], exceptions: ['payroll/p0', 'payroll/p8995'] }
+  const conditions = { required: { nameWords: ['payroll'] }, excluded: {} }
+  const { hits } = await index.search({ text: '', limit: 5, conditions, hidden })
+  expect(hits.map(({ key }) => key).sort()).toEqual(hidden.exceptions)
+  const { total } = await index.search({ text: '', limit: 1, hidden })
+  expect(total).toBe(numbers.filter((n) => !isHidden(n)).length + 2)
+})
