@@ -159,3 +159,15 @@ it("an upstream's version that a stolen key took down can be fetched again", asy
   await cache('good')
   expect(await fates('good', 'own')).toEqual(['live', Number.MAX_SAFE_INTEGER])
 })
+
+it('an archive that another admin took down stays blocked after that', async () => {
+  const { replica, publish, takeDown, cache, fates } = await opened()
+  await publish('acme/web@1.0.0', 'same')
+  await cache('same')
+  await takeDown('acme/web@1.0.0')
+  await replica.apply(access(changes.add('zoe'), 'anna'))
+  await replica.apply(access(changes.grant('zoe', 'admin'), 'anna'))
+  await takeDown(left, 'zoe')
+  await replica.apply(access(changes.revoke('zoe', NOON_MS), 'anna'))
+  expect(await fates('same')).toEqual([Number.MAX_SAFE_INTEGER])
+})

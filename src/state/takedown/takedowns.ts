@@ -42,7 +42,10 @@ export function writeTakedown(writer: StateWriter, key: Uint8Array, takedown: Ta
 /** Stores the takedown of a version, and of its archive if that is known. */
 export function blockArchive(writer: StateWriter, target: TakedownTarget, takedown: Takedown): void {
   writeTakedown(writer, takedownKey(target), takedown)
-  if (takedown.sha256 !== undefined) writeTakedown(writer, keys.blobTakedown(takedown.sha256), takedown)
+  const { sha256 } = takedown
+  // That of an upstream's version can be taken back, and must not take an earlier one with it.
+  if (sha256 === undefined || (isOfUpstream(target) && archiveRefusal(writer, sha256) !== undefined)) return
+  writeTakedown(writer, keys.blobTakedown(sha256), takedown)
 }
 
 function decodeTakedown(input: Decoder): Takedown {
