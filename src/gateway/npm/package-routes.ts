@@ -158,7 +158,7 @@ export async function findDocument(
       if (document === undefined)
         throw notFound(
           `${npmNameOf(ref)} has no version that npm can install`,
-          'its versions are yanked, or were published without a package.json',
+          'its versions are yanked or taken down, or were published without a package.json',
         )
       return makeDocument(typeOf(short), JSON.stringify(document))
     },

@@ -253,6 +253,6 @@ function allYanked(record: PackageRecord): MarketplaceError {
       record.versions.length === 1
         ? `the only version of ${packageKey(record.ref)}, ${record.versions[0]?.version}, is yanked`
         : `all ${record.versions.length} versions of ${packageKey(record.ref)} are yanked`,
-    help: `\`ggen-market info ${packageKey(record.ref)} --versions\` says why. A yanked version is installed only if a lock file names it`,
+    help: `\`ggen-market info ${packageKey(record.ref)} --versions\` says why. A lock file can still install a yanked version, unless it was taken down or purged`,
   })
 }
