@@ -125,7 +125,16 @@ export class GarbageCollector implements AsyncDisposable {
     const promised = await this.#promises()
     const collected = await this.#judge(digest, promised)
     if (collected.collected.state === 'gone') await this.#lookBack(digest)
+    if (collected.collected.state === 'leased') await this.#hurryTakedown(digest)
     return collected
+  }
+
+  /** The leases of a blob that was taken down are short, so log time must go on for them, also on an idle cluster. */
+  async #hurryTakedown(digest: Digest): Promise<void> {
+    await using state = await this.options.referrer()
+    if (state.blobs.leasesVoidUntilMs?.(digest) === undefined) return
+    // Without a majority this waits, and other blobs must not. The next call tries again.
+    this.#scope.run(() => this.#scope.orClosed(this.options.tick()).catch(() => {}))
   }
 
   /**

@@ -24,7 +24,7 @@ import { PopularityFeed } from '../registry/search/popularity-feed.js'
 import { SearchFeed } from '../registry/search/search-feed.js'
 import { DownloadCounter } from '../registry/statistics/download-counter.js'
 import { UsualDependencies } from '../registry/statistics/usual-dependencies.js'
-import { TakedownSweeper } from '../registry/takedown/takedown-sweeper.js'
+import { TakedownSweeper, type TakedownSweeperParts } from '../registry/takedown/takedown-sweeper.js'
 import { VersionUses } from '../registry/upstream/version-uses.js'
 import { ChangeHub } from '../registry/watch/change-hub.js'
 import type { DependencySolver } from '../resolver/solver.js'
@@ -63,7 +63,7 @@ export interface BlobParts {
 export interface ContextParts
   extends Pick<BlobParts, 'state' | 'logger' | 'metrics'>,
     Pick<RegistryContext, 'blobs' | 'signForNpm' | 'log' | 'isMirror'> {
-  readonly garbage: RegistryContext['garbage'] & { collect(digest: Digest): Promise<unknown> }
+  readonly garbage: RegistryContext['garbage'] & { readonly collect: TakedownSweeperParts['remove'] }
   /** Called with each blob that was taken down, so that nothing goes on fetching it. */
   readonly unwanted?: (digest: Digest) => void
   readonly search: SearchIndex

@@ -67,7 +67,7 @@ export class SharedGarbageCollector implements AsyncDisposable {
    * Removes a blob that was taken down, if this node leads and no version refers to it. It can be called again and again: the store is
    * asked only until the blob is gone.
    */
-  async collect(digest: Digest): Promise<void> {
+  async collect(digest: Digest): Promise<undefined> {
     const { state, clock } = this.parts
     if (state.status().role !== 'leader') return
     const takedown = await this.#read((view) => view.takedowns.ofBlob(digest))

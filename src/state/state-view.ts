@@ -213,7 +213,7 @@ export class StateView implements AsyncDisposable {
   }
 
   get blobs(): StoredBlobs {
-    return new StoredBlobs(this.#reader, this.#ranges)
+    return new StoredBlobs(this.#reader, this.#ranges, this.logTimeMs)
   }
 
   get changes(): StoredChanges {

@@ -18,6 +18,7 @@ export class StoredBlobs {
   constructor(
     private readonly reader: StateReader,
     private readonly ranges: RangeReader,
+    private readonly logTimeMs: number,
   ) {}
 
   isReferenced(digest: Digest): boolean {
@@ -30,7 +31,7 @@ export class StoredBlobs {
 
   /** Set for a blob that was taken down: see {@link readLeasesVoidUntilMs}. */
   leasesVoidUntilMs(digest: Digest): number | undefined {
-    return readLeasesVoidUntilMs(this.reader, digest)
+    return readLeasesVoidUntilMs(this.reader, digest, this.logTimeMs)
   }
 
   /** See {@link Unused}. Undefined for a blob that is in use, or that nobody has looked at. */

@@ -2,10 +2,6 @@
 // a version needs download at every node, and no file of any data folder has the bytes of the others.
 import { createHash } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
-import { LeaseLog } from '../../dist/blob/lease-log.js'
-import { LIMITS } from '../../dist/model/limit.js'
-import { NodeFileSystem } from '../../dist/runtime/node-file-system.js'
-import { Semaphore } from '../../dist/runtime/semaphore.js'
 import { PATIENT } from './chaos-client.mjs'
 import { newBuilder } from './encryption.mjs'
 import { claim, operator } from './identity.mjs'
@@ -188,13 +184,8 @@ export class ChaosRemover {
   }
 
   /** The same search must find the files that stay. Otherwise it would prove nothing. */
-  async #searchFolder(node, removed, staying) {
+  async #searchFolder(node, secrets, staying) {
     const folder = this.cluster.dataFolder(node)
-    const held = await leasedReadmes(folder, this.#versions)
-    const secrets = removed.filter((file) => !held.includes(file))
-    const waiting = removed.length - secrets.length
-    if (waiting > 0)
-      console.log(`${node.id} may keep ${waiting} readmes for a lease that began after their takedown`)
     let found
     await until(() => {
       found = findMarked(folder, [...secrets, ...staying])
@@ -209,10 +200,7 @@ export class ChaosRemover {
   async #checkVersion(client, node, version) {
     const { target, archive, readme, isTakenDown } = version
     const expected = isTakenDown ? 'PURGED' : [archive.sha256, readme?.sha256].join(' ')
-    const found = await hashesOf(client, target, archive).catch((error) => {
-      version.takenDownAt = error.details?.takenDownAt
-      return error.reason ?? error.message
-    })
+    const found = await hashesOf(client, target, archive).catch((error) => error.reason ?? error.message)
     if (found === expected) return
     if (!isTakenDown) this.lostFiles++
     this.recorder.violate(`${target.name} at ${node.id} gives ${found} instead of ${expected}`)
@@ -233,23 +221,6 @@ function cachedTarget(name) {
 
 function filesOf({ archive, readme }) {
   return readme === undefined ? [archive] : [archive, readme]
-}
-
-/** A readme may come back, so a lease that began after its takedown, by the clock of the node, holds it. */
-async function leasedReadmes(folder, versions) {
-  const voidUntilMs = new Map()
-  for (const { readme, takenDownAt } of versions)
-    if (readme !== undefined && takenDownAt !== undefined)
-      voidUntilMs.set(
-        readme,
-        Math.max(voidUntilMs.get(readme) ?? 0, Date.parse(takenDownAt) + LIMITS.blobLeaseMs),
-      )
-  const leases = []
-  const log = await LeaseLog.open(new NodeFileSystem(folder), 'blobs/leases', new Semaphore(1))
-  for await (const lease of log.all()) leases.push(lease)
-  return [...voidUntilMs.keys()].filter((readme) =>
-    leases.some((lease) => lease.digest === readme.sha256 && lease.untilMs > voidUntilMs.get(readme)),
-  )
 }
 
 /** Downloads archive and readme of a version. */

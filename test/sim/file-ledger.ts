@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto'
 import { formatTarget, isOfUpstream, type TakedownTarget } from '../../src/access/takedown-change.js'
-import type { KeptBlobStore, Lease } from '../../src/blob/kept-blob-store.js'
 import { type Digest, toDigest } from '../../src/model/content-hash.js'
 import type { StateView } from '../../src/state/state-view.js'
 import type { CopyCount } from './copy-count.js'
@@ -74,27 +73,13 @@ export class FileLedger {
     }
   }
 
-  /** The files of versions that were stored and taken down, unless another version refers to them or they may stay on this disk. */
-  async secrets(view: StateView, ownDisk: KeptBlobStore, saw: (what: string) => void): Promise<MarkedFile[]> {
+  /** The files of versions that were stored and taken down, unless another version refers to them. */
+  secrets(view: StateView): MarkedFile[] {
     const live = new Set(this.liveFiles(view))
     const gone = this.entries.filter(
       ({ target, storedIndex }) => storedIndex > 0 && view.takedowns.of(target) !== undefined,
     )
     const secrets = new Set(gone.flatMap(filesOf).filter(({ digest }) => !live.has(digest)))
-    const leases: Lease[] = []
-    for await (const lease of ownDisk.leases()) if (lease !== 'unreadable') leases.push(lease)
-    // A readme may come back, so a lease that began after its takedown, by the clock of this node, holds it.
-    for (const { readme } of gone) {
-      if (readme === undefined || !secrets.has(readme)) continue
-      const { digest } = readme
-      const voidUntilMs = view.blobs.leasesVoidUntilMs(digest) ?? Number.POSITIVE_INFINITY
-      const holding = [{ digest, untilMs: ownDisk.promisedUntil(digest) ?? 0 }, ...leases].find(
-        (lease) => lease.digest === digest && lease.untilMs > voidUntilMs,
-      )
-      if (holding === undefined || (await ownDisk.info(digest)) === undefined) continue
-      secrets.delete(readme)
-      saw('readme held by a later lease')
-    }
     return [...secrets]
   }
 

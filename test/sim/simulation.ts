@@ -32,6 +32,8 @@ import { Tally } from './tally.js'
 
 /** The longest that a healed cluster may take to agree. */
 const CALM_MS = 60_000
+/** A lease lasts longer by as much as the clock of its node was ahead of log time. This covers three of the largest jumps. */
+const JUMPS_MS = 360_000
 /** How long after its cause a fault may still show. */
 const LATE_FAULTS_MS = 500
 const EVENTS_MAX = 3_000_000
@@ -441,18 +443,17 @@ class Simulation {
   }
 
   async #checkFiles(): Promise<void> {
-    const saw = (what: string) => this.#sightings.saw(what)
     for (const simNode of this.#alive()) {
-      const endMs = this.#clock.now + CALM_MS
+      const endMs = this.#clock.now + CALM_MS + JUMPS_MS
       let live: Digest[] = []
       let found: string | undefined = 'it is not up'
       while (found !== undefined) {
         await this.#await(async () => {
           await using view = await simNode.node?.view({ consistency: 'stale' })
-          if (view === undefined || simNode.ownDisk === undefined) return
+          if (view === undefined) return
           for (const text of this.#ledger.wrongCounts(view)) this.#violate(`${simNode.id}: ${text}`)
           live = this.#ledger.liveFiles(view)
-          found = findSecret(simNode, await this.#ledger.secrets(view, simNode.ownDisk, saw))
+          found = findSecret(simNode, this.#ledger.secrets(view))
         }, `searching ${simNode.id}`)
         if (this.#clock.now > endMs)
           throw new Stuck(`a file that was taken down stays on ${simNode.id}: ${found}`)

@@ -1,3 +1,4 @@
+import type { Collected } from '../../blob/blob-message.js'
 import type { Digest } from '../../model/content-hash.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
@@ -6,11 +7,13 @@ import type { Logger } from '../../runtime/logger.js'
 /** The pause after a sweep doubles from the first to the second. */
 const PAUSE_MS_MIN = 250
 const PAUSE_MS_MAX = 60_000
+/** The longest pause while a lease holds a file. */
+const LEASED_PAUSE_MS = 5_000
 
 export interface TakedownSweeperParts {
   readonly state: Pick<ReplicatedState, 'view' | 'onLanded' | 'applied'>
   /** Removes a blob that no version refers to. It must keep one that a later version may rely on. */
-  remove(digest: Digest): Promise<unknown>
+  remove(digest: Digest): Promise<{ readonly collected: Collected } | undefined>
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -62,8 +65,11 @@ export class TakedownSweeper implements AsyncDisposable {
     try {
       const digests = await this.#unreferenced()
       if (digests === undefined) return
-      for (const digest of digests)
-        if (this.#unlisten !== undefined) await remove(digest).catch((error) => this.#failed(error, digest))
+      for (const digest of digests) {
+        if (this.#unlisten === undefined) return
+        const outcome = await remove(digest).catch((error) => this.#failed(error, digest))
+        if (outcome?.collected.state === 'leased') this.#pauseMs = Math.min(this.#pauseMs, LEASED_PAUSE_MS)
+      }
     } catch (error) {
       this.#failed(error)
     }
@@ -79,7 +85,7 @@ export class TakedownSweeper implements AsyncDisposable {
     return (await view.takedowns.blobs()).filter((digest) => !view.blobs.isReferenced(digest))
   }
 
-  #failed(error: unknown, digest?: Digest): void {
+  #failed(error: unknown, digest?: Digest): undefined {
     if (this.#unlisten === undefined) return
     const facts = { digest, error: String(error) }
     this.parts.logger.warn(facts, 'could not remove a file that was taken down; trying again')

@@ -10,6 +10,7 @@ import type { NodeId } from '../../model/node-id.js'
 import { parsePackageId, parsePackageRef } from '../../model/package-id.js'
 import { decodeEvent } from '../../trust/transparency/registry-event.js'
 import { tagsOf } from '../package/tags.js'
+import { README_LEASE_MS } from './takedowns.js'
 
 const LEASE_END_MS = NOON_MS + LIMITS.blobLeaseMs
 const left = { protocol: 'npm', name: 'left', version: '1.0.0' } as const
@@ -170,4 +171,15 @@ it('an archive that another admin took down stays blocked after that', async () 
   await takeDown(left, 'zoe')
   await replica.apply(access(changes.revoke('zoe', NOON_MS), 'anna'))
   expect(await fates('same')).toEqual([Number.MAX_SAFE_INTEGER])
+})
+
+it('a later lease of the readme is short, for nodes as for apply', async () => {
+  const { replica, publish, takeDown, fates } = await opened()
+  await publish('acme/web@1.0.0', 'secret', withReadme)
+  await takeDown('acme/web@1.0.0')
+  replica.log.stampMs = NOON_MS + README_LEASE_MS + 5
+  const next = (leaseEndMs: number) => publish('acme/web@1.0.1', 'clean', { ...withReadme, leaseEndMs })
+  expect(await next(LEASE_END_MS + 5)).toMatchObject({ reason: 'BLOB_MISSING', field: 'holders' })
+  expect(await fates('readme')).toEqual([LEASE_END_MS + 5])
+  expect(await next(LEASE_END_MS + 6)).toMatchObject({ created: true })
 })

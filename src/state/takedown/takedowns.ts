@@ -12,6 +12,9 @@ import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter }
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
+/** How long a lease lasts for a readme that was taken down, in log time. This may change only with a new cluster version. */
+export const README_LEASE_MS = 20_000
+
 /** It is stored for its version, for its archive, and for its readme if no other version had that. */
 export interface Takedown {
   readonly index: number
@@ -56,23 +59,31 @@ function decodeTakedown(input: Decoder): Takedown {
 /**
  * Returns the log time up to which leases of a blob are void. Nodes remove the blob in spite of them, and apply accepts no version that
  * relies on one. An archive never comes back. A readme may, in an upload that began after the takedown: the next version often has the same.
+ * Such a lease is short, because it may also be that of a late copy, or of a node whose clock is ahead.
  */
-export function readLeasesVoidUntilMs(reader: StateReader, digest: Digest): number | undefined {
+export function readLeasesVoidUntilMs(
+  reader: StateReader,
+  digest: Digest,
+  logTimeMs: number,
+): number | undefined {
   const takedown = readBlobTakedown(reader, digest)
   if (takedown === undefined) return undefined
-  return takedown.sha256 === digest ? Number.MAX_SAFE_INTEGER : takedown.atMs + LIMITS.blobLeaseMs
+  if (takedown.sha256 === digest) return Number.MAX_SAFE_INTEGER
+  return Math.max(takedown.atMs, logTimeMs - README_LEASE_MS) + LIMITS.blobLeaseMs
 }
 
 /** Refuses a new version if its number or its archive was taken down, or if nodes may have removed its readme. */
 export function checkNotTakenDown(
-  { writer }: Pick<ApplyContext, 'writer'>,
+  { writer, counters }: Pick<ApplyContext, 'writer' | 'counters'>,
   target: TakedownTarget,
   digests: readonly Digest[],
   leaseEndMs: number,
 ): RefusedResult | undefined {
   const refusal = publishRefusal(writer, target, digests)
   if (refusal !== undefined) return refusal
-  const lost = digests.find((digest) => leaseEndMs <= (readLeasesVoidUntilMs(writer, digest) ?? -1))
+  const lost = digests.find(
+    (digest) => leaseEndMs <= (readLeasesVoidUntilMs(writer, digest, counters.logTimeMs) ?? -1),
+  )
   if (lost === undefined) return undefined
   return refused({
     reason: 'BLOB_MISSING',
