@@ -351,6 +351,14 @@ describe('damaged bytes', () => {
     expect(await settle(store.verify(digest))).toBe(true)
   })
 
+  test('a write that is withdrawn stays if it replaced a file that was set aside, which may be the last copy', async () => {
+    const { disk, settle, store, digest } = await unreadable()
+    disk.fault = undefined
+    await settle(store.write(streamOf(blobBytes(300_000)), {}, { keepUntilMs: 1 }))
+    await settle(store.withdraw(digest))
+    expect(await settle(store.holds(digest))).toBe(true)
+  })
+
   test('a blob that is deleted leaves nothing, whatever was set aside', async () => {
     const { disk, settle, store, digest } = await unreadable()
     await settle(store.delete(digest))

@@ -150,6 +150,9 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   withdraw(digest: Digest): Promise<void> {
     return this.shards.exclusive(shardOf(digest), async () => {
       if (!this.#sole.delete(digest)) return
+      // A version may need a blob whose earlier file was set aside, and this may be its last good copy.
+      for (const aside of [this.paths.unread(digest), this.paths.damaged(digest)])
+        if ((await this.files.stat(aside).catch(failStorage)) !== undefined) return
       this.#promises.delete(digest)
       await this.#remove(digest).catch(failStorage)
     })

@@ -645,6 +645,8 @@ test('through crashes, cuts and damage, what was acknowledged is on a majority o
     for (const id of cluster.ids) cluster.crash(id)
     cluster.network.heal()
     cluster.network.setFaults({ cutPermille: 0 })
+    // The crash of the last round may still be due.
+    await cluster.run(200)
     for (const id of cluster.ids) await cluster.boot(id)
     for (const [blobDigest, holders] of acknowledged) {
       expect(holders.length, `seed ${seed}`).toBeGreaterThanOrEqual(2)
