@@ -12,6 +12,7 @@ import type { VersionSummary } from '../../model/summary.js'
 import type { Version } from '../../model/version.js'
 import { latestOf, type PackageRecord, type VersionListing } from '../../state/package/packages.js'
 import type { ShownVersion } from '../../state/package/versions.js'
+import { PURGED_BY_RULE } from '../../state/policy/purge.js'
 import type { StateView } from '../../state/state-view.js'
 import { stateCorrupt } from '../../state/stored-value.js'
 import type { Unstamped } from '../answer.js'
@@ -70,8 +71,8 @@ export function refuseGone(
   const takenDown = view.takedowns.refusal(id)
   if (takenDown !== undefined) throw takenDown
   const { purged, atMs, contentSha256 } = unpublished
-  // A named rule leaves its name as the reason.
-  const why = yankReason === 'purged' ? 'purged as an old pre-release' : yankReason
+  // Below cluster version 4, an owner's yank can replace the reason.
+  const why = yankReason?.startsWith(PURGED_BY_RULE) ? yankReason : 'purged as an old pre-release'
   const who = purged ? `was ${why}` : 'was unpublished by its owner'
   throw new MarketplaceError({
     reason: 'PURGED',

@@ -1,3 +1,4 @@
+import { RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
 import { assertNever } from '../../model/assert.js'
 import type { ChangeCommand } from '../../model/command.js'
 import type { PackageVersion } from '../../model/metadata.js'
@@ -7,6 +8,7 @@ import { type ApplyContext, accessFacts } from '../apply-context.js'
 import { writeAudit } from '../audit.js'
 import { appendChanges, type ChangeKind } from '../change-feed.js'
 import { type CommandResult, type RefusedResult, refused } from '../command-result.js'
+import { readTakedown } from '../takedown/takedowns.js'
 import { recordSignedChange } from '../transparency/record-event.js'
 import { checkPackageId } from './name-check.js'
 import { readOwnership } from './ownership.js'
@@ -52,7 +54,8 @@ export function applyChange(context: ApplyContext, command: ChangeCommand): Comm
       message: `${formatPackageId(id)} was ${before.unpublished.purged ? 'purged' : 'unpublished'}, and its content is gone`,
       help: 'publish a higher version',
     })
-  const changed = changeOf(before, command)
+  const changed =
+    command.type === 'yank' && keepsReason(context, before) ? undefined : changeOf(before, command)
   if (changed === undefined) return { type: 'changed', changed: false, id, index }
   writeVersion(writer, changed.version)
   const flags = {
@@ -85,6 +88,15 @@ export function checkAge(
     help: 'set the clock right and sign again',
     details: { logTimeMs: String(logTimeMs) },
   })
+}
+
+/** Whether the yank reason says which rule purged the version, or that an admin took it down. No owner may replace that. */
+function keepsReason(
+  { writer, clusterVersion }: ApplyContext,
+  { metadata, unpublished }: PackageVersion,
+): boolean {
+  if (unpublished === undefined || clusterVersion < RETENTION_CLUSTER_VERSION) return false
+  return unpublished.purged === true || readTakedown(writer, metadata.id) !== undefined
 }
 
 /** The version after the change; undefined if the change is already in place. */

@@ -23,6 +23,9 @@ import { keptBy } from './retention.js'
  */
 const SEEN_ENTRIES_MAX = 1_000
 
+/** With the name of the rule, it is the yank reason of a purged version. */
+export const PURGED_BY_RULE = 'purged by the retention rule '
+
 /**
  * Takes the content of versions that a retention rule of their namespace purges. The leader has read who depends on them, which apply
  * cannot. So a version stays if another package has begun to depend on its package since.
@@ -57,7 +60,7 @@ function purge(context: ApplyContext, id: PackageId): boolean {
   const version = read()
   writePackage(writer, changedNow(context, withoutContent(context, record, version, 'purged')))
   const isNamed = rule.rule !== ''
-  if (isNamed) writeVersion(writer, { ...read(), yankReason: `purged by the retention rule ${rule.rule}` })
+  if (isNamed) writeVersion(writer, { ...read(), yankReason: `${PURGED_BY_RULE}${rule.rule}` })
   recordPurge(context, version.metadata.id, rule)
   const scope = formatPackageId(version.metadata.id)
   keepWrite(writer, counters, {
