@@ -5,7 +5,7 @@ import { listNpmKeys } from '../registry/publish/npm-keys.js'
 import { listChanges } from '../registry/watch/recent-changes.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
 import { changeToMessage } from '../wire/change-message.js'
-import { describedVersionToMessage } from '../wire/manifest-message.js'
+import { describedVersionToMessage, takenDownCrateToMessage } from '../wire/manifest-message.js'
 import { required, type Sent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { packageRefFromMessage, packageRefToMessage } from '../wire/package-id-message.js'
@@ -43,6 +43,7 @@ export function packageMethods(
             indexAliases: [...(part.indexAliases ?? [])],
             isUnhidden: part.isUnhidden === true,
             restricted: part.restricted === true,
+            takenDownCrates: (part.takenDownCrates ?? []).map(takenDownCrateToMessage),
             versions: part.versions.map(describedVersionToMessage),
           } satisfies Sent<'GetPackageResponse'>
       },

@@ -1,4 +1,4 @@
-import type { IndexMetadata } from './index-metadata.js'
+import type { CargoIndexMetadata, IndexMetadata } from './index-metadata.js'
 import type { KeyId, PackageVersion } from './metadata.js'
 import type { NpmSignature } from './npm-signature.js'
 import type { PackageRef } from './package-id.js'
@@ -74,6 +74,16 @@ export interface PackageHead extends PackageOwners {
   readonly isUnhidden?: true | undefined
   /** Set if the package is in a restricted scope. Then no cache may give it to another caller. */
   readonly restricted?: true | undefined
+  /** In ascending order. Absent: none. */
+  readonly takenDownCrates?: readonly TakenDownCrate[] | undefined
+}
+
+/** What the index still says of a version that was taken down. Without it, a locked build would never ask for it and learn the reason. */
+export interface TakenDownCrate {
+  readonly version: Version
+  readonly sha256: string
+  readonly publishedAtMs: number
+  readonly cargo: CargoIndexMetadata
 }
 
 /** Everything about a package that package managers need to choose a version. */

@@ -23,7 +23,7 @@ test('of what all publishes need, nothing is read from the store again', async (
     await machine.land(machine.apply([entry]))
   }
   // Whether the package exists, and whether the request was made before.
-  expect(read.sort()).toEqual([TABLE.package, TABLE.request])
+  expect(read.sort()).toEqual([TABLE.package, TABLE.request, TABLE.takedown])
 })
 
 test('a value that is too long for the cache does not leave the one before it there', () => {

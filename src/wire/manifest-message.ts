@@ -4,7 +4,8 @@ import type {
   IndexMetadata,
   NpmIndexMetadata,
 } from '../model/index-metadata.js'
-import type { DescribedVersion } from '../model/package-description.js'
+import type { DescribedVersion, TakenDownCrate } from '../model/package-description.js'
+import { parseVersion } from '../model/version.js'
 import { type Received, required, type Sent, textOrAbsent, toEnum } from './message.js'
 import { packageVersionFromMessage, packageVersionToMessage, toBuffer } from './metadata-message.js'
 
@@ -42,6 +43,16 @@ export function describedVersionFromMessage(message: Received<'DescribedVersion'
     npmManifest: textOrAbsent(message.npmManifest),
     publisher: textOrAbsent(message.publisher),
   }
+}
+
+export function takenDownCrateToMessage(crate: TakenDownCrate): Sent<'TakenDownCrate'> {
+  return { ...crate, cargo: cargoToMessage(crate.cargo) }
+}
+
+/** @throws INVALID_ARGUMENT, INVALID_VERSION */
+export function takenDownCrateFromMessage(message: Received<'TakenDownCrate'>): TakenDownCrate {
+  const cargo = cargoFromMessage(required(message.cargo, 'taken_down_crates.cargo'))
+  return { ...message, version: parseVersion(message.version), cargo }
 }
 
 function npmToMessage(npm: NpmIndexMetadata): Sent<'NpmManifest'> {

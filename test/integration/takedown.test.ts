@@ -121,7 +121,13 @@ test("a secret in npm's archive and readme leaves every data folder, also that o
     /depend on it:\n +acme\/app@2\.0\.0 .*\n.*same readme.*\n +acme\/web@1\.0\.0\n/,
   )
   expect((await command('takedown acme/web@1.0.0 --preview')).json.versions).toMatchObject([
-    { id: 'acme/web@1.0.0', dependents: [], sameReadme: [{ id: 'acme/web@1.0.1' }], partial: false },
+    {
+      id: 'acme/web@1.0.0',
+      description: 'A framework.',
+      dependents: [],
+      sameReadme: [{ id: 'acme/web@1.0.1' }],
+      partial: false,
+    },
   ])
   expect((await get(tarball)).status).toBe(200)
 
@@ -167,11 +173,14 @@ test('a crate is gone with its reason', async () => {
   const body = bodyOf({ name: 'core', vers: '1.0.0' }, crate) as BodyInit
   expect((await get('/cargo/api/v1/crates/new', { method: 'PUT', body })).status).toBe(200)
   await untilOn([0, 1, 2], crate)
+  const listed = (await (await get('/cargo/index/co/re/core')).json()) as object
   await command('takedown crates/core@1.0.0 --reason leak --yes')
   expect(JSON.parse(await gone('/cargo/api/v1/crates/core/1.0.0/download')).errors[0].detail).toMatch(
     /^crates\/core@1\.0\.0 was taken down by an admin at .* \(leak\)/,
   )
   await untilOn([], crate)
+  // Otherwise a locked build would not ask for it.
+  expect(await (await get('/cargo/index/co/re/core')).json()).toEqual({ ...listed, yanked: true })
 })
 
 test("an upstream's version is removed, and not fetched again", async () => {

@@ -48,6 +48,8 @@ async function takedown(context: CommandContext, ids: string[], options: Takedow
     const others = (targets: readonly TakedownTarget[]) => targets.filter((each) => !found.has(labelOf(each)))
     return [...found.values()].map((each) => ({
       ...each,
+      // It may have the secret, which must not get into the log of a script.
+      description: options.yes === true ? undefined : each.description,
       dependents: each.dependents.filter(({ version }) => !found.has(version)),
       ...{ sameArchive: others(each.sameArchive), sameReadme: others(each.sameReadme) },
     }))
@@ -71,7 +73,11 @@ async function takedown(context: CommandContext, ids: string[], options: Takedow
   }
   context.output.result({ versions }, [
     ...versions.map(({ id, changed }) => (changed ? `took down ${id}` : `${id} was taken down before`)),
-    'copies remain in backups and in the caches of clients. If it had a secret, replace the secret',
+    ...(previews.some(({ sha256 }) => sha256 !== undefined)
+      ? [
+          'metadata stays, and so do copies in backups and in the caches of clients. If it had a secret, replace the secret',
+        ]
+      : []),
   ])
 }
 
@@ -100,7 +106,7 @@ function jsonOf({ target, sameArchive, sameReadme, ...rest }: TakedownPreview) {
 }
 
 function previewLines(preview: TakedownPreview): string[] {
-  const { target, sha256, reason, dependents, sameArchive, sameReadme, partial } = preview
+  const { target, sha256, description, reason, dependents, sameArchive, sameReadme, partial } = preview
   const list = (heading: string, entries: readonly string[]) => [
     ...(entries.length === 0 ? [] : [`  ${heading}`]),
     ...entries.slice(0, SHOWN_MAX).map((each) => `    ${each}`),
@@ -109,6 +115,9 @@ function previewLines(preview: TakedownPreview): string[] {
   const needing = dependents.map(({ version, requirement }) => `${version} (${requirement})`)
   return [
     `${labelOf(target)}: ${sha256 === undefined ? 'no archive here' : `sha256 ${sha256}`}`,
+    ...(description === undefined
+      ? []
+      : [`  its metadata stays, with the description ${JSON.stringify(description)}`]),
     ...(reason === undefined ? [] : [`  taken down before: ${reason}`]),
     ...(needing.length === 0 && !partial ? ['  no package of this registry depends on it'] : []),
     ...list('these depend on it:', needing),

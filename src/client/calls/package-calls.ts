@@ -5,7 +5,7 @@ import type { PackageDemand } from '../../model/package-description.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseVersion } from '../../model/version.js'
-import { describedVersionFromMessage } from '../../wire/manifest-message.js'
+import { describedVersionFromMessage, takenDownCrateFromMessage } from '../../wire/manifest-message.js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
 import { keyIdFromMessage } from '../../wire/owner-message.js'
 import { packageRefFromMessage, packageRefToMessage } from '../../wire/package-id-message.js'
@@ -65,6 +65,9 @@ async function readPackage(
     ...(head.indexAliases.length > 0 && { indexAliases: head.indexAliases }),
     ...(head.isUnhidden && { isUnhidden: true }),
     ...(head.restricted && { restricted: true }),
+    ...(head.takenDownCrates.length > 0 && {
+      takenDownCrates: head.takenDownCrates.map(takenDownCrateFromMessage),
+    }),
     versions: parts.flatMap(({ versions }) => versions.map(describedVersionFromMessage)),
   }
 }

@@ -11,6 +11,8 @@ export interface TakedownPreview {
   readonly target: TakedownTarget
   /** Of its archive. Absent if the registry never had one. */
   readonly sha256?: string | undefined
+  /** It is signed, so it stays. */
+  readonly description?: string | undefined
   /** Set if it was taken down before. */
   readonly reason?: string | undefined
   /** Versions of this registry with a requirement that admits it. */
@@ -34,6 +36,7 @@ export async function previewTakedown(
   return {
     target: targetOf(answer.target),
     sha256: answer.sha256 || undefined,
+    description: answer.description || undefined,
     reason: answer.reason || undefined,
     dependents: answer.dependents,
     sameArchive: answer.sameArchive.map(targetOf),

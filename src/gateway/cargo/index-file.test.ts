@@ -3,7 +3,10 @@ import { factsOf } from '../../archive/index-metadata.js'
 import { NO_INDEX_METADATA } from '../../model/index-metadata.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { DescribedVersion } from '../../model/package-description.js'
+import { parsePackageRef } from '../../model/package-id.js'
 import { indexFileOf, isOwnIndex } from './index-file.js'
+
+const ref = parsePackageRef('crates/web')
 
 const SHA256 = 'ab'.repeat(32)
 const OWN = 'registry-index = "sparse+http://localhost:7702/cargo/index/"'
@@ -24,7 +27,7 @@ function described(manifest: string, parts: Partial<PackageVersion> = {}): Descr
 }
 
 function entryOf(manifest: string, parts?: Partial<PackageVersion>) {
-  return JSON.parse(indexFileOf({ versions: [described(manifest, parts)] }))
+  return JSON.parse(indexFileOf({ ref, versions: [described(manifest, parts)] }))
 }
 
 const PLAIN = {
@@ -127,9 +130,9 @@ test('each version has a line, yanked ones included, unless it is no crate or ha
     described(manifest, { content: undefined as never }),
     { ...described(manifest), facts: NO_INDEX_METADATA },
   ]
-  const lines = indexFileOf({ versions }).split('\n')
+  const lines = indexFileOf({ ref, versions }).split('\n')
   expect(lines).toHaveLength(3)
   expect(lines.slice(0, 2).map((line) => JSON.parse(line).yanked)).toEqual([true, false])
   expect(lines[2]).toBe('')
-  expect(indexFileOf({ versions: versions.slice(2) })).toBe('')
+  expect(indexFileOf({ ref, versions: versions.slice(2) })).toBe('')
 })

@@ -2,6 +2,7 @@ import { isAliased } from '../../model/index-alias.js'
 import type { CargoDependency, CargoIndexMetadata } from '../../model/index-metadata.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { DescribedVersion, PackageDescription } from '../../model/package-description.js'
+import type { PackageId } from '../../model/package-id.js'
 
 /** Path of the index below the address of any registry of this kind. */
 export const INDEX_PATH = '/cargo/index/'
@@ -18,25 +19,30 @@ const RUST_VERSION = /^(0|[1-9]\d{0,8})(\.(0|[1-9]\d{0,8})){0,2}$/
  * @returns an empty text if there is no such version
  */
 export function indexFileOf({
+  ref,
   versions,
   indexAliases = [],
-}: Pick<PackageDescription, 'versions' | 'indexAliases'>): string {
-  return versions
-    .flatMap((each) => indexEntry(each, indexAliases))
+  takenDownCrates = [],
+}: Pick<PackageDescription, 'ref' | 'versions' | 'indexAliases' | 'takenDownCrates'>): string {
+  const gone = takenDownCrates.map(({ version, publishedAtMs, cargo, sha256 }) =>
+    entryOf({ ...ref, version }, { yanked: true, publishedAtMs }, cargo, sha256, indexAliases),
+  )
+  return [...gone, ...versions.flatMap((each) => indexEntry(each, indexAliases))]
     .map((entry) => `${JSON.stringify(entry)}\n`)
     .join('')
 }
 
 function indexEntry({ version, facts: { cargo } }: DescribedVersion, aliases: readonly string[]): object[] {
-  const { content } = version
+  const { content, metadata } = version
   return cargo === undefined || content === undefined
     ? []
-    : [entryOf(version, cargo, content.sha256, aliases)]
+    : [entryOf(metadata.id, version, cargo, content.sha256, aliases)]
 }
 
 /** See the Cargo Book, "Index format". */
 function entryOf(
-  { metadata: { id }, yanked, publishedAtMs }: PackageVersion,
+  id: PackageId,
+  { yanked, publishedAtMs }: Pick<PackageVersion, 'yanked' | 'publishedAtMs'>,
   facts: CargoIndexMetadata,
   cksum: string,
   aliases: readonly string[],

@@ -3,7 +3,7 @@ import { CARGO } from '../../format/cargo.js'
 import { NO_INDEX_METADATA } from '../../model/index-metadata.js'
 import type { DescribedVersion, PackageDemand, PackageHead } from '../../model/package-description.js'
 import type { PackageRef } from '../../model/package-id.js'
-import { changedAtMsOf, changedIndexOf } from '../../state/package/packages.js'
+import { changedAtMsOf, changedIndexOf, type PackageRecord } from '../../state/package/packages.js'
 import { tagsOf } from '../../state/package/tags.js'
 import type { StateView } from '../../state/state-view.js'
 import { Names } from '../access/names.js'
@@ -46,6 +46,7 @@ export async function* describePackage(
     tags: tagsOf(record),
     ...(await names.ownersOf(context, record.ref)),
     ...movedOf(view, record.ref),
+    ...takenDownOf(view, record),
     ...(isRestricted(view.accessFacts().book, ref) && { restricted: true }),
   }
   const shown = record.versions.filter(({ unpublished }) => !unpublished)
@@ -74,6 +75,18 @@ export async function* describePackage(
 }
 
 type ReadArchive = RegistryContext['manifests']['read']
+
+function takenDownOf(
+  view: StateView,
+  { ref, versions }: PackageRecord,
+): Pick<PackageHead, 'takenDownCrates'> {
+  const takenDownCrates = versions.flatMap(({ version, unpublished, publishedAtMs }) => {
+    const cargo = unpublished && view.facts({ ...ref, version })?.cargo
+    const sha256 = cargo && view.takedowns.of({ ...ref, version })?.sha256
+    return cargo && sha256 ? [{ version, sha256, publishedAtMs, cargo }] : []
+  })
+  return takenDownCrates.length === 0 ? {} : { takenDownCrates }
+}
 
 function movedOf(
   { upstreams }: StateView,

@@ -22,7 +22,7 @@ test.each([
     setRule('ci', { olderThanDays: 1 }),
     'purged by the retention rule ci',
   ],
-  ['taken down', 4, takedown, 'taken down'],
+  ['taken down', 4, takedown, `taken down (${takedown.reason})`],
 ])(
   'a later yank does not hide that a version was %s, in cluster version %i',
   async (cause, version, rule, kept) => {

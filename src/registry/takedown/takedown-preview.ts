@@ -28,6 +28,8 @@ export interface TakedownPreview {
   readonly target: TakedownTarget
   /** Of its archive. Absent if the registry never had one. */
   readonly sha256?: Digest | undefined
+  /** It is signed, so it stays. */
+  readonly description?: string | undefined
   /** Set if it was taken down before. */
   readonly reason?: string | undefined
   /** Versions of this registry with a requirement that admits it. */
@@ -84,7 +86,13 @@ export async function previewTakedown(
     list.splice(LIMITS.pageEntriesMax),
   )
   return {
-    ...{ index: view.appliedIndex, target, sha256, reason: takedown?.reason },
+    ...{
+      index: view.appliedIndex,
+      target,
+      sha256,
+      reason: takedown?.reason,
+      description: own?.metadata.description,
+    },
     ...{ dependents, sameArchive, sameReadme, partial: isWhole !== true || cuts.length > 0 },
   }
 }

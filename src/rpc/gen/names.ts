@@ -278,6 +278,7 @@ import type { SuggestResponse as ggen_marketplace_v1_SuggestResponse, SuggestRes
 import type { Suggestion as ggen_marketplace_v1_Suggestion, Suggestion__Output as ggen_marketplace_v1_Suggestion__Output } from './ggen/marketplace/v1/Suggestion.js'
 import type { Tag as ggen_marketplace_v1_Tag, Tag__Output as ggen_marketplace_v1_Tag__Output } from './ggen/marketplace/v1/Tag.js'
 import type { TakedownTarget as ggen_marketplace_v1_TakedownTarget, TakedownTarget__Output as ggen_marketplace_v1_TakedownTarget__Output } from './ggen/marketplace/v1/TakedownTarget.js'
+import type { TakenDownCrate as ggen_marketplace_v1_TakenDownCrate, TakenDownCrate__Output as ggen_marketplace_v1_TakenDownCrate__Output } from './ggen/marketplace/v1/TakenDownCrate.js'
 import type { Team as ggen_marketplace_v1_Team, Team__Output as ggen_marketplace_v1_Team__Output } from './ggen/marketplace/v1/Team.js'
 import type { TeamMember as ggen_marketplace_v1_TeamMember, TeamMember__Output as ggen_marketplace_v1_TeamMember__Output } from './ggen/marketplace/v1/TeamMember.js'
 import type { TextPart as ggen_marketplace_v1_TextPart, TextPart__Output as ggen_marketplace_v1_TextPart__Output } from './ggen/marketplace/v1/TextPart.js'
@@ -677,6 +678,7 @@ export interface Messages {
   'ggen.marketplace.v1.Suggestion': { input: ggen_marketplace_v1_Suggestion; output: ggen_marketplace_v1_Suggestion__Output }
   'ggen.marketplace.v1.Tag': { input: ggen_marketplace_v1_Tag; output: ggen_marketplace_v1_Tag__Output }
   'ggen.marketplace.v1.TakedownTarget': { input: ggen_marketplace_v1_TakedownTarget; output: ggen_marketplace_v1_TakedownTarget__Output }
+  'ggen.marketplace.v1.TakenDownCrate': { input: ggen_marketplace_v1_TakenDownCrate; output: ggen_marketplace_v1_TakenDownCrate__Output }
   'ggen.marketplace.v1.Team': { input: ggen_marketplace_v1_Team; output: ggen_marketplace_v1_Team__Output }
   'ggen.marketplace.v1.TeamMember': { input: ggen_marketplace_v1_TeamMember; output: ggen_marketplace_v1_TeamMember__Output }
   'ggen.marketplace.v1.TextPart': { input: ggen_marketplace_v1_TextPart; output: ggen_marketplace_v1_TextPart__Output }

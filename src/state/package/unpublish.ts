@@ -43,7 +43,7 @@ export function withoutContent(
   { writer, counters, index, clusterVersion }: ApplyContext,
   record: PackageRecord,
   version: PackageVersion,
-  why: 'unpublished' | 'purged' | 'taken down',
+  why: 'unpublished' | 'purged' | `taken down (${string})`,
 ): PackageRecord {
   const { metadata, content } = version
   const { readmeSha256, ...rest } = metadata

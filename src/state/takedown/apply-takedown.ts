@@ -1,11 +1,13 @@
 import { isOfUpstream, type TakedownChange } from '../../access/takedown-change.js'
 import type { Digest } from '../../model/content-hash.js'
+import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import type { PackageId } from '../../model/package-id.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
 import { readBlobReference } from '../blob/blob-references.js'
 import { appendChanges } from '../change-feed.js'
 import { keys } from '../key-layout.js'
+import { readIndexMetadata, writeIndexMetadata } from '../package/index-metadata.js'
 import { changedNow, readPackage, writePackage } from '../package/packages.js'
 import { withoutContent } from '../package/unpublish.js'
 import { readVersion } from '../package/versions.js'
@@ -28,7 +30,7 @@ export function takeDown(context: ApplyContext, { target, reason }: TakedownChan
   if (readTakedown(writer, target) !== undefined) return false
   const { sha256, readmeSha256 } = isOfUpstream(target)
     ? removeCached(context, target)
-    : removeOwn(context, target)
+    : removeOwn(context, target, reason)
   const takedown = { index, atMs: counters.logTimeMs, reason, sha256 }
   blockArchive(writer, target, takedown)
   if (readmeSha256 === undefined || readBlobReference(writer, readmeSha256) !== undefined) return true
@@ -38,13 +40,16 @@ export function takeDown(context: ApplyContext, { target, reason }: TakedownChan
 }
 
 /** The files of a version that was unpublished or purged may still be on the disks. */
-function removeOwn(context: ApplyContext, id: PackageId): Files {
+function removeOwn(context: ApplyContext, id: PackageId, reason: string): Files {
   const { writer } = context
   const [record, version] = [readPackage(writer, id), readVersion(writer, id)]
   if (record === undefined || version === undefined) return {}
   const { metadata, content, unpublished } = version
   if (unpublished !== undefined) return { ...unpublished, sha256: unpublished.contentSha256 }
-  const after = withoutContent(context, record, version, 'taken down')
+  const cargo = readIndexMetadata(writer, id)?.cargo
+  const after = withoutContent(context, record, version, `taken down (${reason})`)
+  // The index goes on listing a crate, as yanked.
+  if (cargo !== undefined) writeIndexMetadata(writer, id, encodeIndexMetadata({ npm: undefined, cargo }))
   writePackage(writer, changedNow(context, after))
   const hasLostTag = after.tags?.length !== record.tags?.length
   // Released clients know no other kind of change for it.

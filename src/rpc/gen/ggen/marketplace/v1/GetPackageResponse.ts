@@ -5,6 +5,7 @@ import type { Tag as _ggen_marketplace_v1_Tag, Tag__Output as _ggen_marketplace_
 import type { PackageOwner as _ggen_marketplace_v1_PackageOwner, PackageOwner__Output as _ggen_marketplace_v1_PackageOwner__Output } from '../../../ggen/marketplace/v1/PackageOwner.js';
 import type { DescribedVersion as _ggen_marketplace_v1_DescribedVersion, DescribedVersion__Output as _ggen_marketplace_v1_DescribedVersion__Output } from '../../../ggen/marketplace/v1/DescribedVersion.js';
 import type { RoleOwner as _ggen_marketplace_v1_RoleOwner, RoleOwner__Output as _ggen_marketplace_v1_RoleOwner__Output } from '../../../ggen/marketplace/v1/RoleOwner.js';
+import type { TakenDownCrate as _ggen_marketplace_v1_TakenDownCrate, TakenDownCrate__Output as _ggen_marketplace_v1_TakenDownCrate__Output } from '../../../ggen/marketplace/v1/TakenDownCrate.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetPackageResponse {
@@ -20,6 +21,7 @@ export interface GetPackageResponse {
   'isUnhidden'?: (boolean);
   'restricted'?: (boolean);
   'roleOwners'?: (_ggen_marketplace_v1_RoleOwner)[];
+  'takenDownCrates'?: (_ggen_marketplace_v1_TakenDownCrate)[];
 }
 
 export interface GetPackageResponse__Output {
@@ -35,4 +37,5 @@ export interface GetPackageResponse__Output {
   'isUnhidden': (boolean);
   'restricted': (boolean);
   'roleOwners': (_ggen_marketplace_v1_RoleOwner__Output)[];
+  'takenDownCrates': (_ggen_marketplace_v1_TakenDownCrate__Output)[];
 }

@@ -14,6 +14,7 @@ export interface PreviewTakedownResponse {
   'sameArchive'?: (_ggen_marketplace_v1_TakedownTarget)[];
   'sameReadme'?: (_ggen_marketplace_v1_TakedownTarget)[];
   'partial'?: (boolean);
+  'description'?: (string);
 }
 
 export interface PreviewTakedownResponse__Output {
@@ -26,4 +27,5 @@ export interface PreviewTakedownResponse__Output {
   'sameArchive': (_ggen_marketplace_v1_TakedownTarget__Output)[];
   'sameReadme': (_ggen_marketplace_v1_TakedownTarget__Output)[];
   'partial': (boolean);
+  'description': (string);
 }
