@@ -22,7 +22,7 @@ test('of what all publishes need, nothing is read from the store again', async (
     read.length = 0
     await machine.land(machine.apply([entry]))
   }
-  // Whether the package exists, and whether the request was made before.
+  // Whether the package exists, whether the request was made before, and whether this number was taken down.
   expect(read.sort()).toEqual([TABLE.package, TABLE.request, TABLE.takedown])
 })
 
