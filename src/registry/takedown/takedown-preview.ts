@@ -4,6 +4,7 @@ import { FORMATS, managerOf } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, undefinedOn, unlessRefused } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
+import type { PackageVersion } from '../../model/metadata.js'
 import {
   foldedKey,
   formatPackageId,
@@ -91,10 +92,16 @@ export async function previewTakedown(
       target,
       sha256,
       reason: takedown?.reason,
-      description: own?.metadata.description,
+      description: own && descriptionOf(view, own),
     },
     ...{ dependents, sameArchive, sameReadme, partial: isWhole !== true || cuts.length > 0 },
   }
+}
+
+/** Without one in package.json, npm sends the first paragraph of the readme. That stays in the Raft log. */
+function descriptionOf(view: StateView, { metadata }: PackageVersion): string | undefined {
+  const { description } = JSON.parse(view.npmManifest(metadata.id) ?? '{}')
+  return metadata.description || (typeof description === 'string' ? description : undefined)
 }
 
 /** `ref` is absent if no package of this registry can have the name. */
