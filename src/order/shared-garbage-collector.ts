@@ -90,7 +90,7 @@ export class SharedGarbageCollector implements AsyncDisposable {
       if (!(await this.#read(isDead))) return
       const begun = await this.#read(leaving)
       if (begun !== undefined && clock.wallMs() < begun.sinceMs + TAKEDOWN_LEAVING_MS) return
-      // Asked first, because a blob that is noted as leaving while the store is away could not be published meanwhile.
+      // Asked first, because a blob that is noted as leaving while the store is down could not be published meanwhile.
       const info = await store.info(digest)
       if (info === undefined && begun === undefined) isGone = true
       else isGone = (await this.#remove([{ digest, sizeBytes: 0 }])).removed.length > 0

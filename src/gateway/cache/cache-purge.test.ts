@@ -33,7 +33,7 @@ it('empties the caches at once, and again for requests that were under way', asy
   expect([...memory, ...keys]).toEqual(['new'])
 })
 
-it('waits for a shared cache that is away', async () => {
+it('waits for a shared cache that is down', async () => {
   const { keys, shared, purge } = opened()
   shared.isAway = true
   purge.begin(Date.now())

@@ -89,7 +89,7 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
       throw context.isMirror && !demand.withDistrusted ? unreferenced(digest) : blobNotFound(digest)
     const refusal = demand.withDistrusted ? undefined : await context.distrustedContent.refusal(view, digest)
     if (refusal !== undefined) throw refusal
-    // A store that was away may still have it.
+    // A store that was down may still have it.
     if (view.takedowns.ofBlob(digest) !== undefined && !view.blobs.isReferenced(digest))
       throw view.takedowns.archiveRefusal(digest) ?? blobNotFound(digest)
     if (context.isMirror && !demand.withDistrusted && !view.blobs.isReferenced(digest))
