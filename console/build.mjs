@@ -1,5 +1,5 @@
 // Builds the files of the console into dist/console, or into another folder: `node console/build.mjs [FOLDER]`.
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -30,7 +30,12 @@ const { output } = await build({
   output: { dir: outFolder, entryFileNames: '[name].mjs', codeSplitting: false },
 })
 writeFileSync(join(outFolder, 'readme-worker.LICENSES.txt'), licensesOf(output))
-const style = readFileSync(join(here, 'style.css'), 'utf8')
+// Later rules win.
+const rank = (file) => ({ 'base.css': -1, 'narrow.css': 1 })[file] ?? 0
+const style = readdirSync(join(here, 'styles'))
+  .sort((one, other) => rank(one) - rank(other) || (one < other ? -1 : 1))
+  .map((file) => readFileSync(join(here, 'styles', file), 'utf8'))
+  .join('')
 writeFileSync(join(outFolder, 'style.css'), style.replace(/\/\*[\s\S]*?\*\//g, '').replace(/\s*\n\s*/g, '\n'))
 const font = '@fontsource-variable/source-sans-3'
 copyFileSync(resolve(`${font}/files/source-sans-3-latin-wght-normal.woff2`), join(outFolder, 'text.woff2'))

@@ -3,6 +3,8 @@ import type { ClusterId } from '../src/model/node-id.js'
 import { Day, Link } from './parts.js'
 import { useSite } from './site.js'
 
+const NAME = 'ggen marketplace'
+
 /** Pages warn this long before an account expires. */
 const WARNING_MS = 7 * 86_400_000
 
@@ -11,7 +13,7 @@ export interface LayoutProps {
   /** Text in the search field. */
   readonly query?: string | undefined
   /** Which entry of the menu the page belongs to. */
-  readonly place?: 'cluster' | 'account' | undefined
+  readonly place?: 'packages' | 'admin' | 'cluster' | 'manual' | 'account' | undefined
   /** The registry for which the reader can sign on this page. Absent: the page changes nothing. */
   readonly signsFor?: ClusterId | undefined
   /** The start page has a search field of its own. */
@@ -21,13 +23,13 @@ export interface LayoutProps {
 
 /** What all pages have in common. */
 export function Layout({ title, query, place, signsFor, isStart = false, children }: LayoutProps) {
-  const { asset, path, viewer } = useSite()
+  const { asset, path, viewer, rights } = useSite()
   return (
     <html lang="en">
       <head>
         <meta charset="utf-8" />
         <meta name="viewport" content="width=device-width, initial-scale=1" />
-        <title>{isStart ? title : `${title} – packages`}</title>
+        <title>{isStart ? NAME : `${title} – ${NAME}`}</title>
         <link rel="preload" href={asset('text.woff2')} as="font" type="font/woff2" crossorigin="" />
         <link rel="stylesheet" href={asset('style.css')} />
         <link rel="icon" href={asset('icon.svg')} type="image/svg+xml" />
@@ -47,17 +49,25 @@ export function Layout({ title, query, place, signsFor, isStart = false, childre
           Skip to content
         </a>
         <header class="top">
-          {!isStart && (
-            <>
-              <Link to="/" class="home">
-                Packages
-              </Link>
-              <SearchField query={query} />
-            </>
-          )}
+          <Link to="/" class="home">
+            <img src={asset('icon.svg')} alt="" width="26" height="26" />
+            {NAME}
+          </Link>
+          {!isStart && <SearchField query={query} />}
           <nav aria-label="Registry">
+            <Link to="/packages" current={place === 'packages'}>
+              Packages
+            </Link>
+            {rights.isAdmin && (
+              <Link to="/admin" current={place === 'admin'}>
+                Admin
+              </Link>
+            )}
             <Link to="/cluster" current={place === 'cluster'}>
               Cluster
+            </Link>
+            <Link to="/manual" current={place === 'manual'}>
+              Manual
             </Link>
             <Link to="/account" current={place === 'account'}>
               {viewer ?? 'Sign in'}

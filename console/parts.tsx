@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { formatAge } from '../src/model/age.js'
 import { formatCount } from '../src/model/count.js'
+import type { MarketplaceError } from '../src/model/error.js'
 import type { PackageId, PackageRef } from '../src/model/package-id.js'
 import type { TextPart } from '../src/model/search-hit.js'
 import { type PackagePart, packagePage, useSite } from './site.js'
@@ -66,7 +67,7 @@ export function Command({
   return (
     <div class="command">
       <code>{children}</code>
-      <button type="button" class="copy" data-copy={text} hidden>
+      <button type="button" class="copy" data-copy={text}>
         Copy
       </button>
     </div>
@@ -106,6 +107,18 @@ export function Count({
 export function Prose({ children: text }: { readonly children: string }) {
   const whole = text === '' ? '' : `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`
   return <>{whole.split('`').map((part, at) => (at % 2 === 1 ? <code>{part}</code> : part))}</>
+}
+
+export function Refusal({
+  of: { message, help },
+}: {
+  readonly of: Pick<MarketplaceError, 'message' | 'help'>
+}) {
+  return (
+    <p class="refusal" role="alert">
+      <Prose>{message}</Prose> <Prose>{help}</Prose>
+    </p>
+  )
 }
 
 /** A text with what matched a search. */

@@ -1,5 +1,3 @@
-import { hash } from 'node:crypto'
-import { join } from 'node:path'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
 import type { WhoAmI } from '../src/client/calls/access-answers.js'
@@ -7,45 +5,39 @@ import { type GatewayCaller, tokenMissing } from '../src/gateway/callers.js'
 import { acceptsGzip } from '../src/gateway/document.js'
 import { EXPLAINS } from '../src/gateway/edge/route-rule.js'
 import type { GatewayParts } from '../src/gateway/gateway.js'
-import { httpStatusOf, notFound, throwTakedownOr } from '../src/gateway/gateway-error.js'
+import { httpStatusOf, notFound } from '../src/gateway/gateway-error.js'
 import { refusalOf } from '../src/gateway/refusal.js'
-import { LATEST, versionIn } from '../src/gateway/rest/package-path.js'
 import { sessionCookies, sessionIn } from '../src/gateway/session-cookie.js'
-import type { Digest } from '../src/model/content-hash.js'
 import { MarketplaceError } from '../src/model/error.js'
-import { parsePackageRef } from '../src/model/package-id.js'
-import { accountRoutes } from './account-routes.js'
 import { Assets } from './assets.js'
-import { loginRoutes } from './login-routes.js'
 import { sendPage } from './page-answer.js'
 import { ClusterPage } from './pages/cluster.js'
-import { DependenciesPage, readDependencies } from './pages/dependencies.js'
-import { DependentsPage, readDependents } from './pages/dependents.js'
-import { NamespacePage, readNamespace } from './pages/namespace.js'
-import { PackagePage } from './pages/package.js'
-import { type PackageData, readPackage } from './pages/package-data.js'
+import { ifThere } from './pages/package-data.js'
 import { ProblemPage } from './pages/problem.js'
 import { readSearch, SearchPage } from './pages/search.js'
 import { readStart, StartPage } from './pages/start.js'
-import { readTrust, TrustPage } from './pages/trust.js'
-import { VersionsPage } from './pages/versions.js'
-import { Readmes } from './readmes.js'
-import { PACKAGE_PARTS, type PackagePart, packagePage, type Site } from './site.js'
+import { rightsOf } from './rights.js'
+import { accountRoutes } from './routes/account-routes.js'
+import { auditRoutes } from './routes/audit-routes.js'
+import { loginRoutes } from './routes/login-routes.js'
+import { packageRoutes } from './routes/package-routes.js'
+import type { Asked } from './routes/page-parts.js'
+import { webhookRoutes } from './routes/webhook-routes.js'
+import type { Site } from './site.js'
 
 const YEAR_SECONDS = 31_536_000
 
-interface Asked {
-  readonly Params: {
-    readonly namespace: string
-    readonly name: string
-    readonly version?: string
-    readonly part?: string
-  }
-  readonly Querystring: {
-    readonly q?: string
-    readonly cursor?: string
-  }
-}
+const ROUTES = [
+  // Packages
+  packageRoutes,
+  // Accounts
+  accountRoutes,
+  loginRoutes,
+  // Owners
+  webhookRoutes,
+  // Admins
+  auditRoutes,
+]
 
 /**
  * The pages of a registry for people. They are complete without scripts; a script only makes some of them quicker.
@@ -54,9 +46,6 @@ interface Asked {
 export function consolePages(folder: string): (parts: GatewayParts) => FastifyPluginAsync {
   const assets = new Assets(folder)
   return (parts) => async (app) => {
-    const readmes = new Readmes(join(folder, 'readme-worker.mjs'))
-    parts.purge.add(() => readmes.clear())
-    app.addHook('onClose', () => readmes[Symbol.asyncDispose]())
     const path = (below: string, request: FastifyRequest) =>
       `${new URL(parts.url('', request)).pathname.replace(/\/$/, '')}${below}`
     const siteFor = (request: FastifyRequest, me?: WhoAmI): Site => ({
@@ -66,6 +55,7 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
       nowMs: parts.clock.wallMs(),
       viewer: me?.account,
       viewerUntilMs: me?.accountUntilMs,
+      rights: rightsOf(me?.roles ?? [], parts.clock.wallMs()),
     })
     /** For the error page, if a page fails. */
     const viewers = new WeakMap<FastifyRequest, WhoAmI | undefined>()
@@ -87,14 +77,20 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
       return sendPage(request, reply, siteFor(request), await read(parts.anonymous), status)
     }
 
-    app.setErrorHandler((error, request, reply) => {
+    /** Also for a request that failed before its page was read. */
+    const viewerOf = async (request: FastifyRequest) => {
+      if (viewers.has(request) || sessionIn(request) === undefined) return viewers.get(request)
+      return ifThere((async () => parts.callerOf(request).client.access.whoAmI())())
+    }
+    app.setErrorHandler(async (error, request, reply) => {
       const refusal = refusalOf(error, request, parts.logger)
       const status = httpStatusOf(refusal)
       const page = <ProblemPage error={refusal} status={status} asked={request.url} />
-      return sendPage(request, reply, siteFor(request, viewers.get(request)), page, status)
+      // A client over its rate limit must not cause more calls.
+      const me = status === 429 ? undefined : await viewerOf(request)
+      return sendPage(request, reply, siteFor(request, me), page, status)
     })
-    accountRoutes(app, { gateway: parts, path, show })
-    loginRoutes(app, { gateway: parts, path, show })
+    for (const routes of ROUTES) routes(app, { gateway: parts, folder, path, show })
 
     app.get('/', (request, reply) =>
       show(request, reply, async ({ client }) => <StartPage {...(await readStart(client))} />),
@@ -113,63 +109,6 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
         return <ClusterPage status={status} />
       }),
     )
-
-    app.get<Asked>('/namespaces/:namespace', (request, reply) => {
-      const { cursor } = request.query
-      return show(request, reply, async (caller) => (
-        <NamespacePage {...(await readNamespace(caller, request.params.namespace, cursor))} />
-      ))
-    })
-
-    const readmeOf = async (
-      { client }: GatewayCaller,
-      { shown, demand }: PackageData,
-    ): Promise<string | undefined> => {
-      const { id, readmeSha256, repository } = shown.version.metadata
-      if (readmeSha256 === undefined) return undefined
-      const key = hash('sha256', `${readmeSha256} ${repository}`) as Digest
-      const kept = readmes.find(key)
-      if (kept !== undefined) return kept
-      const { readme } = await client.get(id, { ...demand, readme: true })
-      return readme && readmes.make(key, { text: Buffer.from(readme).toString(), repository })
-    }
-    const partOf = async (
-      caller: GatewayCaller,
-      data: PackageData,
-      part: string | undefined,
-      cursor?: string,
-    ) => {
-      switch (part as PackagePart | undefined) {
-        case 'versions':
-          return <VersionsPage data={data} />
-        case 'dependencies':
-          return <DependenciesPage data={data} around={await readDependencies(caller, data)} />
-        case 'dependents':
-          return <DependentsPage data={data} found={await readDependents(caller, data, cursor)} />
-        case 'trust':
-          return <TrustPage data={data} trust={await readTrust(caller, data)} />
-        default:
-          return <PackagePage data={data} readme={await readmeOf(caller, data)} />
-      }
-    }
-    const showPackage = (request: FastifyRequest<Asked>, reply: FastifyReply) =>
-      show(request, reply, async (caller) => {
-        const { part, version, ...ref } = request.params
-        if (part !== undefined && !(PACKAGE_PARTS as readonly string[]).includes(part))
-          throw notFound(`a package has no page ${JSON.stringify(part)}`, 'follow a link on its first page')
-        const isPart = (PACKAGE_PARTS as readonly string[]).includes(version ?? '')
-        const query = versionIn({ ...ref, version: isPart ? LATEST : (version ?? LATEST) })
-        const ask = () => query.version && caller.client.get(query)
-        const data = await readPackage(caller, query).catch((error) => throwTakedownOr(error, ask))
-        const { cursor } = request.query
-        return partOf(caller, data, isPart ? version : part, cursor)
-      })
-    app.get<{ Params: { readonly name: string } }>('/packages/:name', (request, reply) =>
-      reply.redirect(path(packagePage(parsePackageRef(request.params.name)), request), 301),
-    )
-    app.get<Asked>('/packages/:namespace/:name', showPackage)
-    app.get<Asked>('/packages/:namespace/:name/:version', showPackage)
-    app.get<Asked>('/packages/:namespace/:name/:version/:part', showPackage)
 
     // Programs get the answer that fits them.
     app.get('/*', EXPLAINS, async (request, reply) => {

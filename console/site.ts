@@ -2,6 +2,7 @@ import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
 import type { PackageId, PackageRef } from '../src/model/package-id.js'
 import type { SearchFacet } from '../src/model/search-facet.js'
+import type { Rights } from './rights.js'
 
 /** What every page needs to know. */
 export interface Site {
@@ -16,6 +17,7 @@ export interface Site {
   readonly viewer?: string | undefined
   /** When the reader's account expires without another sign-in with SSO. */
   readonly viewerUntilMs?: number | undefined
+  readonly rights: Rights
 }
 
 const SiteContext = createContext<Site | undefined>(undefined)

@@ -11,14 +11,13 @@ export function rememberTool(): void {
 
 export function copyOnClick(): void {
   if (navigator.clipboard === undefined) return
-  for (const button of document.querySelectorAll<HTMLButtonElement>('button[data-copy]')) {
-    button.hidden = false
-    button.addEventListener('click', async () => {
-      await navigator.clipboard.writeText(button.dataset.copy ?? '')
-      button.textContent = 'Copied'
-      setTimeout(() => {
-        button.textContent = 'Copy'
-      }, 1_500)
-    })
-  }
+  document.documentElement.dataset.clipboard = ''
+  document.addEventListener('click', async ({ target: button }) => {
+    if (!(button instanceof HTMLElement) || button.dataset.copy === undefined) return
+    await navigator.clipboard.writeText(button.dataset.copy)
+    button.textContent = 'Copied'
+    setTimeout(() => {
+      button.textContent = 'Copy'
+    }, 1_500)
+  })
 }

@@ -1,5 +1,7 @@
 /** The part of a page that is shown anew without loading the page. */
 const LIVE = '#live'
+/** The document gets it after that part was shown anew. */
+export const LIVE_EVENT = 'live'
 
 /** Shows the newest state of a part that changes by itself, while somebody looks at it. */
 export function refreshLive(): void {
@@ -27,6 +29,7 @@ export function showLive(text: string, url: string): string {
   const [now, next] = [document.querySelector(LIVE), page.querySelector(LIVE)]
   if (now === null || next === null) throw new Error(`${url} has no live part`)
   if (now.innerHTML !== next.innerHTML) now.replaceWith(next)
+  document.dispatchEvent(new Event(LIVE_EVENT))
   return page.title
 }
 

@@ -1,3 +1,4 @@
+import type { VNode } from 'preact'
 import { TOKEN_ROLES } from '../../src/access/access-change.js'
 import type { AccessMode } from '../../src/access/mode.js'
 import { ROLES } from '../../src/access/role.js'
@@ -9,6 +10,7 @@ import { Age, Command, Day, LastUse, Link } from '../parts.js'
 import type { Rights } from '../rights.js'
 import { SESSION_LABEL } from '../session-label.js'
 import { useSite } from '../site.js'
+import { type Row, Table } from '../table.js'
 
 interface AccountPart {
   readonly account: ShownAccount
@@ -27,54 +29,35 @@ export function RolesPart({ account: { name, roles: own, teamRoles, ended }, rig
   return (
     <section>
       <h2>Roles</h2>
-      {roles.length === 0 ? (
-        <p class="soft">No role.</p>
-      ) : (
-        <table class="ledger">
-          <thead>
-            <tr>
-              <th scope="col">Role</th>
-              <th scope="col">Scope</th>
-              <th scope="col">Expires</th>
-              <th scope="col">
-                <span class="unseen">Change</span>
-              </th>
-            </tr>
-          </thead>
-          <tbody>
-            {roles.map(({ role, scope, untilMs, team }, at) => (
-              <tr>
-                <th scope="row">
-                  {role}
-                  {team !== undefined && (
-                    <span class="soft">
-                      {' '}
-                      through <Link to={`/accounts/${team}`}>{team}</Link>
-                    </span>
-                  )}
-                </th>
-                <td>{placeInWords(scope)}</td>
-                <td>
-                  <Day atMs={untilMs} />
-                </td>
-                <td>
-                  {team === undefined && rights.governs(scope) && (
-                    <AskedChange
-                      id={`role-${at}`}
-                      label="Revoke"
-                      title={`Revoke the role ${role} in ${placeInWords(scope)}`}
-                      change="withdrawRole"
-                      values={{ name, scope }}
-                    >
-                      {name} keeps all other roles. What {name} published stays.
-                    </AskedChange>
-                  )}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
+      <Table
+        class="ledger"
+        columns={['Role', 'Scope', 'Expires', '']}
+        empty="No role."
+        rows={roles.map(({ role, scope, untilMs, team }, at) => [
+          <>
+            {role}
+            {team !== undefined && (
+              <span class="soft">
+                {' '}
+                through <Link to={`/accounts/${team}`}>{team}</Link>
+              </span>
+            )}
+          </>,
+          placeInWords(scope),
+          <Day atMs={untilMs} />,
+          team === undefined && rights.governs(scope) && (
+            <AskedChange
+              id={`role-${at}`}
+              label="Revoke"
+              title={`Revoke the role ${role} in ${placeInWords(scope)}`}
+              change="withdrawRole"
+              values={{ name, scope }}
+            >
+              {name} keeps all other roles. What {name} published stays.
+            </AskedChange>
+          ),
+        ])}
+      />
       {rights.grants && !ended && (
         <details class="signs">
           <summary>Grant a role</summary>
@@ -101,49 +84,34 @@ export function KeysPart({ account: { name, keys, ended }, rights, isOwn }: Acco
   return (
     <section>
       <h2>Keys</h2>
-      {own.length === 0 ? (
-        <p class="soft">No key.</p>
-      ) : (
-        <table class="ledger">
-          <thead>
-            <tr>
-              <th scope="col">Key</th>
-              <th scope="col" class="roomy">
-                Added
-              </th>
-              <UseColumns />
-            </tr>
-          </thead>
-          <tbody>
-            {own.map((key) => (
-              <tr data-key-id={key.keyId}>
-                <th scope="row">
-                  <code>{key.keyId}</code> <span class="flag plain here">this browser</span>
-                </th>
-                <td class="roomy">
-                  <Age atMs={key.addedAtMs} />
-                </td>
-                <Use of={key} />
-                <td>
-                  {(rights.isAdmin || isOwn) && (
-                    <AskedChange
-                      id={`key-${key.keyId}`}
-                      label="Revoke"
-                      title={`Revoke the key ${key.keyId}`}
-                      change="revokeKey"
-                      values={{ keyId: key.keyId }}
-                    >
-                      It can never be used again. Versions that it signed stay. If somebody else may have had
-                      it, run <code>ggen-market keys revoke {key.keyId} --compromised-since DAY</code>{' '}
-                      instead. Then what it signed since that day is distrusted.
-                    </AskedChange>
-                  )}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
+      <Table
+        class="ledger"
+        columns={['Key', 'Added', ...USE_COLUMNS]}
+        empty="No key."
+        rows={own.map((key) => ({
+          'data-key-id': key.keyId,
+          cells: [
+            <>
+              <code>{key.keyId}</code> <span class="flag plain here">this browser</span>
+            </>,
+            <Age atMs={key.addedAtMs} />,
+            ...cellsOfUse(key),
+            (rights.isAdmin || isOwn) && (
+              <AskedChange
+                id={`key-${key.keyId}`}
+                label="Revoke"
+                title={`Revoke the key ${key.keyId}`}
+                change="revokeKey"
+                values={{ keyId: key.keyId }}
+              >
+                It can never be used again. Versions that it signed stay. If somebody else may have had it,
+                run <code>ggen-market keys revoke {key.keyId} --compromised-since DAY</code> instead. Then
+                what it signed since that day is distrusted.
+              </AskedChange>
+            ),
+          ],
+        }))}
+      />
       {(rights.isAdmin || isOwn) && !ended && (
         <details class="signs">
           <summary>Add a key</summary>
@@ -170,29 +138,12 @@ export function TokensPart({ account, rights, isOwn, mode }: AccountPart & { rea
   return (
     <section>
       <h2>Tokens</h2>
-      {tokens.length === 0 ? (
-        <p class="soft">No token.{isOwn && ' Builds and other programs need one.'}</p>
-      ) : (
-        <table class="ledger">
-          <thead>
-            <tr>
-              <th scope="col">Label</th>
-              <th scope="col">Role</th>
-              <UseColumns />
-            </tr>
-          </thead>
-          <tbody>
-            {tokens.map((key) => (
-              <TokenLine
-                key={key.keyId}
-                of={key}
-                publishes={publishes(key)}
-                mayRevoke={rights.isAdmin || isOwn}
-              />
-            ))}
-          </tbody>
-        </table>
-      )}
+      <Table
+        class="ledger"
+        columns={['Label', 'Role', ...USE_COLUMNS]}
+        empty={`No token.${isOwn ? ' CI jobs and other programs need one.' : ''}`}
+        rows={tokens.map((key) => tokenRow(key, publishes(key), rights.isAdmin || isOwn))}
+      />
       {isOwn && !ended && (
         <details class="makes-tokens">
           <summary>Create a token</summary>
@@ -212,77 +163,47 @@ export function TokensPart({ account, rights, isOwn, mode }: AccountPart & { rea
   )
 }
 
-function TokenLine({
-  of: key,
-  publishes,
-  mayRevoke,
-}: {
-  readonly of: ShownAccountKey
-  readonly publishes: boolean
-  readonly mayRevoke: boolean
-}) {
+function tokenRow(key: ShownAccountKey, publishes: boolean, mayRevoke: boolean): Row {
   const { keyId, token } = key
   const label = token?.label || keyId
-  return (
-    <tr>
-      <th scope="row" class={label === SESSION_LABEL ? 'soft' : undefined}>
-        {label}
-        {token?.createdBy !== undefined && <span class="soft"> made by {token.createdBy}</span>}
-      </th>
-      <td>
-        {label === PASSWORD_LABEL
-          ? 'make tokens'
-          : publishes
-            ? `publish in ${placeInWords(token?.scope ?? '*')}`
-            : `read${token?.role === 'publisher' ? ' (asked to publish)' : ''}`}
-      </td>
-      <Use of={key} />
-      <td>
-        {mayRevoke && (
-          <AskedChange
-            id={`key-${keyId}`}
-            label="Revoke"
-            title={`Revoke the token ${label}`}
-            change="revokeKey"
-            values={{ keyId }}
-          >
-            Programs that use it are refused from now on. Versions that it signed stay.
-          </AskedChange>
-        )}
-      </td>
-    </tr>
-  )
+  return [
+    <span class={label === SESSION_LABEL ? 'soft' : undefined}>
+      {label}
+      {token?.createdBy !== undefined && <span class="soft"> made by {token.createdBy}</span>}
+    </span>,
+    label === PASSWORD_LABEL
+      ? 'make tokens'
+      : publishes
+        ? `publish in ${placeInWords(token?.scope ?? '*')}`
+        : `read${token?.role === 'publisher' ? ' (asked to publish)' : ''}`,
+    ...cellsOfUse(key),
+    mayRevoke && (
+      <AskedChange
+        id={`key-${keyId}`}
+        label="Revoke"
+        title={`Revoke the token ${label}`}
+        change="revokeKey"
+        values={{ keyId }}
+      >
+        Programs that use it are refused from now on. Versions that it signed stay.
+      </AskedChange>
+    ),
+  ]
 }
 
-function UseColumns() {
-  return (
-    <>
-      <th scope="col">Last used</th>
-      <th scope="col">Expires</th>
-      <th scope="col">
-        <span class="unseen">Change</span>
-      </th>
-    </>
-  )
-}
+const USE_COLUMNS = ['Last used', 'Expires', '']
 
-function Use({ of: { lastUsedMs, lastDoor, untilMs } }: { readonly of: ShownAccountKey }) {
-  return (
-    <>
-      <td>
-        {lastUsedMs === undefined ? (
-          <span class="soft">never</span>
-        ) : (
-          <>
-            <LastUse hourMs={lastUsedMs} /> <span class="soft roomy">({lastDoor})</span>
-          </>
-        )}
-      </td>
-      <td>
-        <Day atMs={untilMs} />
-      </td>
-    </>
-  )
+function cellsOfUse({ lastUsedMs, lastDoor, untilMs }: ShownAccountKey): VNode[] {
+  return [
+    lastUsedMs === undefined ? (
+      <span class="soft">never</span>
+    ) : (
+      <span>
+        <LastUse hourMs={lastUsedMs} /> <span class="soft">({lastDoor})</span>
+      </span>
+    ),
+    <Day atMs={untilMs} />,
+  ]
 }
 
 /** Shows a new token. Only the script knows it, and puts it here. */

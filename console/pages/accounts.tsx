@@ -101,7 +101,7 @@ export function AccountsPage({
             {isAdmin && (
               <details class="signs">
                 <summary>Add an account by its public key</summary>
-                <ChangeForm change="addAccount grantRole">
+                <ChangeForm change="addAccount">
                   <NameField />
                   <Choice label="Kind" name="kind" values={ACCOUNT_KINDS} />
                   <Choice label="Role" name="role" values={ROLES} />

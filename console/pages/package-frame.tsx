@@ -101,7 +101,7 @@ function InstallLines({ data: { shown, isLatest } }: { readonly data: PackageDat
       {lines.map(({ tool, command }) => (
         <p data-tool={tool}>
           <code>{command}</code>
-          <button type="button" class="copy" hidden data-copy={command}>
+          <button type="button" class="copy" data-copy={command}>
             Copy
           </button>
         </p>

@@ -43,7 +43,7 @@ export function WelcomePage({ me, account }: AccountData) {
               lines.map((line) => (
                 <p data-tool={tool}>
                   <code>{line}</code>
-                  <button type="button" class="copy" hidden data-copy={line}>
+                  <button type="button" class="copy" data-copy={line}>
                     Copy
                   </button>
                 </p>

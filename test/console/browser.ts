@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { AxeBuilder } from '@axe-core/playwright'
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
 
@@ -39,7 +40,37 @@ export async function openPage(
 /** What a page has that people with a disability would stumble over. */
 export async function barriersOf(page: Page): Promise<string[]> {
   const { violations } = await new AxeBuilder({ page }).analyze()
-  return violations
-    .filter(({ impact }) => impact === 'serious' || impact === 'critical')
-    .flatMap(({ id, nodes }) => nodes.map(({ target }) => `${id}: ${target.join(' ')}`))
+  return violations.flatMap(({ id, nodes }) => nodes.map(({ target }) => `${id}: ${target.join(' ')}`))
+}
+
+/**
+ * Returns what is wrong with a page: barriers, and content that is wider than a phone. With `SCREENSHOTS=FOLDER` in the environment, it also
+ * saves pictures at 390 and 1,280 px, light and dark.
+ */
+export async function flawsOf(page: Page, name: string): Promise<string[]> {
+  const size = page.viewportSize()
+  const folder = process.env.SCREENSHOTS
+  const flaws: string[] = []
+  for (const [width, colorScheme] of [
+    [390, 'dark'],
+    [390, 'light'],
+    [1280, 'dark'],
+    [1280, 'light'],
+  ] as const) {
+    // One look covers each width and each set of colours.
+    const isChecked = (width === 390) === (colorScheme === 'dark')
+    if (!isChecked && folder === undefined) continue
+    await page.setViewportSize({ width, height: 800 })
+    await page.emulateMedia({ colorScheme })
+    if (folder !== undefined)
+      await page.screenshot({ path: join(folder, `${name}-${width}-${colorScheme}.png`), fullPage: true })
+    if (!isChecked) continue
+    const overPx = await page.evaluate<number>(
+      'document.documentElement.scrollWidth - document.documentElement.clientWidth',
+    )
+    const found = [...(overPx > 0 ? [`${overPx} px too wide`] : []), ...(await barriersOf(page))]
+    flaws.push(...found.map((flaw) => `${name} at ${width} px: ${flaw}`))
+  }
+  if (size !== null) await page.setViewportSize(size)
+  return flaws
 }

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
@@ -5,6 +6,9 @@ import { readAccessChange } from '../../src/access/access-change.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import type { GatewayOptions } from '../../src/gateway/gateway.js'
 import type { Signer } from '../../src/interface/crypto-verifier.js'
+import { bytesToHex } from '../../src/model/codec.js'
+import { Ed25519Signer } from '../../src/trust/signer.js'
+import { formatToken } from '../../src/trust/token-text.js'
 import { newSigner } from '../integration/package-fixture.js'
 import { TestCluster } from '../integration/test-cluster.js'
 import { changes } from '../state/access.js'
@@ -31,15 +35,34 @@ export async function startClaimedSite(options: Partial<GatewayOptions> = {}) {
   await change('setAccessMode', { mode: 'private' })
   await change('createTeam', { name: 'web' })
   await change('grantRole', { name: 'web', role: 'publisher', scope: 'acme/' })
+  /** Opens an address in a browser that has never been here. */
+  const open = async (address: string): Promise<Page> => {
+    const page = await (await browser.newContext()).newPage()
+    await page.goto(new URL(address, site.url).href)
+    return page
+  }
+  /** @param more terms of the invitation. Default: a reader in the team `web` */
+  const invite = async (name: string, more: object = {}, inviter?: Signer) => {
+    const seed = randomBytes(32)
+    const { publicKey, keyId } = Ed25519Signer.fromSeed(seed)
+    const until = new Date(Date.now() + 3_600_000).toISOString()
+    const terms = { name, teams: ['web'], role: 'reader', scope: '*', until, ...more }
+    await change('invite', { publicKey: bytesToHex(publicKey), ...terms }, inviter)
+    return { link: `${site.url}/account#invitation=${formatToken(seed)}`, keyId }
+  }
   return {
     url: site.url,
+    cluster,
     ada,
     client,
     change,
-    /** Opens an address in a browser that has never been here. */
-    async open(address: string): Promise<Page> {
-      const page = await (await browser.newContext()).newPage()
-      await page.goto(new URL(address, site.url).href)
+    open,
+    invite,
+    /** Returns the browser of a new account, whose key can sign. */
+    async join(name: string, more: object = {}): Promise<Page> {
+      const page = await open((await invite(name, more)).link)
+      await press(page, 'Accept')
+      await page.getByRole('heading', { name: `Welcome, ${name}` }).waitFor()
       return page
     },
     async closePages(): Promise<void> {

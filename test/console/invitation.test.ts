@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto'
 import type { Page, Route } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { bytesToHex } from '../../src/model/codec.js'
-import { Ed25519Signer } from '../../src/trust/signer.js'
 import { formatToken } from '../../src/trust/token-text.js'
 import { newSigner } from '../integration/package-fixture.js'
 import { eventually } from '../integration/test-cluster.js'
@@ -20,22 +19,10 @@ describe.skipIf(browserPath === undefined)('an invitation in a browser', () => {
   afterEach(() => site.closePages())
   afterAll(() => site?.[Symbol.asyncDispose]())
 
-  async function invite(name: string, more: object = {}, inviter?: Ed25519Signer) {
-    const seed = randomBytes(32)
-    const { publicKey, keyId } = Ed25519Signer.fromSeed(seed)
-    const until = new Date(Date.now() + 3_600_000).toISOString()
-    const terms = { name, teams: ['web'], role: 'reader', scope: '*', until, ...more }
-    await site.change('invite', { publicKey: bytesToHex(publicKey), ...terms }, inviter)
-    return { link: `${site.url}/account#invitation=${formatToken(seed)}`, keyId }
-  }
+  const invite: ClaimedSite['invite'] = (...given) => site.invite(...given)
+  const join: ClaimedSite['join'] = (...given) => site.join(...given)
   const welcomes = (page: Page, name: string) =>
     page.getByRole('heading', { name: `Welcome, ${name}` }).waitFor()
-  async function join(name: string, more: object = {}): Promise<Page> {
-    const page = await site.open((await invite(name, more)).link)
-    await press(page, 'Accept')
-    await welcomes(page, name)
-    return page
-  }
   const pending = async () => (await site.client.people.invitations()).map(({ name }) => name)
 
   test('changes nothing until it is accepted, leads to the commands for npm, shows no key, and works once', async () => {

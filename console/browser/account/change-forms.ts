@@ -1,7 +1,9 @@
 import { bytesToHex } from '../../../src/model/codec.js'
 import type { KeyId } from '../../../src/model/metadata.js'
 import { formatToken } from '../../../src/trust/token-text.js'
-import { replaceLive } from '../live-part.js'
+import { type Form, formatCommands, type Typed } from '../../forms/form.js'
+import { FORMS, type FormName } from '../../forms/forms.js'
+import { LIVE_EVENT, replaceLive } from '../live-part.js'
 import { type BrowserKey, makeTokenSeed } from './browser-key.js'
 import { fill, fillCopy } from './fill.js'
 import { explain, explainError, hold } from './form-state.js'
@@ -9,20 +11,20 @@ import { setPassword } from './password.js'
 import { placeOfPage } from './place.js'
 import { hasEnded, type SignedCalls } from './signed-calls.js'
 import { readSignedPart } from './signed-part.js'
-import { readTypedChanges } from './typed-change.js'
 
 /** Signs and sends what the forms of the page ask for. */
 export function sendForms(key: BrowserKey, calls: SignedCalls): void {
   markOwnKey(key)
+  showCommands()
+  for (const event of ['input', LIVE_EVENT]) document.addEventListener(event, showCommands)
   // Signing out removes such a key, so there is nothing to ask.
   if (key.isTemporary) document.querySelector('[popovertarget=sign-out]')?.setAttribute('type', 'submit')
   document.addEventListener('submit', (event) => {
     const { target, submitter } = event
     if (!(target instanceof HTMLFormElement)) return
-    const { change } = target.dataset
-    if (change !== undefined) {
+    if (target.dataset.change !== undefined) {
       event.preventDefault()
-      void send(target, change, calls)
+      void send(target, calls)
         .catch((error) => explainError(target, error))
         // Somebody may have revoked the key of this browser, also with this form.
         .then(() => leaveIfEnded(key, calls))
@@ -38,17 +40,49 @@ export function sendForms(key: BrowserKey, calls: SignedCalls): void {
   })
 }
 
-async function send(form: HTMLFormElement, actions: string, calls: SignedCalls): Promise<void> {
-  const typed = Object.fromEntries(new FormData(form)) as Record<string, string>
+function formOf({ dataset }: HTMLFormElement): Form {
+  return FORMS[dataset.change as FormName]
+}
+
+function typedIn(form: HTMLFormElement): Typed {
+  const data = new FormData(form)
+  const valueIn = (name: string) => {
+    const text = data.getAll(name).join('\n')
+    return form.querySelector(`[name="${name}"][type=password]`) === null ? text.trim() : text
+  }
+  return Object.fromEntries([...data.keys()].map((name) => [name, valueIn(name)]))
+}
+
+function showCommands(): void {
+  for (const form of document.querySelectorAll<HTMLFormElement>('form[data-change]')) {
+    const command = formatCommands(formOf(form).commands(typedIn(form)))
+    fill(form, { command })
+    fillCopy(form, command)
+  }
+}
+
+async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
   hold(form, true)
   explain(form, '')
-  const token = actions === 'createToken' || actions === 'invite' ? await makeTokenSeed() : undefined
-  const values = token === undefined ? typed : { ...typed, publicKey: bytesToHex(token.publicKey) }
-  if (actions === 'setPassword') await setPassword(placeOfPage(), calls, typed)
-  else for (const change of readTypedChanges(actions, values, Date.now())) await calls.change(change)
+  let secret: string | undefined
+  await formOf(form).send(typedIn(form), {
+    nowMs: Date.now(),
+    change: (change, proof) => calls.change(change, proof),
+    async newToken() {
+      const { seed, publicKey } = await makeTokenSeed()
+      secret = formatToken(seed)
+      return bytesToHex(publicKey)
+    },
+    setPassword: (typed) => setPassword(placeOfPage(), calls, typed),
+  })
   if (!(await readSignedPart(calls))) await replaceLive(location.href).catch(() => location.reload())
-  if (token === undefined) document.querySelector<HTMLElement>('main')?.focus()
-  else showToken(formatToken(token.seed))
+  // A change may leave the page as it was.
+  if (form.isConnected) {
+    hold(form, false)
+    form.closest('dialog')?.hidePopover()
+  }
+  if (secret === undefined) document.querySelector<HTMLElement>('main')?.focus()
+  else showToken(secret)
 }
 
 function showToken(token: string): void {

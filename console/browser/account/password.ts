@@ -4,13 +4,12 @@ import { bytesToBase64 } from '../../../src/model/codec.js'
 import type { KeyId } from '../../../src/model/metadata.js'
 import type { ClusterId } from '../../../src/model/node-id.js'
 import { sha256Hex } from '../../../src/trust/sha256.js'
+import type { Typed } from '../../forms/form.js'
 import { BrowserKey, makeTokenSeed } from './browser-key.js'
 import { explain, explainError, hold } from './form-state.js'
 import type { Place } from './place.js'
 import { beginSession, goOn } from './session.js'
 import { Refusal, SignedCalls } from './signed-calls.js'
-
-type Typed = Readonly<Record<string, string>>
 
 /** Lets somebody sign in with name and password. The password never leaves the browser. */
 export function offerPassword(offer: HTMLElement, place: Place, calls: SignedCalls): void {

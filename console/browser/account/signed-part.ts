@@ -6,7 +6,8 @@ import type { SignedCalls } from './signed-calls.js'
  * @returns false if the page has no such part
  */
 export async function readSignedPart(calls: SignedCalls): Promise<boolean> {
-  const { signedCall, arguments: signed = '{}' } = document.querySelector<HTMLElement>('#live')?.dataset ?? {}
+  const part = document.querySelector<HTMLElement>('[data-signed-call]')
+  const { signedCall, arguments: signed = '{}' } = part?.dataset ?? {}
   if (signedCall === undefined) return false
   const answer = await calls.readPage(location.href, signedCall, JSON.parse(signed))
   showLive(await answer.text(), location.href)

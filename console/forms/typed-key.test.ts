@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { bytesToHex } from '../../../src/model/codec.js'
-import { Ed25519Signer, publicKeyPem } from '../../../src/trust/signer.js'
+import { bytesToHex } from '../../src/model/codec.js'
+import { Ed25519Signer, publicKeyPem } from '../../src/trust/signer.js'
 import { readTypedKey } from './typed-key.js'
 
 const { publicKey } = Ed25519Signer.fromSeed(new Uint8Array(32).fill(7))

@@ -1,13 +1,19 @@
 import { isIP } from 'node:net'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
-import type { GatewayCaller } from '../src/gateway/callers.js'
-import { networkOf } from '../src/gateway/edge/throttle.js'
-import { badRequest, notFound } from '../src/gateway/gateway-error.js'
-import { undefinedOn } from '../src/model/error.js'
-import type { AccountRoutesParts } from './account-routes.js'
-import { ApproveKeyPage, CargoLoginPage, NewBrowserPage, NpmLoginPage, type SignedIn } from './pages/login.js'
-import { returnPath } from './return-path.js'
+import type { GatewayCaller } from '../../src/gateway/callers.js'
+import { networkOf } from '../../src/gateway/edge/throttle.js'
+import { badRequest, notFound } from '../../src/gateway/gateway-error.js'
+import { undefinedOn } from '../../src/model/error.js'
+import {
+  ApproveKeyPage,
+  CargoLoginPage,
+  NewBrowserPage,
+  NpmLoginPage,
+  type SignedIn,
+} from '../pages/login.js'
+import { returnPath } from '../return-path.js'
+import type { PageParts } from './page-parts.js'
 
 interface Asked {
   readonly Params: { readonly pageId: string }
@@ -15,7 +21,7 @@ interface Asked {
 }
 
 /** The pages on which a browser that is signed in lets a terminal, npm, cargo or another browser log in. */
-export function loginRoutes(app: FastifyInstance, { gateway, path, show }: AccountRoutesParts): void {
+export function loginRoutes(app: FastifyInstance, { gateway, path, show }: PageParts): void {
   /** Everybody else goes to the sign-in page, and comes back. */
   const showSignedIn = async (
     request: FastifyRequest,

@@ -1,0 +1,68 @@
+import { type AccessChange, readAccessChange } from '../../src/access/access-change.js'
+import { canonicalScope } from '../../src/model/typed-namespace.js'
+
+const DAY_MS = 24 * 3_600_000
+
+/** The values of a form, by the names of its fields. Fields of one name are joined by line breaks. */
+export type Typed = Readonly<Record<string, string | undefined>>
+
+/** What a form can do with the key of the browser. */
+export interface Signing {
+  readonly nowMs: number
+  /** @param proof what is sent beside the signed text, which is public */
+  change(change: AccessChange, proof?: Readonly<Record<string, string>>): Promise<void>
+  /** Makes a token, which the page shows once the form is sent. Returns its public key in hex. */
+  newToken(): Promise<string>
+  setPassword(typed: Typed): Promise<void>
+}
+
+/** A change that can be made on a page. */
+export interface Form {
+  /** Returns the arguments of the `ggen-market` commands that do the same. It never throws: fields may be empty or half typed. */
+  commands(typed: Typed): readonly (readonly string[])[]
+  /** @throws MarketplaceError if the registry would refuse what was typed, or Refusal if it does */
+  send(typed: Typed, signing: Signing): Promise<void>
+}
+
+/** Signs a change to access. @param given its signed arguments; undefined ones are left out */
+export function sign(
+  signing: Signing,
+  action: string,
+  given: Readonly<Record<string, unknown>>,
+): Promise<void> {
+  const values = Object.entries(given).filter(([, value]) => value !== undefined)
+  return signing.change(readAccessChange(action, Object.fromEntries(values)))
+}
+
+/** An empty scope is the whole registry. */
+export function scopeOf({ scope }: Typed): string {
+  return scope ? canonicalScope(scope) : '*'
+}
+
+/** Returns when something expires. Without a number of days, it never does. */
+export function untilOf({ days }: Typed, { nowMs }: Signing): string | undefined {
+  return days ? new Date(nowMs + Number(days) * DAY_MS).toISOString() : undefined
+}
+
+/** Returns the values of a field that has one in each line. */
+export function linesOf(text: string | undefined): string[] {
+  return (text ?? '').split('\n').flatMap((line) => line.trim() || [])
+}
+
+/** Returns a flag with its value, once for each value. */
+export function option(name: string, values: string | readonly string[] | undefined): string[] {
+  const all = typeof values === 'string' ? [values] : (values ?? [])
+  return all.flatMap((value) => (value === '' ? [] : [`--${name}`, value]))
+}
+
+/** Returns a flag without a value, if its box is checked. */
+export function flag(name: string, checked: string | boolean | undefined): string[] {
+  return checked === undefined || checked === false ? [] : [`--${name}`]
+}
+
+/** Returns commands as a POSIX shell reads them, one in each line. */
+export function formatCommands(commands: readonly (readonly string[])[]): string {
+  const quoted = (word: string) =>
+    /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+  return commands.map((words) => ['ggen-market', ...words.map(quoted)].join(' ')).join('\n')
+}

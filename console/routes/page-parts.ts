@@ -1,0 +1,25 @@
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { VNode } from 'preact'
+import type { GatewayCaller } from '../../src/gateway/callers.js'
+import type { GatewayParts } from '../../src/gateway/gateway.js'
+
+/** What a group of routes needs of the web UI. */
+export interface PageParts {
+  readonly gateway: GatewayParts
+  /** What `console/build.mjs` made. */
+  readonly folder: string
+  /** Returns the path of a page for browsers. */
+  path(path: string, request: FastifyRequest): string
+  /** Shows a page to whoever asks for it. */
+  show(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    read: (caller: GatewayCaller) => Promise<VNode>,
+    status?: number,
+  ): Promise<FastifyReply>
+}
+
+/** A request with a query. */
+export interface Asked {
+  readonly Querystring: Readonly<Record<string, string | undefined>>
+}
