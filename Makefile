@@ -22,7 +22,7 @@ node_modules/.package-lock.json: package-lock.json package.json | tools
 native: node_modules/.package-lock.json ## build the search module (skipped when nothing in native/ changed)
 	@npm run --silent native:build
 
-dist/.stamp: node_modules/.package-lock.json package.json tsconfig.json tsconfig.build.json $(shell find src console proto -type f 2>/dev/null)
+dist/.stamp: node_modules/.package-lock.json package.json tsconfig.json tsconfig.build.json README.md SECURITY.md CHANGELOG.md $(shell find src console docs proto -type f 2>/dev/null)
 	@echo "— compiling TypeScript"
 	@npm run --silent build
 	@touch $@

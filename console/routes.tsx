@@ -20,6 +20,7 @@ import { rightsOf } from './rights.js'
 import { accountRoutes } from './routes/account-routes.js'
 import { auditRoutes } from './routes/audit-routes.js'
 import { loginRoutes } from './routes/login-routes.js'
+import { manualRoutes } from './routes/manual-routes.js'
 import { packageRoutes } from './routes/package-routes.js'
 import type { Asked } from './routes/page-parts.js'
 import { webhookRoutes } from './routes/webhook-routes.js'
@@ -28,6 +29,7 @@ import type { Site } from './site.js'
 const YEAR_SECONDS = 31_536_000
 
 const ROUTES = [
+  manualRoutes,
   // Packages
   packageRoutes,
   // Accounts

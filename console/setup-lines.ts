@@ -2,14 +2,57 @@ import { parseAccessScope } from '../src/access/access-scope.js'
 import { includesRole } from '../src/access/role.js'
 import type { ShownRole } from '../src/client/calls/access-answers.js'
 import { FORMATS, managerOf } from '../src/format/format.js'
+import { cargoConfig } from '../src/gateway/cargo/login-page.js'
+
+/** Stands for the token in `tokenLines`. No address has it. */
+export const TOKEN = '<token>'
+
+export function namespacesOf(roles: readonly ShownRole[]): string[] {
+  return roles.flatMap(({ scope }) => parseAccessScope(scope).namespace ?? [])
+}
+
+/** Returns those namespaces that npm knows as scopes, such as `@acme`. */
+export function npmScopes(namespaces: readonly string[]): string[] {
+  return [...new Set(namespaces)]
+    .filter((namespace) => FORMATS[managerOf({ namespace })].hasScopes)
+    .map((each) => `@${each}`)
+}
+
+/**
+ * Returns, for each tool, the commands that point it at the registry with a token.
+ * @param scopes only these come from the registry. None: all packages
+ */
+export function tokenLines(
+  url: string,
+  scopes: readonly string[],
+  hasToken: boolean,
+): Record<string, string[]> {
+  const registry = `${url}/npm/`
+  const ifToken = (line: string) => (hasToken ? [line] : [])
+  const keys = scopes.length === 0 ? ['registry'] : scopes.map((scope) => `${scope}:registry`)
+  const npm = [
+    ...keys.map((key) => `npm config set --location=project ${key}=${registry}`),
+    ...ifToken(`npm config set ${registry.replace(/^https?:/, '')}:_authToken=${TOKEN}`),
+  ]
+  const install = `npm install --global ${url}/cli.tgz`
+  const login = [install, ...ifToken(`echo ${TOKEN} | ggen-market login ${url} --token`)]
+  const flags = scopes.length === 0 ? [''] : scopes.map((scope) => ` --scope ${scope}`)
+  const setup = (tool: string) => [
+    ...login,
+    ...flags.map((flag) => `ggen-market setup ${tool} ${url}${flag}`),
+  ]
+  const cargo = [
+    `mkdir -p .cargo && cat >> .cargo/config.toml <<'END'\n${cargoConfig(`${url}/cargo`)}\nEND`,
+    ...ifToken(`echo ${TOKEN} | cargo login --registry ggen-market`),
+  ]
+  const own = hasToken ? login : [install, `export GGEN_MARKET_ENDPOINTS=${url}`]
+  return { npm, pnpm: setup('pnpm'), yarn: setup('yarn'), bun: setup('bun'), cargo, 'ggen-market': own }
+}
 
 /** Returns, for each tool, the commands that lead somebody with these roles to their first package. npm is first. */
 export function setupLines(url: string, roles: readonly ShownRole[]): Record<string, string[]> {
   const writing = roles.filter(({ role }) => includesRole(role, 'publisher'))
-  const namespaces = [...writing, ...roles].flatMap(({ scope }) => parseAccessScope(scope).namespace ?? [])
-  const scopes = [...new Set(namespaces)]
-    .filter((namespace) => FORMATS[managerOf({ namespace })].hasScopes)
-    .map((each) => `@${each}`)
+  const scopes = npmScopes(namespacesOf([...writing, ...roles]))
   const [scope, ...more] = scopes
   const registry = `${url}/npm/`
   const last = (publish: string, install: string) => (writing.length > 0 ? publish : `${install} NAME`)

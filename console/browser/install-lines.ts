@@ -13,8 +13,8 @@ export function copyOnClick(): void {
   if (navigator.clipboard === undefined) return
   document.documentElement.dataset.clipboard = ''
   document.addEventListener('click', async ({ target: button }) => {
-    if (!(button instanceof HTMLElement) || button.dataset.copy === undefined) return
-    await navigator.clipboard.writeText(button.dataset.copy)
+    if (!(button instanceof HTMLElement) || !button.matches('button.copy')) return
+    await navigator.clipboard.writeText(button.previousElementSibling?.textContent ?? '')
     button.textContent = 'Copied'
     setTimeout(() => {
       button.textContent = 'Copy'

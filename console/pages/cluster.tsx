@@ -1,7 +1,26 @@
+import type { ComponentChildren } from 'preact'
 import type { ClusterStatus } from '../../src/client/cluster/cluster-status.js'
 import { formatBytes } from '../../src/model/size.js'
 import { Layout } from '../layout.js'
 import { Count } from '../parts.js'
+import { Table } from '../table.js'
+
+const FIGURES = ['Term', 'Applied', 'Behind', 'State hash', 'Missing files', 'Free disk']
+const COLUMNS = ['Node', 'Role', 'Address', ...FIGURES.map((name) => ({ name, class: 'number' }))]
+
+function figuresOf(node: ClusterStatus['nodes'][number], index: number): ComponentChildren[] {
+  const { term, appliedIndex, stateHash, blobsCounted, blobsMissing, disk } = node
+  return [
+    term,
+    appliedIndex,
+    Math.max(0, index - appliedIndex),
+    <code>{stateHash?.hash.slice(0, 12) ?? '–'}</code>,
+    blobsCounted ? blobsMissing : `${blobsMissing}+`,
+    disk === undefined
+      ? '–'
+      : `${formatBytes(disk.freeBytes)} (${Math.round((100 * disk.freeBytes) / disk.sizeBytes)} %)`,
+  ]
+}
 
 /** The nodes as they are now. A script asks for it again every second. */
 export function ClusterPage({ status }: { readonly status: ClusterStatus }) {
@@ -23,66 +42,23 @@ export function ClusterPage({ status }: { readonly status: ClusterStatus }) {
           {reachable} of <Count of={voters.length} one="voter" /> {reachable === 1 ? 'answers' : 'answer'}.
         </p>
         <section class="scroll" aria-label="Nodes" tabIndex={0}>
-          <table class="nodes">
-            <thead>
-              <tr>
-                <th scope="col">Node</th>
-                <th scope="col">Role</th>
-                <th scope="col" class="number">
-                  Term
-                </th>
-                <th scope="col" class="number">
-                  Applied
-                </th>
-                <th scope="col" class="number">
-                  Behind
-                </th>
-                <th scope="col">State hash</th>
-                <th scope="col" class="number">
-                  Missing files
-                </th>
-                <th scope="col" class="number">
-                  Free disk
-                </th>
-                <th scope="col">Address</th>
-              </tr>
-            </thead>
-            <tbody>
-              {nodes.map((node) => (
-                <tr class={node.id === leader ? 'leader' : node.reachable ? undefined : 'away'}>
-                  <th scope="row">{node.id}</th>
-                  {node.reachable ? (
-                    <>
-                      <td>{node.fault === undefined ? node.role : `stopped: ${node.fault}`}</td>
-                      <td class="number">{node.term}</td>
-                      <td class="number">{node.appliedIndex}</td>
-                      <td class="number">{Math.max(0, index - node.appliedIndex)}</td>
-                      <td>
-                        <code>{node.stateHash?.hash.slice(0, 12) ?? '–'}</code>
-                      </td>
-                      <td class="number">
-                        {node.blobsCounted ? node.blobsMissing : `${node.blobsMissing}+`}
-                      </td>
-                      <td
-                        class="number"
-                        title={
-                          node.disk &&
-                          `${formatBytes(node.disk.freeBytes)} of ${formatBytes(node.disk.sizeBytes)}`
-                        }
-                      >
-                        {node.disk === undefined
-                          ? '–'
-                          : `${Math.round((100 * node.disk.freeBytes) / node.disk.sizeBytes)} %`}
-                      </td>
-                    </>
-                  ) : (
-                    <td colSpan={7}>{node.trouble ?? 'does not answer'}</td>
-                  )}
-                  <td class="soft">{node.address ?? node.peerAddress}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
+          <Table
+            class="nodes"
+            columns={COLUMNS}
+            rows={nodes.map((node) => ({
+              class: node.id === leader ? 'leader' : node.reachable ? undefined : 'away',
+              cells: [
+                node.id,
+                node.reachable
+                  ? node.fault === undefined
+                    ? node.role
+                    : `stopped: ${node.fault}`
+                  : (node.trouble ?? 'does not answer'),
+                <span class="soft">{node.address ?? node.peerAddress}</span>,
+                ...(node.reachable ? figuresOf(node, index) : []),
+              ],
+            }))}
+          />
         </section>
         {waiting.length > 0 && <p>Waiting to join: {waiting.map(({ id }) => id).join(', ')}</p>}
         <p class="soft">

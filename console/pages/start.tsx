@@ -1,28 +1,40 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
+import { FORMATS } from '../../src/format/format.js'
 import type { PackageSummary, VersionSummary } from '../../src/model/summary.js'
 import { Layout, SearchField } from '../layout.js'
 import { Age, Count, Link, PackageLink } from '../parts.js'
+import { namespacesOf, npmScopes } from '../setup-lines.js'
 import { facetText, searchPage, useSite } from '../site.js'
+import { ifThere } from './package-data.js'
+import { FirstSteps, StartSetup } from './start-setup.js'
 
 const SHOWN = 8
+const SCOPES_SHOWN = 3
 const TITLES = { namespaces: 'Namespaces', kinds: 'Kinds', keywords: 'Keywords' } as const
 
 /** Reads what the start page shows. */
 export async function readStart(client: MarketplaceClient) {
   // The edge has let the node catch up. So these reads need no second question to the leader, and work without a majority.
   const demand = { consistency: 'stale', pageSize: SHOWN } as const
-  const [stats, recent, trending, facets] = await Promise.all([
+  const [stats, recent, trending, { facets }, me, upstreams] = await Promise.all([
     client.stats(undefined, { consistency: 'stale' }),
     client.registry.listRecent(demand),
     client.trending(demand),
     client.facets({ query: '', facets: Object.keys(TITLES) as (keyof typeof TITLES)[] }),
+    client.access.whoAmI(),
+    ifThere(client.upstreams.list({ consistency: 'stale' })),
   ])
-  const hasAccounts = stats.packages === 0 && (await client.access.whoAmI()).claimed
-  return { hasAccounts, stats, recent: recent.entries, trending: trending.entries, facets: facets.facets }
+  const own = npmScopes(namespacesOf(me.roles))
+  const largest = facets.find(({ facet }) => facet === 'namespaces')?.values.map(({ value }) => value) ?? []
+  // Without an upstream, a project that took all packages from here would miss the public ones.
+  const hasUpstream = upstreams?.upstreams.some(({ protocol }) => FORMATS[protocol].hasScopes) === true
+  const scopes = hasUpstream ? [] : own.length > 0 ? own : npmScopes(largest).slice(0, SCOPES_SHOWN)
+  return { me, scopes, stats, recent: recent.entries, trending: trending.entries, facets }
 }
 
 export function StartPage({
-  hasAccounts,
+  me,
+  scopes,
   stats,
   recent,
   trending,
@@ -30,18 +42,20 @@ export function StartPage({
 }: Awaited<ReturnType<typeof readStart>>) {
   const { url } = useSite()
   return (
-    <Layout title="Packages" isStart>
-      <section class="start">
-        <h1>Packages</h1>
-        <SearchField isLarge />
-        <p class="soft">
-          <Count of={stats.packages} one="package" /> · <Count of={stats.versions} one="version" /> ·{' '}
-          <Count of={stats.downloads} one="download" />
-        </p>
-      </section>
-      {stats.packages === 0 ? (
-        <FirstPublish hasAccounts={hasAccounts} />
-      ) : (
+    <Layout title="Packages" isStart signsFor={me.account === undefined ? undefined : me.clusterId}>
+      <div class="first">
+        <section class="start">
+          <h1>Packages</h1>
+          <SearchField isLarge />
+          <p class="soft">
+            <Count of={stats.packages} one="package" /> · <Count of={stats.versions} one="version" /> ·{' '}
+            <Count of={stats.downloads} one="download" />
+          </p>
+          {stats.packages === 0 && <FirstSteps me={me} />}
+        </section>
+        <StartSetup me={me} scopes={scopes} />
+      </div>
+      {stats.packages > 0 && (
         <div class="columns">
           <section>
             <h2>New versions</h2>
@@ -114,27 +128,5 @@ function TrendingLine({
         <Count of={downloads} one="download" />
       </span>
     </li>
-  )
-}
-
-function FirstPublish({ hasAccounts }: { readonly hasAccounts: boolean }) {
-  const { url, viewer } = useSite()
-  return (
-    <section class="notice">
-      <h2>Nothing has been published yet</h2>
-      {hasAccounts ? (
-        <p>
-          <Link to="/account?welcome">{viewer === undefined ? 'Sign in' : 'Set up your tools'}</Link> to
-          publish the first package.
-        </p>
-      ) : (
-        <>
-          <p>In the folder of a package, run one of these:</p>
-          <pre tabIndex={0}>
-            <code>{`ggen-market setup npm ${url} && npm publish\nggen-market setup cargo ${url} && cargo publish\nggen-market publish --endpoint ${url}`}</code>
-          </pre>
-        </>
-      )}
-    </section>
   )
 }

@@ -5,13 +5,13 @@ import { rightsOf } from '../rights.js'
 import { rolesInWords } from '../role-words.js'
 import { setupLines } from '../setup-lines.js'
 import { useSite } from '../site.js'
+import { ToolTabs } from '../tool-tabs.js'
 import { type AccountData, AccountsNav } from './account.js'
 
 /** What somebody needs after the first sign-in: a password, and the commands for their tool. It shows no key. */
 export function WelcomePage({ me, account }: AccountData) {
   const { url, nowMs } = useSite()
   const roles = me.roles.filter(({ untilMs }) => untilMs === undefined || untilMs > nowMs)
-  const tools = Object.entries(setupLines(url, roles))
   return (
     <Layout title="Setup" place="account" signsFor={me.clusterId}>
       <header class="heading">
@@ -29,27 +29,7 @@ export function WelcomePage({ me, account }: AccountData) {
             Run these in the folder of your package, one at a time. The login opens a page, on which you
             confirm it.
           </p>
-          <div class="install">
-            <fieldset>
-              <legend class="unseen">Tool</legend>
-              {tools.map(([tool], at) => (
-                <label>
-                  <input type="radio" name="tool" value={tool} checked={at === 0} />
-                  {tool}
-                </label>
-              ))}
-            </fieldset>
-            {tools.flatMap(([tool, lines]) =>
-              lines.map((line) => (
-                <p data-tool={tool}>
-                  <code>{line}</code>
-                  <button type="button" class="copy" data-copy={line}>
-                    Copy
-                  </button>
-                </p>
-              )),
-            )}
-          </div>
+          <ToolTabs lines={setupLines(url, roles)} />
         </section>
       </div>
     </Layout>

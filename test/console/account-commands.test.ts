@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { it } from 'vitest'
 import { bytesToHex } from '../../src/model/codec.js'
 import { newSigner } from '../integration/package-fixture.js'
 import { startCommandRegistry } from './same-command.js'

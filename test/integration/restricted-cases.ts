@@ -36,7 +36,7 @@ const CASES = {
     GET /npm/-/user/:user, GET /npm/-/npm/v1/tokens, GET /npm/-/v1/login/done/:secret, GET /npm/-/v1/login/:pageId,
     GET /npm/-/user/:name/package, GET /npm/-/org/:scope/team, GET /npm/-/org/:scope/user, GET /npm/-/team/:scope/:team/user,
     GET /npm/-/team/:scope/:team/package,
-    GET /cargo/me, GET /cargo/index/config.json, GET /api/openapi.json, GET /api/v1/packages/:name, GET /api/v1/trending,
+    GET /manual, GET /manual/*, GET /cargo/me, GET /cargo/index/config.json, GET /api/openapi.json, GET /api/v1/packages/:name, GET /api/v1/trending,
     GET /cli.tgz, GET /sign-in/start, GET /sign-in/callback, GET /packages/:name, GET /accounts, GET /accounts/:name, GET /writes,
     GET /webhooks, GET /account, GET /assets/:file, GET /login/key, GET /login/npm/:pageId, GET /login/cargo, GET /login/browser,
     FindAdvisories, CompareAdvisories, ListQuotas, List, Stats, SearchStats, VerifyIntegrity, ListPolicies, PreviewPurge, CheckVersion, ListPlugins,

@@ -197,6 +197,8 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'GET /login/cargo': ANYONE,
   'GET /login/browser': ANYONE,
   'GET /assets/:file': ANYONE,
+  'GET /manual': ANYONE,
+  'GET /manual/*': ANYONE,
 }
 
 /** Returns the rows of the gRPC methods. They follow from the table by which nodes decide. */

@@ -1,0 +1,77 @@
+import { execFile } from 'node:child_process'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { homedir, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { browserPath, flawsOf } from './browser.js'
+import { type ClaimedSite, press, startClaimedSite } from './claimed-site.js'
+
+describe.skipIf(browserPath === undefined)('the start page', () => {
+  let site: ClaimedSite
+  let page: Page
+  let home: string
+  beforeAll(async () => {
+    home = await mkdtemp(join(tmpdir(), 'ggen-start-'))
+    site = await startClaimedSite()
+    page = await site.join('ida', { role: 'admin' })
+  })
+  afterAll(async () => {
+    await site?.[Symbol.asyncDispose]()
+    await rm(home, { recursive: true, force: true })
+  })
+
+  /** Runs the lines of a tool in a new project, and then a command. */
+  async function follow(tool: string, files: Record<string, string>, command: string): Promise<void> {
+    const cwd = join(home, tool)
+    await mkdir(cwd)
+    for (const [name, text] of Object.entries(files)) await writeFile(join(cwd, name), text)
+    const lines = await page.locator(`[data-tool=${tool}] code`).allTextContents()
+    const { PATH, RUSTUP_HOME = join(homedir(), '.rustup') } = process.env
+    const env = { PATH, RUSTUP_HOME, HOME: home, npm_config_update_notifier: 'false' }
+    await promisify(execFile)('bash', ['-ec', [...lines, command].join('\n')], { cwd, env })
+  }
+
+  test('says what to do first, and its lines with a new token let npm and cargo publish', async () => {
+    await page.goto(site.url)
+    await page.getByRole('link', { name: 'Invite your team' }).waitFor()
+    await page.getByText('Fill in a new token').click()
+    await page.getByLabel('Label').fill('my laptop')
+    await page.getByText("ggen-market token create 'my laptop' --role publisher --until 90").waitFor()
+    await press(page, 'Create')
+    await page.getByText(/_authToken=ggm_/).waitFor()
+    expect(await flawsOf(page, 'start-empty')).toEqual([])
+    await follow('npm', { 'package.json': '{"name":"@acme/web","version":"1.0.0"}' }, 'npm publish')
+    const manifest = '[package]\nname = "tool"\nversion = "1.0.0"\n[lib]\npath = "lib.rs"\n'
+    await follow(
+      'cargo',
+      { 'Cargo.toml': manifest, 'lib.rs': '' },
+      'cargo publish --no-verify --registry ggen-market',
+    )
+    await page.reload()
+    const text = await page.locator('main').innerText()
+    expect(text).toMatch(/2 packages/)
+    expect(text).not.toMatch(/ggm_|Nothing has been published/)
+  })
+
+  test('leads to the manual, which needs no account', async () => {
+    await page.getByRole('link', { name: 'Manual', exact: true }).click()
+    await page.getByRole('link', { name: 'web UI' }).click()
+    await page.getByRole('heading', { name: 'The web UI' }).waitFor()
+    expect(await flawsOf(page, 'manual')).toEqual([])
+    const statuses = ['design/consensus', 'constructor', '..%2fmanual.json'].map(
+      async (name) => (await fetch(`${site.url}/manual/${name}`)).status,
+    )
+    expect(await Promise.all(statuses)).toEqual([200, 404, 404])
+  })
+
+  test.each(['/nowhere', '/packages/acme/nothing', '/packages/No%20Name/x', '/search?cursor=x'])(
+    'the error page of %s names who is signed in',
+    async (path) => {
+      const answer = await page.request.get(`${site.url}${path}`, { headers: { accept: 'text/html' } })
+      expect(answer.status()).toBeGreaterThanOrEqual(400)
+      expect(await answer.text()).toMatch(/<a href="\/account">ida<\/a>/)
+    },
+  )
+})
