@@ -162,6 +162,10 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     return this.#promises.get(digest)
   }
 
+  shortenLeases(digest: Digest, untilMs: number): void {
+    if ((this.#promises.get(digest) ?? -1) > untilMs) this.#promises.set(digest, untilMs)
+  }
+
   async *list(after?: Digest): AsyncGenerator<BlobInfo> {
     for await (const digest of this.digests(after)) {
       const info = await this.info(digest)

@@ -124,6 +124,33 @@ describe('garbage', () => {
     expect(await run(cluster, 2)).toMatchObject({ leased: 0, removed: 1 })
   })
 
+  test.each([false, true])(
+    'that was taken down is not kept by a lease from a clock that was ahead; restarted: %s',
+    async (isRestarted) => {
+      const cluster = await uploaded()
+      const pass = (ms: number) => {
+        cluster.logTimeMs = Math.max(cluster.logTimeMs, Math.floor(cluster.node(2).clock.wallMs())) + ms
+        cluster.leasesVoidUntilMs.set(digest, cluster.logTimeMs - 20_000 + LIMITS.blobLeaseMs)
+      }
+      const keep = (aheadMs: number) =>
+        cluster.settle(cluster.node(2).ownDisk.keep(digest, cluster.logTimeMs + aheadMs + LIMITS.blobLeaseMs))
+      pass(0)
+      await keep(3_600_000)
+      if (isRestarted) {
+        await cluster.close(2)
+        await cluster.boot(cluster.id(2))
+      }
+      expect(await run(cluster, 2)).toMatchObject({ leased: 1, removed: 0 })
+      // The lease of a new upload counts in full.
+      pass(15_000)
+      await keep(0)
+      pass(15_000)
+      expect(await run(cluster, 2)).toMatchObject({ leased: 1, removed: 0 })
+      pass(15_000)
+      expect(await run(cluster, 2)).toMatchObject({ leased: 0, removed: 1 })
+    },
+  )
+
   test('on an idle cluster goes too: somebody moves log time on', async () => {
     const cluster = await uploaded()
     cluster.logTimeMs = Math.floor(cluster.node(1).clock.wallMs())

@@ -237,7 +237,7 @@ export class GarbageCollector implements AsyncDisposable {
   /** Checks one blob against one frozen view of the state, and removes it if it is garbage. */
   async #judge(
     digest: Digest,
-    promised: ReadonlyMap<Digest, number>,
+    promised: Map<Digest, number>,
     given?: Referrer,
   ): Promise<{ readonly collected: Collected; readonly bytes: number }> {
     const { ownDisk } = this.options
@@ -246,6 +246,7 @@ export class GarbageCollector implements AsyncDisposable {
       if (state.blobs.isReferenced(digest)) return { collected: { state: 'referenced' }, bytes: 0 }
       const info = await ownDisk.info(digest)
       const voidUntilMs = state.blobs.leasesVoidUntilMs?.(digest)
+      if (voidUntilMs !== undefined) this.#shortenLeases(digest, promised, state)
       // An unreadable record must not delay a takedown. A torn one was never acknowledged, and a rotten one costs only this copy.
       const floorMs = voidUntilMs === undefined ? this.#floorMs : -1
       const known = Math.max(promised.get(digest) ?? -1, ownDisk.promisedUntil(digest) ?? -1, floorMs)
@@ -265,6 +266,13 @@ export class GarbageCollector implements AsyncDisposable {
     } finally {
       if (given === undefined) await state[Symbol.asyncDispose]()
     }
+  }
+
+  /** A lease that began in the future, because this clock was ahead, must not delay a takedown. It counts as taken out now. */
+  #shortenLeases(digest: Digest, promised: Map<Digest, number>, { logTimeMs }: Referrer): void {
+    const untilMs = Math.max(logTimeMs, Math.floor(this.options.clock.wallMs())) + this.#leaseMs
+    if ((promised.get(digest) ?? -1) > untilMs) promised.set(digest, untilMs)
+    this.options.ownDisk.shortenLeases?.(digest, untilMs)
   }
 
   /** Takes out a full lease for a blob that has no lease record. The lease is durable, so it also counts after a restart. */

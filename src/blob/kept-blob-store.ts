@@ -24,6 +24,8 @@ export interface KeptBlobStore extends BlobStore {
   keep(digest: Digest, untilMs: number): Promise<BlobInfo | undefined>
   /** Returns the latest end (log time) of the blob's leases since the store was opened, or undefined if there are none. */
   promisedUntil(digest: Digest): number | undefined
+  /** Lets those leases end by this log time. It need not survive a restart. */
+  shortenLeases?(digest: Digest, untilMs: number): void
   /**
    * Removes a blob, unless a lease taken out since the store was opened lasts to this log time. Check and removal are one
    * step, so no lease is granted for a blob that is being removed. The caller must check references and older leases.

@@ -79,6 +79,11 @@ export class MemoryBlobStore implements KeptBlobStore {
     return ends.length === 0 ? undefined : Math.max(...ends)
   }
 
+  shortenLeases(digest: Digest, untilMs: number): void {
+    for (const [at, lease] of this.#leases.entries())
+      if (lease.digest === digest && lease.untilMs > untilMs) this.#leases[at] = { digest, untilMs }
+  }
+
   async collect(digest: Digest, logTimeMs: number): Promise<boolean> {
     if ((this.promisedUntil(digest) ?? -1) >= logTimeMs) return false
     this.#blobs.delete(digest)
