@@ -1,5 +1,6 @@
 import type { NamespaceQuota } from '../../client/calls/quota-calls.js'
 import { pagesOf } from '../../client/pages.js'
+import { parseByteSize } from '../../model/byte-size.js'
 import type { Quota } from '../../model/command.js'
 import { counted, formatCount } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -7,7 +8,6 @@ import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../../model/
 import { formatBytes } from '../../model/size.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
 import { type AddCommand, example } from '../add-command.js'
-import { parseByteSize } from '../byte-size.js'
 import type { CommandContext } from '../command-context.js'
 
 interface QuotaOptions {

@@ -1,4 +1,4 @@
-import { MarketplaceError } from '../model/error.js'
+import { MarketplaceError } from './error.js'
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const
 
