@@ -176,6 +176,16 @@ test('cargo owner counts the role owner, and never claims to have removed one', 
   })
 })
 
+test('a project that has locked a crate learns why it was taken down', async () => {
+  const rest = 'version = "0.1.0"\n[dependencies]\nframe = { version = "0.1", registry = "t" }\n'
+  await crate('locked', rest, { 'src/lib.rs': '' })
+  expect(await cargo('locked', 'generate-lockfile')).toMatchObject({ ok: true })
+  const words = ['takedown', 'crates/frame@0.1.0', '--reason', 'it has a secret', '--yes']
+  expect(await runCommand(words, { work, endpoints: cluster.endpoints })).toMatchObject({ code: 0 })
+  await rm(join(work, 'home/registry'), { recursive: true, force: true })
+  expect((await cargo('locked', 'build --locked')).said).toMatch(/got 410.*it has a secret/s)
+})
+
 test('crates can still be fetched if a majority of the nodes is gone', async () => {
   await Promise.all([cluster.stopNode(1), cluster.stopNode(2)])
   await rm(join(work, 'home/registry'), { recursive: true, force: true })
