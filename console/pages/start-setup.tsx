@@ -17,22 +17,10 @@ export function StartSetup({ me, scopes }: { readonly me: WhoAmI; readonly scope
   return (
     <section class="setup">
       <h2>Set up your tool</h2>
-      <div id="made" tabIndex={-1}>
-        <ToolTabs lines={Object.fromEntries(lines.map(([tool, all]) => [tool, all.map(withToken)]))} />
-        <p class="soft">
-          Run these in the folder of your project. {account !== undefined && 'A token is shown only once. '}
-          {account === undefined && claimed && (
-            <>
-              <Link to="/account?next=/">Sign in</Link> to get a token.{' '}
-            </>
-          )}
-          <Link to="/manual/developers">More in the manual</Link>
-        </p>
-      </div>
       {account !== undefined && (
         <div id="live">
           <details class="makes-tokens">
-            <summary>Fill in a new token</summary>
+            <summary>Create a token for these lines</summary>
             <ChangeForm change="createToken" values={{ name: account }}>
               <Field label="Label" name="label" value="laptop" maxLength={100} required class="short" />
               <Choice
@@ -46,6 +34,18 @@ export function StartSetup({ me, scopes }: { readonly me: WhoAmI; readonly scope
           </details>
         </div>
       )}
+      <div id="made" tabIndex={-1}>
+        <ToolTabs lines={Object.fromEntries(lines.map(([tool, all]) => [tool, all.map(withToken)]))} />
+        <p class="soft">
+          Run these in the folder of your project. {account !== undefined && 'A token is shown only once. '}
+          {account === undefined && claimed && (
+            <>
+              <Link to="/account?next=/">Sign in</Link> to get a token.{' '}
+            </>
+          )}
+          <Link to="/manual/developers">More in the manual</Link>
+        </p>
+      </div>
     </section>
   )
 }

@@ -36,7 +36,7 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
   test('says what to do first, and its lines with a new token let npm and cargo publish', async () => {
     await page.goto(site.url)
     await page.getByRole('link', { name: 'Invite your team' }).waitFor()
-    await page.getByText('Fill in a new token').click()
+    await page.getByText('Create a token for these lines').click()
     await page.getByLabel('Label').fill('my laptop')
     await page.getByText("ggen-market token create 'my laptop' --role publisher --until 90").waitFor()
     await press(page, 'Create')
