@@ -9,7 +9,7 @@ const FIGURES = ['Term', 'Applied', 'Behind', 'State hash', 'Missing files', 'Fr
 const COLUMNS = ['Node', 'Role', 'Address', ...FIGURES.map((name) => ({ name, class: 'number' }))]
 
 function figuresOf(node: ClusterStatus['nodes'][number], index: number): ComponentChildren[] {
-  const { term, appliedIndex, stateHash, blobsCounted, blobsMissing, disk } = node
+  const { term, appliedIndex = 0, stateHash, blobsCounted, blobsMissing, disk } = node
   return [
     term,
     appliedIndex,
