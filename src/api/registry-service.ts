@@ -121,7 +121,8 @@ export function registryService(
     ListPackages: unary(api, 'ListPackages', async (request, options) => {
       const text = textOrAbsent(request.namespace)
       const namespace = text === undefined ? undefined : toNamespace(text)
-      const page = await listPackages(registry, namespace, listDemand(request), options)
+      const demand = { ...listDemand(request), order: request.order, format: request.format }
+      const page = await listPackages(registry, namespace, demand, options)
       return { ...pageToMessage(page, historyId), packages: page.entries.map(packageSummaryToMessage) }
     }),
     ListByAuthor: unary(api, 'ListByAuthor', async (request, options) => {

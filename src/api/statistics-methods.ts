@@ -28,7 +28,8 @@ export function statisticsMethods(
   return {
     GetStats: unary(api, 'GetStats', async (request, options) => {
       const ref = request.ref === null ? undefined : packageRefFromMessage(request.ref, 'ref')
-      const stats = await getStats(registry, ref, readDemandFromMessage(request), options)
+      const demand = { ...readDemandFromMessage(request), versions: request.versions }
+      const stats = await getStats(registry, ref, demand, options)
       return {
         ...stats,
         historyId,

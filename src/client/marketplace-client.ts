@@ -12,6 +12,7 @@ import type {
   Registry,
   RegistryStatsAnswer,
   ResolutionAnswer,
+  StatsOptions,
   TrendingOptions,
   TrendingPackage,
   UpdatesAnswer,
@@ -350,7 +351,7 @@ export class MarketplaceClient extends ClusterAdministration implements AsyncDis
    * Returns the counts of the registry or of one package: in total, by version and by day.
    * @throws PACKAGE_NOT_FOUND
    */
-  stats(ref?: PackageRef, options: ReadDemand = {}): Promise<RegistryStatsAnswer> {
+  stats(ref?: PackageRef, options: StatsOptions = {}): Promise<RegistryStatsAnswer> {
     return this.registry.getStats(ref, options)
   }
 

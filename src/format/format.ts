@@ -55,6 +55,12 @@ export function managerOf(ref: InNamespace): PackageManager {
   return PACKAGE_MANAGERS.reduce((found, id) => (FORMATS[id].hasName(ref) ? id : found))
 }
 
+/** Returns the format that a version is shown with: that of its package manager, if it has a manifest for it. */
+export function formatOf(ref: InNamespace, manifests?: Readonly<Record<PackageManager, unknown>>): FormatId {
+  const manager = managerOf(ref)
+  return manifests?.[manager] === undefined ? 'ggen' : manager
+}
+
 export function hasNpmName(ref: PackageRef): boolean {
   return managerOf(ref) === 'npm'
 }

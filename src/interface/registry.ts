@@ -1,3 +1,4 @@
+import type { FormatId } from '../format/format.js'
 import type { RequestId, SignedStatement } from '../model/command.js'
 import type { ContentHash } from '../model/content-hash.js'
 import type { MarketplaceError } from '../model/error.js'
@@ -10,7 +11,7 @@ import type { PackageQuality } from '../model/package-quality.js'
 import type { PackageQuery, ReadDemand } from '../model/read-demand.js'
 import type { ResolvedPackage, ResolveRequest } from '../model/resolution.js'
 import type { SignedChange, SignedOwnerChange, SignedVersion } from '../model/signed-write.js'
-import type { PackageSummary, VersionSummary } from '../model/summary.js'
+import type { PackageOrder, PackageSummary, VersionSummary } from '../model/summary.js'
 import type { WatchedChange } from '../model/watched-change.js'
 import type { ListOptions, Page, Reflected } from './answer.js'
 import type { Content } from './package-store.js'
@@ -126,6 +127,19 @@ export interface RegistryStatsAnswer extends Reflected {
   readonly days: readonly { readonly date: string; readonly downloads: number }[]
   /** For one package: downloads per version, highest version first. */
   readonly versionDownloads: readonly { readonly version: string; readonly downloads: number }[]
+}
+
+/** Nodes of earlier releases ignore both. */
+export interface PackageListOptions extends ListOptions {
+  /** Default: by namespace and name, or `name` with a format. */
+  readonly order?: PackageOrder | undefined
+  /** Only packages of this format. */
+  readonly format?: FormatId | undefined
+}
+
+export interface StatsOptions extends ReadDemand {
+  /** Only these are in `versionDownloads`, unless the node is of an earlier release. Absent or empty: all. */
+  readonly versions?: readonly string[] | undefined
 }
 
 export interface TrendingOptions extends ListOptions {
@@ -312,7 +326,7 @@ export interface Registry {
    * Lists packages by namespace (packages without one first), then by name. With `namespace`, only those in it.
    * @throws PAGE_TOKEN_INVALID
    */
-  listPackages(namespace?: Namespace, options?: ListOptions): Promise<Page<PackageSummary>>
+  listPackages(namespace?: Namespace, options?: PackageListOptions): Promise<Page<PackageSummary>>
   /**
    * Lists packages with a version by this author. `author` is the whole text or, for `Name <mail>`, either half. ASCII
    * case is ignored.
@@ -354,7 +368,7 @@ export interface Registry {
   watch(options?: WatchOptions): AsyncGenerator<WatchEvent, void, undefined>
 
   /** Returns counts for the whole registry, or for one package. @throws PACKAGE_NOT_FOUND */
-  getStats(ref?: PackageRef, options?: ReadDemand): Promise<RegistryStatsAnswer>
+  getStats(ref?: PackageRef, options?: StatsOptions): Promise<RegistryStatsAnswer>
   /**
    * Counts a download that did not go through this registry. Can return before the count is durable.
    * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND

@@ -8,8 +8,10 @@ import type { SignedChange, SignedOwnerChange, SignedVersion } from '../model/si
 import type { ListOptions, Reflected } from './answer.js'
 import type {
   InstalledVersion,
+  PackageListOptions,
   Registry,
   SignedPackageChange,
+  StatsOptions,
   TrendingOptions,
   UsedTogetherOptions,
 } from './registry.js'
@@ -126,7 +128,7 @@ export abstract class RelayRegistry implements Registry {
     return this.relayRead('listOwners', options, (registry, asked) => registry.listOwners(scope, asked))
   }
 
-  listPackages(namespace?: Namespace, options?: ListOptions) {
+  listPackages(namespace?: Namespace, options?: PackageListOptions) {
     return this.relayRead('listPackages', options, (registry, asked) =>
       registry.listPackages(namespace, asked),
     )
@@ -168,7 +170,7 @@ export abstract class RelayRegistry implements Registry {
     )
   }
 
-  getStats(ref?: PackageRef, options?: ReadDemand) {
+  getStats(ref?: PackageRef, options?: StatsOptions) {
     return this.relayRead('stats', options, (registry, asked) => registry.getStats(ref, asked))
   }
 

@@ -46,6 +46,8 @@ export interface DescribedVersion {
   readonly facts: IndexMetadata
   /** The account of the first signer, or else the id of its key. Absent from nodes of earlier releases. */
   readonly publisher?: string | undefined
+  /** Set if that signer is a CI job that signed in to the account. */
+  readonly isFromJob?: true | undefined
   /** Absent if npm cannot install the version, and for one from before cluster version 3. */
   readonly npmSignature?: NpmSignature | undefined
   /** All fields of package.json as npm's documents have them, as JSON. Absent unless it was asked for, and if it cannot be read now. */

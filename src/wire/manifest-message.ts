@@ -15,6 +15,7 @@ export function describedVersionToMessage({
   npmSignature,
   npmManifest = '',
   publisher = '',
+  isFromJob,
 }: DescribedVersion): Sent<'DescribedVersion'> {
   return {
     version: packageVersionToMessage(version),
@@ -22,6 +23,7 @@ export function describedVersionToMessage({
     cargo: facts.cargo === undefined ? null : cargoToMessage(facts.cargo),
     npmManifest,
     publisher,
+    isFromJob: isFromJob === true,
     npmSignature:
       npmSignature === undefined
         ? null
@@ -42,6 +44,7 @@ export function describedVersionFromMessage(message: Received<'DescribedVersion'
     npmSignature: message.npmSignature ?? undefined,
     npmManifest: textOrAbsent(message.npmManifest),
     publisher: textOrAbsent(message.publisher),
+    ...(message.isFromJob && { isFromJob: true }),
   }
 }
 

@@ -1,3 +1,4 @@
+import { FORMAT_IDS } from '../format/format.js'
 import { logTimeOf } from '../model/metadata.js'
 import type { PackageSummary, VersionSummary } from '../model/summary.js'
 import { type Received, type Sent, textOrAbsent } from './message.js'
@@ -19,6 +20,7 @@ export function versionSummaryToMessage(summary: VersionSummary): Sent<'VersionS
     publishedIndex: summary.publishedIndex,
     yanked: summary.yanked,
     yankReason: summary.yankReason ?? '',
+    format: summary.format ?? '',
     deprecated: summary.deprecated ?? '',
   }
 }
@@ -34,6 +36,7 @@ export function versionSummaryFromMessage(message: Received<'VersionSummary'>): 
     publishedIndex: message.publishedIndex,
     yanked: message.yanked,
     yankReason: textOrAbsent(message.yankReason),
+    ...formatIn(message),
     deprecated: textOrAbsent(message.deprecated),
   }
 }
@@ -45,6 +48,8 @@ export function packageSummaryToMessage(summary: PackageSummary): Sent<'PackageS
     description: summary.description ?? '',
     license: summary.license ?? '',
     keywords: [...summary.keywords],
+    format: summary.format ?? '',
+    downloads: summary.downloads ?? 0,
     publishedAtMs: summary.publishedAtMs,
     contentHash: summary.contentHash === undefined ? null : contentHashToMessage(summary.contentHash),
     yanked: summary.yanked,
@@ -60,11 +65,19 @@ export function packageSummaryFromMessage(message: Received<'PackageSummary'>): 
     description: textOrAbsent(message.description),
     license: textOrAbsent(message.license),
     keywords: message.keywords,
+    ...formatIn(message),
+    ...(message.downloads > 0 && { downloads: message.downloads }),
     publishedAtMs: message.publishedAtMs,
     contentHash: hashOrAbsent(message.contentHash, 'package.content_hash'),
     yanked: message.yanked,
     deprecated: textOrAbsent(message.deprecated),
   }
+}
+
+/** A format of a later release counts as absent. */
+function formatIn(message: { readonly format: string }) {
+  const format = FORMAT_IDS.find((id) => id === message.format)
+  return format && { format }
 }
 
 function hashOrAbsent(message: Received<'ContentHash'> | null, field: string) {

@@ -3,6 +3,7 @@ import type { Content } from '../../interface/package-store.js'
 import type {
   ChangeReceipt,
   InstalledVersion,
+  PackageListOptions,
   PublishOptions,
   PublishReceipt,
   RegisterOutcome,
@@ -10,6 +11,7 @@ import type {
   RegistryIdentity,
   SignedPackageChange,
   SignedVersionWithContent,
+  StatsOptions,
   TrendingOptions,
   UsedTogetherOptions,
 } from '../../interface/registry.js'
@@ -207,8 +209,13 @@ export class ClusterRegistry implements Registry {
     }
   }
 
-  async listPackages(namespace?: Namespace, options: ListOptions = {}) {
-    const request = { namespace: namespace ?? '', ...listToMessage(options) }
+  async listPackages(namespace?: Namespace, { order, format, ...options }: PackageListOptions = {}) {
+    const request = {
+      namespace: namespace ?? '',
+      order: order ?? '',
+      format: format ?? '',
+      ...listToMessage(options),
+    }
     const answer = await this.caller.read('registry', 'listPackages', request)
     return pageOf(answer, answer.packages.map(packageSummaryFromMessage))
   }
@@ -231,8 +238,9 @@ export class ClusterRegistry implements Registry {
     return pageOf(answer, answer.versions.map(versionSummaryFromMessage))
   }
 
-  async getStats(ref?: PackageRef, options: ReadDemand = {}) {
+  async getStats(ref?: PackageRef, options: StatsOptions = {}) {
     const request = {
+      versions: [...(options.versions ?? [])],
       ref: ref === undefined ? null : packageRefToMessage(ref),
       ...readDemandToMessage(options),
     }

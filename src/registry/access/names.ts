@@ -14,15 +14,24 @@ import { accountIndexOf } from './account-index.js'
 export class Names {
   readonly #book: AccessReader
   /** Most versions of a package have the same signer. */
-  readonly #accounts = new Map<KeyId, string | undefined>()
+  readonly #keys = new Map<KeyId, ReturnType<AccessReader['key']>>()
 
   constructor(private readonly view: StateView) {
     this.#book = view.accessFacts().book
   }
 
   accountOf(keyId: KeyId): string | undefined {
-    if (!this.#accounts.has(keyId)) this.#accounts.set(keyId, this.#book.key(keyId)?.account)
-    return this.#accounts.get(keyId)
+    return this.#key(keyId)?.account
+  }
+
+  /** Whether the first signer is a CI job. */
+  isFromJob({ signatures: [first] }: Pick<PackageVersion, 'signatures'>): boolean {
+    return first !== undefined && this.#key(first.keyId)?.signedIn === 'build'
+  }
+
+  #key(keyId: KeyId) {
+    if (!this.#keys.has(keyId)) this.#keys.set(keyId, this.#book.key(keyId))
+    return this.#keys.get(keyId)
   }
 
   /** The account of the first signer, or else the id of its key. */

@@ -3,11 +3,13 @@ import type { Content } from '../../interface/package-store.js'
 import type {
   InstalledVersion,
   PackageAnswer,
+  PackageListOptions,
   PublishOptions,
   RegisterOutcome,
   Registry,
   SignedPackageChange,
   SignedVersionWithContent,
+  StatsOptions,
   TrendingOptions,
   UsedTogetherOptions,
 } from '../../interface/registry.js'
@@ -161,9 +163,13 @@ export class InProcessRegistry implements Registry {
     return this.#reflecting(await listOwners(this.context, toOwnerScope(scope, 'scope'), options))
   }
 
-  async listPackages(namespace?: Namespace, options: ListOptions = {}) {
+  async listPackages(namespace?: Namespace, { order, format, ...options }: PackageListOptions = {}) {
     return this.#page(
-      await listPackages(this.context, namespace && toNamespace(namespace), listDemand(options)),
+      await listPackages(this.context, namespace && toNamespace(namespace), {
+        ...listDemand(options),
+        order,
+        format,
+      }),
     )
   }
 
@@ -195,7 +201,7 @@ export class InProcessRegistry implements Registry {
     return this.#reflecting(await checkUpdates(this.context, parseInstalledInput(installed), options))
   }
 
-  async getStats(ref?: PackageRef, options: ReadDemand = {}) {
+  async getStats(ref?: PackageRef, options: StatsOptions = {}) {
     return this.#reflecting(await getStats(this.context, ref && parseRefInput(ref), options))
   }
 

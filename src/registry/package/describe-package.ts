@@ -67,7 +67,11 @@ export async function* describePackage(
         yield { index: view.appliedIndex, ...head, versions }
         ;[versions, manifestBytes, hasReadArchives] = [[], 0, false]
       }
-      versions.push({ ...next, publisher: names.publisherOf(next.version) })
+      versions.push({
+        ...next,
+        publisher: names.publisherOf(next.version),
+        ...(names.isFromJob(next.version) && { isFromJob: true }),
+      })
       manifestBytes += bytes
     }
   }

@@ -1,9 +1,15 @@
+import { FORMAT_IDS } from '../../format/format.js'
 import { assert } from '../../model/assert.js'
 import { sha256Hash } from '../../model/content-hash.js'
 import { logTimeOf } from '../../model/metadata.js'
 import { foldName, type Namespace, type PackageRef } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import type { PackageSummary, VersionSummary } from '../../model/summary.js'
+import {
+  PACKAGE_ORDERS,
+  type PackageSummary,
+  toListChoice,
+  type VersionSummary,
+} from '../../model/summary.js'
 import { compareVersions, type Version } from '../../model/version.js'
 import { foldAuthor } from '../../state/package/authors.js'
 import { type PackageRecord, shownOf } from '../../state/package/packages.js'
@@ -12,20 +18,27 @@ import type { CallOptions, RegistryContext } from '../context.js'
 import { numberPlace, type Page, type PlaceCodec, packagePlace, requestedPage } from '../page.js'
 import { type ListingQuery, PageBudget, type PageDemand } from '../page-token.js'
 import { openView } from '../read-view.js'
-import { requirePackage, shownVersion, summarizeVersion } from './lookup.js'
+import { type CatalogPlace, catalogOf } from './catalog.js'
+import { formatAt, requirePackage, shownVersion, summarizeVersion } from './lookup.js'
 
 export type ListDemand = ReadDemand & { readonly page: PageDemand }
+type PackagesDemand = ListDemand & {
+  readonly order?: string | undefined
+  readonly format?: string | undefined
+}
 
 /**
- * Lists packages ordered by namespace, then by name. Packages without a namespace come first.
- * @throws PAGE_TOKEN_INVALID, LIMIT_EXCEEDED
+ * Lists packages ordered by namespace, then by name. Packages without a namespace come first. With an order or a format,
+ * a package whose place changes between two pages can appear twice or not at all.
+ * @throws PAGE_TOKEN_INVALID, LIMIT_EXCEEDED, INVALID_ARGUMENT
  */
 export function listPackages(
   context: RegistryContext,
   namespace: Namespace | undefined,
-  demand: ListDemand,
+  demand: PackagesDemand,
   options: CallOptions = {},
 ): Promise<Page<PackageSummary>> {
+  if (demand.order || demand.format) return listInOrder(context, namespace, demand, options)
   const query = { method: 'ListPackages', arguments: namespace === undefined ? [] : [namespace] }
   return pageOfPackages(context, query, demand, options, async (view, after, limit) => {
     const found = await view.listPackages({
@@ -35,6 +48,37 @@ export function listPackages(
     })
     return found.map(shown)
   })
+}
+
+async function listInOrder(
+  context: RegistryContext,
+  namespace: Namespace | undefined,
+  demand: PackagesDemand,
+  options: CallOptions,
+): Promise<Page<PackageSummary>> {
+  const order = toListChoice(PACKAGE_ORDERS, demand.order, 'order') ?? 'name'
+  const format = toListChoice(FORMAT_IDS, demand.format, 'format')
+  const query = { method: 'ListPackages', arguments: [namespace ?? '', order, format ?? ''] }
+  const { size, after, tokenAfter } = requestedPage(context, query, demand.page, catalogPlace)
+  await using view = await openView(context, demand, options)
+  const found = await catalogOf(context).list(view, { order, format, namespace, after, limit: size + 1 })
+  const entries: PackageSummary[] = []
+  const budget = new PageBudget()
+  let taken = 0
+  for (const { ref, rank } of found.slice(0, size)) {
+    const record = view.package(ref)
+    const summary = record && summarizePackage(view, record)
+    if (summary && !budget.takes(textsOf(summary))) break
+    if (summary) entries.push(order === 'downloads' && rank > 0 ? { ...summary, downloads: rank } : summary)
+    taken++
+  }
+  const last = taken < found.length ? found[taken - 1] : undefined
+  return { index: view.appliedIndex, entries, nextPageToken: tokenAfter(last) }
+}
+
+const catalogPlace: PlaceCodec<CatalogPlace> = {
+  write: (out, { rank, name }) => out.uint(rank).text(name),
+  read: (input) => ({ rank: input.uint(), name: input.text() }),
 }
 
 /**
@@ -117,7 +161,10 @@ export async function listRecent(
   await using view = await openView(context, demand, options)
   const found = await view.listRecent(after, size + 1)
   const page = found.slice(0, size)
-  const summaries = page.map(({ id }) => summarizeVersion(view, id))
+  const summaries = page.map(({ id }) => {
+    const summary = summarizeVersion(view, id)
+    return { ...summary, format: formatAt(view, id, summary.contentHash !== undefined) }
+  })
   return {
     index: view.appliedIndex,
     entries: summaries.filter((each) => !view.distrusted.has(each.id, logTimeOf(each))),
@@ -144,6 +191,7 @@ export function summarizePackage(view: StateView, record: PackageRecord): Packag
     contentHash: content === undefined ? undefined : sha256Hash(content.sha256),
     yanked,
     deprecated,
+    format: formatAt(view, id, content !== undefined),
   }
 }
 

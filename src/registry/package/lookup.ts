@@ -1,3 +1,4 @@
+import { type FormatId, formatOf } from '../../format/format.js'
 import type { VersionSummaryAnswer, YankedAnswer } from '../../interface/registry.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { sha256Hash } from '../../model/content-hash.js'
@@ -226,6 +227,11 @@ export function versionSummary(view: StateView, found: ShownVersion): VersionSum
     yankReason: version.yankReason,
     deprecated: version.deprecated,
   }
+}
+
+/** A version from before cluster version 3 counts as ggen's: only its archive could tell more. */
+export function formatAt(view: StateView, id: PackageId, hasContent: boolean): FormatId {
+  return formatOf(id, hasContent ? view.facts(id) : undefined)
 }
 
 export function versionNotFound(record: PackageRecord, version: Version): MarketplaceError {

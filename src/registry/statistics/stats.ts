@@ -1,5 +1,5 @@
 import type { Visibility } from '../../access/people/visibility.js'
-import type { RegistryStatsAnswer } from '../../interface/registry.js'
+import type { RegistryStatsAnswer, StatsOptions } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
@@ -16,20 +16,22 @@ export type RegistryStats = Unstamped<RegistryStatsAnswer>
 export async function getStats(
   context: RegistryContext,
   ref: PackageRef | undefined,
-  demand: ReadDemand,
+  demand: StatsOptions,
   options: CallOptions = {},
 ): Promise<RegistryStats> {
   await using view = await openView(context, demand, options)
   const index = view.appliedIndex
   if (ref === undefined) return { index, ...(await totalsOf(view)), versionDownloads: [] }
   const record = requirePackage(view, ref)
+  const asked = new Set(demand.versions)
+  const counted = record.versions.filter(({ version }) => asked.size === 0 || asked.has(version))
   return {
     index,
     packages: 1,
     versions: record.versions.length,
     downloads: view.downloads.ofPackage(record.ref),
     days: daysOf(view, record.ref),
-    versionDownloads: record.versions.toReversed().map(({ version }) => ({
+    versionDownloads: counted.toReversed().map(({ version }) => ({
       version,
       downloads: view.downloads.ofVersion({ ...record.ref, version }),
     })),

@@ -12,6 +12,7 @@ export interface DescribedVersion {
   'npmSignature'?: (_ggen_marketplace_v1_NpmSignature | null);
   'npmManifest'?: (string);
   'publisher'?: (string);
+  'isFromJob'?: (boolean);
 }
 
 export interface DescribedVersion__Output {
@@ -21,4 +22,5 @@ export interface DescribedVersion__Output {
   'npmSignature': (_ggen_marketplace_v1_NpmSignature__Output | null);
   'npmManifest': (string);
   'publisher': (string);
+  'isFromJob': (boolean);
 }

@@ -6,6 +6,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface GetStatsRequest {
   'ref'?: (_ggen_marketplace_v1_PackageRef | null);
+  'versions'?: (string)[];
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -13,6 +14,7 @@ export interface GetStatsRequest {
 
 export interface GetStatsRequest__Output {
   'ref': (_ggen_marketplace_v1_PackageRef__Output | null);
+  'versions': (string)[];
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

@@ -7,6 +7,8 @@ export interface ListPackagesRequest {
   'namespace'?: (string);
   'pageSize'?: (number);
   'pageToken'?: (string);
+  'order'?: (string);
+  'format'?: (string);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -16,6 +18,8 @@ export interface ListPackagesRequest__Output {
   'namespace': (string);
   'pageSize': (number);
   'pageToken': (string);
+  'order': (string);
+  'format': (string);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

@@ -14,6 +14,8 @@ export interface PackageSummary {
   'contentHash'?: (_ggen_marketplace_v1_ContentHash | null);
   'yanked'?: (boolean);
   'deprecated'?: (string);
+  'format'?: (string);
+  'downloads'?: (number | string | Long);
 }
 
 export interface PackageSummary__Output {
@@ -26,4 +28,6 @@ export interface PackageSummary__Output {
   'contentHash': (_ggen_marketplace_v1_ContentHash__Output | null);
   'yanked': (boolean);
   'deprecated': (string);
+  'format': (string);
+  'downloads': (number);
 }

@@ -14,6 +14,7 @@ export interface VersionSummary {
   'yankReason'?: (string);
   'deprecated'?: (string);
   'registeredAtMs'?: (number | string | Long);
+  'format'?: (string);
 }
 
 export interface VersionSummary__Output {
@@ -26,4 +27,5 @@ export interface VersionSummary__Output {
   'yankReason': (string);
   'deprecated': (string);
   'registeredAtMs': (number);
+  'format': (string);
 }
