@@ -1,5 +1,6 @@
 import type { AccessChange } from '../src/access/access-change.js'
 import { formatAccessScope, isWholeRegistry } from '../src/access/access-scope.js'
+import { identityText, type TrustedIdentity } from '../src/access/trusted-identity.js'
 
 /** Says what a change to access did, as in `ada made bob a publisher in acme/`. Everything but its subject. */
 export function changeInWords(change: AccessChange): string {
@@ -42,8 +43,16 @@ export function changeInWords(change: AccessChange): string {
       return `unmapped the group ${change.group} from the team ${change.team}`
     case 'linkAccount':
       return `linked ${change.name} to a person at ${change.issuer}`
+    case 'setIssuer':
+      return `let the registry accept ID tokens of ${change.issuer}`
+    case 'trustIdentity':
+      return change.use === 'build'
+        ? `let CI jobs ${jobInWords(change)} publish in ${placeOf(change.scope)} as ${change.name}`
+        : `let ${identityText(change)} sign in as ${change.name}`
     case 'signIn':
-      return `signed in as ${change.name} through ${change.issuer}`
+      return change.use === 'build'
+        ? `signed in with a CI job ${jobInWords(change)}`
+        : `signed in as ${change.name} through ${change.issuer}`
     case 'signInWithSso':
       return `signed in as ${change.name} through ${change.issuer}${change.groups.map((group) => `, in the group ${group}`).join('')}`
     case 'expireSsoAccount':
@@ -60,6 +69,21 @@ export function changeInWords(change: AccessChange): string {
     default:
       return change.action
   }
+}
+
+/** Says which CI jobs an identity stands for: `of acme/web (environment release) at gitlab.com`. */
+export function jobInWords({ issuer, claims }: TrustedIdentity): string {
+  const { repository, project_path: project = repository, ...others } = claims
+  const terms = Object.entries(others)
+    .filter(([name]) => project === undefined || !name.endsWith('_id'))
+    .map(([name, value]) => `${name} ${value}`)
+  return [
+    project && `of ${project}`,
+    terms.length > 0 && `(${terms.join(', ')})`,
+    `at ${new URL(issuer).host}`,
+  ]
+    .filter(Boolean)
+    .join(' ')
 }
 
 function placeOf(scope: Parameters<typeof formatAccessScope>[0]): string {

@@ -1,10 +1,11 @@
 import type { ComponentChildren } from 'preact'
+import type { FormatId } from '../src/format/format.js'
 import { formatAge } from '../src/model/age.js'
 import { formatCount } from '../src/model/count.js'
 import type { MarketplaceError } from '../src/model/error.js'
 import type { PackageId, PackageRef } from '../src/model/package-id.js'
 import type { TextPart } from '../src/model/search-hit.js'
-import { type PackagePart, packagePage, useSite } from './site.js'
+import { type PackagePart, packagePage, shownName, useSite } from './site.js'
 
 const HOUR_MS = 3_600_000
 
@@ -28,21 +29,29 @@ export function Link({
   )
 }
 
-/** The name of a package, with its namespace less prominent. */
+/** The name of a package in its own tool, with its namespace less prominent. */
 export function PackageLink({
   to,
   part,
+  format,
 }: {
   readonly to: PackageRef & Partial<PackageId>
   readonly part?: PackagePart
+  /** Absent if it is not known. */
+  readonly format?: FormatId | undefined
 }) {
-  const { namespace, name } = to
+  const prefix = shownName(to, format).slice(0, -to.name.length)
   return (
     <Link to={packagePage(to, part)} class="name">
-      {namespace !== undefined && <span class="namespace">{namespace}/</span>}
-      {name}
+      {prefix !== '' && <span class="namespace">{prefix}</span>}
+      {to.name}
     </Link>
   )
+}
+
+/** Says which tools a package is for. */
+export function FormatLabel({ of }: { readonly of: FormatId | undefined }) {
+  return of === undefined ? null : <span class="format">{of}</span>
 }
 
 /** How long ago something was. The exact time shows when one points at it. */

@@ -2,13 +2,20 @@ import { expect, it } from 'vitest'
 import type { IndexMetadata } from '../src/model/index-metadata.js'
 import { parsePackageId, parsePackageRef } from '../src/model/package-id.js'
 import { installLines } from './install-lines.js'
-import { facetText, packagePage, qualified, searchPage } from './site.js'
+import { facetText, packagePage, plainPackagePath, qualified, searchPage } from './site.js'
 
 it('packages have the same path as in the HTTP API', () => {
   expect(packagePage(parsePackageRef('acme/web'))).toBe('/packages/acme/web')
   expect(packagePage(parsePackageRef('zlib'), 'versions')).toBe('/packages/_/zlib/versions')
   expect(packagePage(parsePackageId('acme/web@1.0.0+b'), 'trust')).toBe('/packages/acme/web/1.0.0%2Bb/trust')
 })
+
+it.each([
+  ['/packages/@acme/web/1.0.0/trust', '/packages/acme/web/1.0.0/trust'],
+  ['/packages/%40acme%2Fweb/versions?cursor=1.0.0', '/packages/acme/web/versions?cursor=1.0.0'],
+  ['/packages/acme/web/1.0.0/files/@types%2fa', undefined],
+  ['/packages?format=@a%2f', undefined],
+])('the plain path of %s is %s', (url, plain) => expect(plainPackagePath(url)).toBe(plain))
 
 it('a search keeps every character', () => {
   const text = 'a+b & "c d" kind:tool %'

@@ -1,5 +1,6 @@
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
+import { FORMATS, type FormatId } from '../src/format/format.js'
 import type { PackageId, PackageRef } from '../src/model/package-id.js'
 import type { SearchFacet } from '../src/model/search-facet.js'
 import type { Rights } from './rights.js'
@@ -41,6 +42,26 @@ export function packagePage(
 ): string {
   const end = [version, part].flatMap((each) => (each === undefined ? [] : [encodeURIComponent(each)]))
   return ['/packages', namespace ?? '_', name, ...end].join('/')
+}
+
+/**
+ * Returns the name by which the tool of a package knows it: `@acme/web`, `serde`, `acme/web`.
+ * @param format absent if it is not known: then it is the name in this registry
+ */
+export function shownName(ref: PackageRef, format: FormatId = 'ggen'): string {
+  return FORMATS[format].nativeName(ref)
+}
+
+/** Returns the package of a version, to link to its latest one. */
+export function withoutVersion({ namespace, name }: PackageRef): PackageRef {
+  return namespace === undefined ? { name } : { namespace, name }
+}
+
+/** Returns the path of a page whose package is written as npm does, `/packages/@acme/web` or `/packages/@acme%2fweb`. Undefined for any other. */
+export function plainPackagePath(url: string): string | undefined {
+  const [, first, rest] = /^\/packages\/([^/?]+)(.*)$/.exec(url) ?? []
+  const plain = first?.replace(/^(@|%40)/, '').replace(/%2f/i, '/')
+  return plain === first ? undefined : `/packages/${plain}${rest}`
 }
 
 export function namespacePage(namespace: string): string {

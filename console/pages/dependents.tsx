@@ -1,8 +1,9 @@
 import type { GatewayCaller } from '../../src/gateway/callers.js'
-import { Age, NextPage, PackageLink } from '../parts.js'
-import { packagePage } from '../site.js'
+import { NextPage, PackageLink } from '../parts.js'
+import { packagePage, withoutVersion } from '../site.js'
 import { ifThere, type PackageData } from './package-data.js'
 import { PackageFrame } from './package-frame.js'
+import { PackageLines } from './package-lines.js'
 
 /** Reads a page of packages whose latest version depends on this one, and what they use with it. */
 export async function readDependents(
@@ -29,15 +30,7 @@ export function DependentsPage({
       <div class="beside">
         <section>
           {page.entries.length === 0 && <p class="soft">No package in this registry depends on it.</p>}
-          <ol class="lines">
-            {page.entries.map(({ id, description, publishedAtMs }) => (
-              <li>
-                <PackageLink to={{ ...(id.namespace && { namespace: id.namespace }), name: id.name }} />{' '}
-                <span class="version">{id.version}</span> <span class="soft cut">{description}</span>
-                <Age atMs={publishedAtMs} />
-              </li>
-            ))}
-          </ol>
+          <PackageLines packages={page.entries} />
           <NextPage to={packagePage(data.ref, 'dependents')} cursor={page.nextPageToken} />
         </section>
         {together !== undefined && together.packages.length > 0 && (
@@ -45,9 +38,9 @@ export function DependentsPage({
             <section>
               <h2>They also use</h2>
               <ul class="facet">
-                {together.packages.map(({ summary: { id }, shared }) => (
+                {together.packages.map(({ summary: { id, format }, shared }) => (
                   <li>
-                    <PackageLink to={{ ...(id.namespace && { namespace: id.namespace }), name: id.name }} />
+                    <PackageLink to={withoutVersion(id)} format={format} />
                     <span class="soft number">{shared}</span>
                   </li>
                 ))}

@@ -4,9 +4,10 @@ import { notFound } from '../../src/gateway/gateway-error.js'
 import { ownerNamesOf } from '../../src/model/package-description.js'
 import { toNamespace } from '../../src/model/package-id.js'
 import { Layout } from '../layout.js'
-import { Age, Flags, NextPage, PackageLink } from '../parts.js'
+import { NextPage } from '../parts.js'
 import { namespacePage } from '../site.js'
 import { ifThere } from './package-data.js'
+import { PackageLines } from './package-lines.js'
 import { Who } from './who.js'
 
 /** Reads the packages of a namespace, and who owns it. @throws PACKAGE_NOT_FOUND if it has none */
@@ -25,22 +26,14 @@ export async function readNamespace({ client }: GatewayCaller, name: string, cur
 
 export function NamespacePage({ namespace, page, owners }: Awaited<ReturnType<typeof readNamespace>>) {
   return (
-    <Layout title={namespace}>
+    <Layout title={namespace} place="packages">
       <h1 class="top-title">
         {namespace}
         <span class="namespace">/</span>
       </h1>
       <div class="beside">
         <section>
-          <ol class="lines">
-            {page.entries.map(({ id, description, publishedAtMs, yanked, deprecated }) => (
-              <li>
-                <PackageLink to={{ namespace, name: id.name }} /> <span class="version">{id.version}</span>
-                <Flags yanked={yanked} deprecated={deprecated} /> <span class="soft cut">{description}</span>
-                <Age atMs={publishedAtMs} />
-              </li>
-            ))}
-          </ol>
+          <PackageLines packages={page.entries} />
           <NextPage to={namespacePage(namespace)} cursor={page.nextPageToken} />
         </section>
         {owners.length > 0 && (

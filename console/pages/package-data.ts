@@ -1,24 +1,42 @@
-import { readNewest } from '../../src/gateway/cache/quorum-watch.js'
+import { formatOf } from '../../src/format/format.js'
+import { PackageAbsent } from '../../src/gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
+import type { GatewayParts } from '../../src/gateway/gateway.js'
+import type { PackageAnswer } from '../../src/interface/registry.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { PackageRef } from '../../src/model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../src/model/read-demand.js'
 import { versionIdentity } from '../../src/model/version.js'
 
-/** Reads what all pages of a package show. @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND */
-export async function readPackage({ client }: GatewayCaller, { version: wanted, ...ref }: PackageQuery) {
-  const [described, stats, quality] = await Promise.all([
-    readNewest((consistency) => client.registry.getPackage(ref, { consistency })),
-    ifThere(readNewest((consistency) => client.stats(ref, { consistency }))),
-    ifThere(readNewest((consistency) => client.quality(ref, { consistency }))),
-  ])
+/** About what a version, and each of its dependencies, occupies in the cache. */
+const VERSION_BYTES = 3_000
+const DEPENDENCY_BYTES = 300
+
+/**
+ * Reads what all pages of a package show. Its versions come from the cache of the gateway, so a route that calls this has the row
+ * `PACKAGE_PAGE` in the route table.
+ * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND
+ */
+export async function readPackage(
+  { packages, changes }: Pick<GatewayParts, 'packages' | 'changes'>,
+  caller: GatewayCaller,
+  { version: wanted, ...ref }: PackageQuery,
+) {
+  // Everything on the page is at least as new as the feed. So it needs no majority, and no node has to ask the others again.
+  const demand: ReadDemand = { consistency: 'stale', minIndex: changes.index, historyId: changes.historyId }
+  const { described, byIdentity } = await packages.find('page', ref, caller, indexed).then(
+    ({ item }) => item,
+    async (error: unknown) => {
+      if (!(error instanceof PackageAbsent)) throw error
+      // The cache also says so of a package whose name went back to its upstream.
+      return indexed(await caller.client.registry.getPackage(ref, demand))
+    },
+  )
   const latest = described.tags.find(({ name }) => name === 'latest')?.version
   const identity = wanted ?? latest
   const shown =
-    described.versions.find(
-      ({ version }) =>
-        identity !== undefined && versionIdentity(version.metadata.id.version) === versionIdentity(identity),
-    ) ?? (wanted === undefined ? described.versions.at(-1) : undefined)
+    (identity && byIdentity.get(versionIdentity(identity))) ??
+    (wanted === undefined ? described.versions.at(-1) : undefined)
   if (shown === undefined)
     throw new MarketplaceError({
       reason: 'VERSION_NOT_FOUND',
@@ -26,10 +44,21 @@ export async function readPackage({ client }: GatewayCaller, { version: wanted, 
       help: 'see its versions',
     })
   const isLatest = shown.version.metadata.id.version === latest
-  const { index, historyId } = described
-  // Everything else on the page is at least as new. So it needs no majority, and no node has to ask the others again.
-  const demand: ReadDemand = { consistency: 'stale', minIndex: index, historyId }
-  return { ...described, shown, stats, quality, latest, isLatest, demand }
+  const format = formatOf(described.ref, shown.facts)
+  return {
+    ...{ ...described, shown, format, latest, isLatest },
+    demand: { ...demand, minIndex: Math.max(changes.index, described.index), historyId: described.historyId },
+  }
+}
+
+async function indexed(described: PackageAnswer) {
+  const { versions } = described
+  const dependencies = versions.reduce((sum, { version }) => sum + version.metadata.dependencies.length, 0)
+  return {
+    described,
+    byIdentity: new Map(versions.map((each) => [versionIdentity(each.version.metadata.id.version), each])),
+    sizeBytes: versions.length * VERSION_BYTES + dependencies * DEPENDENCY_BYTES,
+  }
 }
 
 export type PackageData = Awaited<ReturnType<typeof readPackage>>

@@ -1,9 +1,31 @@
 import type { ComponentChildren } from 'preact'
+import { formatCount } from '../../src/model/count.js'
 import { installLines } from '../install-lines.js'
 import { Layout } from '../layout.js'
-import { Age, Flags, Link } from '../parts.js'
-import { namespacePage, type PackagePart, packagePage, useSite } from '../site.js'
+import { Age, Flags, FormatLabel, Link } from '../parts.js'
+import { namespacePage, type PackagePart, packagePage, type Site, shownName, useSite } from '../site.js'
 import type { PackageData } from './package-data.js'
+
+interface Tab {
+  readonly name: string
+  /** Absent for the first page. */
+  readonly part?: PackagePart
+  readonly count?: (data: PackageData) => number
+  /** Absent: every reader sees it. */
+  readonly isShown?: (data: PackageData, site: Site) => boolean
+}
+
+const TABS: readonly Tab[] = [
+  { name: 'Readme' },
+  { name: 'Versions', part: 'versions', count: ({ versions }) => versions.length },
+  { name: 'Dependencies', part: 'dependencies', count: dependencyCount },
+  { name: 'Dependents', part: 'dependents' },
+  { name: 'Trust', part: 'trust' },
+]
+
+function dependencyCount({ shown }: PackageData): number {
+  return shown.version.metadata.dependencies.filter(({ kind }) => kind !== 'dev').length
+}
 
 /** What all pages of a package have in common: its name, how to install it, and the way to its other pages. */
 export function PackageFrame({
@@ -15,25 +37,28 @@ export function PackageFrame({
   readonly part?: PackagePart
   readonly children: ComponentChildren
 }) {
-  const { ref, versions, shown, isLatest, latest } = data
+  const { ref, format, shown, isLatest, latest } = data
+  const site = useSite()
+  const name = shownName(ref, format)
   const { metadata, publishedAtMs, yanked, yankReason, deprecated } = shown.version
   const { id, description, license, kind, language } = metadata
   const version = isLatest ? undefined : id.version
   const place = (to?: PackagePart) => packagePage({ ...ref, ...(version && { version }) }, to)
   return (
-    <Layout title={ref.namespace === undefined ? ref.name : `${ref.namespace}/${ref.name}`}>
+    <Layout title={name} place="packages">
       <article class="package">
         <header>
           <h1 class="name">
-            {ref.namespace !== undefined && (
+            {ref.namespace !== undefined && name !== ref.name && (
               <Link to={namespacePage(ref.namespace)} class="namespace">
-                {ref.namespace}/
+                {name.slice(0, -ref.name.length)}
               </Link>
             )}
             {ref.name}
           </h1>
           <p class="facts">
-            <span class="version">{id.version}</span> <Flags yanked={yanked} deprecated={deprecated} />
+            <span class="version">{id.version}</span> <FormatLabel of={format} />{' '}
+            <Flags yanked={yanked} deprecated={deprecated} />
             <Age atMs={publishedAtMs} />
             {[license, kind, language].map((fact) => fact && <span>{fact}</span>)}
           </p>
@@ -57,24 +82,11 @@ export function PackageFrame({
             <InstallLines data={data} />
           )}
           <nav class="parts" aria-label="Package">
-            <Link to={place()} current={part === undefined}>
-              Readme
-            </Link>
-            <Link to={place('versions')} current={part === 'versions'}>
-              Versions <span class="soft number">{versions.length}</span>
-            </Link>
-            <Link to={place('dependencies')} current={part === 'dependencies'}>
-              Dependencies{' '}
-              <span class="soft number">
-                {metadata.dependencies.filter((each) => each.kind !== 'dev').length}
-              </span>
-            </Link>
-            <Link to={place('dependents')} current={part === 'dependents'}>
-              Dependents
-            </Link>
-            <Link to={place('trust')} current={part === 'trust'}>
-              Trust
-            </Link>
+            {TABS.filter(({ isShown }) => isShown?.(data, site) ?? true).map((tab) => (
+              <Link to={place(tab.part)} current={part === tab.part}>
+                {tab.name} {tab.count && <span class="soft number">{formatCount(tab.count(data))}</span>}
+              </Link>
+            ))}
           </nav>
         </header>
         {children}

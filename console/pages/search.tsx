@@ -1,8 +1,9 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import type { SearchFacet } from '../../src/model/search-facet.js'
+import type { TextPart } from '../../src/model/search-hit.js'
 import { Layout } from '../layout.js'
-import { Age, Count, Flags, Link, Matched } from '../parts.js'
-import { facetText, searchPage, useSite } from '../site.js'
+import { Age, Count, Flags, FormatLabel, Link, Matched } from '../parts.js'
+import { facetText, packagePage, searchPage, shownName, useSite, withoutVersion } from '../site.js'
 
 const FACETS = {
   kinds: 'Kind',
@@ -46,14 +47,15 @@ export function SearchPage({ query, found, facets, isFirst }: Awaited<ReturnType
           {total === 0 && <NothingFound />}
           <ol class="hits">
             {hits.map(({ summary, highlight }) => {
-              const { id, description, license, kind, publishedAtMs, yanked, deprecated } = summary
+              const { id, description, license, kind, publishedAtMs, yanked, deprecated, format } = summary
+              const name = shownName(id, format)
               return (
                 <li>
                   <h2>
-                    <Link to={`/packages/${id.namespace ?? '_'}/${id.name}`} class="name">
-                      {highlight === undefined ? id.name : <Matched parts={highlight.name} />}
+                    <Link to={packagePage(withoutVersion(id))} class="name">
+                      {highlight === undefined ? name : <Matched parts={respelled(highlight.name, name)} />}
                     </Link>{' '}
-                    <span class="version">{id.version}</span>{' '}
+                    <FormatLabel of={format} /> <span class="version">{id.version}</span>{' '}
                     <Flags yanked={yanked} deprecated={deprecated} />
                   </h2>
                   <p>{highlight === undefined ? description : <Matched parts={highlight.description} />}</p>
@@ -97,6 +99,17 @@ export function SearchPage({ query, found, facets, isFirst }: Awaited<ReturnType
       </div>
     </Layout>
   )
+}
+
+/** Turns the parts of `namespace/name` into those of a name that begins otherwise: `@acme/web`, or `serde` for a crate. */
+export function respelled(parts: readonly TextPart[], name: string): TextPart[] {
+  let extra = parts.reduce((sum, { text }) => sum + text.length, 0) - name.length
+  if (extra < 0) return [{ text: name.slice(0, -extra), matched: false }, ...parts]
+  return parts.flatMap((part) => {
+    const text = part.text.slice(Math.max(extra, 0))
+    extra -= part.text.length
+    return text === '' ? [] : { ...part, text }
+  })
 }
 
 function NothingFound() {

@@ -2,9 +2,9 @@ import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { FORMATS } from '../../src/format/format.js'
 import type { PackageSummary, VersionSummary } from '../../src/model/summary.js'
 import { Layout, SearchField } from '../layout.js'
-import { Age, Count, Link, PackageLink } from '../parts.js'
+import { Age, Count, FormatLabel, Link, PackageLink } from '../parts.js'
 import { namespacesOf, npmScopes } from '../setup-lines.js'
-import { facetText, searchPage, useSite } from '../site.js'
+import { facetText, searchPage, useSite, withoutVersion } from '../site.js'
 import { ifThere } from './package-data.js'
 import { FirstSteps, StartSetup } from './start-setup.js'
 
@@ -105,17 +105,18 @@ export function StartPage({
   )
 }
 
-function RecentLine({ version: { id, publishedAtMs } }: { readonly version: VersionSummary }) {
+function RecentLine({ version: { id, format, publishedAtMs } }: { readonly version: VersionSummary }) {
   return (
     <li>
-      <PackageLink to={id} /> <span class="version">{id.version}</span>
+      <PackageLink to={id} format={format} /> <FormatLabel of={format} />{' '}
+      <span class="version">{id.version}</span>
       <Age atMs={publishedAtMs} />
     </li>
   )
 }
 
 function TrendingLine({
-  summary: { id },
+  summary: { id, format },
   downloads,
 }: {
   readonly summary: PackageSummary
@@ -123,7 +124,7 @@ function TrendingLine({
 }) {
   return (
     <li>
-      <PackageLink to={{ namespace: id.namespace, name: id.name } as typeof id} />
+      <PackageLink to={withoutVersion(id)} format={format} /> <FormatLabel of={format} />
       <span class="soft">
         <Count of={downloads} one="download" />
       </span>

@@ -1,3 +1,4 @@
+import type { AccessAction } from '../../src/access/access-change.js'
 import { readAcceptedChange } from '../../src/access/signed-change.js'
 import type { TrustChain } from '../../src/client/calls/access-answers.js'
 import { verifyVersion } from '../../src/client/verify-version.js'
@@ -9,7 +10,6 @@ import { changeInWords } from '../change-words.js'
 import { Age } from '../parts.js'
 import { ifThere, type PackageData } from './package-data.js'
 import { PackageFrame } from './package-frame.js'
-import { Who } from './who.js'
 
 /** Reads who signed a version, and who allowed them to. Checks the signatures here, not at the node. */
 export async function readTrust({ client }: GatewayCaller, { shown, demand }: PackageData) {
@@ -40,7 +40,7 @@ function namesInChain(chain: TrustChain | undefined): Record<string, string> {
   const named = (chain?.links ?? []).flatMap(({ statement }) => {
     const change = readAcceptedChange(statement.text)
     if (change === undefined || !('name' in change) || typeof change.name !== 'string') return []
-    const key = change.action === 'claimRegistry' ? statement : change
+    const key = ['claimRegistry', 'signIn', 'signInWithSso'].includes(change.action) ? statement : change
     return 'publicKey' in key && key.publicKey !== undefined ? [[keyIdOf(key.publicKey), change.name]] : []
   })
   return Object.fromEntries(named)
@@ -53,58 +53,74 @@ export function TrustPage({
   readonly data: PackageData
   readonly trust: Awaited<ReturnType<typeof readTrust>>
 }) {
-  const { content, metadata, signedFormSha256 } = data.shown.version
-  const who = (keyId = '?') => (
-    <span title={`key ${keyId}`}>
-      <Who name={names.get(keyId) ?? keyId} />
-    </span>
-  )
+  const { version } = data.shown
+  const { content, metadata, signatures, signedFormSha256 } = version
+  const nameOf = (keyId: string) => names.get(keyId) ?? 'a key without an account'
+  const signedBy = <strong>{[...new Set(signatures.map(({ keyId }) => nameOf(keyId)))].join(' and ')}</strong>
+  const links = (chain?.links ?? []).map(({ index, changedAtMs, statement }) => {
+    const change = readAcceptedChange(statement.text)
+    return {
+      index,
+      changedAtMs,
+      keyId: keyIdOf(statement.publicKey),
+      words: OWN_WORDS[change.action] ?? changeInWords(change),
+    }
+  })
   return (
     <PackageFrame data={data} part="trust">
-      <div class="wide">
+      <div class="wide trust">
         <section>
-          <h2>Signature</h2>
+          <h2>Who signed it</h2>
           {signers instanceof MarketplaceError ? (
             <p class="notice">
               <strong>Do not use this version.</strong> {signers.message}
             </p>
           ) : (
             <p>
-              Signed by{' '}
-              {signers.map((keyId, at) => (
-                <>
-                  {at > 0 && ', '}
-                  {who(keyId)}
-                </>
-              ))}
-              . The signature fits the version and its archive.
+              Signed by {signedBy}
+              {data.shown.isFromJob && ', in a CI job'}. The signature fits the version and its archive.
             </p>
           )}
+          <Ids
+            title="Keys and hashes"
+            rows={[
+              ...signatures.map(({ keyId }) => [`Key id, ${nameOf(keyId)}`, keyId] as const),
+              ...(content === undefined ? [] : [['Archive, SHA-256', content.sha256] as const]),
+              ['What was signed, SHA-256', signedFormSha256],
+            ]}
+          />
         </section>
         {chain !== undefined && (
           <section>
             <h2>Who allowed it</h2>
-            {chain.links.length === 0 ? (
+            {links.length === 0 ? (
               <p>
-                {chain.ownerKeyIds.length > 0
-                  ? 'The key owns the name.'
-                  : 'The registry has no admin, so everybody can publish under a free name.'}
+                No signed change leads from an admin to the signer. The registry had no admin then, or the
+                right came from the key that owned the name.
               </p>
             ) : (
-              <ol class="chain">
-                {chain.links.map(({ index, changedAtMs, statement }) => (
+              <>
+                <ol class="chain">
+                  {links.map(({ keyId, words, changedAtMs }) => (
+                    <li>
+                      <strong>{nameOf(keyId)}</strong> {words} <Age atMs={changedAtMs} />
+                    </li>
+                  ))}
                   <li>
-                    {who(keyIdOf(statement.publicKey))} {changeInWords(readAcceptedChange(statement.text))}
-                    <Age atMs={changedAtMs} /> <span class="soft number">entry {index}</span>
+                    {signedBy} signed {metadata.id.version} <Age atMs={logTimeOf(version)} />
                   </li>
-                ))}
-                <li>
-                  {who(signers instanceof MarketplaceError ? undefined : signers[0])} signed{' '}
-                  {metadata.id.version}
-                  <Age atMs={logTimeOf(data.shown.version)} />{' '}
-                  <span class="soft number">entry {data.shown.version.publishedIndex}</span>
-                </li>
-              </ol>
+                </ol>
+                <Ids
+                  title="Keys and log entries"
+                  rows={[
+                    ...links.map(
+                      ({ keyId, words, index }) =>
+                        [`${nameOf(keyId)} ${words}`, `key ${keyId}, entry ${index}`] as const,
+                    ),
+                    ['The publish', `entry ${version.publishedIndex}`],
+                  ]}
+                />
+              </>
             )}
           </section>
         )}
@@ -112,34 +128,53 @@ export function TrustPage({
           <section>
             <h2>In the signed log</h2>
             <p>
-              This version is entry {entry.position} of the list of all changes, which a majority of the nodes
-              has signed. So nobody can take it out or change it unseen.
+              This version is in the list of all changes, which a majority of the nodes has signed. So nobody
+              can take it out or change it unseen.
             </p>
-            <pre tabIndex={0}>{entry.log.note}</pre>
+            <details>
+              <summary>Position and checkpoint</summary>
+              <p>It is entry {entry.position} of that list.</p>
+              <pre tabIndex={0}>{entry.log.note}</pre>
+            </details>
           </section>
         )}
         <section>
-          <h2>Hashes</h2>
-          <dl class="hashes">
-            {content !== undefined && (
-              <>
-                <dt>Archive, SHA-256</dt>
-                <dd>
-                  <code>{content.sha256}</code>
-                </dd>
-              </>
-            )}
-            <dt>What was signed, SHA-256</dt>
-            <dd>
-              <code>{signedFormSha256}</code>
-            </dd>
-          </dl>
-          <p class="soft">
-            <code>ggen-market add</code> and <code>npm audit signatures</code> check all of this again on your
-            machine.
+          <h2>Check it yourself</h2>
+          <p>
+            <code>ggen-market add</code> checks this again on your machine.
           </p>
         </section>
       </div>
     </PackageFrame>
+  )
+}
+
+/** Here, the subject of these is the account that they name. */
+const OWN_WORDS: Partial<Record<AccessAction, string>> = {
+  claimRegistry: 'claimed the registry, and became its first admin',
+  acceptInvitation: 'accepted the invitation',
+}
+
+function Ids({
+  title,
+  rows,
+}: {
+  readonly title: string
+  readonly rows: readonly (readonly [name: string, id: string])[]
+}) {
+  return (
+    <details>
+      <summary>{title}</summary>
+      <dl class="hashes">
+        {rows.map(([name, id]) => (
+          <>
+            <dt>{name}</dt>
+            <dd>
+              <code>{id}</code>
+            </dd>
+          </>
+        ))}
+      </dl>
+    </details>
   )
 }

@@ -1,58 +1,97 @@
-import { formatBytes } from '../../src/model/size.js'
-import { Age, Flags, Link } from '../parts.js'
+import type { GatewayCaller } from '../../src/gateway/callers.js'
+import { formatCount } from '../../src/model/count.js'
+import { compareVersions, parseVersion } from '../../src/model/version.js'
+import { Age, Flags, Link, NextPage } from '../parts.js'
 import { packagePage } from '../site.js'
-import type { PackageData } from './package-data.js'
+import { Table } from '../table.js'
+import { readAdvisories } from './package-advisories.js'
+import { ifThere, type PackageData } from './package-data.js'
+import { ArchiveLink, Publisher } from './package-facts.js'
 import { PackageFrame } from './package-frame.js'
 
-/** All versions, the highest first. */
-export function VersionsPage({ data }: { readonly data: PackageData }) {
-  const { ref, versions, tags, stats } = data
+const VERSIONS_SHOWN = 50
+
+/** Reads a page of versions, the highest first. @param cursor the last version of the page before @throws INVALID_VERSION */
+export async function readVersions(caller: GatewayCaller, data: PackageData, cursor: string | undefined) {
+  const after = cursor === undefined ? undefined : parseVersion(cursor, 'cursor')
+  const end =
+    1 +
+    data.versions.findLastIndex(
+      ({ version }) => after === undefined || compareVersions(version.metadata.id.version, after) < 0,
+    )
+  const shown = data.versions.slice(Math.max(0, end - VERSIONS_SHOWN), end).reverse()
+  const versions = shown.map(({ version }) => version.metadata.id.version)
+  const [stats, advisories] = await Promise.all([
+    ifThere(caller.client.stats(data.ref, { ...data.demand, versions })),
+    readAdvisories(caller, data, versions),
+  ])
   const downloads = new Map(stats?.versionDownloads.map((each) => [each.version, each.downloads]))
+  return { shown, downloads, advisories, next: end > VERSIONS_SHOWN ? versions.at(-1) : undefined }
+}
+
+export function VersionsPage({
+  data,
+  page: { shown, downloads, advisories, next },
+}: {
+  readonly data: PackageData
+  readonly page: Awaited<ReturnType<typeof readVersions>>
+}) {
+  const { ref, tags } = data
+  const rows = shown.map((each) => {
+    const { metadata, yanked, yankReason, deprecated, publishedAtMs } = each.version
+    const { version } = metadata.id
+    const to = packagePage({ ...ref, version })
+    const [worst, ...others] = advisories.filter(({ versions }) => versions.includes(version))
+    const cells = [
+      <>
+        <Link to={to} class="version">
+          {version}
+        </Link>
+        {tags.map(
+          (tag) =>
+            tag.version === version && (
+              <>
+                {' '}
+                <span class="flag plain">{tag.name}</span>
+              </>
+            ),
+        )}
+      </>,
+      <Age atMs={publishedAtMs} />,
+      <Publisher of={each} />,
+      <ArchiveLink of={each.version} />,
+      formatCount(downloads.get(version) ?? 0),
+      (worst !== undefined || yanked || deprecated !== undefined) && (
+        <>
+          {worst && (
+            <Link to={`${to}#advisories`} class={`flag ${worst.severity}`}>
+              {worst.severity} advisory{others.length > 0 && ` +${others.length}`}
+            </Link>
+          )}{' '}
+          <Flags yanked={yanked} deprecated={deprecated} /> {yankReason ?? deprecated}
+        </>
+      ),
+    ]
+    return { cells, class: yanked ? 'yanked' : undefined }
+  })
+  const [archive, counted] = [
+    { name: 'Archive', class: 'number' },
+    { name: 'Downloads', class: 'number' },
+  ]
   return (
     <PackageFrame data={data} part="versions">
       <div class="wide">
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Version</th>
-              <th scope="col">Published</th>
-              <th scope="col" class="number">
-                Size
-              </th>
-              <th scope="col" class="number">
-                Downloads
-              </th>
-              <th scope="col">Notes</th>
-            </tr>
-          </thead>
-          <tbody>
-            {versions.toReversed().map(({ version: { metadata, content, ...state } }) => {
-              const { version } = metadata.id
-              const tagged = tags.filter((tag) => tag.version === version)
-              return (
-                <tr class={state.yanked ? 'yanked' : undefined}>
-                  <th scope="row">
-                    <Link to={packagePage({ ...ref, version })} class="version">
-                      {version}
-                    </Link>
-                  </th>
-                  <td>
-                    <Age atMs={state.publishedAtMs} />
-                  </td>
-                  <td class="number">{content === undefined ? '–' : formatBytes(content.sizeBytes)}</td>
-                  <td class="number">{downloads.get(version) ?? 0}</td>
-                  <td>
-                    {tagged.map(({ name }) => (
-                      <span class="flag plain">{name}</span>
-                    ))}
-                    <Flags yanked={state.yanked} deprecated={state.deprecated} />{' '}
-                    {state.yankReason ?? state.deprecated}
-                  </td>
-                </tr>
-              )
-            })}
-          </tbody>
-        </table>
+        <Table
+          class="versions"
+          columns={['Version', 'Published', 'By', archive, counted, 'Notes']}
+          rows={rows}
+          empty={
+            <>
+              There is no lower version. <Link to={packagePage(ref, 'versions')}>See the highest</Link>.
+            </>
+          }
+        />
+        <NextPage to={packagePage(ref, 'versions')} cursor={next} />
       </div>
     </PackageFrame>
   )

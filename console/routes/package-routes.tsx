@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { VNode } from 'preact'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { notFound, throwTakedownOr } from '../../src/gateway/gateway-error.js'
 import { LATEST, versionIn } from '../../src/gateway/rest/package-path.js'
@@ -11,10 +12,12 @@ import { DependentsPage, readDependents } from '../pages/dependents.js'
 import { NamespacePage, readNamespace } from '../pages/namespace.js'
 import { PackagePage } from '../pages/package.js'
 import { type PackageData, readPackage } from '../pages/package-data.js'
+import { readFacts } from '../pages/package-facts.js'
+import { PackagesPage, readPackages } from '../pages/packages.js'
 import { readTrust, TrustPage } from '../pages/trust.js'
-import { VersionsPage } from '../pages/versions.js'
+import { readVersions, VersionsPage } from '../pages/versions.js'
 import { Readmes } from '../readmes.js'
-import { PACKAGE_PARTS, type PackagePart, packagePage } from '../site.js'
+import { PACKAGE_PARTS, type PackagePart, packagePage, plainPackagePath } from '../site.js'
 import type { PageParts } from './page-parts.js'
 
 interface Asked {
@@ -24,11 +27,10 @@ interface Asked {
     readonly version?: string
     readonly part?: string
   }
-  readonly Querystring: {
-    readonly q?: string
-    readonly cursor?: string
-  }
+  readonly Querystring: Readonly<Record<string, string | undefined>>
 }
+
+type TabPage = (caller: GatewayCaller, data: PackageData, query: Asked['Querystring']) => Promise<VNode>
 
 /** The pages of packages and namespaces. */
 export function packageRoutes(app: FastifyInstance, { gateway, folder, path, show }: PageParts): void {
@@ -36,6 +38,9 @@ export function packageRoutes(app: FastifyInstance, { gateway, folder, path, sho
   gateway.purge.add(() => readmes.clear())
   app.addHook('onClose', () => readmes[Symbol.asyncDispose]())
 
+  app.get<Asked>('/packages', (request, reply) =>
+    show(request, reply, async (caller) => <PackagesPage {...(await readPackages(caller, request.query))} />),
+  )
   app.get<Asked>('/namespaces/:namespace', (request, reply) => {
     const { cursor } = request.query
     return show(request, reply, async (caller) => (
@@ -55,37 +60,41 @@ export function packageRoutes(app: FastifyInstance, { gateway, folder, path, sho
     const { readme } = await client.get(id, { ...demand, readme: true })
     return readme && readmes.make(key, { text: Buffer.from(readme).toString(), repository })
   }
-  const partOf = async (
-    caller: GatewayCaller,
-    data: PackageData,
-    part: string | undefined,
-    cursor?: string,
-  ) => {
-    switch (part as PackagePart | undefined) {
-      case 'versions':
-        return <VersionsPage data={data} />
-      case 'dependencies':
-        return <DependenciesPage data={data} around={await readDependencies(caller, data)} />
-      case 'dependents':
-        return <DependentsPage data={data} found={await readDependents(caller, data, cursor)} />
-      case 'trust':
-        return <TrustPage data={data} trust={await readTrust(caller, data)} />
-      default:
-        return <PackagePage data={data} readme={await readmeOf(caller, data)} />
-    }
+  /** The page of each tab. A part without one has routes of its own. */
+  const tabs: { readonly [Part in PackagePart]?: TabPage } = {
+    versions: async (caller, data, { cursor }) => (
+      <VersionsPage data={data} page={await readVersions(caller, data, cursor)} />
+    ),
+    dependencies: async (caller, data) => (
+      <DependenciesPage data={data} around={await readDependencies(caller, data)} />
+    ),
+    dependents: async (caller, data, { cursor }) => (
+      <DependentsPage data={data} found={await readDependents(caller, data, cursor)} />
+    ),
+    trust: async (caller, data) => <TrustPage data={data} trust={await readTrust(caller, data)} />,
+  }
+  const firstPage: TabPage = async (caller, data) => {
+    const [readme, facts] = await Promise.all([readmeOf(caller, data), readFacts(caller, data)])
+    return <PackagePage data={data} readme={readme} facts={facts} />
   }
   const showPackage = (request: FastifyRequest<Asked>, reply: FastifyReply) =>
     show(request, reply, async (caller) => {
       const { part, version, ...ref } = request.params
-      if (part !== undefined && !(PACKAGE_PARTS as readonly string[]).includes(part))
-        throw notFound(`a package has no page ${JSON.stringify(part)}`, 'follow a link on its first page')
-      const isPart = (PACKAGE_PARTS as readonly string[]).includes(version ?? '')
+      const isPart = part === undefined && PACKAGE_PARTS.includes(version as PackagePart)
+      const tab = (isPart ? version : part) as PackagePart | undefined
+      const page = tab === undefined ? firstPage : PACKAGE_PARTS.includes(tab) && tabs[tab]
+      if (!page)
+        throw notFound(`a package has no page ${JSON.stringify(tab)}`, 'follow a link on its first page')
       const query = versionIn({ ...ref, version: isPart ? LATEST : (version ?? LATEST) })
       const ask = () => query.version && caller.client.get(query)
-      const data = await readPackage(caller, query).catch((error) => throwTakedownOr(error, ask))
-      const { cursor } = request.query
-      return partOf(caller, data, isPart ? version : part, cursor)
+      const data = await readPackage(gateway, caller, query).catch((error) => throwTakedownOr(error, ask))
+      return page(caller, data, request.query)
     })
+  // A hook, so that it also serves the pages of a package that other routes have.
+  app.addHook('preHandler', async (request, reply) => {
+    const plain = plainPackagePath(request.url)
+    if (plain !== undefined) return reply.redirect(path(plain, request), 301)
+  })
   app.get<{ Params: { readonly name: string } }>('/packages/:name', (request, reply) =>
     reply.redirect(path(packagePage(parsePackageRef(request.params.name)), request), 301),
   )

@@ -48,7 +48,7 @@ describe.skipIf(browserPath === undefined)('the console in a browser', () => {
     await page.keyboard.type('rou')
     await page.getByText('1 package for rou').waitFor()
     await page.keyboard.press('ArrowDown')
-    expect(await page.locator(':focus').textContent()).toBe('acme/router')
+    expect(await page.locator(':focus').textContent()).toBe('@acme/router')
     await page.getByRole('searchbox').fill('framework')
     await page.getByRole('link', { name: 'acme/web' }).click()
     await page.getByRole('heading', { name: 'acme/web' }).waitFor()

@@ -25,7 +25,7 @@ const CASES = {
     GET /api/v1/packages/:namespace/:name/:version, GET /api/v1/packages/:namespace/:name/:version/readme,
     GET /api/v1/packages/:namespace/:name/:version/download, GET /api/v1/search, GET /api/v1/resolve, GET /api/v1/recent, GET /api/v1/stats,
     GET /graphql, POST /graphql, GET /, GET /search, GET /namespaces/:namespace, GET /packages/:namespace/:name,
-    GET /packages/:namespace/:name/:version, GET /packages/:namespace/:name/:version/:part,
+    GET /packages, GET /packages/:namespace/:name/:version, GET /packages/:namespace/:name/:version/:part,
     Get, GetPackage, ListChanges, ListVersions, ResolveVersion, ResolveDependencies, IsYanked, ListOwners, ListPackages, ListByAuthor,
     ListDependents, ListRecent, GetQuality, CheckUpdates, GetStats, Watch, Download, Exists, GetMetadata, Search, Suggest, Autocorrect, Facets,
     Similar, GetTrustChain`,

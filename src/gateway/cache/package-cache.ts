@@ -38,7 +38,7 @@ const ABSENCE_BYTES = 1_000
 export class PackageAbsent extends MarketplaceError {}
 
 /**
- * An LRU cache of documents built from packages. It is as new as its feed, so only routes whose row in the route table is `PACKAGE_READ` may use
+ * An LRU cache of documents built from packages. It is as new as its feed, so only routes whose row in the route table is `PACKAGE_READ` or `PACKAGE_PAGE` may use
  * it. A restricted package has two entries: the package for those who read it, and its absence for all others.
  */
 export class PackageCache {

@@ -64,6 +64,7 @@ const READ: RouteRule = { role: 'reader' }
 const PACKAGE_READ: RouteRule = { role: 'reader', consistency: 'linearizable' }
 const API_READ: RouteRule = { role: 'reader', consistency: 'header' }
 const PAGE: RouteRule = { role: 'reader', isPage: true }
+const PACKAGE_PAGE: RouteRule = { ...PACKAGE_READ, isPage: true }
 /** It changes nothing: it says how to do it. */
 const ADVICE: RouteRule = { role: 'reader', body: BODIES.json }
 const TOKEN: RouteRule = { role: 'token' }
@@ -177,10 +178,11 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'GET /': PAGE,
   'GET /search': PAGE,
   'GET /namespaces/:namespace': PAGE,
+  'GET /packages': PAGE,
   'GET /packages/:name': ANYONE,
-  'GET /packages/:namespace/:name': PAGE,
-  'GET /packages/:namespace/:name/:version': PAGE,
-  'GET /packages/:namespace/:name/:version/:part': PAGE,
+  'GET /packages/:namespace/:name': PACKAGE_PAGE,
+  'GET /packages/:namespace/:name/:version': PACKAGE_PAGE,
+  'GET /packages/:namespace/:name/:version/:part': PACKAGE_PAGE,
   'GET /accounts': PAGE,
   'GET /accounts/:name': PAGE,
   // It must not wait for a majority: it shows why there is none. A node decides who sees the members.
