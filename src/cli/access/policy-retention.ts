@@ -1,55 +1,26 @@
 import type { Command } from 'commander'
-import {
-  checkConditions,
-  type RetentionConditions,
-  type RetentionRule,
-} from '../../access/policy-retention.js'
+import type { RetentionRule } from '../../access/policy-retention.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { toUpstreamName } from '../../access/upstream.js'
 import type { PurgePreview } from '../../client/calls/policy-calls.js'
+import { parsePurge } from '../../client/typed-policy.js'
+import {
+  type ConditionOptions,
+  conditionsOf,
+  keptLines,
+  purgedInWords,
+  purgeTotal,
+} from '../../client/typed-retention.js'
 import { formatAge } from '../../model/age.js'
-import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
-import { LIMITS } from '../../model/limit.js'
 import { formatPackageId } from '../../model/package-id.js'
 import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
-import { quoted } from '../../model/quoted.js'
 import { formatBytes } from '../../model/size.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { parseDays, parsePurge } from './policy-options.js'
 
 export const NAMESPACE = 'Namespace, or / for packages without one'
-
-interface ConditionOptions {
-  readonly keepLast?: string
-  readonly olderThan?: string
-  readonly notDownloadedFor?: string
-  readonly packages?: string
-  readonly versions?: string
-  readonly releases?: true
-}
-
-const FLAGS: Readonly<Record<keyof RetentionConditions, string>> = {
-  ...{ keepLast: '--keep-last', olderThanDays: '--older-than', notDownloadedDays: '--not-downloaded-for' },
-  ...{ packages: '--packages', versions: '--versions', releases: '--releases' },
-}
-
-/** Why versions stay, in the order in which they are shown. */
-const KEPT = new Map([
-  ['needed', 'admitted by a dependency of a version that stays'],
-  ['tagged', 'tagged'],
-  ['newest', 'the highest or last published of a package'],
-  ['keepLast', 'within --keep-last'],
-  ['newestOfMajor', 'the highest release of a major version'],
-  ['young', 'published too recently'],
-  ['downloaded', 'downloaded too recently'],
-  ['downloadsUnknown', 'downloads are not recorded for that long yet'],
-  ['release', 'releases, which only --releases purges'],
-  ['pattern', 'outside the patterns'],
-  ['otherRule', 'left to another rule, which purges them'],
-])
 
 /** `ggen-market policy retention` and `ggen-market policy preview` */
 export const addRetentionCommands: AddCommand = (policy, context) => {
@@ -104,7 +75,7 @@ async function set(
     if (options.yes !== true && (await context.confirm(`${text}. Set this rule?`)) !== true)
       throw new MarketplaceError({
         reason: 'CANCELLED',
-        message: `the rule ${rule.rule} was not set: ${total(found)}`,
+        message: `the rule ${rule.rule} was not set: ${purgeTotal(found)}`,
         help: 'use --yes to set it without a question',
       })
     const { changed, index } = await policies.setRetentionRule(signer, namespace, rule)
@@ -141,51 +112,19 @@ export function oneNamespace(name: string): QuotaScope {
   throw invalid('NAMESPACE', why, 'name a namespace, or / for packages without one')
 }
 
-function conditionsOf(options: ConditionOptions): RetentionConditions {
-  const { keepLast, olderThan, notDownloadedFor, packages, versions, releases = false } = options
-  if (keepLast !== undefined && !/^[1-9]\d{0,8}$/.test(keepLast))
-    throw invalid(
-      FLAGS.keepLast,
-      `${quoted(keepLast)} is not a number from 1`,
-      'write for example --keep-last 5',
-    )
-  const days = (text: string | undefined, flag: string) =>
-    text === undefined ? 0 : parseDays(text, flag, LIMITS.purgeDaysMax)
-  const list = (text: string | undefined) => text?.split(',').map((entry) => entry.trim()) ?? []
-  const conditions = {
-    keepLast: Number(keepLast ?? 0),
-    olderThanDays: days(olderThan, FLAGS.olderThanDays),
-    notDownloadedDays: days(notDownloadedFor, FLAGS.notDownloadedDays),
-    ...{ packages: list(packages), versions: list(versions), releases },
-  }
-  checkConditions(conditions, (name) => FLAGS[name])
-  return conditions
-}
-
 /** `acme, rule nightly: purges pre-releases older than 30 days, beyond the last 5` */
 export function ruleLine(
   namespace: QuotaScope,
   rule: RetentionRule & { readonly suspended?: boolean },
 ): string {
-  const { keepLast, olderThanDays, notDownloadedDays, packages, versions } = rule
-  const conditions = [
-    packages.length > 0 && `of the packages ${packages.join(' or ')}`,
-    versions.length > 0 && `that fit ${versions.join(' or ')}`,
-    olderThanDays > 0 && `older than ${counted(olderThanDays, 'day')}`,
-    notDownloadedDays > 0 && `not downloaded for ${counted(notDownloadedDays, 'day')}`,
-    keepLast > 0 && `beyond the last ${keepLast}`,
-  ].filter((each) => each !== false)
-  const what = `${rule.releases ? 'releases and ' : ''}pre-releases ${conditions.join(', ')}`
   const note = rule.suspended
     ? '; suspended after a restore, until an admin runs `ggen-market access restored`'
     : ''
-  return `${formatQuotaScope(namespace)}, rule ${rule.rule}: purges ${what}${note}`
+  return `${formatQuotaScope(namespace)}, rule ${rule.rule}: purges ${purgedInWords(rule)}${note}`
 }
 
 function previewLines(found: PurgePreview, withRule = false): readonly string[] {
   const more = found.versionCount - found.versions.length
-  const order = [...KEPT.keys()]
-  const kept = found.kept.toSorted((a, b) => order.indexOf(a.reason) - order.indexOf(b.reason))
   return [
     ...found.versions.map(({ id, publishedAtMs, sizeBytes, rule }) =>
       [
@@ -198,17 +137,9 @@ function previewLines(found: PurgePreview, withRule = false): readonly string[] 
         .trimEnd(),
     ),
     ...(more > 0 ? [`and ${more} more`] : []),
-    ...kept.map(
-      ({ reason, versionCount: count }) =>
-        `${count} ${count === 1 ? 'stays' : 'stay'}: ${KEPT.get(reason) ?? reason}`,
-    ),
-    total(found),
+    ...keptLines(found),
+    purgeTotal(found),
   ]
-}
-
-function total({ versionCount, sizeBytes }: PurgePreview): string {
-  if (versionCount === 0) return 'nothing would be purged now'
-  return `${counted(versionCount, 'version')} would be purged now, ${formatBytes(sizeBytes)}`
 }
 
 function jsonOf({ versions, versionCount, sizeBytes, kept, index }: PurgePreview) {

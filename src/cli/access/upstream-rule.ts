@@ -1,12 +1,11 @@
 import type { Command } from 'commander'
 import semver from 'semver'
-import satisfiesLicenses from 'spdx-satisfies'
 import { toUpstreamName, type UpstreamDemand } from '../../access/upstream.js'
 import type { ShownUpstreamRule } from '../../client/calls/upstream-calls.js'
+import { checkedLicense } from '../../client/typed-policy.js'
 import { assertNever } from '../../model/assert.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
-import { quietly } from '../../model/quietly.js'
 import { quoted } from '../../model/quoted.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -113,18 +112,6 @@ function checkedRange(text: string): string {
     field: '--versions',
     message: `--versions ${quoted(text)} is not a range of versions`,
     help: "use one such as '<1.2.3', or several versions such as '1.0.0 || 1.0.1'",
-  })
-}
-
-/** @throws INVALID_ARGUMENT */
-export function checkedLicense(text: string): string {
-  const license = text.trim()
-  if (quietly(() => satisfiesLicenses(license, [license]))) return license
-  throw new MarketplaceError({
-    reason: 'INVALID_ARGUMENT',
-    field: '--licenses',
-    message: `${quoted(license)} is not the identifier of a license`,
-    help: 'use those of https://spdx.org/licenses, such as MIT or Apache-2.0; capital letters count',
   })
 }
 

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { formatAccessScope } from '../../access/access-scope.js'
 import { parseWebhookEvents, toWebhookName, toWebhookUrl, WEBHOOK_EVENTS } from '../../access/webhook.js'
 import type { ShownDelivery, ShownWebhook } from '../../client/calls/webhook-calls.js'
+import { formatWebhookSecret, WEBHOOK_SECRET_BYTES } from '../../client/webhook-secret.js'
 import { formatAge } from '../../model/age.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -11,8 +12,6 @@ import type { CommandContext } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
 import { parseScopeArgument } from './scope-argument.js'
 
-/** The Standard Webhooks specification allows 24 to 64. */
-const SECRET_BYTES = 32
 const NAME = 'Name of the webhook'
 
 /** `ggen-market webhook …` */
@@ -79,10 +78,10 @@ async function add(context: CommandContext, name: string, url: string, options: 
     events: parseWebhookEvents(options.events ?? '', '--events'),
     mayBePrivate,
   }
-  const secret = randomBytes(SECRET_BYTES)
+  const secret = randomBytes(WEBHOOK_SECRET_BYTES)
   const { signer } = await context.signingKey(undefined, { make: false })
   const { index } = await context.withCluster(({ webhooks }) => webhooks.set(signer, settings, secret))
-  const text = `whsec_${secret.toString('base64')}`
+  const text = formatWebhookSecret(secret)
   const { webhook, ...shown } = settings
   const scope = formatAccessScope(settings.scope)
   context.output.result({ name: webhook, ...shown, scope, secret: text, index }, [text])

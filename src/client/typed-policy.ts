@@ -1,0 +1,92 @@
+import satisfiesLicenses from 'spdx-satisfies'
+import type { PolicyChange } from '../access/policy-change.js'
+import { REQUIRABLE, type Requirable, toNameRule } from '../access/publish-rules.js'
+import { MarketplaceError } from '../model/error.js'
+import { LIMITS } from '../model/limit.js'
+import { quietly } from '../model/quietly.js'
+import { quoted } from '../model/quoted.js'
+
+/** Removes a rule. */
+export const OFF = 'off'
+export const NEVER = 'never'
+
+/** Rules as people type them into a command or a form. */
+export interface PolicyOptions {
+  readonly licenses?: string
+  readonly names?: string
+  readonly require?: string
+  readonly minDependencyAge?: string
+  readonly signers?: string
+  readonly purgePrereleases?: string
+}
+
+/** Returns the rules that the options name. @throws INVALID_ARGUMENT, INVALID_NAME */
+export function newPolicyOf(options: PolicyOptions): Omit<PolicyChange, 'action' | 'namespace'> {
+  const { licenses, names, require: required, minDependencyAge, signers, purgePrereleases } = options
+  return {
+    licenses: licenses === undefined ? undefined : listOf(licenses).map(checkedLicense),
+    names: names === undefined ? undefined : listOf(names).map((name) => toNameRule(name, '--names')),
+    required: required === undefined ? undefined : listOf(required).map(checkedField),
+    minDependencyAgeDays:
+      minDependencyAge === undefined
+        ? undefined
+        : parseDays(minDependencyAge, '--min-dependency-age', LIMITS.ruleDaysMax, OFF),
+    signersMin: signers === undefined ? undefined : parseSigners(signers),
+    purgePrereleasesDays: purgePrereleases === undefined ? undefined : parsePurge(purgePrereleases, NEVER),
+  }
+}
+
+function listOf(text: string): readonly string[] {
+  return text === OFF ? [] : text.split(',').map((entry) => entry.trim())
+}
+
+function checkedField(text: string): Requirable {
+  const found = REQUIRABLE.find((each) => each === text)
+  if (found !== undefined) return found
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: '--require',
+    message: `${JSON.stringify(text.slice(0, 40))} is nothing that a rule can require`,
+    help: `use some of ${REQUIRABLE.join(', ')}`,
+  })
+}
+
+/** Reads the days of `--purge-prereleases`. @param none a word that stands for 0, if that is allowed */
+export function parsePurge(text: string, none?: string): number {
+  return parseDays(text, '--purge-prereleases', LIMITS.purgeDaysMax, none)
+}
+
+/** Reads `90d` or `90`. */
+export function parseDays(text: string, option: string, daysMax: number, none?: string): number {
+  if (text === none) return 0
+  const days = Number(/^(\d{1,5})d?$/.exec(text)?.[1])
+  if (days >= 1 && days <= daysMax) return days
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: option,
+    message: `${JSON.stringify(text.slice(0, 40))} is not a number of days from 1 to ${daysMax}`,
+    help: `write for example ${option} 90d${none === undefined ? '' : `, or ${none}`}`,
+  })
+}
+
+function parseSigners(text: string): number {
+  if (text === '1' || text === '2') return Number(text)
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: '--signers',
+    message: `--signers ${JSON.stringify(text.slice(0, 40))} is neither 1 nor 2`,
+    help: 'use 2 if a second person must sign each version, or else 1',
+  })
+}
+
+/** @throws INVALID_ARGUMENT */
+export function checkedLicense(text: string): string {
+  const license = text.trim()
+  if (quietly(() => satisfiesLicenses(license, [license]))) return license
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: '--licenses',
+    message: `${quoted(license)} is not the identifier of a license`,
+    help: 'use those of https://spdx.org/licenses, such as MIT or Apache-2.0; capital letters count',
+  })
+}

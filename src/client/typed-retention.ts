@@ -1,0 +1,90 @@
+import { checkConditions, type RetentionConditions } from '../access/policy-retention.js'
+import { counted } from '../model/count.js'
+import { MarketplaceError } from '../model/error.js'
+import { LIMITS } from '../model/limit.js'
+import { quoted } from '../model/quoted.js'
+import { formatBytes } from '../model/size.js'
+import type { PurgePreview } from './calls/policy-calls.js'
+import { parseDays } from './typed-policy.js'
+
+/** The conditions of a retention rule as people type them into a command or a form. */
+export interface ConditionOptions {
+  readonly keepLast?: string
+  readonly olderThan?: string
+  readonly notDownloadedFor?: string
+  readonly packages?: string
+  readonly versions?: string
+  readonly releases?: true
+}
+
+const FLAGS: Readonly<Record<keyof RetentionConditions, string>> = {
+  ...{ keepLast: '--keep-last', olderThanDays: '--older-than', notDownloadedDays: '--not-downloaded-for' },
+  ...{ packages: '--packages', versions: '--versions', releases: '--releases' },
+}
+
+/** Why versions stay, in the order in which they are shown. */
+const KEPT = new Map([
+  ['needed', 'admitted by a dependency of a version that stays'],
+  ['tagged', 'tagged'],
+  ['newest', 'the highest or last published of a package'],
+  ['keepLast', 'within --keep-last'],
+  ['newestOfMajor', 'the highest release of a major version'],
+  ['young', 'published too recently'],
+  ['downloaded', 'downloaded too recently'],
+  ['downloadsUnknown', 'downloads are not recorded for that long yet'],
+  ['release', 'releases, which only --releases purges'],
+  ['pattern', 'outside the patterns'],
+  ['otherRule', 'left to another rule, which purges them'],
+])
+
+/** @throws INVALID_ARGUMENT */
+export function conditionsOf(options: ConditionOptions): RetentionConditions {
+  const { keepLast, olderThan, notDownloadedFor, packages, versions, releases = false } = options
+  if (keepLast !== undefined && !/^[1-9]\d{0,8}$/.test(keepLast))
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field: FLAGS.keepLast,
+      message: `${quoted(keepLast)} is not a number from 1`,
+      help: 'write for example --keep-last 5',
+    })
+  const days = (text: string | undefined, flag: string) =>
+    text === undefined ? 0 : parseDays(text, flag, LIMITS.purgeDaysMax)
+  const list = (text: string | undefined) => text?.split(',').map((entry) => entry.trim()) ?? []
+  const conditions = {
+    keepLast: Number(keepLast ?? 0),
+    olderThanDays: days(olderThan, FLAGS.olderThanDays),
+    notDownloadedDays: days(notDownloadedFor, FLAGS.notDownloadedDays),
+    ...{ packages: list(packages), versions: list(versions), releases },
+  }
+  checkConditions(conditions, (name) => FLAGS[name])
+  return conditions
+}
+
+/** Such as `pre-releases older than 30 days, beyond the last 5`. */
+export function purgedInWords(rule: RetentionConditions): string {
+  const { keepLast, olderThanDays, notDownloadedDays, packages, versions } = rule
+  const conditions = [
+    packages.length > 0 && `of the packages ${packages.join(' or ')}`,
+    versions.length > 0 && `that fit ${versions.join(' or ')}`,
+    olderThanDays > 0 && `older than ${counted(olderThanDays, 'day')}`,
+    notDownloadedDays > 0 && `not downloaded for ${counted(notDownloadedDays, 'day')}`,
+    keepLast > 0 && `beyond the last ${keepLast}`,
+  ].filter((each) => each !== false)
+  return `${rule.releases ? 'releases and ' : ''}pre-releases ${conditions.join(', ')}`
+}
+
+/** Says why versions stay, such as `3 stay: tagged`. @param words replace those that name a flag */
+export function keptLines({ kept }: PurgePreview, words: Readonly<Record<string, string>> = {}): string[] {
+  const order = [...KEPT.keys()]
+  return kept
+    .toSorted((a, b) => order.indexOf(a.reason) - order.indexOf(b.reason))
+    .map(
+      ({ reason, versionCount: count }) =>
+        `${count} ${count === 1 ? 'stays' : 'stay'}: ${words[reason] ?? KEPT.get(reason) ?? reason}`,
+    )
+}
+
+export function purgeTotal({ versionCount, sizeBytes }: PurgePreview): string {
+  if (versionCount === 0) return 'nothing would be purged now'
+  return `${counted(versionCount, 'version')} would be purged now, ${formatBytes(sizeBytes)}`
+}
