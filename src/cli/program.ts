@@ -86,6 +86,14 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       summary: 'Make a yanked version available again',
       load: async () => (await import('./packages/unyank.js')).unyankCommand,
     },
+    deprecate: {
+      summary: 'Warn those who install a version',
+      load: async () => (await import('./packages/deprecate.js')).deprecateCommand,
+    },
+    tag: {
+      summary: 'Set or remove a tag, such as next',
+      load: async () => (await import('./packages/tag.js')).tagCommand,
+    },
     takedown: {
       summary: 'Remove the files of a version for good',
       load: async () => (await import('./packages/takedown.js')).takedownCommand,

@@ -1,0 +1,55 @@
+import { packageKey } from '../../model/package-id.js'
+import { toTagName } from '../../model/tag-name.js'
+import { parseTypedPackage } from '../../model/typed-namespace.js'
+import type { RemoveTag, SetTag } from '../../trust/package-change.js'
+import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
+import type { CommandContext } from '../command-context.js'
+import { parseExactId } from './package-argument.js'
+
+const TAG = 'Name of the tag, such as next'
+
+/** `ggen-market tag …` */
+export const tagCommand: AddCommand = (parent, context) => {
+  const tag = parent.command('tag').description('Manage tags, which stand for a version of a package')
+  tag
+    .command('set')
+    .description('Set a tag to a version, or move it there')
+    .argument('<id>', 'NAME@VERSION or NAMESPACE/NAME@VERSION')
+    .argument('<tag>', TAG)
+    .addOption(keyOption())
+    .addHelpText('after', example('tag set acme/web@2.0.0-rc.1 next'))
+    .action((id, name, options, command) =>
+      send(
+        context(command),
+        { action: 'setTag', id: parseExactId(id), tag: toTagName(name, 'TAG') },
+        options,
+      ),
+    )
+  tag
+    .command('remove')
+    .description('Remove a tag. The tag latest goes back to the highest release.')
+    .argument('<name>', 'NAME or NAMESPACE/NAME')
+    .argument('<tag>', TAG)
+    .addOption(keyOption())
+    .addHelpText('after', example('tag remove acme/web next'))
+    .action((ref, name, options, command) =>
+      send(
+        context(command),
+        { action: 'removeTag', ref: parseTypedPackage(ref, 'NAME'), tag: toTagName(name, 'TAG') },
+        options,
+      ),
+    )
+}
+
+async function send(context: CommandContext, change: SetTag | RemoveTag, { key }: KeyOption): Promise<void> {
+  const ref = change.action === 'setTag' ? change.id : change.ref
+  const { signer } = await context.signingKey(key, { make: false })
+  const { changed, index, tags } = await context.withClient(async (client) => {
+    const receipt = await client.changePackage(change, signer)
+    return { ...receipt, tags: (await client.getPackage(ref)).tags }
+  })
+  const all = tags.map(({ name, version }) => `${name} ${version}`).join(', ')
+  context.output.result({ package: packageKey(ref), tags, changed, index }, [
+    `tags of ${packageKey(ref)}: ${all}${changed ? '' : ' (nothing changed)'}`,
+  ])
+}
