@@ -5,6 +5,8 @@ import type { ShownRole } from '../src/client/calls/access-answers.js'
 /** What pages offer to their reader. The registry decides again about each change. */
 export interface Rights {
   readonly isAdmin: boolean
+  /** Those in force, also through teams. */
+  readonly roles: readonly ShownRole[]
   /** Whether there may be packages whose roles the reader decides about: a publisher owns the packages that it published first. */
   readonly grants: boolean
   /** Whether the reader decides about roles in a scope, such as `acme/`. */
@@ -17,6 +19,7 @@ export function rightsOf(roles: readonly ShownRole[], nowMs: number): Rights {
   const owned = inForce.filter(({ role }) => includesRole(role, 'owner'))
   return {
     isAdmin,
+    roles: inForce,
     grants: inForce.some(({ role }) => includesRole(role, 'publisher')),
     governs: (scope) => {
       const wanted = parseAccessScope(scope)

@@ -23,6 +23,7 @@ import { loginRoutes } from './routes/login-routes.js'
 import { manualRoutes } from './routes/manual-routes.js'
 import { packageRoutes } from './routes/package-routes.js'
 import type { Asked } from './routes/page-parts.js'
+import { settingsRoutes } from './routes/settings-routes.js'
 import { webhookRoutes } from './routes/webhook-routes.js'
 import type { Site } from './site.js'
 
@@ -36,6 +37,7 @@ const ROUTES = [
   accountRoutes,
   loginRoutes,
   // Owners
+  settingsRoutes,
   webhookRoutes,
   // Admins
   auditRoutes,

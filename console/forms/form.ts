@@ -1,5 +1,11 @@
 import { type AccessChange, readAccessChange } from '../../src/access/access-change.js'
+import type { DeprecatedVersion } from '../../src/client/deprecation-range.js'
+import type { KeyId } from '../../src/model/metadata.js'
+import type { OwnerScope } from '../../src/model/owner-scope.js'
+import type { PackageRef } from '../../src/model/package-id.js'
 import { canonicalScope } from '../../src/model/typed-namespace.js'
+import type { PackageChange } from '../../src/trust/package-change.js'
+import type { Change } from '../../src/trust/signed-form.js'
 
 const DAY_MS = 24 * 3_600_000
 
@@ -14,6 +20,20 @@ export interface Signing {
   /** Makes a token, which the page shows once the form is sent. Returns its public key in hex. */
   newToken(): Promise<string>
   setPassword(typed: Typed): Promise<void>
+  /** Makes the secret of a webhook, which the page shows once the form is sent. */
+  newSecret(): Uint8Array
+  /** Says how far a long change is. */
+  progress(text: string): void
+  readonly packages: PackageCalls
+}
+
+/** Calls about packages that are no changes to access. */
+export interface PackageCalls {
+  versionsOf(ref: PackageRef): Promise<readonly DeprecatedVersion[]>
+  changeVersion(change: Pick<Change, 'action' | 'id' | 'text'>): Promise<unknown>
+  changePackage(change: PackageChange): Promise<unknown>
+  removeOwner(scope: OwnerScope, keyId: KeyId): Promise<unknown>
+  pingWebhook(name: string): Promise<unknown>
 }
 
 /** A change that can be made on a page. */

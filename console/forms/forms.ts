@@ -1,10 +1,16 @@
 import { ACCOUNT_FORMS } from './account-forms.js'
+import { PACKAGE_FORMS } from './package-forms.js'
+import { POLICY_FORMS } from './policy-forms.js'
+import { PUBLISHER_FORMS } from './publisher-forms.js'
 import { WEBHOOK_FORMS } from './webhook-forms.js'
 
 /** Every change that can be made on a page. */
 export const FORMS = {
   ...ACCOUNT_FORMS,
   ...WEBHOOK_FORMS,
+  ...PACKAGE_FORMS,
+  ...POLICY_FORMS,
+  ...PUBLISHER_FORMS,
 }
 
 export type FormName = keyof typeof FORMS

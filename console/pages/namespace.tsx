@@ -5,6 +5,7 @@ import { ownerNamesOf } from '../../src/model/package-description.js'
 import { toNamespace } from '../../src/model/package-id.js'
 import { Layout } from '../layout.js'
 import { NextPage } from '../parts.js'
+import { SettingsLink } from '../settings/settings-parts.js'
 import { namespacePage } from '../site.js'
 import { ifThere } from './package-data.js'
 import { PackageLines } from './package-lines.js'
@@ -31,6 +32,7 @@ export function NamespacePage({ namespace, page, owners }: Awaited<ReturnType<ty
         {namespace}
         <span class="namespace">/</span>
       </h1>
+      <SettingsLink namespace={namespace} owners={owners} />
       <div class="beside">
         <section>
           <PackageLines packages={page.entries} />

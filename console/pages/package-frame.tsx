@@ -1,9 +1,11 @@
 import type { ComponentChildren } from 'preact'
 import { formatCount } from '../../src/model/count.js'
+import type { ClusterId } from '../../src/model/node-id.js'
 import { installLines } from '../install-lines.js'
 import { Layout } from '../layout.js'
 import { Age, Flags, FormatLabel, Link } from '../parts.js'
-import { namespacePage, type PackagePart, packagePage, type Site, shownName, useSite } from '../site.js'
+import { powersIn } from '../settings/powers.js'
+import { namespacePage, type PackagePart, packagePage, shownName, useSite } from '../site.js'
 import type { PackageData } from './package-data.js'
 
 interface Tab {
@@ -11,8 +13,6 @@ interface Tab {
   /** Absent for the first page. */
   readonly part?: PackagePart
   readonly count?: (data: PackageData) => number
-  /** Absent: every reader sees it. */
-  readonly isShown?: (data: PackageData, site: Site) => boolean
 }
 
 const TABS: readonly Tab[] = [
@@ -31,10 +31,13 @@ function dependencyCount({ shown }: PackageData): number {
 export function PackageFrame({
   data,
   part,
+  signsFor,
   children,
 }: {
   readonly data: PackageData
-  readonly part?: PackagePart
+  readonly part?: PackagePart | 'settings'
+  /** Set if the page has forms. It is shown anew after each change. */
+  readonly signsFor?: ClusterId
   readonly children: ComponentChildren
 }) {
   const { ref, format, shown, isLatest, latest } = data
@@ -45,8 +48,8 @@ export function PackageFrame({
   const version = isLatest ? undefined : id.version
   const place = (to?: PackagePart) => packagePage({ ...ref, ...(version && { version }) }, to)
   return (
-    <Layout title={name} place="packages">
-      <article class="package">
+    <Layout title={name} place="packages" signsFor={signsFor}>
+      <article class="package" id={signsFor && 'live'}>
         <header>
           <h1 class="name">
             {ref.namespace !== undefined && name !== ref.name && (
@@ -82,11 +85,16 @@ export function PackageFrame({
             <InstallLines data={data} />
           )}
           <nav class="parts" aria-label="Package">
-            {TABS.filter(({ isShown }) => isShown?.(data, site) ?? true).map((tab) => (
+            {TABS.map((tab) => (
               <Link to={place(tab.part)} current={part === tab.part}>
                 {tab.name} {tab.count && <span class="soft number">{formatCount(tab.count(data))}</span>}
               </Link>
             ))}
+            {(powersIn(site, ref, data).publishes || part === 'settings') && (
+              <Link to={`${packagePage(ref)}/settings`} current={part === 'settings'}>
+                Settings
+              </Link>
+            )}
           </nav>
         </header>
         {children}

@@ -1,100 +1,155 @@
+import { WEBHOOK_EVENTS } from '../../src/access/webhook.js'
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownDelivery, ShownWebhook } from '../../src/client/calls/webhook-calls.js'
-import type { MarketplaceError } from '../../src/model/error.js'
-import { AskedChange } from '../change-form.js'
+import { hasArrived } from '../../src/model/webhook-delivery.js'
+import { AskedChange, ChangeForm, Checkbox, Field } from '../change-form.js'
 import { Layout } from '../layout.js'
-import { Age, Link, Prose } from '../parts.js'
+import { Age, Command, Link } from '../parts.js'
+import { type Signed, SignedPart } from '../signed-part.js'
+import { useSite } from '../site.js'
+import { Table } from '../table.js'
 import { AccountsNav } from './account.js'
 
 /** The webhooks of all scopes that the reader owns. Only the key of the browser proves that, so a script gets the page again with a proof. */
 export function WebhooksPage({
   me,
   found,
+  scope,
 }: {
   readonly me: WhoAmI
-  /** Absent: nobody proved to have a key yet. */
-  readonly found: readonly ShownWebhook[] | MarketplaceError | undefined
+  readonly found: Signed<readonly ShownWebhook[]>
+  /** For a new webhook. */
+  readonly scope: string | undefined
 }) {
-  const isAdmin = me.roles.some(({ role }) => role === 'admin')
+  const { isAdmin } = useSite().rights
   return (
     <Layout title="Webhooks" place="account" signsFor={me.clusterId}>
       <header class="heading">
         <h1>Webhooks</h1>
         <AccountsNav isAdmin={isAdmin} current="webhooks" />
       </header>
-      <div id="live" data-signed-call="identify">
-        <div class="wide">
-          {found === undefined && <p class="soft signs">Asking the registry…</p>}
-          {found === undefined ? (
-            <p class="soft if-not-signs">
-              Only the owners of a package see its webhooks, and only with a key of this browser.{' '}
-              <Link to="/account">Your account</Link> shows how to add one. Or run{' '}
-              <code>ggen-market webhook list</code>.
-            </p>
-          ) : 'reason' in found ? (
-            <p class="refusal" role="alert">
-              <Prose>{found.message}</Prose> <Prose>{found.help}</Prose>
-            </p>
-          ) : found.length === 0 ? (
-            <p>
-              There are none in your packages. Add one:{' '}
-              <code>ggen-market webhook add NAME URL --scope acme/</code>
-            </p>
-          ) : (
-            found.map((webhook) => <WebhookPart webhook={webhook} />)
+      <section class="notice" id="made" hidden tabIndex={-1}>
+        <h2>The secret of your webhook</h2>
+        <p>
+          Copy it now. Nobody can show it again. The receiver{' '}
+          <Link to="/manual/webhooks#verify-events">verifies events</Link> with it.
+        </p>
+        <Command>
+          <span data-fill="token" />
+        </Command>
+      </section>
+      <div id="live">
+        <SignedPart call="identify" found={found} who="the owners of a package" command="webhook list">
+          {(webhooks) => (
+            <div class="wide webhooks">
+              {webhooks.length === 0 && (
+                <p class="soft">
+                  There are none in your packages. A webhook tells another program of each change.
+                </p>
+              )}
+              {webhooks.map((webhook) => (
+                <WebhookPart webhook={webhook} />
+              ))}
+              <section>
+                <h2>Add a webhook</h2>
+                <ChangeForm change="setWebhook">
+                  <Field label="Name" name="webhook" required maxLength={64} placeholder="ci" />
+                  <Field
+                    label="Scope"
+                    name="scope"
+                    value={scope}
+                    required={!isAdmin}
+                    placeholder={isAdmin ? 'everywhere, or @acme' : '@acme or @acme/web'}
+                  />
+                  <WebhookFields />
+                  <button type="submit">Add</button>
+                </ChangeForm>
+              </section>
+            </div>
           )}
-        </div>
+        </SignedPart>
       </div>
     </Layout>
   )
 }
 
+function WebhookFields({ of }: { readonly of?: ShownWebhook }) {
+  const { isAdmin } = useSite().rights
+  return (
+    <>
+      <Field
+        label="URL"
+        name="url"
+        type="url"
+        isLong
+        required
+        value={of?.url}
+        placeholder="https://ci.example.org/hook"
+      />
+      <fieldset class="choices">
+        <legend>Only these events (none: all)</legend>
+        {WEBHOOK_EVENTS.map((event) => (
+          <Checkbox label={event} name="events" value={event} checked={of?.events.includes(event) === true} />
+        ))}
+      </fieldset>
+      {isAdmin ? (
+        <Checkbox
+          label="Allow a private address and plain HTTP"
+          name="network"
+          value="private"
+          checked={of?.mayBePrivate === true}
+        />
+      ) : (
+        <p class="hint">Only an admin can allow a private address or plain HTTP.</p>
+      )}
+    </>
+  )
+}
+
 function WebhookPart({ webhook }: { readonly webhook: ShownWebhook }) {
   const { name, scope, url, events, waiting, suspended, deliveries } = webhook
+  const asked = (label: string) => ({
+    id: `${label}-${name}`,
+    label,
+    title: `${label} the webhook ${name}`,
+    values: { webhook: name, scope },
+  })
   return (
     <section>
-      <h2>{name}</h2>
+      <div class="title">
+        <h2>{name}</h2>
+        <div class="actions">
+          <AskedChange {...asked('Ping')} change="pingWebhook">
+            The receiver gets a test event. If it arrives, events that wait follow at once.
+          </AskedChange>
+          <AskedChange {...asked('Change')} change="setWebhook" fields={<WebhookFields of={webhook} />}>
+            It also gets a new secret, which you must give to the receiver.
+          </AskedChange>
+          <AskedChange {...asked('Remove')} change="removeWebhook">
+            Events that wait for another try are not sent any more.
+          </AskedChange>
+        </div>
+      </div>
       <p>
         Tells <code>{url}</code> of {events.length === 0 ? 'everything' : events.join(', ')} in{' '}
-        {scope === '*' ? 'the whole registry' : scope}.{' '}
-        <AskedChange
-          id={`remove-${name}`}
-          label="Remove"
-          title={`Remove the webhook ${name}`}
-          change="removeWebhook"
-          values={{ webhook: name, scope }}
-        >
-          Events that wait for another try are not sent any more.
-        </AskedChange>
+        {scope === '*' ? 'the whole registry' : scope}.
       </p>
       {suspended && (
         <p class="notice">It waits until an admin confirms the tokens of this restored registry.</p>
       )}
       {waiting > 0 && <p>{waiting === 1 ? 'One event waits' : `${waiting} events wait`} for another try.</p>}
-      {deliveries.length > 0 && (
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Event</th>
-              <th scope="col">Last try</th>
-              <th scope="col" class="number">
-                Tries
-              </th>
-              <th scope="col">Answer</th>
-            </tr>
-          </thead>
-          <tbody>
-            {deliveries.map((delivery) => (
-              <tr>
-                <td>{delivery.event}</td>
-                <td>{delivery.tries > 0 && <Age atMs={delivery.triedAtMs} />}</td>
-                <td class="number">{delivery.tries}</td>
-                <td>{outcomeOf(delivery)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
+      <Table
+        columns={['Event', 'Last try', { name: 'Tries', class: 'number' }, 'Answer']}
+        rows={deliveries.map((delivery) => [
+          delivery.event,
+          delivery.tries > 0 && <Age atMs={delivery.triedAtMs} />,
+          delivery.tries,
+          <span class={delivery.tries === 0 || hasArrived(delivery) ? undefined : 'refused'}>
+            {outcomeOf(delivery)}
+          </span>,
+        ])}
+        empty="No deliveries yet. Ping it to try the receiver."
+      />
     </section>
   )
 }

@@ -1,3 +1,5 @@
+import { webRandom } from '../../../src/client/transport/web-runtime.js'
+import { formatWebhookSecret, WEBHOOK_SECRET_BYTES } from '../../../src/client/webhook-secret.js'
 import { bytesToHex } from '../../../src/model/codec.js'
 import type { KeyId } from '../../../src/model/metadata.js'
 import { formatToken } from '../../../src/trust/token-text.js'
@@ -74,11 +76,19 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
       return bytesToHex(publicKey)
     },
     setPassword: (typed) => setPassword(placeOfPage(), calls, typed),
+    newSecret() {
+      const bytes = webRandom.bytes(WEBHOOK_SECRET_BYTES)
+      secret = formatWebhookSecret(bytes)
+      return bytes
+    },
+    progress: (text) => explain(form, text),
+    packages: calls,
   })
   if (!(await readSignedPart(calls))) await replaceLive(location.href).catch(() => location.reload())
   // A change may leave the page as it was.
   if (form.isConnected) {
     hold(form, false)
+    explain(form, '')
     form.closest('dialog')?.hidePopover()
   }
   if (secret === undefined) document.querySelector<HTMLElement>('main')?.focus()

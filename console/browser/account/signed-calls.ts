@@ -1,17 +1,33 @@
 import { type AccessChange, accessArguments } from '../../../src/access/access-change.js'
 import type { ShownIdentity, ShownInvitation } from '../../../src/client/calls/access-answers.js'
+import type { DeprecatedVersion } from '../../../src/client/deprecation-range.js'
 import { webRandom } from '../../../src/client/transport/web-runtime.js'
 import { bytesToBase64, hexToBytes } from '../../../src/model/codec.js'
 import type { SignedStatement } from '../../../src/model/command.js'
+import { LIMITS } from '../../../src/model/limit.js'
+import type { KeyId } from '../../../src/model/metadata.js'
 import type { ClusterId } from '../../../src/model/node-id.js'
+import type { OwnerScope } from '../../../src/model/owner-scope.js'
+import type { PackageRef } from '../../../src/model/package-id.js'
 import { newRequestId } from '../../../src/model/request-id.js'
 import { authorizationText } from '../../../src/trust/authorization.js'
+import { type PackageChange, packageChangeArguments } from '../../../src/trust/package-change.js'
+import { keyIdOf } from '../../../src/trust/public-key.js'
+import { type Change, changeForm, ownerChangeForm } from '../../../src/trust/signed-form.js'
 import { type StatementFields, type StatementKind, statementForm } from '../../../src/trust/statement.js'
+import type { PackageCalls } from '../../forms/form.js'
 import { CERTIFICATE_HEADER, SIGNED_CALL_HEADER } from '../../signed-call-headers.js'
 import type { BrowserKey } from './browser-key.js'
 import type { Place } from './place.js'
 
-const TRUST_SERVICE = 'ggen.marketplace.v1.TrustService'
+const PROTO_PACKAGE = 'ggen.marketplace.v1'
+
+/** The method that takes each change of a version, and its field for the text. */
+const VERSION_CALLS = {
+  yank: ['Yank', 'reason'],
+  unyank: ['Unyank', undefined],
+  deprecate: ['UpdateMetadata', 'deprecated'],
+} as const
 
 /** Why the registry refused something. */
 export class Refusal extends Error {
@@ -46,7 +62,7 @@ export type FoundInvitation = Pick<ShownInvitation, 'keyId' | 'name' | 'inviter'
   Partial<Pick<ShownInvitation, 'teams' | 'existing'>>
 
 /** Makes calls that the key of this browser signs. The gateway can only pass them on. */
-export class SignedCalls {
+export class SignedCalls implements PackageCalls {
   /** Of the node that the gateway talks to. Absent if their connection needs no encryption. */
   #certificate: string | undefined
 
@@ -97,17 +113,51 @@ export class SignedCalls {
     change: AccessChange,
     proof: { readonly identityToken?: string; readonly password?: string } = {},
   ): Promise<void> {
-    const requestId = newRequestId(webRandom)
-    const { text, publicKey, signature } = await this.#sign('change', {
-      action: change.action,
-      arguments: accessArguments(change),
-      requestId,
-    })
-    await this.#send('ChangeAccess', {
-      statement: { text, publicKey: bytesToBase64(publicKey), signature: bytesToBase64(signature) },
-      requestId: bytesToBase64(hexToBytes(requestId)),
-      ...proof,
-    })
+    const signed = await this.#signChange(change.action, accessArguments(change))
+    await this.#send('ChangeAccess', { ...signed, ...proof })
+  }
+
+  async changePackage(change: PackageChange): Promise<unknown> {
+    const signed = await this.#signChange(change.action, packageChangeArguments(change))
+    return this.#send('ChangePackage', signed, 'RegistryService')
+  }
+
+  async changeVersion(change: Pick<Change, 'action' | 'id' | 'text'>): Promise<unknown> {
+    const [method, field] = VERSION_CALLS[change.action]
+    const signed = await this.#signForm((moment) => changeForm({ ...change, ...moment }))
+    return this.#send(
+      method,
+      { id: change.id, ...(field && { [field]: change.text }), ...signed },
+      'RegistryService',
+    )
+  }
+
+  async removeOwner(scope: OwnerScope, keyId: KeyId): Promise<unknown> {
+    const signed = await this.#signForm((moment) =>
+      ownerChangeForm({ action: 'removeOwner', scope, owner: { keyId }, ...moment }),
+    )
+    return this.#send('RemoveOwner', { scope, ownerKeyId: keyId, ...signed }, 'RegistryService')
+  }
+
+  async versionsOf(ref: PackageRef): Promise<DeprecatedVersion[]> {
+    const all: DeprecatedVersion[] = []
+    let pageToken: string | undefined
+    do {
+      const asked = { ref, pageSize: LIMITS.pageEntriesMax, pageToken }
+      const page: { versions?: DeprecatedVersion[]; nextPageToken?: string } = await this.#send(
+        'ListVersions',
+        asked,
+        'RegistryService',
+      )
+      all.push(...(page.versions ?? []))
+      pageToken = page.nextPageToken
+    } while (pageToken)
+    return all
+  }
+
+  pingWebhook(name: string): Promise<unknown> {
+    const requestId = bytesToBase64(hexToBytes(newRequestId(webRandom)))
+    return this.#send('PingWebhook', { name, requestId }, 'WebhookService')
   }
 
   /**
@@ -128,9 +178,36 @@ export class SignedCalls {
     })
   }
 
-  #send<Answer>(method: string, message: object): Promise<Answer> {
+  /** Returns the fields of a request that has its signed text. */
+  async #signChange(action: string, given: StatementFields['arguments']): Promise<object> {
+    const requestId = newRequestId(webRandom)
+    const { text, publicKey, signature } = await this.#sign('change', { action, arguments: given, requestId })
+    return {
+      statement: { text, publicKey: bytesToBase64(publicKey), signature: bytesToBase64(signature) },
+      requestId: bytesToBase64(hexToBytes(requestId)),
+    }
+  }
+
+  /** Returns the fields of a request from which the node rebuilds the signed form. */
+  async #signForm(
+    form: (moment: Pick<Change, 'clusterId' | 'requestId' | 'signedAtMs'>) => Uint8Array,
+  ): Promise<object> {
+    const { publicKey } = this.key
+    const [requestId, signedAtMs] = [newRequestId(webRandom), Date.now()]
+    const value = await this.key.sign(
+      form({ clusterId: this.place.clusterId as ClusterId, requestId, signedAtMs }),
+    )
+    return {
+      signedAtMs,
+      signature: { keyId: keyIdOf(publicKey), value: bytesToBase64(value) },
+      publicKey: bytesToBase64(publicKey),
+      requestId: bytesToBase64(hexToBytes(requestId)),
+    }
+  }
+
+  #send<Answer>(method: string, message: object, service = 'TrustService'): Promise<Answer> {
     return this.#withCertificate('proof', { action: 'identify' }, async (authorization) => {
-      const answer = await fetch(`${this.place.root}${TRUST_SERVICE}/${method}`, {
+      const answer = await fetch(`${this.place.root}${PROTO_PACKAGE}.${service}/${method}`, {
         method: 'POST',
         headers: { authorization, 'content-type': 'application/json' },
         body: JSON.stringify(message),

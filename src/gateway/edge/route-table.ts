@@ -190,6 +190,8 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   // A node decides by the signature of the browser.
   'GET /writes': ANYONE,
   'GET /webhooks': ANYONE,
+  'GET /packages/:namespace/:name/settings': PACKAGE_PAGE,
+  'GET /namespaces/:namespace/settings': PAGE,
   'GET /account': ANYONE,
   'POST /account': { ...ANYONE, body: BODIES.form },
   'POST /account/sign-out': ANYONE,
