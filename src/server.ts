@@ -105,6 +105,7 @@ async function start(startup: StartupContext): Promise<RunningServer> {
   await loadPlugins(startup, core.context)
   const operator = openOperatorServices(startup, folder, { members, waiting }, transport, core, {
     clients: () => clients?.open,
+    certificateUntilMs: () => security.certificates?.untilMs,
     disk,
   })
   core.start()

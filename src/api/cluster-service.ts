@@ -27,7 +27,7 @@ import { type NodeRestorer, restoreMethod } from './restore-method.js'
 
 /** The parts of a node that know the other members. */
 export interface ClusterParts {
-  readonly status: { read(): Promise<ClusterStatus> }
+  readonly status: { read(): Promise<ClusterStatus>; noteBackup?(): void }
   readonly membership: Pick<MembershipChanger, 'change' | 'transfer'>
   readonly export: Pick<StateExport, 'open'>
   readonly verifier: Pick<ClusterVerifier, 'run'>
@@ -95,6 +95,7 @@ export function clusterService(
       async function* (request, options) {
         yield* sendState(state, exported, request, options)
         backedUp(api.clock.wallMs())
+        cluster.noteBackup?.()
       },
       (message: Sent<'BackupResponse'>) => (message.chunk instanceof Uint8Array ? message.chunk.length : 256),
       limits.backups,
@@ -267,6 +268,9 @@ function memberToMessage(member: MemberStatus, hashIndex: number): Sent<'NodeSta
     ...(clockAheadMs !== undefined && { clockAheadMs }),
     disk: report.disk === undefined ? null : diskToMessage(report.disk),
     mirror: report.isMirror,
+    startedMs: report.startedMs ?? 0,
+    backupMs: report.backupMs ?? 0,
+    certificateUntilMs: report.certificateUntilMs ?? 0,
   }
 }
 

@@ -129,7 +129,7 @@ export function trustService(
       return { ...pageToMessage(page, historyId), changes: page.entries.map(changeToMessage) }
     }),
     ListWrites: unary(api, 'ListWrites', async (request, options) => {
-      const page = await listWrites(registry, request.account, listDemand(request), options)
+      const page = await listWrites(registry, request, listDemand(request), options)
       return { ...pageToMessage(page, historyId), writes: page.entries.map(writeToMessage) }
     }),
     IsRevoked: unary(api, 'IsRevoked', async (request, options) => {
@@ -183,7 +183,8 @@ function changeToMessage({
 
 function writeToMessage(write: WriteRecord): Sent<'WriteRecord'> {
   const { index, atMs, action, scope = '', about = '', keyId = '', account = '', door, outcome } = write
-  return { index, writtenAtMs: atMs, action, scope, about, keyId, account, door, outcome }
+  const details = [...(write.details ?? [])]
+  return { index, writtenAtMs: atMs, action, scope, about, keyId, account, door, outcome, details }
 }
 
 /** Whoever claims the registry must be able to read the data folder of a node. @throws NOT_ALLOWED */

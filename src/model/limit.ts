@@ -103,6 +103,8 @@ export const LIMITS = {
   advisoriesMs: 10_000,
   /** Writes of callers that the audit keeps, the newest ones. Apply uses this limit, so it may change only with a new cluster version. */
   auditWritesMax: 100_000,
+  /** Entries of the audit log that one call searches. The next page goes on behind them. */
+  auditSearchedWritesMax: 20_000,
   /** Uploaded bytes of one key, or of one machine without a key, that may wait on a node for a package that refers to them. */
   waitingBytesMax: 2 * GIB,
   /** How long a node without contact to a majority still answers reads that need a role. */

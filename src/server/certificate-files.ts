@@ -60,6 +60,11 @@ export class CertificateFiles implements AsyncDisposable {
     return this.current
   }
 
+  /** When it expires, in milliseconds since the epoch. */
+  get untilMs(): number {
+    return Date.parse(new X509Certificate(this.current.cert).validTo)
+  }
+
   /** Reads the files. If they cannot be used, the certificate stays as it was, and the log says why. */
   async reload(): Promise<void> {
     try {

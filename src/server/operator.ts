@@ -27,7 +27,7 @@ export function openOperatorServices(
   { members, waiting }: Pick<KnownNodes, 'members' | 'waiting'>,
   transport: GrpcTransport,
   core: NodeCore,
-  { clients, disk }: Pick<ClusterStatusOwn, 'clients' | 'disk'>,
+  { clients, ...known }: Pick<ClusterStatusOwn, 'clients' | 'disk' | 'certificateUntilMs'>,
 ) {
   const { node, repair, blobFeed, context } = core
   const isRemembered = (id: NodeId) => identity.knownPeer(id) !== undefined
@@ -45,7 +45,7 @@ export function openOperatorServices(
     // A former member is remembered, and cannot be added again.
     waiting: () => waiting.all.filter(({ id }) => !isRemembered(id)),
     clients: () => (config.tls.mode === 'off' ? undefined : clients()),
-    disk,
+    ...known,
     isMirror: config.mirror !== undefined,
   }
   const status = new ClusterStatusReader(node, transport, own, nodeClock)

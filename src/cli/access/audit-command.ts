@@ -4,15 +4,21 @@ import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { parseSince } from './until.js'
 
 const LIMIT_DEFAULT = 50
 
 interface AuditOptions {
   readonly limit: string
   readonly account?: string
+  readonly action?: string
+  readonly scope?: string
+  readonly refused?: true
+  readonly since?: string
+  readonly until?: string
 }
 
-/** `ggen-market access audit [--limit N] [--account NAME]` */
+/** `ggen-market access audit` */
 export const addAuditCommand: AddCommand = (parent, context) => {
   parent
     .command('audit')
@@ -22,19 +28,38 @@ export const addAuditCommand: AddCommand = (parent, context) => {
     )
     .option('--limit <n>', `Number of entries, up to ${LIMITS.auditWritesMax}`, String(LIMIT_DEFAULT))
     .option('--account <name>', 'Only what this account wrote, and what others wrote about it')
-    .addHelpText('after', example('access audit', 'access audit --account bob --limit 1000 --json'))
+    .option('--action <action>', 'Only this action, or those with this word, such as publish or role')
+    .option('--scope <scope>', 'Only this namespace (@acme), package or version')
+    .option('--refused', 'Only what was refused')
+    .option('--since <time>', 'From this day or time on, in UTC')
+    .option('--until <time>', 'Before this day or time')
+    .addHelpText(
+      'after',
+      example('access audit --scope @acme --refused', 'access audit --account bob --limit 1000 --json'),
+    )
     .action((options, command) => audit(context(command), options))
 }
 
 async function audit(context: CommandContext, options: AuditOptions): Promise<void> {
   const limit = limitOf(options.limit)
-  const { account } = options
+  const { account, action, scope, refused, since, until } = options
+  const timeOf = (text: string | undefined, flag: string) =>
+    text === undefined ? undefined : parseSince(text, flag, Number.POSITIVE_INFINITY)
+  const more = {
+    action,
+    scope,
+    refused,
+    sinceMs: timeOf(since, '--since'),
+    untilMs: timeOf(until, '--until'),
+  }
+  const none =
+    account === undefined ? 'nothing was written yet' : `nothing was written by or about ${account}`
   const writes = await context.withCluster(async ({ access }) => {
     const all: ShownWrite[] = []
     let pageToken: string | undefined
     do {
       const pageSize = Math.min(limit - all.length, LIMITS.pageEntriesMax)
-      const page = await access.writes({ account, pageSize, ...(pageToken && { pageToken }) })
+      const page = await access.writes({ account, ...more, pageSize, ...(pageToken && { pageToken }) })
       all.push(...page.entries)
       pageToken = page.nextPageToken
     } while (pageToken !== undefined && all.length < limit)
@@ -42,9 +67,7 @@ async function audit(context: CommandContext, options: AuditOptions): Promise<vo
   })
   context.output.result(
     { writes: writes.map(({ writtenAtMs, ...write }) => ({ ...write, writtenAt: isoTime(writtenAtMs) })) },
-    writes.length === 0
-      ? [account === undefined ? 'nothing was written yet' : `nothing was written by or about ${account}`]
-      : writes.map(line),
+    writes.length === 0 ? [Object.values(more).some(Boolean) ? 'no entry matches' : none] : writes.map(line),
   )
 }
 
@@ -58,9 +81,10 @@ function line({
   account,
   door,
   outcome,
+  details,
 }: ShownWrite): string {
   const who = account ?? (keyId === undefined ? 'nobody known' : `key ${keyId}`)
-  const what = [action, scope, about].filter((part) => part !== undefined).join(' ')
+  const what = [action, scope, about, ...details].filter((part) => part !== undefined).join(' ')
   return `${index}  ${isoTime(writtenAtMs)}  ${who}  ${door}  ${what}  ${outcome}`
 }
 

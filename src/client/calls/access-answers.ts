@@ -98,6 +98,8 @@ export interface ShownWrite {
   readonly door: string
   /** `ok`, or the reason of the refusal. */
   readonly outcome: string
+  /** Its other objects, such as `tag=next`. Empty if it was written before cluster version 4. */
+  readonly details: readonly string[]
 }
 
 /** A service that says who somebody is. */
@@ -231,7 +233,7 @@ export function keyFromMessage(message: Received<'Account'>['keys'][number]): Sh
 }
 
 export function writeFromMessage(message: Received<'WriteRecord'>): ShownWrite {
-  const { index, writtenAtMs, action, door, outcome } = message
+  const { index, writtenAtMs, action, door, outcome, details } = message
   return {
     index,
     writtenAtMs,
@@ -242,6 +244,7 @@ export function writeFromMessage(message: Received<'WriteRecord'>): ShownWrite {
     account: textOrAbsent(message.account),
     door,
     outcome,
+    details,
   }
 }
 

@@ -5,11 +5,12 @@ import type { AccessMode } from '../../access/mode.js'
 import type { WebhookSettings } from '../../access/webhook.js'
 import type { ListOptions, Page, Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { ClusterId } from '../../model/node-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import { newRequestId } from '../../model/request-id.js'
+import type { WriteFilter } from '../../model/write-filter.js'
 import { portableSigner } from '../../trust/portable-signer.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import { signStatement } from '../../trust/statement.js'
@@ -297,14 +298,18 @@ export class AccessCalls {
 
   /**
    * Lists what callers wrote, newest first, also what was refused. Only admins can call it.
-   * @param account only what this account wrote, and what others wrote about it
+   * With a filter, a page may be short or empty although it is not the last one.
+   * @throws MEMBERS_OUTDATED if the node knows no filter but `account`
    */
-  async writes({
-    account = '',
-    ...options
-  }: ListOptions & { readonly account?: string | undefined } = {}): Promise<Page<ShownWrite>> {
-    const request = { account, ...listToMessage(options) }
-    const answer = await (await this.cluster()).read('trust', 'listWrites', request)
+  async writes(options: ListOptions & WriteFilter = {}): Promise<Page<ShownWrite>> {
+    const { account = '', action = '', scope = '', refused = false, sinceMs = 0, untilMs = 0 } = options
+    const request = { account, action, scope, refused, sinceMs, untilMs, ...listToMessage(options) }
+    const caller = await this.cluster()
+    const answer = await caller.read('trust', 'listWrites', request).catch(async (error: unknown) => {
+      // It drops the fields that it does not know, so the signature is not for what it has.
+      const isTooOld = hasReason(error, 'CALLER_UNKNOWN') && error.field === 'authorization.arguments'
+      throw isTooOld ? await explainedByVersion(caller, error) : error
+    })
     return pageOf(answer, answer.writes.map(writeFromMessage))
   }
 

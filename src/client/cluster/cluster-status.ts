@@ -42,6 +42,12 @@ interface NodeReport {
   readonly disk?: DiskUse | undefined
   /** Whether it is a mirror, which never votes. */
   readonly mirror?: true | undefined
+  /** When it started, in milliseconds since the epoch. Absent if the node does not report it. */
+  readonly startedMs?: number | undefined
+  /** When it last sent a backup. Absent if not since its start. */
+  readonly backupMs?: number | undefined
+  /** When its certificate for clients expires. */
+  readonly certificateUntilMs?: number | undefined
 }
 
 interface Unreachable extends Partial<Readonly<Record<keyof NodeReport, undefined>>> {
@@ -141,6 +147,9 @@ function nodeFromMessage(message: Received<'NodeStatus'>): NodeState {
     clients: message.clients ?? undefined,
     clockAheadMs: message.clockAheadMs ?? undefined,
     mirror: message.mirror || undefined,
+    startedMs: message.startedMs || undefined,
+    backupMs: message.backupMs || undefined,
+    certificateUntilMs: message.certificateUntilMs || undefined,
     disk: message.disk ? diskFromMessage(message.disk) : undefined,
   }
 }

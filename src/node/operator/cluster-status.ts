@@ -63,6 +63,12 @@ export interface MemberReport {
   readonly disk: DiskUse | undefined
   /** Whether it is a mirror, which never votes. */
   readonly isMirror: boolean
+  /** When it started, by its wall clock; undefined if its release does not report it. */
+  readonly startedMs?: number | undefined
+  /** When it last sent a backup; undefined if not since its start. */
+  readonly backupMs?: number | undefined
+  /** When its certificate for clients expires. */
+  readonly certificateUntilMs?: number | undefined
 }
 
 /** The build that a member runs. */
@@ -119,6 +125,8 @@ export interface ClusterStatusOwn {
   clients(): OpenConnections | undefined
   /** See {@link MemberReport.disk}. */
   disk(): DiskUse | undefined
+  /** See {@link MemberReport.certificateUntilMs}. */
+  certificateUntilMs?(): number | undefined
   readonly isMirror: boolean
   /** See {@link ClusterStatus.waiting}. */
   waiting(): readonly WaitingNode[]
@@ -126,12 +134,22 @@ export interface ClusterStatusOwn {
 
 /** Asks every member for its status, and for its state hash at an index that all reachable members have applied. */
 export class ClusterStatusReader {
+  readonly #startedMs: number
+  #backupMs: number | undefined
+
   constructor(
     private readonly node: Node,
     private readonly transport: PeerTransport,
     private readonly own: ClusterStatusOwn,
     private readonly clock: Pick<Clock, 'wallMs'>,
-  ) {}
+  ) {
+    this.#startedMs = Math.floor(clock.wallMs())
+  }
+
+  /** Notes that this node has sent a backup. */
+  noteBackup(): void {
+    this.#backupMs = Math.floor(this.clock.wallMs())
+  }
 
   serve(): void {
     this.transport.serve(PROCEDURE, async (_from, call) => {
@@ -218,6 +236,9 @@ export class ClusterStatusReader {
       clockMs: this.clock.wallMs(),
       disk: this.own.disk(),
       isMirror: this.own.isMirror,
+      startedMs: this.#startedMs,
+      backupMs: this.#backupMs,
+      certificateUntilMs: this.own.certificateUntilMs?.(),
     }
   }
 }
@@ -263,6 +284,8 @@ function encodeReport(report: MemberReport, hash: Uint8Array | undefined): Uint8
   out.bool(report.isMirror)
   out.optional(report.disk?.reserveBytes, (bytes) => out.uint(bytes))
   out.optional(report.disk?.growthBytesPerDay, (bytes) => out.uint(bytes))
+  for (const ms of [report.startedMs, report.backupMs, report.certificateUntilMs])
+    out.optional(ms, (known) => out.uint(Math.max(0, known)))
   return out.finish()
 }
 
@@ -289,10 +312,11 @@ function decodeReport(bytes: Uint8Array): { report: MemberReport; hash: string |
   const clockMs = input.remaining === 0 ? undefined : input.optional(() => input.uint())
   const space = input.remaining === 0 ? undefined : input.optional(() => diskOf(input))
   const isMirror = input.remaining > 0 && input.bool()
-  const reserveBytes = input.remaining === 0 ? undefined : input.optional(() => input.uint())
-  const growthBytesPerDay = input.remaining === 0 ? undefined : input.optional(() => input.uint())
+  const later = () => (input.remaining === 0 ? undefined : input.optional(() => input.uint()))
+  const [reserveBytes, growthBytesPerDay] = [later(), later()]
+  const times = { startedMs: later(), backupMs: later(), certificateUntilMs: later() }
   const disk = space && { ...space, reserveBytes, growthBytesPerDay }
-  return { report: { ...report, build, clients, clockMs, disk, isMirror }, hash }
+  return { report: { ...report, build, clients, clockMs, disk, isMirror, ...times }, hash }
 }
 
 function diskOf(input: Decoder): DiskUse {

@@ -1,3 +1,6 @@
+import { LIMITS } from '../../model/limit.js'
+import { matchesWrite, type WriteFilter } from '../../model/write-filter.js'
+import type { StoredAccess } from '../../state/access/stored-access.js'
 import type { ListedWrite, WriteRecord } from '../../state/access/write-record.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import type { ListDemand } from '../package/listing.js'
@@ -6,37 +9,69 @@ import { openView } from '../read-view.js'
 
 export type { WriteRecord } from '../../state/access/write-record.js'
 
-/** Records read at once to find those of one account. */
-const SEARCHED_ENTRIES = 1_000
+/** Records read at once, after the first page of them did not fill the answer. */
+const BATCH = 1_000
+
+type Log = Pick<StoredAccess, 'listWrites'>
 
 /**
- * Lists what callers wrote, newest first.
- * @param account only what this account wrote, and what others wrote about it. Empty: everything
+ * Lists what callers wrote, newest first. A page that is not the last one may be short or empty: see `LIMITS.auditSearchedWritesMax`.
  * @throws PAGE_TOKEN_INVALID, LIMIT_EXCEEDED
  */
 export async function listWrites(
   context: Pick<RegistryContext, 'state'>,
-  account: string,
+  filter: WriteFilter,
   demand: ListDemand,
   options: CallOptions = {},
 ): Promise<Page<WriteRecord>> {
-  const query = { method: 'ListWrites', arguments: [account] }
+  const { account = '', action, scope, refused, sinceMs, untilMs } = filter
+  const more = [action, scope, refused, sinceMs, untilMs]
+  // Tokens without the newer filters also work on nodes of a released version.
+  const query = {
+    method: 'ListWrites',
+    arguments: [account, ...(more.some(Boolean) ? more.map(String) : [])],
+  }
   const page = requestedPage(context, query, demand.page, numberPlace)
-  const isWanted = ({ account: by, about }: WriteRecord) =>
-    account === '' || by === account || about === account
   await using view = await openView(context, demand, options)
-  const found: ListedWrite[] = []
-  const step = account === '' ? page.size + 1 : SEARCHED_ENTRIES
-  for (let before = page.after; found.length <= page.size; ) {
-    const read = await view.access.listWrites(before, step)
-    found.push(...read.filter(isWanted))
-    before = read.at(-1)?.position
-    if (read.length < step) break
+  const { entries, next } = await searchWrites(view.access, filter, page.after, page.size)
+  return { index: view.appliedIndex, entries, nextPageToken: page.tokenAfter(next) }
+}
+
+/** @returns `next`: the position below which the search goes on. Absent if nothing more can match */
+export async function searchWrites(
+  log: Log,
+  filter: WriteFilter,
+  start: number | undefined,
+  size: number,
+): Promise<{ readonly entries: readonly ListedWrite[]; readonly next?: number | undefined }> {
+  const { sinceMs = 0, untilMs } = filter
+  const entries: ListedWrite[] = []
+  let before = start ?? (untilMs ? await firstPositionAt(log, untilMs) : undefined)
+  for (let left = LIMITS.auditSearchedWritesMax, step = size + 1; left > 0; step = Math.min(left, BATCH)) {
+    const read = await log.listWrites(before, step)
+    for (const write of read) {
+      if (write.atMs < sinceMs) return { entries }
+      if (matchesWrite(filter, write)) {
+        if (entries.length === size) return { entries, next: before }
+        entries.push(write)
+      }
+      before = write.position
+    }
+    if (read.length < step) return { entries }
+    left -= step
   }
-  const entries = found.slice(0, page.size)
-  return {
-    index: view.appliedIndex,
-    entries,
-    nextPageToken: page.tokenAfter(found.length > page.size ? entries.at(-1)?.position : undefined),
+  return { entries, next: before }
+}
+
+/** Finds the first record at or after a time by bisection: log time never goes back. */
+async function firstPositionAt(log: Log, atMs: number): Promise<number> {
+  const [newest] = await log.listWrites(undefined, 1)
+  let [low, high] = [0, (newest?.position ?? -1) + 1]
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2)
+    const [write] = await log.listWrites(middle + 1, 1)
+    if (write === undefined || write.atMs < atMs) low = middle + 1
+    else high = middle
   }
+  return low
 }

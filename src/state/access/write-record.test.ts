@@ -4,18 +4,20 @@ import { NOON_MS, quota, raise, register, requestId } from '../../../test/state/
 import { MemoryKeyValueStore } from '../../../test/state/memory-key-value-store.js'
 import { packageChange, setTag } from '../../../test/state/package-change.js'
 import { Replica } from '../../../test/state/replica.js'
+import { readAccessChange } from '../../access/access-change.js'
 import type { ClientProtocol } from '../../model/client-protocol.js'
 import { LIMITS } from '../../model/limit.js'
 import { ZERO_COUNTERS } from '../meta.js'
 import { WorkingSet } from '../working-set.js'
+import { DETAIL_LENGTH_MAX } from './write-details.js'
 import { keepWrite } from './write-record.js'
 
 const ada = { verifiedKeys: [realKey('ada')] }
 const HOUR_MS = 3_600_000
 
-async function claimed(): Promise<Replica> {
+async function claimed(clusterVersion = 3): Promise<Replica> {
   const replica = await Replica.open()
-  await replica.apply(raise(3))
+  await replica.apply(raise(clusterVersion))
   for (const change of [changes.claim('ada'), changes.add('bob'), changes.token('ada', 'token')])
     await replica.apply(access(change, 'ada'))
   return replica
@@ -76,6 +78,33 @@ it('records say what a change is about', async () => {
     { action: 'grantRole', scope: 'acme/', about: 'bob', account: 'ada' },
   ])
 })
+
+it.each([3, 4])(
+  'records name their other objects from cluster version 4 on, and no address: %s',
+  async (version) => {
+    const replica = await claimed(version)
+    const sign = (action: string, given: object) =>
+      replica.apply(access(readAccessChange(action, given), 'ada'))
+    await replica.apply(register('acme/web@1.0.0', ada))
+    await replica.apply(packageChange(setTag('next', 'acme/web@1.0.0'), 'ada', { request: 8 }))
+    await replica.apply(access(changes.grant('bob', 'publisher', 'acme/'), 'ada'))
+    await replica.apply(access(changes.revoke('bob'), 'ada'))
+    const url = 'https://example.org/secret'
+    await sign('setWebhook', { webhook: 'chat', scope: '*', url, secretSha256: '00'.repeat(32) })
+    await sign('setUpstream', { upstream: 'paid', protocol: 'npm', url, packages: '*' })
+    await sign('takedown', {
+      package: 'acme/web',
+      version: '1.0.0',
+      reason: '🎈'.repeat(DETAIL_LENGTH_MAX + 1),
+    })
+    const found = (await written(replica, 6)).reverse().map(({ details }) => details)
+    const named = [
+      ...[['tag=next'], ['role=publisher'], [`keyId=${realKey('bob').keyId}`], ['webhook=chat']],
+      ...[['upstream=paid', 'packages=*'], [`reason=${'🎈'.repeat(DETAIL_LENGTH_MAX)}…`]],
+    ]
+    expect(found).toEqual(named.map((each) => (version === 4 ? each : undefined)))
+  },
+)
 
 it('a text that cannot be read leaves a record of its refusal', async () => {
   const replica = await claimed()

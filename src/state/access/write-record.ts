@@ -18,6 +18,7 @@ import type { DeduplicatedCommand } from '../request-table.js'
 import { bodyEncoder, type StateWriter } from '../stored-value.js'
 import { noteKeyUse } from './key-use.js'
 import { readAccountKey } from './state-access-store.js'
+import { detailsOf } from './write-details.js'
 import { signerOf, subjectOf } from './write-subject.js'
 
 /** The first cluster version that records what callers write. */
@@ -41,6 +42,8 @@ export interface WriteRecord {
   readonly account?: AccountName | undefined
   readonly door: ClientProtocol
   readonly outcome: 'ok' | ErrorReason
+  /** Its other objects, such as `tag=next`. Absent if there are none, and before cluster version 4. */
+  readonly details?: readonly string[] | undefined
 }
 
 export interface ListedWrite extends WriteRecord {
@@ -79,6 +82,7 @@ export function recordWrite(
     account,
     door,
     outcome: isRefused ? result.reason : 'ok',
+    details: detailsOf(command, configuration?.clusterId, clusterVersion),
   })
   if (keyId !== undefined && account !== undefined && !isRefused)
     noteKeyUse(writer, keyId, door, counters.logTimeMs)
@@ -90,6 +94,7 @@ export function keepWrite(writer: StateWriter, counters: Counters, record: Write
   out.optional(record.scope, (text) => out.text(text)).optional(record.about, (name) => out.text(name))
   out.optional(record.keyId, (keyId) => out.hex(keyId, 8)).optional(record.account, (name) => out.text(name))
   encodeClientProtocol(out, record.door).text(record.outcome)
+  if (record.details?.length) out.list(record.details, (text) => out.text(text))
   writer.put(keys.write(counters.writes), out.view())
   counters.writes++
   const surplus = counters.writes - LIMITS.auditWritesMax - 1
@@ -108,6 +113,7 @@ export function decodeWrite(input: Decoder): WriteRecord {
     account: input.optional(() => input.text() as AccountName),
     door: decodeClientProtocol(input),
     outcome: outcomeOf(input.text()),
+    ...(input.remaining > 0 && { details: input.list(() => input.text()) }),
   }
 }
 

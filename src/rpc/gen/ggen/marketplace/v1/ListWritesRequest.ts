@@ -7,6 +7,11 @@ export interface ListWritesRequest {
   'pageSize'?: (number);
   'pageToken'?: (string);
   'account'?: (string);
+  'action'?: (string);
+  'scope'?: (string);
+  'refused'?: (boolean);
+  'sinceMs'?: (number | string | Long);
+  'untilMs'?: (number | string | Long);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -16,6 +21,11 @@ export interface ListWritesRequest__Output {
   'pageSize': (number);
   'pageToken': (string);
   'account': (string);
+  'action': (string);
+  'scope': (string);
+  'refused': (boolean);
+  'sinceMs': (number);
+  'untilMs': (number);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

@@ -28,6 +28,9 @@ export interface NodeStatus {
   'clockAheadMs'?: (number | string | Long);
   'disk'?: (_ggen_marketplace_v1_DiskUse | null);
   'mirror'?: (boolean);
+  'startedMs'?: (number | string | Long);
+  'backupMs'?: (number | string | Long);
+  'certificateUntilMs'?: (number | string | Long);
   '_clockAheadMs'?: "clockAheadMs";
 }
 
@@ -53,5 +56,8 @@ export interface NodeStatus__Output {
   'clockAheadMs'?: (number);
   'disk': (_ggen_marketplace_v1_DiskUse__Output | null);
   'mirror': (boolean);
+  'startedMs': (number);
+  'backupMs': (number);
+  'certificateUntilMs': (number);
   '_clockAheadMs'?: "clockAheadMs";
 }

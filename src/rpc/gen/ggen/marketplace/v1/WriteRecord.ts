@@ -12,6 +12,7 @@ export interface WriteRecord {
   'account'?: (string);
   'door'?: (string);
   'outcome'?: (string);
+  'details'?: (string)[];
 }
 
 export interface WriteRecord__Output {
@@ -24,4 +25,5 @@ export interface WriteRecord__Output {
   'account': (string);
   'door': (string);
   'outcome': (string);
+  'details': (string)[];
 }

@@ -1,0 +1,42 @@
+import { foldName, splitAtVersion } from './package-id.js'
+import { canonicalScope } from './typed-namespace.js'
+
+/** Which entries of the audit log to list. All conditions hold. An absent or empty one holds for every entry. */
+export interface WriteFilter {
+  /** What this account wrote, and what others wrote about it. */
+  readonly account?: string | undefined
+  /** The action or some of its words: `grantRole` and `grant role` are the same, and `role` also finds `withdrawRole`. */
+  readonly action?: string | undefined
+  /** A namespace (`@acme`, `acme/`), a package or a version. */
+  readonly scope?: string | undefined
+  readonly refused?: boolean | undefined
+  /** At this time or later, in milliseconds since the epoch. */
+  readonly sinceMs?: number | undefined
+  /** Before this time. */
+  readonly untilMs?: number | undefined
+}
+
+/** Their entries name a namespace without its slash. */
+const OF_NAMESPACE = ['setQuota', 'setPolicy', 'setRetentionRule', 'removeRetentionRule']
+
+/** `grantRole` → `grant role` */
+export function actionInWords(action: string): string {
+  return action.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase()
+}
+
+/** Checks all conditions but the times. */
+export function matchesWrite(
+  { account, action, scope, refused }: WriteFilter,
+  write: { readonly action: string; readonly outcome: string } & Partial<
+    Readonly<Record<'scope' | 'about' | 'account', string | undefined>>
+  >,
+): boolean {
+  if (account && write.account !== account && write.about !== account) return false
+  if (refused && write.outcome === 'ok') return false
+  if (action && !` ${actionInWords(write.action)} `.includes(` ${actionInWords(action)} `)) return false
+  if (!scope) return true
+  const plain = (text: string) => foldName(text.replace(/^@/, ''))
+  const wanted = plain(canonicalScope(scope))
+  const found = plain(`${write.scope ?? ''}${OF_NAMESPACE.includes(write.action) ? '/' : ''}`)
+  return wanted.endsWith('/') ? found.startsWith(wanted) : [found, splitAtVersion(found).ref].includes(wanted)
+}
