@@ -50,9 +50,13 @@ export async function listInvitations(
 ): Promise<{ readonly index: number; readonly keys: readonly AccountKey[] }> {
   await using view = await openView(context, demand, options)
   const nowMs = Math.max(view.logTimeMs, context.clock.wallMs())
-  const keys = (await view.access.listInvitations()).filter(
-    ({ untilMs = 0, invitation }) => untilMs > nowMs && view.visibility.sees(invitation?.scope ?? {}),
-  )
+  const { book } = view.accessFacts()
+  const keys = (await view.access.listInvitations()).filter(({ untilMs = 0, invitation }) => {
+    if (invitation === undefined || untilMs <= nowMs || !view.visibility.sees(invitation.scope)) return false
+    // No name is used twice, so an invitation that fails here can never be accepted.
+    const account = book.account(invitation.name)
+    return invitation.existing ? account?.endedIndex === undefined : account === undefined
+  })
   return { index: view.appliedIndex, keys: keys.sort((one, other) => one.addedIndex - other.addedIndex) }
 }
 
