@@ -17,6 +17,12 @@ export interface Issuer {
   readonly network?: 'private' | undefined
 }
 
+/** Issuers with a short name. */
+export const KNOWN_ISSUERS: Readonly<Record<string, { readonly issuer: string; readonly title: string }>> = {
+  github: { issuer: 'https://token.actions.githubusercontent.com', title: 'GitHub Actions' },
+  gitlab: { issuer: 'https://gitlab.com', title: 'GitLab' },
+}
+
 /** Addresses end without a query or a fragment. What is behind the host may end with a slash. */
 const ADDRESS = /^https?:\/\/[^\s/?#@\\"]+(\/[^\s?#\\"]*)?$/
 

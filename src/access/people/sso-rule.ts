@@ -7,6 +7,9 @@ import type { JsonFields } from '../json-fields.js'
 /** In `allow`: everybody whom the issuer signs in. */
 export const EVERYBODY = '*'
 
+/** What commands and forms choose for `expiresDays`. */
+export const EXPIRES_DAYS_DEFAULT = 30
+
 /** Who may enter through an issuer, as an admin signs it. */
 export interface SsoSettings {
   readonly issuer: string

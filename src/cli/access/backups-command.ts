@@ -1,4 +1,5 @@
 import { toAccountName } from '../../access/account-name.js'
+import { type BackupHolder, backupHoldersIn } from '../../client/backup-holders.js'
 import type { ShownAccount } from '../../client/calls/access-answers.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { allEntries } from '../../client/pages.js'
@@ -7,18 +8,6 @@ import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatUse } from './format-role.js'
 import { toKeyId } from './revoke-key.js'
-
-/** An account, or one of its tokens, that can take backups. */
-export interface BackupHolder {
-  readonly account: string
-  readonly token?: {
-    readonly keyId: string
-    readonly label: string
-    readonly lastUsedMs?: number | undefined
-  }
-  readonly why: 'admin' | 'allowed' | 'inherited'
-  readonly text: string
-}
 
 /** `ggen-market access backups …` */
 export const addBackupsCommand: AddCommand = (parent, context) => {
@@ -55,24 +44,12 @@ export async function backupHolders({ access, people }: MarketplaceClient): Prom
   return (await allEntries((page) => access.accounts(page))).flatMap(holdersIn)
 }
 
-function holdersIn({ name, backup, roles, teamRoles, keys }: ShownAccount): BackupHolder[] {
-  if (backup === undefined) return []
-  const isAdmin = [...roles, ...teamRoles].some(({ role }) => role === 'admin')
-  const tokens = keys.flatMap(({ keyId, token, backup, untilMs = Number.POSITIVE_INFINITY, ...use }) => {
-    if (token === undefined || backup === undefined || untilMs <= Date.now()) return []
-    return {
-      account: name,
-      token: { keyId, label: token.label, lastUsedMs: use.lastUsedMs },
-      why: backup === 'granted' ? ('allowed' as const) : backup,
-      text: `${name} --token ${keyId}  ${JSON.stringify(token.label)}, ${formatUse(use)}`,
-    }
-  })
-  const why = backup === 'inherited' ? backup : isAdmin ? 'admin' : 'allowed'
-  return [{ account: name, why, text: name }, ...tokens]
-}
-
-const lineOf = ({ why, text }: BackupHolder) => `${why.padEnd(9)}  ${text}`
-const jsonOf = (holders: readonly BackupHolder[]) => holders.map(({ text: _, ...holder }) => holder)
+const holdersIn = (account: ShownAccount) => backupHoldersIn(account, Date.now())
+const textOf = ({ account, token }: BackupHolder) =>
+  token ? `${account} --token ${token.keyId}  ${JSON.stringify(token.label)}, ${formatUse(token)}` : account
+const lineOf = (holder: BackupHolder) => `${holder.why.padEnd(9)}  ${textOf(holder)}`
+const jsonOf = (holders: readonly BackupHolder[]) =>
+  holders.map((each) => ({ ...each, token: each.token && { ...each.token, lastDoor: undefined } }))
 
 async function list(context: CommandContext): Promise<void> {
   const holders = await context.withCluster(backupHolders)
@@ -108,7 +85,10 @@ async function choose(
 async function confirm(context: CommandContext, isAgreed: boolean): Promise<void> {
   const losing = (await context.withCluster(backupHolders)).filter(({ why }) => why === 'inherited')
   if (losing.length > 0 && !context.output.json)
-    for (const line of ['These lose the right to take backups:', ...losing.map(({ text }) => `  ${text}`)])
+    for (const line of [
+      'These lose the right to take backups:',
+      ...losing.map((each) => `  ${textOf(each)}`),
+    ])
       context.output.note(line)
   if (losing.length > 0 && !isAgreed && (await context.confirm('End their right?')) !== true)
     throw new MarketplaceError({

@@ -1,16 +1,11 @@
 import type { Command } from 'commander'
+import { KNOWN_ISSUERS } from '../../access/issuer.js'
 import type { ShownIssuer } from '../../client/calls/access-answers.js'
 import { readPublicUrl } from '../../config/gateway-setting.js'
 import { Refusal } from '../../config/setting.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-
-/** Issuers with a short name. */
-export const KNOWN_ISSUERS: Readonly<Record<string, { readonly issuer: string; readonly title: string }>> = {
-  github: { issuer: 'https://token.actions.githubusercontent.com', title: 'GitHub Actions' },
-  gitlab: { issuer: 'https://gitlab.com', title: 'GitLab' },
-}
 
 const ISSUER = 'github, gitlab, or the address of another one, exactly as its tokens name it'
 

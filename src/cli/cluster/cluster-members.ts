@@ -1,4 +1,5 @@
 import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
+import { toleranceOf } from '../../client/cluster/member-standing.js'
 import { isWildcard } from '../../config/advertised-address.js'
 import { isAddress } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -7,7 +8,6 @@ import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { judgeRemoval } from '../install/removal.js'
 import { changed, refused, tell, votersLine } from './member-change.js'
-import { toleranceOf } from './member-standing.js'
 import { waitOfAgreement, waitOfPromotion, waitOfRemoval } from './member-wait.js'
 
 interface AddOptions {

@@ -1,8 +1,8 @@
 import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
+import { committedIndex, entriesBehind } from '../../client/cluster/member-standing.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { clusterLines } from './cluster-table.js'
-import { committedIndex, entriesBehind } from './member-standing.js'
 
 /** `ggen-market cluster status` */
 export const clusterStatusCommand: AddCommand = (parent, context) => {

@@ -1,6 +1,12 @@
 import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
+import {
+  areOnSharedStores,
+  committedIndex,
+  lackOf,
+  lossOf,
+  toleranceOf,
+} from '../../client/cluster/member-standing.js'
 import { counted, formatCount } from '../../model/count.js'
-import { areOnSharedStores, committedIndex, lackOf, lossOf, toleranceOf } from './member-standing.js'
 
 /** Returns the status of a cluster as text: the leader, how many voters it can lose, a line for each member, then the problems. */
 export function clusterLines(status: ClusterStatus): readonly string[] {

@@ -1,12 +1,12 @@
 import type { ClusterMember, MembersAnswer } from '../../client/cluster/cluster-members.js'
 import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
+import { lossOf } from '../../client/cluster/member-standing.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { counted } from '../../model/count.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
 import { CHANGE_SECONDS_DEFAULT } from '../time-limit.js'
 import { whileWaiting } from '../while-waiting.js'
-import { lossOf } from './member-standing.js'
 import { toldOfVoters } from './missing-majority.js'
 
 /**

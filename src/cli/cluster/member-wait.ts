@@ -1,6 +1,6 @@
 import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
+import { committedIndex, lackOf } from '../../client/cluster/member-standing.js'
 import { counted } from '../../model/count.js'
-import { committedIndex, lackOf } from './member-standing.js'
 
 /** Returns what a promotion is waiting for, as the end of "waiting …". */
 export function waitOfPromotion(status: ClusterStatus, id: string): string {

@@ -1,6 +1,6 @@
 import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
+import { answering, toleranceOf } from '../../client/cluster/member-standing.js'
 import { type ErrorReason, MarketplaceError } from '../../model/error.js'
-import { answering, toleranceOf } from './member-standing.js'
 
 /** Reasons with which calls fail in a cluster without a leader. Each is only one node's view, or no answer at all. */
 const OF_NO_LEADER: ReadonlySet<ErrorReason> = new Set([

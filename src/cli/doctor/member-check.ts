@@ -1,6 +1,6 @@
 import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
+import { committedIndex, entriesBehind, lossOf, toleranceOf } from '../../client/cluster/member-standing.js'
 import { counted, formatCount } from '../../model/count.js'
-import { committedIndex, entriesBehind, lossOf, toleranceOf } from '../cluster/member-standing.js'
 import { type Finding, ok, problem, warning } from './finding.js'
 
 /** A member may lack as many entries and still become a voter. */

@@ -1,6 +1,6 @@
 import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
+import { lossOf, toleranceOf } from '../../client/cluster/member-standing.js'
 import { counted } from '../../model/count.js'
-import { lossOf, toleranceOf } from '../cluster/member-standing.js'
 
 /** Whether a member can be removed safely. */
 export type RemovalVerdict =

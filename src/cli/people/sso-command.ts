@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { toAccountName } from '../../access/account-name.js'
-import { EVERYBODY } from '../../access/people/sso-rule.js'
+import { EVERYBODY, EXPIRES_DAYS_DEFAULT } from '../../access/people/sso-rule.js'
 import type { ShownSsoRule } from '../../client/calls/people-calls.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -8,8 +8,6 @@ import { quoted } from '../../model/quoted.js'
 import { issuerOf } from '../access/issuer-command.js'
 import { type AddCommand, example, repeated } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-
-const EXPIRES_DAYS_DEFAULT = 30
 
 interface SetOptions {
   readonly clientId?: string

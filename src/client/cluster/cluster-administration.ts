@@ -34,6 +34,8 @@ export interface ProvenCalls {
   readonly access: AccessCalls
   readonly webhooks: WebhookCalls
   readonly named: NamedCalls
+  readonly people: PeopleCalls
+  usage(): Promise<RegistryUsage>
 }
 
 /** Calls about the nodes of a cluster. With any other registry, all of them throw UNSUPPORTED. */
@@ -77,7 +79,14 @@ export abstract class ClusterAdministration {
   withProof(proof: ForwardedProof): ProvenCalls {
     const cluster = async () => (await this.cluster()).withProof(proof)
     const access = new AccessCalls(cluster)
-    return { access, webhooks: new WebhookCalls(cluster, access), named: new NamedCalls(cluster) }
+    const usage = async () => readUsage(await cluster())
+    return {
+      access,
+      usage,
+      people: new PeopleCalls(cluster, access),
+      webhooks: new WebhookCalls(cluster, access),
+      named: new NamedCalls(cluster),
+    }
   }
 
   /** Returns the status of every node that the answering node can reach. */
@@ -88,14 +97,7 @@ export abstract class ClusterAdministration {
 
   /** Returns what takes the space of the registry. It reads every version, which may take minutes. For admins. @throws NOT_ALLOWED, DEADLINE */
   async usage(): Promise<RegistryUsage> {
-    const caller = await this.cluster()
-    const deadline = deadlineAfter(caller.clock.wallMs(), caller.times.allMs ?? USAGE_MS_MAX)
-    const answer = await caller.attempts('read', (endpoint) =>
-      endpoint.unary<Received<'GetUsageResponse'>>((callback) =>
-        endpoint.cluster.getUsage({}, caller.metadata(), { deadline }, callback),
-      ),
-    )
-    return { ...answer, cacheLimit: answer.cacheLimit ?? undefined }
+    return readUsage(await this.cluster())
   }
 
   /**
@@ -213,4 +215,14 @@ export abstract class ClusterAdministration {
   ): AsyncGenerator<Verification, void, undefined> {
     yield* verifyCluster(await this.cluster(), options.bytesPerSecond ?? 0)
   }
+}
+
+async function readUsage(caller: RpcClient): Promise<RegistryUsage> {
+  const deadline = deadlineAfter(caller.clock.wallMs(), caller.times.allMs ?? USAGE_MS_MAX)
+  const answer = await caller.attempts('read', (endpoint) =>
+    endpoint.unary<Received<'GetUsageResponse'>>((callback) =>
+      endpoint.cluster.getUsage({}, caller.metadata(), { deadline }, callback),
+    ),
+  )
+  return { ...answer, cacheLimit: answer.cacheLimit ?? undefined }
 }

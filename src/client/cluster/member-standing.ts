@@ -1,5 +1,7 @@
-import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
 import { counted } from '../../model/count.js'
+import { daysUntilFull } from '../../model/disk-use.js'
+import { formatBytes } from '../../model/size.js'
+import type { ClusterStatus, NodeState } from './cluster-status.js'
 
 /** Returns the highest index known to be committed, which every member has to reach. */
 export function committedIndex({ nodes }: ClusterStatus): number {
@@ -67,4 +69,18 @@ function takesPart({ reachable, fault }: NodeState): boolean {
 /** `can lose one voter`; follows "the cluster". @param spare 0 or more */
 export function lossOf(spare: number): string {
   return `can lose ${spare === 0 ? 'no voter' : spare === 1 ? 'one voter' : `${spare} voters`}`
+}
+
+/** As in the alert GgenMarketDiskFullSoon. */
+const DAYS_LEFT_MIN = 14
+
+/** Says that the disk of a member is full soon, if it is. */
+export function diskTrouble({ id, disk }: NodeState): string | undefined {
+  const days = disk && daysUntilFull(disk)
+  if (disk === undefined || days === undefined || days >= DAYS_LEFT_MIN) return undefined
+  const when = days === 0 ? 'is full, or will be within a day' : `is full in ${counted(days, 'day')}`
+  const rate = disk.growthBytesPerDay
+    ? `, and its use grows by ${formatBytes(disk.growthBytesPerDay)} a day`
+    : ''
+  return `the disk of ${id} ${when}: ${formatBytes(disk.freeBytes)} are free${rate}`
 }
