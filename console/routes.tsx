@@ -18,6 +18,7 @@ import { readSearch, SearchPage } from './pages/search.js'
 import { readStart, StartPage } from './pages/start.js'
 import { rightsOf } from './rights.js'
 import { accountRoutes } from './routes/account-routes.js'
+import { adminRoutes } from './routes/admin-routes.js'
 import { auditRoutes } from './routes/audit-routes.js'
 import { loginRoutes } from './routes/login-routes.js'
 import { manualRoutes } from './routes/manual-routes.js'
@@ -40,6 +41,7 @@ const ROUTES = [
   settingsRoutes,
   webhookRoutes,
   // Admins
+  adminRoutes,
   auditRoutes,
 ]
 

@@ -193,7 +193,7 @@ function tokenRow(key: ShownAccountKey, publishes: boolean, mayRevoke: boolean):
 
 const USE_COLUMNS = ['Last used', 'Expires', '']
 
-function cellsOfUse({ lastUsedMs, lastDoor, untilMs }: ShownAccountKey): VNode[] {
+export function cellsOfUse({ lastUsedMs, lastDoor, untilMs }: ShownAccountKey): VNode[] {
   return [
     lastUsedMs === undefined ? (
       <span class="soft">never</span>

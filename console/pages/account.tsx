@@ -1,13 +1,15 @@
+import type { ComponentChildren } from 'preact'
 import type { ShownAccount, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownTeam } from '../../src/client/calls/people-calls.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
+import { AdminFrame } from '../admin/admin-frame.js'
 import { AskedChange } from '../change-form.js'
 import { Layout } from '../layout.js'
 import { Link } from '../parts.js'
 import { rightsOf } from '../rights.js'
 import { useSite } from '../site.js'
 import { KeysPart, MadeToken, RolesPart, TokensPart } from './account-parts.js'
-import { MadeInvitation, Members, Memberships } from './people-parts.js'
+import { MadeInvitation, Memberships, MembersPart } from './people-parts.js'
 import { BrowserKeyPart } from './sign-in.js'
 
 /** What the reader is to the registry, and an account. */
@@ -37,7 +39,7 @@ export function OwnAccountPage({ me, account }: AccountData) {
           <SignOut isOnlyKey={account.keys.filter(({ token }) => token === undefined).length === 1} />
         </div>
         <Memberships of={account} />
-        <AccountsNav isAdmin={part.rights.isAdmin} current="account" />
+        <AccountsNav current="account" />
       </header>
       <MadeToken />
       <div id="live">
@@ -94,79 +96,87 @@ function SignOut({ isOnlyKey }: { readonly isOnlyKey: boolean }) {
   )
 }
 
-/** The account of somebody else. */
-export function AccountPage({ me, account, team }: AccountData) {
+/** Holds the list of accounts, or the account of somebody else. Admins get it among their pages. */
+export function PeopleFrame({
+  me,
+  name,
+  children,
+}: {
+  readonly me: WhoAmI
+  readonly name?: string
+  readonly children: ComponentChildren
+}) {
   const { nowMs } = useSite()
-  const { name, kind, ended } = account
-  const part = { account, rights: rightsOf(me.roles, nowMs), isOwn: false }
+  if (rightsOf(me.roles, nowMs).isAdmin)
+    return (
+      <AdminFrame me={me} page="/accounts" title={name ?? 'People'} above={<MadeInvitation />}>
+        {children}
+      </AdminFrame>
+    )
+  const title = name ?? 'All accounts'
   return (
-    <Layout title={name} place="account" signsFor={me.clusterId}>
+    <Layout title={title} place="account" signsFor={me.clusterId}>
       <header class="heading">
-        <h1>{name}</h1>
-        {kind === 'team' && <p class="soft">A team</p>}
-        {kind === 'service' && <p class="soft">A service account</p>}
-        <Memberships of={account} />
-        {ended && <p class="notice">This account is deleted. Its name is never used again.</p>}
-        <AccountsNav isAdmin={part.rights.isAdmin} />
+        <h1>{title}</h1>
+        <AccountsNav current={name === undefined ? 'accounts' : undefined} />
       </header>
-      <MadeInvitation />
       <div id="live">
-        <div class="wide">
-          <RolesPart {...part} />
-          {team !== undefined && (
-            <section>
-              <h2>Members</h2>
-              <p>
-                <Members of={team} />
-              </p>
-            </section>
-          )}
-          {!account.hasMembers && <KeysPart {...part} />}
-          {!account.hasMembers && <TokensPart {...part} mode={me.mode} />}
-          {part.rights.isAdmin && (
-            <section class="signs">
-              <h2>More</h2>
-              <p class="actions">
-                <Link to={`/writes?account=${name}`}>Audit log of {name}</Link>
-                {!ended && kind === 'person' && (
-                  <AskedChange
-                    id="invite"
-                    label="Invite again"
-                    title={`Invite ${name} again`}
-                    change="invite"
-                    values={{ name, existing: '', role: 'reader', days: '7' }}
-                  >
-                    This is for somebody who has lost all devices. Whoever opens the link can act as {name}.
-                  </AskedChange>
-                )}
-                {!ended && (
-                  <AskedChange
-                    id="end"
-                    label="Delete the account"
-                    title={`Delete the account ${name}`}
-                    change="endAccount"
-                    values={{ name }}
-                  >
-                    All its keys, tokens and roles are revoked, and the name is never used again. Packages
-                    that {name} published stay.
-                  </AskedChange>
-                )}
-              </p>
-            </section>
-          )}
-        </div>
+        <div class="wide">{children}</div>
       </div>
     </Layout>
   )
 }
 
+/** The account of somebody else. */
+export function AccountPage({ me, account, team }: AccountData) {
+  const { nowMs } = useSite()
+  const { name, kind, ended, hasMembers } = account
+  const part = { account, rights: rightsOf(me.roles, nowMs), isOwn: false }
+  return (
+    <PeopleFrame me={me} name={name}>
+      <section>
+        <p class="soft">
+          {kind === 'team' ? 'A team' : kind === 'service' ? 'A service account' : 'A person'}
+        </p>
+        <Memberships of={account} />
+        {ended && <p class="notice">This account is deleted. Its name is never used again.</p>}
+      </section>
+      <RolesPart {...part} />
+      {team !== undefined && <MembersPart of={team} isAdmin={part.rights.isAdmin} />}
+      {!hasMembers && <KeysPart {...part} />}
+      {!hasMembers && <TokensPart {...part} mode={me.mode} />}
+      {part.rights.isAdmin && (
+        <section class="signs">
+          <h2>More</h2>
+          <div class="actions">
+            <Link to={`/writes?account=${name}`}>Audit log of {name}</Link>
+            {!ended && kind === 'person' && (
+              <AskedChange
+                id="invite"
+                label="Invite again"
+                title={`Invite ${name} again`}
+                change="invite"
+                values={{ name, existing: '', role: 'reader', days: '7' }}
+              >
+                This is for somebody who has lost all devices. Whoever opens the link can act as {name}.
+              </AskedChange>
+            )}
+            {!ended && (
+              <Link to={`/accounts/${name}?delete`}>Delete the {hasMembers ? 'team' : 'account'}</Link>
+            )}
+          </div>
+        </section>
+      )}
+    </PeopleFrame>
+  )
+}
+
 /** The way to the pages about all accounts. */
 export function AccountsNav({
-  isAdmin,
   current,
 }: {
-  readonly isAdmin: boolean
-  readonly current?: 'welcome' | 'account' | 'accounts' | 'webhooks' | 'writes'
+  readonly current: 'welcome' | 'account' | 'accounts' | 'webhooks' | undefined
+  readonly isAdmin?: boolean
 }) {
   return (
     <nav class="parts" aria-label="Accounts">
@@ -182,11 +192,6 @@ export function AccountsNav({
       <Link to="/webhooks" current={current === 'webhooks'}>
         Webhooks
       </Link>
-      {isAdmin && (
-        <Link to="/writes" current={current === 'writes'}>
-          Audit log
-        </Link>
-      )}
     </nav>
   )
 }

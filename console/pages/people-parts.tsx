@@ -1,22 +1,20 @@
 import { ROLES } from '../../src/access/role.js'
 import type { ShownAccount, ShownInvitation } from '../../src/client/calls/access-answers.js'
 import type { ShownTeam } from '../../src/client/calls/people-calls.js'
-import { AskedChange, ChangeForm, Choice, DaysField, NameField, ScopeField } from '../change-form.js'
+import {
+  AskedChange,
+  ChangeForm,
+  Choice,
+  DaysField,
+  Field,
+  FoldedChange,
+  NameField,
+  ScopeField,
+} from '../change-form.js'
 import { Command, Day, Link } from '../parts.js'
 import { rolesInWords, termsInWords } from '../role-words.js'
 import { useSite } from '../site.js'
-
-function Columns({ names }: { readonly names: readonly string[] }) {
-  return (
-    <thead>
-      <tr>
-        {names.map((name) => (
-          <th scope="col">{name || <span class="unseen">Change</span>}</th>
-        ))}
-      </tr>
-    </thead>
-  )
-}
+import { Table } from '../table.js'
 
 export function InvitationsPart({
   invitations,
@@ -31,38 +29,27 @@ export function InvitationsPart({
   return (
     <section>
       <h2>Invitations</h2>
-      {invitations.length === 0 ? (
-        <p class="soft">None is pending.</p>
-      ) : (
-        <table>
-          <Columns names={['Name', 'Gets', 'Invited by', 'Expires', '']} />
-          <tbody>
-            {invitations.map((each) => (
-              <tr>
-                <th scope="row">{each.name}</th>
-                <td>{termsInWords(each)}</td>
-                <td>{each.inviter}</td>
-                <td>
-                  <Day atMs={each.untilMs} />
-                </td>
-                <td>
-                  {isAdmin && (
-                    <AskedChange
-                      id={`key-${each.keyId}`}
-                      label="Revoke"
-                      title={`Revoke the invitation for ${each.name}`}
-                      change="revokeKey"
-                      values={{ keyId: each.keyId }}
-                    >
-                      Its link stops working.
-                    </AskedChange>
-                  )}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
+      <Table
+        columns={['Name', 'Gets', 'Invited by', 'Expires', '']}
+        empty="None is pending."
+        rows={invitations.map((each) => [
+          each.name,
+          termsInWords(each),
+          each.inviter,
+          <Day atMs={each.untilMs} />,
+          isAdmin && (
+            <AskedChange
+              id={`key-${each.keyId}`}
+              label="Revoke"
+              title={`Revoke the invitation for ${each.name}`}
+              change="revokeKey"
+              values={{ keyId: each.keyId }}
+            >
+              Its link stops working.
+            </AskedChange>
+          ),
+        ])}
+      />
       {isAdmin && (
         <details class="signs">
           <summary>Invite somebody</summary>
@@ -96,40 +83,73 @@ export function MadeInvitation() {
   )
 }
 
-export function TeamsPart({ teams }: { readonly teams: readonly ShownTeam[] }) {
-  if (teams.length === 0) return null
+export function TeamsPart({
+  teams,
+  isAdmin,
+}: {
+  readonly teams: readonly ShownTeam[]
+  readonly isAdmin: boolean
+}) {
+  if (teams.length === 0 && !isAdmin) return null
   return (
     <section>
       <h2>Teams</h2>
-      <table>
-        <Columns names={['Name', 'Roles', 'Members']} />
-        <tbody>
-          {teams.map(({ name, roles, members }) => (
-            <tr>
-              <th scope="row">
-                <Link to={`/accounts/${name}`}>{name}</Link>
-              </th>
-              <td>{rolesInWords(roles) || <span class="soft">none</span>}</td>
-              <td>{members.length}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Table
+        columns={['Name', 'Roles', 'Members']}
+        empty="There is none. Create one, and its roles hold for all its members."
+        rows={teams.map(({ name, roles, members }) => [
+          <Link to={`/accounts/${name}`}>{name}</Link>,
+          rolesInWords(roles) || <span class="soft">none</span>,
+          members.length,
+        ])}
+      />
+      {isAdmin && (
+        <FoldedChange title="Create a team" label="Create" change="createTeam">
+          <Field label="Name" name="name" required maxLength={64} placeholder="web" />
+        </FoldedChange>
+      )}
     </section>
   )
 }
 
-export function Members({ of: { members } }: { readonly of: ShownTeam }) {
-  if (members.length === 0) return <span class="soft">None.</span>
+export function MembersPart({
+  of: { name: team, members },
+  isAdmin,
+}: {
+  readonly of: ShownTeam
+  readonly isAdmin: boolean
+}) {
   return (
-    <span class="tags">
-      {members.map(({ name, group }) => (
-        <span>
-          <Link to={`/accounts/${name}`}>{name}</Link>
-          {group !== undefined && <span class="soft"> (group {group})</span>}
-        </span>
-      ))}
-    </span>
+    <section>
+      <h2>Members</h2>
+      <Table
+        columns={['Name', '']}
+        empty={isAdmin ? 'None yet. Add one, or map an SSO group to this team.' : 'None.'}
+        rows={members.map(({ name, group }) => [
+          <Link to={`/accounts/${name}`}>{name}</Link>,
+          group === undefined ? (
+            isAdmin && (
+              <AskedChange
+                id={`member-${name}`}
+                label="Remove"
+                title={`Remove ${name} from ${team}`}
+                change="removeTeamMember"
+                values={{ team, name }}
+              >
+                {name} loses the roles of the team, and so do their tokens.
+              </AskedChange>
+            )
+          ) : (
+            <span class="soft">through the group {group}</span>
+          ),
+        ])}
+      />
+      {isAdmin && (
+        <FoldedChange title="Add a member" label="Add" change="addTeamMember" values={{ team }}>
+          <NameField />
+        </FoldedChange>
+      )}
+    </section>
   )
 }
 
@@ -160,22 +180,5 @@ export function Memberships({ of: { teams, ssoIssuer, untilMs, ended } }: { read
         </p>
       )}
     </>
-  )
-}
-
-export function BackupNotice({ inherited }: { readonly inherited: readonly string[] }) {
-  if (inherited.length === 0) return null
-  return (
-    <section class="notice">
-      <h2>Choose who can take backups</h2>
-      <p>
-        A backup has all packages and secrets. Accounts and tokens from before the upgrade can take one until
-        you choose, with <code>ggen-market access backups</code>.
-      </p>
-      <details open={inherited.length <= 10}>
-        <summary>Who has inherited this right ({inherited.length})</summary>
-        <p>{inherited.join(', ')}</p>
-      </details>
-    </section>
   )
 }

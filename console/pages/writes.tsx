@@ -1,113 +1,96 @@
 import type { ShownWrite, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { Page } from '../../src/interface/answer.js'
-import type { MarketplaceError } from '../../src/model/error.js'
-import { Layout } from '../layout.js'
-import { Age, Link, NextPage, Prose } from '../parts.js'
-import { AccountsNav } from './account.js'
+import { actionInWords } from '../../src/model/write-filter.js'
+import { AdminFrame } from '../admin/admin-frame.js'
+import { Checkbox, Field } from '../change-form.js'
+import { Age, Link, NextPage } from '../parts.js'
+import { type Signed, SignedPart } from '../signed-part.js'
+import { useSite } from '../site.js'
+import { Table } from '../table.js'
 
-/** The entries to ask for. An admin signs exactly this. */
-export interface WritesQuery {
-  readonly account?: string | undefined
-  readonly pageToken?: string | undefined
-  readonly pageSize: number
-}
+/** The filters in the address of the page. */
+type Query = Readonly<Record<string, string>>
 
-/**
- * Who wrote what. Only a call that an admin signed can read it, so the page first comes without entries. A script signs the call with the key of the
- * browser, and gets the page again.
- */
+/** Who wrote what. */
 export function WritesPage({
   me,
   query,
+  signed,
   found,
 }: {
   readonly me: WhoAmI
-  readonly query: WritesQuery
-  /** Absent: nobody signed the call yet. */
-  readonly found: Page<ShownWrite> | MarketplaceError | undefined
+  readonly query: Query
+  /** The arguments of the call. An admin signs exactly these. */
+  readonly signed: object
+  readonly found: Signed<Page<ShownWrite>>
 }) {
-  const { account } = query
+  const { path } = useSite()
+  const filters = (
+    <form class="fields wide filters" action={path('/writes')}>
+      <Field label="Account" name="account" value={query.account} />
+      <Field label="Action" name="action" placeholder="publish, role" value={query.action} />
+      <Field label="Scope or package" name="scope" placeholder="@acme" value={query.scope} />
+      <Field label="First day (UTC)" name="from" type="date" value={query.from} />
+      <Field label="Last day" name="to" type="date" value={query.to} />
+      <Checkbox label="Only refused" name="refused" checked={query.refused !== undefined} />
+      <button type="submit">Filter</button>
+    </form>
+  )
   return (
-    <Layout title="Audit log" place="account" signsFor={me.clusterId}>
-      <header class="heading">
-        <h1>{account === undefined ? 'Audit log' : `Audit log of ${account}`}</h1>
-        <AccountsNav isAdmin current="writes" />
-      </header>
-      <div id="live" data-signed-call="ListWrites" data-arguments={JSON.stringify(query)}>
-        <div class="wide">
-          {found === undefined && <p class="soft signs">Asking the registry…</p>}
-          {found === undefined ? (
-            <p class="soft if-not-signs">
-              Only admins can see this, and only with a key of this browser.{' '}
-              <Link to="/account">Your account</Link> shows how to add one. Or run{' '}
-              <code>ggen-market access audit</code>.
-            </p>
-          ) : 'entries' in found ? (
-            <Writes page={found} account={account} />
-          ) : (
-            <p class="refusal" role="alert">
-              <Prose>{found.message}</Prose> <Prose>{found.help}</Prose>
-            </p>
-          )}
-        </div>
-      </div>
-    </Layout>
+    <AdminFrame me={me} page="/writes" above={filters}>
+      <SignedPart call="ListWrites" arguments={signed} found={found} who="admins" command="access audit">
+        {(page) => <Writes page={page} query={query} />}
+      </SignedPart>
+    </AdminFrame>
   )
 }
 
-function Writes({
-  page,
-  account,
-}: {
-  readonly page: Page<ShownWrite>
-  readonly account: string | undefined
-}) {
+export function Writes({ page, query }: { readonly page: Page<ShownWrite>; readonly query: Query }) {
+  const cursor = page.nextPageToken
   return (
     <>
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">When</th>
-            <th scope="col">Who</th>
-            <th scope="col">What</th>
-            <th scope="col" class="roomy">
-              Through
-            </th>
-            <th scope="col">Result</th>
-          </tr>
-        </thead>
-        <tbody>
-          {page.entries.map(({ writtenAtMs, keyId, outcome, door, ...write }) => (
-            <tr>
-              <td>
-                <Age atMs={writtenAtMs} />
-              </td>
-              <td title={keyId}>
-                {write.account === undefined ? (
-                  <code>{keyId ?? 'unsigned'}</code>
-                ) : (
-                  <Link to={`/accounts/${write.account}`}>{write.account}</Link>
-                )}
-              </td>
-              <td>
-                {actionInWords(write.action)} {write.about !== undefined && <strong>{write.about}</strong>}{' '}
-                {write.scope !== '*' && write.scope}
-              </td>
-              <td class="soft roomy">{door}</td>
-              <td>
-                {outcome === 'ok' ? <span class="soft">done</span> : <span class="refused">{outcome}</span>}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-      {page.entries.length === 0 && <p class="soft">Nothing was written yet.</p>}
-      <NextPage to="/writes" cursor={page.nextPageToken} query={account === undefined ? {} : { account }} />
+      <Table
+        class="writes"
+        columns={['What', 'Who', 'When', 'Result']}
+        empty={
+          cursor === undefined
+            ? 'The audit log has no such entry.'
+            : 'No match so far. The next page searches older entries.'
+        }
+        rows={page.entries.map(({ action, about, scope, details, account, keyId, ...write }) => [
+          <>
+            {actionInWords(action)} {about !== undefined && <strong>{about}</strong>}{' '}
+            {about && scope && scope !== '*' && 'in '}
+            {scope === '*' ? 'everywhere' : scope && <strong>{scope}</strong>}{' '}
+            <span class="below">
+              {details.map((detail) => {
+                const [name = '', ...value] = detail.split('=')
+                return (
+                  <>
+                    <span class="soft">{actionInWords(name)}</span>{' '}
+                    {value.join('=').replace(/:\d\d\.\d{3}Z$/, 'Z')}{' '}
+                  </>
+                )
+              })}
+            </span>
+          </>,
+          <span title={keyId}>
+            {account === undefined ? (
+              <code>{keyId ?? 'unsigned'}</code>
+            ) : (
+              <Link to={`/accounts/${account}`}>{account}</Link>
+            )}{' '}
+            <span class="soft">({write.door})</span>
+          </span>,
+          <Age atMs={write.writtenAtMs} />,
+          write.outcome === 'ok' ? (
+            <span class="soft">done</span>
+          ) : (
+            <span class="refused">{write.outcome}</span>
+          ),
+        ])}
+      />
+      <NextPage to="/writes" cursor={cursor} query={query} />
     </>
   )
-}
-
-/** `grantRole` → `grant role` */
-function actionInWords(action: string): string {
-  return action.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
 }

@@ -6,7 +6,9 @@ import { refuseCrossOriginForm, refuseOpenToken } from '../../src/gateway/reques
 import { sessionCookies, sessionIn } from '../../src/gateway/session-cookie.js'
 import { nameOfToken } from '../../src/gateway/token-name.js'
 import { MarketplaceError } from '../../src/model/error.js'
-import { AccountPage, OwnAccountPage, readAccount } from '../pages/account.js'
+import { readAdmin } from '../admin/admin-frame.js'
+import { DeletionPart } from '../admin/deletion.js'
+import { AccountPage, OwnAccountPage, PeopleFrame, readAccount } from '../pages/account.js'
 import { AccountsPage, readAccounts } from '../pages/accounts.js'
 import { InvitationPage } from '../pages/invitation.js'
 import { ifThere } from '../pages/package-data.js'
@@ -14,6 +16,7 @@ import { SignInPage, UnclaimedPage } from '../pages/sign-in.js'
 import { WelcomePage } from '../pages/welcome.js'
 import { returnPath } from '../return-path.js'
 import { SESSION_LABEL } from '../session-label.js'
+import { readSigned } from '../signed-part.js'
 import type { Asked, PageParts } from './page-parts.js'
 
 /** The pages on which people sign in, and change who may do what. */
@@ -35,13 +38,25 @@ export function accountRoutes(app: FastifyInstance, { gateway, path, show }: Pag
   )
   app.get<Asked>('/accounts', (request, reply) =>
     show(request, reply, async (caller) => {
-      const found = await readAccounts(caller, request.query.cursor)
+      const found = await readAccounts(caller, request.query.cursor, gateway.clock.wallMs())
       return found.me.claimed ? <AccountsPage {...found} /> : <UnclaimedPage />
     }),
   )
-  app.get<{ Params: { readonly name: string } }>('/accounts/:name', (request, reply) =>
+  app.get<Asked & { Params: { readonly name: string } }>('/accounts/:name', (request, reply) =>
     show(request, reply, async (caller) => {
       const data = await readAccount(caller, request.params.name)
+      const { account } = data
+      if (request.query.delete !== undefined && !account.ended) {
+        const me = await readAdmin(caller, gateway.clock.wallMs())
+        const preview = await readSigned(gateway, request, reply, ({ people }) =>
+          people.previewDeletion(account.name),
+        )
+        return (
+          <PeopleFrame me={me} name={account.name}>
+            <DeletionPart account={account} preview={preview} />
+          </PeopleFrame>
+        )
+      }
       return data.me.account === data.account.name ? <OwnAccountPage {...data} /> : <AccountPage {...data} />
     }),
   )

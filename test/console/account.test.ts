@@ -93,7 +93,7 @@ describe.skipIf(browserPath === undefined)('the pages of accounts', () => {
     await client.publish({ metadata, signers: [laptop] }, content)
 
     await page.getByRole('link', { name: 'Audit log of bob' }).click()
-    await page.getByRole('cell', { name: 'publish acme/web@1.0.0' }).waitFor()
+    await page.getByRole('rowheader', { name: 'publish acme/web@1.0.0' }).waitFor()
     expect(await barriersOf(page)).toEqual([])
   })
 

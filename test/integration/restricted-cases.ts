@@ -40,6 +40,7 @@ const CASES = {
     GET /cli.tgz, GET /sign-in/start, GET /sign-in/callback, GET /packages/:name, GET /accounts, GET /accounts/:name, GET /writes,
     GET /webhooks, GET /account, GET /assets/:file, GET /login/key, GET /login/npm/:pageId, GET /login/cargo, GET /login/browser,
     GET /packages/:namespace/:name/settings, GET /namespaces/:namespace/settings,
+    GET /admin, GET /admin/tokens, GET /admin/sso, GET /admin/scopes, GET /admin/storage, GET /admin/takedown,
     FindAdvisories, CompareAdvisories, ListQuotas, List, Stats, SearchStats, VerifyIntegrity, ListPolicies, PreviewPurge, CheckVersion, ListPlugins,
     TryPlugin, ListNpmKeys, ListTrending, ListUsedTogether, ListSigners, ListLeaves, ProveVersions, WhoAmI, FindLogin, ListIssuers, FindIdentities,
     ListAccounts, ListTeams, ListInvitations, GetAccessSettings, ListAccessChanges, ListWrites, IsRevoked, PreviewRevocation, ListUpstreams, GetUpstreamCache,

@@ -185,6 +185,12 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'GET /packages/:namespace/:name/:version/:part': PACKAGE_PAGE,
   'GET /accounts': PAGE,
   'GET /accounts/:name': PAGE,
+  'GET /admin': PAGE,
+  'GET /admin/tokens': PAGE,
+  'GET /admin/sso': PAGE,
+  'GET /admin/scopes': PAGE,
+  'GET /admin/storage': PAGE,
+  'GET /admin/takedown': PAGE,
   // It must not wait for a majority: it shows why there is none. A node decides who sees the members.
   'GET /cluster': ANYONE,
   // A node decides by the signature of the browser.
