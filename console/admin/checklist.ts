@@ -72,8 +72,8 @@ export function checklist(facts: Facts): Check[] {
       title: 'TLS for the nodes',
       troubles: answering.flatMap(({ id, clients }) =>
         clients === undefined
-          ? `${id} has no TLS for its clients`
-          : when(clients.plainTextFrom.length > 0, `${id} had clients in plain text in the last day`),
+          ? `the clients of ${id} cannot use TLS`
+          : when(clients.plainTextFrom.length > 0, `clients of ${id} used plain text in the last day`),
       ),
       help: 'set `tls.mode` to `require`, which also refuses plain text between the members',
       manual: 'tls#turn-it-on',
@@ -86,7 +86,7 @@ export function checklist(facts: Facts): Check[] {
     },
     {
       title: 'A second admin',
-      troubles: when(admins.length < 2, `${admins[0]?.name} is the only admin`),
+      troubles: when(admins.length < 2, `the only admin is ${admins[0]?.name}`),
       help: 'invite another one: if the last admin loses their keys, nobody can change access',
       ...{ manual: 'people#invite-people', page: '/accounts' },
     },
@@ -117,7 +117,9 @@ export function checklist(facts: Facts): Check[] {
       troubles: nodes.flatMap((node) => {
         const { freeBytes = 0, sizeBytes = 0 } = node.disk ?? {}
         const isLow = freeBytes < sizeBytes * FREE_SHARE_MIN
-        return diskTrouble(node) ?? when(isLow, `${node.id} has only ${formatBytes(freeBytes)} free`)
+        return (
+          diskTrouble(node) ?? when(isLow, `the disk of ${node.id} has only ${formatBytes(freeBytes)} free`)
+        )
       }),
       help: 'make the disk larger, or free space',
       ...{ manual: 'disk-usage', page: '/admin/storage' },

@@ -60,7 +60,9 @@ export function OverviewPage({
               <h3>{title}</h3>
               <div>
                 {troubles.slice(0, TROUBLES_SHOWN).map((trouble) => (
-                  <p>{trouble}</p>
+                  <p>
+                    <Prose>{trouble}</Prose>
+                  </p>
                 ))}
                 {troubles.length > TROUBLES_SHOWN && <p>and {troubles.length - TROUBLES_SHOWN} more</p>}
                 <p class="soft">

@@ -54,8 +54,8 @@ export function ScopesPage({
         <h2>Restricted scopes</h2>
         <p class="intro">
           Only admins, and those with a role in a restricted scope, can read it. For everybody else its
-          packages look absent. Rules and retention are in the settings of each namespace, and{' '}
-          <Link to="/admin/storage">Storage</Link> lists them all.
+          packages look absent. Rules and retention are in the settings of each namespace, to which{' '}
+          <Link to="/admin/storage">Storage</Link> leads.
         </p>
         {settings?.backupsConfirmed ? (
           <FoldedChange title="Restrict a scope" label="Restrict" change="restrictScope">
@@ -99,7 +99,7 @@ function RestrictedPart({
         rows={readers.map(({ name, members, role, scope: held, untilMs }, at) => [
           <>
             <Link to={`/accounts/${name}`}>{name}</Link>{' '}
-            <span class="soft">{members.map((each) => each.name).join(', ')}</span>
+            {members.length > 0 && <span class="soft">({members.map((each) => each.name).join(', ')})</span>}
           </>,
           `${role} in ${held}`,
           <Day atMs={untilMs} />,

@@ -176,7 +176,6 @@ export function AccountsNav({
   current,
 }: {
   readonly current: 'welcome' | 'account' | 'accounts' | 'webhooks' | undefined
-  readonly isAdmin?: boolean
 }) {
   return (
     <nav class="parts" aria-label="Accounts">

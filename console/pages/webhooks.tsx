@@ -26,7 +26,7 @@ export function WebhooksPage({
     <Layout title="Webhooks" place="account" signsFor={me.clusterId}>
       <header class="heading">
         <h1>Webhooks</h1>
-        <AccountsNav isAdmin={isAdmin} current="webhooks" />
+        <AccountsNav current="webhooks" />
       </header>
       <section class="notice" id="made" hidden tabIndex={-1}>
         <h2>The secret of your webhook</h2>

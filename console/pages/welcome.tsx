@@ -1,7 +1,6 @@
 import { PASSWORD_LABEL, PASSWORD_LENGTH_MIN } from '../../src/client/password.js'
 import { ChangeForm } from '../change-form.js'
 import { Layout } from '../layout.js'
-import { rightsOf } from '../rights.js'
 import { rolesInWords } from '../role-words.js'
 import { setupLines } from '../setup-lines.js'
 import { useSite } from '../site.js'
@@ -17,7 +16,7 @@ export function WelcomePage({ me, account }: AccountData) {
       <header class="heading">
         <h1>Welcome, {account.name}</h1>
         <p class="soft">Your roles: {rolesInWords(roles) || 'none'}</p>
-        <AccountsNav isAdmin={rightsOf(roles, nowMs).isAdmin} current="welcome" />
+        <AccountsNav current="welcome" />
       </header>
       <div class="steps">
         <div id="live" class="signs">

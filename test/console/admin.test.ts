@@ -107,7 +107,7 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
   test('restricts a scope, sees who reads it, and changes the access mode', async () => {
     await go('/admin/scopes')
     await send('Restrict a scope', { scope: '@payroll' })
-    await row('finance bob reader in payroll/').waitFor()
+    await row('finance (bob) reader in payroll/').waitFor()
     await expectFlawless('admin-scopes')
     await agree('Unrestrict @payroll')
     await agree('Make the registry open')
