@@ -86,11 +86,17 @@ export class NpmClient {
 const DESCRIPTION = 'a package of the bench'
 
 /** A package of about this size that no compression makes smaller. */
-export async function npmArchive(name: string, version: string, bytes: number): Promise<Buffer> {
+export async function npmArchive(
+  name: string,
+  version: string,
+  bytes: number,
+  readme?: Buffer,
+): Promise<Buffer> {
   const manifest = Buffer.from(JSON.stringify({ name, version, description: DESCRIPTION }))
   const files = [
     { path: 'package/package.json', content: manifest },
     { path: 'package/data.bin', content: randomBytes(bytes) },
+    ...(readme === undefined ? [] : [{ path: 'package/README.md', content: readme }]),
   ].map(({ path, content }) => ({
     path,
     sizeBytes: content.length,

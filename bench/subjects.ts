@@ -13,6 +13,7 @@ import { get } from './get.js'
 import { growthOfClients, growthOfMembers, growthOfPackages, growthOfSizes, latency } from './growth.js'
 import { importing } from './import.js'
 import { manyPackages } from './many-packages.js'
+import { pages } from './pages.js'
 import { plugins } from './plugins.js'
 import { register } from './register.js'
 import type { SubjectText } from './report.js'
@@ -155,6 +156,12 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'The other nodes notice the closed connection at once. The first of them still waits 100 to 150 ms for the next heartbeat, ' +
       'because a connection can break while the leader lives. Then they elect a leader and compare their clocks.',
     measure: failover,
+  },
+  pages: {
+    title: 'The web UI',
+    about:
+      'Medians at one node. The gateway caches the versions of a package until it changes. A node sorts packages in memory, and reads them at the first list after its start.',
+    measure: pages,
   },
   import: {
     title: 'Importing many packages',
