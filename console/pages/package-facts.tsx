@@ -134,16 +134,14 @@ export function Facts({
             {job !== undefined && <dd class="soft">A job {job}</dd>}
           </>
         )}
-        {owners.length > 0 && (
-          <>
-            <dt>{owners.length === 1 ? 'Owner' : 'Owners'}</dt>
-            {owners.map((owner) => (
-              <dd>
-                <Who name={owner} />
-              </dd>
-            ))}
-          </>
-        )}
+        <dt>{owners.length === 1 ? 'Owner' : 'Owners'}</dt>
+        {owners.length === 0 && <dd>The admins</dd>}
+        {owners.map((owner) => (
+          <dd>
+            <Who name={owner} />
+          </dd>
+        ))}
+
         {metadata.keywords.length > 0 && (
           <>
             <dt>Keywords</dt>

@@ -9,7 +9,7 @@ import { PackageLines } from './package-lines.js'
 const ORDERS: Record<PackageOrder, string> = {
   name: 'Name',
   recent: 'Recently published',
-  downloads: 'Downloads in 90 days',
+  downloads: 'Downloads',
 }
 
 /** Reads a page of all packages. @throws INVALID_ARGUMENT, PAGE_TOKEN_INVALID */
@@ -53,6 +53,7 @@ export function PackagesPage({ order, format, page }: Awaited<ReturnType<typeof 
         </p>
       )}
       <PackageLines packages={page.entries} />
+      {order === 'downloads' && <p class="soft">Downloads of the last 90 days count.</p>}
       <NextPage to="/packages" cursor={page.nextPageToken} query={queryOf(order, format)} />
     </Layout>
   )
