@@ -1,13 +1,11 @@
-import type { PackageRef } from '../src/model/package-id.js'
-import { Link, PackageLink } from './parts.js'
-import { packagePage } from './site.js'
+import { Link } from './parts.js'
 
 /** A package beside another one. */
 export interface Neighbour {
-  readonly ref: PackageRef
+  readonly name: string
   readonly note: string
-  /** Whether this registry does not have it. */
-  readonly isMissing?: boolean
+  /** Absent if it has no page. */
+  readonly to?: string | undefined
 }
 
 /** Height of a line in pixels, as in the style sheet. */
@@ -19,64 +17,53 @@ export function PackageGraph({
   center,
   left,
   right,
-  hasMore,
 }: {
-  readonly center: PackageRef
+  readonly center: string
   readonly left: readonly Neighbour[]
   readonly right: readonly Neighbour[]
-  readonly hasMore: boolean
 }) {
-  const lines = Math.max(left.length + (hasMore ? 1 : 0), right.length, 1)
+  const lines = Math.max(left.length, right.length, 1)
   return (
     <section class="graph" aria-label="Dependency graph">
-      <div>
-        <h2>Dependents</h2>
-        <ul>
-          {left.map(({ ref, note }) => (
-            <li>
-              <PackageLink
-                to={{ ...(ref.namespace && { namespace: ref.namespace }), name: ref.name }}
-                part="dependencies"
-              />{' '}
-              <span class="soft">{note}</span>
-            </li>
-          ))}
-          {hasMore && (
-            <li>
-              <Link to={packagePage(center, 'dependents')}>All dependents</Link>
-            </li>
-          )}
-          {left.length === 0 && <li class="soft">nothing here</li>}
-        </ul>
-      </div>
+      <Side title="Dependents" of={left} empty="nothing here" />
       <Edges count={left.length} lines={lines} from="left" />
       <div class="center">
-        <p>{center.namespace === undefined ? center.name : `${center.namespace}/${center.name}`}</p>
+        <p>{center}</p>
       </div>
       <Edges count={right.length} lines={lines} from="right" />
-      <div>
-        <h2>Dependencies</h2>
-        <ul>
-          {right.map(({ ref, note, isMissing }) => (
-            <li>
-              {isMissing === true ? (
-                <span title="This registry does not have it">
-                  {ref.namespace !== undefined && `${ref.namespace}/`}
-                  {ref.name}
-                </span>
-              ) : (
-                <PackageLink
-                  to={{ ...(ref.namespace && { namespace: ref.namespace }), name: ref.name }}
-                  part="dependencies"
-                />
-              )}{' '}
-              <span class="soft">{isMissing === true ? 'not in this registry' : note}</span>
-            </li>
-          ))}
-          {right.length === 0 && <li class="soft">nothing</li>}
-        </ul>
-      </div>
+      <Side title="Dependencies" of={right} empty="nothing" />
     </section>
+  )
+}
+
+function Side({
+  title,
+  of,
+  empty,
+}: {
+  readonly title: string
+  readonly of: readonly Neighbour[]
+  readonly empty: string
+}) {
+  return (
+    <div>
+      <h2>{title}</h2>
+      <ul>
+        {of.map(({ name, note, to }) => (
+          <li>
+            {to === undefined ? (
+              name
+            ) : (
+              <Link to={to} class="name">
+                {name}
+              </Link>
+            )}{' '}
+            <span class="soft">{note}</span>
+          </li>
+        ))}
+        {of.length === 0 && <li class="soft">{empty}</li>}
+      </ul>
+    </div>
   )
 }
 

@@ -25,6 +25,7 @@ import { manualRoutes } from './routes/manual-routes.js'
 import { packageRoutes } from './routes/package-routes.js'
 import type { Asked } from './routes/page-parts.js'
 import { settingsRoutes } from './routes/settings-routes.js'
+import { upstreamRoutes } from './routes/upstream-routes.js'
 import { webhookRoutes } from './routes/webhook-routes.js'
 import type { Site } from './site.js'
 
@@ -34,6 +35,8 @@ const ROUTES = [
   manualRoutes,
   // Packages
   packageRoutes,
+  // Upstreams
+  upstreamRoutes,
   // Accounts
   accountRoutes,
   loginRoutes,

@@ -6,6 +6,7 @@ import { PUBLISHER_FORMS } from './publisher-forms.js'
 import { SSO_FORMS } from './sso-forms.js'
 import { STORAGE_FORMS } from './storage-forms.js'
 import { TAKEDOWN_FORMS } from './takedown-forms.js'
+import { UPSTREAM_FORMS } from './upstream-forms.js'
 import { WEBHOOK_FORMS } from './webhook-forms.js'
 
 /** Every change that can be made on a page. */
@@ -15,6 +16,7 @@ export const FORMS = {
   ...SSO_FORMS,
   ...STORAGE_FORMS,
   ...TAKEDOWN_FORMS,
+  ...UPSTREAM_FORMS,
   ...WEBHOOK_FORMS,
   ...PACKAGE_FORMS,
   ...POLICY_FORMS,

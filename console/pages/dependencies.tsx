@@ -1,29 +1,70 @@
+import { PACKAGE_MANAGERS } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { MarketplaceError, type StatusCode } from '../../src/model/error.js'
-import { type PackageRef, packageKey } from '../../src/model/package-id.js'
+import type { PackageMetadata } from '../../src/model/metadata.js'
+import { type PackageId, packageKey } from '../../src/model/package-id.js'
+import type { ReadDemand } from '../../src/model/read-demand.js'
 import type { ResolvedPackage } from '../../src/model/resolution.js'
 import { formatBytes } from '../../src/model/size.js'
 import type { Version } from '../../src/model/version.js'
 import { type Neighbour, PackageGraph } from '../package-graph.js'
 import { Count, PackageLink, Prose } from '../parts.js'
-import type { PackageData } from './package-data.js'
+import { packagePage, shownName, withoutVersion } from '../site.js'
+import { Table } from '../table.js'
+import { readSources } from '../upstream/dependency-sources.js'
+import { DependencyTables } from '../upstream/dependency-table.js'
+import { nativePage, UPSTREAM_FORMATS } from '../upstream/upstream-formats.js'
+import { ifThere, type PackageData } from './package-data.js'
 import { PackageFrame } from './package-frame.js'
 
 const DEPENDENTS_SHOWN = 12
 const ANY_VERSION = '0.0.0' as Version
 
-/** Reads what a package needs, what needs it, and everything that would be installed with it. */
-export async function readDependencies({ client }: GatewayCaller, { ref, shown, demand }: PackageData) {
-  const { id } = shown.version.metadata
-  const { dependencies } = shown.version.metadata
-  const wanted = { roots: [{ ref, requirement: `=${id.version}` }], locked: [id] }
+/** Reads what needs a package, and what each tool that can install it gets for its dependencies. */
+export async function readDependencies(
+  caller: GatewayCaller,
+  { ref, shown, demand, indexAliases = [] }: PackageData,
+) {
+  const { client } = caller
+  const { id, dependencies } = shown.version.metadata
+  const managers = PACKAGE_MANAGERS.filter((each) => shown.facts[each] !== undefined)
+  const [dependents, settings] = await Promise.all([
+    client.registry.listDependents(ref, { pageSize: DEPENDENTS_SHOWN, ...demand }),
+    ifThere(client.upstreams.list(demand)),
+  ])
+  const tools = await Promise.all(
+    managers.map(async (protocol) => {
+      const declared = UPSTREAM_FORMATS[protocol].declaredHere(shown.facts, indexAliases, dependencies)
+      return { protocol, sources: await readSources(caller, protocol, declared, { demand, settings }) }
+    }),
+  )
+  const needs: Neighbour[] = tools.flatMap(({ protocol, sources }) =>
+    sources
+      .filter(({ isDev }) => !isDev)
+      .map(({ name, requirement, hasPage, version }) => ({
+        name,
+        note: requirement,
+        to: hasPage ? nativePage({ protocol, name }, version, 'dependencies') : undefined,
+      })),
+  )
+  const own = managers.length === 0 ? await readResolution(caller, id, dependencies, demand) : undefined
+  return { dependents, tools, own, needs: own?.needs ?? needs, rules: settings?.rules ?? [] }
+}
+
+/** Only `ggen-market` uses the resolver of this registry. npm and cargo have their own, which know upstreams and take several versions. */
+async function readResolution(
+  { client }: GatewayCaller,
+  id: PackageId,
+  dependencies: PackageMetadata['dependencies'],
+  demand: ReadDemand,
+) {
+  const wanted = { roots: [{ ref: withoutVersion(id), requirement: `=${id.version}` }], locked: [id] }
   // One call tells which of them the registry has. Their versions do not matter.
   const asked = dependencies.map((each) => ({
-    id: { ...refOf(each), version: ANY_VERSION },
+    id: { ...withoutVersion(each), version: ANY_VERSION },
     requirement: '',
   }))
-  const [dependents, known, installed] = await Promise.all([
-    client.registry.listDependents(ref, { pageSize: DEPENDENTS_SHOWN, ...demand }),
+  const [known, installed] = await Promise.all([
     client.checkUpdates(asked, demand),
     client.resolveDependencies(wanted, demand).catch((error: unknown) => {
       if (error instanceof MarketplaceError) return error
@@ -31,65 +72,56 @@ export async function readDependencies({ client }: GatewayCaller, { ref, shown, 
     }),
   ])
   const missing = new Set(
-    known.updates.flatMap(({ id: each, latest }) => (latest === undefined ? [packageKey(each)] : [])),
+    known.updates.flatMap((each) => (each.latest === undefined ? [packageKey(each.id)] : [])),
   )
-  return { dependents, installed, missing }
+  const needs = dependencies.map((each): Neighbour => {
+    const name = packageKey(each)
+    if (missing.has(name)) return { name, note: 'not in this registry' }
+    const note = each.kind === 'normal' ? each.requirement : `${each.requirement} ${each.kind}`
+    return { name, note, to: packagePage(withoutVersion(each), 'dependencies') }
+  })
+  return { installed, needs }
 }
 
 export function DependenciesPage({
   data,
-  around: { dependents, installed, missing },
+  around: { dependents, tools, own, needs, rules },
 }: {
   readonly data: PackageData
   readonly around: Awaited<ReturnType<typeof readDependencies>>
 }) {
-  const { ref, shown } = data
-  const needs = shown.version.metadata.dependencies
-  const right: Neighbour[] = needs
-    .filter(({ kind }) => kind !== 'dev')
-    .map((each) => ({
-      ref: each,
-      note: each.kind === 'normal' ? each.requirement : `${each.requirement} ${each.kind}`,
-      isMissing: missing.has(packageKey(each)),
-    }))
-  const left = dependents.entries.map(({ id }) => ({ ref: id, note: id.version }))
-  const dev = needs.filter(({ kind }) => kind === 'dev')
+  const { ref, shown, format } = data
+  const left: Neighbour[] = dependents.entries.map((each) => ({
+    name: shownName(each.id, format),
+    note: each.id.version,
+    to: packagePage(withoutVersion(each.id), 'dependencies'),
+  }))
+  if (dependents.nextPageToken !== undefined)
+    left.push({ name: 'All dependents', note: '', to: packagePage(ref, 'dependents') })
+  // The tables have them all.
+  const more = own === undefined ? needs.length - DEPENDENTS_SHOWN : 0
+  const right =
+    more > 0 ? [...needs.slice(0, DEPENDENTS_SHOWN), { name: '', note: `and ${more} more` }] : needs
   return (
     <PackageFrame data={data} part="dependencies">
-      <PackageGraph center={ref} left={left} right={right} hasMore={dependents.nextPageToken !== undefined} />
-      <section class="wide" hidden={shown.version.yanked}>
-        <h2>
-          What <code>ggen-market add</code> installs
-        </h2>
-        {installed instanceof MarketplaceError ? (
-          <NotResolved error={installed} />
-        ) : (
-          <Installed packages={installed.packages} />
-        )}
-      </section>
-      {dev.length > 0 && (
+      {tools.map((each) => (
+        <DependencyTables {...each} rules={rules} />
+      ))}
+      <PackageGraph center={shownName(ref, format)} left={left} right={right} />
+      {own !== undefined && !shown.version.yanked && (
         <section class="wide">
-          <h2>Only to develop it</h2>
-          <ul class="tags">
-            {dev.map((each) => (
-              <li>
-                {missing.has(packageKey(each)) ? (
-                  packageKey(each)
-                ) : (
-                  <PackageLink to={refOf(each)} part="dependencies" />
-                )}{' '}
-                <span class="soft">{each.requirement}</span>
-              </li>
-            ))}
-          </ul>
+          <h2>
+            What <code>ggen-market add</code> installs
+          </h2>
+          {own.installed instanceof MarketplaceError ? (
+            <NotResolved error={own.installed} />
+          ) : (
+            <Installed packages={own.installed.packages} />
+          )}
         </section>
       )}
     </PackageFrame>
   )
-}
-
-function refOf({ namespace, name }: PackageRef): PackageRef {
-  return namespace === undefined ? { name } : { namespace, name }
 }
 
 /** Codes of errors that say nothing about the packages. Another try may have an answer. */
@@ -111,7 +143,6 @@ export function NotResolved({ error }: { readonly error: MarketplaceError }) {
           <pre tabIndex={0}>{explanation}</pre>
         </details>
       )}
-      <p class="soft">It takes one version of each package. npm can install several, so it may succeed.</p>
     </div>
   )
 }
@@ -124,38 +155,23 @@ function Installed({ packages }: { readonly packages: readonly ResolvedPackage[]
         <Count of={packages.length} one="package" />, <span class="number">{formatBytes(size)}</span> to
         download
       </p>
-      {packages.length > 1 && (
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Package</th>
-              <th scope="col">Version</th>
-              <th scope="col" class="number">
-                Size
-              </th>
-              <th scope="col">Required by</th>
-            </tr>
-          </thead>
-          <tbody>
-            {packages.toReversed().map(({ version: { id, sizeBytes }, requiredBy }) => (
-              <tr>
-                <th scope="row">
-                  <PackageLink to={id} part="dependencies" />
-                </th>
-                <td class="version">{id.version}</td>
-                <td class="number">{formatBytes(sizeBytes)}</td>
-                <td class="soft">
-                  {requiredBy
-                    .flatMap((each) => (each.id === undefined ? [] : [packageKey(each.id)]))
-                    .slice(0, 4)
-                    .join(', ') || 'this page'}
-                  {requiredBy.length > 4 && ` and ${requiredBy.length - 4} more`}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
+      <Table
+        columns={['Package', 'Version', { name: 'Size', class: 'number' }, 'Required by']}
+        rows={(packages.length > 1 ? packages : [])
+          .toReversed()
+          .map(({ version: { id, sizeBytes }, requiredBy }) => [
+            <PackageLink to={id} part="dependencies" />,
+            id.version,
+            formatBytes(sizeBytes),
+            <span class="soft">
+              {requiredBy
+                .flatMap((each) => (each.id === undefined ? [] : [packageKey(each.id)]))
+                .slice(0, 4)
+                .join(', ') || 'this page'}
+              {requiredBy.length > 4 && ` and ${requiredBy.length - 4} more`}
+            </span>,
+          ])}
+      />
     </>
   )
 }

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { formatCount } from '../../src/model/count.js'
 import type { ClusterId } from '../../src/model/node-id.js'
-import { installLines } from '../install-lines.js'
+import { type InstallLine, installLines } from '../install-lines.js'
 import { Layout } from '../layout.js'
 import { Age, Flags, FormatLabel, Link } from '../parts.js'
 import { powersIn } from '../settings/powers.js'
@@ -82,7 +82,7 @@ export function PackageFrame({
             </p>
           )}
           {part === undefined && shown.version.content !== undefined && !yanked && (
-            <InstallLines data={data} />
+            <InstallLines lines={installLines(id, shown.facts, isLatest)} />
           )}
           <nav class="parts" aria-label="Package">
             {TABS.map((tab) => (
@@ -104,9 +104,8 @@ export function PackageFrame({
 }
 
 /** The command for each tool. Without scripts, all tools can be chosen too. */
-function InstallLines({ data: { shown, isLatest } }: { readonly data: PackageData }) {
+export function InstallLines({ lines }: { readonly lines: readonly InstallLine[] }) {
   const { url } = useSite()
-  const lines = installLines(shown.version.metadata.id, shown.facts, isLatest)
   return (
     <div class="install">
       <fieldset>

@@ -34,6 +34,7 @@ export function PackagesPage({ order, format, page }: Awaited<ReturnType<typeof 
               {each ?? 'All'}
             </Link>
           ))}
+          <Link to="/upstream">From upstreams</Link>
         </nav>
         <nav class="parts" aria-label="Sort by">
           {PACKAGE_ORDERS.map((each) => (

@@ -4,6 +4,7 @@ import type { TextPart } from '../../src/model/search-hit.js'
 import { Layout } from '../layout.js'
 import { Age, Count, Flags, FormatLabel, Link, Matched } from '../parts.js'
 import { facetText, packagePage, searchPage, shownName, useSite, withoutVersion } from '../site.js'
+import { CachedHits, readCachedHits } from '../upstream/cached-list.js'
 
 const FACETS = {
   kinds: 'Kind',
@@ -17,14 +18,21 @@ const HITS_SHOWN = 20
 
 /** Reads a page of hits, with the counts of what one could narrow the search to. */
 export async function readSearch(client: MarketplaceClient, query: string, cursor: string | undefined) {
-  const [found, counted] = await Promise.all([
+  const [found, counted, cached] = await Promise.all([
     client.search({ query, pageSize: HITS_SHOWN, pageToken: cursor, highlight: true }),
     client.facets({ query, facets: Object.keys(FACETS) as (keyof typeof FACETS)[] }),
+    cursor === undefined ? readCachedHits(client, query) : [],
   ])
-  return { query, found, facets: counted.facets, isFirst: cursor === undefined }
+  return { query, found, cached, facets: counted.facets, isFirst: cursor === undefined }
 }
 
-export function SearchPage({ query, found, facets, isFirst }: Awaited<ReturnType<typeof readSearch>>) {
+export function SearchPage({
+  query,
+  found,
+  cached,
+  facets,
+  isFirst,
+}: Awaited<ReturnType<typeof readSearch>>) {
   const { path } = useSite()
   const { hits, total, read, relaxed, nextPageToken } = found
   return (
@@ -32,7 +40,11 @@ export function SearchPage({ query, found, facets, isFirst }: Awaited<ReturnType
       <div id="live" class="beside" aria-busy="false">
         <section aria-labelledby="found">
           <h1 id="found" class="small">
-            {total === 0 ? 'No package found' : <Count of={total} one="package" />}
+            {total === 0 ? (
+              `No package ${cached.length === 0 ? 'found' : 'of this registry'}`
+            ) : (
+              <Count of={total} one="package" />
+            )}
             {query !== '' && total > 0 && <span class="soft"> for {query}</span>}
           </h1>
           {read !== undefined && (
@@ -44,7 +56,7 @@ export function SearchPage({ query, found, facets, isFirst }: Awaited<ReturnType
           {relaxed && total > 0 && (
             <p>No package has all of these words, so some have only a part of them.</p>
           )}
-          {total === 0 && <NothingFound />}
+          {total === 0 && cached.length === 0 && <NothingFound />}
           <ol class="hits">
             {hits.map(({ summary, highlight }) => {
               const { id, description, license, kind, publishedAtMs, yanked, deprecated, format } = summary
@@ -76,6 +88,7 @@ export function SearchPage({ query, found, facets, isFirst }: Awaited<ReturnType
               )}
             </nav>
           )}
+          <CachedHits query={query} hits={cached} />
         </section>
         {total > 1 && (
           <aside aria-label="Narrow the search">

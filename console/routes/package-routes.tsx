@@ -18,6 +18,7 @@ import { readTrust, TrustPage } from '../pages/trust.js'
 import { readVersions, VersionsPage } from '../pages/versions.js'
 import { Readmes } from '../readmes.js'
 import { PACKAGE_PARTS, type PackagePart, packagePage, plainPackagePath } from '../site.js'
+import { upstreamPageOr } from '../upstream/upstream-pages.js'
 import type { PageParts } from './page-parts.js'
 
 interface Asked {
@@ -85,10 +86,17 @@ export function packageRoutes(app: FastifyInstance, { gateway, folder, path, sho
       const page = tab === undefined ? firstPage : PACKAGE_PARTS.includes(tab) && tabs[tab]
       if (!page)
         throw notFound(`a package has no page ${JSON.stringify(tab)}`, 'follow a link on its first page')
-      const query = versionIn({ ...ref, version: isPart ? LATEST : (version ?? LATEST) })
-      const ask = () => query.version && caller.client.get(query)
-      const data = await readPackage(gateway, caller, query).catch((error) => throwTakedownOr(error, ask))
-      return page(caller, data, request.query)
+      const wanted = isPart ? LATEST : (version ?? LATEST)
+      const readOwn = async () => {
+        const query = versionIn({ ...ref, version: wanted })
+        const ask = () => query.version && caller.client.get(query)
+        return readPackage(gateway, caller, query).catch((error) => throwTakedownOr(error, ask))
+      }
+      const asked = { ...ref, version: wanted, part: tab, cursor: request.query.cursor }
+      return readOwn().then(
+        (data) => page(caller, data, request.query),
+        (absence) => upstreamPageOr(absence, caller, asked, gateway.changes.index),
+      )
     })
   // A hook, so that it also serves the pages of a package that other routes have.
   app.addHook('preHandler', async (request, reply) => {

@@ -77,6 +77,8 @@ export const METHOD_ACCESS = {
   FetchUpstreamVersion: 'read',
   ListUpstreamKeys: 'read',
   TryUpstream: 'read',
+  DescribeUpstreamPackage: 'read',
+  ListUpstreamPackages: 'read',
   GetUpstreamCache: 'account',
   GetUpstreamAttestations: 'read',
   ListPolicies: 'read',

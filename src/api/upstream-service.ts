@@ -7,6 +7,7 @@ import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { RegistryContext } from '../registry/context.js'
 import { checkIndex, openView } from '../registry/read-view.js'
 import { cacheEntries, evictable, usageOf } from '../registry/upstream/cache-usage.js'
+import { CachedPackages } from '../registry/upstream/cached-packages.js'
 import { tryUpstream } from '../registry/upstream/try-upstream.js'
 import { readAttestations } from '../registry/upstream/upstream-attestations.js'
 import { UpstreamKeys } from '../registry/upstream/upstream-keys.js'
@@ -25,6 +26,7 @@ const PART_BYTES_MAX = 3 * 1024 * 1024
 export function upstreamService(registry: RegistryContext, api: ApiContext): UpstreamServiceHandlers {
   const { historyId } = registry.state
   const packages = new UpstreamPackages(registry)
+  const cached = new CachedPackages(registry)
   const keys = new UpstreamKeys(registry)
   return {
     ListUpstreams: unary(api, 'ListUpstreams', async (request, options) => {
@@ -92,6 +94,20 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
             unusedDays,
           })),
       }
+    }),
+    DescribeUpstreamPackage: unary(api, 'DescribeUpstreamPackage', async (request) => {
+      const { protocol, name, version, mayAsk, minIndex } = request
+      checkIndex(minIndex, 'min_index')
+      const query = { version: version || undefined, mayAsk, minIndex }
+      const { shown, versions, ...found } = await packages.describe(
+        { protocol: protocolOf(protocol), name },
+        query,
+      )
+      return { ...found, ...shown, versions: versions.map((each) => ({ ...each, tags: [...each.tags] })) }
+    }),
+    ListUpstreamPackages: unary(api, 'ListUpstreamPackages', async (request, options) => {
+      await using view = await openView(registry, readDemandFromMessage(request), options)
+      return { index: view.appliedIndex, historyId, ...(await cached.list(view, request)) }
     }),
     TryUpstream: unary(api, 'TryUpstream', ({ name }) => tryUpstream(registry, name)),
     GetUpstreamAttestations: unary(api, 'GetUpstreamAttestations', async ({ name, version }) => ({

@@ -24,7 +24,7 @@ export function readIndexDocument(
   const versions: OfferedVersion[] = []
   for (const line of text.split('\n')) {
     if (line.trim() === '') continue
-    let entry: { name?: unknown; vers?: unknown; cksum?: unknown; pubtime?: unknown } | null
+    let entry: Readonly<Record<string, unknown>> | null
     try {
       entry = JSON.parse(line)
     } catch {
@@ -40,6 +40,7 @@ export function readIndexDocument(
       hash: entry.cksum,
       ...(publishedAtMs > 0 && { publishedAtMs }),
       ...(entry.name !== name && { spelling: entry.name }),
+      ...(entry.yanked === true && { isYanked: true }),
     })
   }
   // A copy, as in `readNpmDocument`.

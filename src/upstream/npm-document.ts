@@ -10,6 +10,9 @@ export interface OfferedVersion {
   readonly license?: string | undefined
   /** The hash that the upstream names for the archive, as it writes it. */
   readonly hash?: string | undefined
+  readonly tags?: readonly string[]
+  readonly isDeprecated?: true
+  readonly isYanked?: true
 }
 
 /** A document about a package, as it is kept in memory. */
@@ -71,6 +74,9 @@ export function readNpmDocument(
       .replace(/^(\d+\.\d+\.\d+)-?/, '$1-')
   const versions: Record<string, unknown> = Object.create(null)
   const offered: OfferedVersion[] = []
+  const tags = new Map<unknown, string[]>()
+  for (const [tag, version] of Object.entries(isObject(given['dist-tags']) ? given['dist-tags'] : {}))
+    if (tags.get(version)?.push(tag) === undefined) tags.set(version, [tag])
   for (const [version, manifest] of Object.entries(manifests)) {
     if (!isObject(manifest) || manifest.name !== name || plain(manifest.version) !== plain(version)) continue
     const { dist } = manifest
@@ -83,6 +89,8 @@ export function readNpmDocument(
       ...(publishedAtMs > 0 && { publishedAtMs }),
       ...(license !== undefined && { license }),
       hash: String(dist.integrity ?? dist.shasum),
+      ...(tags.has(version) && { tags: tags.get(version) ?? [] }),
+      ...(Boolean(manifest.deprecated) && { isDeprecated: true }),
     })
   }
   // Mirrors that ignore case may give a document the name of another package, such as `FileList` for `filelist`.

@@ -31,6 +31,8 @@ export const DOCUMENT_LIMITS = {
   waitMs: 50_000,
   /** The same if the upstream is down, and the caller has something else to serve. */
   waitWhileDownMs: 1_000,
+  /** The same for a person who opens a page. */
+  waitForPageMs: 3_000,
   /** Compressed documents that are cached in memory. */
   cachedBytesMax: 128 * 1024 * 1024,
   bodyBytesMax: 256 * 1024 * 1024,
@@ -70,6 +72,7 @@ export interface FindOptions {
   readonly isNew?: boolean
   /** Whether the caller has something to serve if the upstream is down. */
   readonly hasFallback?: boolean
+  readonly isForPage?: boolean
 }
 
 /**
@@ -90,7 +93,7 @@ export class UpstreamDocuments {
 
   async find(upstream: ReachedUpstream, name: string, options: FindOptions = {}): Promise<UpstreamResponse> {
     const { client, clock } = this.parts
-    const key = `${upstream.protocol} ${upstream.url} ${name}`
+    const key = keyOf(upstream, name)
     const known = this.#known.get(key)
     const freshMs = known?.outcome.kind === 'absent' ? DOCUMENT_LIMITS.absentMs : DOCUMENT_LIMITS.freshMs
     if (options.isNew !== true && known !== undefined && clock.monotonicMs() - known.askedMs < freshMs)
@@ -101,10 +104,23 @@ export class UpstreamDocuments {
     const asking = this.#asking.get(key) ?? this.#ask(upstream, name, key, canUseStale)
     this.#asking.set(key, asking)
     const isBrief = client.isDown(upstream) && (stale !== undefined || options.hasFallback === true)
-    const outcome = await this.#within(upstream, asking, isBrief ? 'waitWhileDownMs' : 'waitMs')
+    const usual = options.isForPage === true ? 'waitForPageMs' : 'waitMs'
+    const outcome = await this.#within(upstream, asking, isBrief ? 'waitWhileDownMs' : usual)
     return outcome.kind === 'away' && stale !== undefined
       ? { ...stale, staleBecause: outcome.error }
       : outcome
+  }
+
+  /** Returns the last answer, however old, and asks nobody. */
+  peek(upstream: ReachedUpstream, name: string): UpstreamResponse | undefined {
+    return this.#known.peek(keyOf(upstream, name))?.outcome
+  }
+
+  /** Returns what a document says about a version, and asks nobody. */
+  async manifestIn(upstream: ReachedUpstream, document: Uint8Array, version: string) {
+    const settings = async () => ({ template: '', isAuthRequired: false })
+    const parts = { thread: this.parts.thread, upstream, settings }
+    return (await UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version))?.manifest
   }
 
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
@@ -125,7 +141,7 @@ export class UpstreamDocuments {
   #within(
     upstream: ReachedUpstream,
     asking: Promise<UpstreamResponse>,
-    limit: 'waitMs' | 'waitWhileDownMs',
+    limit: 'waitMs' | 'waitWhileDownMs' | 'waitForPageMs',
   ): Promise<UpstreamResponse> {
     return new Promise((resolve) => {
       const timer = this.parts.clock.after(DOCUMENT_LIMITS[limit], () => {
@@ -197,6 +213,10 @@ export class UpstreamDocuments {
     this.#cargoSettings.set(upstream.url, { ...settings, askedMs })
     return settings
   }
+}
+
+function keyOf({ protocol, url }: ReachedUpstream, name: string): string {
+  return `${protocol} ${url} ${name}`
 }
 
 const ENTRY_BYTES = 200

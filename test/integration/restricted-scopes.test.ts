@@ -118,6 +118,7 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   PreviewRevocation: [ada, member].map(({ keyId }) => ({ keyId, compromisedSinceMs: 1 })),
   IsRevoked: [{ keyId: member.keyId }],
   GetUpstreamCache: [{}, { preview: { sizeBytesMax: 1 } }],
+  ...{ DescribeUpstreamPackage: UPSTREAM, ListUpstreamPackages: [{}, { query: 'zebra' }] },
   ListUpstreams: [{ packages: ['payroll/zebracanary'] }],
   ...{ FindUpstreamPackage: UPSTREAM, FetchUpstreamVersion: UPSTREAM, GetUpstreamAttestations: UPSTREAM },
   ...{

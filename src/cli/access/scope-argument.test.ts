@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseAccessScope } from '../../access/access-scope.js'
-import { parsePatternArgument, parseScopeArgument } from './scope-argument.js'
+import { parsePatternArgument } from '../../client/typed-upstream.js'
+import { parseScopeArgument } from './scope-argument.js'
 
 test('a scope is a package, a namespace or everything', () => {
   expect(parseScopeArgument('acme/web', 'SCOPE')).toEqual({ namespace: 'acme', name: 'web' })

@@ -1,9 +1,7 @@
 import { type AccessScope, parseAccessScope } from '../../access/access-scope.js'
-import { type NamePattern, toNamePattern } from '../../access/upstream.js'
-import { FORMATS, managerOf } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
-import { canonicalScope, typedNamespace } from '../../model/typed-namespace.js'
+import { canonicalScope } from '../../model/typed-namespace.js'
 
 /** Reads a scope that the user typed. The error shows all of it, not only the part that is wrong. @throws INVALID_NAME */
 export function parseScopeArgument(text: string, field: string): AccessScope {
@@ -19,15 +17,6 @@ export function parseScopeArgument(text: string, field: string): AccessScope {
       cause: error,
     })
   }
-}
-
-/** Reads names of an upstream that the user typed. Every spelling of a namespace becomes `@acme/*`. @throws INVALID_NAME */
-export function parsePatternArgument(text: string, field: string): NamePattern {
-  const namespace = typedNamespace(text)
-  // Patterns name crates without their namespace, so `crates/` would silently match none of them.
-  const isScope =
-    namespace !== undefined && (FORMATS[managerOf({ namespace })].hasScopes || text.startsWith('@'))
-  return toNamePattern(isScope ? `@${namespace}/*` : text, field)
 }
 
 /** Reads one of a few words that the user typed. @throws INVALID_ARGUMENT */

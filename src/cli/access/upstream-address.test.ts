@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { toArchiveOrigins } from '../../access/upstream.js'
-import { addressIn, originIn, readUpstreamToken } from './upstream-address.js'
+import { addressIn, originIn } from '../../client/typed-upstream.js'
+import { readUpstreamToken } from './upstream-address.js'
 
 async function tokenOf(text: string, more = {}): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'ggen-token-'))

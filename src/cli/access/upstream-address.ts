@@ -1,28 +1,7 @@
 import { readFile } from 'node:fs/promises'
-import { withoutCredentials } from '../../model/address.js'
+import { isUpstreamToken, upstreamTokenOf } from '../../client/typed-upstream.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
-
-/** What apply accepts: a token, perhaps after its scheme. */
-const TOKEN = /^([A-Za-z-]{1,32} )?[!-~]{1,4096}$/
-
-/** Returns the address of an upstream as it is signed. @throws INVALID_ARGUMENT if it has a password, since signed texts are public */
-export function addressIn(given: string): string {
-  if (!/:\/\/[^/]*@/.test(given)) return given.replace(/^sparse\+/, '').replace(/\/+$/, '')
-  throw new MarketplaceError({
-    reason: 'INVALID_ARGUMENT',
-    field: 'URL',
-    message: `${withoutCredentials(given)} has a name or a password, which every reader would see`,
-    help: 'write the password into a file, and use --user NAME --token-file FILE',
-  })
-}
-
-/** Returns the origin of an address; a bare host stands for HTTPS. Returns other texts as they are. */
-export function originIn(given: string): string {
-  const text = given.trim()
-  const address = text.includes('://') ? text : `https://${text}`
-  return URL.canParse(address) && /^https?:/i.test(address) ? new URL(address).origin : text
-}
 
 /** Returns the secret that nodes send to an upstream. @throws FILE_INVALID, INVALID_ARGUMENT */
 export async function readUpstreamToken(options: {
@@ -43,9 +22,8 @@ export async function readUpstreamToken(options: {
   })
   const text = decodeFileText(bytes, (why) => refusedToken(path, `cannot be read: ${why}`)).trim()
   if (text === '') throw refusedToken(path, 'is empty')
-  // RFC 7617 §2.
-  const token = user === undefined ? text : `Basic ${Buffer.from(`${user}:${text}`).toString('base64')}`
-  if (TOKEN.test(token)) return Buffer.from(token)
+  const token = upstreamTokenOf(text, user)
+  if (isUpstreamToken(token)) return Buffer.from(token)
   throw refusedToken(
     path,
     'has several lines or words, more than 4,096 characters, or some that are not ASCII',

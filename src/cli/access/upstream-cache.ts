@@ -1,14 +1,11 @@
-import type { CacheLimit } from '../../access/upstream.js'
 import type { ShownUpstreamCache } from '../../client/calls/upstream-calls.js'
-import { parseByteSize } from '../../model/byte-size.js'
+import { parsePatternArgument, readCacheLimit } from '../../client/typed-upstream.js'
+import { amountText, limitText, totalOf } from '../../client/upstream-text.js'
 import { counted } from '../../model/count.js'
-import { MarketplaceError } from '../../model/error.js'
 import { formatBytes } from '../../model/size.js'
-import type { Amount, CacheUsage } from '../../model/upstream-package.js'
+import type { CacheUsage } from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { parsePatternArgument } from './scope-argument.js'
-import { daysOf } from './upstream-rule.js'
 
 interface CacheOptions {
   readonly maxSize?: string
@@ -47,16 +44,8 @@ export const addUpstreamCacheCommands: AddCommand = (parent, context) => {
       .action((patterns, _, command) => setPinned(context(command), name === 'pin', patterns))
 }
 
-async function cache(
-  context: CommandContext,
-  { maxSize, maxUnused, preview = false }: CacheOptions,
-): Promise<void> {
-  const given: CacheLimit = {
-    ...(maxSize !== undefined && { sizeBytesMax: maxSize === 'none' ? undefined : sizeOf(maxSize) }),
-    ...(maxUnused !== undefined && {
-      unusedDaysMax: maxUnused === 'none' ? undefined : daysOf(maxUnused, '--max-unused'),
-    }),
-  }
+async function cache(context: CommandContext, { preview = false, ...typed }: CacheOptions): Promise<void> {
+  const given = readCacheLimit(typed)
   const isGiven = Object.keys(given).length > 0
   const shown = await context.withCluster(async ({ upstreams }) => {
     const present = await upstreams.cache()
@@ -73,37 +62,18 @@ async function cache(
   )
 }
 
-/** @throws INVALID_ARGUMENT */
-function sizeOf(text: string): number {
-  const bytes = parseByteSize(text, '--max-size')
-  if (bytes > 0) return bytes
-  throw new MarketplaceError({
-    reason: 'INVALID_ARGUMENT',
-    field: '--max-size',
-    message: `--max-size ${text} would empty the cache`,
-    help: 'use a size such as 50GiB, or `none` for no limit',
-  })
-}
-
 function linesOf({ limit, pins, pauses, usage, evictable }: ShownUpstreamCache, preview: boolean): string[] {
   const { sizeBytesMax, unusedDaysMax } = limit
-  const limits = [
-    ...(sizeBytesMax === undefined ? [] : [formatBytes(sizeBytesMax)]),
-    ...(unusedDaysMax === undefined ? [] : [`${counted(unusedDaysMax, 'day')} without use`]),
-  ]
-  const total = (part: 'cached' | 'evictable'): Amount => ({
-    versions: usage.reduce((sum, each) => sum + each[part].versions, 0),
-    bytes: usage.reduce((sum, each) => sum + each[part].bytes, 0),
-  })
-  const going = total('evictable')
-  const leftBytes = total('cached').bytes - going.bytes
+  const going = totalOf(usage, 'evictable')
+  const leftBytes = totalOf(usage, 'cached').bytes - going.bytes
   const listed = preview ? evictable.slice(0, SHOWN_MAX) : []
   return [
     ...(usage.length === 0 ? ['the cache is empty'] : usage.map(usageLine)),
     ...(pins.length === 0 ? [] : [`pinned: ${pins.join(', ')}`]),
-    ...(limits.length === 0
-      ? ['limit: none, so nothing is evicted']
-      : [`limit: ${limits.join(', ')}`, `${preview ? 'would evict' : 'to evict'}: ${amountText(going)}`]),
+    `limit: ${limitText(limit)}`,
+    ...((sizeBytesMax ?? unusedDaysMax)
+      ? [`${preview ? 'would evict' : 'to evict'}: ${amountText(going)}`]
+      : []),
     ...listed.map(
       ({ protocol, name, version, sizeBytes, unusedDays }) =>
         `  ${protocol}  ${name}@${version}  ${formatBytes(sizeBytes)}  unused for ${counted(unusedDays, 'day')}`,
@@ -121,10 +91,6 @@ function usageLine({ upstream = '(no upstream)', protocol, cached, pinned, withd
   const parts = Object.entries({ pinned, withdrawn }).filter(([, { versions }]) => versions > 0)
   const notes = parts.map(([what, amount]) => `; ${what}: ${amountText(amount)}`)
   return `${upstream}  ${protocol}  ${amountText(cached)}${notes.join('')}`
-}
-
-function amountText({ versions, bytes }: Amount): string {
-  return `${counted(versions, 'version')}, ${formatBytes(bytes)}`
 }
 
 async function setPinned(context: CommandContext, pinned: boolean, given: readonly string[]): Promise<void> {

@@ -1,8 +1,9 @@
-import { type NamePattern, toArchiveOrigins, toUpstreamName, toUpstreamUrl } from '../../access/upstream.js'
+import { type NamePattern, toUpstreamName } from '../../access/upstream.js'
 import type { ShownUpstream, UpstreamTrial } from '../../client/calls/upstream-calls.js'
+import { parsePatternArgument, readUpstream, type UpstreamOptions } from '../../client/typed-upstream.js'
+import { ruleLine } from '../../client/upstream-text.js'
 import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { UpstreamProtocol } from '../../model/upstream-package.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -11,11 +12,10 @@ import {
   warningsAboutUpstream,
   warningsBeforeReserving,
 } from '../moving/upstream-commands.js'
-import { parsePatternArgument } from './scope-argument.js'
-import { addressIn, originIn, readUpstreamToken } from './upstream-address.js'
+import { readUpstreamToken } from './upstream-address.js'
 import { addUpstreamCacheCommands } from './upstream-cache.js'
 import { openNamespaces, reserveCommand } from './upstream-reserved.js'
-import { addUpstreamRuleCommand, ruleLine } from './upstream-rule.js'
+import { addUpstreamRuleCommand } from './upstream-rule.js'
 import { addUpstreamShowCommand } from './upstream-show.js'
 
 /** `ggen-market upstream …` */
@@ -78,28 +78,14 @@ export const upstreamCommand: AddCommand = (parent, context) => {
   addUpstreamMoveCommands(upstream, context)
 }
 
-interface AddOptions {
-  readonly cargo?: boolean
-  readonly packages: string
-  readonly privateNetwork?: boolean
+interface AddOptions extends UpstreamOptions {
   readonly tokenFile?: string
   readonly user?: string
-  readonly archiveHost?: string
 }
 
 async function add(context: CommandContext, name: string, given: string, options: AddOptions): Promise<void> {
-  const mayBePrivate = options.privateNetwork === true
-  const protocol: UpstreamProtocol = options.cargo === true ? 'cargo' : 'npm'
-  const settings = {
-    upstream: toUpstreamName(name, 'NAME'),
-    protocol,
-    url: toUpstreamUrl(addressIn(given), mayBePrivate, 'URL'),
-    packages: options.packages.split(',').map((each) => parsePatternArgument(each.trim(), '--packages')),
-    mayBePrivate,
-    ...(options.archiveHost !== undefined && {
-      archiveOrigins: toArchiveOrigins(options.archiveHost.split(',').map(originIn), '--archive-host'),
-    }),
-  }
+  const settings = readUpstream(name, given, options)
+  const { protocol } = settings
   const token = await readUpstreamToken(options)
   const { signer } = await context.signingKey(undefined, { make: false })
   const { index, open, trial } = await context.withCluster(async (client) => {

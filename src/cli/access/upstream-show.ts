@@ -1,6 +1,7 @@
 import { gunzipSync } from 'node:zlib'
 import type { ShownUpstreamRule, UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { ruleLine } from '../../client/upstream-text.js'
 import { FORMATS } from '../../format/format.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -9,7 +10,6 @@ import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { EVICTED, type UpstreamProtocol } from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { ruleLine } from './upstream-rule.js'
 
 /** Versions in one line. */
 const SHOWN_MAX = 10

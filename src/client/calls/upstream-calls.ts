@@ -5,6 +5,12 @@ import { LIMITS } from '../../model/limit.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type {
+  CachedPackage,
+  DescriptionQuery,
+  Hold,
+  UpstreamDescription,
+} from '../../model/upstream-description.js'
+import type {
   CacheUsage,
   EvictionPause,
   SharedName,
@@ -144,6 +150,50 @@ export class UpstreamCalls {
       },
       usage: usage.map((each) => ({ ...each, upstream: textOrAbsent(each.upstream) }) as CacheUsage),
       evictable: answer.evictable as ShownUpstreamCache['evictable'],
+    }
+  }
+
+  /** Lists the packages that have a cached version, or the best matches of a query among their names. It asks no upstream. */
+  async packages(
+    page: {
+      readonly query?: string
+      readonly pageSize?: number
+      readonly pageToken?: string | undefined
+    } = {},
+    demand: ReadDemand = {},
+  ): Promise<{ readonly packages: readonly CachedPackage[]; readonly nextPageToken: string | undefined }> {
+    const request = { ...page, ...readDemandToMessage(demand) }
+    const answer = await (await this.cluster()).read('upstreams', 'listUpstreamPackages', request)
+    return {
+      packages: answer.packages.map(
+        (each) => ({ ...each, upstream: textOrAbsent(each.upstream) }) as CachedPackage,
+      ),
+      nextPageToken: textOrAbsent(answer.nextPageToken),
+    }
+  }
+
+  /** Says which versions of a package are cached or held back. It fetches no archive. @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, PURGED */
+  async describe(
+    protocol: UpstreamProtocol,
+    name: string,
+    query: DescriptionQuery,
+  ): Promise<UpstreamDescription> {
+    const answer = await this.#patient('upstreams', 'describeUpstreamPackage', { protocol, name, ...query })
+    const { version, manifest } = answer
+    return {
+      upstream: textOrAbsent(answer.upstream),
+      failure: textOrAbsent(answer.failure),
+      isComplete: answer.isComplete,
+      versions: answer.versions.map((each) => ({
+        ...each,
+        publishedAtMs: each.publishedAtMs || undefined,
+        sizeBytes: each.sizeBytes || undefined,
+        sha256: textOrAbsent(each.sha256) as Digest | undefined,
+        hold: textOrAbsent(each.hold) as Hold | undefined,
+        heldBy: textOrAbsent(each.heldBy),
+        freeAtMs: each.freeAtMs || undefined,
+      })),
+      ...(version !== '' && { shown: { version, manifest } }),
     }
   }
 

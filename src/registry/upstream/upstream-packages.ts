@@ -5,6 +5,12 @@ import type { PackageAdvisory } from '../../model/advisory.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
 import { newRequestId } from '../../model/request-id.js'
+import { LATEST_TAG } from '../../model/tag-name.js'
+import {
+  type DescriptionQuery,
+  latestOf,
+  type UpstreamDescription,
+} from '../../model/upstream-description.js'
 import { type CachedVersion, EVICTED, type UpstreamVersionId } from '../../model/upstream-package.js'
 import { type Version, versionIdentity } from '../../model/version.js'
 import type { StateView } from '../../state/state-view.js'
@@ -16,6 +22,7 @@ import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-docu
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
+import { describeVersions } from './described-versions.js'
 import { UpstreamFetches } from './upstream-fetches.js'
 import { ownPackageNamed } from './upstream-names.js'
 
@@ -155,6 +162,41 @@ export class UpstreamPackages {
     return { ...(await this.#allowed(settings, { ...fetched, withdrawn: false })), archive }
   }
 
+  /** Fetches no archive, and writes nothing. @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, PURGED, INDEX_NOT_REACHED */
+  async describe(of: UpstreamPackageId, query: DescriptionQuery): Promise<UpstreamDescription> {
+    const documents = this.context.upstreamDocuments
+    const { minIndex = 0 } = query
+    const { settings: asked, kept } = await this.#look(of, (view) => view.upstreams.versions(of), minIndex)
+    const upstream = upstreamFor(asked.upstreams, of.protocol, of.name)
+    const outcome = query.mayAsk
+      ? await this.#ask(asked, of, { hasFallback: true, isForPage: true })
+      : upstream && documents.peek(upstream, of.name)
+    const offered = outcome === undefined ? new Map<string, OfferedVersion>() : versionsOf(outcome)
+    const settings = await this.#withSpellings(asked, of, [...kept, ...offered.values()])
+    // An answer that was only remembered may be older than a cached version.
+    const isFresh = query.mayAsk && outcome !== undefined && isCertain(outcome)
+    const versions = describeVersions({ ...settings, kept, offered, isFresh }, (version, isKept, atMs) =>
+      this.#evaluateOffer(settings, of, version, isKept, atMs),
+    )
+    if (versions.length === 0 && (upstream === undefined || outcome?.kind === 'absent'))
+      throw packageMissing(of)
+    const error = outcome?.kind === 'away' ? outcome.error : outcome && staleBecause(outcome)
+    const failure = upstream && (error as Error | undefined)?.message
+    const found = { upstream: upstream?.upstream, failure, isComplete: offered.size > 0, versions }
+    const version = query.version === LATEST_TAG ? latestOf(versions)?.version : query.version
+    if (version === undefined) return found
+    // It refuses a version that was taken down.
+    await this.#look({ ...of, version }, async () => {}, minIndex)
+    const manifest =
+      kept.find((each) => each.version === version)?.manifest ??
+      (upstream && outcome?.kind === 'document'
+        ? await documents.manifestIn(upstream, outcome.document, version)
+        : undefined)
+    if (manifest !== undefined) return { ...found, shown: { version, manifest } }
+    if (found.isComplete) throw versionMissing({ ...of, version })
+    return found
+  }
+
   /** Gateways ask for each download, wherever they take the bytes from. So this sees every use. */
   async #use(settings: PackageSettings, version: StoredVersion): Promise<FetchedVersion> {
     const allowed = await this.#allowed(settings, version)
@@ -168,11 +210,12 @@ export class UpstreamPackages {
     of: UpstreamPackageId,
     offered: OfferedVersion,
     isKept: boolean,
+    atMs = this.context.clock.wallMs(),
   ): Verdict {
     const isKnown =
       UPSTREAM_ADAPTERS[of.protocol].licenseIn === 'document' || isKept || offered.license !== undefined
     const applying = isKnown ? rules : rules.filter(({ demand }) => demand.kind !== 'licenses')
-    return verdictOn(applying, of, offered, this.context.clock.wallMs(), malware)
+    return verdictOn(applying, of, offered, atMs, malware)
   }
 
   async #allowed(settings: PackageSettings, version: StoredVersion): Promise<FetchedVersion> {

@@ -21,6 +21,7 @@ import type { BackupResponse as ggen_marketplace_v1_BackupResponse, BackupRespon
 import type { Blob as ggen_marketplace_v1_Blob, Blob__Output as ggen_marketplace_v1_Blob__Output } from './ggen/marketplace/v1/Blob.js'
 import type { CacheLimitUsage as ggen_marketplace_v1_CacheLimitUsage, CacheLimitUsage__Output as ggen_marketplace_v1_CacheLimitUsage__Output } from './ggen/marketplace/v1/CacheLimitUsage.js'
 import type { CachedAmount as ggen_marketplace_v1_CachedAmount, CachedAmount__Output as ggen_marketplace_v1_CachedAmount__Output } from './ggen/marketplace/v1/CachedAmount.js'
+import type { CachedPackage as ggen_marketplace_v1_CachedPackage, CachedPackage__Output as ggen_marketplace_v1_CachedPackage__Output } from './ggen/marketplace/v1/CachedPackage.js'
 import type { Call as ggen_marketplace_v1_Call, Call__Output as ggen_marketplace_v1_Call__Output } from './ggen/marketplace/v1/Call.js'
 import type { CallAnswer as ggen_marketplace_v1_CallAnswer, CallAnswer__Output as ggen_marketplace_v1_CallAnswer__Output } from './ggen/marketplace/v1/CallAnswer.js'
 import type { CallFailure as ggen_marketplace_v1_CallFailure, CallFailure__Output as ggen_marketplace_v1_CallFailure__Output } from './ggen/marketplace/v1/CallFailure.js'
@@ -55,6 +56,8 @@ import type { DeleteRequest as ggen_marketplace_v1_DeleteRequest, DeleteRequest_
 import type { DeleteResponse as ggen_marketplace_v1_DeleteResponse, DeleteResponse__Output as ggen_marketplace_v1_DeleteResponse__Output } from './ggen/marketplace/v1/DeleteResponse.js'
 import type { Dependency as ggen_marketplace_v1_Dependency, Dependency__Output as ggen_marketplace_v1_Dependency__Output } from './ggen/marketplace/v1/Dependency.js'
 import type { DependentVersion as ggen_marketplace_v1_DependentVersion, DependentVersion__Output as ggen_marketplace_v1_DependentVersion__Output } from './ggen/marketplace/v1/DependentVersion.js'
+import type { DescribeUpstreamPackageRequest as ggen_marketplace_v1_DescribeUpstreamPackageRequest, DescribeUpstreamPackageRequest__Output as ggen_marketplace_v1_DescribeUpstreamPackageRequest__Output } from './ggen/marketplace/v1/DescribeUpstreamPackageRequest.js'
+import type { DescribeUpstreamPackageResponse as ggen_marketplace_v1_DescribeUpstreamPackageResponse, DescribeUpstreamPackageResponse__Output as ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output } from './ggen/marketplace/v1/DescribeUpstreamPackageResponse.js'
 import type { DescribedVersion as ggen_marketplace_v1_DescribedVersion, DescribedVersion__Output as ggen_marketplace_v1_DescribedVersion__Output } from './ggen/marketplace/v1/DescribedVersion.js'
 import type { DiskUse as ggen_marketplace_v1_DiskUse, DiskUse__Output as ggen_marketplace_v1_DiskUse__Output } from './ggen/marketplace/v1/DiskUse.js'
 import type { DownloadHeader as ggen_marketplace_v1_DownloadHeader, DownloadHeader__Output as ggen_marketplace_v1_DownloadHeader__Output } from './ggen/marketplace/v1/DownloadHeader.js'
@@ -164,6 +167,8 @@ import type { ListTrendingRequest as ggen_marketplace_v1_ListTrendingRequest, Li
 import type { ListTrendingResponse as ggen_marketplace_v1_ListTrendingResponse, ListTrendingResponse__Output as ggen_marketplace_v1_ListTrendingResponse__Output } from './ggen/marketplace/v1/ListTrendingResponse.js'
 import type { ListUpstreamKeysRequest as ggen_marketplace_v1_ListUpstreamKeysRequest, ListUpstreamKeysRequest__Output as ggen_marketplace_v1_ListUpstreamKeysRequest__Output } from './ggen/marketplace/v1/ListUpstreamKeysRequest.js'
 import type { ListUpstreamKeysResponse as ggen_marketplace_v1_ListUpstreamKeysResponse, ListUpstreamKeysResponse__Output as ggen_marketplace_v1_ListUpstreamKeysResponse__Output } from './ggen/marketplace/v1/ListUpstreamKeysResponse.js'
+import type { ListUpstreamPackagesRequest as ggen_marketplace_v1_ListUpstreamPackagesRequest, ListUpstreamPackagesRequest__Output as ggen_marketplace_v1_ListUpstreamPackagesRequest__Output } from './ggen/marketplace/v1/ListUpstreamPackagesRequest.js'
+import type { ListUpstreamPackagesResponse as ggen_marketplace_v1_ListUpstreamPackagesResponse, ListUpstreamPackagesResponse__Output as ggen_marketplace_v1_ListUpstreamPackagesResponse__Output } from './ggen/marketplace/v1/ListUpstreamPackagesResponse.js'
 import type { ListUpstreamsRequest as ggen_marketplace_v1_ListUpstreamsRequest, ListUpstreamsRequest__Output as ggen_marketplace_v1_ListUpstreamsRequest__Output } from './ggen/marketplace/v1/ListUpstreamsRequest.js'
 import type { ListUpstreamsResponse as ggen_marketplace_v1_ListUpstreamsResponse, ListUpstreamsResponse__Output as ggen_marketplace_v1_ListUpstreamsResponse__Output } from './ggen/marketplace/v1/ListUpstreamsResponse.js'
 import type { ListUsedTogetherRequest as ggen_marketplace_v1_ListUsedTogetherRequest, ListUsedTogetherRequest__Output as ggen_marketplace_v1_ListUsedTogetherRequest__Output } from './ggen/marketplace/v1/ListUsedTogetherRequest.js'
@@ -308,6 +313,7 @@ import type { UpstreamCacheLimit as ggen_marketplace_v1_UpstreamCacheLimit, Upst
 import type { UpstreamCacheUsage as ggen_marketplace_v1_UpstreamCacheUsage, UpstreamCacheUsage__Output as ggen_marketplace_v1_UpstreamCacheUsage__Output } from './ggen/marketplace/v1/UpstreamCacheUsage.js'
 import type { UpstreamRule as ggen_marketplace_v1_UpstreamRule, UpstreamRule__Output as ggen_marketplace_v1_UpstreamRule__Output } from './ggen/marketplace/v1/UpstreamRule.js'
 import type { UpstreamServiceClient as ggen_marketplace_v1_UpstreamServiceClient, UpstreamServiceDefinition as ggen_marketplace_v1_UpstreamServiceDefinition } from './ggen/marketplace/v1/UpstreamService.js'
+import type { UpstreamVersion as ggen_marketplace_v1_UpstreamVersion, UpstreamVersion__Output as ggen_marketplace_v1_UpstreamVersion__Output } from './ggen/marketplace/v1/UpstreamVersion.js'
 import type { UsedTogether as ggen_marketplace_v1_UsedTogether, UsedTogether__Output as ggen_marketplace_v1_UsedTogether__Output } from './ggen/marketplace/v1/UsedTogether.js'
 import type { VerifyFinding as ggen_marketplace_v1_VerifyFinding, VerifyFinding__Output as ggen_marketplace_v1_VerifyFinding__Output } from './ggen/marketplace/v1/VerifyFinding.js'
 import type { VerifyIntegrityRequest as ggen_marketplace_v1_VerifyIntegrityRequest, VerifyIntegrityRequest__Output as ggen_marketplace_v1_VerifyIntegrityRequest__Output } from './ggen/marketplace/v1/VerifyIntegrityRequest.js'
@@ -427,6 +433,7 @@ export interface Messages {
   'ggen.marketplace.v1.Blob': { input: ggen_marketplace_v1_Blob; output: ggen_marketplace_v1_Blob__Output }
   'ggen.marketplace.v1.CacheLimitUsage': { input: ggen_marketplace_v1_CacheLimitUsage; output: ggen_marketplace_v1_CacheLimitUsage__Output }
   'ggen.marketplace.v1.CachedAmount': { input: ggen_marketplace_v1_CachedAmount; output: ggen_marketplace_v1_CachedAmount__Output }
+  'ggen.marketplace.v1.CachedPackage': { input: ggen_marketplace_v1_CachedPackage; output: ggen_marketplace_v1_CachedPackage__Output }
   'ggen.marketplace.v1.Call': { input: ggen_marketplace_v1_Call; output: ggen_marketplace_v1_Call__Output }
   'ggen.marketplace.v1.CallAnswer': { input: ggen_marketplace_v1_CallAnswer; output: ggen_marketplace_v1_CallAnswer__Output }
   'ggen.marketplace.v1.CallFailure': { input: ggen_marketplace_v1_CallFailure; output: ggen_marketplace_v1_CallFailure__Output }
@@ -459,6 +466,8 @@ export interface Messages {
   'ggen.marketplace.v1.DeleteResponse': { input: ggen_marketplace_v1_DeleteResponse; output: ggen_marketplace_v1_DeleteResponse__Output }
   'ggen.marketplace.v1.Dependency': { input: ggen_marketplace_v1_Dependency; output: ggen_marketplace_v1_Dependency__Output }
   'ggen.marketplace.v1.DependentVersion': { input: ggen_marketplace_v1_DependentVersion; output: ggen_marketplace_v1_DependentVersion__Output }
+  'ggen.marketplace.v1.DescribeUpstreamPackageRequest': { input: ggen_marketplace_v1_DescribeUpstreamPackageRequest; output: ggen_marketplace_v1_DescribeUpstreamPackageRequest__Output }
+  'ggen.marketplace.v1.DescribeUpstreamPackageResponse': { input: ggen_marketplace_v1_DescribeUpstreamPackageResponse; output: ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output }
   'ggen.marketplace.v1.DescribedVersion': { input: ggen_marketplace_v1_DescribedVersion; output: ggen_marketplace_v1_DescribedVersion__Output }
   'ggen.marketplace.v1.DiskUse': { input: ggen_marketplace_v1_DiskUse; output: ggen_marketplace_v1_DiskUse__Output }
   'ggen.marketplace.v1.DownloadHeader': { input: ggen_marketplace_v1_DownloadHeader; output: ggen_marketplace_v1_DownloadHeader__Output }
@@ -568,6 +577,8 @@ export interface Messages {
   'ggen.marketplace.v1.ListTrendingResponse': { input: ggen_marketplace_v1_ListTrendingResponse; output: ggen_marketplace_v1_ListTrendingResponse__Output }
   'ggen.marketplace.v1.ListUpstreamKeysRequest': { input: ggen_marketplace_v1_ListUpstreamKeysRequest; output: ggen_marketplace_v1_ListUpstreamKeysRequest__Output }
   'ggen.marketplace.v1.ListUpstreamKeysResponse': { input: ggen_marketplace_v1_ListUpstreamKeysResponse; output: ggen_marketplace_v1_ListUpstreamKeysResponse__Output }
+  'ggen.marketplace.v1.ListUpstreamPackagesRequest': { input: ggen_marketplace_v1_ListUpstreamPackagesRequest; output: ggen_marketplace_v1_ListUpstreamPackagesRequest__Output }
+  'ggen.marketplace.v1.ListUpstreamPackagesResponse': { input: ggen_marketplace_v1_ListUpstreamPackagesResponse; output: ggen_marketplace_v1_ListUpstreamPackagesResponse__Output }
   'ggen.marketplace.v1.ListUpstreamsRequest': { input: ggen_marketplace_v1_ListUpstreamsRequest; output: ggen_marketplace_v1_ListUpstreamsRequest__Output }
   'ggen.marketplace.v1.ListUpstreamsResponse': { input: ggen_marketplace_v1_ListUpstreamsResponse; output: ggen_marketplace_v1_ListUpstreamsResponse__Output }
   'ggen.marketplace.v1.ListUsedTogetherRequest': { input: ggen_marketplace_v1_ListUsedTogetherRequest; output: ggen_marketplace_v1_ListUsedTogetherRequest__Output }
@@ -705,6 +716,7 @@ export interface Messages {
   'ggen.marketplace.v1.UpstreamCacheLimit': { input: ggen_marketplace_v1_UpstreamCacheLimit; output: ggen_marketplace_v1_UpstreamCacheLimit__Output }
   'ggen.marketplace.v1.UpstreamCacheUsage': { input: ggen_marketplace_v1_UpstreamCacheUsage; output: ggen_marketplace_v1_UpstreamCacheUsage__Output }
   'ggen.marketplace.v1.UpstreamRule': { input: ggen_marketplace_v1_UpstreamRule; output: ggen_marketplace_v1_UpstreamRule__Output }
+  'ggen.marketplace.v1.UpstreamVersion': { input: ggen_marketplace_v1_UpstreamVersion; output: ggen_marketplace_v1_UpstreamVersion__Output }
   'ggen.marketplace.v1.UsedTogether': { input: ggen_marketplace_v1_UsedTogether; output: ggen_marketplace_v1_UsedTogether__Output }
   'ggen.marketplace.v1.VerifyFinding': { input: ggen_marketplace_v1_VerifyFinding; output: ggen_marketplace_v1_VerifyFinding__Output }
   'ggen.marketplace.v1.VerifyIntegrityRequest': { input: ggen_marketplace_v1_VerifyIntegrityRequest; output: ggen_marketplace_v1_VerifyIntegrityRequest__Output }

@@ -19,6 +19,7 @@ import { readUpstreamSettings, type UpstreamSettings } from './upstream-settings
 
 /** More than any package has. */
 const VERSIONS_MAX = 100_000
+const KEYS_PER_SEEK = 32
 
 /** Reads what one frozen state says about upstream registries. */
 export class StoredUpstreams {
@@ -78,9 +79,31 @@ export class StoredUpstreams {
       yield decodeBody(key, body, decodeStoredVersion)
   }
 
+  /**
+   * The packages that have or had a cached version, by format and name. It skips most versions of a package that has many.
+   * @param range default: all of them
+   */
+  async *packages(range = ranges.allUpstreamVersions()): AsyncIterable<Omit<UpstreamVersionId, 'version'>> {
+    for (let { from } = range; ; ) {
+      const found = await this.ranges.list({ ...range, from, limit: KEYS_PER_SEEK }, upstreamPackageIn)
+      yield* found.filter(
+        ({ protocol, name }, at) => name !== found[at - 1]?.name || protocol !== found[at - 1]?.protocol,
+      )
+      const last = found[KEYS_PER_SEEK - 1]
+      if (last === undefined) return
+      from = ranges.upstreamVersions(last).to
+    }
+  }
+
   /** All kept versions of a package, also evicted ones, in the order of their texts. */
   versions(of: Omit<UpstreamVersionId, 'version'>, limit = VERSIONS_MAX): Promise<StoredVersion[]> {
     const range = { ...ranges.upstreamVersions(of), limit }
     return this.ranges.list(range, (key, body) => decodeBody(key, body, decodeStoredVersion))
   }
+}
+
+/** Reads the key of a version. Its texts are ASCII, so nothing in them is escaped. */
+function upstreamPackageIn(key: Uint8Array): Omit<UpstreamVersionId, 'version'> {
+  const [protocol, name] = String.fromCharCode(...key.subarray(2)).split('\x00\x01')
+  return { protocol, name } as UpstreamVersionId
 }

@@ -2,6 +2,8 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { DescribeUpstreamPackageRequest as _ggen_marketplace_v1_DescribeUpstreamPackageRequest, DescribeUpstreamPackageRequest__Output as _ggen_marketplace_v1_DescribeUpstreamPackageRequest__Output } from '../../../ggen/marketplace/v1/DescribeUpstreamPackageRequest.js';
+import type { DescribeUpstreamPackageResponse as _ggen_marketplace_v1_DescribeUpstreamPackageResponse, DescribeUpstreamPackageResponse__Output as _ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output } from '../../../ggen/marketplace/v1/DescribeUpstreamPackageResponse.js';
 import type { FetchUpstreamVersionRequest as _ggen_marketplace_v1_FetchUpstreamVersionRequest, FetchUpstreamVersionRequest__Output as _ggen_marketplace_v1_FetchUpstreamVersionRequest__Output } from '../../../ggen/marketplace/v1/FetchUpstreamVersionRequest.js';
 import type { FetchUpstreamVersionResponse as _ggen_marketplace_v1_FetchUpstreamVersionResponse, FetchUpstreamVersionResponse__Output as _ggen_marketplace_v1_FetchUpstreamVersionResponse__Output } from '../../../ggen/marketplace/v1/FetchUpstreamVersionResponse.js';
 import type { FindUpstreamPackageRequest as _ggen_marketplace_v1_FindUpstreamPackageRequest, FindUpstreamPackageRequest__Output as _ggen_marketplace_v1_FindUpstreamPackageRequest__Output } from '../../../ggen/marketplace/v1/FindUpstreamPackageRequest.js';
@@ -12,12 +14,23 @@ import type { GetUpstreamCacheRequest as _ggen_marketplace_v1_GetUpstreamCacheRe
 import type { GetUpstreamCacheResponse as _ggen_marketplace_v1_GetUpstreamCacheResponse, GetUpstreamCacheResponse__Output as _ggen_marketplace_v1_GetUpstreamCacheResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamCacheResponse.js';
 import type { ListUpstreamKeysRequest as _ggen_marketplace_v1_ListUpstreamKeysRequest, ListUpstreamKeysRequest__Output as _ggen_marketplace_v1_ListUpstreamKeysRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamKeysRequest.js';
 import type { ListUpstreamKeysResponse as _ggen_marketplace_v1_ListUpstreamKeysResponse, ListUpstreamKeysResponse__Output as _ggen_marketplace_v1_ListUpstreamKeysResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamKeysResponse.js';
+import type { ListUpstreamPackagesRequest as _ggen_marketplace_v1_ListUpstreamPackagesRequest, ListUpstreamPackagesRequest__Output as _ggen_marketplace_v1_ListUpstreamPackagesRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamPackagesRequest.js';
+import type { ListUpstreamPackagesResponse as _ggen_marketplace_v1_ListUpstreamPackagesResponse, ListUpstreamPackagesResponse__Output as _ggen_marketplace_v1_ListUpstreamPackagesResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamPackagesResponse.js';
 import type { ListUpstreamsRequest as _ggen_marketplace_v1_ListUpstreamsRequest, ListUpstreamsRequest__Output as _ggen_marketplace_v1_ListUpstreamsRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamsRequest.js';
 import type { ListUpstreamsResponse as _ggen_marketplace_v1_ListUpstreamsResponse, ListUpstreamsResponse__Output as _ggen_marketplace_v1_ListUpstreamsResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamsResponse.js';
 import type { TryUpstreamRequest as _ggen_marketplace_v1_TryUpstreamRequest, TryUpstreamRequest__Output as _ggen_marketplace_v1_TryUpstreamRequest__Output } from '../../../ggen/marketplace/v1/TryUpstreamRequest.js';
 import type { TryUpstreamResponse as _ggen_marketplace_v1_TryUpstreamResponse, TryUpstreamResponse__Output as _ggen_marketplace_v1_TryUpstreamResponse__Output } from '../../../ggen/marketplace/v1/TryUpstreamResponse.js';
 
 export interface UpstreamServiceClient extends grpc.Client {
+  DescribeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  DescribeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  DescribeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  DescribeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  describeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  describeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  describeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  describeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  
   FetchUpstreamVersion(argument: _ggen_marketplace_v1_FetchUpstreamVersionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>): grpc.ClientUnaryCall;
   FetchUpstreamVersion(argument: _ggen_marketplace_v1_FetchUpstreamVersionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>): grpc.ClientUnaryCall;
   FetchUpstreamVersion(argument: _ggen_marketplace_v1_FetchUpstreamVersionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>): grpc.ClientUnaryCall;
@@ -63,6 +76,15 @@ export interface UpstreamServiceClient extends grpc.Client {
   listUpstreamKeys(argument: _ggen_marketplace_v1_ListUpstreamKeysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamKeysResponse__Output>): grpc.ClientUnaryCall;
   listUpstreamKeys(argument: _ggen_marketplace_v1_ListUpstreamKeysRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamKeysResponse__Output>): grpc.ClientUnaryCall;
   
+  ListUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
+  ListUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
+  ListUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
+  ListUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
+  
   ListUpstreams(argument: _ggen_marketplace_v1_ListUpstreamsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamsResponse__Output>): grpc.ClientUnaryCall;
   ListUpstreams(argument: _ggen_marketplace_v1_ListUpstreamsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamsResponse__Output>): grpc.ClientUnaryCall;
   ListUpstreams(argument: _ggen_marketplace_v1_ListUpstreamsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamsResponse__Output>): grpc.ClientUnaryCall;
@@ -84,6 +106,8 @@ export interface UpstreamServiceClient extends grpc.Client {
 }
 
 export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementation {
+  DescribeUpstreamPackage: grpc.handleUnaryCall<_ggen_marketplace_v1_DescribeUpstreamPackageRequest__Output, _ggen_marketplace_v1_DescribeUpstreamPackageResponse>;
+  
   FetchUpstreamVersion: grpc.handleUnaryCall<_ggen_marketplace_v1_FetchUpstreamVersionRequest__Output, _ggen_marketplace_v1_FetchUpstreamVersionResponse>;
   
   FindUpstreamPackage: grpc.handleUnaryCall<_ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse>;
@@ -94,6 +118,8 @@ export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementati
   
   ListUpstreamKeys: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamKeysRequest__Output, _ggen_marketplace_v1_ListUpstreamKeysResponse>;
   
+  ListUpstreamPackages: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamPackagesRequest__Output, _ggen_marketplace_v1_ListUpstreamPackagesResponse>;
+  
   ListUpstreams: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamsRequest__Output, _ggen_marketplace_v1_ListUpstreamsResponse>;
   
   TryUpstream: grpc.handleUnaryCall<_ggen_marketplace_v1_TryUpstreamRequest__Output, _ggen_marketplace_v1_TryUpstreamResponse>;
@@ -101,11 +127,13 @@ export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementati
 }
 
 export interface UpstreamServiceDefinition extends grpc.ServiceDefinition {
+  DescribeUpstreamPackage: MethodDefinition<_ggen_marketplace_v1_DescribeUpstreamPackageRequest, _ggen_marketplace_v1_DescribeUpstreamPackageResponse, _ggen_marketplace_v1_DescribeUpstreamPackageRequest__Output, _ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>
   FetchUpstreamVersion: MethodDefinition<_ggen_marketplace_v1_FetchUpstreamVersionRequest, _ggen_marketplace_v1_FetchUpstreamVersionResponse, _ggen_marketplace_v1_FetchUpstreamVersionRequest__Output, _ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>
   FindUpstreamPackage: MethodDefinition<_ggen_marketplace_v1_FindUpstreamPackageRequest, _ggen_marketplace_v1_FindUpstreamPackageResponse, _ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse__Output>
   GetUpstreamAttestations: MethodDefinition<_ggen_marketplace_v1_GetUpstreamAttestationsRequest, _ggen_marketplace_v1_GetUpstreamAttestationsResponse, _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>
   GetUpstreamCache: MethodDefinition<_ggen_marketplace_v1_GetUpstreamCacheRequest, _ggen_marketplace_v1_GetUpstreamCacheResponse, _ggen_marketplace_v1_GetUpstreamCacheRequest__Output, _ggen_marketplace_v1_GetUpstreamCacheResponse__Output>
   ListUpstreamKeys: MethodDefinition<_ggen_marketplace_v1_ListUpstreamKeysRequest, _ggen_marketplace_v1_ListUpstreamKeysResponse, _ggen_marketplace_v1_ListUpstreamKeysRequest__Output, _ggen_marketplace_v1_ListUpstreamKeysResponse__Output>
+  ListUpstreamPackages: MethodDefinition<_ggen_marketplace_v1_ListUpstreamPackagesRequest, _ggen_marketplace_v1_ListUpstreamPackagesResponse, _ggen_marketplace_v1_ListUpstreamPackagesRequest__Output, _ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>
   ListUpstreams: MethodDefinition<_ggen_marketplace_v1_ListUpstreamsRequest, _ggen_marketplace_v1_ListUpstreamsResponse, _ggen_marketplace_v1_ListUpstreamsRequest__Output, _ggen_marketplace_v1_ListUpstreamsResponse__Output>
   TryUpstream: MethodDefinition<_ggen_marketplace_v1_TryUpstreamRequest, _ggen_marketplace_v1_TryUpstreamResponse, _ggen_marketplace_v1_TryUpstreamRequest__Output, _ggen_marketplace_v1_TryUpstreamResponse__Output>
 }

@@ -1,0 +1,131 @@
+import { sha256 } from '@noble/hashes/sha2.js'
+import { type CacheLimit, toUpstreamName } from '../../src/access/upstream.js'
+import {
+  isUpstreamToken,
+  parsePatternArgument,
+  readCacheLimit,
+  readUpstream,
+  readUpstreamRule,
+  upstreamTokenOf,
+} from '../../src/client/typed-upstream.js'
+import { bytesToHex } from '../../src/model/codec.js'
+import { MarketplaceError } from '../../src/model/error.js'
+import { type Form, flag, option, type Typed } from './form.js'
+
+/** Changes one name or prefix after the other. */
+function patternsForm(
+  verb: string,
+  action: 'reserveNames' | 'releaseNames' | 'pinUpstreamPackages' | 'unpinUpstreamPackages',
+): Form {
+  const namesIn = ({ names = '' }: Typed) => names.split(/[\s,]+/).filter(Boolean)
+  return {
+    commands: (typed) => [['upstream', verb, ...(typed.names ? namesIn(typed) : ['NAMES'])]],
+    async send(typed, signing) {
+      for (const packages of namesIn(typed).map((each) => parsePatternArgument(each, 'NAMES')))
+        await signing.change({ action, packages })
+    },
+  }
+}
+
+/** An empty field is no limit. @throws INVALID_ARGUMENT */
+export function cacheLimitOf({ size, days }: Typed): CacheLimit {
+  return readCacheLimit({ maxSize: size || 'none', maxUnused: days || 'none' })
+}
+
+/** Upstreams, reserved names, rules and the cache. */
+export const UPSTREAM_FORMS = {
+  setUpstream: {
+    commands: ({
+      name,
+      url = '',
+      protocol,
+      packages,
+      privateNetwork,
+      token,
+      tokenFile = 'FILE',
+      user,
+      archiveHost,
+    }) => [
+      [
+        // A password in the address is refused, and must not be shown meanwhile.
+        ...['upstream', 'add', name || 'NAME', url.replace(/\/\/[^/]*@/, '//') || 'URL'],
+        ...[...flag('cargo', protocol === 'cargo'), ...option('packages', packages)],
+        ...[...flag('private-network', privateNetwork), ...option('archive-host', archiveHost)],
+        ...[...option('user', user), ...option('token-file', token && tokenFile)],
+      ],
+    ],
+    async send(
+      { name = '', url = '', protocol, packages, privateNetwork, token = '', user, archiveHost },
+      signing,
+    ) {
+      const settings = readUpstream(name, url, {
+        ...{ cargo: protocol === 'cargo', privateNetwork: privateNetwork !== undefined },
+        ...{ packages: packages || '*', archiveHost: archiveHost || undefined },
+      })
+      const change = { action: 'setUpstream', ...settings } as const
+      if (token === '' && !user) return signing.change(change)
+      const secret = upstreamTokenOf(token.trim(), user || undefined)
+      if (token.trim() === '' || user?.includes(':') || !isUpstreamToken(secret))
+        throw new MarketplaceError({
+          reason: 'INVALID_ARGUMENT',
+          field: 'token',
+          message: 'the token is empty, has several words or is not ASCII, or the user has a colon',
+          help: 'type only the token, a whole header such as `Bearer TOKEN`, or a user and a password',
+        })
+      const tokenSha256 = bytesToHex(sha256(new TextEncoder().encode(secret)))
+      await signing.change({ ...change, tokenSha256 }, { attachment: btoa(secret) })
+    },
+  },
+  removeUpstream: {
+    commands: ({ name = '' }) => [['upstream', 'remove', name]],
+    send: async ({ name = '' }, signing) =>
+      signing.change({ action: 'removeUpstream', upstream: toUpstreamName(name) }),
+  },
+  reserveNames: patternsForm('reserve', 'reserveNames'),
+  releaseNames: patternsForm('release', 'releaseNames'),
+  setUpstreamRule: {
+    commands: ({ name, demand = '', days, licenses, protocol, packages, versions, comment }) => [
+      [
+        ...[
+          'upstream',
+          'rule',
+          name || 'NAME',
+          ...option('packages', packages),
+          ...option('versions', versions),
+        ],
+        ...({ minimumAge: ['--min-age', days || 'DAYS'], licenses: ['--licenses', licenses || 'LIST'] }[
+          demand
+        ] ?? [`--${demand}`]),
+        ...[...(protocol ? [`--${protocol}`] : []), ...option('comment', comment)],
+      ],
+    ],
+    send: async (
+      { name = '', demand, days = '', licenses = '', protocol, packages, versions, comment },
+      signing,
+    ) =>
+      signing.change({
+        action: 'setUpstreamRule',
+        ...readUpstreamRule(name, {
+          ...{ packages: packages || '*', versions: versions || undefined, comment: comment || undefined },
+          ...{ npm: protocol === 'npm', cargo: protocol === 'cargo' },
+          ...{ block: demand === 'block', allow: demand === 'allow' },
+          ...(demand === 'minimumAge' && { minAge: days }),
+          ...(demand === 'licenses' && { licenses }),
+        }),
+      }),
+  },
+  removeUpstreamRule: {
+    commands: ({ name = '' }) => [['upstream', 'rule', '--remove', name]],
+    send: async ({ name = '' }, signing) =>
+      signing.change({ action: 'removeUpstreamRule', rule: toUpstreamName(name) }),
+  },
+  setUpstreamCacheLimit: {
+    commands: ({ size, days }) => [
+      ['upstream', 'cache', '--max-size', size || 'none', '--max-unused', days || 'none'],
+    ],
+    send: async (typed, signing) =>
+      signing.change({ action: 'setUpstreamCacheLimit', ...cacheLimitOf(typed) }),
+  },
+  pinUpstreamPackages: patternsForm('pin', 'pinUpstreamPackages'),
+  unpinUpstreamPackages: patternsForm('unpin', 'unpinUpstreamPackages'),
+} satisfies Record<string, Form>

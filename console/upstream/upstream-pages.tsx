@@ -1,0 +1,187 @@
+import type { VNode } from 'preact'
+import type { ShownAdvisory } from '../../src/client/calls/advisory-calls.js'
+import { FORMATS } from '../../src/format/format.js'
+import type { GatewayCaller } from '../../src/gateway/callers.js'
+import { HttpError, notFound } from '../../src/gateway/gateway-error.js'
+import { hasReason } from '../../src/model/error.js'
+import { formatBytes } from '../../src/model/size.js'
+import type { UpstreamVersion } from '../../src/model/upstream-description.js'
+import { Advisories } from '../pages/package-advisories.js'
+import { ifThere } from '../pages/package-data.js'
+import { Age, Link, NextPage } from '../parts.js'
+import { Table } from '../table.js'
+import { readSources } from './dependency-sources.js'
+import { DependencyTables } from './dependency-table.js'
+import { HoldWords } from './hold.js'
+import { readUpstreamPackage, type UpstreamData } from './upstream-data.js'
+import { nativeNameIn, nativePage, textOf, UPSTREAM_FORMATS } from './upstream-formats.js'
+import { UpstreamFrame } from './upstream-frame.js'
+
+const VERSIONS_SHOWN = 100
+const CACHED_SHOWN = 10
+
+/**
+ * Returns the page of an upstream's package, for an address that no package of this registry has.
+ * @param absence why none has it. It is thrown again if no upstream may be asked, so hidden and reserved names look absent
+ */
+export async function upstreamPageOr(
+  absence: unknown,
+  caller: GatewayCaller,
+  asked: {
+    readonly namespace: string
+    readonly name: string
+    readonly version?: string | undefined
+    readonly part?: string | undefined
+    readonly cursor?: string | undefined
+  },
+  minIndex: number,
+): Promise<VNode> {
+  // The name may be unhidden, and the version one of the upstream.
+  if (!hasReason(absence, 'PACKAGE_NOT_FOUND', 'INVALID_NAME', 'VERSION_NOT_FOUND', 'INVALID_VERSION'))
+    throw absence
+  const of = nativeNameIn(asked.namespace, asked.name)
+  const wanted = asked.version === 'latest' ? undefined : asked.version
+  const data = await readUpstreamPackage(caller, of, wanted, minIndex).catch((error: unknown) => {
+    throw !(error instanceof HttpError) && hasReason(error, 'PACKAGE_NOT_FOUND', 'UNSUPPORTED')
+      ? absence
+      : error
+  })
+  const { demand, settings, shown, rules } = data
+  switch (asked.part) {
+    case undefined: {
+      const installed = new Map([[data.name, [shown.version]]])
+      const found = await ifThere(
+        caller.client.advisories.find(FORMATS[of.protocol].osvEcosystem, installed, demand),
+      )
+      return <OverviewPage data={data} advisories={found && (found.packages[0]?.advisories ?? [])} />
+    }
+    case 'versions':
+      return <VersionsPage data={data} cursor={asked.cursor} />
+    case 'dependencies': {
+      const declared = UPSTREAM_FORMATS[of.protocol].declaredThere(data.manifest)
+      const sources = await readSources(caller, of.protocol, declared, { demand, settings })
+      return (
+        <UpstreamFrame data={data} part="dependencies">
+          <DependencyTables protocol={of.protocol} sources={sources} rules={rules} />
+        </UpstreamFrame>
+      )
+    }
+    default:
+      throw notFound(
+        `a package of an upstream has no page ${JSON.stringify(asked.part)}`,
+        'follow a link on its first page',
+      )
+  }
+}
+
+/** @param advisories undefined if none were imported */
+function OverviewPage({
+  data,
+  advisories,
+}: {
+  readonly data: UpstreamData
+  readonly advisories: readonly ShownAdvisory[] | undefined
+}) {
+  const { shown, versions, manifest, of } = data
+  const cached = versions.filter(({ sizeBytes }) => sizeBytes !== undefined)
+  const homepage = textOf(manifest.homepage)
+  return (
+    <UpstreamFrame data={data}>
+      <div class="beside">
+        <div class="upstream">
+          <Advisories of={advisories ?? []} />
+          <section>
+            <h2>Cached versions</h2>
+            <VersionTable
+              data={data}
+              versions={cached.slice(0, CACHED_SHOWN)}
+              empty="None yet. The first install caches a version."
+            />
+            {cached.length > CACHED_SHOWN && <Link to={nativePage(of, 'versions')}>All versions</Link>}
+          </section>
+        </div>
+        <aside aria-label="About this version">
+          <dl>
+            <dt>Archive</dt>
+            <dd>
+              {shown.sizeBytes === undefined ? 'not cached' : `cached, ${formatBytes(shown.sizeBytes)}`}
+            </dd>
+            <dt>Advisories</dt>
+            <dd>{advisories === undefined ? 'not imported' : advisories.length || 'none known'}</dd>
+            {/^https?:\/\//.test(homepage) && (
+              <>
+                <dt>Homepage</dt>
+                <dd>
+                  <a href={homepage} rel="nofollow ugc noreferrer">
+                    {homepage.replace(/^https?:\/\//, '')}
+                  </a>
+                </dd>
+              </>
+            )}
+          </dl>
+        </aside>
+      </div>
+    </UpstreamFrame>
+  )
+}
+
+/** @param cursor the last version of the page before */
+function VersionsPage({
+  data,
+  cursor,
+}: {
+  readonly data: UpstreamData
+  readonly cursor: string | undefined
+}) {
+  const rest = data.versions.slice(data.versions.findIndex(({ version }) => version === cursor) + 1)
+  const next = rest.length > VERSIONS_SHOWN ? rest[VERSIONS_SHOWN - 1]?.version : undefined
+  return (
+    <UpstreamFrame data={data} part="versions">
+      <div class="wide upstream">
+        <VersionTable
+          data={data}
+          versions={rest.slice(0, VERSIONS_SHOWN)}
+          empty="There are no older versions."
+        />
+        <NextPage to={nativePage(data.of, 'versions')} cursor={next} />
+      </div>
+    </UpstreamFrame>
+  )
+}
+
+function VersionTable({
+  data: { of, rules },
+  versions,
+  empty,
+}: {
+  readonly data: UpstreamData
+  readonly versions: readonly UpstreamVersion[]
+  readonly empty: string
+}) {
+  return (
+    <Table
+      columns={['Version', 'Published', 'Cached', 'Notes']}
+      empty={empty}
+      rows={versions.map((each) => {
+        const flags = [...each.tags.slice(0, 10), ...(each.isDeprecated ? ['deprecated'] : [])]
+        return [
+          <Link to={nativePage(of, each.version)} class="version">
+            {each.version}
+          </Link>,
+          each.publishedAtMs && <Age atMs={each.publishedAtMs} />,
+          each.sizeBytes && <span class="size">{formatBytes(each.sizeBytes)}</span>,
+          (flags.length > 0 || each.hold) && (
+            <p>
+              {flags.map((flag) => (
+                <>
+                  <span class="flag plain">{flag}</span>{' '}
+                </>
+              ))}
+              <HoldWords of={each} rules={rules} />
+            </p>
+          ),
+        ]
+      })}
+    />
+  )
+}

@@ -1,0 +1,85 @@
+import type { Digest } from './content-hash.js'
+import { LATEST_TAG } from './tag-name.js'
+import type { Amount, UpstreamProtocol } from './upstream-package.js'
+import { compareVersionParts, splitVersion } from './version.js'
+
+/** Why new projects do not get a version. Lock files still get one that is `withdrawn` or `yanked`. */
+export type Hold = 'takedown' | 'malware' | 'rule' | 'withdrawn' | 'yanked'
+
+/** A version of an upstream's package, as people see it. */
+export interface UpstreamVersion {
+  readonly version: string
+  readonly publishedAtMs?: number | undefined
+  /** Of its archive. Absent: not cached. */
+  readonly sizeBytes?: number | undefined
+  /** Of its archive. Absent unless it is cached, and may be downloaded. */
+  readonly sha256?: Digest | undefined
+  readonly tags: readonly string[]
+  readonly isDeprecated: boolean
+  readonly hold?: Hold | undefined
+  /** Name of the rule, or id of the malware advisory. */
+  readonly heldBy?: string | undefined
+  /** When it is old enough for all rules. Absent: waiting does not help. */
+  readonly freeAtMs?: number | undefined
+}
+
+export interface DescriptionQuery {
+  /** The version whose manifest is wanted, or `latest`. */
+  readonly version?: string | undefined
+  /** Whether the upstream may be asked. If not, the answer has only what the node knows already. */
+  readonly mayAsk: boolean
+  /** Of the log, which the node must have applied before. Default: every acknowledged write. */
+  readonly minIndex?: number | undefined
+}
+
+/** What is known about an upstream's package. */
+export interface UpstreamDescription {
+  /** Absent if no upstream is for the name any more. */
+  readonly upstream: string | undefined
+  /** Set if the upstream failed, and says how. */
+  readonly failure: string | undefined
+  /** If not, only the versions that were ever cached are listed. */
+  readonly isComplete: boolean
+  /** The highest first. */
+  readonly versions: readonly UpstreamVersion[]
+  /** The wanted version. npm: its part of the document, as JSON. cargo: its line of the index. */
+  readonly shown?: { readonly version: string; readonly manifest: string }
+}
+
+/** A package of an upstream that has a cached version. */
+export interface CachedPackage {
+  readonly protocol: UpstreamProtocol
+  readonly name: string
+  /** Absent if no upstream is for the name any more. */
+  readonly upstream: string | undefined
+  /** The highest cached one. */
+  readonly version: string
+  /** Empty if the manifest has none. */
+  readonly description: string
+  readonly cached: Amount
+}
+
+/** Sorts versions, the highest first. Those that nobody can compare come last. */
+export function highestFirst<T extends { readonly version: string }>(versions: readonly T[]): T[] {
+  return versions
+    .map((each) => ({ each, parts: splitVersion(each.version) }))
+    .sort(({ parts: one }, { parts: other }) =>
+      one && other ? compareVersionParts(other, one) : Number(!one) - Number(!other),
+    )
+    .map(({ each }) => each)
+}
+
+/** Returns the version that a new project gets, or else the best one to show. @param versions the highest first */
+export function latestOf<T extends UpstreamVersion>(versions: readonly T[]): T | undefined {
+  const tagged = versions.findIndex(({ tags }) => tags.includes(LATEST_TAG))
+  const isFree = ({ hold }: T) => hold === undefined
+  // Authors have not made a higher version the latest, so a lower one takes the place of a held one.
+  const free = versions.slice(Math.max(tagged, 0)).filter(isFree)
+  return (
+    free.find((each) => each === versions[tagged] || (!each.isDeprecated && !/^[^+]*-/.test(each.version))) ??
+    free[0] ??
+    versions.find(isFree) ??
+    versions.find(({ hold }) => hold !== 'takedown') ??
+    versions[0]
+  )
+}

@@ -1,0 +1,27 @@
+// Generated from proto/ggen/marketplace/v1/upstream_service.proto by `npm run proto`; do not edit.
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface UpstreamVersion {
+  'version'?: (string);
+  'publishedAtMs'?: (number | string | Long);
+  'sizeBytes'?: (number | string | Long);
+  'sha256'?: (string);
+  'tags'?: (string)[];
+  'isDeprecated'?: (boolean);
+  'hold'?: (string);
+  'heldBy'?: (string);
+  'freeAtMs'?: (number | string | Long);
+}
+
+export interface UpstreamVersion__Output {
+  'version': (string);
+  'publishedAtMs': (number);
+  'sizeBytes': (number);
+  'sha256': (string);
+  'tags': (string)[];
+  'isDeprecated': (boolean);
+  'hold': (string);
+  'heldBy': (string);
+  'freeAtMs': (number);
+}

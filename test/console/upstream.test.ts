@@ -1,0 +1,206 @@
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { publishBody } from '../integration/gateway-fixture.js'
+import { OddUpstream } from '../integration/odd-upstream.js'
+import { browserPath, flawsOf } from './browser.js'
+import { type ClaimedSite, makeToken, press, startClaimedSite } from './claimed-site.js'
+
+describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
+  let site: ClaimedSite
+  let upstream: OddUpstream
+  let page: Page
+  let token: string
+  const publishedMs = Math.floor(Date.now() / 60_000) * 60_000
+
+  /** Returns the status and the text of a page. */
+  const read = async (path: string, isSignedIn = false) => {
+    const cookies = isSignedIn ? await page.context().cookies() : []
+    const cookie = cookies.map(({ name, value }) => `${name}=${value}`).join('; ')
+    const answer = await fetch(`${site.url}${path}`, { headers: { cookie } })
+    return `${answer.status} ${(await answer.text()).replace(/<[^>]+>/g, ' ').replace(/\s+/g, ' ')}`
+  }
+  const open = (path: string) => page.goto(`${site.url}${path}`)
+  const submit = (name: string) =>
+    page.locator(':popover-open').getByRole('button', { name, exact: true }).click()
+
+  beforeAll(async () => {
+    ;[site, upstream] = await Promise.all([startClaimedSite(), OddUpstream.start()])
+    const description = 'Tiny millisecond conversion utility'
+    for (const version of ['1.0.0', '2.1.2']) upstream.publish('ms', version, { description })
+    upstream.publish('ms', '2.1.3', { description }, new Date(publishedMs).toISOString())
+    upstream.publish('@types/ms', '0.7.0', { dependencies: { ms: '^2' } })
+    for (const name of ['Inflector', 'uncached', 'acme-secret']) upstream.publish(name, '1.0.0')
+    await site.change('setAccessMode', { mode: 'open' })
+    page = await site.join('ida', { role: 'admin' })
+    token = await makeToken(page)
+  }, 120_000)
+  afterAll(async () => {
+    await site?.[Symbol.asyncDispose]()
+    await upstream?.stop()
+  })
+
+  test('an admin reserves names, and adds an upstream with a token and a rule', async () => {
+    await open('/admin/upstreams')
+    await page.getByText('Reserve names', { exact: true }).click()
+    await page.getByLabel('Names', { exact: true }).fill('@acme acme-*')
+    await press(page, 'Reserve')
+    await page.getByRole('button', { name: 'Release acme-*' }).waitFor()
+    await page.getByText('Add another upstream').click()
+    const form = page.locator('details[open]')
+    await form.getByLabel('Name', { exact: true }).fill('near')
+    await form.getByLabel('Address').fill(upstream.url)
+    await form.getByLabel('Token or password').fill('hunter2')
+    await form.getByLabel('Private network').check()
+    expect(await form.innerText()).toContain('--token-file FILE')
+    let sent: string | undefined
+    upstream.mischief.set('/-/ping', (response) => {
+      sent = response.req.headers.authorization
+      response.end('{}')
+    })
+    await press(page, 'Add upstream')
+    await page.getByRole('link', { name: 'Try near' }).click()
+    await page.getByRole('cell', { name: 'works' }).waitFor()
+    expect(sent).toBe('Bearer hunter2')
+    expect(await page.content()).not.toContain('hunter2')
+    await page.getByText('Add a rule').click()
+    await form.getByLabel('Name', { exact: true }).fill('fresh')
+    await form.getByLabel('Format').selectOption('npm')
+    await press(page, 'Add rule')
+    await page.getByText('must be at least 3 days old').waitFor()
+    await site.change('setUpstream', {
+      upstream: 'crates',
+      protocol: 'cargo',
+      url: upstream.url,
+      packages: '*',
+      network: 'private',
+    })
+    await open('/admin/upstreams')
+    await page.getByText('Add a rule').click()
+    expect(await flawsOf(page, 'admin-upstreams')).toEqual([])
+    expect(await read('/admin/upstreams')).toMatch(/^401/)
+  }, 120_000)
+
+  test('anonymous pages ask no upstream, and no page fetches an archive or asks for a reserved name', async () => {
+    const before = upstream.asked.length
+    expect(await read('/packages/_/uncached')).toMatch(/^404.*not cached here/)
+    expect(await read('/packages/_/acme-secret', true)).toMatch(/^404/)
+    expect(await read('/packages/_/uncached', true)).toMatch(/^200.*npm install uncached.*None yet/)
+    expect(upstream.asked.slice(before)).toEqual(['/uncached'])
+  })
+
+  test('cached packages are listed, found and shown, with the rule that holds a version back', async () => {
+    for (const [name, version] of [
+      ['ms', '1.0.0'],
+      ['ms', '2.1.2'],
+      ['@types/ms', '0.7.0'],
+    ] as const)
+      await site.client.upstreams.fetch('npm', name, version)
+    await site.client.upstreams.fetch('cargo', 'inflector', '1.0.0')
+    await expect
+      .poll(() => read('/upstream'), { timeout: 30_000 })
+      .toMatch(/@types\/ms 0.7.0.* ms 2.1.2.*2 versions/)
+    await expect
+      .poll(() => read('/search?q=ms'), { timeout: 30_000 })
+      .toMatch(/Cached from upstreams ms .*@types\/ms/)
+    const first = await site.client.upstreams.packages({ pageSize: 1 })
+    const rest = await site.client.upstreams.packages({ pageToken: first.nextPageToken })
+    expect([...first.packages, ...rest.packages]).toEqual((await site.client.upstreams.packages()).packages)
+    expect(await read('/packages/crates/Inflector', true)).toMatch(
+      /^200.*Inflector.*cargo add inflector Copy/,
+    )
+    const free = new Date(publishedMs + 3 * 86_400_000).toISOString().slice(0, 16).replace('T', ' at ')
+    expect(await read('/packages/_/ms')).toContain(
+      `Held back by the rule fresh : versions must be at least 3 days old. It is free on ${free} UTC`,
+    )
+    for (const [path, name] of [
+      ['/upstream', 'upstream-list'],
+      ['/packages/_/ms', 'upstream-package'],
+    ] as const) {
+      await open(path)
+      expect(await flawsOf(page, name)).toEqual([])
+    }
+  }, 120_000)
+
+  test('each dependency shows what npm gets, whatever the others do', async () => {
+    const dependencies = {
+      ms: '^2',
+      old: 'npm:ms@1',
+      gone: '^1',
+      tool: 'github:acme/tool',
+      '@acme/core': '^1',
+    }
+    const manifests = {
+      '@acme/core': {},
+      '@acme/web': { dependencies, peerDependencies: { '@types/ms': '^9' } },
+    }
+    for (const [name, manifest] of Object.entries(manifests)) {
+      const { body } = await publishBody(name, '1.0.0', { manifest })
+      const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
+      const answer = await fetch(`${site.url}/npm/${name.replace('/', '%2f')}`, {
+        method: 'PUT',
+        headers,
+        body: JSON.stringify(body),
+      })
+      expect(answer.ok, await answer.text()).toBe(true)
+    }
+    const text = await read('/packages/acme/web/dependencies', true)
+    for (const row of [
+      '@acme/core ^1 1.0.0 from this registry',
+      'ms ^2 2.1.2 from the upstream near 2.1.3 : Held back by the rule fresh',
+      'ms as old 1 1.0.0 from the upstream near',
+      'gone ^1 none neither here nor at an upstream',
+      'tool github:acme/tool from git',
+      '@types/ms peer ^9 none no version from the upstream near fits',
+    ])
+      expect(text).toContain(row)
+    await open('/packages/acme/web/dependencies')
+    expect(await flawsOf(page, 'dependencies')).toEqual([])
+  }, 120_000)
+
+  test('an admin allows a held version from its page, pins a package and limits the cache', async () => {
+    await open('/packages/_/ms/2.1.3')
+    await page.getByRole('link', { name: 'Allow this version' }).click()
+    await press(page, 'Add rule')
+    await page.getByText('Versions 2.1.3 of ms from npm registries are let through').waitFor()
+    expect(await read('/packages/_/ms')).not.toContain('Held back')
+    await open('/admin/upstreams/cache')
+    await page.getByText('Pin packages').click()
+    await page.getByLabel('Names').fill('@types/*')
+    await press(page, 'Pin')
+    await page.getByRole('button', { name: 'Unpin @types/*' }).waitFor()
+    await page.getByLabel('Size').fill('1')
+    await press(page, 'Preview')
+    await page.getByRole('link', { name: 'ms@2.1.2' }).waitFor()
+    expect(await flawsOf(page, 'admin-upstream-cache')).toEqual([])
+    await page.getByLabel('Size').fill('50GiB')
+    await press(page, 'Preview')
+    await page.getByText('New limit: 50').waitFor()
+    await press(page, 'Set this limit')
+    await submit('Set this limit')
+    await page.getByText('Now: 50').waitFor()
+  }, 120_000)
+
+  test('a version that was taken down says so, and a restricted name has no page', async () => {
+    await site.change('takedown', { package: 'ms', version: '1.0.0', upstream: 'npm', reason: 'a leak' })
+    expect(await read('/packages/_/ms/versions')).toMatch(/1.0.0 [^.]* Taken down by an admin/)
+    expect(await read('/packages/_/ms/1.0.0')).toMatch(/^410.*a leak/)
+    await site.change('restrictScope', { scope: 'types/' })
+    expect(await read('/packages/types/ms')).toBe((await read('/packages/types/zz')).replaceAll('zz', 'ms'))
+    for (const path of ['/upstream', '/search?q=ms']) expect(await read(path)).not.toContain('@types')
+  })
+
+  test('a page lists the cached versions while its upstream is down', async () => {
+    await upstream.stop()
+    // A new address, so that the node has no document from it.
+    await site.change('setUpstream', {
+      upstream: 'near',
+      protocol: 'npm',
+      url: `${upstream.url}/down`,
+      packages: '*',
+      network: 'private',
+    })
+    expect(await read('/packages/_/ms', true)).toMatch(
+      /^200.*2.1.2.*Only cached versions are listed.*npm install ms/,
+    )
+  })
+})
