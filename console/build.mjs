@@ -22,15 +22,15 @@ for (const name of ['page', 'account', 'login'])
     platform: 'browser',
     output: { dir: outFolder, minify: true, entryFileNames: '[name].js' },
   })
-// A thread of the gateway runs it. Browsers get no file with this ending.
+// Threads of the gateway run it. Browsers get no file with this ending.
 const { output } = await build({
   cwd: here,
-  input: { 'readme-worker': 'readme-worker.ts' },
+  input: { worker: 'worker.ts' },
   tsconfig: join(here, '../tsconfig.json'),
   platform: 'node',
   output: { dir: outFolder, entryFileNames: '[name].mjs', codeSplitting: false },
 })
-writeFileSync(join(outFolder, 'readme-worker.LICENSES.txt'), licensesOf(output))
+writeFileSync(join(outFolder, 'worker.LICENSES.txt'), licensesOf(output))
 // Later rules win.
 const rank = (file) => ({ 'base.css': -1, 'narrow.css': 1 })[file] ?? 0
 const style = readdirSync(join(here, 'styles'))

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { readmeHtml } from './readme.js'
+import { Listing } from './files/listing.js'
+import { formatReadme } from './readme.js'
 
-const html = (text: string, repository?: string) => readmeHtml(text, repository).trim()
+const html = (text: string, repository?: string) => formatReadme(text, repository).html.trim()
 
 describe('the HTML of a readme', () => {
   it.each([
@@ -47,6 +48,44 @@ describe('the HTML of a readme', () => {
     const link = html('[more](./docs/a.md)', repository)
     if (address === undefined) expect(link).not.toContain('href')
     else expect(link).toContain(`href="${address}"`)
+  })
+
+  it('has syntax colours, and no other classes', () => {
+    expect(html('```rust,no_run\nfn a() {} // <b>\n```')).toContain(
+      '<span class="hljs-comment">// &lt;b&gt;</span>',
+    )
+    expect(html('```unknown\n<b>\n```')).toContain('&lt;b&gt;')
+    expect(html('<span class="notice">a</span>')).toBe('<p><span>a</span></p>')
+  })
+
+  it.each([
+    ['![logo](./a%20b.png#dark)', '<img src="/v/raw/docs/a%20b.png" alt="logo" loading="lazy" />'],
+    [
+      '<img src="/top.png" width="90" height="x" srcset="//a.example 2x">',
+      '<img src="/v/raw/top.png" alt="top.png" loading="lazy" width="90" />',
+    ],
+    ['[![logo](../top.png)](README.md#L2)', '<a href="/v/files/docs/README.md#L2"><img src="/v/raw/top.png"'],
+    ['[all](/docs/)', '<a href="/v/files/docs">'],
+    ['[gone](gone.md)', 'href="https://github.com/acme/web/blob/HEAD/gone.md"'],
+    [
+      '![gone](gone.png) ![no picture](README.md) ![out](../../top.png) ![far](//top.png)',
+      '<p>gone no picture out far</p>',
+    ],
+  ])('looks for %s in the package', (text, expected) => {
+    const file = (path: string) => ({
+      path,
+      sha256: path,
+      sizeBytes: 1,
+      executable: false,
+      picture: path.endsWith('.png') ? 'image/png' : undefined,
+    })
+    const listing = Listing.of(['docs/README.md', 'docs/a b.png', 'top.png'].map(file)).data
+    const files = { listing, page: '/v', sha256: 'docs/README.md' }
+    expect(formatReadme(text, 'https://github.com/acme/web', files).html).toContain(expected)
+  })
+
+  it('is refused if references make megabytes of it', () => {
+    expect(() => html(`${'[a] '.repeat(500)}\n\n[a]: ${'b'.repeat(9_000)}`)).toThrow('its HTML has more than')
   })
 
   it('ends also if 128 KB are one nested list', () => {

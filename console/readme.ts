@@ -1,8 +1,16 @@
+import { posix } from 'node:path'
+import { unescape as percentDecoded } from 'node:querystring'
 import MarkdownIt from 'markdown-it'
 import sanitize from 'sanitize-html'
+import { fileAddress } from './files/addresses.js'
+import { highlighted } from './files/highlight.js'
+import { FILE_LIMITS } from './files/limits.js'
+import { Listing, type ListingData } from './files/listing.js'
 
 /** What is nested deeper is left out. */
 const NESTING_MAX = 100
+/** References can repeat a long address thousands of times. */
+const HTML_LENGTH_MAX = 4 * 1024 * 1024
 /** In front of the ids of headings, so that none is one of the page itself. */
 const ID_PREFIX = 'readme-'
 
@@ -53,22 +61,55 @@ const TEXT_TAGS = [
   ...['sub', 'summary', 'sup', 'table', 'tbody', 'td', 'tfoot', 'th', 'thead', 'tr', 'u', 'ul', 'var'],
 ]
 
+/** The files of the package of a readme. */
+export interface ReadmeFiles {
+  readonly listing: ListingData
+  /** Path of the page of the version, for browsers. */
+  readonly page: string
+  /** Of the readme. It tells the folder in which relative paths begin. */
+  readonly sha256: string
+}
+
+export interface FormattedReadme {
+  readonly html: string
+  /** Whether it has a relative address. Only then the files of the package matter. */
+  readonly namesFiles: boolean
+}
+
 /**
- * Returns the HTML of a readme. Only text, lists, tables and links are left: no code, no styles, and no pictures, which would tell other servers who
- * reads the page. Their texts stay.
- * @param repository where relative links lead, if it is a known one
+ * Returns the HTML of a readme. Only text, lists, tables, links and pictures of the package are left: no scripts, no styles, and no pictures of
+ * other servers, which would tell those who reads the page. Their descriptions stay.
+ * @param repository where relative links lead that the package has no file for, if it is a known one
  */
-export function readmeHtml(text: string, repository: string | undefined): string {
+export function formatReadme(
+  text: string,
+  repository: string | undefined,
+  known?: ReadmeFiles,
+): FormattedReadme {
   const files = repository && filesOf(repository)
-  const clean = sanitize(markdown.render(text), {
+  const own = known && packageFiles(known)
+  let namesFiles = false
+  const find = (address: string, part: 'files' | 'raw') => {
+    if (/^(#|\/\/|$)/.test(address) || URL.canParse(address)) return undefined
+    namesFiles = true
+    return own?.(address, part)
+  }
+  const untilMs = performance.now() + FILE_LIMITS.stepMs
+  // As in `rust,no_run`.
+  markdown.set({ highlight: (code, info) => highlighted(code, info.split(',')[0], untilMs) })
+  const rendered = markdown.render(text)
+  if (rendered.length > HTML_LENGTH_MAX)
+    throw new Error(`its HTML has more than ${HTML_LENGTH_MAX} characters`)
+  const clean = sanitize(rendered, {
     allowedTags: [...TEXT_TAGS, 'img'],
     allowedAttributes: {
       a: ['href', 'rel'],
-      img: ['alt'],
+      img: ['alt', 'src', 'width', 'height', 'loading'],
       ...{ pre: ['tabindex'], table: ['tabindex'] },
       ...{ ol: ['start'], details: ['open'] },
       ...{ td: ['align', 'colspan', 'rowspan'], th: ['align', 'colspan', 'rowspan'] },
     },
+    allowedClasses: { span: ['hljs-*'] },
     allowedSchemes: ['https', 'http', 'mailto'],
     allowProtocolRelative: false,
     nestingLimit: NESTING_MAX * 3,
@@ -89,15 +130,42 @@ export function readmeHtml(text: string, repository: string | undefined): string
       ...{ h1: 'h2', h2: 'h3', h3: 'h4', h4: 'h5', h5: 'h6' },
       // Whoever has no mouse can scroll a long line too.
       ...{ pre: scrollable, table: scrollable },
-      a: (tagName, { href = '' }) => ({ tagName, attribs: linkTo(href, files) }),
+      a: (tagName, { href = '' }) => {
+        const file = find(href, 'files')
+        return { tagName, attribs: file === undefined ? linkTo(href, files) : { href: file } }
+      },
+      img: (tagName, { src = '', alt = '', width = '', height = '' }) => {
+        const file = find(src, 'raw')
+        if (file === undefined) return { tagName, attribs: { ...(alt && { alt }) } }
+        const sizes = Object.entries({ width, height }).filter(([, size]) => /^\d{1,4}(%|px)?$/.test(size))
+        const attribs = { src: file, alt: alt || posix.basename(src), loading: 'lazy' }
+        return { tagName, attribs: { ...attribs, ...Object.fromEntries(sizes) } }
+      },
     },
   })
-  return withIds(withoutEmpty(clean.replace(BADGE, '').replace(PICTURE, '$1')))
+  return { html: withIds(withoutEmpty(clean.replace(BADGE, '').replace(PICTURE, '$1'))), namesFiles }
 }
 
+/** Returns a function that finds the page or the picture that a relative address means. */
+function packageFiles({ page, sha256, ...known }: ReadmeFiles) {
+  const listing = new Listing(known.listing)
+  const folder = posix.dirname(listing.withHash(sha256)?.path ?? '')
+  return (address: string, part: 'files' | 'raw'): string | undefined => {
+    const written = percentDecoded(address.replace(/[?#].*/s, ''))
+    for (const start of written.startsWith('/') ? ['.'] : [folder, '.']) {
+      const path = posix.join(start, written).replace(/\/$/, '')
+      const file = listing.file(path)
+      const isThere = part === 'raw' ? file?.picture : (file ?? listing.folder(path, 0))
+      if (isThere) return `${fileAddress(page, part, path)}${/#L\d+$/.exec(address)?.[0] ?? ''}`
+    }
+    return undefined
+  }
+}
+
+/** One that is not in the package. */
 const PICTURE = /<img(?: alt="([^"]*)")? \/>/g
-/** A picture that is a link nearly always shows the state of a build. */
-const BADGE = /<a[^>]*>\s*(<img[^>]*>\s*)+<\/a>/g
+/** If such a picture is a link, it nearly always shows the state of a build. */
+const BADGE = /<a[^>]*>\s*(<img(?: alt="[^"]*")? \/>\s*)+<\/a>/g
 const EMPTY = /<(p|div)>\s*(?:<br \/>\s*)*<\/\1>/g
 
 function scrollable(tagName: string) {

@@ -3,12 +3,13 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { Digest } from '../src/model/content-hash.js'
+import type { Listing } from './files/listing.js'
 import { Readmes } from './readmes.js'
+import { ThreadPool } from './thread-pool.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'ggen-readmes-'))
-const key = (text: string) => text as Digest
-const job = (text: string) => ({ text, repository: undefined })
+const program = join(folder, 'worker.mjs')
+const readme = (text: string) => ({ sha256: text.slice(0, 9), repository: undefined, read: async () => text })
 
 beforeAll(() => {
   execFileSync(process.execPath, [join(import.meta.dirname, 'build.mjs'), folder])
@@ -16,11 +17,30 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }))
 
 it('shows a readme as it was written if it takes too long to format, and formats the next one', async () => {
-  await using readmes = new Readmes(join(folder, 'readme-worker.mjs'), 2_000)
+  await using readmes = new Readmes(program, 2_000)
   // The time grows with the square of the length: this would take minutes.
   const slow = `<b>${'['.repeat(2 ** 20)}`
-  expect((await readmes.make(key('slow'), job(slow))).slice(0, 28)).toBe('<pre tabindex="0">&lt;b>[[[[')
-  expect((await readmes.make(key('next'), job('# Use it'))).trim()).toBe('<h2 id="readme-use-it">Use it</h2>')
-  expect(readmes.find(key('next'))).toContain('Use it')
-  expect(readmes.find(key('slow'))).toContain('[[[[')
+  expect((await readmes.html(readme(slow))).slice(0, 28)).toBe('<pre tabindex="0">&lt;b>[[[[')
+  expect((await readmes.html(readme('# Use it'))).trim()).toBe('<h2 id="readme-use-it">Use it</h2>')
+  expect(await readmes.html({ ...readme('# Use it'), read: () => Promise.reject() })).toContain('Use it')
+}, 60_000)
+
+it('shows a readme without pictures while its archive is being unpacked', async () => {
+  await using readmes = new Readmes(program, 60_000, 1)
+  const files = { sha256: 'a', page: '/a', list: () => new Promise<Listing>(() => {}) }
+  expect((await readmes.html({ ...readme('![logo](a.png)'), files })).trim()).toBe('<p>logo</p>')
+}, 60_000)
+
+it('ends a thread that takes too much memory, refuses tasks beyond its queue, and goes on', async () => {
+  await using pool = new ThreadPool(program, { threadsMax: 1, waitingMax: 1, taskMs: 60_000, heapMibMax: 32 })
+  const format = (text: string) =>
+    pool.run('formatReadme', [text, undefined]).then(
+      ({ html }) => html,
+      (error: Error) => error.message,
+    )
+  expect(await Promise.all(['- a\n'.repeat(2 ** 20), 'next', 'one more'].map(format))).toEqual([
+    'this cannot be shown: it takes too much memory',
+    '<p>next</p>\n',
+    'this gateway is busy with too many pages',
+  ])
 }, 60_000)

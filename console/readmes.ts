@@ -1,98 +1,80 @@
-import { once } from 'node:events'
-import { Worker } from 'node:worker_threads'
-import { ArchiveCache } from '../src/gateway/cache/archive-cache.js'
-import type { Digest } from '../src/model/content-hash.js'
-import type { ReadmeJob } from './readme-worker.js'
+import { MarketplaceError } from '../src/model/error.js'
+import type { Listing } from './files/listing.js'
+import type { FormattedReadme, ReadmeFiles } from './readme.js'
+import { ResultCache } from './result-cache.js'
+import { TaskFailed, ThreadPool } from './thread-pool.js'
 
-const CACHED_BYTES_MAX = 32 * 1024 * 1024
+const CACHED_BYTES_MAX = 64 * 1024 * 1024
 /** Longer than any readme takes that was written to be read. */
 const FORMAT_MS = 5_000
-const HEAP_MIB_MAX = 256
+/** A page waits this long for the files of its package. Then it is shown without pictures, and the next one has them. */
+const FILES_MS = 2_000
+
+/** The readme of a version that the reader may see. */
+export interface Readme {
+  readonly sha256: string
+  readonly repository: string | undefined
+  read(): Promise<string>
+  /** Absent if the version has no archive. */
+  readonly files?:
+    | {
+        /** Of the archive. */
+        readonly sha256: string
+        /** Path of the page of the version, for browsers. */
+        readonly page: string
+        list(): Promise<Listing>
+      }
+    | undefined
+}
 
 /**
- * Makes HTML of readmes, and keeps it. Some texts of 128 KiB take many seconds, so this happens on a thread of its own, and the gateway goes on
- * serving. What takes too long is shown as it was written.
+ * Makes HTML of readmes, and keeps it. Some texts of 128 KiB take many seconds, so this happens on a thread that does nothing else. What takes
+ * too long is shown as it was written.
  */
 export class Readmes implements AsyncDisposable {
-  readonly #kept = new ArchiveCache(CACHED_BYTES_MAX)
-  readonly #underWay = new Map<Digest, Promise<string>>()
-  #last: Promise<unknown> = Promise.resolve()
-  #worker: Promise<Worker> | undefined
+  readonly #kept = new ResultCache(CACHED_BYTES_MAX)
+  readonly #thread: ThreadPool
 
-  /** @param program `console/readme-worker.ts`, as `console/build.mjs` made it */
+  /** @param program `console/worker.ts`, as `console/build.mjs` made it */
   constructor(
-    private readonly program: string,
-    private readonly formatMs = FORMAT_MS,
-  ) {}
+    program: string,
+    formatMs = FORMAT_MS,
+    private readonly filesMs = FILES_MS,
+  ) {
+    this.#thread = new ThreadPool(program, { threadsMax: 1, taskMs: formatMs, waitingMax: 256 })
+  }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#end()
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#thread[Symbol.asyncDispose]()
   }
 
   clear(): void {
     this.#kept.clear()
   }
 
-  /** Returns the HTML if it is known already. */
-  find(key: Digest): string | undefined {
-    return this.#kept.get(key)?.toString()
-  }
-
-  /** @param key names the text together with its repository */
-  make(key: Digest, job: ReadmeJob): Promise<string> {
-    const found = this.#underWay.get(key)
-    if (found !== undefined) return found
-    const askedMs = performance.now()
-    const work = this.#last.then(async () => {
-      // Others took so long that this one is not even tried. Whoever asks next may have more luck.
-      if (performance.now() - askedMs > this.formatMs) return asWritten(job.text)
-      const html = await this.#format(job)
-      this.#kept.put(key, Buffer.from(html))
-      return html
-    })
-    const ended = work.finally(() => this.#underWay.delete(key))
-    this.#underWay.set(key, ended)
-    this.#last = ended.catch(() => {})
-    return ended
-  }
-
-  async #format(job: ReadmeJob): Promise<string> {
+  async html({ sha256, repository, files, read }: Readme): Promise<string> {
+    let text: Promise<string> | undefined
+    const textOnce = () => (text ??= read())
+    const format = async (known?: ReadmeFiles) =>
+      this.#thread.run('formatReadme', [await textOnce(), repository, known])
+    let plain: FormattedReadme
     try {
-      this.#worker ??= this.#start()
-      const worker = await this.#worker
-      const answer = once(worker, 'message', { signal: AbortSignal.timeout(this.formatMs) })
-      worker.postMessage(job)
-      const [html] = await answer
-      return html
-    } catch {
-      // It took too long, or too much memory.
-      await this.#end()
-      return asWritten(job.text)
+      plain = await this.#kept.get([sha256, repository], format)
+    } catch (error) {
+      if (!(error instanceof TaskFailed) && (error as MarketplaceError).reason !== 'OVERLOADED') throw error
+      return `<pre tabindex="0">${(await textOnce()).replace(/&/g, '&amp;').replace(/</g, '&lt;')}</pre>`
     }
-  }
-
-  async #start(): Promise<Worker> {
-    const worker = new Worker(this.program, {
-      name: 'readmes',
-      // It needs none of what the process was started with.
-      ...{ execArgv: [], env: {} },
-      resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB_MAX },
+    if (!plain.namesFiles || files === undefined) return plain.html
+    const { page } = files
+    const whole = this.#kept
+      .get([sha256, repository, files.sha256, page], async () =>
+        format({ listing: (await files.list()).data, page, sha256 }),
+      )
+      .catch((error) => (error instanceof MarketplaceError ? plain : Promise.reject(error)))
+    let timer: NodeJS.Timeout | undefined
+    const late = new Promise<FormattedReadme>((resolve) => {
+      timer = setTimeout(resolve, this.filesMs, plain)
     })
-    // Whoever waits for an answer gets the error too.
-    worker.on('error', () => {})
-    worker.unref()
-    await once(worker, 'message')
-    return worker
+    return (await Promise.race([whole, late]).finally(() => clearTimeout(timer))).html
   }
-
-  async #end(): Promise<void> {
-    const worker = await this.#worker?.catch(() => undefined)
-    this.#worker = undefined
-    await worker?.terminate()
-  }
-}
-
-function asWritten(text: string): string {
-  const escaped = text.replace(/&/g, '&amp;').replace(/</g, '&lt;')
-  return `<pre tabindex="0">${escaped}</pre>`
 }

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
 import type { WhoAmI } from '../src/client/calls/access-answers.js'
@@ -10,6 +11,7 @@ import { refusalOf } from '../src/gateway/refusal.js'
 import { sessionCookies, sessionIn } from '../src/gateway/session-cookie.js'
 import { MarketplaceError } from '../src/model/error.js'
 import { Assets } from './assets.js'
+import { VersionFiles } from './files/version-files.js'
 import { sendPage } from './page-answer.js'
 import { ClusterPage } from './pages/cluster.js'
 import { ifThere } from './pages/package-data.js'
@@ -20,6 +22,7 @@ import { rightsOf } from './rights.js'
 import { accountRoutes } from './routes/account-routes.js'
 import { adminRoutes } from './routes/admin-routes.js'
 import { auditRoutes } from './routes/audit-routes.js'
+import { fileRoutes } from './routes/file-routes.js'
 import { loginRoutes } from './routes/login-routes.js'
 import { manualRoutes } from './routes/manual-routes.js'
 import { packageRoutes } from './routes/package-routes.js'
@@ -35,6 +38,7 @@ const ROUTES = [
   manualRoutes,
   // Packages
   packageRoutes,
+  fileRoutes,
   // Upstreams
   upstreamRoutes,
   // Accounts
@@ -99,7 +103,10 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
       const me = status === 429 ? undefined : await viewerOf(request)
       return sendPage(request, reply, siteFor(request, me), page, status)
     })
-    for (const routes of ROUTES) routes(app, { gateway: parts, folder, path, show })
+    const files = new VersionFiles(join(folder, 'worker.mjs'))
+    parts.purge.add(() => files.clear())
+    app.addHook('onClose', () => files[Symbol.asyncDispose]())
+    for (const routes of ROUTES) routes(app, { gateway: parts, folder, files, path, show })
 
     app.get('/', (request, reply) =>
       show(request, reply, async ({ client }) => <StartPage {...(await readStart(client))} />),

@@ -32,7 +32,7 @@ export function useSite(): Site {
 }
 
 /** Parts of the page of a package. They are in its path, where no version can look like them: versions begin with a digit. */
-export const PACKAGE_PARTS = ['versions', 'dependencies', 'dependents', 'trust'] as const
+export const PACKAGE_PARTS = ['files', 'changes', 'versions', 'dependencies', 'dependents', 'trust'] as const
 export type PackagePart = (typeof PACKAGE_PARTS)[number]
 
 /** Returns the path of a package or version: the same as below `/api/v1`. */

@@ -89,7 +89,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
 }
 
 /** What the pages for people, which are beside src, may import from it. */
-const CONSOLE = ['gateway', 'access', 'client', 'trust', 'interface', 'model', 'format']
+const CONSOLE = ['gateway', 'archive', 'access', 'client', 'trust', 'interface', 'model', 'format']
 
 /** They put everything together, and may know every implementation. */
 const COMPOSITION_ROOTS = ['server', 'compose', 'embedded', 'order', 'index']

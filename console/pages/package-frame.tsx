@@ -17,6 +17,8 @@ interface Tab {
 
 const TABS: readonly Tab[] = [
   { name: 'Readme' },
+  { name: 'Files', part: 'files' },
+  { name: 'Changes', part: 'changes' },
   { name: 'Versions', part: 'versions', count: ({ versions }) => versions.length },
   { name: 'Dependencies', part: 'dependencies', count: dependencyCount },
   { name: 'Dependents', part: 'dependents' },

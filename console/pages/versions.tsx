@@ -61,6 +61,7 @@ export function VersionsPage({
       <Publisher of={each} />,
       <ArchiveLink of={each.version} />,
       formatCount(downloads.get(version) ?? 0),
+      each !== data.versions[0] && <Link to={packagePage({ ...ref, version }, 'changes')}>Changes</Link>,
       (worst !== undefined || yanked || deprecated !== undefined) && (
         <>
           {worst && (
@@ -83,7 +84,7 @@ export function VersionsPage({
       <div class="wide">
         <Table
           class="versions"
-          columns={['Version', 'Published', 'By', archive, counted, 'Notes']}
+          columns={['Version', 'Published', 'By', archive, counted, 'Review', 'Notes']}
           rows={rows}
           empty={
             <>

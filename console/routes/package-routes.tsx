@@ -1,12 +1,11 @@
-import { hash } from 'node:crypto'
 import { join } from 'node:path'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { notFound, throwTakedownOr } from '../../src/gateway/gateway-error.js'
 import { LATEST, versionIn } from '../../src/gateway/rest/package-path.js'
-import type { Digest } from '../../src/model/content-hash.js'
 import { parsePackageRef } from '../../src/model/package-id.js'
+import { ownVersion } from '../files/browsed-version.js'
 import { DependenciesPage, readDependencies } from '../pages/dependencies.js'
 import { DependentsPage, readDependents } from '../pages/dependents.js'
 import { NamespacePage, readNamespace } from '../pages/namespace.js'
@@ -34,8 +33,8 @@ interface Asked {
 type TabPage = (caller: GatewayCaller, data: PackageData, query: Asked['Querystring']) => Promise<VNode>
 
 /** The pages of packages and namespaces. */
-export function packageRoutes(app: FastifyInstance, { gateway, folder, path, show }: PageParts): void {
-  const readmes = new Readmes(join(folder, 'readme-worker.mjs'))
+export function packageRoutes(app: FastifyInstance, { gateway, folder, files, path, show }: PageParts): void {
+  const readmes = new Readmes(join(folder, 'worker.mjs'))
   gateway.purge.add(() => readmes.clear())
   app.addHook('onClose', () => readmes[Symbol.asyncDispose]())
 
@@ -49,17 +48,15 @@ export function packageRoutes(app: FastifyInstance, { gateway, folder, path, sho
     ))
   })
 
-  const readmeOf = async (
-    { client }: GatewayCaller,
-    { shown, demand }: PackageData,
-  ): Promise<string | undefined> => {
-    const { id, readmeSha256, repository } = shown.version.metadata
-    if (readmeSha256 === undefined) return undefined
-    const key = hash('sha256', `${readmeSha256} ${repository}`) as Digest
-    const kept = readmes.find(key)
-    if (kept !== undefined) return kept
-    const { readme } = await client.get(id, { ...demand, readme: true })
-    return readme && readmes.make(key, { text: Buffer.from(readme).toString(), repository })
+  const readmeOf = (caller: GatewayCaller, data: PackageData, request: FastifyRequest) => {
+    const { id, readmeSha256: sha256, repository } = data.shown.version.metadata
+    if (sha256 === undefined) return undefined
+    const { archive, page } = ownVersion(caller, data)
+    const read = async () =>
+      new TextDecoder().decode((await caller.client.get(id, { ...data.demand, readme: true })).readme)
+    if (typeof archive === 'string') return readmes.html({ sha256, repository, read })
+    const own = { sha256: archive.sha256, page: path(page, request), list: () => files.listing(archive) }
+    return readmes.html({ sha256, repository, read, files: own })
   }
   /** The page of each tab. A part without one has routes of its own. */
   const tabs: { readonly [Part in PackagePart]?: TabPage } = {
@@ -74,16 +71,18 @@ export function packageRoutes(app: FastifyInstance, { gateway, folder, path, sho
     ),
     trust: async (caller, data) => <TrustPage data={data} trust={await readTrust(caller, data)} />,
   }
-  const firstPage: TabPage = async (caller, data) => {
-    const [readme, facts] = await Promise.all([readmeOf(caller, data), readFacts(caller, data)])
-    return <PackagePage data={data} readme={readme} facts={facts} />
-  }
+  const firstPage =
+    (request: FastifyRequest): TabPage =>
+    async (caller, data) => {
+      const [readme, facts] = await Promise.all([readmeOf(caller, data, request), readFacts(caller, data)])
+      return <PackagePage data={data} readme={readme} facts={facts} />
+    }
   const showPackage = (request: FastifyRequest<Asked>, reply: FastifyReply) =>
     show(request, reply, async (caller) => {
       const { part, version, ...ref } = request.params
       const isPart = part === undefined && PACKAGE_PARTS.includes(version as PackagePart)
       const tab = (isPart ? version : part) as PackagePart | undefined
-      const page = tab === undefined ? firstPage : PACKAGE_PARTS.includes(tab) && tabs[tab]
+      const page = tab === undefined ? firstPage(request) : PACKAGE_PARTS.includes(tab) && tabs[tab]
       if (!page)
         throw notFound(`a package has no page ${JSON.stringify(tab)}`, 'follow a link on its first page')
       const wanted = isPart ? LATEST : (version ?? LATEST)
@@ -107,6 +106,10 @@ export function packageRoutes(app: FastifyInstance, { gateway, folder, path, sho
     reply.redirect(path(packagePage(parsePackageRef(request.params.name)), request), 301),
   )
   app.get<Asked>('/packages/:namespace/:name', showPackage)
-  app.get<Asked>('/packages/:namespace/:name/:version', showPackage)
+  app.get<Asked>('/packages/:namespace/:name/:version', (request, reply) => {
+    // These pages are always those of a version.
+    const exact = request.url.replace(/^((?:\/[^/?]+){3})(\/(?:files|changes)(?:\?|$))/, `$1/${LATEST}$2`)
+    return exact === request.url ? showPackage(request, reply) : reply.redirect(path(exact, request))
+  })
   app.get<Asked>('/packages/:namespace/:name/:version/:part', showPackage)
 }

@@ -2,12 +2,14 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { GatewayParts } from '../../src/gateway/gateway.js'
+import type { VersionFiles } from '../files/version-files.js'
 
 /** What a group of routes needs of the web UI. */
 export interface PageParts {
   readonly gateway: GatewayParts
   /** What `console/build.mjs` made. */
   readonly folder: string
+  readonly files: VersionFiles
   /** Returns the path of a page for browsers. */
   path(path: string, request: FastifyRequest): string
   /** Shows a page to whoever asks for it. */

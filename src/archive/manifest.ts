@@ -18,19 +18,12 @@ import { parseVersion } from '../model/version.js'
 import { readCargoToml } from './cargo/cargo-toml.js'
 import { readGgenManifest } from './ggen/ggen-manifest.js'
 import { readPackageToml } from './ggen/package-toml.js'
+import { MANIFEST_NAMES, type ManifestName } from './manifest-names.js'
 import { decodeManifest, parseToml } from './manifest-text.js'
 import { isPackageManifest, readPackageJson } from './npm/package-json.js'
 import { manifestInvalid, type RawDependency, type RawManifest } from './raw-manifest.js'
 
-/** The manifest files, highest precedence first. New ones go last, so that no archive changes its meaning. */
-export const MANIFEST_NAMES = [
-  'package.toml',
-  'package.json',
-  'Cargo.toml',
-  'pack.toml',
-  'gpack.toml',
-] as const
-export type ManifestName = (typeof MANIFEST_NAMES)[number]
+export { MANIFEST_NAMES, type ManifestName }
 
 /** A package manager reads only its own manifest. */
 const MANIFEST_OF: Record<PackageManager, ManifestName> = { npm: 'package.json', cargo: 'Cargo.toml' }

@@ -26,6 +26,8 @@ const CASES = {
     GET /api/v1/packages/:namespace/:name/:version/download, GET /api/v1/search, GET /api/v1/resolve, GET /api/v1/recent, GET /api/v1/stats,
     GET /graphql, POST /graphql, GET /, GET /search, GET /namespaces/:namespace, GET /packages/:namespace/:name,
     GET /packages, GET /packages/:namespace/:name/:version, GET /packages/:namespace/:name/:version/:part,
+    GET /packages/:namespace/:name/:version/files, GET /packages/:namespace/:name/:version/files/*,
+    GET /packages/:namespace/:name/:version/raw/*, GET /packages/:namespace/:name/:version/changes,
     Get, GetPackage, ListChanges, ListVersions, ResolveVersion, ResolveDependencies, IsYanked, ListOwners, ListPackages, ListByAuthor,
     ListDependents, ListRecent, GetQuality, CheckUpdates, GetStats, Watch, Download, Exists, GetMetadata, Search, Suggest, Autocorrect, Facets,
     Similar, GetTrustChain`,
@@ -211,7 +213,7 @@ export async function requestOf(
       team: TEAM,
       user: `org.couchdb.user:${member.account}`,
     },
-    '*': route.startsWith('/log/') ? 'entries/000.p/3' : index,
+    '*': route.startsWith('/log/') ? 'entries/000.p/3' : route.startsWith('/packages/') ? 'README.md' : index,
   }
   const path = route.replace(/:(\w+)|\*/g, (all, param = all) => params[param] ?? 'none')
   const named = `namespace: "${namespace}", name: "${name}"`
@@ -223,6 +225,7 @@ export async function requestOf(
     '/npm/-/v1/search': { text: 'web' },
     '/cargo/api/v1/crates': { q: name },
     '/search': { q: 'web' },
+    '/packages/:namespace/:name/:version/changes': { from: version, file: 'README.md' },
   }
   if (method === 'GET') return { path: `${path}?${new URLSearchParams(queries[route])}` }
   if (route === '/graphql') return { path, body: JSON.stringify({ query: graph }) }
