@@ -222,4 +222,20 @@ describe.skipIf(browserPath === undefined)('the settings of an owner who is no a
     )
     expect([...(await formsOn('/namespaces/acme/settings?rule=a&keepLast=1'))]).toEqual(['trustPublisher'])
   })
+
+  test('a restricted scope looks empty to an owner of the whole registry', async () => {
+    const other = await site.join('otto', { teams: [], role: 'owner' })
+    await site.change('setRetentionRule', { namespace: 'acme', rule: 'canary', olderThanDays: 9 })
+    const paths = [SETTINGS, '/namespaces/acme/settings', '/namespaces/acme/settings?rule=a&keepLast=1']
+    const tells = () =>
+      Promise.all(
+        paths.map(async (path) =>
+          /olga|canary|0\.9\.0-nightly/.test(await (await other.request.get(site.url + path)).text()),
+        ),
+      )
+    expect(await tells()).toEqual([true, true, true])
+    await site.change('restrictScope', { scope: 'acme/' })
+    expect(await tells()).toEqual([false, false, false])
+    expect(await (await page.request.get(site.url + SETTINGS)).text()).toContain('This scope is restricted')
+  })
 })
