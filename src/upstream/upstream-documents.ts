@@ -88,6 +88,8 @@ export class UpstreamDocuments {
   readonly #asking = new Map<string, Promise<UpstreamResponse>>()
   readonly #cargoSettings = new Map<string, CargoSettings & { readonly askedMs: number }>()
   readonly #reduced = new WeakMap<Uint8Array, Uint8Array>()
+  /** The last one of each document: the tabs of a page all need the same. */
+  readonly #manifests = new WeakMap<Uint8Array, { version: string; manifest: string | undefined }>()
 
   constructor(private readonly parts: DocumentParts) {}
 
@@ -118,9 +120,13 @@ export class UpstreamDocuments {
 
   /** Returns what a document says about a version, and asks nobody. */
   async manifestIn(upstream: ReachedUpstream, document: Uint8Array, version: string) {
+    const last = this.#manifests.get(document)
+    if (last?.version === version) return last.manifest
     const settings = async () => ({ template: '', isAuthRequired: false })
     const parts = { thread: this.parts.thread, upstream, settings }
-    return (await UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version))?.manifest
+    const { manifest } = (await UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version)) ?? {}
+    this.#manifests.set(document, { version, manifest })
+    return manifest
   }
 
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */

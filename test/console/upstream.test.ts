@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { publishBody } from '../integration/gateway-fixture.js'
@@ -86,6 +87,14 @@ describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
     expect(await read('/packages/_/acme-secret', true)).toMatch(/^404/)
     expect(await read('/packages/_/uncached', true)).toMatch(/^200.*npm install uncached.*None yet/)
     expect(upstream.asked.slice(before)).toEqual(['/uncached'])
+  })
+
+  test('of a large document, anonymous readers get only the latest of the uncached versions', async () => {
+    upstream.publish('large', '1.0.0', { readme: randomBytes(300_000).toString('hex') })
+    upstream.publish('large', '2.0.0')
+    expect(await read('/packages/_/large/1.0.0', true)).toMatch(/^200/)
+    expect(await read('/packages/_/large/1.0.0')).toMatch(/^404.*Sign in to see/)
+    expect(await read('/packages/_/large')).toMatch(/^200/)
   })
 
   test('cached packages are listed, found and shown, with the rule that holds a version back', async () => {

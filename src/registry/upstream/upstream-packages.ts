@@ -39,6 +39,9 @@ export type UpstreamContext = Pick<
   | 'isMirror'
 >
 
+/** Of a compressed document. */
+const PARSED_BYTES_MAX = 256 * 1024
+
 type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
 
 /** What decides about the versions of one package. */
@@ -189,11 +192,11 @@ export class UpstreamPackages {
     await this.#look({ ...of, version }, async () => {}, minIndex)
     const manifest =
       kept.find((each) => each.version === version)?.manifest ??
-      (upstream && outcome?.kind === 'document'
+      (upstream && outcome?.kind === 'document' && mayParse(outcome.document, query)
         ? await documents.manifestIn(upstream, outcome.document, version)
         : undefined)
     if (manifest !== undefined) return { ...found, shown: { version, manifest } }
-    if (found.isComplete) throw versionMissing({ ...of, version })
+    if (found.isComplete && !offered.has(version)) throw versionMissing({ ...of, version })
     return found
   }
 
@@ -315,6 +318,11 @@ export class UpstreamPackages {
         logger.warn({ error: String(error) }, 'could not note which versions an upstream withdrew'),
       )
   }
+}
+
+/** Installs wait for the thread that parses a document. So a crawler gets only the latest of the uncached versions in a large one. */
+function mayParse(document: Uint8Array, { mayAsk, version }: DescriptionQuery): boolean {
+  return mayAsk || version === LATEST_TAG || document.length <= PARSED_BYTES_MAX
 }
 
 function malwareOf(view: StateView, { protocol, name }: UpstreamPackageId): PackageAdvisory[] {
