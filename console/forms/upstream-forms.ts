@@ -8,9 +8,13 @@ import {
   readUpstreamRule,
   upstreamTokenOf,
 } from '../../src/client/typed-upstream.js'
+import type { PackageManager } from '../../src/format/format.js'
 import { bytesToHex } from '../../src/model/codec.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { type Form, flag, option, type Typed } from './form.js'
+
+/** How `upstream add` is told the format. */
+const ADD_FLAGS: Record<PackageManager, readonly string[]> = { npm: [], cargo: ['--cargo'] }
 
 /** Changes one name or prefix after the other. */
 function patternsForm(
@@ -49,7 +53,7 @@ export const UPSTREAM_FORMS = {
       [
         // A password in the address is refused, and must not be shown meanwhile.
         ...['upstream', 'add', name || 'NAME', url.replace(/\/\/[^/]*@/, '//') || 'URL'],
-        ...[...flag('cargo', protocol === 'cargo'), ...option('packages', packages)],
+        ...[...(ADD_FLAGS[protocol as PackageManager] ?? []), ...option('packages', packages)],
         ...[...flag('private-network', privateNetwork), ...option('archive-host', archiveHost)],
         ...[...option('user', user), ...option('token-file', token && tokenFile)],
       ],
@@ -59,7 +63,7 @@ export const UPSTREAM_FORMS = {
       signing,
     ) {
       const settings = readUpstream(name, url, {
-        ...{ cargo: protocol === 'cargo', privateNetwork: privateNetwork !== undefined },
+        ...{ ...(protocol && { [protocol]: true }), privateNetwork: privateNetwork !== undefined },
         ...{ packages: packages || '*', archiveHost: archiveHost || undefined },
       })
       const change = { action: 'setUpstream', ...settings } as const
@@ -107,7 +111,7 @@ export const UPSTREAM_FORMS = {
         action: 'setUpstreamRule',
         ...readUpstreamRule(name, {
           ...{ packages: packages || '*', versions: versions || undefined, comment: comment || undefined },
-          ...{ npm: protocol === 'npm', cargo: protocol === 'cargo' },
+          ...(protocol && { [protocol]: true }),
           ...{ block: demand === 'block', allow: demand === 'allow' },
           ...(demand === 'minimumAge' && { minAge: days }),
           ...(demand === 'licenses' && { licenses }),
