@@ -8,6 +8,10 @@ import type { ReadDemand } from '../../src/model/read-demand.js'
 import { type PackageData, readPackage } from '../pages/package-data.js'
 import { PackageFrame } from '../pages/package-frame.js'
 import { packagePage } from '../site.js'
+import type { UpstreamData } from '../upstream/upstream-data.js'
+import { nativePage } from '../upstream/upstream-formats.js'
+import { UpstreamFrame } from '../upstream/upstream-frame.js'
+import { upstreamPackageOr } from '../upstream/upstream-pages.js'
 import type { VersionArchive } from './version-files.js'
 
 /** A version as the pages of its files need it, whatever its format and origin. */
@@ -33,11 +37,15 @@ export async function browseVersion(
   caller: GatewayCaller,
   params: VersionParams,
 ): Promise<BrowsedVersion> {
-  const query = versionIn(params)
-  const ask = () => query.version && caller.client.get(query)
-  return ownVersion(
-    caller,
-    await readPackage(gateway, caller, query).catch((error) => throwTakedownOr(error, ask)),
+  const readOwn = async () => {
+    const query = versionIn(params)
+    const ask = () => query.version && caller.client.get(query)
+    return readPackage(gateway, caller, query).catch((error) => throwTakedownOr(error, ask))
+  }
+  return readOwn().then(
+    (data) => ownVersion(caller, data),
+    async (absence) =>
+      cachedVersion(caller, await upstreamPackageOr(absence, caller, params, gateway.changes.index)),
   )
 }
 
@@ -56,6 +64,26 @@ export function ownVersion(caller: GatewayCaller, data: PackageData): BrowsedVer
       <PackageFrame data={data} part={part}>
         {children}
       </PackageFrame>
+    ),
+  }
+}
+
+/** Nodes name the hash only of an archive that is cached, and that no rule holds back. */
+function cachedVersion(caller: GatewayCaller, data: UpstreamData): BrowsedVersion {
+  const { version, sha256, sizeBytes } = data.shown
+  const whyNot =
+    sizeBytes === undefined
+      ? 'This version is not cached. Its files are shown after somebody has installed it.'
+      : 'This version is held back, so its files are not shown.'
+  return {
+    version,
+    page: nativePage(data.of, version),
+    archive: sha256 === undefined ? whyNot : storedArchive(caller, sha256, data.demand),
+    versions: () => data.versions.flatMap((each) => (each.sha256 ? each.version : [])).reverse(),
+    framed: (part, children) => (
+      <UpstreamFrame data={data} part={part}>
+        {children}
+      </UpstreamFrame>
     ),
   }
 }

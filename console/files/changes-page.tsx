@@ -43,7 +43,7 @@ export async function changesPage(
   if (from === undefined)
     return framed(
       <p>
-        There is no earlier version to compare with.{' '}
+        There is no earlier archive to compare with.{' '}
         <Link to={fileAddress(to.page, 'files')}>See the files of {to.version}</Link>.
       </p>,
     )

@@ -98,6 +98,16 @@ export function UpstreamFrame({
             <Link to={place()} current={part === undefined}>
               Overview
             </Link>
+            {shown.sha256 !== undefined && (
+              <>
+                <Link to={place('files')} current={part === 'files'}>
+                  Files
+                </Link>
+                <Link to={place('changes')} current={part === 'changes'}>
+                  Changes
+                </Link>
+              </>
+            )}
             <Link to={place('versions')} current={part === 'versions'}>
               Versions <span class="soft number">{versions.length}</span>
             </Link>

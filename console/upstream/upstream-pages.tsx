@@ -20,33 +20,46 @@ import { UpstreamFrame } from './upstream-frame.js'
 const VERSIONS_SHOWN = 100
 const CACHED_SHOWN = 10
 
+/** The address of a page of a package. */
+interface AskedPackage {
+  readonly namespace: string
+  readonly name: string
+  readonly version?: string | undefined
+  readonly part?: string | undefined
+  readonly cursor?: string | undefined
+}
+
 /**
- * Returns the page of an upstream's package, for an address that no package of this registry has.
+ * Reads an upstream's package, for an address that no package of this registry has.
  * @param absence why none has it. It is thrown again if no upstream may be asked, so hidden and reserved names look absent
  */
-export async function upstreamPageOr(
+export async function upstreamPackageOr(
   absence: unknown,
   caller: GatewayCaller,
-  asked: {
-    readonly namespace: string
-    readonly name: string
-    readonly version?: string | undefined
-    readonly part?: string | undefined
-    readonly cursor?: string | undefined
-  },
+  asked: AskedPackage,
   minIndex: number,
-): Promise<VNode> {
+): Promise<UpstreamData> {
   // The name may be unhidden, and the version one of the upstream.
   if (!hasReason(absence, 'PACKAGE_NOT_FOUND', 'INVALID_NAME', 'VERSION_NOT_FOUND', 'INVALID_VERSION'))
     throw absence
   const of = nativeNameIn(asked.namespace, asked.name)
   const wanted = asked.version === 'latest' ? undefined : asked.version
-  const data = await readUpstreamPackage(caller, of, wanted, minIndex).catch((error: unknown) => {
+  return readUpstreamPackage(caller, of, wanted, minIndex).catch((error: unknown) => {
     throw !(error instanceof HttpError) && hasReason(error, 'PACKAGE_NOT_FOUND', 'UNSUPPORTED')
       ? absence
       : error
   })
-  const { demand, settings, shown, rules } = data
+}
+
+/** Returns the page of what {@link upstreamPackageOr} finds. */
+export async function upstreamPageOr(
+  absence: unknown,
+  caller: GatewayCaller,
+  asked: AskedPackage,
+  minIndex: number,
+): Promise<VNode> {
+  const data = await upstreamPackageOr(absence, caller, asked, minIndex)
+  const { of, demand, settings, shown, rules } = data
   switch (asked.part) {
     case undefined: {
       const installed = new Map([[data.name, [shown.version]]])
@@ -150,7 +163,7 @@ function VersionsPage({
 }
 
 function VersionTable({
-  data: { of, rules },
+  data: { of, rules, versions: all },
   versions,
   empty,
 }: {
@@ -158,9 +171,10 @@ function VersionTable({
   readonly versions: readonly UpstreamVersion[]
   readonly empty: string
 }) {
+  const lowest = all.findLast(({ sha256 }) => sha256)
   return (
     <Table
-      columns={['Version', 'Published', 'Cached', 'Notes']}
+      columns={['Version', 'Published', 'Cached', 'Review', 'Notes']}
       empty={empty}
       rows={versions.map((each) => {
         const flags = [...each.tags.slice(0, 10), ...(each.isDeprecated ? ['deprecated'] : [])]
@@ -170,6 +184,7 @@ function VersionTable({
           </Link>,
           each.publishedAtMs && <Age atMs={each.publishedAtMs} />,
           each.sizeBytes && <span class="size">{formatBytes(each.sizeBytes)}</span>,
+          each.sha256 && each !== lowest && <Link to={nativePage(of, each.version, 'changes')}>Changes</Link>,
           (flags.length > 0 || each.hold) && (
             <p>
               {flags.map((flag) => (

@@ -1,7 +1,9 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { toNamePattern, toUpstreamName } from '../../src/access/upstream.js'
 import { packTarGz } from '../../src/archive/tar-writer.js'
-import { parsePackageId } from '../../src/model/package-id.js'
+import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
+import { OddUpstream } from '../integration/odd-upstream.js'
 import { collect } from '../integration/package-fixture.js'
 import { PrivateRegistry, type TestToken } from '../integration/private-registry.js'
 import { eventually } from '../integration/test-cluster.js'
@@ -130,6 +132,54 @@ test('large files give small pages', async () => {
   expect(changed).toContain('too large to compare')
   expect(minified.length + changed.length).toBeLessThan(30_000)
   expect((await get('acme/large/2.0.0/raw/huge.txt')).status).toBe(422)
+})
+
+test('cached versions of an upstream have files and changes, and viewing fetches nothing and counts no download', async () => {
+  await using upstream = await OddUpstream.start()
+  for (const version of ['1.0.0', '1.1.0', '1.2.0'])
+    upstream.publish(
+      'far',
+      version,
+      {},
+      undefined,
+      (await archiveOf('far', version, FILES)) as Buffer<ArrayBuffer>,
+    )
+  const packages = toNamePattern('far')
+  const address = { url: upstream.url, packages: [packages], mayBePrivate: true }
+  await registry.change({
+    action: 'setUpstream',
+    upstream: toUpstreamName('npm'),
+    protocol: 'npm',
+    ...address,
+  })
+  const download = async (path: string) =>
+    (await fetch(`${site.url}${path}`, { headers: { authorization: token.text } })).arrayBuffer()
+  for (const version of ['1.0.0', '1.1.0']) await download(`/npm/far/-/far-${version}.tgz`)
+  // A node sends an archive before it has stored it.
+  await eventually(
+    'both are cached',
+    async () => /1 file: 1 changed/.exec(await textOf('_/far/1.1.0/changes'))?.[0],
+  )
+  expect(await statusesOf(pagesOf('_/far/1.1.0'))).toEqual([200, 200, 200, 200])
+  for (const path of ['1.2.0/files', '1.1.0/changes?from=1.2.0'])
+    expect(await textOf(`_/far/${path}`)).toContain('is not cached')
+  await registry.change({
+    action: 'setUpstreamRule',
+    rule: toUpstreamName('no'),
+    packages,
+    demand: { kind: 'block' },
+  })
+  expect(await textOf('_/far/1.1.0/files/page.html')).toContain('its files are not shown')
+  expect((await get('_/far/1.1.0/raw/logo.svg')).status).toBe(404)
+  expect(upstream.asked.filter((path) => path.endsWith('.tgz'))).toHaveLength(2)
+
+  for (const version of ['1.0.0', '1.1.0']) await publish('seen', version, FILES)
+  await statusesOf(pagesOf('acme/seen/1.1.0'))
+  await download('/api/v1/packages/acme/seen/1.0.0/download')
+  const ref = parsePackageRef('acme/seen')
+  expect(
+    await eventually('the download', async () => (await registry.admin.stats(ref)).downloads || undefined),
+  ).toBe(1)
 })
 
 describe.skipIf(browserPath === undefined)('in a browser', () => {
