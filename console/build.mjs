@@ -14,14 +14,17 @@ const outFolder = process.argv[2] ?? join(here, '../dist/console')
 rmSync(outFolder, { recursive: true, force: true })
 mkdirSync(outFolder, { recursive: true })
 // Each is complete, because the names under which files are served change with their content.
-for (const name of ['page', 'account', 'login'])
-  await build({
+const chunks = []
+for (const name of ['page', 'account', 'login']) {
+  const { output } = await build({
     cwd: here,
     input: { [name]: `browser/${name}.ts` },
     tsconfig: join(here, 'browser/tsconfig.json'),
     platform: 'browser',
     output: { dir: outFolder, minify: true, entryFileNames: '[name].js' },
   })
+  chunks.push(...output)
+}
 // Threads of the gateway run it. Browsers get no file with this ending.
 const { output } = await build({
   cwd: here,
@@ -30,7 +33,7 @@ const { output } = await build({
   platform: 'node',
   output: { dir: outFolder, entryFileNames: '[name].mjs', codeSplitting: false },
 })
-writeFileSync(join(outFolder, 'worker.LICENSES.txt'), licensesOf(output))
+writeFileSync(join(outFolder, 'LICENSES.txt'), licensesOf([...chunks, ...output]))
 // Later rules win.
 const rank = (file) => ({ 'base.css': -1, 'narrow.css': 1 })[file] ?? 0
 const style = readdirSync(join(here, 'styles'))

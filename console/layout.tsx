@@ -78,6 +78,7 @@ export function Layout({ title, query, place, signsFor, isStart = false, childre
           <ExpiryWarning />
           {children}
         </main>
+        {signsFor !== undefined && <div id="done" aria-live="polite" />}
       </body>
     </html>
   )

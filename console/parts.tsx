@@ -76,7 +76,7 @@ export function Command({
   return (
     <div class="command">
       <code>{children}</code>
-      <button type="button" class="copy" data-copy={text}>
+      <button type="button" class="copy">
         Copy
       </button>
     </div>

@@ -3,7 +3,8 @@ import type { ShownAccount, WhoAmI } from '../../src/client/calls/access-answers
 import type { ShownAccessSettings } from '../../src/client/calls/people-calls.js'
 import { AskedChange, Field, FoldedChange, NameField } from '../change-form.js'
 import { Day, Link } from '../parts.js'
-import { namespacePage, useSite } from '../site.js'
+import { settingsPage } from '../settings/powers.js'
+import { useSite } from '../site.js'
 import { Table } from '../table.js'
 import { AdminFrame } from './admin-frame.js'
 
@@ -51,11 +52,18 @@ export function ScopesPage({
         />
       </section>
       <section>
+        <h2>Rules and retention</h2>
+        <p class="intro">
+          Set them for <Link to={settingsPage('*')}>the whole registry</Link>, for{' '}
+          <Link to={settingsPage(undefined)}>packages without a namespace</Link>, or for a namespace that{' '}
+          <Link to="/admin/storage">Storage</Link> lists.
+        </p>
+      </section>
+      <section>
         <h2>Restricted scopes</h2>
         <p class="intro">
           Only admins, and those with a role in a restricted scope, can read it. For everybody else its
-          packages look absent. Rules and retention are in the settings of each namespace, to which{' '}
-          <Link to="/admin/storage">Storage</Link> leads.
+          packages look absent.
         </p>
         {settings?.backupsConfirmed ? (
           <FoldedChange title="Restrict a scope" label="Restrict" change="restrictScope">
@@ -118,7 +126,7 @@ function RestrictedPart({
         <NameField />
       </FoldedChange>
       <div class="actions">
-        <Link to={`${namespacePage(namespace)}/settings`}>Rules and retention</Link>
+        <Link to={settingsPage(namespace)}>Rules and retention</Link>
         <AskedChange
           id={`open-${namespace}`}
           label="Unrestrict"

@@ -7,7 +7,7 @@ import { approvalPath, isLoginCodeOf, newLoginCode } from '../../src/trust/login
 import { keyIdOf } from '../../src/trust/public-key.js'
 import { formatToken } from '../../src/trust/token-text.js'
 import { BrowserKey, makeTokenSeed } from './account/browser-key.js'
-import { fill, fillCopy } from './account/fill.js'
+import { fill } from './account/fill.js'
 import { placeOfPage } from './account/place.js'
 import { beginSession } from './account/session.js'
 import { Refusal, SignedCalls } from './account/signed-calls.js'
@@ -61,8 +61,7 @@ function offerToken(form: HTMLFormElement, calls: SignedCalls): void {
     const wish = { role: 'publisher', scope: {}, label: form.dataset.label ?? '', untilMs } as const
     await calls.change({ action: 'createToken', name, publicKey, ...wish })
     if (!form.hasAttribute('action')) {
-      fill(document, { token })
-      return fillCopy(document, token)
+      return fill(document, { token })
     }
     const answer = await fetch(form.action, { method: 'POST', body: new URLSearchParams({ token }) })
     if (answer.ok) return
@@ -81,7 +80,6 @@ async function waitForApproval(part: HTMLElement): Promise<void> {
   const calls = new SignedCalls(key, place)
   const address = `${part.dataset.url}${approvalPath(key.publicKey)}`
   fill(part, { address, code: newLoginCode(key.publicKey, webRandom) })
-  fillCopy(part, address)
   for (;;) {
     const account = await calls.findAccount().catch((error: Error) => error)
     if (account instanceof Refusal && account.reason === 'KEY_REVOKED') {

@@ -6,6 +6,7 @@ import { Layout } from '../layout.js'
 import { Age, Flags, FormatLabel, Link } from '../parts.js'
 import { powersIn } from '../settings/powers.js'
 import { namespacePage, type PackagePart, packagePage, shownName, useSite } from '../site.js'
+import { ToolTabs } from '../tool-tabs.js'
 import type { PackageData } from './package-data.js'
 
 interface Tab {
@@ -109,40 +110,23 @@ export function PackageFrame({
 export function InstallLines({ lines }: { readonly lines: readonly InstallLine[] }) {
   const { url } = useSite()
   return (
-    <div class="install">
-      <fieldset>
-        <legend class="unseen">Install with</legend>
-        {lines.map(({ tool }, at) => (
-          <label>
-            <input type="radio" name="tool" value={tool} checked={at === 0} />
-            {tool}
-          </label>
-        ))}
-      </fieldset>
-      {lines.map(({ tool, command }) => (
-        <p data-tool={tool}>
-          <code>{command}</code>
-          <button type="button" class="copy" data-copy={command}>
-            Copy
-          </button>
-        </p>
-      ))}
+    <ToolTabs lines={Object.fromEntries(lines.map(({ tool, command }) => [tool, [command]]))}>
       <details>
         <summary>If your project does not use this registry yet</summary>
         <p>Run this first, in its folder:</p>
         {lines.map(({ tool }) => (
           <p data-tool={tool}>
             <code>
-              {tool === 'ggen-market' ? 'export GGEN_MARKET_ENDPOINTS=…' : `ggen-market setup ${tool} ${url}`}
+              {tool === 'ggen-market'
+                ? `export GGEN_MARKET_ENDPOINTS=${url}`
+                : `ggen-market setup ${tool} ${url}`}
             </code>
           </p>
         ))}
-        <p data-tool="ggen-market">
-          <span>
-            Name the addresses of the <Link to="/cluster">nodes</Link>, separated by commas.
-          </span>
+        <p>
+          The <Link to="/">start page</Link> has these lines with a token.
         </p>
       </details>
-    </div>
+    </ToolTabs>
   )
 }

@@ -126,7 +126,7 @@ export function TrustPage({
         )}
         {entry !== undefined && (
           <section>
-            <h2>In the signed log</h2>
+            <h2>In the transparency log</h2>
             <p>
               This version is in the list of all changes, which a majority of the nodes has signed. So nobody
               can take it out or change it unseen.

@@ -19,9 +19,15 @@ export interface WriteFilter {
 /** Their entries name a namespace without its slash. */
 const OF_NAMESPACE = ['setQuota', 'setPolicy', 'setRetentionRule', 'removeRetentionRule']
 
+/** Actions whose signed names differ from the words of commands and pages. */
+const WORDS = new Map([
+  ['endAccount', 'delete account'],
+  ['withdrawRole', 'revoke role'],
+])
+
 /** `grantRole` → `grant role` */
 export function actionInWords(action: string): string {
-  return action.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase()
+  return WORDS.get(action) ?? action.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase()
 }
 
 /** Checks all conditions but the times. */

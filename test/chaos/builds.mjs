@@ -28,8 +28,8 @@ function emptyRelease(name) {
   return folder
 }
 
-/** The build packs them into cli.tgz. */
-const LICENSES = ['LICENSE', 'LICENSE-APACHE', 'LICENSE-MIT']
+/** The build packs them into cli.tgz and the web UI. */
+const DOCUMENTS = ['LICENSE', 'LICENSE-APACHE', 'LICENSE-MIT', 'docs', 'README.md', 'SECURITY.md', 'CHANGELOG.md']
 
 /** The folder of a released commit, built with the present dependencies. It is built again when those change. */
 export function releaseFolder(commit) {
@@ -42,7 +42,7 @@ export function releaseFolder(commit) {
   try {
     extractRelease(
       commit,
-      ['src', 'console', 'proto', 'package.json', 'tsconfig.json', 'tsconfig.build.json', ...LICENSES],
+      ['src', 'console', 'proto', 'package.json', 'tsconfig.json', 'tsconfig.build.json', ...DOCUMENTS],
       folder,
     )
     execFileSync(join(root, 'node_modules/.bin/tsc'), ['-p', 'tsconfig.build.json', '--noCheck'], {

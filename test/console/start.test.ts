@@ -41,6 +41,7 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
     await page.getByText("ggen-market token create 'my laptop' --role publisher --until 90").waitFor()
     await press(page, 'Create')
     await page.getByText(/_authToken=ggm_/).waitFor()
+    expect(await page.locator('#done').textContent()).toBe('Done')
     expect(await flawsOf(page, 'start-empty')).toEqual([])
     await follow('npm', { 'package.json': '{"name":"@acme/web","version":"1.0.0"}' }, 'npm publish')
     const manifest = '[package]\nname = "tool"\nversion = "1.0.0"\n[lib]\npath = "lib.rs"\n'
@@ -53,6 +54,13 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
     const text = await page.locator('main').innerText()
     expect(text).toMatch(/2 packages/)
     expect(text).not.toMatch(/ggm_|Nothing has been published/)
+  })
+
+  test('shows a new token also if the page cannot be read again', async () => {
+    await page.route(`${site.url}/`, (route) => route.abort(), { times: 1 })
+    await page.getByText('Create a token for these lines').click()
+    await press(page, 'Create')
+    await page.getByText(/_authToken=ggm_/).waitFor()
   })
 
   test('leads to the manual, which needs no account', async () => {

@@ -7,7 +7,7 @@ import { type Form, formatCommands, type Typed } from '../../forms/form.js'
 import { FORMS, type FormName } from '../../forms/forms.js'
 import { LIVE_EVENT, replaceLive } from '../live-part.js'
 import { type BrowserKey, makeTokenSeed } from './browser-key.js'
-import { fill, fillCopy } from './fill.js'
+import { fill } from './fill.js'
 import { explain, explainError, hold } from './form-state.js'
 import { setPassword } from './password.js'
 import { placeOfPage } from './place.js'
@@ -59,7 +59,6 @@ function showCommands(): void {
   for (const form of document.querySelectorAll<HTMLFormElement>('form[data-change]')) {
     const command = formatCommands(formOf(form).commands(typedIn(form)))
     fill(form, { command })
-    fillCopy(form, command)
   }
 }
 
@@ -84,7 +83,9 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
     progress: (text) => explain(form, text),
     packages: calls,
   })
-  if (!(await readSignedPart(calls))) await replaceLive(location.href).catch(() => location.reload())
+  // The change is made, and a reload would lose the secret.
+  const refresh = async () => (await readSignedPart(calls)) || replaceLive(location.href)
+  await refresh().catch(() => secret === undefined && location.reload())
   // A change may leave the page as it was.
   if (form.isConnected) {
     hold(form, false)
@@ -93,6 +94,13 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
   }
   if (secret === undefined) document.querySelector<HTMLElement>('main')?.focus()
   else showToken(secret)
+  sayDone()
+}
+
+/** A new element, so that its animation starts again and screen readers read it again. */
+function sayDone(): void {
+  const done = Object.assign(document.createElement('p'), { textContent: 'Done' })
+  document.querySelector('#done')?.replaceChildren(done)
 }
 
 function showToken(token: string): void {
@@ -100,7 +108,6 @@ function showToken(token: string): void {
   if (made === null) return
   const text = `${made.dataset.before ?? ''}${token}`
   fill(made, { token: text })
-  fillCopy(made, text)
   made.hidden = false
   made.focus()
 }

@@ -3,9 +3,3 @@ export function fill(within: ParentNode, texts: Readonly<Record<string, string>>
   for (const [name, text] of Object.entries(texts))
     for (const each of within.querySelectorAll(`[data-fill=${name}]`)) each.textContent = text
 }
-
-/** Makes the buttons beside a text copy it. */
-export function fillCopy(within: ParentNode, text: string): void {
-  for (const button of within.querySelectorAll<HTMLButtonElement>('button[data-copy]'))
-    button.dataset.copy = text
-}

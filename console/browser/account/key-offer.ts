@@ -1,6 +1,6 @@
 import { bytesToHex } from '../../../src/model/codec.js'
 import type { BrowserKey } from './browser-key.js'
-import { fill, fillCopy } from './fill.js'
+import { fill } from './fill.js'
 import type { Place } from './place.js'
 import { beginSession, goOn } from './session.js'
 import { hasEnded, type SignedCalls } from './signed-calls.js'
@@ -22,7 +22,6 @@ export interface KeyOffer {
 export async function offerKey({ offer, place, key, calls, isOut }: KeyOffer): Promise<void> {
   const publicKey = bytesToHex(key.publicKey)
   fill(document, { publicKey, account: key.account ?? '' })
-  fillCopy(offer, `ggen-market keys add ${publicKey} --until 30`)
   if (isOut)
     await new Promise((resolve) => document.querySelector('[data-again]')?.addEventListener('click', resolve))
   else fill(offer, { status: 'Waiting for the key to be added…' })
