@@ -5,7 +5,7 @@ import { join } from 'node:path'
 export function licensesOf(chunks) {
   const folders = chunks
     .flatMap((chunk) => chunk.moduleIds ?? [])
-    .map((id) => id.match(/^.*\/node_modules\/(@[^/]+\/)?[^/]+/)?.[0])
+    .map((id) => id.match(/^[^\0]*\/node_modules\/(@[^/]+\/)?[^/]+/)?.[0])
   return [...new Set(folders)]
     .filter((folder) => folder !== undefined)
     .map((folder) => {

@@ -29,7 +29,15 @@ function emptyRelease(name) {
 }
 
 /** The build packs them into cli.tgz and the web UI. */
-const DOCUMENTS = ['LICENSE', 'LICENSE-APACHE', 'LICENSE-MIT', 'docs', 'README.md', 'SECURITY.md', 'CHANGELOG.md']
+const DOCUMENTS = [
+  'LICENSE',
+  'LICENSE-APACHE',
+  'LICENSE-MIT',
+  'docs',
+  'README.md',
+  'SECURITY.md',
+  'CHANGELOG.md',
+]
 
 /** The folder of a released commit, built with the present dependencies. It is built again when those change. */
 export function releaseFolder(commit) {
