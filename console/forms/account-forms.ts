@@ -1,4 +1,4 @@
-import { type Form, flag, linesOf, option, scopeOf, sign, untilOf } from './form.js'
+import { command, type Form, flag, linesOf, option, scopeOf, sign, untilOf } from './form.js'
 import { readTypedKey } from './typed-key.js'
 
 const grantRole: Form = {
@@ -77,10 +77,11 @@ export const ACCOUNT_FORMS = {
   },
   createToken: {
     commands: ({ label, role, scope, days }) => [
-      [
-        ...['token', 'create', label || 'LABEL'],
-        ...[...option('role', role), ...option('scope', scope), ...option('until', days)],
-      ],
+      command(
+        'token create',
+        [label || 'LABEL'],
+        [...option('role', role), ...option('scope', scope), ...option('until', days)],
+      ),
     ],
     send: async (typed, signing) =>
       sign(signing, 'createToken', {

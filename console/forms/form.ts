@@ -69,10 +69,18 @@ export function linesOf(text: string | undefined): string[] {
   return (text ?? '').split('\n').flatMap((line) => line.trim() || [])
 }
 
-/** Returns a flag with its value, once for each value. */
+/** Returns a command with arguments that may begin with a dash, and must not be read as flags. */
+export function command(verbs: string, given: readonly string[], flags: readonly string[] = []): string[] {
+  const hasDash = given.some((each) => each.startsWith('-'))
+  return [...verbs.split(' '), ...(hasDash ? [...flags, '--', ...given] : [...given, ...flags])]
+}
+
+/** Returns a flag with its value, once for each value. As a word of its own, a value such as `--json` would be read as a flag. */
 export function option(name: string, values: string | readonly string[] | undefined): string[] {
   const all = typeof values === 'string' ? [values] : (values ?? [])
-  return all.flatMap((value) => (value === '' ? [] : [`--${name}`, value]))
+  return all.flatMap((value) =>
+    value === '' ? [] : value.startsWith('-') ? `--${name}=${value}` : [`--${name}`, value],
+  )
 }
 
 /** Returns a flag without a value, if its box is checked. */

@@ -4,7 +4,7 @@ import type { KeyId } from '../../src/model/metadata.js'
 import type { OwnerScope } from '../../src/model/owner-scope.js'
 import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
 import { toTagName } from '../../src/model/tag-name.js'
-import { type Form, option, type Typed } from './form.js'
+import { command, type Form, option, type Typed } from './form.js'
 
 /** A long deprecation says how far it is after this many versions. */
 const PROGRESS_VERSIONS = 50
@@ -39,14 +39,7 @@ export const PACKAGE_FORMS = {
     },
   },
   deprecate: {
-    commands: (typed) => [
-      [
-        'deprecate',
-        rangeText(typed),
-        ...(typed.message?.startsWith('-') ? ['--'] : []),
-        typed.message || 'MESSAGE',
-      ],
-    ],
+    commands: (typed) => [command('deprecate', [rangeText(typed), typed.message || 'MESSAGE'])],
     send: deprecate,
   },
   undeprecate: {

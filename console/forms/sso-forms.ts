@@ -1,7 +1,7 @@
 import { KNOWN_ISSUERS } from '../../src/access/issuer.js'
 import { EXPIRES_DAYS_DEFAULT } from '../../src/access/people/sso-rule.js'
 import type { ShownIssuer } from '../../src/client/calls/access-answers.js'
-import { type Form, flag, linesOf, option, sign, type Typed } from './form.js'
+import { command, type Form, flag, linesOf, option, sign, type Typed } from './form.js'
 
 /** Returns an issuer as a form leaves it. The field `listed` has all issuers as JSON: one issuer can serve both people and CI jobs. */
 function issuerIn(typed: Typed) {
@@ -36,7 +36,7 @@ function ruleIn({ allow, groupsClaim, oauthScopes = '', expiresDays, admins }: T
 
 const mapping = (verb: string): Form => ({
   commands: ({ issuer, group, team }) => [
-    ['sso', verb, group || 'GROUP', team || 'TEAM', ...option('issuer', issuer)],
+    command(`sso ${verb}`, [group || 'GROUP', team || 'TEAM'], option('issuer', issuer)),
   ],
   send: ({ issuer, group, team }, signing) => sign(signing, `${verb}Group`, { issuer, group, team }),
 })
@@ -51,7 +51,7 @@ export const SSO_FORMS = {
       return [
         [
           ...['sso', 'set', ...issuerWords(typed), ...option('allow', allow)],
-          ...['--groups-claim', groupsClaim, ...option('oauth-scope', oauthScopes), ...scopes],
+          ...[...option('groups-claim', groupsClaim), ...option('oauth-scope', oauthScopes), ...scopes],
           ...['--expires', String(expiresDays), admins ? '--admins' : '--no-admins'],
         ],
       ]
@@ -73,7 +73,7 @@ export const SSO_FORMS = {
   unmapGroup: mapping('unmap'),
   linkAccount: {
     commands: ({ issuer, name, subject }) => [
-      ['sso', 'link', name || 'NAME', subject || 'SUBJECT', ...option('issuer', issuer)],
+      command('sso link', [name || 'NAME', subject || 'SUBJECT'], option('issuer', issuer)),
     ],
     send: ({ issuer, name, subject }, signing) => sign(signing, 'linkAccount', { issuer, name, subject }),
   },

@@ -1,12 +1,12 @@
 import { MarketplaceError } from '../../src/model/error.js'
 import { quoted } from '../../src/model/quoted.js'
-import { type Form, flag, sign } from './form.js'
+import { command, type Form, flag, option, sign } from './form.js'
 
 export const TAKEDOWN_FORMS = {
   /** `id` is the target as the preview names it. `package`, `version` and `upstream` are what is signed of it. */
   takedown: {
     commands: ({ id = '', upstream, reason }) => [
-      ['takedown', id, ...flag('upstream', upstream), '--reason', reason || 'REASON'],
+      command('takedown', [id], [...flag('upstream', upstream), ...option('reason', reason || 'REASON')]),
     ],
     async send({ id, confirmed = '', reason = '', version, upstream, ...typed }, signing) {
       if (confirmed !== id)

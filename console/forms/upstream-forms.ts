@@ -11,7 +11,7 @@ import {
 import type { PackageManager } from '../../src/format/format.js'
 import { bytesToHex } from '../../src/model/codec.js'
 import { MarketplaceError } from '../../src/model/error.js'
-import { type Form, flag, option, type Typed } from './form.js'
+import { command, type Form, flag, option, type Typed } from './form.js'
 
 /** How `upstream add` is told the format. */
 const ADD_FLAGS: Record<PackageManager, readonly string[]> = { npm: [], cargo: ['--cargo'] }
@@ -23,7 +23,7 @@ function patternsForm(
 ): Form {
   const namesIn = ({ names = '' }: Typed) => names.split(/[\s,]+/).filter(Boolean)
   return {
-    commands: (typed) => [['upstream', verb, ...(typed.names ? namesIn(typed) : ['NAMES'])]],
+    commands: (typed) => [command(`upstream ${verb}`, typed.names ? namesIn(typed) : ['NAMES'])],
     async send(typed, signing) {
       for (const packages of namesIn(typed).map((each) => parsePatternArgument(each, 'NAMES')))
         await signing.change({ action, packages })

@@ -22,10 +22,11 @@ it('the command of each form about upstreams signs what the form signs', async (
   await same('setUpstreamRule', { ...rule, demand: 'minimumAge', protocol: 'npm' })
   await same('setUpstreamRule', { ...rule, demand: 'licenses', comment: "legal's list" })
   await same('setUpstreamRule', { ...rule, demand: 'allow', packages: 'ms', versions: '<2' })
+  await same('setUpstreamRule', { ...rule, demand: 'block', packages: '--json', comment: '--timeout=9' })
   await same('removeUpstreamRule', rule)
   await same('setUpstreamCacheLimit', { size: '50GiB', days: '90' })
   await same('setUpstreamCacheLimit', { size: '', days: '30' })
-  await same('pinUpstreamPackages', { names: 'react @types/*' })
+  await same('pinUpstreamPackages', { names: 'react -pad @types/*' })
   await same('unpinUpstreamPackages', { names: 'react' })
 })
 
