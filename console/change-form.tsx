@@ -16,7 +16,8 @@ export function ChangeForm({
   readonly children: ComponentChildren
 }) {
   return (
-    <form class={className} data-change={change}>
+    // Without the script, GET would put a typed secret into the address.
+    <form method="post" class={className} data-change={change}>
       {Object.entries(values).map(([name, value]) => (
         <input type="hidden" name={name} value={value} />
       ))}
@@ -30,6 +31,11 @@ export function ChangeForm({
       </div>
     </form>
   )
+}
+
+/** Returns the values of a form that adds to a list, and must replace nothing in it. */
+export function takenIn(list: readonly { readonly name: string }[]) {
+  return { taken: list.map(({ name }) => name).join('\n') }
 }
 
 /** A button that says what it will do, and does it only after a second one. */

@@ -27,6 +27,7 @@ export function SsoPage({
 }: { readonly me: WhoAmI } & Awaited<ReturnType<typeof readSso>>) {
   const { url } = useSite()
   const listed = JSON.stringify(issuers)
+  const taken = rules.map(({ issuer }) => issuer).join('\n')
   return (
     <AdminFrame me={me} page="/admin/sso">
       {issuers.map((issuer, at) => (
@@ -48,7 +49,7 @@ export function SsoPage({
           <code>GGEN_MARKET_GATEWAY_CLIENT_SECRETS='CLIENT_ID=SECRET'</code>. The issuer is first asked at a
           sign-in, so try one in a private window.
         </p>
-        <FoldedChange title="Let people sign in" label="Save" change="setSso" values={{ listed }}>
+        <FoldedChange title="Let people sign in" label="Save" change="setSso" values={{ listed, taken }}>
           <Field
             label="Issuer"
             name="issuer"

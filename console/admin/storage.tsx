@@ -154,7 +154,7 @@ function QuotasPart({ quotas }: { readonly quotas: readonly NamespaceQuota[] }) 
     ) : (
       <Bar value={value} max={max} text={`${format(value)} of ${format(max)}`} />
     )
-  const limited = quotas.map(({ namespace }) => formatQuotaScope(namespace)).join('\n')
+  const taken = quotas.map(({ namespace }) => formatQuotaScope(namespace)).join('\n')
   return (
     <section>
       <h2>Quotas</h2>
@@ -173,7 +173,7 @@ function QuotasPart({ quotas }: { readonly quotas: readonly NamespaceQuota[] }) 
                 label="Change"
                 title={`Change the quota of ${namespace}`}
                 change="setQuota"
-                values={{ namespace, limited: namespace }}
+                values={{ namespace, limited: '' }}
                 fields={<QuotaFields {...quota} />}
               >
                 Existing packages stay, even above a new limit.
@@ -191,7 +191,7 @@ function QuotasPart({ quotas }: { readonly quotas: readonly NamespaceQuota[] }) 
           ]
         })}
       />
-      <FoldedChange title="Set a quota" label="Set" change="setQuota" values={{ limited }}>
+      <FoldedChange title="Set a quota" label="Set" change="setQuota" values={{ taken }}>
         <Field label="Namespace" name="namespace" required placeholder="acme, or / for none" />
         <QuotaFields />
       </FoldedChange>

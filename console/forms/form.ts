@@ -1,5 +1,6 @@
 import { type AccessChange, readAccessChange } from '../../src/access/access-change.js'
 import type { DeprecatedVersion } from '../../src/client/deprecation-range.js'
+import { MarketplaceError } from '../../src/model/error.js'
 import type { KeyId } from '../../src/model/metadata.js'
 import type { OwnerScope } from '../../src/model/owner-scope.js'
 import type { PackageRef } from '../../src/model/package-id.js'
@@ -52,6 +53,16 @@ export function sign(
 ): Promise<void> {
   const values = Object.entries(given).filter(([, value]) => value !== undefined)
   return signing.change(readAccessChange(action, Object.fromEntries(values)))
+}
+
+/** A form that adds something does not show what it would replace. Its field `taken` lists the names in use. @throws NAME_TAKEN */
+export function refuseTaken(name: string | undefined, taken: string | undefined, what: string): void {
+  if (name === undefined || !linesOf(taken).includes(name)) return
+  throw new MarketplaceError({
+    reason: 'NAME_TAKEN',
+    message: `there is already ${what} ${name}`,
+    help: 'change it above, which shows its present settings',
+  })
 }
 
 /** An empty scope is the whole registry. */

@@ -26,7 +26,7 @@ const CLAIMS = {
 export type CiService = keyof typeof CLAIMS
 
 function claimsIn(typed: Typed): Claims {
-  const claims = Object.entries(CLAIMS[typed.service as CiService](typed))
+  const claims = Object.entries(CLAIMS[(typed.service ?? 'github') as CiService](typed))
   return Object.fromEntries(claims.flatMap(([name, value]) => (value ? [[name, value]] : [])))
 }
 

@@ -1,7 +1,7 @@
 import { KNOWN_ISSUERS } from '../../src/access/issuer.js'
 import { EXPIRES_DAYS_DEFAULT } from '../../src/access/people/sso-rule.js'
 import type { ShownIssuer } from '../../src/client/calls/access-answers.js'
-import { command, type Form, flag, linesOf, option, sign, type Typed } from './form.js'
+import { command, type Form, flag, linesOf, option, refuseTaken, sign, type Typed } from './form.js'
 
 /** Returns an issuer as a form leaves it. The field `listed` has all issuers as JSON: one issuer can serve both people and CI jobs. */
 function issuerIn(typed: Typed) {
@@ -58,6 +58,7 @@ export const SSO_FORMS = {
     },
     async send(typed, signing) {
       const { issuer } = issuerIn(typed)
+      refuseTaken(issuer, typed.taken, 'a rule for')
       const rule = { issuer, ...ruleIn(typed) }
       // A wrong rule must not leave the issuer behind.
       await sign({ ...signing, change: async () => {} }, 'setSsoRule', rule)

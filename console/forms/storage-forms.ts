@@ -1,15 +1,15 @@
 import { parseByteSize } from '../../src/model/byte-size.js'
 import { bareNamespace } from '../../src/model/typed-namespace.js'
-import { type Form, linesOf, option, sign, type Typed } from './form.js'
+import { type Form, option, refuseTaken, sign, type Typed } from './form.js'
 
 const removeQuota: Form = {
   commands: ({ namespace = '' }) => [['cluster', 'quota', namespace, '--none']],
   send: ({ namespace = '' }, signing) => sign(signing, 'setQuota', { namespace: bareNamespace(namespace) }),
 }
 
-/** The command keeps a limit that it is not given, so an empty field needs `--none` first. `limited` lists the namespaces with a quota. */
-function dropsLimit({ namespace = '', bytes, versions, limited }: Typed): boolean {
-  return !bytes !== !versions && linesOf(limited).includes(bareNamespace(namespace))
+/** The command keeps a limit that it is not given, so an empty field needs `--none` first. `limited` is set if there is a quota. */
+function dropsLimit({ bytes, versions, limited }: Typed): boolean {
+  return !bytes !== !versions && limited !== undefined
 }
 
 export const STORAGE_FORMS = {
@@ -21,6 +21,7 @@ export const STORAGE_FORMS = {
     },
     async send(typed, signing) {
       const { namespace = '', bytes, versions } = typed
+      refuseTaken(bareNamespace(namespace), typed.taken, 'a quota for')
       const bytesMax = bytes ? parseByteSize(bytes, 'bytes') : undefined
       const versionsMax = versions ? Number(versions) : undefined
       if (dropsLimit(typed)) await removeQuota.send(typed, signing)

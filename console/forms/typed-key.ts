@@ -1,3 +1,5 @@
+import { quietly } from '../../src/model/quietly.js'
+
 /** Start of every Ed25519 public key in DER. The 32 raw bytes follow (RFC 8410 §4). */
 const SPKI_PREFIX = '302a300506032b6570032100'
 
@@ -9,7 +11,7 @@ const SPKI_PREFIX = '302a300506032b6570032100'
 export function readTypedKey(text: string): string {
   const pem = /-----BEGIN PUBLIC KEY-----([\w+/=\s]+)-----END PUBLIC KEY-----/.exec(text)?.[1]
   if (pem === undefined) return text.trim().toLowerCase()
-  const der = Array.from(atob(pem.replace(/\s/g, '')), (each) =>
+  const der = Array.from(quietly(() => atob(pem.replace(/\s/g, ''))) ?? '', (each) =>
     each.charCodeAt(0).toString(16).padStart(2, '0'),
   )
   const hex = der.join('')

@@ -11,7 +11,7 @@ import {
 import type { PackageManager } from '../../src/format/format.js'
 import { bytesToHex } from '../../src/model/codec.js'
 import { MarketplaceError } from '../../src/model/error.js'
-import { command, type Form, flag, option, type Typed } from './form.js'
+import { command, type Form, flag, option, refuseTaken, type Typed } from './form.js'
 
 /** How `upstream add` is told the format. */
 const ADD_FLAGS: Record<PackageManager, readonly string[]> = { npm: [], cargo: ['--cargo'] }
@@ -59,9 +59,10 @@ export const UPSTREAM_FORMS = {
       ],
     ],
     async send(
-      { name = '', url = '', protocol, packages, privateNetwork, token = '', user, archiveHost },
+      { name = '', url = '', protocol, packages, privateNetwork, token = '', user, archiveHost, taken },
       signing,
     ) {
+      refuseTaken(name, taken, 'an upstream')
       const settings = readUpstream(name, url, {
         ...{ ...(protocol && { [protocol]: true }), privateNetwork: privateNetwork !== undefined },
         ...{ packages: packages || '*', archiveHost: archiveHost || undefined },
@@ -103,11 +104,12 @@ export const UPSTREAM_FORMS = {
         ...[...(protocol ? [`--${protocol}`] : []), ...option('comment', comment)],
       ],
     ],
-    send: async (
-      { name = '', demand, days = '', licenses = '', protocol, packages, versions, comment },
+    async send(
+      { name = '', demand, days = '', licenses = '', protocol, packages, versions, comment, taken },
       signing,
-    ) =>
-      signing.change({
+    ) {
+      refuseTaken(name, taken, 'a rule')
+      await signing.change({
         action: 'setUpstreamRule',
         ...readUpstreamRule(name, {
           ...{ packages: packages || '*', versions: versions || undefined, comment: comment || undefined },
@@ -116,7 +118,8 @@ export const UPSTREAM_FORMS = {
           ...(demand === 'minimumAge' && { minAge: days }),
           ...(demand === 'licenses' && { licenses }),
         }),
-      }),
+      })
+    },
   },
   removeUpstreamRule: {
     commands: ({ name = '' }) => [['upstream', 'rule', '--remove', name]],

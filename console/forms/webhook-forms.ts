@@ -1,7 +1,7 @@
 import { readAccessChange } from '../../src/access/access-change.js'
 import { bytesToBase64 } from '../../src/model/codec.js'
 import { sha256Hex } from '../../src/trust/sha256.js'
-import { type Form, flag, linesOf, option, scopeOf, sign } from './form.js'
+import { type Form, flag, linesOf, option, refuseTaken, scopeOf, sign } from './form.js'
 
 export const WEBHOOK_FORMS = {
   /** Adds or changes one. Both make a new secret. */
@@ -14,6 +14,7 @@ export const WEBHOOK_FORMS = {
     ],
     async send(typed, signing) {
       const { webhook, url, network } = typed
+      refuseTaken(webhook, typed.taken, 'a webhook')
       const secret = signing.newSecret()
       const change = readAccessChange('setWebhook', {
         ...{ webhook, url, scope: scopeOf(typed), events: linesOf(typed.events).join(',') },

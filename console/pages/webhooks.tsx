@@ -2,7 +2,7 @@ import { WEBHOOK_EVENTS } from '../../src/access/webhook.js'
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownDelivery, ShownWebhook } from '../../src/client/calls/webhook-calls.js'
 import { hasArrived } from '../../src/model/webhook-delivery.js'
-import { AskedChange, ChangeForm, Checkbox, Field } from '../change-form.js'
+import { AskedChange, ChangeForm, Checkbox, Field, takenIn } from '../change-form.js'
 import { Layout } from '../layout.js'
 import { Age, Command, Link } from '../parts.js'
 import { type Signed, SignedPart } from '../signed-part.js'
@@ -52,7 +52,7 @@ export function WebhooksPage({
               ))}
               <section>
                 <h2>Add a webhook</h2>
-                <ChangeForm change="setWebhook">
+                <ChangeForm change="setWebhook" values={takenIn(webhooks)}>
                   <Field label="Name" name="webhook" required maxLength={64} placeholder="ci" />
                   <Field
                     label="Scope"

@@ -8,7 +8,7 @@ import type {
 import { ruleText } from '../../src/client/upstream-text.js'
 import { PACKAGE_MANAGERS } from '../../src/format/format.js'
 import { AdminFrame } from '../admin/admin-frame.js'
-import { AskedChange, ChangeForm, Checkbox, Choice, Field, FoldedChange } from '../change-form.js'
+import { AskedChange, ChangeForm, Checkbox, Choice, Field, FoldedChange, takenIn } from '../change-form.js'
 import type { Typed } from '../forms/form.js'
 import type { FormName } from '../forms/forms.js'
 import { FormatLabel, Link, Prose } from '../parts.js'
@@ -71,7 +71,12 @@ export function UpstreamsPage({
             </AskedChange>
           ))}
         </div>
-        <FoldedChange title="Add another upstream" label="Add upstream" change="setUpstream">
+        <FoldedChange
+          title="Add another upstream"
+          label="Add upstream"
+          change="setUpstream"
+          values={takenIn(upstreams)}
+        >
           <Field label="Name" name="name" required maxLength={64} placeholder="partner" />
           <UpstreamFields />
         </FoldedChange>
@@ -107,7 +112,7 @@ export function UpstreamsPage({
         />
         <details class="signs" id="new-rule" open={offered !== undefined}>
           <summary>Add a rule</summary>
-          <ChangeForm change="setUpstreamRule">
+          <ChangeForm change="setUpstreamRule" values={takenIn(rules)}>
             <Field
               label="Name"
               name="name"

@@ -46,7 +46,7 @@ it('the command of each form for admins signs what the form signs', async () => 
   await same('restrictScope', { scope: 'payroll' })
   await same('unrestrictScope', { scope: 'payroll/' })
   await same('setQuota', { namespace: '@acme', bytes: '1.5 GiB', versions: '9' })
-  await same('setQuota', { namespace: 'acme', bytes: '', versions: '0', limited: '/\nacme' })
+  await same('setQuota', { namespace: 'acme', bytes: '', versions: '0', limited: '' })
   await same('removeQuota', { namespace: 'acme' })
   const target = { id: '@types/node@1.0.0', package: '@types/node', version: '1.0.0', upstream: 'npm' }
   await same('takedown', { ...target, confirmed: target.id, reason: 'a  secret' })
