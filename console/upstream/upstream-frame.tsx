@@ -25,8 +25,8 @@ export function UpstreamFrame({
   const newest = versions.find(({ tags }) => tags.includes('latest')) ?? versions[0]
   const held = shown.hold === undefined ? (shown === latest && newest?.hold ? newest : undefined) : shown
   const commands = UPSTREAM_FORMATS[of.protocol].install(of.name, shown === latest ? '' : `@${shown.version}`)
-  // An upstream can put anything into a version, and this goes into a shell.
-  const isPlain = /^[\w.+-]+$/.test(shown.version)
+  // An upstream can put anything into a version, and this goes into a shell. A tool reads a name such as `-g` as a flag.
+  const isPlain = /^[\w.+-]+$/.test(shown.version) && !of.name.startsWith('-')
   const exception = new URLSearchParams({
     protocol: of.protocol,
     packages: name,

@@ -1,5 +1,8 @@
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { FILE_LIMITS } from '../../console/files/limits.js'
+import { VersionFiles } from '../../console/files/version-files.js'
+import { Readmes } from '../../console/readmes.js'
 import { toNamePattern, toUpstreamName } from '../../src/access/upstream.js'
 import { packTarGz } from '../../src/archive/tar-writer.js'
 import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
@@ -39,9 +42,14 @@ async function archiveOf(name: string, version: string, more: Record<string, str
   return Buffer.from(await collect(packTarGz(files)))
 }
 
-async function publish(name: string, version: string, more: Record<string, string>): Promise<void> {
+async function publish(
+  name: string,
+  version: string,
+  more: Record<string, string>,
+  as = token,
+): Promise<void> {
   const body = (await archiveOf(`@acme/${name}`, version, more)) as BodyInit
-  const headers = { authorization: token.text, 'content-type': 'application/gzip' }
+  const headers = { authorization: as.text, 'content-type': 'application/gzip' }
   const answer = await fetch(`${site.url}/api/v1/packages/acme/${name}/${version}`, {
     method: 'PUT',
     headers,
@@ -118,6 +126,38 @@ test('with warm caches, a revoked token and a takedown get nothing, and a readme
   expect(await statusesOf(paths)).toEqual(paths.map(() => 410))
 })
 
+test('with warm caches, a version whose signer is distrusted has no readme and no files', async () => {
+  const stolen = await registry.token('admin')
+  const compromisedSinceMs = Date.now() - 1_000
+  await publish('seized', '1.0.0', FILES, stolen)
+  const paths = ['acme/seized', 'acme/seized/1.0.0', ...pagesOf('acme/seized/1.0.0')]
+  expect(await statusesOf(paths)).toEqual(paths.map(() => 200))
+  await registry.change({ action: 'revokeKey', keyId: stolen.signer.keyId, compromisedSinceMs })
+  expect(await statusesOf(paths)).not.toContain(200)
+})
+
+test('a takedown empties the caches of files and readmes', async () => {
+  await publish('leak', '1.0.0', FILES)
+  const clears = [vi.spyOn(VersionFiles.prototype, 'clear'), vi.spyOn(Readmes.prototype, 'clear')]
+  onTestFinished(() => void vi.restoreAllMocks())
+  await registry.change({ action: 'takedown', target: parsePackageId('acme/leak@1.0.0'), reason: 'a secret' })
+  expect((await get('acme/leak/1.0.0/files')).status).toBe(410)
+  for (const clear of clears) expect(clear).toHaveBeenCalled()
+})
+
+test('downloads that nobody reads take no more than their limit, and give it back when they end', async () => {
+  const { fileBytesMax, sendingBytesMax } = FILE_LIMITS
+  await publish('wide', '1.0.0', { 'a.bin': 'a'.repeat(fileBytesMax) })
+  const [large, small] = ['acme/wide/1.0.0/raw/a.bin', 'acme/wide/1.0.0/raw/package.json']
+  const unread: Response[] = []
+  while (unread.length < sendingBytesMax / fileBytesMax) unread.push(await get(large))
+  expect(unread.filter(({ ok }) => !ok)).toEqual([])
+  expect(await statusesOf([large, small])).toEqual([503, 200])
+  await Promise.all(unread.map(({ body }) => body?.cancel()))
+  const again = await eventually('room', async () => [await get(large)].find(({ ok }) => ok))
+  expect((await again.arrayBuffer()).byteLength).toBe(fileBytesMax)
+})
+
 test('large files give small pages', async () => {
   await publish('large', '1.0.0', {})
   await publish('large', '2.0.0', {
@@ -145,13 +185,16 @@ test('cached versions of an upstream have files and changes, and viewing fetches
       (await archiveOf('far', version, FILES)) as Buffer<ArrayBuffer>,
     )
   const packages = toNamePattern('far')
-  const address = { url: upstream.url, packages: [packages], mayBePrivate: true }
+  const address = { url: upstream.url, packages: [packages, toNamePattern('-g')], mayBePrivate: true }
   await registry.change({
     action: 'setUpstream',
     upstream: toUpstreamName('npm'),
     protocol: 'npm',
     ...address,
   })
+  upstream.publish('-g', '1.0.0')
+  expect(await textOf('_/-g')).toContain('Cached versions')
+  expect(await textOf('_/-g')).not.toContain('npm install -g')
   const download = async (path: string) =>
     (await fetch(`${site.url}${path}`, { headers: { authorization: token.text } })).arrayBuffer()
   for (const version of ['1.0.0', '1.1.0']) await download(`/npm/far/-/far-${version}.tgz`)
