@@ -2,7 +2,7 @@ import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { NamespaceQuota } from '../../src/client/calls/quota-calls.js'
 import type { NodeState } from '../../src/client/cluster/cluster-status.js'
 import { diskTrouble } from '../../src/client/cluster/member-standing.js'
-import { parseByteSize } from '../../src/model/byte-size.js'
+import { exactSize } from '../../src/model/byte-size.js'
 import { counted, formatCount } from '../../src/model/count.js'
 import { daysUntilFull } from '../../src/model/disk-use.js'
 import { formatQuotaScope } from '../../src/model/quota-scope.js'
@@ -130,11 +130,9 @@ function Usage({ namespaces, namespaceCount, retention, cacheLimit, ...usage }: 
 }
 
 function QuotaFields({ bytesMax, versionsMax }: Partial<NamespaceQuota>) {
-  const rounded = bytesMax === undefined ? '' : formatBytes(bytesMax)
-  const bytes = rounded && parseByteSize(rounded, 'bytes') !== bytesMax ? bytesMax : rounded
   return (
     <>
-      <Field label="Size, such as 10GiB" name="bytes" placeholder="no limit" value={bytes} />
+      <Field label="Size, such as 10GiB" name="bytes" placeholder="no limit" value={exactSize(bytesMax)} />
       <Field
         label="Versions"
         name="versions"

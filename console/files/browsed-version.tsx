@@ -1,11 +1,10 @@
 import type { ComponentChildren, VNode } from 'preact'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { GatewayParts } from '../../src/gateway/gateway.js'
-import { throwTakedownOr } from '../../src/gateway/gateway-error.js'
-import { versionIn, versionPath } from '../../src/gateway/rest/package-path.js'
+import { versionPath } from '../../src/gateway/rest/package-path.js'
 import type { Digest } from '../../src/model/content-hash.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'
-import { type PackageData, readPackage } from '../pages/package-data.js'
+import { type PackageData, readPackageAt } from '../pages/package-data.js'
 import { PackageFrame } from '../pages/package-frame.js'
 import { packagePage } from '../site.js'
 import type { UpstreamData } from '../upstream/upstream-data.js'
@@ -37,12 +36,7 @@ export async function browseVersion(
   caller: GatewayCaller,
   params: VersionParams,
 ): Promise<BrowsedVersion> {
-  const readOwn = async () => {
-    const query = versionIn(params)
-    const ask = () => query.version && caller.client.get(query)
-    return readPackage(gateway, caller, query).catch((error) => throwTakedownOr(error, ask))
-  }
-  return readOwn().then(
+  return readPackageAt(gateway, caller, params).then(
     (data) => ownVersion(caller, data),
     async (absence) =>
       cachedVersion(caller, await upstreamPackageOr(absence, caller, params, gateway.changes.index)),

@@ -2,9 +2,10 @@ import { formatOf } from '../../src/format/format.js'
 import { PackageAbsent } from '../../src/gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { GatewayParts } from '../../src/gateway/gateway.js'
+import { throwTakedownOr } from '../../src/gateway/gateway-error.js'
+import { versionIn } from '../../src/gateway/rest/package-path.js'
 import type { PackageAnswer } from '../../src/interface/registry.js'
 import { MarketplaceError } from '../../src/model/error.js'
-import type { PackageRef } from '../../src/model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../src/model/read-demand.js'
 import { versionIdentity } from '../../src/model/version.js'
 
@@ -63,8 +64,15 @@ async function indexed(described: PackageAnswer) {
 
 export type PackageData = Awaited<ReturnType<typeof readPackage>>
 
-export function refOf({ ref }: PackageData): PackageRef {
-  return ref
+/** Does the same for the package and version in a path. @throws also INVALID_NAME, INVALID_VERSION, and a takedown */
+export async function readPackageAt(
+  gateway: GatewayParts,
+  caller: GatewayCaller,
+  params: Parameters<typeof versionIn>[0],
+) {
+  const query = versionIn(params)
+  const ask = () => query.version && caller.client.get(query)
+  return readPackage(gateway, caller, query).catch((error) => throwTakedownOr(error, ask))
 }
 
 /** Parts of a page that some registries, or a registry in trouble, cannot give. The rest is shown without them. */

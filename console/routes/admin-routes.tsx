@@ -13,7 +13,7 @@ import { PAST_TAKEDOWNS, TakedownPage } from '../admin/takedown.js'
 import { TokensPage } from '../admin/tokens.js'
 import { ifThere } from '../pages/package-data.js'
 import { readSigned } from '../signed-part.js'
-import type { Asked, PageParts } from './page-parts.js'
+import { type Asked, filledIn, type PageParts } from './page-parts.js'
 
 type ReadPage = (
   caller: GatewayCaller,
@@ -65,10 +65,4 @@ export function adminRoutes(app: FastifyInstance, { gateway, show }: PageParts):
     )
     return <TakedownPage {...{ me, asked, preview }} />
   })
-}
-
-/** Returns the fields of a query that are not empty. A signed call leaves out the others. */
-export function filledIn(query: Asked['Querystring']): Record<string, string> {
-  const fields = Object.entries(query).map(([name, value]) => [name, String(value).trim()])
-  return Object.fromEntries(fields.filter(([, value]) => value !== ''))
 }

@@ -4,8 +4,7 @@ import { quoted } from '../../src/model/quoted.js'
 import { readAdmin } from '../admin/admin-frame.js'
 import { WritesPage } from '../pages/writes.js'
 import { readSigned } from '../signed-part.js'
-import { filledIn } from './admin-routes.js'
-import type { Asked, PageParts } from './page-parts.js'
+import { type Asked, filledIn, type PageParts } from './page-parts.js'
 
 const WRITES_SHOWN = 50
 const DAY_MS = 86_400_000

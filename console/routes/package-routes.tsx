@@ -2,15 +2,15 @@ import { join } from 'node:path'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
-import { notFound, throwTakedownOr } from '../../src/gateway/gateway-error.js'
-import { LATEST, versionIn } from '../../src/gateway/rest/package-path.js'
+import { notFound } from '../../src/gateway/gateway-error.js'
+import { LATEST } from '../../src/gateway/rest/package-path.js'
 import { parsePackageRef } from '../../src/model/package-id.js'
 import { ownVersion } from '../files/browsed-version.js'
 import { DependenciesPage, readDependencies } from '../pages/dependencies.js'
 import { DependentsPage, readDependents } from '../pages/dependents.js'
 import { NamespacePage, readNamespace } from '../pages/namespace.js'
 import { PackagePage } from '../pages/package.js'
-import { type PackageData, readPackage } from '../pages/package-data.js'
+import { type PackageData, readPackageAt } from '../pages/package-data.js'
 import { readFacts } from '../pages/package-facts.js'
 import { PackagesPage, readPackages } from '../pages/packages.js'
 import { readTrust, TrustPage } from '../pages/trust.js'
@@ -86,13 +86,8 @@ export function packageRoutes(app: FastifyInstance, { gateway, folder, files, pa
       if (!page)
         throw notFound(`a package has no page ${JSON.stringify(tab)}`, 'follow a link on its first page')
       const wanted = isPart ? LATEST : (version ?? LATEST)
-      const readOwn = async () => {
-        const query = versionIn({ ...ref, version: wanted })
-        const ask = () => query.version && caller.client.get(query)
-        return readPackage(gateway, caller, query).catch((error) => throwTakedownOr(error, ask))
-      }
       const asked = { ...ref, version: wanted, part: tab, cursor: request.query.cursor }
-      return readOwn().then(
+      return readPackageAt(gateway, caller, { ...ref, version: wanted }).then(
         (data) => page(caller, data, request.query),
         (absence) => upstreamPageOr(absence, caller, asked, gateway.changes.index),
       )

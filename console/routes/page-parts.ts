@@ -25,3 +25,9 @@ export interface PageParts {
 export interface Asked {
   readonly Querystring: Readonly<Record<string, string | undefined>>
 }
+
+/** Returns the fields of a query that are not empty. A signed call leaves out the others. */
+export function filledIn(query: Asked['Querystring']): Record<string, string> {
+  const fields = Object.entries(query).map(([name, value]) => [name, value?.trim() ?? ''])
+  return Object.fromEntries(fields.filter(([, value]) => value !== ''))
+}

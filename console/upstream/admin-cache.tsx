@@ -1,6 +1,7 @@
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownUpstreamCache } from '../../src/client/calls/upstream-calls.js'
 import { amountText, limitText, totalOf } from '../../src/client/upstream-text.js'
+import { exactSize } from '../../src/model/byte-size.js'
 import { counted } from '../../src/model/count.js'
 import { formatBytes } from '../../src/model/size.js'
 import { AdminFrame } from '../admin/admin-frame.js'
@@ -12,7 +13,6 @@ import { Patterns } from './admin-upstreams.js'
 import { nativePage } from './upstream-formats.js'
 
 const EVICTABLE_SHOWN = 20
-const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
 
 export function CachePage({
   me,
@@ -126,11 +126,4 @@ function Preview({
       />
     </>
   )
-}
-
-/** Without rounding, so that a limit stays as it is if the reader changes only the other one. */
-function exactSize(bytes: number | undefined): string | undefined {
-  if (bytes === undefined) return undefined
-  const power = UNITS.findLastIndex((_, at) => bytes % 1024 ** at === 0)
-  return `${bytes / 1024 ** power}${UNITS[power]}`
 }

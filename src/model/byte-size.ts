@@ -17,3 +17,10 @@ export function parseByteSize(text: string, field: string): number {
     help: `use a number of bytes, or a number with ${UNITS.slice(1).join(', ')}, such as 10GiB`,
   })
 }
+
+/** The reverse, without rounding: a form must keep a limit that its reader does not change. */
+export function exactSize(bytes: number | undefined): string | undefined {
+  if (bytes === undefined) return undefined
+  const power = UNITS.findLastIndex((_, at) => at === 0 || (bytes > 0 && bytes % 1024 ** at === 0))
+  return `${bytes / 1024 ** power}${UNITS[power]}`
+}
