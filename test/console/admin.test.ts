@@ -64,6 +64,19 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
     expect(await status(second)).toBe(403)
   })
 
+  test('shows a rotated token also if the old one could not be revoked', async () => {
+    const shown = page.locator('#made .command code')
+    await send('Create a service token', { name: 'ci', scope: '@acme', days: '3' })
+    const first = await shown.innerText()
+    await page.route('**/ChangeAccess', (route) =>
+      route.request().postData()?.includes('revokeKey') ? route.abort() : route.continue(),
+    )
+    await page.getByRole('button', { name: /^Rotate/ }).click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Rotate' }).click()
+    expect(await shown.filter({ hasNotText: first }).innerText()).toMatch(/^ggm_/)
+    await page.unrouteAll()
+  })
+
   test('manages a team, and who can take backups', async () => {
     await go('/accounts')
     await send('Create a team', { name: 'finance' })

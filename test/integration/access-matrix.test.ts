@@ -19,8 +19,14 @@ const GUARDED = ROWS.filter(({ rule }) => rule.role !== 'anyone')
 const ENDS_TOKEN = 'DELETE /cargo/api/v1/trusted_publishing/tokens'
 /** It refuses every token, and names the command that does this. */
 const ONLY_ADVISES = 'DELETE /npm/-/team/:scope/:team'
+/** Their handlers ask for more than a reader. */
+const ADMIN_PAGES = /^GET \/admin/
+const SETTINGS_PAGES = /^GET .*\/settings$/
 const READS = GUARDED.filter(
-  ({ key, rule }) => rule.role === 'reader' && key !== ONLY_ADVISES && !key.endsWith('/Backup'),
+  ({ key, rule }) =>
+    rule.role === 'reader' &&
+    key !== ONLY_ADVISES &&
+    ![/\/Backup$/, ADMIN_PAGES, SETTINGS_PAGES].some((each) => each.test(key)),
 )
 
 let registry: PrivateRegistry
@@ -105,6 +111,8 @@ function having(...roles: RouteRole[]) {
     const need = method && METHOD_ACCESS[method]
     if (need === 'administer' || need === 'backup' || key === ONLY_ADVISES || !roles.includes(rule.role))
       return false
+    if (ADMIN_PAGES.test(key)) return false
+    if (SETTINGS_PAGES.test(key)) return roles.includes('publisher')
     const needsAccount =
       need === 'account' ||
       need === 'publish' ||

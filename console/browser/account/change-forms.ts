@@ -66,9 +66,14 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
   hold(form, true)
   explain(form, '')
   let secret: string | undefined
-  await formOf(form).send(typedIn(form), {
+  /** The secret, once the registry has it. */
+  let made: string | undefined
+  const sent = formOf(form).send(typedIn(form), {
     nowMs: Date.now(),
-    change: (change, proof) => calls.change(change, proof),
+    async change(change, proof) {
+      await calls.change(change, proof)
+      made = secret
+    },
     async newToken() {
       const { seed, publicKey } = await makeTokenSeed()
       secret = formatToken(seed)
@@ -82,6 +87,11 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
     },
     progress: (text) => explain(form, text),
     packages: calls,
+  })
+  await sent.catch((error: unknown) => {
+    // Only a later change of this form has failed.
+    if (made !== undefined) showToken(made)
+    throw error
   })
   // The change is made, and a reload would lose the secret.
   const refresh = async () => (await readSignedPart(calls)) || replaceLive(location.href)

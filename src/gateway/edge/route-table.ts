@@ -188,11 +188,15 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'GET /packages/:namespace/:name/:version/raw/*': PACKAGE_PAGE,
   'GET /packages/:namespace/:name/:version/changes': PACKAGE_PAGE,
   'GET /upstream': PAGE,
-  'GET /admin/upstreams': PAGE,
-  'GET /admin/upstreams/cache': PAGE,
   'GET /accounts': PAGE,
   'GET /accounts/:name': PAGE,
+  // Their handlers also ask for a publisher or owner.
+  'GET /packages/:namespace/:name/settings': PACKAGE_PAGE,
+  'GET /namespaces/:namespace/settings': PAGE,
+  // Their handlers also ask for an admin.
   'GET /admin': PAGE,
+  'GET /admin/upstreams': PAGE,
+  'GET /admin/upstreams/cache': PAGE,
   'GET /admin/tokens': PAGE,
   'GET /admin/sso': PAGE,
   'GET /admin/scopes': PAGE,
@@ -203,8 +207,6 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   // A node decides by the signature of the browser.
   'GET /writes': ANYONE,
   'GET /webhooks': ANYONE,
-  'GET /packages/:namespace/:name/settings': PACKAGE_PAGE,
-  'GET /namespaces/:namespace/settings': PAGE,
   'GET /account': ANYONE,
   'POST /account': { ...ANYONE, body: BODIES.form },
   'POST /account/sign-out': ANYONE,
