@@ -40,6 +40,30 @@ describe('the HTML of a readme', () => {
   })
 
   it.each([
+    ['<a name="top"></a>', 'top'],
+    ['<div id="Part"></div>', 'Part'],
+    ['<h1 id="own">Title</h1>', 'own'],
+    ['<h1 id="own">Title</h1>', 'title'],
+    ['## Über uns', 'Über-uns'],
+    ['## ✂️ Cut', '%EF%B8%8F-cut'],
+    ['## हिन्दी', 'हिन्दी'],
+    ['## Use', 'user-content-use'],
+  ])('has a target in %s for a link to #%s', (target, fragment) => {
+    const made = html(`${target}\n\n[there](#${fragment})`)
+    expect(made).toContain(` id="${/href="#(readme-[^"]*)"/.exec(made)?.[1]}"`)
+  })
+
+  it.each([
+    ['<a name="a"></a>', '<a id="readme-a"></a>'],
+    ['<pre id="live">a</pre><p id="made">b</p>', /^(?!.*id="(live|made)")/s],
+    ['[up](#)', '<a href="#">'],
+    ['[far](//a.example/b)', 'href="https://a.example/b"'],
+    ['| a |\n|--:|\n| 1 |', '<td align="right">1'],
+  ])('keeps the meaning of %j', (text, expected) => {
+    expect(html(text, 'https://github.com/acme/web')).toMatch(expected)
+  })
+
+  it.each([
     ['git+https://github.com/acme/web.git', 'https://github.com/acme/web/blob/HEAD/docs/a.md'],
     ['https://gitlab.com/acme/web', 'https://gitlab.com/acme/web/-/blob/HEAD/docs/a.md'],
     ['https://git.acme.example/web', undefined],

@@ -11,7 +11,7 @@ import { Listing, type ListingData } from './files/listing.js'
 const NESTING_MAX = 100
 /** References can repeat a long address thousands of times. */
 const HTML_LENGTH_MAX = 4 * 1024 * 1024
-/** In front of the ids of headings, so that none is one of the page itself. */
+/** In front of the ids in a readme, so that none is one of the page itself. */
 const ID_PREFIX = 'readme-'
 
 const markdown = new MarkdownIt({ html: true, linkify: true })
@@ -103,6 +103,7 @@ export function formatReadme(
   const clean = sanitize(rendered, {
     allowedTags: [...TEXT_TAGS, 'img'],
     allowedAttributes: {
+      '*': ['id'],
       a: ['href', 'rel'],
       img: ['alt', 'src', 'width', 'height', 'loading'],
       ...{ pre: ['tabindex'], table: ['tabindex'] },
@@ -130,10 +131,16 @@ export function formatReadme(
       ...{ h1: 'h2', h2: 'h3', h3: 'h4', h4: 'h5', h5: 'h6' },
       // Whoever has no mouse can scroll a long line too.
       ...{ pre: scrollable, table: scrollable },
-      a: (tagName, { href = '' }) => {
+      ...{ td: aligned, th: aligned },
+      a: (tagName, { href = '', name = '', id = name }) => {
         const file = find(href, 'files')
-        return { tagName, attribs: file === undefined ? linkTo(href, files) : { href: file } }
+        return { tagName, attribs: { id, ...(file === undefined ? linkTo(href, files) : { href: file }) } }
       },
+      // It runs after the others.
+      '*': (tagName, { id, ...attribs }) => ({
+        tagName,
+        attribs: { ...(id && { id: idOf(id) }), ...attribs },
+      }),
       img: (tagName, { src = '', alt = '', width = '', height = '' }) => {
         const file = find(src, 'raw')
         if (file === undefined) return { tagName, attribs: { ...(alt && { alt }) } }
@@ -172,6 +179,12 @@ function scrollable(tagName: string) {
   return { tagName, attribs: { tabindex: '0' } }
 }
 
+/** Markdown aligns columns with a style, which pages cannot have. */
+function aligned(tagName: string, { style = '', ...attribs }: sanitize.Attributes) {
+  const align = /^text-align:(\w+)$/.exec(style)?.[1]
+  return { tagName, attribs: { ...attribs, ...(align && { align }) } }
+}
+
 /** Blocks that had only pictures, also if they were inside each other. */
 function withoutEmpty(html: string): string {
   const left = html.replace(EMPTY, '').replace(/^(?:\s*<br \/>)+/, '')
@@ -181,16 +194,26 @@ function withoutEmpty(html: string): string {
 /** Lets links lead to headings. */
 function withIds(html: string): string {
   const counts = new Map<string, number>()
-  return html.replace(/<(h[2-6])>(.*?)<\/\1>/gs, (_, tag: string, inside: string) => {
+  return html.replace(/<(h[2-6])( id="[^"]*")?>(.*?)<\/\1>/gs, (_, tag: string, id = '', inside: string) => {
     const slug = slugOf(inside)
     const count = counts.get(slug) ?? 0
     counts.set(slug, count + 1)
-    return `<${tag} id="${ID_PREFIX}${slug}${count === 0 ? '' : `-${count}`}">${inside}</${tag}>`
+    const made = ` id="${ID_PREFIX}${slug}${count === 0 ? '' : `-${count}`}"`
+    return `<${tag}${made}>${id && id !== made ? `<span${id}></span>` : ''}${inside}</${tag}>`
   })
 }
 
-function linkTo(href: string, files: string | undefined): Record<string, string> {
-  if (href.startsWith('#')) return { href: `#${ID_PREFIX}${href.slice(1).toLowerCase()}` }
+/** Some authors copy the prefix that GitHub gives ids. */
+function idOf(fragment: string): string {
+  return `${ID_PREFIX}${percentDecoded(fragment)
+    .toLowerCase()
+    .replace(/^user-content-/, '')}`
+}
+
+function linkTo(written: string, files: string | undefined): Record<string, string> {
+  const href = written.replace(/^\/\//, 'https://')
+  if (href === '') return {}
+  if (href.startsWith('#')) return { href: href === '#' ? href : `#${idOf(href.slice(1))}` }
   if (URL.canParse(href)) return { href, rel: 'nofollow noopener ugc' }
   const path = href.replace(/^\/+/, '')
   if (files === undefined || !URL.canParse(path, files)) return {}
@@ -215,6 +238,6 @@ function slugOf(html: string): string {
     .replace(/<[^>]*>|&[a-z]+;|&#\d+;/gi, '')
     .trim()
     .toLowerCase()
-    .replace(/[^\p{L}\p{N}\s_-]/gu, '')
+    .replace(/[^\p{L}\p{M}\p{N}\s_-]/gu, '')
     .replace(/\s/g, '-')
 }
