@@ -68,7 +68,9 @@ function diffOf({ path, ...bytes }: Contents, room: Room, first: number, untilMs
   if (typeof old === 'string') return old
   const [was, is] = [old.endings ?? after.endings, after.endings ?? old.endings]
   const withLf = ({ whole }: FileText) => whole.replaceAll('\r\n', '\n')
-  if (old.whole !== after.whole && withLf(old) === withLf(after))
+  const isRecoded =
+    old.encoding !== after.encoding && old === before && bytes.before.length > 0 && bytes.after.length > 0
+  if (!isRecoded && old.whole !== after.whole && withLf(old) === withLf(after))
     return { html: '', added: 0, removed: 0, notes: [`Only line endings differ: ${was} before, ${is} now.`] }
   const { lines, isShortest, added, removed } = unifiedDiff(old.lines, after.lines, FILE_LIMITS.stepMs)
   const row = (at: number) => {
@@ -89,6 +91,7 @@ function diffOf({ path, ...bytes }: Contents, room: Room, first: number, untilMs
       ),
     ),
     ...(was === is ? [] : [`Line endings differ too: ${was} before, ${is} now.`]),
+    ...(isRecoded ? [`The encoding differs: ${old.encoding} before, ${after.encoding} now.`] : []),
     ...(old === before ? [] : ['It was a binary file before.']),
     ...(isShortest
       ? []

@@ -14,6 +14,7 @@ import { unpack } from './unpack.js'
 const file = (path: string, sha256 = path) => ({ path, sha256, sizeBytes: 2, executable: false })
 const shown = (content: string | Buffer, path = 'a.txt', line = 1) =>
   excerptOf(path, Buffer.from(content), line) as Excerpt
+const utf16 = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le')
 const pair = (before: string, after: string) => ({
   path: 'a.txt',
   before: Buffer.from(before, 'latin1'),
@@ -82,6 +83,26 @@ describe('a file', () => {
     ['<script>&', '&lt;script&gt;&amp;'],
     ['x'.repeat(3_000), 'x<mark>1,000 more characters</mark>'],
   ])('shows all that it has: case %#', (content, html) => expect(shown(content).html).toContain(html))
+
+  it.each([
+    ['UTF-8 with a BOM', Buffer.from('\ufeffé\n')],
+    ['UTF-16LE', utf16('é\n')],
+    ['UTF-16BE', utf16('é\n').swap16()],
+  ])('in %s is a text, and its changes name the encoding', (encoding, before) => {
+    for (const path of ['a.ps1', 'a.js'])
+      expect(shown(before, path)).toMatchObject({
+        html: expect.stringContaining('<code>é</code>'),
+        notes: [`The encoding is ${encoding}.`],
+      })
+    expect(diffsOf([{ path: 'a', before, after: Buffer.from('é\n') }])).toMatchObject([
+      { html: '', notes: [`The encoding differs: ${encoding} before, UTF-8 now.`] },
+    ])
+  })
+
+  it('cannot hide a script behind the BOM of UTF-16', () => {
+    expect(shown(Buffer.from('\xff\xfe\nharm\n', 'latin1'), 'a').html).toContain('harm')
+    expect(shown(Buffer.from('\xff\xfe\nharm\n\0\0', 'latin1'), 'a.sh').html).toContain('harm')
+  })
 
   it('has whole elements in each line, also inside a comment', () => {
     expect(shown('/* a\nb */ 1', 'a.js').html).toContain(

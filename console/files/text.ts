@@ -1,5 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { counted } from '../../src/model/count.js'
+import { markedEncoding } from '../../src/model/file-text.js'
+import { quietly } from '../../src/model/quietly.js'
 import { startOfText } from '../../src/model/quoted.js'
 import { escaped, highlighted, languageOf } from './highlight.js'
 import { BYTE_BASE, INVISIBLE, nameOf } from './invisible.js'
@@ -22,7 +24,7 @@ export interface Excerpt {
 const SEQUENCE =
   /([\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]|\xed[\x80-\x9f]|(?:\xf0[\x90-\xbf]|[\xf1-\xf3][\x80-\xbf]|\xf4[\x80-\x8f])[\x80-\xbf])[\x80-\xbf])|[\x80-\xff]/g
 
-/** The text of a file. Different bytes give different texts. */
+/** The text of a file. Different bytes give different texts or encodings. */
 export class FileText {
   /** Each with its line ending, if it has one. */
   readonly lines: readonly string[]
@@ -33,6 +35,7 @@ export class FileText {
   private constructor(
     readonly whole: string,
     private readonly language: string | undefined,
+    readonly encoding = 'UTF-8',
   ) {
     this.lines = whole.match(/[^\n]*\n|[^\n]+/g) ?? []
     const [hasLf, hasCrlf] = [/(?<!\r)\n/.test(whole), whole.includes('\r\n')]
@@ -42,13 +45,20 @@ export class FileText {
   static of(path: string, content: Uint8Array): FileText | NoText {
     const bytes = Buffer.from(content.buffer, content.byteOffset, content.length)
     const language = languageOf(path)
+    const wide = wideText(bytes, language)
     // A NUL in a comment must not hide a script from its reviewer.
-    if (bytes.includes(0) && language === undefined && bytes.toString('latin1', 0, 2) !== '#!')
+    if (!wide && bytes.includes(0) && language === undefined && bytes.toString('latin1', 0, 2) !== '#!')
       return 'binary'
     let count = 0
     for (let at = bytes.indexOf(10); at >= 0; at = bytes.indexOf(10, at + 1))
       if (++count > FILE_LIMITS.textLinesMax) return 'large'
-    if (isUtf8(bytes)) return new FileText(bytes.toString(), language)
+    if (wide) return new FileText(wide.text, language, wide.encoding)
+    if (isUtf8(bytes)) {
+      const text = bytes.toString()
+      return text.startsWith('\ufeff')
+        ? new FileText(text.slice(1), language, 'UTF-8 with a BOM')
+        : new FileText(text, language)
+    }
     const decode = (found: string, valid?: string) =>
       valid ? Buffer.from(valid, 'latin1').toString() : String.fromCharCode(BYTE_BASE + found.charCodeAt(0))
     return new FileText(bytes.toString('latin1').replace(SEQUENCE, decode), language)
@@ -68,6 +78,15 @@ export class FileText {
       return `${marked(escaped(start))}<mark>${counted(text.length - start.length, 'more character')}</mark>`
     return marked(`${this.#coloured[index]}${showsEnding && line.endsWith('\r\n') ? '\r' : ''}`)
   }
+}
+
+/** Reads UTF-16 with a BOM. A shell reads bytes, so a script could pass for Chinese text: code counts only if it is all Latin-1. */
+function wideText(bytes: Buffer, language: string | undefined) {
+  const encoding = markedEncoding(bytes)
+  if (encoding === undefined || !bytes.includes(0)) return undefined
+  const text = quietly(() => new TextDecoder(encoding, { fatal: true }).decode(bytes))
+  if (text === undefined || (language !== undefined && /[\u0100-\uffff]/.test(text))) return undefined
+  return { text, encoding: encoding.toUpperCase() }
 }
 
 function marked(html: string): string {
@@ -141,10 +160,11 @@ export function excerptOf(
 ): (Excerpt & { readonly lineCount: number }) | NoText {
   const text = FileText.of(path, bytes)
   if (typeof text === 'string') return text
-  const { lines, endings } = text
+  const { lines, endings, encoding } = text
   const untilMs = performance.now() + FILE_LIMITS.stepMs
   const row = (at: number) =>
     `<div id="L${at + 1}"><a href="#L${at + 1}">${at + 1}</a><code>${text.html(at, endings === 'mixed', untilMs)}</code></div>`
   const notes = [...warningsOf(lines), ...(endings === 'CRLF' ? ['Lines end with CRLF.'] : [])]
+  if (encoding !== 'UTF-8') notes.push(`The encoding is ${encoding}.`)
   return { ...fill(newRoom(), first, lines.length, row), notes, lineCount: lines.length }
 }

@@ -1,4 +1,5 @@
 import { posix } from 'node:path'
+import { markedEncoding } from '../model/file-text.js'
 import { LIMITS } from '../model/limit.js'
 
 const README = /^readme(\.(md|markdown|txt|rst))?$/i
@@ -26,7 +27,7 @@ export function namedReadme(written: string | undefined): string | undefined {
  * characters.
  */
 export function fitReadme(bytes: Uint8Array): { readonly bytes: Uint8Array; readonly cut: boolean } {
-  const text = new TextDecoder('utf-8', { ignoreBOM: false }).decode(
+  const text = new TextDecoder(markedEncoding(bytes) ?? 'utf-8').decode(
     bytes.subarray(0, LIMITS.readmeBytesMax * 2),
   )
   const clean = new TextEncoder().encode(text)
