@@ -8,7 +8,7 @@ import { FORMS, type FormName } from '../../forms/forms.js'
 import { LIVE_EVENT, replaceLive } from '../live-part.js'
 import { type BrowserKey, makeTokenSeed } from './browser-key.js'
 import { fill } from './fill.js'
-import { explain, explainError, hold } from './form-state.js'
+import { explain, explainError, hold, keepInput } from './form-state.js'
 import { setPassword } from './password.js'
 import { placeOfPage } from './place.js'
 import { hasEnded, type SignedCalls } from './signed-calls.js'
@@ -95,7 +95,10 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
   })
   // The change is made, and a reload would lose the secret.
   const refresh = async () => (await readSignedPart(calls)) || replaceLive(location.href)
+  const restore = keepInput(form)
   await refresh().catch(() => secret === undefined && location.reload())
+  restore()
+  showCommands()
   // A change may leave the page as it was.
   if (form.isConnected) {
     hold(form, false)
