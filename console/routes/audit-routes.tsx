@@ -29,7 +29,8 @@ export function auditRoutes(app: FastifyInstance, { gateway, show }: PageParts):
 
 function dayMs(text: string): number {
   const ms = Date.parse(`${text}T00:00:00Z`)
-  if (ms >= 0) return ms
+  // `Date.parse` takes 31 February for a day in March.
+  if (ms >= 0 && new Date(ms).toISOString().startsWith(text)) return ms
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     message: `${quoted(text)} is not a day since 1970`,
