@@ -25,6 +25,7 @@ import { auditRoutes } from './routes/audit-routes.js'
 import { fileRoutes } from './routes/file-routes.js'
 import { loginRoutes } from './routes/login-routes.js'
 import { manualRoutes } from './routes/manual-routes.js'
+import { meantPage } from './routes/meant-page.js'
 import { packageRoutes } from './routes/package-routes.js'
 import type { Asked } from './routes/page-parts.js'
 import { settingsRoutes } from './routes/settings-routes.js'
@@ -101,6 +102,12 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
       const page = <ProblemPage error={refusal} status={status} asked={request.url} />
       // A client over its rate limit must not cause more calls.
       const me = status === 429 ? undefined : await viewerOf(request)
+      if (request.method !== 'POST' && (status === 400 || status === 404)) {
+        const hasEnded = sessionIn(request) !== undefined && me === undefined
+        const find = async () => meantPage(hasEnded ? parts.anonymous : parts.callerOf(request), request.url)
+        const meant = await ifThere(find())
+        if (meant) return reply.header('cache-control', 'no-store').redirect(path(meant, request))
+      }
       return sendPage(request, reply, siteFor(request, me), page, status)
     })
     const files = new VersionFiles(join(folder, 'worker.mjs'))

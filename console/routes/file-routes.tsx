@@ -37,7 +37,9 @@ export function fileRoutes(app: FastifyInstance, { gateway, files, show }: PageP
   app.get<AskedFile>(`${VERSION}/changes`, (request, reply) =>
     show(request, reply, async (caller) => {
       const { query, params } = request
-      const browse = (version: string) => browseVersion(gateway, caller, { ...params, version })
+      // In a query, the `+` of build metadata arrives as a blank.
+      const browse = (version: string) =>
+        browseVersion(gateway, caller, { ...params, version: version.replace(' ', '+') })
       // A form cannot change the path.
       const to = await browse(query.to ?? params.version)
       const versions = to.versions()

@@ -4,7 +4,6 @@ import type { VNode } from 'preact'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { notFound } from '../../src/gateway/gateway-error.js'
 import { LATEST } from '../../src/gateway/rest/package-path.js'
-import { parsePackageRef } from '../../src/model/package-id.js'
 import { ownVersion } from '../files/browsed-version.js'
 import { DependenciesPage, readDependencies } from '../pages/dependencies.js'
 import { DependentsPage, readDependents } from '../pages/dependents.js'
@@ -16,7 +15,7 @@ import { PackagesPage, readPackages } from '../pages/packages.js'
 import { readTrust, TrustPage } from '../pages/trust.js'
 import { readVersions, VersionsPage } from '../pages/versions.js'
 import { Readmes } from '../readmes.js'
-import { PACKAGE_PARTS, type PackagePart, packagePage, plainPackagePath } from '../site.js'
+import { PACKAGE_PARTS, type PackagePart, plainPackagePath } from '../site.js'
 import { upstreamPageOr } from '../upstream/upstream-pages.js'
 import type { PageParts } from './page-parts.js'
 
@@ -97,9 +96,10 @@ export function packageRoutes(app: FastifyInstance, { gateway, folder, files, pa
     const plain = plainPackagePath(request.url)
     if (plain !== undefined) return reply.redirect(path(plain, request), 301)
   })
-  app.get<{ Params: { readonly name: string } }>('/packages/:name', (request, reply) =>
-    reply.redirect(path(packagePage(parsePackageRef(request.params.name)), request), 301),
-  )
+  // The error handler leads on to the package that is meant.
+  app.get('/packages/:name', async () => {
+    throw notFound('this address names no package', 'search for what you need')
+  })
   app.get<Asked>('/packages/:namespace/:name', showPackage)
   app.get<Asked>('/packages/:namespace/:name/:version', (request, reply) => {
     // These pages are always those of a version.

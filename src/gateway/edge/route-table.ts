@@ -179,7 +179,7 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'GET /search': PAGE,
   'GET /namespaces/:namespace': PAGE,
   'GET /packages': PAGE,
-  'GET /packages/:name': ANYONE,
+  'GET /packages/:name': PAGE,
   'GET /packages/:namespace/:name': PACKAGE_PAGE,
   'GET /packages/:namespace/:name/:version': PACKAGE_PAGE,
   'GET /packages/:namespace/:name/:version/:part': PACKAGE_PAGE,
