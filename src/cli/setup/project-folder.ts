@@ -1,7 +1,10 @@
+import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readIfAny } from '../../runtime/absent.js'
-import { formatOfTool, SETUPS, type Tool } from './tool-files.js'
+import { formatOfTool, SETUPS, type Tool, type ToolPlace } from './tool-files.js'
+
+const VERSION_WAIT_MS = 5000
 
 /**
  * Returns the folder whose settings a tool reads everywhere in the project: the root of the workspace, else the nearest folder upward with a
@@ -20,9 +23,26 @@ export function projectFolder(from: string, tool: Tool): string {
 
 /** Whether a project says that it uses yarn 1, which ignores the settings of later releases. */
 export function usesYarn1(project: string): boolean {
-  const [, major] =
-    /"packageManager"\s*:\s*"yarn@(\d+)/.exec(readIfAny(join(project, 'package.json')) ?? '') ?? []
+  const major = pinnedMajor(project, 'yarn')
   if (major !== undefined) return major === '1'
   if (existsSync(join(project, '.yarnrc.yml'))) return false
   return /^# yarn lockfile v1\s*$/m.test(readIfAny(join(project, 'yarn.lock')) ?? '')
+}
+
+/** Whether the project's pnpm is older than 11. Those install fresh versions anyway, and 9 fails on a workspace file without packages. */
+export function usesOldPnpm(project: string, env: ToolPlace['env']): boolean {
+  const version =
+    pinnedMajor(project, 'pnpm') ??
+    spawnSync('pnpm', ['--version'], {
+      cwd: project,
+      env: { PATH: '', ...env },
+      encoding: 'utf8',
+      timeout: VERSION_WAIT_MS,
+    }).stdout
+  return Number.parseInt(version, 10) < 11
+}
+
+function pinnedMajor(project: string, tool: Tool): string | undefined {
+  const manifest = readIfAny(join(project, 'package.json')) ?? ''
+  return new RegExp(`"packageManager"\\s*:\\s*"${tool}@(\\d+)`).exec(manifest)?.[1]
 }

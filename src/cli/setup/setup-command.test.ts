@@ -48,6 +48,22 @@ describe('setup', () => {
     ])
   })
 
+  it.each([
+    ['9.15.9', undefined, false],
+    ['12.0.0', undefined, true],
+    ['12.0.0', 'pnpm@10.4.1', false],
+    ['9.15.9', 'pnpm@11.0.0', true],
+  ])(
+    'with pnpm %s, and %s in the project, makes a workspace: %s',
+    async (installed, packageManager, makes) => {
+      await writeFile(join(folder, 'home/pnpm'), `#!/bin/sh\necho ${installed}`, { mode: 0o755 })
+      await writeFile(join(folder, 'package.json'), JSON.stringify({ packageManager }))
+      const env = { PATH: join(folder, 'home') }
+      const { out } = await setup(['pnpm', 'https://r.example/', '--token', TOKEN], { env })
+      expect([out.includes('.npmrc'), out.includes('pnpm-workspace.yaml')]).toEqual([true, makes])
+    },
+  )
+
   it('lets pnpm and yarn install fresh versions: all of them, or those of the scope', async () => {
     await setup(['pnpm', 'https://r.example/', '--token', TOKEN])
     expect(await read('pnpm-workspace.yaml')).toBe('minimumReleaseAge: 0\n')

@@ -11,7 +11,7 @@ import { EXIT, ToldInResult } from '../exit-code.js'
 import { home } from '../user-folder.js'
 import { replacesCratesIo } from './cargo-source-replacement.js'
 import { defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
-import { projectFolder, usesYarn1 } from './project-folder.js'
+import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
 import { formatOfTool, TOOLS, type Tool, type ToolFiles, type ToolPlace, toolFiles } from './tool-files.js'
 import { findSigner, findToolToken, type ToolToken } from './tool-token.js'
@@ -65,7 +65,8 @@ async function setup(
   if (options.token !== undefined) signerOfToken(options.token, '--token')
   const context = await registryAt(configured, url, given !== undefined, options)
   const isForAllCrates = await replacesCratesIo(context, tool, options.allCrates)
-  const place = { url, scope, project, home: home(), env, isForAllCrates }
+  const isOldPnpm = tool === 'pnpm' && usesOldPnpm(project, env)
+  const place = { url, scope, project, home: home(), env, isForAllCrates, isOldPnpm }
   const files = toolFiles(tool, place)
   if (options.print) return print(context, tool, files, options.token)
   const warning = given === undefined ? await warningAboutDefault(configured, tool, place, files) : undefined

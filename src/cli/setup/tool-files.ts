@@ -30,6 +30,8 @@ export interface ToolPlace {
   readonly env: Readonly<Record<string, string | undefined>>
   /** Whether cargo asks the registry for the crates of crates.io too. */
   readonly isForAllCrates?: boolean | undefined
+  /** Whether pnpm is older than 11, and so gets no workspace file. */
+  readonly isOldPnpm?: boolean
 }
 
 /** The files of a tool that point it at the registry. */
@@ -77,7 +79,7 @@ export function toolFiles(tool: Tool, place: ToolPlace): ToolFiles {
   return SETUPS[formatOfTool(tool)].files(place, tool)
 }
 
-function npmFiles(tool: Tool, { url, scope, project, home, env }: ToolPlace): ToolFiles {
+function npmFiles(tool: Tool, { url, scope, project, home, env, isOldPnpm }: ToolPlace): ToolFiles {
   const registry = `${url}/npm/`
   const key = scope === undefined ? 'registry' : `${scope}:registry`
   const address = registry.replace(/^https?:/, '')
@@ -96,7 +98,7 @@ function npmFiles(tool: Tool, { url, scope, project, home, env }: ToolPlace): To
   const workspace = { path: join(project, 'pnpm-workspace.yaml'), format: YAML, settings: [age] }
   return {
     registry,
-    project: tool === 'pnpm' ? [npmrc, workspace] : [npmrc],
+    project: tool === 'pnpm' && !isOldPnpm ? [npmrc, workspace] : [npmrc],
     user: [],
     token: {
       path: resolve(project, npmVariable(env, 'userconfig') ?? join(home, '.npmrc')),
