@@ -42,6 +42,8 @@ it.each([
   [{ node: { clients: undefined } }, ['TLS for the nodes']],
   [{ node: { clients: { plainTextFrom: ['x'] } } }, ['TLS for the nodes']],
   [{ node: { clients: undefined, peerAddress: '' }, ids: ['a', 'b'] }, []],
+  [{ node: { clients: undefined, address: '127.0.0.1:7401' } }, []],
+  [{ node: { clients: undefined, address: '0.0.0.0:7401' } }, ['TLS for the nodes']],
   [{ mode: 'open' }, ['Access mode']],
   [
     { accounts: [admin('ada'), admin('a', { ended: true }), admin('b', { hasMembers: true }), service(99)] },

@@ -50,6 +50,8 @@ export function checklist(facts: Facts): Check[] {
   const { nodes } = status
   const isShared = areOnSharedStores(status)
   const answering = nodes.filter(({ reachable }) => reachable)
+  // As `start` leaves them, the nodes take clients only from their own machine.
+  const exposed = answering.filter(({ address = '' }) => !/^(127\.[\d.]+|localhost|\[::1\]):/.test(address))
   const admins = accounts.filter(
     ({ kind, hasMembers, ended, roles, teamRoles, untilMs = Number.POSITIVE_INFINITY }) =>
       !(ended || hasMembers || kind === 'service' || untilMs <= nowMs) &&
@@ -68,16 +70,17 @@ export function checklist(facts: Facts): Check[] {
       help: 'set `tls.mode`, or put a proxy with TLS in front and set the public URL',
       manual: 'tls',
     },
-    !isShared && {
-      title: 'TLS for the nodes',
-      troubles: answering.flatMap(({ id, clients }) =>
-        clients === undefined
-          ? `the clients of ${id} cannot use TLS`
-          : when(clients.plainTextFrom.length > 0, `clients of ${id} used plain text in the last day`),
-      ),
-      help: 'set `tls.mode` to `require`, which also refuses plain text between the members',
-      manual: 'tls#turn-it-on',
-    },
+    !isShared &&
+      exposed.length > 0 && {
+        title: 'TLS for the nodes',
+        troubles: exposed.flatMap(({ id, clients }) =>
+          clients === undefined
+            ? `the clients of ${id} cannot use TLS`
+            : when(clients.plainTextFrom.length > 0, `clients of ${id} used plain text in the last day`),
+        ),
+        help: 'set `tls.mode` to `require`, which also refuses plain text between the members',
+        manual: 'tls#turn-it-on',
+      },
     {
       title: 'Access mode',
       troubles: when(facts.mode === 'open', 'everybody can publish, also without an account'),
@@ -144,7 +147,7 @@ export function checklist(facts: Facts): Check[] {
       title: 'A limit for the upstream cache',
       troubles: when(!facts.hasCacheLimit, 'the cache keeps every version for ever'),
       help: 'set a limit of size or age',
-      ...{ manual: 'upstream-cache', page: '/admin/upstreams' },
+      ...{ manual: 'upstream-cache', page: '/admin/upstreams/cache' },
     },
   ]
   return checks.filter((check) => check !== false)
