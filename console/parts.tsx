@@ -114,7 +114,8 @@ export function Count({
 
 /** A message of the registry, in which commands stand between backticks. */
 export function Prose({ children: text }: { readonly children: string }) {
-  const whole = text === '' ? '' : `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`
+  // A name at the start, such as `debug@4.3.4`, keeps its case.
+  const whole = text && `${text.replace(/^(?!\S*[@/])./, (first) => first.toUpperCase()).replace(/\.$/, '')}.`
   return <>{whole.split('`').map((part, at) => (at % 2 === 1 ? <code>{part}</code> : part))}</>
 }
 

@@ -27,7 +27,7 @@ export async function readAdmin({ client }: GatewayCaller, nowMs: number): Promi
   throw new MarketplaceError({
     reason: 'NOT_ALLOWED',
     message: me.claimed
-      ? `this page is for admins, and ${me.account} is none`
+      ? `this page is for admins, and ${me.account} is not one`
       : 'this registry has no admin yet',
     help: me.claimed ? 'ask an admin to make the change' : 'run `ggen-market access claim NAME` on a node',
   })

@@ -13,7 +13,9 @@ export function ProblemPage({
   /** The page that was asked for. */
   readonly asked: string
 }) {
-  const title = { 401: 'Sign in first', 404: 'Not found', 410: 'Taken down' }[status] ?? 'This did not work'
+  const title =
+    { 401: 'Sign in first', 403: 'Not allowed', 404: 'Not found', 410: 'Taken down' }[status] ??
+    'This did not work'
   return (
     <Layout title={title}>
       <section class="problem">

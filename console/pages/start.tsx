@@ -29,7 +29,8 @@ export async function readStart(client: MarketplaceClient) {
   // Without an upstream, a project that took all packages from here would miss the public ones.
   const hasUpstream = upstreams?.upstreams.some(({ protocol }) => FORMATS[protocol].hasScopes) === true
   const scopes = hasUpstream ? [] : own.length > 0 ? own : npmScopes(largest).slice(0, SCOPES_SHOWN)
-  return { me, scopes, stats, recent: recent.entries, trending: trending.entries, facets }
+  const offered = recent.entries.filter(({ yanked }) => !yanked)
+  return { me, scopes, stats, recent: offered, trending: trending.entries, facets }
 }
 
 export function StartPage({

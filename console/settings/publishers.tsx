@@ -100,7 +100,10 @@ export function PublishersPart({ settings }: { readonly settings: Settings }) {
       {missing.map((id) => (
         <details>
           <summary>{SERVICES[id].title} needs an admin first</summary>
-          <p>An admin adds its issuer, once for the registry:</p>
+          <p>
+            An admin adds the issuer <code>{id}</code> once, under{' '}
+            {rights.isAdmin ? <Link to="/admin/sso">SSO</Link> : 'SSO'} or with this command:
+          </p>
           <Command text={`ggen-market access issuer add ${id} --public-url ${url}`} />
         </details>
       ))}

@@ -56,6 +56,35 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
     expect(text).not.toMatch(/ggm_|Nothing has been published/)
   })
 
+  test('lists no version that was taken down, whose page spells its name as it is', async () => {
+    await site.change('takedown', { package: 'acme/web', version: '1.0.0', reason: 'a leak' })
+    await page.goto(`${site.url}/packages/acme/web/1.0.0`)
+    expect(await page.locator('main').innerText()).toContain('acme/web@1.0.0 was taken down')
+    await page.goto(site.url)
+    expect(await page.locator('section:has(> h2:text("New versions")) a').allInnerTexts()).toEqual(['tool'])
+  })
+
+  test('leads an admin from the settings to the form that lets CI jobs sign in', async () => {
+    await page.goto(`${site.url}/packages/crates/tool/settings`)
+    await page.getByText('GitLab needs an admin first').click()
+    await page.getByRole('link', { name: 'SSO' }).click()
+    await page.getByText('Let CI jobs sign in').waitFor()
+  })
+
+  test('on a phone, a key gets the whole line, and the mark of the leader covers no text', async () => {
+    const [size, box] = [
+      page.viewportSize()!,
+      (selector: string) => page.locator(selector).first().boundingBox(),
+    ]
+    await page.setViewportSize({ width: 390, height: 800 })
+    await page.goto(`${site.url}/account`)
+    expect((await box('.ledger tbody th'))?.width).toBe((await box('.ledger tbody tr'))?.width)
+    await page.goto(`${site.url}/cluster`)
+    expect((await box('.leader td'))?.x).toBeGreaterThan((await box('.leader'))!.x)
+    await page.setViewportSize(size)
+    await page.goto(site.url)
+  })
+
   test('shows a new token also if the page cannot be read again', async () => {
     await page.route(`${site.url}/`, (route) => route.abort(), { times: 1 })
     await page.getByText('Create a token for these lines').click()
