@@ -1,6 +1,6 @@
 import type { RegistryContext } from '../registry/context.js'
 import { changePackage } from '../registry/package/change-package.js'
-import { describePackage } from '../registry/package/describe-package.js'
+import { describePackage, FILE_BYTES } from '../registry/package/describe-package.js'
 import { listNpmKeys } from '../registry/publish/npm-keys.js'
 import { listChanges } from '../registry/watch/recent-changes.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
@@ -49,7 +49,8 @@ export function packageMethods(
       },
       ({ versions = [] }: Sent<'GetPackageResponse'>) =>
         versions.reduce(
-          (bytes, { npmManifest = '' }) => bytes + VERSION_BYTES + npmManifest.length,
+          (bytes, { npmManifest = '', files = [] }) =>
+            bytes + VERSION_BYTES + npmManifest.length + files.length * FILE_BYTES,
           VERSION_BYTES,
         ),
       downloads,

@@ -1,5 +1,6 @@
 import type { HistoryId } from '../model/node-id.js'
 import type { Registered, SignedVersion } from '../registry/publish/register.js'
+import { signedFileFromMessage } from '../wire/file-message.js'
 import { type Received, required, type Sent, textOrAbsent } from '../wire/message.js'
 import { metadataFromMessage, signatureFromMessage } from '../wire/metadata-message.js'
 import {
@@ -23,6 +24,7 @@ export function versionFromMessage(
     readme: message.readme,
     tagging: message.tagging ?? undefined,
     npmManifest: textOrAbsent(message.npmManifest),
+    ...('file' in message && message.file !== null && { file: signedFileFromMessage(message.file) }),
     requestId: requestIdFromMessage(message.requestId),
   }
 }

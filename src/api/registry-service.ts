@@ -13,6 +13,7 @@ import { resolveDependencies } from '../registry/package/resolve-dependencies.js
 import { publish } from '../registry/publish/publish.js'
 import { register } from '../registry/publish/register.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
+import { releaseFileToMessage } from '../wire/file-message.js'
 import { type Received, required, type Sent, textOrAbsent, toCount } from '../wire/message.js'
 import {
   packageVersionToMessage,
@@ -84,6 +85,7 @@ export function registryService(
         version: packageVersionToMessage(found.version),
         publicKeys: found.keys.map(publicKeyToMessage),
         readme: found.readme === undefined ? NO_BYTES : toBuffer(found.readme),
+        files: (found.files ?? []).map(releaseFileToMessage),
         resembles: found.resembles.map(packageRefToMessage),
       }
     }),

@@ -1,4 +1,4 @@
-import { PACKAGE_MANAGERS } from '../format/format.js'
+import { ARCHIVE_MANAGERS } from '../format/format.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
@@ -65,7 +65,7 @@ async function manifestsOf(
 /** The ways to read an archive: by precedence, as each package manager publishes it, and as a pack, which keeps all its files. */
 const READINGS: readonly ManifestOptions[] = [
   {},
-  ...PACKAGE_MANAGERS.map((manager) => ({ manager })),
+  ...ARCHIVE_MANAGERS.map((manager) => ({ manager })),
   { manifest: 'pack.toml' },
   { manifest: 'gpack.toml' },
 ]

@@ -1,4 +1,4 @@
-import { FORMATS, type PackageManager } from '../format/format.js'
+import { type ArchiveManager, FORMATS } from '../format/format.js'
 import { assertNever, defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError, unlessRefused } from '../model/error.js'
@@ -26,7 +26,7 @@ import { manifestInvalid, type RawDependency, type RawManifest } from './raw-man
 export { MANIFEST_NAMES, type ManifestName }
 
 /** A package manager reads only its own manifest. */
-const MANIFEST_OF: Record<PackageManager, ManifestName> = { npm: 'package.json', cargo: 'Cargo.toml' }
+const MANIFEST_OF: Record<ArchiveManager, ManifestName> = { npm: 'package.json', cargo: 'Cargo.toml' }
 
 /** The content of a manifest, translated for the registry. */
 export interface Manifest {
@@ -62,7 +62,7 @@ export interface ManifestOptions {
    */
   readonly foreign?: 'refuse' | 'keep'
   /** Reads the manifest of this package manager, with names as it means them. Default: the manifest of highest precedence. */
-  readonly manager?: PackageManager | undefined
+  readonly manager?: ArchiveManager | undefined
   /** The manifest to read, unless `manager` is set. Default: the one of highest precedence. */
   readonly manifest?: ManifestName | undefined
   /**
@@ -209,7 +209,7 @@ function readRaw(file: ManifestName, text: string): RawManifest {
 }
 
 /** A package manager has the whole name in one field, and does not read this registry's field for the namespace. */
-function asNamedBy(manager: PackageManager, raw: RawManifest): RawManifest {
+function asNamedBy(manager: ArchiveManager, raw: RawManifest): RawManifest {
   const { qualifiedName } = FORMATS[manager]
   const dependencies = raw.dependencies.map((each) => ({ ...each, name: qualifiedName(each.name) }))
   const name = raw.name === undefined ? undefined : qualifiedName(raw.name)

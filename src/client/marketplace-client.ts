@@ -31,6 +31,7 @@ import type {
   SuggestAnswer,
 } from '../interface/search-engine.js'
 import type { WatchEvent, WatchOptions } from '../interface/watch.js'
+import { bytesOf, collect } from '../interface/whole-content.js'
 import { type ContentHash, sha256Hash } from '../model/content-hash.js'
 import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
@@ -181,6 +182,18 @@ export class MarketplaceClient extends ClusterAdministration implements AsyncDis
   ): Promise<PublishReceipt> {
     const signed = this.#signed(version, contentHash)
     return this.registry.register({ ...signed, ...options, ...(await this.#tagging(version, signed)) })
+  }
+
+  /**
+   * Adds a file, such as a wheel, to a version of a package like `pypi:requests`. The first file creates the version. The same file again
+   * changes nothing. @throws VERSION_EXISTS for other bytes under a known name, and what `publish` throws
+   */
+  async addFile(version: NewVersion, name: string, content: Content): Promise<PublishReceipt> {
+    const { sha256, sizeBytes } = content
+    const isSmall = sizeBytes <= LIMITS.inlineFileBytesMax
+    if (!isSmall) await (await this.#calls.ready()).store.uploadStream(content)
+    const inline = isSmall && { content: await collect(bytesOf(content)) }
+    return this.register({ ...version, file: { name, sha256, sizeBytes, ...inline } })
   }
 
   /** Registers many versions. Outcomes arrive in any order, each with the position of its version. */

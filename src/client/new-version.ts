@@ -1,5 +1,6 @@
 import type { RequestId } from '../model/command.js'
 import type { PackageMetadata } from '../model/metadata.js'
+import type { SignedFile } from '../model/signed-write.js'
 import type { TagName } from '../model/tag-name.js'
 import type { Signer } from '../trust/signer.js'
 
@@ -14,6 +15,8 @@ export interface NewVersion {
   readonly tag?: TagName | undefined
   /** The version as npm's publish request has it, as JSON. The registry keeps the fields that the archive lacks, such as `gitHead`. */
   readonly npmManifest?: string | undefined
+  /** For `register`, if the package has files instead of archives. `addFile` sets it, and uploads a large one. */
+  readonly file?: Omit<SignedFile, 'signatures'> | undefined
   /** Default: a new id. Within 15 minutes, a second call with the same id counts as a retry of the same write. */
   readonly requestId?: RequestId
 }

@@ -1,17 +1,23 @@
+import { prefixOf } from '../model/name-prefix.js'
 import type { PackageRef } from '../model/package-id.js'
 import { CARGO } from './cargo.js'
 import { GGEN } from './ggen.js'
 import { NPM } from './npm.js'
+import { PYPI } from './pypi.js'
 
 /** All package formats. Positions are stored, so a new one goes last. docs/design/formats.md says how to add one. */
-export const FORMAT_IDS = ['ggen', 'npm', 'cargo'] as const
+export const FORMAT_IDS = ['ggen', 'npm', 'cargo', 'pypi'] as const
 export type FormatId = (typeof FORMAT_IDS)[number]
 
 /** The formats with tools and public registries of their own: all but the first. */
 export const [, ...PACKAGE_MANAGERS] = FORMAT_IDS
 export type PackageManager = (typeof PACKAGE_MANAGERS)[number]
 
-type InNamespace = { readonly namespace?: string | undefined }
+/** The package managers whose versions have one archive with a manifest. The others have files, and their format in the name. */
+export const ARCHIVE_MANAGERS = ['npm', 'cargo'] as const satisfies readonly PackageManager[]
+export type ArchiveManager = (typeof ARCHIVE_MANAGERS)[number]
+
+type InNamespace = { readonly namespace?: string | undefined; readonly name?: string | undefined }
 
 /** What all layers know of a format. Apply uses it, so its results for released names never change. */
 export interface Format {
@@ -30,7 +36,7 @@ export interface PackageManagerFormat extends Format {
   readonly hasSimilarNames: boolean
   /** What the first publish in a namespace claims. */
   readonly ownedBy: 'namespace' | 'name'
-  readonly osvEcosystem: 'npm' | 'crates.io'
+  readonly osvEcosystem: 'npm' | 'crates.io' | 'PyPI'
   /** What messages call a package. */
   readonly noun: string
   /** Whether its tools know namespaces, as `@acme`. */
@@ -48,6 +54,7 @@ export const FORMATS: Readonly<Record<FormatId, Format> & Record<PackageManager,
   ggen: GGEN,
   npm: NPM,
   cargo: CARGO,
+  pypi: PYPI,
 }
 
 /** Returns the package manager that has a name. ggen's own packages share their names with npm. */
@@ -55,10 +62,13 @@ export function managerOf(ref: InNamespace): PackageManager {
   return PACKAGE_MANAGERS.reduce((found, id) => (FORMATS[id].hasName(ref) ? id : found))
 }
 
-/** Returns the format that a version is shown with: that of its package manager, if it has a manifest for it. */
-export function formatOf(ref: InNamespace, manifests?: Readonly<Record<PackageManager, unknown>>): FormatId {
+/** Returns the format that a version is shown with: that of its package manager, if its name says so or it has a manifest for it. */
+export function formatOf(
+  ref: InNamespace,
+  manifests?: Readonly<Partial<Record<PackageManager, unknown>>>,
+): FormatId {
   const manager = managerOf(ref)
-  return manifests?.[manager] === undefined ? 'ggen' : manager
+  return prefixOf(ref.name) === undefined && manifests?.[manager] === undefined ? 'ggen' : manager
 }
 
 export function hasNpmName(ref: PackageRef): boolean {

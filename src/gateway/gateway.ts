@@ -40,13 +40,18 @@ import { logRoutes } from './log-routes.js'
 import { LoginSessions } from './npm/login-sessions.js'
 import { npmRoutes, npmUrl } from './npm/npm-routes.js'
 import { type AskedName, PublicUrls } from './public-urls.js'
+import { pypiRoutes } from './pypi/pypi-routes.js'
 import { refuse } from './refusal.js'
 import { traceRequests } from './request-trace.js'
 import { restRoutes } from './rest/rest-routes.js'
 import { SecureServer } from './secure-server.js'
 import { signInRoutes } from './sign-in/sign-in-routes.js'
 
-const ROUTES: Record<PackageManager, typeof npmRoutes> = { npm: npmRoutes, cargo: cargoRoutes }
+const ROUTES: Record<PackageManager, typeof npmRoutes> = {
+  npm: npmRoutes,
+  cargo: cargoRoutes,
+  pypi: pypiRoutes,
+}
 
 export interface GatewayOptions {
   /** The gateway prepares everything, and listens once this has resolved. */

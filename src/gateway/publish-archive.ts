@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { type ArchiveContents, readArchive, readmeOf, withManifest } from '../archive/inspect.js'
 import { toMetadata } from '../archive/manifest.js'
-import type { PackageManager } from '../format/format.js'
+import type { ArchiveManager } from '../format/format.js'
 import type { PublishReceipt } from '../interface/registry.js'
 import { contentOf } from '../interface/whole-content.js'
 import type { Digest } from '../model/content-hash.js'
@@ -19,7 +19,7 @@ import { GATEWAY_LIMITS } from './gateway-limits.js'
 
 export interface ArchiveToPublish {
   /** Whose manifest counts, and in whose way its names are meant. Default: the manifest of highest precedence. */
-  readonly manager?: PackageManager | undefined
+  readonly manager?: ArchiveManager | undefined
   /** What the client says it publishes. */
   readonly id: PackageId
   readonly tag?: TagName | undefined

@@ -5,7 +5,12 @@ import type { MarketplaceError } from '../model/error.js'
 import type { KeyId, PackageVersion } from '../model/metadata.js'
 import type { ClusterId, HistoryId } from '../model/node-id.js'
 import type { OwnerScope } from '../model/owner-scope.js'
-import type { PackageDemand, PackageDescription, RoleOwner } from '../model/package-description.js'
+import type {
+  DescribedFile,
+  PackageDemand,
+  PackageDescription,
+  RoleOwner,
+} from '../model/package-description.js'
 import type { Namespace, PackageId, PackageRef } from '../model/package-id.js'
 import type { PackageQuality } from '../model/package-quality.js'
 import type { PackageQuery, ReadDemand } from '../model/read-demand.js'
@@ -48,6 +53,8 @@ export interface VersionAnswer extends Reflected {
   /** The accounts of those keys, by key id, as the registry says. Absent if none has an account. */
   readonly accounts?: Readonly<Record<string, string>> | undefined
   readonly readme?: Uint8Array | undefined
+  /** Absent unless the version has files instead of an archive. `publicKeys` has their signers too. */
+  readonly files?: readonly DescribedFile[] | undefined
   /** Popular packages of other owners with almost the same name. Make sure that this package is the intended one. */
   readonly resembles: readonly PackageRef[]
 }

@@ -1,6 +1,7 @@
 import { DecodeError, Decoder, Encoder } from './codec.js'
 import type { Command, DownloadsCommand, RegisterCommand, UpstreamCommand } from './command.js'
 import type { Digest } from './content-hash.js'
+import { decodeAddedFile, encodeAddedFile } from './release-file.js'
 import {
   decodePauses,
   decodeVersionId,
@@ -63,6 +64,14 @@ const TAIL_FIELDS: readonly TailField[] = [
     sinceClusterVersion: 4,
     write: (out, digests: readonly Digest[]) => out.list(digests, (digest) => out.hex(digest, 32)),
     read: (input) => input.list(() => input.hex(32)),
+  },
+  {
+    tag: 6,
+    types: ['register'],
+    name: 'file' satisfies keyof RegisterCommand,
+    sinceClusterVersion: 4,
+    write: encodeAddedFile,
+    read: decodeAddedFile,
   },
 ]
 

@@ -5,6 +5,7 @@ import type { NodeId } from './node-id.js'
 import type { NpmSignature } from './npm-signature.js'
 import type { OwnerScope } from './owner-scope.js'
 import type { Namespace, PackageId } from './package-id.js'
+import type { AddedFile } from './release-file.js'
 import type { CachedVersion, EvictionPause, UpstreamVersionId } from './upstream-package.js'
 import type { WebhookUpdate } from './webhook-delivery.js'
 
@@ -54,6 +55,11 @@ export interface RegisterCommand extends CallersCommand {
   readonly rulesIndex?: number | undefined
   /** The fields of the version in npm's documents, as JSON (`archive/npm/npm-manifest.ts`). Since cluster version 4. */
   readonly npmManifest?: string | undefined
+  /**
+   * Makes this the command `addFile`: the version has files instead of content, and gains this one. The rest creates the version if it is
+   * new, so the first file takes one entry. Since cluster version 4.
+   */
+  readonly file?: AddedFile | undefined
 }
 
 /** An owner's signed change to an existing version. */

@@ -1,4 +1,4 @@
-import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
+import { ARCHIVE_MANAGERS, type ArchiveManager } from '../format/format.js'
 import { DecodeError, Decoder, Encoder } from './codec.js'
 import { MarketplaceError } from './error.js'
 import { LIMITS } from './limit.js'
@@ -70,14 +70,14 @@ export interface CargoIndexMetadata {
  * What package managers need to know of a manifest before they fetch the package. It follows from the signed archive, so it is not signed
  * itself. A package may have a manifest for both.
  */
-export interface IndexMetadata extends Readonly<Record<PackageManager, unknown>> {
+export interface IndexMetadata extends Readonly<Record<ArchiveManager, unknown>> {
   readonly npm: NpmIndexMetadata | undefined
   readonly cargo: CargoIndexMetadata | undefined
 }
 
-type NoIndexMetadata = Record<PackageManager, undefined>
+type NoIndexMetadata = Record<ArchiveManager, undefined>
 export const NO_INDEX_METADATA = Object.fromEntries(
-  PACKAGE_MANAGERS.map((id) => [id, undefined]),
+  ARCHIVE_MANAGERS.map((id) => [id, undefined]),
 ) as NoIndexMetadata
 
 /** First byte of encoded index metadata. A log may hold that of a newer version only from a new cluster version on. */

@@ -20,6 +20,10 @@ export const LIMITS = {
   categoriesMax: 64,
   capabilitiesMax: 256,
   signaturesMax: 16,
+  filesPerVersionMax: 1_000,
+  fileNameLengthMax: 255,
+  /** Of a file that is sent in the request that adds it. A larger one is uploaded first. */
+  inlineFileBytesMax: 1 * MIB,
   /** Owners of one package or namespace. Apply uses this limit, so it may change only with a new cluster version. */
   ownersMax: 64,
   /**

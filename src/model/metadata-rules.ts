@@ -3,9 +3,11 @@ import { MarketplaceError } from './error.js'
 import { LIMITS } from './limit.js'
 import type { Dependency, PackageMetadata } from './metadata.js'
 import { encodeMetadata } from './metadata-codec.js'
+import { prefixOf } from './name-prefix.js'
 import { foldName, formatPackageId, isNewNamespace, type PackageRef, packageKey } from './package-id.js'
 import { quoted } from './quoted.js'
 import { parseRequirement } from './requirement.js'
+import type { SignedFile } from './signed-write.js'
 
 /**
  * Requirement of an imported dependency that the registry's grammar cannot express, such as a URL or a tag. The
@@ -53,6 +55,7 @@ const scratch = new Encoder(16_384)
  * dependency whose namespace they refuse. npm's documents list such a dependency all the same.
  */
 export function mayDependOn(ref: PackageRef, dependency: PackageRef): boolean {
+  if (prefixOf(ref.name) !== prefixOf(dependency.name)) return false
   return isNewNamespace(ref.namespace) || !isNewNamespace(dependency.namespace)
 }
 
@@ -61,12 +64,15 @@ function checkDependency(metadata: PackageMetadata, dependency: Dependency, fiel
   if (dependency.requirement !== UNRESOLVABLE || dependency.originalRequirement === undefined)
     parseRequirement(dependency.requirement, { field: `${field}.requirement` })
   const { id } = metadata
+  const isOtherFormat = prefixOf(id.name) !== prefixOf(dependency.name)
   if (!mayDependOn(id, dependency))
     throw new MarketplaceError({
       reason: 'INVALID_NAME',
       field,
-      message: `${packageKey(id)} cannot depend on ${packageKey(dependency)}: older clients refuse a namespace with . or _`,
-      help: `publish it in the namespace ${dependency.namespace} too, or as an npm package`,
+      message: `${packageKey(id)} cannot depend on ${packageKey(dependency)}: ${isOtherFormat ? 'it has another format' : 'older clients refuse a namespace with . or _'}`,
+      help: isOtherFormat
+        ? 'remove the dependency'
+        : `publish it in the namespace ${dependency.namespace} too, or as an npm package`,
     })
   if (dependency.namespace !== id.namespace || foldName(dependency.name) !== foldName(id.name)) return
   throw new MarketplaceError({
@@ -122,6 +128,30 @@ export function checkBlobSize(sizeBytes: number): void {
     message: 'size_bytes is missing',
     help: 'send the size of the content in bytes; to publish a version without content, call Register without a content hash',
   })
+}
+
+/** The name of a file becomes a part of addresses, headers and leaves of the log. */
+const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._+!-]*$/
+
+/** @throws INVALID_ARGUMENT, LIMIT_EXCEEDED */
+export function checkFileHead({ name, sizeBytes, content }: Omit<SignedFile, 'signatures' | 'sha256'>): void {
+  const refuse = (reason: 'INVALID_ARGUMENT' | 'LIMIT_EXCEEDED', problem: string, help: string) =>
+    new MarketplaceError({ reason, field: 'file', message: `file ${quoted(name)} ${problem}`, help })
+  const { fileNameLengthMax, inlineFileBytesMax } = LIMITS
+  if (name.length > fileNameLengthMax || !FILE_NAME.test(name))
+    throw refuse(
+      'INVALID_ARGUMENT',
+      'has an invalid name',
+      `use up to ${fileNameLengthMax} letters, digits and . _ + ! -`,
+    )
+  if (!Number.isSafeInteger(sizeBytes) || sizeBytes <= 0)
+    throw refuse('INVALID_ARGUMENT', 'is empty', 'build it again')
+  if ((content?.length ?? 0) > inlineFileBytesMax)
+    throw refuse(
+      'LIMIT_EXCEEDED',
+      `has more than ${inlineFileBytesMax} bytes`,
+      'upload it first, and leave out file.content',
+    )
 }
 
 function tooMuch(field: string, message: string, max: number): MarketplaceError {

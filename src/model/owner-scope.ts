@@ -6,6 +6,7 @@ import {
   type PackageName,
   type PackageRef,
   packageKey,
+  toLoneName,
   toNamespace,
   toPackageName,
 } from './package-id.js'
@@ -48,7 +49,7 @@ export function toOwnerScope(
   if (name !== '') {
     return {
       ...(namespace === '' ? {} : { namespace: toNamespace(namespace, `${field}.namespace`) }),
-      name: toPackageName(name, `${field}.name`),
+      name: (namespace === '' ? toLoneName : toPackageName)(name, `${field}.name`),
     }
   }
   if (namespace !== '') return { namespace: toNamespace(namespace, `${field}.namespace`) }

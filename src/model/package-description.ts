@@ -3,6 +3,7 @@ import type { KeyId, PackageVersion } from './metadata.js'
 import type { NpmSignature } from './npm-signature.js'
 import type { PackageRef } from './package-id.js'
 import type { ReadDemand } from './read-demand.js'
+import type { ReleaseFile } from './release-file.js'
 import type { TagName } from './tag-name.js'
 import type { Version } from './version.js'
 
@@ -40,10 +41,17 @@ export function ownerNamesOf({ owners, roleOwners = [] }: PackageOwners): string
   return [...new Set([...byKey, ...roleOwners.map(({ name }) => name)])]
 }
 
+export interface DescribedFile extends ReleaseFile {
+  /** The account of its first signer, or else the id of that key. */
+  readonly publisher?: string | undefined
+}
+
 /** A version, with what package managers need to know of its manifests. */
 export interface DescribedVersion {
   readonly version: PackageVersion
   readonly facts: IndexMetadata
+  /** Absent unless the version has files instead of an archive. */
+  readonly files?: readonly DescribedFile[] | undefined
   /** The account of the first signer, or else the id of its key. Absent from nodes of earlier releases. */
   readonly publisher?: string | undefined
   /** Set if that signer is a CI job that signed in to the account. */

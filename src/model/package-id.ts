@@ -1,13 +1,14 @@
 import { MarketplaceError } from './error.js'
 import { LIMITS } from './limit.js'
+import { normalPrefixedName, prefixOf, versionsOf } from './name-prefix.js'
 import { quoted } from './quoted.js'
-import { parseVersion, type Version } from './version.js'
+import type { Version } from './version.js'
 
 /** 1–64 of `[a-z0-9._-]`, as the scopes of npm. The first character is not `.` or `-`. Made by {@link toNamespace} only. */
 export type Namespace = string & { readonly __brand: 'Namespace' }
 /**
- * 1–128 of `[A-Za-z0-9._+-]`. The first character is a letter, a digit or `-`, and inside a namespace also `_`: npm has such names. Made by
- * {@link toPackageName} only.
+ * 1–128 of `[A-Za-z0-9._+-]`. The first character is a letter, a digit or `-`, and inside a namespace also `_`: npm has such names. Outside a
+ * namespace, it may have a format before it, as in `pypi:requests` (`name-prefix.ts`). Made by {@link toPackageName} and {@link toRefName} only.
  */
 export type PackageName = string & { readonly __brand: 'PackageName' }
 /**
@@ -87,7 +88,13 @@ export function toFirstPackageName(text: string, field = 'name'): PackageName {
 
 /** Checks the name of a package with or without a namespace. @throws INVALID_NAME */
 export function toRefName(text: string, namespace: Namespace | undefined, field = 'name'): PackageName {
-  return checkedName(text, field, namespace === undefined && text.startsWith('_') ? FIRST_NAME : NAME)
+  if (namespace !== undefined) return toPackageName(text, field)
+  return text.startsWith('_') ? toFirstPackageName(text, field) : toLoneName(text, field)
+}
+
+/** Checks a name without a namespace. One with a format before it comes back in its normal form. @throws INVALID_NAME */
+export function toLoneName(text: string, field = 'name'): PackageName {
+  return (normalPrefixedName(text, field) as PackageName | undefined) ?? toPackageName(text, field)
 }
 
 function checkedName(text: string, field: string, rule: RegExp): PackageName {
@@ -108,6 +115,8 @@ function checkedName(text: string, field: string, rule: RegExp): PackageName {
 export function parsePackageRef(text: string, field = 'name', rule: NamespaceRule = toNamespace): PackageRef {
   const plain = text.startsWith('@') ? text.slice(1) : text
   const slash = plain.indexOf('/')
+  // Cluster versions with the first rule for namespaces know no formats in names.
+  if (slash < 0 && rule === toFirstNamespace && prefixOf(plain)) return { name: toPackageName(plain, field) }
   if (slash < 0) return { name: toRefName(plain, undefined, field) }
   return {
     namespace: rule(plain.slice(0, slash), field),
@@ -121,7 +130,12 @@ export function parsePackageRef(text: string, field = 'name', rule: NamespaceRul
  */
 export function parsePackageId(text: string, field = 'id', rule: NamespaceRule = toNamespace): PackageId {
   const { ref, rest } = splitAtVersion(text)
-  return { ...parsePackageRef(ref, field, rule), version: parseVersion(rest ?? '', field) }
+  return withVersionText(parsePackageRef(ref, field, rule), rest ?? '', field)
+}
+
+/** Reads a version by the rules of its package. @throws INVALID_VERSION */
+export function withVersionText(ref: PackageRef, text: string, field = 'version'): PackageId {
+  return { ...ref, version: versionsOf(ref).parse(text, field) }
 }
 
 /** Splits `name@rest` at the `@` before the version. An `@` at the start belongs to npm's scope. */

@@ -3,6 +3,15 @@ import type { ContentHash } from './content-hash.js'
 import type { KeyId, PackageMetadata, Signature } from './metadata.js'
 import type { OwnerScope } from './owner-scope.js'
 import type { PackageId } from './package-id.js'
+import type { FileHead } from './release-file.js'
+
+/** A file for a version that has files, such as a wheel. The signers of the version sign it too (`fileForm`). */
+export interface SignedFile extends FileHead {
+  /** In the order of the version's signatures. */
+  readonly signatures: readonly Signature[]
+  /** Its bytes, up to `LIMITS.inlineFileBytesMax`. Absent: it was uploaded before. */
+  readonly content?: Uint8Array | undefined
+}
 
 /** The signed description of a new version. The content is sent separately. */
 export interface SignedVersion {
@@ -20,6 +29,8 @@ export interface SignedVersion {
   readonly tagging?: SignedStatement | undefined
   /** The version as npm's publish request has it, as JSON. It is not signed, so it only adds fields such as `gitHead`. */
   readonly npmManifest?: string | undefined
+  /** Instead of a content hash, for a package such as `pypi:requests`. If the version exists, it gains the file and keeps its metadata. */
+  readonly file?: SignedFile | undefined
   /** Absent: the registry makes one for the call, so a second call is another request. */
   readonly requestId?: RequestId | undefined
 }

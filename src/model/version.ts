@@ -2,7 +2,7 @@ import { MarketplaceError } from './error.js'
 import { LIMITS } from './limit.js'
 import { quoted } from './quoted.js'
 
-/** A full semver 2.0.0 version as written, build metadata included. Made by {@link parseVersion} only. */
+/** A full semver 2.0.0 version as written, build metadata included, or one of another {@link VersionScheme}. Made by their parsers only. */
 export type Version = string & { readonly __brand: 'Version' }
 
 /**
@@ -97,7 +97,24 @@ function compareIdentifier(a: string, b: string): number {
 }
 
 /** Compares decimal numbers of any length without leading zeros. */
-function compareNumeric(a: string, b: string): number {
+export function compareNumeric(a: string, b: string): number {
   if (a.length !== b.length) return Math.sign(a.length - b.length)
   return a < b ? -1 : a > b ? 1 : 0
+}
+
+/** How the versions of a format are read and compared. `versionsOf` finds that of a package. */
+export interface VersionScheme {
+  /** @throws INVALID_VERSION */
+  parse(this: void, text: string, field?: string): Version
+  /** Returns a text that is equal for all spellings of a version. */
+  identity(this: void, version: Version): string
+  compare(this: void, a: Version, b: Version): number
+  isPrerelease(this: void, version: Version): boolean
+}
+
+export const SEMVER: VersionScheme = {
+  parse: parseVersion,
+  identity: versionIdentity,
+  compare: compareVersions,
+  isPrerelease,
 }

@@ -6,7 +6,14 @@ import { quoted } from './quoted.js'
 /** A change that Watch reports: of a version, of the owners of a package or namespace, or of the tags or times of a package. */
 export type WatchedChange =
   | {
-      readonly kind: 'published' | 'yanked' | 'unyanked' | 'deprecated' | 'undeprecated' | 'unpublished'
+      readonly kind:
+        | 'published'
+        | 'yanked'
+        | 'unyanked'
+        | 'deprecated'
+        | 'undeprecated'
+        | 'unpublished'
+        | 'fileAdded'
       readonly id: PackageId
     }
   | { readonly kind: 'ownersChanged' | 'tagsChanged' | 'timesChanged'; readonly scope: OwnerScope }
@@ -23,6 +30,7 @@ const KINDS: readonly string[] = [
   'tagsChanged',
   'unpublished',
   'timesChanged',
+  'fileAdded',
 ] satisfies WatchedKind[]
 
 /** @throws INVALID_ARGUMENT if there is no such kind, because such a filter would silently match nothing */

@@ -9,7 +9,14 @@ import type { Counters } from './meta.js'
 import type { RangeReader } from './range-reader.js'
 import { bodyEncoder, decodeBody, readBody, type StateReader, stateCorrupt } from './stored-value.js'
 
-export type ChangeKind = 'published' | 'yanked' | 'unyanked' | 'deprecated' | 'undeprecated' | 'unpublished'
+export type ChangeKind =
+  | 'published'
+  | 'yanked'
+  | 'unyanked'
+  | 'deprecated'
+  | 'undeprecated'
+  | 'unpublished'
+  | 'fileAdded'
 
 export interface VersionChange {
   readonly kind: ChangeKind
@@ -54,6 +61,7 @@ const KINDS: readonly ChangeRecord['kind'][] = [
   'tagsChanged',
   'unpublished',
   'timesChanged',
+  'fileAdded',
 ]
 
 /**

@@ -4,6 +4,7 @@ import { hexToBytes } from '../model/codec.js'
 import type { RequestId } from '../model/command.js'
 import type { Digest } from '../model/content-hash.js'
 import type { KeyId } from '../model/metadata.js'
+import { versionsOf } from '../model/name-prefix.js'
 import type { NodeId } from '../model/node-id.js'
 import { foldName, type Namespace, type PackageName, type PackageRef } from '../model/package-id.js'
 import type { UpstreamVersionId } from '../model/upstream-package.js'
@@ -57,6 +58,8 @@ export const TABLE = {
   npmManifest: 0x31,
   takedown: 0x32,
   lastDownload: 0x33,
+  files: 0x34,
+  recentFile: 0x35,
 } as const
 
 export type Table = (typeof TABLE)[keyof typeof TABLE]
@@ -219,6 +222,10 @@ function refKey(table: Table, ref: PackageRef): KeyBuilder {
     .text(foldName(ref.name))
 }
 
+function versionKey(table: Table, ref: PackageRef, version: Version): Uint8Array {
+  return refKey(table, ref).text(versionsOf(ref).identity(version)).finish()
+}
+
 const takedowns = (kind: number) => builder.of(TABLE.takedown).byte(kind)
 
 export const keys = {
@@ -244,18 +251,16 @@ export const keys = {
   /** Where the state ends in a command order that is not Raft's. */
   place: () => builder.of(TABLE.local).byte(LOCAL.place).finish(),
   package: (ref: PackageRef) => refKey(TABLE.package, ref).finish(),
-  version: (ref: PackageRef, version: Version) =>
-    refKey(TABLE.version, ref).text(versionIdentity(version)).finish(),
+  version: (ref: PackageRef, version: Version) => versionKey(TABLE.version, ref, version),
   /** What package managers need to know of the manifest of a version. */
-  facts: (ref: PackageRef, version: Version) =>
-    refKey(TABLE.facts, ref).text(versionIdentity(version)).finish(),
-  npmSignature: (ref: PackageRef, version: Version) =>
-    refKey(TABLE.npmSignature, ref).text(versionIdentity(version)).finish(),
-  npmManifest: (ref: PackageRef, version: Version) =>
-    refKey(TABLE.npmManifest, ref).text(versionIdentity(version)).finish(),
+  facts: (ref: PackageRef, version: Version) => versionKey(TABLE.facts, ref, version),
+  npmSignature: (ref: PackageRef, version: Version) => versionKey(TABLE.npmSignature, ref, version),
+  npmManifest: (ref: PackageRef, version: Version) => versionKey(TABLE.npmManifest, ref, version),
+  files: (ref: PackageRef, version: Version) => versionKey(TABLE.files, ref, version),
+  /** The version that gained a file, by log index. */
+  recentFile: (index: number) => builder.of(TABLE.recentFile).number(index).finish(),
   /** When a version was first published, if that was in another registry. */
-  origin: (ref: PackageRef, version: Version) =>
-    refKey(TABLE.origin, ref).text(versionIdentity(version)).finish(),
+  origin: (ref: PackageRef, version: Version) => versionKey(TABLE.origin, ref, version),
   namespaceOwner: (namespace: string) => builder.of(TABLE.owner).byte(1).text(namespace).finish(),
   nameOwner: (name: string) => builder.of(TABLE.owner).byte(2).text(foldName(name)).finish(),
   /** The separate owners of a package inside a namespace. */
@@ -286,8 +291,7 @@ export const keys = {
   change: (sequence: number) => builder.of(TABLE.change).number(sequence).finish(),
   request: (id: RequestId) => builder.of(TABLE.request).raw(hexToBytes(id)).finish(),
   requestQueue: (sequence: number) => builder.of(TABLE.requestQueue).number(sequence).finish(),
-  versionDownloads: (ref: PackageRef, version: Version) =>
-    refKey(TABLE.downloads, ref).text(versionIdentity(version)).finish(),
+  versionDownloads: (ref: PackageRef, version: Version) => versionKey(TABLE.downloads, ref, version),
   packageDownloads: (ref: PackageRef) => refKey(TABLE.downloads, ref).text('').finish(),
   /** Downloads per day of the whole registry. */
   registryDays: () => builder.of(TABLE.downloadDays).byte(1).finish(),
@@ -386,7 +390,11 @@ export const keys = {
   /** The plugins that all nodes run. */
   plugins: () => builder.of(TABLE.judge).byte(JUDGE.plugins).finish(),
   takedown: ({ namespace = '' as Namespace, name }: PackageRef, version: Version) =>
-    takedowns(TAKEDOWN.version).text(namespace).text(foldName(name)).text(versionIdentity(version)).finish(),
+    takedowns(TAKEDOWN.version)
+      .text(namespace)
+      .text(foldName(name))
+      .text(versionsOf({ name }).identity(version))
+      .finish(),
   upstreamTakedown: ({ protocol, name, version }: UpstreamVersionId) =>
     takedowns(TAKEDOWN.upstream)
       .text(protocol)

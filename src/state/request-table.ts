@@ -70,6 +70,7 @@ export function requestFingerprint(command: DeduplicatedCommand): Uint8Array {
         .hex(command.signedFormSha256, 32)
         .optional(command.content, (content) => out.hex(content.sha256, 32))
       if (command.tagging !== undefined) out.text(command.tagging.text)
+      if (command.file !== undefined) out.text(command.file.name).hex(command.file.sha256, 32)
       break
     case 'yank':
     case 'unyank':

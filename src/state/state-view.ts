@@ -4,8 +4,10 @@ import type { MarketplaceError } from '../model/error.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { Dependency, KeyId, PackageVersion } from '../model/metadata.js'
 import { decodePackageId } from '../model/metadata-codec.js'
+import { hasFiles } from '../model/name-prefix.js'
 import type { NpmSignature } from '../model/npm-signature.js'
 import { foldedKey, type PackageId, type PackageRef } from '../model/package-id.js'
+import type { ReleaseFile } from '../model/release-file.js'
 import type { Version } from '../model/version.js'
 import type { Configuration } from '../raft/configuration.js'
 import { decodeRecordedChange, type RecordedChange } from './access/recorded-change.js'
@@ -20,6 +22,7 @@ import { type AppliedMark, type Counters, readApplied, readConfiguration, readCo
 import { foldAuthor } from './package/authors.js'
 import { countDependents, type Dependent, type DependentCount } from './package/dependents.js'
 import { DistrustedVersions } from './package/distrusted-versions.js'
+import { readFiles } from './package/files.js'
 import { readIndexMetadata, readNpmManifest } from './package/index-metadata.js'
 import { readNpmKeys, readNpmSignature } from './package/npm-signatures.js'
 import { type DatedVersion, withOrigin } from './package/origins.js'
@@ -162,6 +165,11 @@ export class StateView implements AsyncDisposable {
   /** What package managers need to know of the version's manifest; undefined if it is not stored. */
   facts(id: PackageId): IndexMetadata | undefined {
     return readIndexMetadata(this.#reader, id)
+  }
+
+  /** The files of a version, oldest first. None if it has an archive instead. */
+  files(id: PackageId): readonly ReleaseFile[] {
+    return hasFiles(id) ? readFiles(this.#reader, id) : []
   }
 
   npmManifest(id: PackageId): string | undefined {

@@ -20,6 +20,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.facts:
       case TABLE.npmSignature:
       case TABLE.npmManifest:
+      case TABLE.files:
       case TABLE.origin:
       case TABLE.downloads:
       case TABLE.namespaceUse:
@@ -37,6 +38,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.owner:
         return key[1] === 1 ? knows(key, 2) : key[1] === 2 || sees(key, 2)
       case TABLE.recent:
+      case TABLE.recentFile:
         return visibility.sees(decodeBody(key, body, decodePackageId))
       default:
         return true

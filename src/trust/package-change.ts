@@ -3,16 +3,18 @@ import { assertNever } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import { type IndexAlias, toIndexAlias } from '../model/index-alias.js'
 import { LIMITS } from '../model/limit.js'
+import { versionsOf } from '../model/name-prefix.js'
 import {
   type NamespaceRule,
   type PackageId,
   type PackageRef,
   packageKey,
   parsePackageRef,
+  withVersionText,
 } from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'
 import { type TagName, toTagName } from '../model/tag-name.js'
-import { parseVersion, type Version } from '../model/version.js'
+import type { Version } from '../model/version.js'
 import type { Json } from './canonical-json.js'
 
 interface Expected {
@@ -103,7 +105,7 @@ export function readPackageChange(
 function readFields(action: string, fields: JsonFields, knowsAliases: boolean): PackageChange {
   const ref = () => parsePackageRef(fields.text('package'), 'arguments.package', fields.namespaceRule)
   const tag = () => toTagName(fields.text('tag'), 'arguments.tag')
-  const id = () => ({ ...ref(), version: parseVersion(fields.text('version'), 'arguments.version') })
+  const id = () => withVersionText(ref(), fields.text('version'), 'arguments.version')
   const expectedIndex = fields.optionalCount('expectedIndex')
   switch (action as PackageChange['action']) {
     case 'setTag':
@@ -114,7 +116,11 @@ function readFields(action: string, fields: JsonFields, knowsAliases: boolean): 
       return { action: 'removeTag', ref: ref(), tag: tag(), expectedIndex }
     case 'recordOrigin': {
       const indexAliases = knowsAliases ? readIndexAliases(fields) : undefined
-      const origin = { ref: ref(), times: readTimes(fields, indexAliases !== undefined), expectedIndex }
+      const origin = {
+        ref: ref(),
+        times: readTimes(ref(), fields, indexAliases !== undefined),
+        expectedIndex,
+      }
       return { action: 'recordOrigin', ...origin, ...(indexAliases && { indexAliases }) }
     }
     default:
@@ -145,14 +151,14 @@ function readIndexAliases(fields: JsonFields): IndexAlias[] | undefined {
 }
 
 /** Reads an object with a time for each version. */
-function readTimes(fields: JsonFields, mayBeEmpty: boolean): OriginTime[] {
+function readTimes(ref: PackageRef, fields: JsonFields, mayBeEmpty: boolean): OriginTime[] {
   const given = fields.object('times')
   const times = new JsonFields(given, 'arguments.times')
   const versions = Object.keys(given as object)
   if ((versions.length === 0 && !mayBeEmpty) || versions.length > LIMITS.originTimesMax)
     throw fields.refused('times', `does not have 1 to ${LIMITS.originTimesMax} versions`)
   return versions.map((text) => ({
-    version: parseVersion(text, 'arguments.times'),
+    version: versionsOf(ref).parse(text, 'arguments.times'),
     firstPublishedAtMs: times.time(text),
   }))
 }

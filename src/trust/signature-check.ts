@@ -6,10 +6,12 @@ import type { KeyId, PackageMetadata, Signature } from '../model/metadata.js'
 import { formatOwnerScope } from '../model/owner-scope.js'
 import { formatPackageId } from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'
+import type { SignedFile } from '../model/signed-write.js'
 import { keyIdOf, requirePublicKey, SIGNATURE_BYTES, type SignatureVerifier } from './public-key.js'
 import {
   type Change,
   changeForm,
+  fileForm,
   type OwnerChange,
   ownerChangeForm,
   publishForm,
@@ -24,6 +26,7 @@ export interface SignedPublish {
   readonly signatures: readonly Signature[]
   /** Raw, 32 bytes each, in any order. Must contain the key of each signature. */
   readonly publicKeys: readonly Uint8Array[]
+  readonly file?: SignedFile | undefined
 }
 
 /** One signature that still has to be verified. */
@@ -99,6 +102,16 @@ export function publishClaims(publish: SignedPublish): PublishClaims {
     claims.push(claimOf(bytes, signature, publicKey, field, what))
     return { keyId: signature.keyId, publicKey }
   })
+  const { file } = publish
+  if (file !== undefined) {
+    if (`${file.signatures.map(({ keyId }) => keyId)}` !== `${[...seen]}`)
+      throw invalid('file.signatures', file.name, 'it needs the signers of its version, in the same order')
+    const form = fileForm(metadata.id, file)
+    for (const [at, { publicKey }] of verifiedKeys.entries())
+      claims.push(
+        claimOf(form, file.signatures[at] as Signature, publicKey, `file.signatures[${at}]`, file.name),
+      )
+  }
   return { claims, verdict: { verifiedKeys, signedFormSha256: signedFormSha256(bytes) } }
 }
 

@@ -5,12 +5,16 @@ import type { Dependency, KeyId, PackageMetadata } from '../model/metadata.js'
 import type { ClusterId } from '../model/node-id.js'
 import type { OwnerScope } from '../model/owner-scope.js'
 import type { PackageId } from '../model/package-id.js'
+import { type PackageRef, packageKey } from '../model/package-id.js'
+import type { FileHead } from '../model/release-file.js'
 import { canonicalJson, type Json } from './canonical-json.js'
 import { sha256Hex } from './sha256.js'
 import { signedBytes } from './signed-bytes.js'
 
 /** First line of the signed form of a publish. No other signed form begins with it. */
 export const PUBLISH_DOMAIN = 'ggen-marketplace/v1/publish'
+/** First line of the signed form of one file of a version. */
+export const FILE_DOMAIN = 'ggen-marketplace/v1/file'
 /** First line of the signed form of a change. */
 export const CHANGE_DOMAIN = 'ggen-marketplace/v1/change'
 
@@ -63,6 +67,11 @@ export function publishForm(metadata: PackageMetadata, contentHash: ContentHash 
     readmeSha256: text(metadata.readmeSha256),
     repository: text(metadata.repository),
   })
+}
+
+/** Returns the bytes to sign for one file of a version. They leave the version out, which can be spelled in several ways: the name has it. */
+export function fileForm(ref: PackageRef, { name, sha256, sizeBytes }: FileHead): Uint8Array {
+  return form(FILE_DOMAIN, { name, package: packageKey(ref), sha256, sizeBytes })
 }
 
 /** Returns the bytes to sign for a yank, unyank or deprecation. */

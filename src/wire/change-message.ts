@@ -14,6 +14,7 @@ const KINDS = {
   tagsChanged: 'CHANGE_KIND_TAGS_CHANGED',
   unpublished: 'CHANGE_KIND_UNPUBLISHED',
   timesChanged: 'CHANGE_KIND_TIMES_CHANGED',
+  fileAdded: 'CHANGE_KIND_FILE_ADDED',
 } as const satisfies Record<WatchedKind, string>
 
 const BY_NAME = new Map<string, WatchedKind>(

@@ -6,6 +6,7 @@ import type {
 } from '../model/index-metadata.js'
 import type { DescribedVersion, TakenDownCrate } from '../model/package-description.js'
 import { parseVersion } from '../model/version.js'
+import { releaseFileFromMessage, releaseFileToMessage } from './file-message.js'
 import { type Received, required, type Sent, textOrAbsent, toEnum } from './message.js'
 import { packageVersionFromMessage, packageVersionToMessage, toBuffer } from './metadata-message.js'
 
@@ -16,6 +17,7 @@ export function describedVersionToMessage({
   npmManifest = '',
   publisher = '',
   isFromJob,
+  files = [],
 }: DescribedVersion): Sent<'DescribedVersion'> {
   return {
     version: packageVersionToMessage(version),
@@ -24,6 +26,7 @@ export function describedVersionToMessage({
     npmManifest,
     publisher,
     isFromJob: isFromJob === true,
+    files: files.map(releaseFileToMessage),
     npmSignature:
       npmSignature === undefined
         ? null
@@ -44,6 +47,7 @@ export function describedVersionFromMessage(message: Received<'DescribedVersion'
     npmSignature: message.npmSignature ?? undefined,
     npmManifest: textOrAbsent(message.npmManifest),
     publisher: textOrAbsent(message.publisher),
+    ...(message.files.length > 0 && { files: message.files.map(releaseFileFromMessage) }),
     ...(message.isFromJob && { isFromJob: true }),
   }
 }

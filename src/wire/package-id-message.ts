@@ -6,9 +6,9 @@ import {
   toNamespace,
   toPackageName,
   toRefName,
+  withVersionText,
 } from '../model/package-id.js'
 import type { PackageQuery } from '../model/read-demand.js'
-import { parseVersion } from '../model/version.js'
 import { type Received, required, type Sent, textOrAbsent, toEnum } from './message.js'
 
 /**
@@ -19,11 +19,8 @@ export function packageIdFromMessage(given: Received<'PackageId'> | null, field:
   const message = required(given, field)
   const text = textOrAbsent(message.namespace)
   const namespace = text === undefined ? undefined : toNamespace(text, `${field}.namespace`)
-  return {
-    namespace,
-    name: toRefName(message.name, namespace, `${field}.name`),
-    version: parseVersion(message.version, `${field}.version`),
-  }
+  const name = toRefName(message.name, namespace, `${field}.name`)
+  return withVersionText({ namespace, name }, message.version, `${field}.version`)
 }
 
 /**
@@ -35,7 +32,7 @@ export function packageQueryFromMessage(given: Received<'PackageId'> | null, fie
   const message = required(given, field)
   const ref = packageRefFromMessage(message, field)
   const version = textOrAbsent(message.version)
-  return { ...ref, version: version === undefined ? undefined : parseVersion(version, `${field}.version`) }
+  return version === undefined ? { ...ref, version } : withVersionText(ref, version, `${field}.version`)
 }
 
 /** @throws INVALID_NAME */

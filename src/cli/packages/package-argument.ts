@@ -1,7 +1,7 @@
 import { MarketplaceError } from '../../model/error.js'
-import { type PackageId, type PackageRef, splitAtVersion } from '../../model/package-id.js'
+import { type PackageId, type PackageRef, splitAtVersion, withVersionText } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
-import { parseVersion, type Version } from '../../model/version.js'
+import type { Version } from '../../model/version.js'
 
 /**
  * Parses `NAME` or `NAME@VERSION`.
@@ -10,7 +10,7 @@ import { parseVersion, type Version } from '../../model/version.js'
 export function parseNameAndVersion(text: string): PackageRef & { readonly version?: Version } {
   const { ref, rest } = splitAtVersion(text)
   const name = parseTypedPackage(ref, 'NAME')
-  return rest === undefined ? name : { ...name, version: parseVersion(rest, 'VERSION') }
+  return rest === undefined ? name : withVersionText(name, rest, 'VERSION')
 }
 
 /**
@@ -20,7 +20,7 @@ export function parseNameAndVersion(text: string): PackageRef & { readonly versi
 export function parseExactId(text: string): PackageId {
   const { ref, rest } = splitAtVersion(text)
   const name = parseTypedPackage(ref, 'NAME')
-  if (rest !== undefined) return { ...name, version: parseVersion(rest, 'VERSION') }
+  if (rest !== undefined) return withVersionText(name, rest, 'VERSION')
   throw new MarketplaceError({
     reason: 'INVALID_VERSION',
     field: 'VERSION',

@@ -4,6 +4,7 @@ import type { StreamRequest as DownloadRequest } from '../../interface/package-s
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import type { Received } from '../../wire/message.js'
 import { contentHashToMessage, packageIdToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
@@ -127,7 +128,8 @@ async function openDownload(
     if (first.done) throw cutShort(endpoint.address, offset, undefined)
     const { header } = first.value
     if (header === undefined || header === null) throw noHeader(endpoint.address)
-    const bytesMax = request.id === undefined ? LIMITS.largeBlobBytesMax : LIMITS.blobBytesMax
+    const bytesMax =
+      request.id === undefined || hasFiles(request.id) ? LIMITS.largeBlobBytesMax : LIMITS.blobBytesMax
     if (header.sizeBytes > bytesMax) throw tooLarge(endpoint.address, header.sizeBytes, bytesMax)
     return { endpoint, call, messages, guard, sizeBytes: header.sizeBytes }
   } catch (error) {

@@ -2,8 +2,8 @@ import { defined } from '../../model/assert.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
-import { versionIdentity } from '../../model/version.js'
 import { OpensslVerifier } from '../../trust/openssl-verifier.js'
 import { type LogSigner, parseCheckpoint } from '../../trust/transparency/checkpoint.js'
 import { cosignaturesBy, type WitnessDemand } from '../../trust/transparency/cosignature.js'
@@ -151,7 +151,8 @@ export class LogCalls {
       const isProven =
         event?.action === 'publish' &&
         event.proofSha256 === version.signedFormSha256 &&
-        versionIdentity(event.id.version) === versionIdentity(version.id.version)
+        versionsOf(version.id).identity(event.id.version) ===
+          versionsOf(version.id).identity(version.id.version)
       if (!isProven) throw notInLog(version.id)
       return position
     })

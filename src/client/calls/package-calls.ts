@@ -1,10 +1,10 @@
 import { Metadata } from '@grpc/grpc-js'
 import type { PackageAnswer } from '../../interface/registry.js'
 import { defined } from '../../model/assert.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import type { PackageDemand } from '../../model/package-description.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
-import { parseVersion } from '../../model/version.js'
 import { describedVersionFromMessage, takenDownCrateFromMessage } from '../../wire/manifest-message.js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
 import { keyIdFromMessage } from '../../wire/owner-message.js'
@@ -55,7 +55,7 @@ async function readPackage(
     ref: packageRefFromMessage(head.ref, 'ref'),
     tags: tags.map(({ name, version }) => ({
       name: toTagName(name, 'tags.name'),
-      version: parseVersion(version, 'tags.version'),
+      version: versionsOf(ref).parse(version, 'tags.version'),
     })),
     owners: owners.map(({ keyId, account }) => ({
       keyId: keyIdFromMessage(keyId, 'owners.key_id'),

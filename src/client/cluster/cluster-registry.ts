@@ -26,6 +26,7 @@ import { newRequestId } from '../../model/request-id.js'
 import type { ResolveRequest } from '../../model/resolution.js'
 import type { SignedChange, SignedOwnerChange, SignedVersion } from '../../model/signed-write.js'
 import { changeFromMessage } from '../../wire/change-message.js'
+import { releaseFileFromMessage, signedFileToMessage } from '../../wire/file-message.js'
 import { type Received, required, type Sent, textOrAbsent } from '../../wire/message.js'
 import {
   metadataToMessage,
@@ -70,7 +71,7 @@ export class ClusterRegistry implements Registry {
 
   async register(version: SignedVersion) {
     const request = versionToMessage(version, this.#requestId(version))
-    const { sizeBytes } = version
+    const sizeBytes = version.file?.sizeBytes ?? version.sizeBytes
     // The node reads the content before it answers, as in a publish.
     const workMs =
       sizeBytes === undefined ? 0 : this.caller.times.stallMs + sizeBytes / INSPECTED_BYTES_PER_MS
@@ -119,6 +120,7 @@ export class ClusterRegistry implements Registry {
       publicKeys: answer.publicKeys.map((key) => key.publicKey),
       ...(named.length > 0 && { accounts: Object.fromEntries(named) }),
       readme: answer.readme.length > 0 ? answer.readme : undefined,
+      ...(answer.files.length > 0 && { files: answer.files.map(releaseFileFromMessage) }),
       resembles: resembledFromMessage(answer.resembles),
       ...reflected(answer),
     }
@@ -338,6 +340,7 @@ function versionToMessage(version: SignedVersion, requestId: RequestId) {
     readme: toBuffer(readme),
     tagging: version.tagging === undefined ? null : statementToMessage(version.tagging),
     npmManifest: version.npmManifest ?? '',
+    ...(version.file && { file: signedFileToMessage(version.file) }),
     requestId: requestIdToMessage(requestId),
   } satisfies Sent<'RegisterRequest'>
 }

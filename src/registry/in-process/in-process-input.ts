@@ -7,14 +7,15 @@ import {
   type PackageId,
   type PackageRef,
   parsePackageRef,
+  toLoneName,
   toNamespace,
   toPackageName,
+  withVersionText,
 } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import type { PackageQuery } from '../../model/read-demand.js'
 import type { ResolveRequest } from '../../model/resolution.js'
 import type { SignedChange, SignedOwnerChange, SignedVersion } from '../../model/signed-write.js'
-import { parseVersion } from '../../model/version.js'
 
 /*
  * Checks the arguments that a program passes to a registry in its own process. The types alone are
@@ -40,25 +41,25 @@ export function parseRefInput({ namespace, name }: PackageRef, field = 'ref'): P
 /** An empty version counts as absent. @throws INVALID_NAME, INVALID_VERSION */
 export function parseQueryInput(query: PackageQuery, field = 'id'): PackageQuery {
   const ref = parseRefInput(query, field)
-  return isAbsent(query.version) ? ref : { ...ref, version: parseVersion(query.version, `${field}.version`) }
+  return isAbsent(query.version) ? ref : withVersionText(ref, query.version, `${field}.version`)
 }
 
 /** @throws INVALID_NAME, INVALID_VERSION */
 function parseIdInput({ namespace, name, version }: PackageId, field: string): PackageId {
-  return {
-    ...(isAbsent(namespace) ? {} : { namespace: toNamespace(namespace, `${field}.namespace`) }),
-    name: toPackageName(name, `${field}.name`),
-    version: parseVersion(version, `${field}.version`),
-  }
+  const ref = isAbsent(namespace)
+    ? { name: toLoneName(name, `${field}.name`) }
+    : parseRefInput({ namespace, name }, field)
+  return withVersionText(ref, version, `${field}.version`)
 }
 
 /** @throws INVALID_NAME, INVALID_VERSION, INVALID_ARGUMENT */
 export function parseVersionInput<T extends SignedVersion>(version: T): T {
-  const { contentHash } = version
+  const { contentHash, file } = version
   return {
     ...version,
     metadata: parseMetadataInput(version.metadata),
     ...(contentHash === undefined ? {} : { contentHash: parseHashInput(contentHash) }),
+    ...(file === undefined ? {} : { file: { ...file, sha256: toDigest(file.sha256, 'file.sha256') } }),
   }
 }
 

@@ -95,9 +95,9 @@ export class InProcessRegistry implements Registry {
   async get(query: PackageQuery, options: ReadDemand & { readonly readme?: boolean | undefined } = {}) {
     const { readme: includeReadme = false, ...demand } = options
     const found = await getVersion(this.context, parseQueryInput(query), { ...demand, includeReadme })
-    const { index, version, keys, readme, resembles } = found
+    const { index, version, keys, readme, resembles, files } = found
     const publicKeys = keys.map((key) => key.publicKey)
-    return this.#reflecting({ index, version, publicKeys, readme, resembles })
+    return this.#reflecting({ index, version, publicKeys, readme, resembles, ...(files && { files }) })
   }
 
   async getPackage(ref: PackageRef, options: PackageDemand = {}): Promise<PackageAnswer> {

@@ -9,7 +9,7 @@ import type { StateView } from '../../state/state-view.js'
 import { Names } from '../access/names.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
-import { requirePackage } from './lookup.js'
+import { describeFiles, requirePackage } from './lookup.js'
 
 /** Versions in one part. A version has some kilobytes, so a part is well below the limit of a message. */
 const PART_VERSIONS = 64
@@ -17,6 +17,8 @@ const PART_VERSIONS = 64
 const PART_MANIFEST_BYTES_MAX = 1024 * 1024
 /** A larger one would not fit into a message. */
 const MANIFEST_BYTES_MAX = 3 * 1024 * 1024
+/** About what one file of a version takes in a message. */
+export const FILE_BYTES = 1_024
 /** Versions whose archives are read at once. */
 const READS_MAX = 8
 
@@ -60,7 +62,7 @@ export async function* describePackage(
     const ids = shown.slice(from, from + READS_MAX).map(({ version }) => ({ ...record.ref, version }))
     for (const next of await Promise.all(ids.map((id) => describeVersion(view, id, demand, readArchive)))) {
       if (next === undefined) continue
-      const bytes = Buffer.byteLength(next.npmManifest ?? '')
+      const bytes = Buffer.byteLength(next.npmManifest ?? '') + (next.files?.length ?? 0) * FILE_BYTES
       // Archives take long to read, and a client gives up on a silent node.
       const isDue = hasReadArchives || manifestBytes + bytes > PART_MANIFEST_BYTES_MAX
       if (versions.length === PART_VERSIONS || (versions.length > 0 && isDue)) {
@@ -113,6 +115,8 @@ async function describeVersion(
 ): Promise<DescribedVersion | undefined> {
   const version = view.version(id)
   if (version === undefined) return undefined
+  const files = describeFiles(view, id)
+  if (files !== undefined) return { version: view.dated(version), facts: NO_INDEX_METADATA, files }
   const derive = async () => version.content && readArchive(version.content.sha256)
   const facts = view.facts(id) ?? (await derive())?.facts ?? NO_INDEX_METADATA
   const described = { version: view.dated(version), facts, npmSignature: facts.npm && view.npmSignature(id) }

@@ -2,6 +2,7 @@ import { FORMAT_IDS } from '../../format/format.js'
 import { assert } from '../../model/assert.js'
 import { sha256Hash } from '../../model/content-hash.js'
 import { logTimeOf } from '../../model/metadata.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import { foldName, type Namespace, type PackageRef } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import {
@@ -10,7 +11,7 @@ import {
   toListChoice,
   type VersionSummary,
 } from '../../model/summary.js'
-import { compareVersions, type Version } from '../../model/version.js'
+import type { Version } from '../../model/version.js'
 import { foldAuthor } from '../../state/package/authors.js'
 import { type PackageRecord, shownOf } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
@@ -129,7 +130,7 @@ export async function listVersions(
   const record = requirePackage(view, ref)
   const descending = record.versions.toReversed()
   const from =
-    after === undefined ? 0 : descending.findIndex((each) => compareVersions(each.version, after) < 0)
+    after === undefined ? 0 : descending.findIndex((each) => versionsOf(ref).compare(each.version, after) < 0)
   const page = from < 0 ? [] : descending.slice(from, from + size)
   const last = page.at(-1)
   const more = last !== undefined && from + page.length < descending.length

@@ -5,6 +5,8 @@ import { sha256Hash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageVersion } from '../../model/metadata.js'
+import { hasFiles } from '../../model/name-prefix.js'
+import type { DescribedFile } from '../../model/package-description.js'
 import { formatPackageId, type PackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
@@ -16,6 +18,7 @@ import type { ShownVersion } from '../../state/package/versions.js'
 import { PURGED_BY_RULE } from '../../state/policy/purge.js'
 import type { StateView } from '../../state/state-view.js'
 import { stateCorrupt } from '../../state/stored-value.js'
+import { Names } from '../access/names.js'
 import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
@@ -29,6 +32,7 @@ export interface FoundVersion {
   /** The public keys of its signatures. */
   readonly keys: readonly (VerifiedKey & { readonly account?: string | undefined })[]
   readonly readme?: Uint8Array | undefined
+  readonly files?: readonly DescribedFile[] | undefined
   /** Popular packages of other owners whose names are very similar. */
   readonly resembles: readonly PackageRef[]
 }
@@ -58,9 +62,22 @@ async function readVersion(
   await using view = await openView(context, demand, options)
   const version = view.dated(findVersion(view, query))
   refuseGone(view, version)
-  const keys = signersOf(view, version).map((key) => ({ ...key, account: view.access.accountOf(key.keyId) }))
+  const files = describeFiles(view, version.metadata.id)
+  const signed = [version, ...(files ?? [])].flatMap(({ signatures }) => signatures)
+  const signatures = [...new Map(signed.map((each) => [each.keyId, each])).values()]
+  const keys = signersOf(view, { signatures }).map((key) => ({
+    ...key,
+    account: view.access.accountOf(key.keyId),
+  }))
   const resembles = await context.lookAlikes.resembledBy(view, version.metadata.id)
-  return { index: view.appliedIndex, version, keys, resembles }
+  return { index: view.appliedIndex, version, keys, resembles, ...(files && { files }) }
+}
+
+/** Returns the files of a version with their publishers; undefined if its format has none. */
+export function describeFiles(view: StateView, id: PackageId): readonly DescribedFile[] | undefined {
+  if (!hasFiles(id)) return undefined
+  const names = new Names(view)
+  return view.files(id).map((file) => ({ ...file, publisher: names.publisherOf(file) }))
 }
 
 /** Refuses a version whose content was taken: what is left of it is no longer what its author signed. @throws PURGED */
@@ -85,7 +102,10 @@ export function refuseGone(
 }
 
 /** Returns the keys that signed a version. */
-export function signersOf(view: StateView, { signatures }: PackageVersion): readonly VerifiedKey[] {
+export function signersOf(
+  view: StateView,
+  { signatures }: Pick<PackageVersion, 'signatures'>,
+): readonly VerifiedKey[] {
   return signatures.map(({ keyId }) => {
     const key = view.key(keyId)
     if (key === undefined) throw stateCorrupt(`the key ${keyId} of a published version is missing`)

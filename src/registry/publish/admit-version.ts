@@ -1,10 +1,11 @@
 import { isRestricted } from '../../access/authority.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
-import { checkMetadata } from '../../model/metadata-rules.js'
+import { checkFileHead, checkMetadata } from '../../model/metadata-rules.js'
 import { formatPackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { SignedVersion } from '../../model/signed-write.js'
 import { type RefusedResult, refusalError } from '../../state/command-result.js'
+import { checkContentKind } from '../../state/package/register.js'
 import { checkQuota } from '../../state/policy/quota.js'
 import type { StateView } from '../../state/state-view.js'
 import { type PublishVerdict, publishClaims } from '../../trust/signature-check.js'
@@ -42,12 +43,15 @@ export interface Admission extends PublishVerdict {
 export async function admitVersion(
   context: Pick<RegistryContext, 'verifier' | 'log'> & EvaluationContext,
   version: SignedVersion,
-  { sizeBytes = 0, onThreadPool = false, caller }: AdmitOptions = {},
+  { sizeBytes = version.file?.sizeBytes ?? 0, onThreadPool = false, caller }: AdmitOptions = {},
 ): Promise<Admission> {
-  const { metadata, contentHash, signatures, publicKeys, readme } = version
+  const { metadata, contentHash, signatures, publicKeys, readme, file } = version
+  const wrongKind = checkContentKind({ metadata, content: contentHash, file })
+  if (wrongKind !== undefined) throw refusalError(wrongKind)
+  if (file !== undefined) checkFileHead(file)
   checkMetadata(metadata)
   checkReadme(metadata, readme)
-  const { claims, verdict } = publishClaims({ metadata, contentHash, signatures, publicKeys })
+  const { claims, verdict } = publishClaims({ metadata, contentHash, signatures, publicKeys, file })
   const { verifier } = context
   for (const { publicKey, bytes, signature, refusal } of claims) {
     const isValid =
@@ -58,7 +62,7 @@ export async function admitVersion(
   }
   context.log?.admitted(verdict)
   const sender = caller?.known && senderAmong(verdict, caller.known, version)
-  const hasBlobs = contentHash !== undefined || metadata.readmeSha256 !== undefined
+  const hasBlobs = (contentHash ?? file) !== undefined || metadata.readmeSha256 !== undefined
   // The rules of a restricted scope answer only those who may publish there.
   if (
     hasBlobs ||
@@ -110,11 +114,12 @@ async function checkOwnerAndQuota(
 ): Promise<void> {
   const { id } = version.metadata
   const isNew = (view: StateView) => view.version(id) === undefined
+  const digest = version.file?.sha256 ?? version.contentHash?.digest
   const refusalIn = (view: StateView) =>
     view.owners.refusal(id, sender ?? signers) ??
     view.takedowns.publishRefusal(
       id,
-      isNew(view) && version.contentHash ? [version.contentHash.digest] : [],
+      digest !== undefined && (version.file !== undefined || isNew(view)) ? [digest] : [],
     ) ??
     (isNew(view)
       ? (view.owners.signerCountRefusal(id, signers) ?? checkQuota(view.quotas.use(id.namespace), sizeBytes))

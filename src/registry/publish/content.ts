@@ -1,6 +1,8 @@
 import type { BlobInfo } from '../../blob/blob-store.js'
 import { type ContentHash, type Digest, sha256Hash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
+import { hasFiles } from '../../model/name-prefix.js'
+import type { PackageId } from '../../model/package-id.js'
 import { formatPackageId } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import type { Clock } from '../../runtime/clock.js'
@@ -100,9 +102,9 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
   const version = findVersion(view, demand.id)
   refuseGone(view, version)
   const { id } = version.metadata
-  const digest = version.content?.sha256
-  if (digest === undefined) throw noContent(formatPackageId(id))
   const asked = demand.contentHash?.digest
+  const digest = hasFiles(id) ? fileOf(view, id, asked) : version.content?.sha256
+  if (digest === undefined) throw noContent(formatPackageId(id))
   if (asked !== undefined && asked !== digest) {
     throw new MarketplaceError({
       reason: 'HASH_MISMATCH',
@@ -114,6 +116,17 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
   }
   use(digest)
   return { index, digest, id, yanked: version.yanked, yankReason: version.yankReason }
+}
+
+/** @throws INVALID_ARGUMENT unless the hash is that of one of the version's files */
+function fileOf(view: StateView, id: PackageId, asked: Digest | undefined): Digest {
+  if (view.files(id).some(({ sha256 }) => sha256 === asked)) return asked as Digest
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'content_hash',
+    message: `${formatPackageId(id)} has files, and the request names ${asked === undefined ? 'none of them' : `sha256 ${asked}, which none of them has`}`,
+    help: `set content_hash to the hash of one; \`ggen-market info ${formatPackageId(id)}\` lists them`,
+  })
 }
 
 /** The bytes of a withdrawn version stay on the disks for another day. Uploads that wait for their version are read at the members. */

@@ -6,6 +6,7 @@ import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import { LIMITS } from '../../model/limit.js'
 import type { NpmSignature } from '../../model/npm-signature.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
+import type { AddedFile } from '../../model/release-file.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { SignedVersion } from '../../model/signed-write.js'
 import { once } from '../../runtime/streams.js'
@@ -23,6 +24,7 @@ import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js
 import { type EvaluationContext, evaluatePolicies } from '../policy/evaluate-policies.js'
 import { newVersionFor } from '../policy/plugin-input.js'
 import { viewAfterWrite } from '../view-after-write.js'
+import { storeFile } from './added-file.js'
 import { type Admission, admitVersion } from './admit-version.js'
 import { storeReadme } from './readme.js'
 import { ensureBlob } from './uploaded-blob.js'
@@ -39,7 +41,7 @@ const TRIES_MAX = 4
 export type Registered = Unstamped<PublishReceipt>
 
 /**
- * Publishes a version without content, or one whose content was uploaded before.
+ * Publishes a version without content, one whose content was uploaded before, or one file of a version.
  * @throws the errors of {@link admitVersion}; BLOB_MISSING, ARCHIVE_INVALID, MANIFEST_MISMATCH;
  *   refusals of the state machine
  */
@@ -62,6 +64,10 @@ export async function registerAdmitted(
   options: CallOptions = {},
 ): Promise<Registered> {
   const { metadata, contentHash } = version
+  if (version.file !== undefined) {
+    const { file, blobs } = await storeFile(context, version, version.file, options)
+    return proposeVersion(context, version, verdict, undefined, blobs, options, file)
+  }
   const readme = await storeReadme(context, metadata, version.readme, options)
   if (contentHash === undefined)
     return proposeVersion(context, version, verdict, undefined, blobsOf(readme), options)
@@ -83,6 +89,7 @@ export async function proposeVersion(
   inspected: InspectedPackage | undefined,
   blobs: readonly ReplicatedBlob[],
   options: CallOptions,
+  file?: AddedFile,
 ): Promise<Registered> {
   const request = {
     type: 'register',
@@ -93,6 +100,7 @@ export async function proposeVersion(
     signedFormSha256: verdict.signedFormSha256,
     content: inspected?.digests,
     tagging: version.tagging,
+    file,
     facts: inspected && storedIndexMetadata(context, inspected),
     npmManifest: inspected && storedNpmManifest(context, inspected),
     npmSignature: inspected && npmSignatureOf(context, version.metadata.id, inspected),
@@ -101,7 +109,7 @@ export async function proposeVersion(
   let result: CommandResult
   let copies = blobs
   let { rulesIndex } = verdict
-  const sizeBytes = inspected?.digests.sizeBytes
+  const sizeBytes = (inspected?.digests ?? file)?.sizeBytes
   const evaluateAgain = async (minIndex: number) => {
     const visibility = options.caller?.visibility
     const known = { visibility, facts: inspected?.facts, sizeBytes, minIndex, askedIndex: rulesIndex }

@@ -23,12 +23,14 @@ export async function ensureBlob(
   context: BlobContext,
   digest: Digest,
   options: CallOptions,
+  kind: 'archive' | 'file' = 'archive',
 ): Promise<ReplicatedBlob> {
   if (options.caller?.visibility?.seesAll === false) {
     await using view = await openView(context, {}, options)
     if (await isHiddenBlob(context, view, digest, options)) throw blobMissing(digest)
   }
   const blob = await context.blobs.ensure(digest)
-  if (blob.sizeBytes > 0) checkBlobSize(blob.sizeBytes)
+  // A file may be as large as its upload was allowed to be.
+  if (kind === 'archive' && blob.sizeBytes > 0) checkBlobSize(blob.sizeBytes)
   return blob
 }

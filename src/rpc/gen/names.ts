@@ -226,6 +226,7 @@ import type { PublishHeader as ggen_marketplace_v1_PublishHeader, PublishHeader_
 import type { PublishRequest as ggen_marketplace_v1_PublishRequest, PublishRequest__Output as ggen_marketplace_v1_PublishRequest__Output } from './ggen/marketplace/v1/PublishRequest.js'
 import type { PublishResponse as ggen_marketplace_v1_PublishResponse, PublishResponse__Output as ggen_marketplace_v1_PublishResponse__Output } from './ggen/marketplace/v1/PublishResponse.js'
 import type { PurgeableVersion as ggen_marketplace_v1_PurgeableVersion, PurgeableVersion__Output as ggen_marketplace_v1_PurgeableVersion__Output } from './ggen/marketplace/v1/PurgeableVersion.js'
+import type { PypiFileMetadata as ggen_marketplace_v1_PypiFileMetadata, PypiFileMetadata__Output as ggen_marketplace_v1_PypiFileMetadata__Output } from './ggen/marketplace/v1/PypiFileMetadata.js'
 import type { QualityPart as ggen_marketplace_v1_QualityPart, QualityPart__Output as ggen_marketplace_v1_QualityPart__Output } from './ggen/marketplace/v1/QualityPart.js'
 import type { RebuildRequest as ggen_marketplace_v1_RebuildRequest, RebuildRequest__Output as ggen_marketplace_v1_RebuildRequest__Output } from './ggen/marketplace/v1/RebuildRequest.js'
 import type { RebuildResponse as ggen_marketplace_v1_RebuildResponse, RebuildResponse__Output as ggen_marketplace_v1_RebuildResponse__Output } from './ggen/marketplace/v1/RebuildResponse.js'
@@ -236,6 +237,7 @@ import type { RegisterManyResponse as ggen_marketplace_v1_RegisterManyResponse, 
 import type { RegisterRequest as ggen_marketplace_v1_RegisterRequest, RegisterRequest__Output as ggen_marketplace_v1_RegisterRequest__Output } from './ggen/marketplace/v1/RegisterRequest.js'
 import type { RegisterResponse as ggen_marketplace_v1_RegisterResponse, RegisterResponse__Output as ggen_marketplace_v1_RegisterResponse__Output } from './ggen/marketplace/v1/RegisterResponse.js'
 import type { RegistryServiceClient as ggen_marketplace_v1_RegistryServiceClient, RegistryServiceDefinition as ggen_marketplace_v1_RegistryServiceDefinition } from './ggen/marketplace/v1/RegistryService.js'
+import type { ReleaseFile as ggen_marketplace_v1_ReleaseFile, ReleaseFile__Output as ggen_marketplace_v1_ReleaseFile__Output } from './ggen/marketplace/v1/ReleaseFile.js'
 import type { RemoveOwnerRequest as ggen_marketplace_v1_RemoveOwnerRequest, RemoveOwnerRequest__Output as ggen_marketplace_v1_RemoveOwnerRequest__Output } from './ggen/marketplace/v1/RemoveOwnerRequest.js'
 import type { RemoveOwnerResponse as ggen_marketplace_v1_RemoveOwnerResponse, RemoveOwnerResponse__Output as ggen_marketplace_v1_RemoveOwnerResponse__Output } from './ggen/marketplace/v1/RemoveOwnerResponse.js'
 import type { RemovePeerRequest as ggen_marketplace_v1_RemovePeerRequest, RemovePeerRequest__Output as ggen_marketplace_v1_RemovePeerRequest__Output } from './ggen/marketplace/v1/RemovePeerRequest.js'
@@ -267,6 +269,7 @@ import type { SetQuotaRequest as ggen_marketplace_v1_SetQuotaRequest, SetQuotaRe
 import type { SetQuotaResponse as ggen_marketplace_v1_SetQuotaResponse, SetQuotaResponse__Output as ggen_marketplace_v1_SetQuotaResponse__Output } from './ggen/marketplace/v1/SetQuotaResponse.js'
 import type { SharedName as ggen_marketplace_v1_SharedName, SharedName__Output as ggen_marketplace_v1_SharedName__Output } from './ggen/marketplace/v1/SharedName.js'
 import type { Signature as ggen_marketplace_v1_Signature, Signature__Output as ggen_marketplace_v1_Signature__Output } from './ggen/marketplace/v1/Signature.js'
+import type { SignedFile as ggen_marketplace_v1_SignedFile, SignedFile__Output as ggen_marketplace_v1_SignedFile__Output } from './ggen/marketplace/v1/SignedFile.js'
 import type { SignedStatement as ggen_marketplace_v1_SignedStatement, SignedStatement__Output as ggen_marketplace_v1_SignedStatement__Output } from './ggen/marketplace/v1/SignedStatement.js'
 import type { SignerSet as ggen_marketplace_v1_SignerSet, SignerSet__Output as ggen_marketplace_v1_SignerSet__Output } from './ggen/marketplace/v1/SignerSet.js'
 import type { SimilarRequest as ggen_marketplace_v1_SimilarRequest, SimilarRequest__Output as ggen_marketplace_v1_SimilarRequest__Output } from './ggen/marketplace/v1/SimilarRequest.js'
@@ -337,6 +340,7 @@ import type { WhoAmIResponse as ggen_marketplace_v1_WhoAmIResponse, WhoAmIRespon
 import type { WriteRecord as ggen_marketplace_v1_WriteRecord, WriteRecord__Output as ggen_marketplace_v1_WriteRecord__Output } from './ggen/marketplace/v1/WriteRecord.js'
 import type { YankRequest as ggen_marketplace_v1_YankRequest, YankRequest__Output as ggen_marketplace_v1_YankRequest__Output } from './ggen/marketplace/v1/YankRequest.js'
 import type { YankResponse as ggen_marketplace_v1_YankResponse, YankResponse__Output as ggen_marketplace_v1_YankResponse__Output } from './ggen/marketplace/v1/YankResponse.js'
+import type { ZipMember as ggen_marketplace_v1_ZipMember, ZipMember__Output as ggen_marketplace_v1_ZipMember__Output } from './ggen/marketplace/v1/ZipMember.js'
 import type { Batch as ggen_raft_v1_Batch, Batch__Output as ggen_raft_v1_Batch__Output } from './ggen/raft/v1/Batch.js'
 import type { CallFrame as ggen_raft_v1_CallFrame, CallFrame__Output as ggen_raft_v1_CallFrame__Output } from './ggen/raft/v1/CallFrame.js'
 import type { CallHeader as ggen_raft_v1_CallHeader, CallHeader__Output as ggen_raft_v1_CallHeader__Output } from './ggen/raft/v1/CallHeader.js'
@@ -634,6 +638,7 @@ export interface Messages {
   'ggen.marketplace.v1.PublishRequest': { input: ggen_marketplace_v1_PublishRequest; output: ggen_marketplace_v1_PublishRequest__Output }
   'ggen.marketplace.v1.PublishResponse': { input: ggen_marketplace_v1_PublishResponse; output: ggen_marketplace_v1_PublishResponse__Output }
   'ggen.marketplace.v1.PurgeableVersion': { input: ggen_marketplace_v1_PurgeableVersion; output: ggen_marketplace_v1_PurgeableVersion__Output }
+  'ggen.marketplace.v1.PypiFileMetadata': { input: ggen_marketplace_v1_PypiFileMetadata; output: ggen_marketplace_v1_PypiFileMetadata__Output }
   'ggen.marketplace.v1.QualityPart': { input: ggen_marketplace_v1_QualityPart; output: ggen_marketplace_v1_QualityPart__Output }
   'ggen.marketplace.v1.RebuildRequest': { input: ggen_marketplace_v1_RebuildRequest; output: ggen_marketplace_v1_RebuildRequest__Output }
   'ggen.marketplace.v1.RebuildResponse': { input: ggen_marketplace_v1_RebuildResponse; output: ggen_marketplace_v1_RebuildResponse__Output }
@@ -643,6 +648,7 @@ export interface Messages {
   'ggen.marketplace.v1.RegisterManyResponse': { input: ggen_marketplace_v1_RegisterManyResponse; output: ggen_marketplace_v1_RegisterManyResponse__Output }
   'ggen.marketplace.v1.RegisterRequest': { input: ggen_marketplace_v1_RegisterRequest; output: ggen_marketplace_v1_RegisterRequest__Output }
   'ggen.marketplace.v1.RegisterResponse': { input: ggen_marketplace_v1_RegisterResponse; output: ggen_marketplace_v1_RegisterResponse__Output }
+  'ggen.marketplace.v1.ReleaseFile': { input: ggen_marketplace_v1_ReleaseFile; output: ggen_marketplace_v1_ReleaseFile__Output }
   'ggen.marketplace.v1.RemoveOwnerRequest': { input: ggen_marketplace_v1_RemoveOwnerRequest; output: ggen_marketplace_v1_RemoveOwnerRequest__Output }
   'ggen.marketplace.v1.RemoveOwnerResponse': { input: ggen_marketplace_v1_RemoveOwnerResponse; output: ggen_marketplace_v1_RemoveOwnerResponse__Output }
   'ggen.marketplace.v1.RemovePeerRequest': { input: ggen_marketplace_v1_RemovePeerRequest; output: ggen_marketplace_v1_RemovePeerRequest__Output }
@@ -673,6 +679,7 @@ export interface Messages {
   'ggen.marketplace.v1.SetQuotaResponse': { input: ggen_marketplace_v1_SetQuotaResponse; output: ggen_marketplace_v1_SetQuotaResponse__Output }
   'ggen.marketplace.v1.SharedName': { input: ggen_marketplace_v1_SharedName; output: ggen_marketplace_v1_SharedName__Output }
   'ggen.marketplace.v1.Signature': { input: ggen_marketplace_v1_Signature; output: ggen_marketplace_v1_Signature__Output }
+  'ggen.marketplace.v1.SignedFile': { input: ggen_marketplace_v1_SignedFile; output: ggen_marketplace_v1_SignedFile__Output }
   'ggen.marketplace.v1.SignedStatement': { input: ggen_marketplace_v1_SignedStatement; output: ggen_marketplace_v1_SignedStatement__Output }
   'ggen.marketplace.v1.SignerSet': { input: ggen_marketplace_v1_SignerSet; output: ggen_marketplace_v1_SignerSet__Output }
   'ggen.marketplace.v1.SimilarRequest': { input: ggen_marketplace_v1_SimilarRequest; output: ggen_marketplace_v1_SimilarRequest__Output }
@@ -739,6 +746,7 @@ export interface Messages {
   'ggen.marketplace.v1.WriteRecord': { input: ggen_marketplace_v1_WriteRecord; output: ggen_marketplace_v1_WriteRecord__Output }
   'ggen.marketplace.v1.YankRequest': { input: ggen_marketplace_v1_YankRequest; output: ggen_marketplace_v1_YankRequest__Output }
   'ggen.marketplace.v1.YankResponse': { input: ggen_marketplace_v1_YankResponse; output: ggen_marketplace_v1_YankResponse__Output }
+  'ggen.marketplace.v1.ZipMember': { input: ggen_marketplace_v1_ZipMember; output: ggen_marketplace_v1_ZipMember__Output }
   'ggen.raft.v1.Batch': { input: ggen_raft_v1_Batch; output: ggen_raft_v1_Batch__Output }
   'ggen.raft.v1.CallFrame': { input: ggen_raft_v1_CallFrame; output: ggen_raft_v1_CallFrame__Output }
   'ggen.raft.v1.CallHeader': { input: ggen_raft_v1_CallHeader; output: ggen_raft_v1_CallHeader__Output }

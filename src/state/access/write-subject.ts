@@ -50,7 +50,10 @@ export function subjectOf(
 ): WriteSubject {
   switch (command.type) {
     case 'register':
-      return { action: 'publish', scope: formatPackageId(command.metadata.id) }
+      return {
+        action: command.file === undefined ? 'publish' : 'addFile',
+        scope: formatPackageId(command.metadata.id),
+      }
     case 'yank':
     case 'unyank':
     case 'deprecate':

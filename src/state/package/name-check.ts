@@ -1,6 +1,14 @@
+import { MarketplaceError } from '../../model/error.js'
+import { hasFiles, PREFIXED_NAMES_CLUSTER_VERSION, versionsOf } from '../../model/name-prefix.js'
 import type { OwnerScope } from '../../model/owner-scope.js'
-import { namespaceRuleOf, type PackageId, toFirstPackageName, toRefName } from '../../model/package-id.js'
-import { parseVersion } from '../../model/version.js'
+import {
+  namespaceRuleOf,
+  type PackageId,
+  toFirstPackageName,
+  toPackageName,
+  toRefName,
+} from '../../model/package-id.js'
+import { quoted } from '../../model/quoted.js'
 import type { ApplyContext } from '../apply-context.js'
 import { type RefusedResult, refusalOf } from '../command-result.js'
 
@@ -14,7 +22,7 @@ const NPM_NAMES_CLUSTER_VERSION = 3
 export function checkPackageId(context: ApplyContext, id: PackageId): RefusedResult | undefined {
   return refusalOf(() => {
     checkNames(context, id, 'id')
-    parseVersion(id.version, 'id.version')
+    checkNormal(id.version, versionsOf(id).parse(id.version, 'id.version'), 'id.version')
   })
 }
 
@@ -27,5 +35,17 @@ function checkNames({ clusterVersion }: ApplyContext, { namespace, name }: Owner
   if (namespace !== undefined) namespaceRuleOf(clusterVersion)(namespace, `${field}.namespace`)
   if (name === undefined) return
   if (clusterVersion < NPM_NAMES_CLUSTER_VERSION) toFirstPackageName(name, `${field}.name`)
-  else toRefName(name, namespace, `${field}.name`)
+  else if (clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION && hasFiles({ name }))
+    toPackageName(name, `${field}.name`)
+  else checkNormal(name, toRefName(name, namespace, `${field}.name`), `${field}.name`)
+}
+
+function checkNormal(given: string, normal: string, field: string): void {
+  if (given === normal) return
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field,
+    message: `${quoted(given)} is not in its normal form`,
+    help: `write ${normal}`,
+  })
 }

@@ -2,8 +2,8 @@ import { holderOf, isAdmin } from '../../access/authority.js'
 import { CARGO } from '../../format/cargo.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageVersion } from '../../model/metadata.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
-import { versionIdentity } from '../../model/version.js'
 import type { RecordOrigin } from '../../trust/package-change.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { type ApplyContext, accessFacts } from '../apply-context.js'
@@ -61,8 +61,8 @@ export function recordOrigin(
   // Everything is checked before the first write, because a refused change writes nothing.
   const news = change.times.filter(({ version, firstPublishedAtMs }) => {
     const id = { ...record.ref, version }
-    const identity = versionIdentity(version)
-    const listed = record.versions.find((each) => versionIdentity(each.version) === identity)
+    const identity = versionsOf(record.ref).identity(version)
+    const listed = record.versions.find((each) => versionsOf(record.ref).identity(each.version) === identity)
     if (listed === undefined || listed.unpublished) throw versionMissing(record, id)
     if (firstPublishedAtMs > listed.publishedAtMs) throw tooLate(id, listed.publishedAtMs)
     return readOrigin(writer, id) !== firstPublishedAtMs

@@ -1,8 +1,8 @@
 import type { PackageCommand, RegisterCommand, SignedStatement } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import { foldedKey, formatPackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import { LATEST_TAG } from '../../model/tag-name.js'
-import { versionIdentity } from '../../model/version.js'
 import type { PackageChange } from '../../trust/package-change.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { packageReader } from '../access/change-readers.js'
@@ -61,8 +61,8 @@ function afterChange(
 /** The change with the id of its version as it was published. Build metadata is no part of the identity, so it may differ. */
 function asPublished({ ref, versions }: PackageRecord, change: PackageChange): PackageChange {
   if ('ref' in change) return change
-  const identity = versionIdentity(change.id.version)
-  const found = versions.find(({ version }) => versionIdentity(version) === identity)
+  const identity = versionsOf(change.id).identity(change.id.version)
+  const found = versions.find(({ version }) => versionsOf(change.id).identity(version) === identity)
   return found === undefined ? change : { ...change, id: { ...ref, version: found.version } }
 }
 
@@ -105,7 +105,7 @@ export function withPublishedTag(
   const isOfVersion =
     change.action === 'setTag' &&
     foldedKey(change.id) === foldedKey(id) &&
-    versionIdentity(change.id.version) === versionIdentity(id.version)
+    versionsOf(change.id).identity(change.id.version) === versionsOf(change.id).identity(id.version)
   const { keyId } = signerOf(statement)
   if (!isOfVersion || !verifiedKeys.some((key) => key.keyId === keyId))
     throw new MarketplaceError({

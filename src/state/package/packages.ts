@@ -1,8 +1,9 @@
 import type { Decoder } from '../../model/codec.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import type { VersionTag } from '../../model/package-description.js'
 import type { Namespace, PackageName, PackageRef } from '../../model/package-id.js'
 import type { TagName } from '../../model/tag-name.js'
-import { compareVersions, isPrerelease, type Version, versionIdentity } from '../../model/version.js'
+import type { Version } from '../../model/version.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
@@ -131,7 +132,10 @@ export function withVersion(record: PackageRecord, listing: VersionListing): Pac
   let high = record.versions.length
   while (low < high) {
     const middle = (low + high) >>> 1
-    const order = compareVersions((record.versions[middle] as VersionListing).version, listing.version)
+    const order = versionsOf(record.ref).compare(
+      (record.versions[middle] as VersionListing).version,
+      listing.version,
+    )
     if (order < 0) low = middle + 1
     else high = middle
   }
@@ -144,11 +148,11 @@ export function withFlags(
   version: Version,
   flags: Partial<Pick<VersionListing, 'yanked' | 'deprecated' | 'hasContent' | 'unpublished'>>,
 ): PackageRecord {
-  const identity = versionIdentity(version)
+  const identity = versionsOf(record.ref).identity(version)
   return {
     ...record,
     versions: record.versions.map((listing) =>
-      versionIdentity(listing.version) === identity ? { ...listing, ...flags } : listing,
+      versionsOf(record.ref).identity(listing.version) === identity ? { ...listing, ...flags } : listing,
     ),
   }
 }
@@ -159,5 +163,7 @@ export function withFlags(
  */
 export function latestOf(record: PackageRecord): VersionListing | undefined {
   const standing = record.versions.filter((listing) => !listing.yanked)
-  return standing.findLast((listing) => !isPrerelease(listing.version)) ?? standing.at(-1)
+  return (
+    standing.findLast((listing) => !versionsOf(record.ref).isPrerelease(listing.version)) ?? standing.at(-1)
+  )
 }

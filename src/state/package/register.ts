@@ -2,7 +2,8 @@ import { claimantsOf, isFree } from '../../access/authority.js'
 import type { RegisterCommand } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { LIMITS } from '../../model/limit.js'
-import type { PackageVersion } from '../../model/metadata.js'
+import type { PackageMetadata, PackageVersion } from '../../model/metadata.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { checkSignerCount, checkSigners, isHiddenFromSigners } from '../access/signer-check.js'
 import { type ApplyContext, accessFacts } from '../apply-context.js'
@@ -17,8 +18,10 @@ import { checkNotTakenDown, readTakedown } from '../takedown/takedowns.js'
 import { recordPublish } from '../transparency/record-event.js'
 import { isUnhidden } from '../upstream/moved-packages.js'
 import { checkNameIsOwn } from '../upstream/own-names.js'
+import { addFile } from './add-file.js'
 import { indexAuthors } from './authors.js'
 import { indexDependents } from './dependents.js'
+import { storeFile } from './files.js'
 import { checkIndexMetadata, writeIndexMetadata, writeNpmManifest } from './index-metadata.js'
 import { checkPackageId } from './name-check.js'
 import { checkNpmSignature, writeNpmSignature } from './npm-signatures.js'
@@ -35,7 +38,7 @@ import { indexRecent } from './recent.js'
 import { readVersion, writeVersion } from './versions.js'
 
 /**
- * Creates one version. Checks replicated facts only, by point reads, in this order: name and version syntax, spelling
+ * Creates one version, or adds a file to one. Checks replicated facts only, by point reads, in this order: name and version syntax, spelling
  * (NAME_TAKEN), a name of an upstream (NAME_NOT_RESERVED), ownership (NOT_OWNER), existence (the same content succeeds and changes nothing, other content is
  * VERSION_EXISTS), takedowns, rules that evaluated it (RULES_CHANGED), number of signers (SECOND_SIGNATURE_MISSING), blob holders (BLOB_MISSING), lease (LEASE_EXPIRED), versions per package and
  * size of the index metadata (LIMIT_EXCEEDED), sizes of the signature for npm, quota of the namespace (QUOTA_EXCEEDED), the tag that the
@@ -44,10 +47,11 @@ import { readVersion, writeVersion } from './versions.js'
 export function applyRegister(context: ApplyContext, command: RegisterCommand): CommandResult {
   const { writer } = context
   const { id } = command.metadata
-  const badId = checkPackageId(context, id)
+  const { file } = command
+  const badId = checkPackageId(context, id) ?? checkContentKind(command)
   if (badId !== undefined) return badId
   // The node that took an upload checked the key when it began.
-  const uploadMs = command.content === undefined ? 0 : LIMITS.uploadMs
+  const uploadMs = (command.content ?? file) === undefined ? 0 : LIMITS.uploadMs
   const facts = { ...accessFacts(context), uploadMs }
   const before = isHiddenFromSigners(facts, id, command.verifiedKeys) ? undefined : readPackage(writer, id)
   const ownership = before === undefined ? readOwnershipOfNew(writer, id) : readOwnership(writer, id)
@@ -57,8 +61,10 @@ export function applyRegister(context: ApplyContext, command: RegisterCommand): 
     checkSigners(writer, facts, id, command.verifiedKeys, ownership)
   if (refusal !== undefined) return refusal
   const existing = before === undefined ? undefined : readVersion(writer, id)
-  if (existing !== undefined && readTakedown(writer, id) === undefined)
-    return answerExisting(existing, command)
+  if (before !== undefined && existing !== undefined && readTakedown(writer, id) === undefined)
+    return file === undefined || existing.unpublished !== undefined
+      ? answerExisting(existing, command)
+      : addFile(context, { ...command, file }, { record: before, version: existing, ownership, facts })
   const digests = blobsOf(command).map(([digest]) => digest)
   const blocked =
     checkNotTakenDown(context, id, digests, command.leaseEndMs) ??
@@ -87,6 +93,25 @@ export function applyRegister(context: ApplyContext, command: RegisterCommand): 
       ),
     )
   return store(context, command, next, before === undefined)
+}
+
+/** Nodes check the same before they propose. */
+export function checkContentKind({
+  metadata: { id },
+  content,
+  file,
+}: {
+  readonly metadata: Pick<PackageMetadata, 'id'>
+  readonly content?: unknown
+  readonly file?: unknown
+}): RefusedResult | undefined {
+  if (hasFiles(id) ? file !== undefined && content === undefined : file === undefined) return undefined
+  return refused({
+    reason: 'INVALID_ARGUMENT',
+    field: 'file',
+    message: `the versions of ${packageKey(id)} have ${hasFiles(id) ? 'files, and no single archive' : 'one archive, and no files'}`,
+    help: hasFiles(id) ? 'set file, and leave out content_hash' : 'set content_hash, and leave out file',
+  })
 }
 
 function checkSpelling(before: PackageRecord | undefined, id: PackageId): RefusedResult | undefined {
@@ -141,10 +166,10 @@ function answerExisting(existing: PackageVersion, command: RegisterCommand): Com
 
 function checkNamespaceQuota(
   { writer, clusterVersion }: ApplyContext,
-  { metadata, content }: RegisterCommand,
+  { metadata, content, file }: RegisterCommand,
 ): RefusedResult | undefined {
   if (clusterVersion < QUOTA_CLUSTER_VERSION) return undefined
-  return checkQuota(readUse(writer, metadata.id.namespace), content?.sizeBytes ?? 0)
+  return checkQuota(readUse(writer, metadata.id.namespace), (content ?? file)?.sizeBytes ?? 0)
 }
 
 function checkVersionCount(
@@ -164,7 +189,7 @@ function checkVersionCount(
 
 function listingOf(
   { index, counters }: ApplyContext,
-  { metadata, content }: RegisterCommand,
+  { metadata, content, file }: RegisterCommand,
 ): VersionListing {
   return {
     version: metadata.id.version,
@@ -173,7 +198,7 @@ function listingOf(
     publishedAtMs: counters.logTimeMs,
     yanked: false,
     deprecated: false,
-    hasContent: content !== undefined,
+    hasContent: (content ?? file) !== undefined,
   }
 }
 
@@ -184,7 +209,7 @@ function store(
   isNew: boolean,
 ): CommandResult {
   const { writer, counters, index, clusterVersion } = context
-  const { metadata, content } = command
+  const { metadata, content, file } = command
   const { id } = metadata
   const publishedAtMs = counters.logTimeMs
   const version: PackageVersion = {
@@ -206,7 +231,8 @@ function store(
   indexDependents(context, id, metadata.dependencies, isNew)
   indexRecent(writer, id, index)
   const blobs = blobsOf(command)
-  for (const [digest, sizeBytes] of blobs) addBlobReference(writer, digest, sizeBytes)
+  for (const [digest, sizeBytes] of blobsOf({ ...command, file: undefined }))
+    addBlobReference(writer, digest, sizeBytes)
   appendChanges(
     context,
     [
@@ -215,18 +241,21 @@ function store(
     ],
     blobs.map(([digest]) => digest),
   )
-  if (clusterVersion >= QUOTA_CLUSTER_VERSION) countVersion(writer, id.namespace, content?.sizeBytes ?? 0)
+  if (clusterVersion >= QUOTA_CLUSTER_VERSION)
+    countVersion(writer, id.namespace, (content ?? file)?.sizeBytes ?? 0)
   recordPublish(context, version)
+  if (file !== undefined) storeFile(context, id, [], { ...command, file })
   if (tagging !== undefined) recordTagging(context, record.ref, tagging)
   if (isNew) counters.packages++
   counters.versions++
   return { type: 'registered', created: true, id, index, publishedAtMs }
 }
 
-/** Digests of the version's content and readme, with their sizes; 0 for a readme, whose size is not known. */
+/** Digests of the version's content or file and its readme, with their sizes; 0 for a readme, whose size is not known. */
 export function blobsOf(command: RegisterCommand): readonly (readonly [Digest, number])[] {
   const blobs: [Digest, number][] = []
-  if (command.content !== undefined) blobs.push([command.content.sha256, command.content.sizeBytes])
+  const content = command.content ?? command.file
+  if (content !== undefined) blobs.push([content.sha256, content.sizeBytes])
   if (command.metadata.readmeSha256 !== undefined) blobs.push([command.metadata.readmeSha256, 0])
   return blobs
 }

@@ -1,9 +1,10 @@
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import type { VersionTag } from '../../model/package-description.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { LATEST_TAG, type TagName } from '../../model/tag-name.js'
-import { type Version, versionIdentity } from '../../model/version.js'
+import type { Version } from '../../model/version.js'
 import type { RemoveTag, SetTag } from '../../trust/package-change.js'
 import { changedIndexOf, latestOf, type PackageRecord } from './packages.js'
 
@@ -67,9 +68,9 @@ export function withLatestKept(record: PackageRecord, before: PackageRecord): Pa
 
 /** The version that a tag is to stand for, as published. */
 function listed(record: PackageRecord, { id }: SetTag): Version {
-  const identity = versionIdentity(id.version)
+  const identity = versionsOf(id).identity(id.version)
   const found = record.versions.find(
-    ({ version, unpublished }) => versionIdentity(version) === identity && !unpublished,
+    ({ version, unpublished }) => versionsOf(id).identity(version) === identity && !unpublished,
   )
   if (found === undefined) throw versionMissing(record, id)
   return found.version

@@ -2,8 +2,8 @@ import { isRestricted } from '../../access/authority.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageVersion } from '../../model/metadata.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import { formatPackageId, packageKey } from '../../model/package-id.js'
-import { versionIdentity } from '../../model/version.js'
 import type { Unpublish } from '../../trust/package-change.js'
 import type { ApplyContext } from '../apply-context.js'
 import { removeBlobReference } from '../blob/blob-references.js'
@@ -98,6 +98,8 @@ function checkAllowed(
 function withoutVersion(record: PackageRecord, { metadata }: PackageVersion): PackageRecord {
   const { version } = metadata.id
   const marked = withFlags(record, version, { yanked: true, hasContent: false, unpublished: true })
-  const tags = record.tags?.filter((tag) => versionIdentity(tag.version) !== versionIdentity(version))
+  const tags = record.tags?.filter(
+    (tag) => versionsOf(record.ref).identity(tag.version) !== versionsOf(record.ref).identity(version),
+  )
   return tags === undefined ? marked : { ...marked, tags }
 }

@@ -1,8 +1,8 @@
 import { defined } from '../../model/assert.js'
 import type { PurgeCommand } from '../../model/command.js'
 import { decodePackageId } from '../../model/metadata-codec.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import { foldedKey, formatPackageId, type PackageId } from '../../model/package-id.js'
-import { versionIdentity } from '../../model/version.js'
 import { keepWrite } from '../access/write-record.js'
 import type { ApplyContext } from '../apply-context.js'
 import { appendChanges } from '../change-feed.js'
@@ -48,8 +48,8 @@ export function applyPurge(context: ApplyContext, { seenIndex, ids }: PurgeComma
 function purge(context: ApplyContext, id: PackageId): boolean {
   const { writer, counters, index } = context
   const record = readPackage(writer, id)
-  const identity = versionIdentity(id.version)
-  const listing = record?.versions.find(({ version }) => versionIdentity(version) === identity)
+  const identity = versionsOf(id).identity(id.version)
+  const listing = record?.versions.find(({ version }) => versionsOf(id).identity(version) === identity)
   if (record === undefined || listing === undefined || listing.unpublished) return false
   const facts = retentionFacts(writer, counters.logTimeMs)
   const rule = retentionRulesOf(readPolicy(writer, id.namespace)).find(

@@ -48,14 +48,21 @@ function writeUse(writer: StateWriter, use: NamespaceUse): void {
   writer.put(keys.namespaceUse(scope), out.view())
 }
 
-/** Refuses one more version of this size if it would exceed the quota of its namespace (QUOTA_EXCEEDED). */
-export function checkQuota(use: NamespaceUse, sizeBytes: number): RefusedResult | undefined {
+/** Refuses one more version or file of this size if it would exceed the quota of its namespace (QUOTA_EXCEEDED). */
+export function checkQuota(
+  use: NamespaceUse,
+  sizeBytes: number,
+  newVersions: 0 | 1 = 1,
+): RefusedResult | undefined {
   const { scope, bytes, versions, bytesMax, versionsMax } = use
   const exceeds = (unit: string, used: number, offered: number, limit: number | undefined) =>
     limit === undefined || used + offered <= limit
       ? undefined
       : exceeded(scope, { unit, used, offered, limit })
-  return exceeds('versions', versions, 1, versionsMax) ?? exceeds('bytes', bytes, sizeBytes, bytesMax)
+  return (
+    (newVersions === 0 ? undefined : exceeds('versions', versions, 1, versionsMax)) ??
+    exceeds('bytes', bytes, sizeBytes, bytesMax)
+  )
 }
 
 /** Counts one more version in the namespace. */
@@ -66,6 +73,11 @@ export function countVersion(writer: StateWriter, scope: QuotaScope, sizeBytes: 
     bytes: before.bytes + sizeBytes,
     versions: before.versions + 1,
   })
+}
+
+/** Counts one more file of a version that is counted already. */
+export function countBytes(writer: StateWriter, scope: QuotaScope, sizeBytes: number): void {
+  releaseBytes(writer, scope, -sizeBytes)
 }
 
 /** Counts the content of a version no longer. The version itself still counts: its record stays. */

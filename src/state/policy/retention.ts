@@ -1,6 +1,6 @@
 import type { RetentionConditions } from '../../access/policy-retention.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import { foldName, type PackageId } from '../../model/package-id.js'
-import { isPrerelease, versionIdentity } from '../../model/version.js'
 import type { PackageRecord, VersionListing } from '../package/packages.js'
 import { tagsOf } from '../package/tags.js'
 import { DAY_MS, dayOf } from '../statistics/download-days.js'
@@ -29,19 +29,25 @@ export function keptBy(
   facts: RetentionFacts,
 ): (listing: VersionListing) => KeptReason | undefined {
   if (!fitsAny(rule.packages.map(foldName), foldName(record.ref.name))) return () => 'pattern'
-  const fits = ({ version }: VersionListing) => fitsAny(rule.versions, versionIdentity(version))
+  const fits = ({ version }: VersionListing) =>
+    fitsAny(rule.versions, versionsOf(record.ref).identity(version))
   const there = record.versions.filter(({ unpublished }) => !unpublished)
   const lastIndex = there.reduce((max, { publishedIndex }) => Math.max(max, publishedIndex), 0)
-  const tagged = new Set(tagsOf(record).map(({ version }) => versionIdentity(version)))
-  const releases = rule.releases ? there.filter(({ version }) => !isPrerelease(version)) : []
+  const tagged = new Set(tagsOf(record).map(({ version }) => versionsOf(record.ref).identity(version)))
+  const releases = rule.releases
+    ? there.filter(({ version }) => !versionsOf(record.ref).isPrerelease(version))
+    : []
   const majors = new Map(releases.filter(({ yanked }) => !yanked).map((each) => [majorOf(each), each]))
-  const kinds = rule.keepLast === 0 ? [] : [releases, there.filter(({ version }) => isPrerelease(version))]
+  const kinds =
+    rule.keepLast === 0
+      ? []
+      : [releases, there.filter(({ version }) => versionsOf(record.ref).isPrerelease(version))]
   const last = new Set(kinds.flatMap((kind) => lastOf(kind.filter(fits), rule.keepLast)))
   return (listing) => {
     const { version, publishedAtMs } = listing
     if (!fits(listing)) return 'pattern'
-    if (!rule.releases && !isPrerelease(version)) return 'release'
-    if (tagged.has(versionIdentity(version))) return 'tagged'
+    if (!rule.releases && !versionsOf(record.ref).isPrerelease(version)) return 'release'
+    if (tagged.has(versionsOf(record.ref).identity(version))) return 'tagged'
     if (listing === there.at(-1) || listing.publishedIndex === lastIndex) return 'newest'
     if (last.has(listing)) return 'keepLast'
     if (majors.get(majorOf(listing)) === listing) return 'newestOfMajor'

@@ -1,9 +1,12 @@
 import { defined } from '../../model/assert.js'
-import type { AccessCommand, SignedStatement } from '../../model/command.js'
+import type { AccessCommand, SignedStatement, VerifiedKey } from '../../model/command.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
+import { formatPackageId } from '../../model/package-id.js'
+import type { AddedFile } from '../../model/release-file.js'
 import type { PackageChange } from '../../trust/package-change.js'
 import { keyIdOf } from '../../trust/public-key.js'
+import { fileForm, signedFormSha256 } from '../../trust/signed-form.js'
 import { proofOfSignature, type RegistryEvent } from '../../trust/transparency/registry-event.js'
 import type { ApplyContext } from '../apply-context.js'
 import { type AuditRecord, readAudit } from '../audit.js'
@@ -17,6 +20,23 @@ export const TREE_CLUSTER_VERSION = 3
 
 export function recordPublish(context: ApplyContext, version: PackageVersion): void {
   record(context, () => publishEvent(version))
+}
+
+/** Released clients throw on a new kind of leaf. They accept that of a change to access, whose text is free. */
+export function recordAddedFile(
+  context: ApplyContext,
+  id: PackageId,
+  file: AddedFile,
+  signers: readonly VerifiedKey[],
+): void {
+  record(context, () => ({
+    action: 'access',
+    change: `addFile ${formatPackageId(id)} ${file.name} sha256:${file.sha256}`,
+    index: context.index,
+    logTimeMs: context.counters.logTimeMs,
+    keyIds: signers.map(({ keyId }) => keyId),
+    proofSha256: signedFormSha256(fileForm(id, file)),
+  }))
 }
 
 /** Records the change of a version or of owners whose audit record was just written. */

@@ -11,6 +11,7 @@ export const ChangeKind = {
   CHANGE_KIND_TAGS_CHANGED: 'CHANGE_KIND_TAGS_CHANGED',
   CHANGE_KIND_UNPUBLISHED: 'CHANGE_KIND_UNPUBLISHED',
   CHANGE_KIND_TIMES_CHANGED: 'CHANGE_KIND_TIMES_CHANGED',
+  CHANGE_KIND_FILE_ADDED: 'CHANGE_KIND_FILE_ADDED',
 } as const;
 
 export type ChangeKind =
@@ -34,5 +35,7 @@ export type ChangeKind =
   | 8
   | 'CHANGE_KIND_TIMES_CHANGED'
   | 9
+  | 'CHANGE_KIND_FILE_ADDED'
+  | 10
 
 export type ChangeKind__Output = typeof ChangeKind[keyof typeof ChangeKind]

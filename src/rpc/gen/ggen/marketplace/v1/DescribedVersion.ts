@@ -4,6 +4,7 @@ import type { PackageVersion as _ggen_marketplace_v1_PackageVersion, PackageVers
 import type { NpmManifest as _ggen_marketplace_v1_NpmManifest, NpmManifest__Output as _ggen_marketplace_v1_NpmManifest__Output } from '../../../ggen/marketplace/v1/NpmManifest.js';
 import type { CargoManifest as _ggen_marketplace_v1_CargoManifest, CargoManifest__Output as _ggen_marketplace_v1_CargoManifest__Output } from '../../../ggen/marketplace/v1/CargoManifest.js';
 import type { NpmSignature as _ggen_marketplace_v1_NpmSignature, NpmSignature__Output as _ggen_marketplace_v1_NpmSignature__Output } from '../../../ggen/marketplace/v1/NpmSignature.js';
+import type { ReleaseFile as _ggen_marketplace_v1_ReleaseFile, ReleaseFile__Output as _ggen_marketplace_v1_ReleaseFile__Output } from '../../../ggen/marketplace/v1/ReleaseFile.js';
 
 export interface DescribedVersion {
   'version'?: (_ggen_marketplace_v1_PackageVersion | null);
@@ -13,6 +14,7 @@ export interface DescribedVersion {
   'npmManifest'?: (string);
   'publisher'?: (string);
   'isFromJob'?: (boolean);
+  'files'?: (_ggen_marketplace_v1_ReleaseFile)[];
 }
 
 export interface DescribedVersion__Output {
@@ -23,4 +25,5 @@ export interface DescribedVersion__Output {
   'npmManifest': (string);
   'publisher': (string);
   'isFromJob': (boolean);
+  'files': (_ggen_marketplace_v1_ReleaseFile__Output)[];
 }

@@ -3,6 +3,7 @@
 import type { PackageVersion as _ggen_marketplace_v1_PackageVersion, PackageVersion__Output as _ggen_marketplace_v1_PackageVersion__Output } from '../../../ggen/marketplace/v1/PackageVersion.js';
 import type { PublicKey as _ggen_marketplace_v1_PublicKey, PublicKey__Output as _ggen_marketplace_v1_PublicKey__Output } from '../../../ggen/marketplace/v1/PublicKey.js';
 import type { PackageRef as _ggen_marketplace_v1_PackageRef, PackageRef__Output as _ggen_marketplace_v1_PackageRef__Output } from '../../../ggen/marketplace/v1/PackageRef.js';
+import type { ReleaseFile as _ggen_marketplace_v1_ReleaseFile, ReleaseFile__Output as _ggen_marketplace_v1_ReleaseFile__Output } from '../../../ggen/marketplace/v1/ReleaseFile.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetResponse {
@@ -12,6 +13,7 @@ export interface GetResponse {
   'publicKeys'?: (_ggen_marketplace_v1_PublicKey)[];
   'readme'?: (Buffer | Uint8Array | string);
   'resembles'?: (_ggen_marketplace_v1_PackageRef)[];
+  'files'?: (_ggen_marketplace_v1_ReleaseFile)[];
 }
 
 export interface GetResponse__Output {
@@ -21,4 +23,5 @@ export interface GetResponse__Output {
   'publicKeys': (_ggen_marketplace_v1_PublicKey__Output)[];
   'readme': (Buffer);
   'resembles': (_ggen_marketplace_v1_PackageRef__Output)[];
+  'files': (_ggen_marketplace_v1_ReleaseFile__Output)[];
 }

@@ -4,6 +4,7 @@ import type { PackageMetadata as _ggen_marketplace_v1_PackageMetadata, PackageMe
 import type { ContentHash as _ggen_marketplace_v1_ContentHash, ContentHash__Output as _ggen_marketplace_v1_ContentHash__Output } from '../../../ggen/marketplace/v1/ContentHash.js';
 import type { Signature as _ggen_marketplace_v1_Signature, Signature__Output as _ggen_marketplace_v1_Signature__Output } from '../../../ggen/marketplace/v1/Signature.js';
 import type { SignedStatement as _ggen_marketplace_v1_SignedStatement, SignedStatement__Output as _ggen_marketplace_v1_SignedStatement__Output } from '../../../ggen/marketplace/v1/SignedStatement.js';
+import type { SignedFile as _ggen_marketplace_v1_SignedFile, SignedFile__Output as _ggen_marketplace_v1_SignedFile__Output } from '../../../ggen/marketplace/v1/SignedFile.js';
 
 export interface RegisterRequest {
   'metadata'?: (_ggen_marketplace_v1_PackageMetadata | null);
@@ -13,6 +14,7 @@ export interface RegisterRequest {
   'readme'?: (Buffer | Uint8Array | string);
   'tagging'?: (_ggen_marketplace_v1_SignedStatement | null);
   'npmManifest'?: (string);
+  'file'?: (_ggen_marketplace_v1_SignedFile | null);
   'requestId'?: (Buffer | Uint8Array | string);
 }
 
@@ -24,5 +26,6 @@ export interface RegisterRequest__Output {
   'readme': (Buffer);
   'tagging': (_ggen_marketplace_v1_SignedStatement__Output | null);
   'npmManifest': (string);
+  'file': (_ggen_marketplace_v1_SignedFile__Output | null);
   'requestId': (Buffer);
 }

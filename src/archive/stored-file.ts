@@ -1,0 +1,39 @@
+import { defined } from '../model/assert.js'
+import type { PackageMetadata } from '../model/metadata.js'
+import { PYPI_PREFIX, prefixOf } from '../model/name-prefix.js'
+import type { PackageId } from '../model/package-id.js'
+import type { AddedFile } from '../model/release-file.js'
+
+/** Bytes that can be read from any offset: in memory, on a disk, or in the blob store. */
+export interface StoredFile {
+  readonly sizeBytes: number
+  /** Yields exactly these bytes. The range is inside the file. */
+  read(offset: number, lengthBytes: number): AsyncIterable<Uint8Array>
+}
+
+export function fileInMemory(bytes: Uint8Array): StoredFile {
+  return {
+    sizeBytes: bytes.length,
+    async *read(offset, lengthBytes) {
+      yield bytes.subarray(offset, offset + lengthBytes)
+    },
+  }
+}
+
+/** What a file of a version says about itself. */
+export interface InspectedFile extends Pick<AddedFile, 'identity' | 'pypi'> {
+  /** That of the version, if this file is its first. */
+  readonly metadata: PackageMetadata
+  readonly readme: Uint8Array | undefined
+}
+
+type Inspector = (name: string, file: StoredFile) => Promise<InspectedFile>
+
+const INSPECTORS: Readonly<Record<string, Inspector>> = {
+  [PYPI_PREFIX]: async (...given) => (await import('./pypi/distribution.js')).inspectDistribution(...given),
+}
+
+/** Reads and checks a file for a package whose versions have files. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED */
+export function inspectFile(id: PackageId, name: string, file: StoredFile): Promise<InspectedFile> {
+  return defined(INSPECTORS[prefixOf(id.name) ?? ''], 'the format of a package with files')(name, file)
+}
