@@ -37,6 +37,7 @@ const LOCKS: Readonly<Record<FormatId, LockReader>> = {
   ggen: { names: [LOCK_NAME], recognizes: () => true, read: ofOwnLock },
   npm: { names: ['npm-shrinkwrap.json', 'package-lock.json'], recognizes: isNpmLock, read: ofNpmLock },
   cargo: { names: ['Cargo.lock'], recognizes: (_, text) => !isJson(text), read: ofCargoLock },
+  pypi: { names: [], recognizes: () => false, read: ofCargoLock },
 }
 
 /** In one folder, the first one counts: npm too prefers its shrinkwrap. */

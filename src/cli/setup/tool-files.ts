@@ -68,6 +68,7 @@ export const SETUPS: Readonly<Record<PackageManager, FormatSetup>> = {
     isWorkspace: (text) => /^\s*\[workspace[\].]/m.test(text),
     files: cargoFiles,
   },
+  pypi: { tools: [], manifest: 'pyproject.toml', isWorkspace: () => false, files: cargoFiles },
 }
 
 export function formatOfTool(tool: Tool): PackageManager {
