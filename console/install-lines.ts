@@ -1,4 +1,4 @@
-import { FORMATS, type FormatId, PACKAGE_MANAGERS } from '../src/format/format.js'
+import { ARCHIVE_MANAGERS, FORMATS, type FormatId } from '../src/format/format.js'
 import type { IndexMetadata } from '../src/model/index-metadata.js'
 import type { PackageId } from '../src/model/package-id.js'
 
@@ -16,11 +16,12 @@ const COMMANDS: Record<FormatId, (name: string, at: string) => Record<string, st
     return { npm: `install ${name}${at}`, pnpm: add, yarn: add, bun: add }
   },
   cargo: (name, at) => ({ cargo: `add ${name}${at} --registry ggen-market` }),
+  pypi: (name, at) => ({ pip: `install ${name}${at.replace('@', '==')}` }),
 }
 
 /** Returns the command for each tool that can install a version, the usual one first. */
 export function installLines(id: PackageId, facts: IndexMetadata, isLatest: boolean): InstallLine[] {
-  return [...PACKAGE_MANAGERS.filter((each) => facts[each] !== undefined), 'ggen' as const]
+  return [...ARCHIVE_MANAGERS.filter((each) => facts[each] !== undefined), 'ggen' as const]
     .map((format) => COMMANDS[format](FORMATS[format].nativeName(id), isLatest ? '' : `@${id.version}`))
     .flatMap((byTool) => Object.entries(byTool).map(([tool, rest]) => ({ tool, command: `${tool} ${rest}` })))
 }

@@ -14,7 +14,7 @@ import { MarketplaceError } from '../../src/model/error.js'
 import { command, type Form, flag, option, refuseTaken, type Typed } from './form.js'
 
 /** How `upstream add` is told the format. */
-const ADD_FLAGS: Record<PackageManager, readonly string[]> = { npm: [], cargo: ['--cargo'] }
+const ADD_FLAGS: Record<PackageManager, readonly string[]> = { npm: [], cargo: ['--cargo'], pypi: ['--pypi'] }
 
 /** Changes one name or prefix after the other. */
 function patternsForm(

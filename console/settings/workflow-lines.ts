@@ -8,6 +8,7 @@ interface Job {
 }
 
 const npmPublish = (url: string) => `npm publish --registry ${url}/npm/ --no-provenance`
+const uvPublish = (url: string) => `uv publish --trusted-publishing always --publish-url ${url}/pypi/`
 
 /** The steps that publish, as in docs/trusted-publishing.md. */
 const STEPS: Readonly<Record<PackageManager, Record<CiService, (url: string) => string>>> = {
@@ -43,6 +44,25 @@ const STEPS: Readonly<Record<PackageManager, Record<CiService, (url: string) => 
       aud: ${url}
   script:
     - ggen-market publish`,
+  },
+  pypi: {
+    github: (url) => `
+      - uses: astral-sh/setup-uv@v7
+      - run: uv build
+      - run: ${uvPublish(url)}
+      # Or, in place of the last step:
+      # - uses: pypa/gh-action-pypi-publish@release/v1
+      #   with:
+      #     repository-url: ${url}/pypi/
+      #     attestations: false`,
+    gitlab: (url) => `
+  image: ghcr.io/astral-sh/uv:debian
+  id_tokens:
+    GGEN_MARKET_ID_TOKEN:
+      aud: ${url}
+  script:
+    - uv build
+    - ${uvPublish(url)}`,
   },
 }
 

@@ -115,6 +115,13 @@ export const UPSTREAM_FORMATS: Readonly<Record<PackageManager, UpstreamFormat>> 
       return versions.filter(({ version }) => matches?.(version as Version))
     },
   },
+  pypi: {
+    preset: { title: 'pypi.org', name: 'pypi', url: 'https://pypi.org/simple' },
+    install: (name, at) => ({ pip: `pip install ${name}${at.replace('@', '==')}` }),
+    declaredHere: () => [],
+    declaredThere: () => [],
+    matching: (versions) => [...versions],
+  },
 }
 
 /** Returns the name that the path of a page stands for. Upstreams have names that no package here can have. */
