@@ -7,8 +7,14 @@ import {
   parsePackageRef,
   toNamespace,
 } from '../model/package-id.js'
+import {
+  formatNamespaceScope,
+  looksLikePrefix,
+  namespacesOf,
+  toNamespaceOrPrefix,
+} from '../model/prefix-scope.js'
 
-/** Where a role holds: in one package, in a namespace, or in the whole registry if neither is given. */
+/** Where a role holds: in one package, in a namespace or prefix, or in the whole registry if neither is given. */
 export interface AccessScope {
   readonly namespace?: Namespace | undefined
   readonly name?: PackageName | undefined
@@ -18,10 +24,10 @@ export const WHOLE_REGISTRY: AccessScope = {}
 
 const REGISTRY_TEXT = '*'
 
-/** Formats a scope: `acme/web`, `zlib`, `acme/` for a namespace, or `*` for the registry. Stored refusals contain the result. */
+/** Formats a scope: `acme/web`, `zlib`, `acme/` for a namespace, `pypi:acme-*`, or `*` for the registry. Stored refusals contain the result. */
 export function formatAccessScope({ namespace, name }: AccessScope): string {
   if (name !== undefined) return packageKey(namespace === undefined ? { name } : { namespace, name })
-  return namespace === undefined ? REGISTRY_TEXT : `${namespace}/`
+  return namespace === undefined ? REGISTRY_TEXT : formatNamespaceScope(namespace)
 }
 
 /** Reads what {@link formatAccessScope} writes. @throws INVALID_NAME */
@@ -31,6 +37,7 @@ export function parseAccessScope(
   rule: NamespaceRule = toNamespace,
 ): AccessScope {
   if (text === REGISTRY_TEXT) return WHOLE_REGISTRY
+  if (looksLikePrefix(text, rule)) return { namespace: toNamespaceOrPrefix(text, field) }
   if (text.endsWith('/')) return { namespace: rule(text.slice(0, -1), field) }
   return parsePackageRef(text, field, rule)
 }
@@ -38,8 +45,8 @@ export function parseAccessScope(
 /** Whether one scope covers another one. Each covers itself. */
 export function coversScope(outer: AccessScope, inner: AccessScope): boolean {
   if (outer.namespace === undefined && outer.name === undefined) return true
+  if (outer.name === undefined) return namespacesOf(inner).includes(outer.namespace)
   if (outer.namespace !== inner.namespace) return false
-  if (outer.name === undefined) return true
   return inner.name !== undefined && foldName(outer.name) === foldName(inner.name)
 }
 

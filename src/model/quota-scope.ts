@@ -1,6 +1,7 @@
 import { type Namespace, type NamespaceRule, toNamespace } from './package-id.js'
+import { toNamespaceOrPrefix } from './prefix-scope.js'
 
-/** The scope of a quota: a namespace. Undefined means all packages without a namespace together. */
+/** The scope of a quota: a namespace or a prefix. Undefined means all packages that have neither, together. */
 export type QuotaScope = Namespace | undefined
 
 /** Stands for the packages without a namespace. It is not a valid namespace itself. */
@@ -11,7 +12,7 @@ export function formatQuotaScope(scope: QuotaScope): string {
 }
 
 /**
- * Reads `acme`, `acme/`, or `/` for the packages without a namespace.
+ * Reads `acme`, `acme/`, `pypi:acme-*`, or `/` for the packages without a namespace.
  * @throws INVALID_NAME
  */
 export function parseQuotaScope(
@@ -19,5 +20,5 @@ export function parseQuotaScope(
   field = 'namespace',
   rule: NamespaceRule = toNamespace,
 ): QuotaScope {
-  return text === NO_NAMESPACE ? undefined : rule(text.replace(/\/$/, ''), field)
+  return text === NO_NAMESPACE ? undefined : toNamespaceOrPrefix(text.replace(/\/$/, ''), field, rule)
 }

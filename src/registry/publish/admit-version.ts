@@ -6,7 +6,6 @@ import { formatPackageId, type PackageRef, packageKey } from '../../model/packag
 import type { SignedVersion } from '../../model/signed-write.js'
 import { type RefusedResult, refusalError } from '../../state/command-result.js'
 import { checkContentKind } from '../../state/package/register.js'
-import { checkQuota } from '../../state/policy/quota.js'
 import type { StateView } from '../../state/state-view.js'
 import { type PublishVerdict, publishClaims } from '../../trust/signature-check.js'
 import type { KnownCaller } from '../access/caller-check.js'
@@ -122,7 +121,7 @@ async function checkOwnerAndQuota(
       digest !== undefined && (version.file !== undefined || isNew(view)) ? [digest] : [],
     ) ??
     (isNew(view)
-      ? (view.owners.signerCountRefusal(id, signers) ?? checkQuota(view.quotas.use(id.namespace), sizeBytes))
+      ? (view.owners.signerCountRefusal(id, signers) ?? view.quotas.refusal(id, sizeBytes))
       : undefined)
   if (sizeBytes <= STALE_CHECK_BYTES_MAX) {
     await using view = await state.view({ consistency: 'stale' })

@@ -8,7 +8,7 @@ import { checkHolders } from '../blob/holders.js'
 import { checkNotCollected } from '../blob/shared-garbage.js'
 import { appendChanges } from '../change-feed.js'
 import type { CommandResult } from '../command-result.js'
-import { checkQuota, countBytes, readUse } from '../policy/quota.js'
+import { checkQuota, countBytes } from '../policy/quota.js'
 import { checkRulesIndex } from '../policy/rules-index.js'
 import { checkNotTakenDown } from '../takedown/takedowns.js'
 import { checkFile, readFiles, storeFile } from './files.js'
@@ -43,12 +43,12 @@ export function addFile(
     checkSignerCount(writer, found.facts, id, verifiedKeys, found.ownership) ??
     checkHolders(context, command) ??
     checkNotCollected(context, [file.sha256], leaseEndMs) ??
-    checkQuota(readUse(writer, id.namespace), file.sizeBytes, 0)
+    checkQuota(writer, id, file.sizeBytes, 0)
   if (refusal !== undefined) return refusal
   storeFile(context, id, files, command)
   writePackage(writer, changedNow(context, found.record))
   for (const key of verifiedKeys) keepKey(writer, key, { index, logTimeMs: counters.logTimeMs })
-  countBytes(writer, id.namespace, file.sizeBytes)
+  countBytes(writer, id, file.sizeBytes)
   appendChanges(context, [{ kind: 'fileAdded', id }], [file.sha256])
   return { type: 'registered', created: true, id, index, publishedAtMs: counters.logTimeMs }
 }

@@ -40,7 +40,8 @@ function checkNames({ clusterVersion }: ApplyContext, { namespace, name }: Owner
   else checkNormal(name, toRefName(name, namespace, `${field}.name`), `${field}.name`)
 }
 
-function checkNormal(given: string, normal: string, field: string): void {
+/** @throws INVALID_ARGUMENT */
+export function checkNormal(given: string, normal: string, field: string): void {
   if (given === normal) return
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',

@@ -12,7 +12,7 @@ import { checkHolders } from '../blob/holders.js'
 import { checkNotCollected } from '../blob/shared-garbage.js'
 import { appendChanges } from '../change-feed.js'
 import { type CommandResult, type RefusedResult, refusalOf, refused } from '../command-result.js'
-import { checkQuota, countVersion, QUOTA_CLUSTER_VERSION, readUse } from '../policy/quota.js'
+import { checkQuota, countVersion, QUOTA_CLUSTER_VERSION } from '../policy/quota.js'
 import { checkRulesIndex } from '../policy/rules-index.js'
 import { checkNotTakenDown, readTakedown } from '../takedown/takedowns.js'
 import { recordPublish } from '../transparency/record-event.js'
@@ -169,7 +169,7 @@ function checkNamespaceQuota(
   { metadata, content, file }: RegisterCommand,
 ): RefusedResult | undefined {
   if (clusterVersion < QUOTA_CLUSTER_VERSION) return undefined
-  return checkQuota(readUse(writer, metadata.id.namespace), (content ?? file)?.sizeBytes ?? 0)
+  return checkQuota(writer, metadata.id, (content ?? file)?.sizeBytes ?? 0)
 }
 
 function checkVersionCount(
@@ -241,8 +241,7 @@ function store(
     ],
     blobs.map(([digest]) => digest),
   )
-  if (clusterVersion >= QUOTA_CLUSTER_VERSION)
-    countVersion(writer, id.namespace, (content ?? file)?.sizeBytes ?? 0)
+  if (clusterVersion >= QUOTA_CLUSTER_VERSION) countVersion(writer, id, (content ?? file)?.sizeBytes ?? 0)
   recordPublish(context, version)
   if (file !== undefined) storeFile(context, id, [], { ...command, file })
   if (tagging !== undefined) recordTagging(context, record.ref, tagging)

@@ -49,8 +49,7 @@ export function withoutContent(
   const { readmeSha256, ...rest } = metadata
   if (content !== undefined) {
     removeBlobReference(writer, content.sha256)
-    if (clusterVersion >= QUOTA_CLUSTER_VERSION)
-      releaseBytes(writer, metadata.id.namespace, content.sizeBytes)
+    if (clusterVersion >= QUOTA_CLUSTER_VERSION) releaseBytes(writer, metadata.id, content.sizeBytes)
   }
   if (readmeSha256 !== undefined) removeBlobReference(writer, readmeSha256)
   removeIndexMetadata(writer, metadata.id)

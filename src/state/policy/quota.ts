@@ -1,11 +1,13 @@
 import type { Decoder } from '../../model/codec.js'
 import type { Quota, QuotaCommand } from '../../model/command.js'
 import { decodePackageId } from '../../model/metadata-codec.js'
-import { type Namespace, namespaceRuleOf } from '../../model/package-id.js'
+import { type Namespace, namespaceRuleOf, type PackageRef } from '../../model/package-id.js'
+import { isPrefixScope, namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import type { ApplyContext } from '../apply-context.js'
 import { type CommandResult, type RefusedResult, refusalOf, refused } from '../command-result.js'
 import { keys, ranges, successor, TABLE } from '../key-layout.js'
+import { checkNormal } from '../package/name-check.js'
 import { readVersion } from '../package/versions.js'
 import type { RangeReader } from '../range-reader.js'
 import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter } from '../stored-value.js'
@@ -48,42 +50,48 @@ function writeUse(writer: StateWriter, use: NamespaceUse): void {
   writer.put(keys.namespaceUse(scope), out.view())
 }
 
-/** Refuses one more version or file of this size if it would exceed the quota of its namespace (QUOTA_EXCEEDED). */
+/** Refuses one more version or file of this size if it would exceed a quota that covers its package (QUOTA_EXCEEDED). */
 export function checkQuota(
-  use: NamespaceUse,
+  reader: StateReader,
+  ref: PackageRef,
   sizeBytes: number,
   newVersions: 0 | 1 = 1,
 ): RefusedResult | undefined {
-  const { scope, bytes, versions, bytesMax, versionsMax } = use
-  const exceeds = (unit: string, used: number, offered: number, limit: number | undefined) =>
-    limit === undefined || used + offered <= limit
-      ? undefined
-      : exceeded(scope, { unit, used, offered, limit })
-  return (
-    (newVersions === 0 ? undefined : exceeds('versions', versions, 1, versionsMax)) ??
-    exceeds('bytes', bytes, sizeBytes, bytesMax)
-  )
+  for (const scope of namespacesOf(ref)) {
+    const { bytes, versions, bytesMax, versionsMax } = readUse(reader, scope)
+    const exceeds = (unit: string, used: number, offered: number, limit: number | undefined) =>
+      limit === undefined || used + offered <= limit
+        ? undefined
+        : exceeded(scope, { unit, used, offered, limit })
+    const refusal =
+      (newVersions === 0 ? undefined : exceeds('versions', versions, 1, versionsMax)) ??
+      exceeds('bytes', bytes, sizeBytes, bytesMax)
+    if (refusal !== undefined) return refusal
+  }
+  return undefined
 }
 
-/** Counts one more version in the namespace. */
-export function countVersion(writer: StateWriter, scope: QuotaScope, sizeBytes: number): void {
-  const before = readUse(writer, scope)
-  writeUse(writer, {
-    ...before,
-    bytes: before.bytes + sizeBytes,
-    versions: before.versions + 1,
-  })
+/** Counts one more version of a package. */
+export function countVersion(writer: StateWriter, ref: PackageRef, sizeBytes: number): void {
+  count(writer, ref, sizeBytes, 1)
 }
 
 /** Counts one more file of a version that is counted already. */
-export function countBytes(writer: StateWriter, scope: QuotaScope, sizeBytes: number): void {
-  releaseBytes(writer, scope, -sizeBytes)
+export function countBytes(writer: StateWriter, ref: PackageRef, sizeBytes: number): void {
+  count(writer, ref, sizeBytes, 0)
 }
 
 /** Counts the content of a version no longer. The version itself still counts: its record stays. */
-export function releaseBytes(writer: StateWriter, scope: QuotaScope, sizeBytes: number): void {
-  const before = readUse(writer, scope)
-  writeUse(writer, { ...before, bytes: before.bytes - sizeBytes })
+export function releaseBytes(writer: StateWriter, ref: PackageRef, sizeBytes: number): void {
+  count(writer, ref, -sizeBytes, 0)
+}
+
+/** Also prefixes without a quota count, so that one set later knows their use. */
+function count(writer: StateWriter, ref: PackageRef, bytes: number, versions: number): void {
+  for (const scope of namespacesOf(ref)) {
+    const before = readUse(writer, scope)
+    writeUse(writer, { ...before, bytes: before.bytes + bytes, versions: before.versions + versions })
+  }
 }
 
 /**
@@ -108,8 +116,11 @@ export function applyQuota(
   command: QuotaCommand,
 ): CommandResult {
   const { namespace, quota } = command
-  const refusal =
-    namespace === undefined ? undefined : refusalOf(() => namespaceRuleOf(clusterVersion)(namespace))
+  const rule = namespaceRuleOf(clusterVersion)
+  const refusal = refusalOf(() => {
+    if (namespace !== undefined)
+      checkNormal(namespace, toNamespaceOrPrefix(namespace, 'namespace', rule), 'namespace')
+  })
   if (refusal !== undefined) return refusal
   if (access !== undefined) return unsigned(access.admins)
   return { type: 'quotaSet', changed: writeQuota(writer, namespace, quota), index }
@@ -146,7 +157,8 @@ function exceeded(
   },
 ): RefusedResult {
   const { unit, used, offered, limit } = figures
-  const whose = scope === undefined ? 'the packages without a namespace' : `namespace ${scope}`
+  const kind = isPrefixScope(scope) ? 'prefix' : 'namespace'
+  const whose = scope === undefined ? 'the packages without a namespace' : `${kind} ${scope}`
   return refused({
     reason: 'QUOTA_EXCEEDED',
     field: 'metadata.id.namespace',
@@ -164,10 +176,18 @@ export class StoredQuotas {
   ) {}
 
   /** Use and quota of each namespace after the given one. Packages without a namespace come first, as one entry. */
-  list(after: { scope: QuotaScope } | undefined, limit: number): Promise<NamespaceUse[]> {
+  async list(after: { scope: QuotaScope } | undefined, limit: number): Promise<NamespaceUse[]> {
     const table = ranges.table(TABLE.namespaceUse)
     const from = after === undefined ? table.from : successor(keys.namespaceUse(after.scope))
-    return this.ranges.list({ ...table, from, limit }, (key, body) => decodeBody(key, body, decodeUse))
+    const read = await this.ranges.list({ ...table, from, limit }, (key, body) =>
+      decodeBody(key, body, decodeUse),
+    )
+    return read
+  }
+
+  /** Returns what apply would say to one more version or file. */
+  refusal(ref: PackageRef, sizeBytes: number, newVersions: 0 | 1 = 1): RefusedResult | undefined {
+    return checkQuota(this.reader, ref, sizeBytes, newVersions)
   }
 
   use(scope: QuotaScope): NamespaceUse {
