@@ -39,6 +39,7 @@ import { nodeRandom } from '../runtime/node-random.js'
 import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
 import { Semaphore } from '../runtime/semaphore.js'
 import { SideThread } from '../runtime/side-thread.js'
+import { withPrefixedNames } from '../search/prefixed-index.js'
 import type { SearchIndex } from '../search/search-index.js'
 import type { KeyValueStore } from '../state/key-value-store.js'
 import { LOCAL_NODE } from '../storage/registry-secret.js'
@@ -122,7 +123,8 @@ export function ownGarbage(
 
 /** Makes the context that the registry's operations need, for every kind of registry. */
 export function makeRegistryContext(sources: ContextParts, closers: Closers): MadeContext {
-  const { state, blobs, garbage, search, logger, metrics } = sources
+  const { state, blobs, garbage, logger, metrics } = sources
+  const search = withPrefixedNames(sources.search)
   const clock = nodeClock
   const random = nodeRandom
   const searchFeed = closers.use('search feed', new SearchFeed({ state, index: search, clock, logger }))

@@ -52,6 +52,11 @@ export function prefixOf(name: string | undefined): string | undefined {
   return PREFIXES.has(prefix) ? prefix : undefined
 }
 
+/** `pypi:requests` becomes `requests`. Other names stay. */
+export function withoutPrefix(name: string): string {
+  return name.slice(prefixOf(name)?.length)
+}
+
 /** Returns a name with a prefix as it is stored; undefined for other names. @throws INVALID_NAME */
 export function normalPrefixedName(text: string, field: string): string | undefined {
   const prefix = prefixOf(text)

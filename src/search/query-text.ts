@@ -1,5 +1,7 @@
+import { prefixOf } from '../model/name-prefix.js'
 import { SEARCH_FACETS, type SearchFacet } from '../model/search-facet.js'
 import { bareNamespace } from '../model/typed-namespace.js'
+import { INDEX_NAMESPACES } from './index-namespaces.js'
 import type { PackageTraits, SearchConditions } from './search-conditions.js'
 import { SEARCH_LIMITS } from './search-index.js'
 import { queryText } from './words.js'
@@ -9,6 +11,7 @@ import { queryText } from './words.js'
  * - `name:web`, `author:"Jane Doe"`, `deps:zlib` and the facets (`kind:`, `keyword:`, `license:` …, also in the plural) are
  *   qualifiers. Several values, by a comma or by another qualifier of the same name, are alternatives.
  * - `-word`, `-"two words"` and `-kind:tool` exclude.
+ * - `pypi:web` is the word `web` and the qualifier `pypi:*`, which means the packages of that format.
  * - All other text stays as it is, also `https://…`, `std::vec` and a qualifier without a value.
  */
 export interface QueryText {
@@ -55,7 +58,17 @@ export function parseQueryText(typed: string): QueryText {
   for (const [piece] of closeQuotes(text).matchAll(PIECE)) {
     const bare = piece.replace(EXCLUSION, '')
     const isExclusion = bare !== piece
-    const taken = (isExclusion ? excluded : required).take(bare) || (isExclusion && excluded.takeWord(bare))
+    const prefix = prefixOf(bare)
+    const name = bare.slice(prefix?.length).replace(/\*$/, '')
+    if (prefix !== undefined && !(isExclusion && name !== '')) {
+      ;(isExclusion ? excluded : required).take(`scope:"${INDEX_NAMESPACES.get(prefix)}"`)
+      qualifiers.push(`${isExclusion ? '-' : ''}${prefix}*`)
+      if (name !== '') words.push(name)
+      continue
+    }
+    const taken =
+      (isExclusion ? excluded : required).take(bare) ||
+      (isExclusion && excluded.takeWord(prefix ? name : bare))
     if (taken) qualifiers.push(piece)
     else words.push(piece)
   }

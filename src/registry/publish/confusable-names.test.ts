@@ -2,6 +2,14 @@ import { describe, expect, it } from 'vitest'
 import { parsePackageRef } from '../../model/package-id.js'
 import { isConfusable } from './confusable-names.js'
 
+it('Python names are compared with each other, without their prefix', () => {
+  const confusable = (a: string, b: string) => isConfusable(parsePackageRef(a), parsePackageRef(b))
+  expect(confusable('pypi:reqeusts', 'pypi:requests')).toBe(true)
+  expect(confusable('pypi:oauth-requests', 'pypi:requests-oauth')).toBe(true)
+  expect(confusable('pypi:six', 'pypi:sip')).toBe(false)
+  expect(confusable('pypi:lodash', 'pypilodash')).toBe(false)
+})
+
 describe('a confusable name', () => {
   it.each([
     ['lodahs', 'lodash', 'two neighbouring letters swapped'],

@@ -1,6 +1,7 @@
 import type { FacetsAnswer } from '../../interface/search-engine.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
+import { prefixOf, withoutPrefix } from '../../model/name-prefix.js'
 import {
   foldName,
   type PackageId,
@@ -54,7 +55,8 @@ export async function suggest(
   checkSearch(demand.text)
   const limit = limitOf(demand.limit, LIMITS.suggestionsDefault, LIMITS.suggestionsMax)
   const hidden = await catchUp(context, demand, options)
-  const { words: text } = parseQueryText(demand.text)
+  const typed = demand.text.trim()
+  const text = (prefixOf(typed) ?? '') + parseQueryText(typed).words
   const found = await context.search.suggest({ text, limit, hidden })
   const popular = await popularBeginningWith(context, typedName(text))
   await using view = await viewOf(context, found.appliedIndex, options)
@@ -70,7 +72,10 @@ async function popularBeginningWith(context: RegistryContext, prefix: string): P
   if (prefix === '') return []
   const popular = await context.lookAlikes.popular()
   return popular
-    .filter((ref) => foldName(ref.name).startsWith(prefix) || foldName(packageKey(ref)).startsWith(prefix))
+    .filter(
+      (ref) =>
+        foldName(withoutPrefix(ref.name)).startsWith(prefix) || foldName(packageKey(ref)).startsWith(prefix),
+    )
     .map(packageKey)
 }
 

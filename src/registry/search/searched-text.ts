@@ -2,7 +2,8 @@
  * A pasted command that installs packages. Its flags are removed, because they are not search
  * words.
  */
-const INSTALLING = /^\s*(?:\$\s+)?(?:npm|pnpm|yarn|bun|cargo|pip3?|ggen-market)\s+(?:i|install|add)\s+(?=\S)/
+const INSTALLING =
+  /^\s*(?:\$\s+)?(?:npm|pnpm|yarn|bun|cargo|(?:uv\s+)?pip3?|uv|poetry|pdm|ggen-market)\s+(?:i|install|add)\s+(?=\S)/
 const FLAG = /(?<=^|\s)-\S+/g
 
 /**

@@ -1,7 +1,8 @@
 import { isDebianVersion } from '../../archive/debian/debian-version.js'
 import type { PackageVersion } from '../../model/metadata.js'
+import { hasFiles, versionsOf } from '../../model/name-prefix.js'
+import type { PackageId } from '../../model/package-id.js'
 import type { PackageQuality, QualityPart } from '../../model/package-quality.js'
-import { isPrerelease, type Version } from '../../model/version.js'
 
 /** What the state knows about a package. All of it is replicated, so every node computes the same quality. */
 export interface QualitySignals {
@@ -89,7 +90,7 @@ const OWN_PARTS: readonly PartRule<QualitySignals['latest']>[] = [
   {
     name: 'stable',
     points: 7,
-    score: ({ metadata: { id } }) => share(isStable(id.version)),
+    score: ({ metadata: { id } }) => share(isStable(id)),
     advice: () => 'publish 1.0.0 or higher once users can rely on it',
   },
   {
@@ -162,8 +163,10 @@ export function ownQuality(latest: QualitySignals['latest']): number {
 }
 
 /** Debian's first number is an epoch, which says nothing about stability. */
-function isStable(version: Version): boolean {
-  return isDebianVersion(version) || !(version.startsWith('0.') || isPrerelease(version))
+function isStable(id: PackageId): boolean {
+  const { version } = id
+  if (!hasFiles(id) && isDebianVersion(version)) return true
+  return !(version.startsWith('0.') || versionsOf(id).isPrerelease(version))
 }
 
 function remainder({ deprecated }: QualitySignals['latest']): number {

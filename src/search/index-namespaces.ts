@@ -1,0 +1,4 @@
+import { PYPI_PREFIX } from '../model/name-prefix.js'
+
+/** The namespace under which the search index has the names with a prefix. It has no letter, so no word finds it, and no package has it. */
+export const INDEX_NAMESPACES: ReadonlyMap<string, string> = new Map([[PYPI_PREFIX, ':']])

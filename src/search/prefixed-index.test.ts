@@ -1,0 +1,67 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { searchDocument, upsert } from '../../test/conformance/search-index.js'
+import type { HistoryId } from '../model/node-id.js'
+import type { PackageKey } from '../model/package-id.js'
+import { nodeClock } from '../runtime/node-clock.js'
+import { MemorySearchIndex } from './memory-index.js'
+import { openNativeIndex } from './native-index.js'
+import { withPrefixedNames } from './prefixed-index.js'
+import { parseQueryText } from './query-text.js'
+
+const folder = mkdtempSync(join(tmpdir(), 'ggen-prefixed-'))
+const history = 'history-1' as HistoryId
+afterAll(() => rmSync(folder, { recursive: true }))
+
+it.each([
+  ['memory', async () => new MemorySearchIndex(nodeClock, history)],
+  ['native', () => openNativeIndex(folder, history)],
+])('the %s index finds a Python package by its own name', async (_, open) => {
+  await using index = withPrefixedNames(await open())
+  await index.rebuild(
+    (async function* () {
+      yield searchDocument('pypi:requests')
+    })(),
+    1,
+  )
+  const others = ['requests', 'acme/web', 'pypi:demo-pkg', 'pypi:a-b', 'a.b'].map((key) => upsert(key))
+  const user = upsert('pypi:requests-oauth', { dependencies: ['pypi:requests' as PackageKey] })
+  await index.apply([...others, user], 2)
+  await index.commit()
+  const search = async (typed: string) => {
+    const { words: text, conditions } = parseQueryText(typed)
+    return (await index.search({ text, conditions, limit: 10 })).hits
+  }
+  const keys = async (typed: string) => (await search(typed)).map(({ key }) => key)
+  const exact = async (typed: string) =>
+    (await search(typed)).flatMap((hit) => (hit.score > 1 ? hit.key : []))
+  expect(await exact('requests')).toEqual(['requests', 'pypi:requests'])
+  for (const typed of ['Demo.Pkg', 'demo__pkg', 'pypi:Demo.Pkg'])
+    expect(await exact(typed)).toEqual(['pypi:demo-pkg'])
+  expect(await exact('a.b')).toEqual(['a.b'])
+  expect(await keys('pypi:requests')).toEqual(['pypi:requests', 'pypi:requests-oauth'])
+  expect(await keys('requests -pypi:*')).toEqual(['requests'])
+  expect(await keys('reqeusts')).toContain('pypi:requests')
+  expect(await keys('pypi')).toEqual([])
+  expect(await keys('pypi:')).toHaveLength(4)
+  for (const typed of ['deps:requests', 'deps:pypi:requests'])
+    expect(await keys(typed)).toEqual(['pypi:requests-oauth'])
+
+  const suggested = async (text: string) => (await index.suggest({ text, limit: 10 })).keys
+  expect(await suggested('Demo.')).toEqual(['pypi:demo-pkg'])
+  expect(await suggested('requests-o')).toEqual(['pypi:requests-oauth'])
+  expect(await suggested('pypi:req')).toEqual(['pypi:requests', 'pypi:requests-oauth'])
+  expect(await suggested('py')).toEqual([])
+  const { facets } = await index.facets({ text: '', facets: ['namespaces'], limit: 10 })
+  expect(facets[0]?.values).toEqual([{ value: 'acme', count: 1 }])
+
+  const { next } = await index.search({ text: 'requests', limit: 2 })
+  await index.apply([{ type: 'remove', key: 'pypi:demo-pkg' as PackageKey }], 3)
+  expect((await index.search({ text: 'requests', limit: 2, after: next })).hits).toMatchObject([
+    { key: 'pypi:requests-oauth' },
+  ])
+  await index.commit()
+  expect(await keys('demo')).toEqual([])
+})
