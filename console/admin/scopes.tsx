@@ -1,3 +1,4 @@
+import { isPrefixScope } from '../../src/model/prefix-scope.js'
 import { ACCESS_MODES, type AccessMode } from '../../src/access/mode.js'
 import type { ShownAccount, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownAccessSettings } from '../../src/client/calls/people-calls.js'
@@ -92,15 +93,15 @@ function RestrictedPart({
   readonly accounts: readonly ShownAccount[]
 }) {
   const { nowMs } = useSite()
-  const namespace = scope.slice(0, -1)
+  const namespace = scope.replace(/\/$/, '')
   const readers = accounts.flatMap(({ name, roles, ended }) =>
     roles
-      .filter((role) => !ended && role.scope.startsWith(scope) && (role.untilMs ?? nowMs) >= nowMs)
+      .filter((role) => !ended && role.scope.startsWith(scope.replace(/\*$/, '')) && (role.untilMs ?? nowMs) >= nowMs)
       .map((role) => ({ ...role, name, members: accounts.filter(({ teams }) => teams.includes(name)) })),
   )
   return (
     <section>
-      <h2>@{namespace}</h2>
+      <h2>{isPrefixScope(scope) ? scope : `@${namespace}`}</h2>
       <Table
         columns={['Can read', 'Role', 'Expires', '']}
         empty="Only admins can read it. Add a reader."

@@ -11,7 +11,7 @@ const backup = (verb: string): Form => ({
 })
 
 /** Only a namespace can be restricted, so a plain word is one. */
-const namespaceOf = (scope = '') => (/^[^@/*]+$/.test(scope) ? `@${scope}` : scope)
+const namespaceOf = (scope = '') => (/^[^@/*:]+$/.test(scope) ? `@${scope}` : scope)
 
 const restrict = (verb: string): Form => ({
   commands: ({ scope }) => [['access', verb, namespaceOf(scope) || '@SCOPE']],

@@ -1,3 +1,4 @@
+import { formatNamespaceScope, isPrefixScope, toNamespaceOrPrefix } from '../../src/model/prefix-scope.js'
 import { EVERYWHERE, formatPolicyScope, type PolicyScope } from '../../src/access/policy-scope.js'
 import { REQUIRABLE } from '../../src/access/publish-rules.js'
 import type { NamespacePolicy } from '../../src/client/calls/policy-calls.js'
@@ -23,7 +24,7 @@ export async function readNamespaceSettings(
   typed: Typed,
   nowMs: number,
 ) {
-  const named = name === '_' || name === EVERYWHERE ? undefined : toNamespace(name)
+  const named = name === '_' || name === EVERYWHERE ? undefined : toNamespaceOrPrefix(name)
   const namespace: PolicyScope = name === EVERYWHERE ? EVERYWHERE : named
   const settings = await readSettings(caller, { namespace: named }, nowMs)
   const [listed, previewed] = await Promise.all([
@@ -42,13 +43,13 @@ export function NamespaceSettingsPage(props: Props) {
       ? 'the whole registry'
       : named === undefined
         ? 'packages without a namespace'
-        : `${named}/`
+        : formatNamespaceScope(named)
   const policy = policies.find((each) => each.namespace === namespace)
   return (
     <Layout title={`Settings of ${title}`} signsFor={settings.me.clusterId}>
       <h1 class="top-title">
         Settings of{' '}
-        {named === undefined ? (
+        {named === undefined || isPrefixScope(named) ? (
           title
         ) : (
           <Link to={namespacePage(named)} class="underlined">

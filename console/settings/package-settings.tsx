@@ -1,3 +1,4 @@
+import { formatNamespaceScope, namespacesOf } from '../../src/model/prefix-scope.js'
 import { rangeMatcher } from '../../src/client/deprecation-range.js'
 import { FORMATS, managerOf } from '../../src/format/format.js'
 import { MarketplaceError } from '../../src/model/error.js'
@@ -25,7 +26,7 @@ interface Props {
 
 export function PackageSettingsPage(props: Props) {
   const { data, settings } = props
-  const { namespace } = data.ref
+  const [namespace] = namespacesOf(data.ref)
   const { rights } = useSite()
   return (
     <PackageFrame data={data} part="settings" signsFor={settings.me.clusterId}>
@@ -51,7 +52,7 @@ export function PackageSettingsPage(props: Props) {
           <p>
             {namespace !== undefined ? (
               <>
-                These are in the <Link to={settingsPage(namespace)}>settings of {namespace}/</Link>, for its
+                These are in the <Link to={settingsPage(namespace)}>settings of {formatNamespaceScope(namespace)}</Link>, for its
                 owners.
               </>
             ) : rights.isAdmin ? (

@@ -3,6 +3,7 @@ import { type GatewayCaller, tokenMissing } from '../../src/gateway/callers.js'
 import { accountsIn } from '../../src/gateway/package-owners.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { OwnerScope } from '../../src/model/owner-scope.js'
+import { formatNamespaceScope, namespacesOf } from '../../src/model/prefix-scope.js'
 import { ifThere } from '../pages/package-data.js'
 import { rightsOf } from '../rights.js'
 import { powersIn } from './powers.js'
@@ -18,7 +19,10 @@ export async function readSettings({ client }: GatewayCaller, where: AccessScope
   const isSeparate = namespace !== undefined && byKey?.scope.name !== undefined && byKey.owners.length > 0
   const above = isSeparate ? ((await ifThere(client.listOwners({ namespace })))?.owners ?? []) : undefined
   const owners = byKey?.owners ?? []
-  const restricted = me.restrictedScopes?.some((each) => each.startsWith(`${namespace}/`))
+  const starts = namespacesOf(where).flatMap((each) => (each ? formatNamespaceScope(each) : []))
+  const restricted = me.restrictedScopes?.some(
+    (each) => each === scope || starts.some((start) => each.startsWith(start)),
+  )
   const rights = rightsOf(me.roles, nowMs)
   const powers = powersIn({ viewer: me.account, rights }, where, { owners, above, restricted })
   if (!powers.publishes && !powers.governs)

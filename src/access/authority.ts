@@ -2,6 +2,7 @@ import { isoTime } from '../model/duration.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
+import { namespacesOf } from '../model/prefix-scope.js'
 import { type AccessScope, coversScope, isWholeRegistry } from './access-scope.js'
 import type { AccessContext, AccessReader, Account, AccountKey, GrantedRole } from './access-store.js'
 import type { AccountName } from './account-name.js'
@@ -67,17 +68,30 @@ export function roleOfAccount(
   return highest(roles.filter((each) => holdsIn(context, each, scope)))
 }
 
-/** Below admin, a role in the whole registry gives nothing in a restricted scope. */
+/** Below admin, a role from outside gives nothing in a restricted scope: one in the whole registry, or in a shorter prefix. */
 function holdsIn({ book, nowMs }: AccessContext, role: GrantedRole, scope: AccessScope): boolean {
   if (!coversScope(role.scope, scope) || !isInForce(role, nowMs)) return false
-  return role.role === 'admin' || !isWholeRegistry(role.scope) || !isRestricted(book, scope)
+  return role.role === 'admin' || reaches(book, role.scope, scope)
 }
 
-export function isRestricted(
-  { settings }: Pick<AccessReader, 'settings'>,
-  { namespace }: AccessScope,
+/** Whether no restricted scope is between a scope and one that covers it. */
+export function reaches(
+  book: Pick<AccessReader, 'settings'>,
+  outer: AccessScope,
+  inner: AccessScope,
 ): boolean {
-  return namespace !== undefined && settings?.restricted?.includes(namespace) === true
+  const namespace = restrictionOf(book, inner)
+  return namespace === undefined || coversScope({ namespace }, outer)
+}
+
+export function isRestricted(book: Pick<AccessReader, 'settings'>, scope: AccessScope): boolean {
+  return restrictionOf(book, scope) !== undefined
+}
+
+/** Of restricted prefixes within each other, the longest one decides. */
+function restrictionOf({ settings }: Pick<AccessReader, 'settings'>, scope: AccessScope) {
+  const restricted = settings?.restricted
+  return restricted && namespacesOf(scope).find((each) => each !== undefined && restricted.includes(each))
 }
 
 /** Whether a scope is restricted, and the holder has no role for it. Then owning it by key gives nothing either. */

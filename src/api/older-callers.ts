@@ -1,12 +1,13 @@
 import type { Metadata } from '@grpc/grpc-js'
 import type { ApiMethod } from '../access/method-access.js'
+import { prefixOf } from '../model/name-prefix.js'
 import { NAMES_HEADER } from '../model/names-header.js'
 import { isNewNamespace, NPM_SCOPES_CLUSTER_VERSION } from '../model/package-id.js'
 
 /** Frequent methods whose answers name only the package of the request. Each call in `Calls` is filtered by itself. */
 const NEVER_LISTING: ReadonlySet<ApiMethod> = new Set(['Get', 'Download', 'Exists', 'Calls'])
 
-/** Returns an answer without the list entries in namespaces that its caller would throw on. The answer itself is not changed. */
+/** Returns an answer without the list entries with namespaces, prefixes and names that its caller would throw on. The answer itself is not changed. */
 export function readableBy<Response>(
   metadata: Pick<Metadata, 'get'>,
   method: ApiMethod,
@@ -19,7 +20,9 @@ export function readableBy<Response>(
   const { identities } = response as { identities: readonly { scope: string }[] }
   return {
     ...response,
-    identities: identities.filter(({ scope }) => !isNewNamespace(/^(.*)\//.exec(scope)?.[1])),
+    identities: identities.filter(
+      ({ scope }) => !hasFormat(scope) && !isNewNamespace(/^(.*)\//.exec(scope)?.[1]),
+    ),
   }
 }
 
@@ -32,7 +35,13 @@ function withoutNewNamespaces(value: unknown): unknown {
 /** Lists inside of an entry do not count: they lose their own entries. */
 function isInNewNamespace(value: unknown): boolean {
   if (!isMessage(value)) return false
-  return isNewNamespace(value.namespace as string | undefined) || Object.values(value).some(isInNewNamespace)
+  const { namespace, name } = value
+  if (isNewNamespace(namespace as string | undefined) || hasFormat(namespace) || hasFormat(name)) return true
+  return Object.values(value).some(isInNewNamespace)
+}
+
+function hasFormat(name: unknown): boolean {
+  return typeof name === 'string' && prefixOf(name) !== undefined
 }
 
 function isMessage(value: unknown): value is Readonly<Record<string, unknown>> {

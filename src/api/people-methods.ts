@@ -1,4 +1,5 @@
 import { toAccountName } from '../access/account-name.js'
+import { formatNamespaceScope } from '../model/prefix-scope.js'
 import { previewDeletion } from '../registry/access/deletion-preview.js'
 import { listInvitations, listTeams, readSettings } from '../registry/access/people.js'
 import type { RegistryContext } from '../registry/context.js'
@@ -55,7 +56,7 @@ export function peopleMethods(
       return {
         index,
         historyId,
-        restrictedScopes: (settings?.restricted ?? []).map((namespace) => `${namespace}/`),
+        restrictedScopes: (settings?.restricted ?? []).map(formatNamespaceScope),
         backupsConfirmed: settings?.backupsConfirmed === true,
         ssoRules: (settings?.ssoRules ?? []).map((rule) => ({
           issuer: rule.issuer,

@@ -4,6 +4,7 @@ import type { AccessMode } from '../access/mode.js'
 import { accountUntilMs } from '../access/people/membership.js'
 import { targetArguments } from '../access/takedown-change.js'
 import { MarketplaceError } from '../model/error.js'
+import { formatNamespaceScope } from '../model/prefix-scope.js'
 import { quietly } from '../model/quietly.js'
 import { changeAccess, listAccessChanges, listAccounts, whyRevoked } from '../registry/access/access.js'
 import { PasswordCheck } from '../registry/access/log-in.js'
@@ -81,10 +82,12 @@ export function trustService(
         invitation: key === undefined ? null : invitationToMessage(key),
         hidesPackages: caller?.visibility?.seesAll === false,
         restrictedScopes: [
-          ...(known?.restricted ?? []).flatMap((namespace) =>
-            known?.visibility.sees({ namespace }) ? [`${namespace}/`] : [],
-          ),
-          ...(known?.visibility.exceptions ?? []),
+          ...new Set([
+            ...(known?.restricted ?? []).flatMap((namespace) =>
+              known?.visibility.sees({ namespace }) ? [formatNamespaceScope(namespace)] : [],
+            ),
+            ...(known?.visibility.exceptions ?? []),
+          ]),
         ],
       }
     }),

@@ -1,5 +1,5 @@
 import { assertNever } from '../model/assert.js'
-import { toNamespace } from '../model/package-id.js'
+import { toNamespaceOrPrefix } from '../model/prefix-scope.js'
 import type { RegistryContext } from '../registry/context.js'
 import { type WatchDemand, type WatchEvent, watch } from '../registry/watch/watch.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
@@ -41,7 +41,7 @@ function demandOf(request: Received<'WatchRequest'>): WatchDemand {
     afterIndex: toCount(request.afterIndex, 'after_index'),
     historyId: textOrAbsent(request.historyId),
     includeExisting: request.includeExisting,
-    namespaces: request.namespaces.map((each, at) => toNamespace(each, `namespaces[${at}]`)),
+    namespaces: request.namespaces.map((each, at) => toNamespaceOrPrefix(each, `namespaces[${at}]`)),
     packages: request.packages.map((each, at) => packageRefFromMessage(each, `packages[${at}]`)),
     kinds: request.kinds.map((each, at) => changeKindFromMessage(each, `kinds[${at}]`)),
     progressMs: toCount(request.progressMs, 'progress_ms'),

@@ -10,6 +10,7 @@ import {
   toNamespace,
   toPackageName,
 } from './package-id.js'
+import { toNamespaceOrPrefix } from './prefix-scope.js'
 
 /** The scope of ownership: a package, or a whole namespace if there is no name. */
 export type OwnerScope = PackageRef | { readonly namespace: Namespace; readonly name?: undefined }
@@ -52,7 +53,7 @@ export function toOwnerScope(
       name: (namespace === '' ? toLoneName : toPackageName)(name, `${field}.name`),
     }
   }
-  if (namespace !== '') return { namespace: toNamespace(namespace, `${field}.namespace`) }
+  if (namespace !== '') return { namespace: toNamespaceOrPrefix(namespace, `${field}.namespace`) }
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field,

@@ -44,6 +44,13 @@ export function looksLikePrefix(text: string, rule: NamespaceRule = toNamespace)
   return rule !== toFirstNamespace && isPrefixScope(text) && text.includes('*')
 }
 
+/** Returns the normal form of a name with a format, which may end in a star. Undefined for other texts. */
+export function normalPattern(text: string): string | undefined {
+  // With a letter in place of the star, a pattern is a name.
+  const name = quietly(() => normalPrefixedName(text.replace(/\*$/, 'x'), 'name'))
+  return name && (text.endsWith('*') ? `${name.slice(0, -1)}*` : name)
+}
+
 /** Checks a namespace, or a prefix, which comes back in its normal form. @throws INVALID_NAME */
 export function toNamespaceOrPrefix(
   text: string,
@@ -52,10 +59,8 @@ export function toNamespaceOrPrefix(
 ): Namespace {
   const format = rule === toFirstNamespace ? undefined : prefixOf(text)
   if (format === undefined) return rule(text, field)
-  // With a letter in place of the star, a prefix is a name that it covers.
-  const name = text.endsWith('*') && quietly(() => normalPrefixedName(`${text.slice(0, -1)}x`, field))
-  const normal = (name ? `${name.slice(0, -1)}*` : '') as Namespace
-  if (name && namespacesOf({ name })[0] === normal) return normal
+  const normal = normalPattern(text) as Namespace | undefined
+  if (normal !== undefined && namespacesOf({ namespace: normal })[0] === normal) return normal
   throw new MarketplaceError({
     reason: 'INVALID_NAME',
     field,

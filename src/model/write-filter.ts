@@ -1,4 +1,5 @@
 import { foldName, splitAtVersion } from './package-id.js'
+import { normalPattern } from './prefix-scope.js'
 import { canonicalScope } from './typed-namespace.js'
 
 /** Which entries of the audit log to list. All conditions hold. An absent or empty one holds for every entry. */
@@ -42,7 +43,9 @@ export function matchesWrite(
   if (action && !` ${actionInWords(write.action)} `.includes(` ${actionInWords(action)} `)) return false
   if (!scope) return true
   const plain = (text: string) => foldName(text.replace(/^@/, ''))
-  const wanted = plain(canonicalScope(scope))
+  const pattern = normalPattern(scope)
+  if (pattern?.endsWith('*')) return write.scope?.startsWith(pattern.slice(0, -1)) === true
+  const wanted = pattern ?? plain(canonicalScope(scope))
   const found = plain(`${write.scope ?? ''}${OF_NAMESPACE.includes(write.action) ? '/' : ''}`)
   return wanted.endsWith('/') ? found.startsWith(wanted) : [found, splitAtVersion(found).ref].includes(wanted)
 }

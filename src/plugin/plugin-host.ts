@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { hasReason, MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
+import { namespacesOf } from '../model/prefix-scope.js'
 import type { Logger } from '../runtime/logger.js'
 import type {
   HookName,
@@ -244,10 +245,12 @@ function partOf<Input extends HookTypes[HookName]['input']>(
   namespaces: readonly string[],
 ): Input | undefined {
   if (namespaces.length === 0) return input
-  if ('id' in input) return namespaces.includes(input.id.namespace ?? '/') ? input : undefined
+  const isFor = (ref: { namespace?: string; name?: string }) =>
+    namespacesOf(ref).some((each) => namespaces.includes(each ?? '/'))
+  if ('id' in input) return isFor(input.id) ? input : undefined
   if (!('packages' in input)) return input
   const packages = input.packages.filter(({ name }) =>
-    namespaces.includes(name.includes('/') ? name.slice(0, name.indexOf('/')) : '/'),
+    isFor(name.includes('/') ? { namespace: name.slice(0, name.indexOf('/')) } : { name }),
   )
   return packages.length === 0 ? undefined : { ...input, packages }
 }

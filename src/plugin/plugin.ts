@@ -26,6 +26,8 @@ export interface PluginVersion {
     readonly kind: string
     readonly originalRequirement?: string
   }[]
+  /** The file that is about to be added, if the version has files. Hash and size are its own. */
+  readonly fileName?: string
   /** Absent on a version without content. */
   readonly contentHash?: { readonly algorithm: string; readonly digest: string }
   /** Absent if it is not known yet. */

@@ -84,10 +84,15 @@ export class PackageTexts {
   /** Returns a copy without some packages. */
   without({ namespaces, exceptions }: HiddenPackages): PackageTexts {
     const copy = new PackageTexts()
+    const starts = namespaces.map((each) => (each.endsWith('*') ? each.slice(0, -1) : `${each}/`))
     for (const [key, { document, foldedName }] of this.packages) {
-      const namespace = key.slice(0, Math.max(0, key.indexOf('/')))
-      if (!namespaces.includes(namespace) || exceptions.includes(`${namespace}/${foldedName}`))
-        copy.put(document)
+      const folded = key.slice(0, key.indexOf('/') + 1) + foldedName
+      const excepted = exceptions.filter((each) =>
+        each.endsWith('*') ? folded.startsWith(each.slice(0, -1)) : each === folded,
+      )
+      const hides = (start: string) =>
+        folded.startsWith(start) && !excepted.some((each) => each.startsWith(start))
+      if (!starts.some(hides)) copy.put(document)
     }
     return copy
   }

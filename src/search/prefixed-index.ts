@@ -4,7 +4,7 @@ import { quietly } from '../model/quietly.js'
 import { typedName } from '../model/typed-name.js'
 import { INDEX_NAMESPACES } from './index-namespaces.js'
 import { nameOf } from './memory-texts.js'
-import type { HidingQuery, SearchDocument, SearchHit, SearchIndex } from './search-index.js'
+import type { HiddenPackages, HidingQuery, SearchDocument, SearchHit, SearchIndex } from './search-index.js'
 
 const PREFIXES = new Map([...INDEX_NAMESPACES].map(([prefix, namespace]) => [namespace, prefix]))
 
@@ -38,10 +38,24 @@ function respelled(text: string): PackageKey[] {
   return names.flatMap((name) => (name === undefined ? [] : indexKey(name)))
 }
 
+const HIDDEN = new WeakMap<HiddenPackages, HiddenPackages>()
+
+/** Names what a query hides by keys of the index. The same lists give the same object, which the index caches by. */
+function hiding<Query extends HidingQuery>(query: Query): Query {
+  const { hidden } = query
+  if (hidden === undefined) return query
+  if (!HIDDEN.has(hidden))
+    HIDDEN.set(hidden, {
+      namespaces: hidden.namespaces.map(indexKey),
+      exceptions: hidden.exceptions.map(indexKey),
+    })
+  return { ...query, hidden: HIDDEN.get(hidden) }
+}
+
 /** Makes an index find names such as `pypi:requests` by what follows the prefix, in any spelling. */
 export function withPrefixedNames(index: SearchIndex): SearchIndex {
   const first = async (text: string, { hidden }: HidingQuery) =>
-    (await index.suggest({ text, limit: 1, hidden })).keys[0]
+    (await index.suggest(hiding({ text, limit: 1, hidden }))).keys[0]
   /** Returns the name that a text means, unless a package has the text itself for its name. */
   const meant = async (text: string, query: HidingQuery) => {
     for (const key of respelled(text)) {
@@ -69,21 +83,21 @@ export function withPrefixedNames(index: SearchIndex): SearchIndex {
     },
     async search(query) {
       const after = query.after && { ...query.after, key: indexKey(query.after.key) }
-      const found = await index.search({ ...query, text: await meant(query.text, query), after })
+      const found = await index.search({ ...hiding(query), text: await meant(query.text, query), after })
       return { ...found, hits: found.hits.map(storedHit), ...(found.next && { next: storedHit(found.next) }) }
     },
     async suggest(query) {
       const prefix = prefixOf(query.text) ?? ''
       // With a letter after it, the beginning of a name is a name.
       const others = respelled(`${query.text.slice(prefix.length)}x`).map((key) => key.slice(0, -1))
-      const found = await index.suggest({ ...query, text: indexKey(query.text) })
+      const found = await index.suggest({ ...hiding(query), text: indexKey(query.text) })
       const keys = new Set(found.keys)
       for (const text of others)
-        for (const key of (await index.suggest({ ...query, text })).keys) keys.add(key)
+        for (const key of (await index.suggest({ ...hiding(query), text })).keys) keys.add(key)
       return { ...found, keys: [...keys].slice(0, query.limit).map(storedKey) }
     },
     async facets(query) {
-      const found = await index.facets({ ...query, text: await meant(query.text, query) })
+      const found = await index.facets({ ...hiding(query), text: await meant(query.text, query) })
       const facets = found.facets.map(({ facet, values }) => ({
         facet,
         values: facet === 'namespaces' ? values.filter(({ value }) => !PREFIXES.has(value)) : values,
@@ -91,10 +105,10 @@ export function withPrefixedNames(index: SearchIndex): SearchIndex {
       return { ...found, facets }
     },
     async similar(query) {
-      const found = await index.similar({ ...query, document: indexDocument(query.document) })
+      const found = await index.similar({ ...hiding(query), document: indexDocument(query.document) })
       return { ...found, hits: found.hits.map(storedHit) }
     },
-    correct: (query) => index.correct(query),
+    correct: (query) => index.correct(hiding(query)),
     commit: () => index.commit(),
     waitFor: (minIndex, waitMs) => index.waitFor(minIndex, waitMs),
     setPopularity: (packages) => index.setPopularity(packages),

@@ -50,8 +50,9 @@ export type SearchFilter = { readonly [Facet in SearchFacet]?: readonly string[]
 
 /** Packages that a query treats as absent: they are not found, and count in no score or correction. */
 export interface HiddenPackages {
+  /** With a star at its end, an entry stands for all keys that begin so. */
   readonly namespaces: readonly string[]
-  /** Packages in these that are visible all the same, by `foldedKey`. */
+  /** Packages in these that are visible all the same, by `foldedKey`, or with a star. A star lifts only the entries that are shorter. */
   readonly exceptions: readonly string[]
 }
 

@@ -7,6 +7,7 @@ import type { KeyId } from '../model/metadata.js'
 import { versionsOf } from '../model/name-prefix.js'
 import type { NodeId } from '../model/node-id.js'
 import { foldName, type Namespace, type PackageName, type PackageRef } from '../model/package-id.js'
+import { isPrefixScope } from '../model/prefix-scope.js'
 import type { UpstreamVersionId } from '../model/upstream-package.js'
 import { type Version, versionIdentity } from '../model/version.js'
 import { cutBytes } from './byte-pool.js'
@@ -410,8 +411,13 @@ export const ranges = {
   table: (table: Table): KeyRange => ({ from: Uint8Array.of(table), to: Uint8Array.of(table + 1) }),
   /** Everything that begins with these bytes. */
   prefix: (prefix: Uint8Array): KeyRange => ({ from: prefix, to: endOf(prefix) }),
+  /** The packages of a namespace or a prefix. */
   packagesOf: (namespace: string): KeyRange =>
-    ranges.prefix(builder.of(TABLE.package).text(namespace).finish()),
+    ranges.prefix(
+      isPrefixScope(namespace)
+        ? builder.of(TABLE.package).text('').text(namespace.slice(0, -1)).finish().slice(0, -2)
+        : builder.of(TABLE.package).text(namespace).finish(),
+    ),
   packageDays: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.downloadDays, 2)),
   author: (folded: string): KeyRange => ranges.prefix(builder.of(TABLE.author).text(folded).finish()),
   accounts: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.access, ACCESS.account)),

@@ -172,6 +172,12 @@ export class StateView implements AsyncDisposable {
     return hasFiles(id) ? readFiles(this.#reader, id) : []
   }
 
+  /** Whether a version exists, and has this file if one is given. */
+  has(id: PackageId, file?: Pick<ReleaseFile, 'name' | 'sha256'>): boolean {
+    if (file === undefined) return this.version(id) !== undefined
+    return this.files(id).some(({ name, sha256 }) => name === file.name && sha256 === file.sha256)
+  }
+
   npmManifest(id: PackageId): string | undefined {
     return readNpmManifest(this.#reader, id)
   }
@@ -217,7 +223,8 @@ export class StateView implements AsyncDisposable {
   }
 
   get quotas(): StoredQuotas {
-    return new StoredQuotas(this.#reader, this.#ranges)
+    const hiding = this.source && { hidden: this.visibility.hidden, all: this.source.#reader }
+    return new StoredQuotas(this.#reader, this.#ranges, hiding)
   }
 
   get blobs(): StoredBlobs {
@@ -316,13 +323,14 @@ export class StateView implements AsyncDisposable {
     return countDependents(this.#ranges)
   }
 
-  /** The newest publishes first; only those at log indexes below `before`. */
+  /** The newest publishes, or added files, first; only those at log indexes below `before`. */
   async listRecent(
     before: number | undefined,
     limit: number,
+    kind: 'recent' | 'recentFile' = 'recent',
   ): Promise<{ readonly id: PackageId; readonly publishedIndex: number }[]> {
-    const table = ranges.table(TABLE.recent)
-    const to = before === undefined ? table.to : keys.recent(before)
+    const table = ranges.table(TABLE[kind])
+    const to = before === undefined ? table.to : keys[kind](before)
     return this.#ranges.list({ from: table.from, to, reverse: true, limit }, (key, body) => {
       const view = new DataView(key.buffer, key.byteOffset, key.length)
       const publishedIndex = view.getUint32(1) * 0x1_0000_0000 + view.getUint32(5)

@@ -10,9 +10,11 @@ export type PairFilter = (key: Uint8Array, body: Uint8Array) => boolean
 
 /** Leaves out all that the state stores about hidden packages and namespaces. The keys are those of `key-layout.ts`. */
 export function visiblePairs(visibility: Visibility): PairFilter {
-  const sees = (key: Uint8Array, at: number) => key[at] === 0 || visibility.sees(scopeAt(key, at))
+  const sees = (key: Uint8Array, at: number) => visibility.sees(scopeAt(key, at))
   // The owners and rules of a namespace hold for each package in it.
   const knows = (key: Uint8Array, at: number) => visibility.seesPartOf(scopeAt(key, at).namespace)
+  const seesName = (key: Uint8Array, at: number) =>
+    visibility.sees({ name: asciiOf(key, at, key.length - 2) as PackageName })
   return (key, body) => {
     switch (key[0]) {
       case TABLE.package:
@@ -36,7 +38,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.policy:
         return knows(key, 1)
       case TABLE.owner:
-        return key[1] === 1 ? knows(key, 2) : key[1] === 2 || sees(key, 2)
+        return key[1] === 1 ? knows(key, 2) : key[1] === 2 ? seesName(key, 2) : sees(key, 2)
       case TABLE.recent:
       case TABLE.recentFile:
         return visibility.sees(decodeBody(key, body, decodePackageId))
@@ -49,7 +51,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
 /** Reads a namespace, and the name after it if the key has one. */
 function scopeAt(key: Uint8Array, at: number): AccessScope {
   const next = afterText(key, at)
-  const namespace = asciiOf(key, at, next - 2) as Namespace
+  const namespace = (asciiOf(key, at, next - 2) || undefined) as Namespace | undefined
   if (next === key.length) return { namespace }
   return { namespace, name: asciiOf(key, next, afterText(key, next) - 2) as PackageName }
 }

@@ -88,6 +88,40 @@ test('namespaces with . or _ are refused as the release refuses them, and accept
   expect(await written(machines, entries)).toEqual(await written(releasedMachines, entries))
 })
 
+test('prefixes and names with a format are refused in every scope as the release refuses them', async () => {
+  const untilMs = 4_000_000_000_000
+  const hook = { action: 'setWebhook', webhook: 'hook', url: 'https://example.com', events: [] }
+  const log = new Log().configuration().command(raise(RELEASED_VERSION))
+  let request = 0
+  const texts = [
+    'pypi:*',
+    'pypi:acme-*',
+    'pypi:Acme_*',
+    'pypi:acme*',
+    'pypi:acme',
+    'pypi:acme-*/',
+    '@pypi:acme',
+  ] as never[]
+  for (const namespace of texts)
+    log.command({ type: 'setQuota', requestId: requestId(++request), namespace, quota: { versionsMax: 5 } })
+  log.command(access(changes.claim('anna'), 'anna', { request: ++request }))
+  for (const text of texts) {
+    const [namespace, scope] = [text, { name: text }]
+    for (const change of [
+      { ...changes.grant('anna', 'owner'), scope },
+      { ...changes.token('anna', 'token', '*', untilMs), scope },
+      { ...hook, scope, secretSha256: '0'.repeat(64) },
+      { action: 'setQuota', namespace, quota: { versionsMax: 9 } },
+      { action: 'setPolicy', namespace, signersMin: 2 },
+    ])
+      log.command(access(change as AccessChange, 'anna', { request: ++request }))
+  }
+  const { results } = (await machines.StateMachine.open(new MemoryKeyValueStore())).apply(log.entries)
+  const refusals = results.flatMap(({ result }) => (result?.type === 'refused' ? [result.reason] : []))
+  expect(refusals).toEqual(Array(request - 1).fill('INVALID_NAME'))
+  expect(await written(machines, log.entries)).toEqual(await written(releasedMachines, log.entries))
+})
+
 test('random logs, with their refusals, give the keys and values that the release writes', async () => {
   await fc.assert(
     fc.asyncProperty(histories, async (history) => {

@@ -209,6 +209,7 @@ test("new changes wait for the upgrade, and a reader's token from before it stil
       ...['invite cy', 'invite --list', 'team create web', 'team list', 'sso show', 'access restrict @acme'],
       ...['token create ci --service', 'token create ci --backup', 'access grant bob reader @acme'],
       ...['access backups', 'access backups deny bob', 'access backups confirm --yes'],
+      ...['access grant bob publisher pypi:acme-*', 'cluster quota pypi:* --versions 5'],
     ])
       expect.soft((await present('admin', line)).json.error, line).toMatchObject(outdated)
     await done(present('admin', 'doctor'))

@@ -2,7 +2,7 @@ import { assert } from '../../model/assert.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
-import { isWholeRegistry, sameScope } from '../access-scope.js'
+import { formatAccessScope, isWholeRegistry, sameScope } from '../access-scope.js'
 import type { Account } from '../access-store.js'
 import type { AccountName } from '../account-name.js'
 import { type ChangeMaker, checkPlace } from '../change-maker.js'
@@ -159,7 +159,7 @@ function restrict(
   if (action === 'unrestrictScope') return maker.changed((settings) => ({ ...settings, restricted: others }))
   if (backupsConfirmed !== true)
     throw notAllowed(
-      `${namespace}/ cannot be restricted while every account from before the upgrade can take a backup`,
+      `${formatAccessScope(scope)} cannot be restricted while every account from before the upgrade can take a backup`,
       'choose who keeps that right with `ggen-market access backups`',
     )
   if (others.length >= LIMITS.restrictedScopesMax)

@@ -1,5 +1,6 @@
 import { foldedKey, type Namespace, type PackageRef } from '../../model/package-id.js'
-import type { AccessScope } from '../access-scope.js'
+import { isPrefixScope, namespacesOf, normalPattern } from '../../model/prefix-scope.js'
+import { type AccessScope, formatAccessScope } from '../access-scope.js'
 import type { AccessContext } from '../access-store.js'
 import { isHiddenFrom, type KeyHolder } from '../authority.js'
 
@@ -8,8 +9,8 @@ export class Visibility {
   #lists: { readonly namespaces: readonly string[]; readonly exceptions: readonly string[] } | undefined
 
   /**
-   * @param hidden restricted namespaces in which the caller has no role
-   * @param exceptions packages in those that it has a role for, by `foldedKey`
+   * @param hidden restricted namespaces and prefixes in which the caller has no role
+   * @param exceptions packages in those that it has a role for, by `foldedKey`, and longer prefixes
    */
   constructor(
     readonly hidden: ReadonlySet<Namespace>,
@@ -26,19 +27,32 @@ export class Visibility {
     return this.#lists
   }
 
-  /** Whether it can read a package, or all of a namespace. */
-  sees({ namespace, name }: AccessScope): boolean {
-    if (namespace === undefined || !this.hidden.has(namespace)) return true
-    return name !== undefined && this.exceptions.has(foldedKey({ namespace, name }))
+  /** Whether it can read a package, or a namespace. A prefix that it can read may have hidden ones inside. */
+  sees(scope: AccessScope): boolean {
+    if (this.seesAll) return true
+    for (const namespace of namespacesOf(scope)) {
+      if (namespace === undefined) break
+      if (this.hidden.has(namespace))
+        return scope.name !== undefined && this.exceptions.has(foldedKey(scope as PackageRef))
+      if (isPrefixScope(namespace) && this.exceptions.has(namespace)) break
+    }
+    return true
   }
 
   /** Whether it can read a namespace, or a package in it. */
   seesPartOf(namespace: Namespace | undefined): boolean {
-    return this.sees({ namespace }) || [...this.exceptions].some((key) => key.startsWith(`${namespace}/`))
+    if (namespace === undefined || this.sees({ namespace })) return true
+    const start = isPrefixScope(namespace) ? namespace.slice(0, -1) : `${namespace}/`
+    return [...this.exceptions].some((key) => key.startsWith(start))
   }
 
-  /** The same as {@link sees}, for a scope, a package or a pattern of names as people and npm write them: `acme/`, `@acme/web`, `@acme/*`. */
+  /**
+   * The same as {@link sees}, for a scope, a package or a pattern of names as people and npm write them: `acme/`, `@acme/web`, `@acme/*`,
+   * `pypi:Acme_*`.
+   */
   seesNamed(text: string): boolean {
+    const withFormat = normalPattern(text.replace(/^@|[@/].*/g, ''))
+    if (withFormat !== undefined) return this.sees({ name: withFormat } as AccessScope)
     const [, namespace, name] = /^@?([^/]+)\/([^@]*)/.exec(text) ?? []
     return this.sees({ namespace: namespace?.toLowerCase(), name } as AccessScope)
   }
@@ -52,11 +66,10 @@ export function visibilityOf(context: AccessContext, holder: KeyHolder | undefin
   const isHidden = (scope: AccessScope) => holder === undefined || isHiddenFrom(context, holder, scope)
   const hidden = new Set(restricted.filter((namespace) => isHidden({ namespace })))
   if (hidden.size === 0) return SEES_ALL
+  const closed = new Visibility(hidden, new Set())
   const exceptions = [holder?.key?.token, ...(holder?.roles ?? [])].flatMap((each) => {
-    const { namespace, name } = each?.scope ?? {}
-    if (namespace === undefined || name === undefined || !hidden.has(namespace)) return []
-    const ref: PackageRef = { namespace, name }
-    return isHidden(ref) ? [] : [foldedKey(ref)]
+    if (each === undefined || closed.sees(each.scope) || isHidden(each.scope)) return []
+    return each.scope.name === undefined ? formatAccessScope(each.scope) : foldedKey(each.scope as PackageRef)
   })
   return new Visibility(hidden, new Set(exceptions))
 }

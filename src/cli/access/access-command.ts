@@ -8,6 +8,7 @@ import { ROLES } from '../../access/role.js'
 import type { ShownAccount } from '../../client/calls/access-answers.js'
 import { allEntries } from '../../client/pages.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
+import { prefixOf } from '../../model/name-prefix.js'
 import { absent } from '../../runtime/absent.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
@@ -189,7 +190,12 @@ async function grant(
   context.output.result({ account: name, ...shown, ...(keyId && { keyId }), changed, index }, [
     `${name}: ${formatRoles([{ ...shown, role }])}${changed ? '' : ' (nothing changed)'}`,
   ])
-  if (scope.namespace === undefined && scope.name !== undefined && !context.output.json)
+  if (
+    scope.namespace === undefined &&
+    scope.name !== undefined &&
+    !prefixOf(scope.name) &&
+    !context.output.json
+  )
     context.output.note(`${scope.name} is one package. If you mean a namespace, write it with @`)
 }
 

@@ -1,5 +1,6 @@
 import { type AccessScope, parseAccessScope } from '../../access/access-scope.js'
 import { MarketplaceError } from '../../model/error.js'
+import { prefixOf } from '../../model/name-prefix.js'
 import { quoted } from '../../model/quoted.js'
 import { canonicalScope } from '../../model/typed-namespace.js'
 
@@ -13,7 +14,9 @@ export function parseScopeArgument(text: string, field: string): AccessScope {
       reason: error.reason,
       field,
       message: `the scope ${quoted(text)} is not valid: ${error.message}`,
-      help: 'use a package (acme/web, zlib), a namespace (@acme or acme/) or * for the whole registry',
+      help: prefixOf(text)
+        ? error.help
+        : 'use a package (acme/web, zlib), a namespace (@acme or acme/) or * for the whole registry',
       cause: error,
     })
   }

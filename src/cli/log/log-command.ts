@@ -7,7 +7,8 @@ import { checkPublisher, findTrustChain } from '../../install/publisher-check.js
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatOwnerScope } from '../../model/owner-scope.js'
-import { formatPackageId, type PackageId, packageKey, toNamespace } from '../../model/package-id.js'
+import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
+import { namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
 import { OpensslVerifier } from '../../trust/openssl-verifier.js'
 import { publishForm, signedFormSha256 } from '../../trust/signed-form.js'
@@ -117,7 +118,7 @@ async function proveInstalled(
 }
 
 async function watch(context: CommandContext, name: string | undefined): Promise<void> {
-  const namespace = name === undefined ? undefined : toNamespace(bareNamespace(name), 'NAMESPACE')
+  const namespace = name === undefined ? undefined : toNamespaceOrPrefix(bareNamespace(name), 'NAMESPACE')
   const { output } = context
   await context.withCluster(async (client) => {
     let size = sizeOf(await newest(context, client))
@@ -132,7 +133,7 @@ async function watch(context: CommandContext, name: string | undefined): Promise
       for await (const entry of client.log.entries(log, size)) entries.push(entry)
       size = sizeOf(log)
       for (const { position, event } of entries)
-        if (namespace === undefined || namespaceOf(event) === namespace)
+        if (namespace === undefined || namespacesOf(placeOf(event)).includes(namespace))
           output.result(formatEntry(position, event), [lineOf(event)])
     }
   })
@@ -177,10 +178,12 @@ function sizeOf({ note }: KnownLog): number {
   return parseCheckpoint(note)?.head.size ?? 0
 }
 
-function namespaceOf(event: RegistryEvent): string | undefined {
-  if ('id' in event) return event.id.namespace
-  if ('package' in event) return event.package.namespace
-  return 'scope' in event ? event.scope.namespace : undefined
+function placeOf(event: RegistryEvent): { readonly namespace?: string; readonly name?: string | undefined } {
+  if ('id' in event) return event.id
+  if ('package' in event) return event.package
+  // The text of an added file is `addFile NAME@VERSION …`.
+  if ('change' in event) return { name: event.change.split(/[ @]/)[1] }
+  return 'scope' in event ? event.scope : {}
 }
 
 function subjectOf(event: RegistryEvent): string {

@@ -1,10 +1,12 @@
+import { formatAccessScope } from '../../access/access-scope.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { bytesToHex } from '../../model/codec.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
-import { formatOwnerScope, type OwnerScope } from '../../model/owner-scope.js'
+import type { OwnerScope } from '../../model/owner-scope.js'
 import { ownerNamesOf } from '../../model/package-description.js'
-import { parsePackageRef, toNamespace } from '../../model/package-id.js'
+import { parsePackageRef } from '../../model/package-id.js'
+import { looksLikePrefix, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import { typedNamespace } from '../../model/typed-namespace.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import type { Signer } from '../../trust/signer.js'
@@ -110,7 +112,7 @@ async function ownerList(context: CommandContext, name: string, options: StaleOp
       ({ name, scope, hasMembers }) => `  ${hasMembers ? 'team ' : ''}${name}  by role in ${scope}`,
     ),
   ]
-  const nobody = `no key owns ${formatOwnerScope(scope)}; \`ggen-market access list\` shows who has a role there`
+  const nobody = `no key owns ${formatAccessScope(scope)}; \`ggen-market access list\` shows who has a role there`
   context.output.result(
     {
       scope: formatScope(answer.scope),
@@ -121,7 +123,7 @@ async function ownerList(context: CommandContext, name: string, options: StaleOp
     lines.length === 0
       ? [nobody]
       : [
-          `owners of ${formatOwnerScope(scope)}${inherited ? ` (those of the namespace ${answer.scope.namespace})` : ''}:`,
+          `owners of ${formatAccessScope(scope)}${inherited ? ` (those of the namespace ${answer.scope.namespace})` : ''}:`,
           ...lines,
         ],
   )
@@ -145,7 +147,7 @@ async function change(
   context.output.result(
     { scope: formatScope(scope), owner, owners, changed: receipt.changed, index: receipt.index },
     [
-      `owners of ${formatOwnerScope(scope)}: ${ownerNamesOf(after).join(', ')}${receipt.changed ? '' : ' (nothing changed)'}`,
+      `owners of ${formatAccessScope(scope)}: ${ownerNamesOf(after).join(', ')}${receipt.changed ? '' : ' (nothing changed)'}`,
     ],
   )
 }
@@ -167,12 +169,12 @@ function toldOfScope({ namespace, name }: OwnerScope, error: unknown): never {
   throw new MarketplaceError({ reason: error.reason, field: 'SCOPE', ...told, cause: error })
 }
 
-/** `NAME`, `NAMESPACE/NAME`, or `NAMESPACE/` for a whole namespace. */
+/** `NAME`, `NAMESPACE/NAME`, `NAMESPACE/` for a whole namespace, or a prefix. */
 function parseScope(text: string): OwnerScope {
-  const namespace = typedNamespace(text)
+  const namespace = looksLikePrefix(text) ? text : typedNamespace(text)
   return namespace === undefined
     ? parsePackageRef(text, 'SCOPE')
-    : { namespace: toNamespace(namespace, 'SCOPE') }
+    : { namespace: toNamespaceOrPrefix(namespace, 'SCOPE') }
 }
 
 function formatScope(scope: OwnerScope): Record<string, string> {

@@ -1,10 +1,15 @@
-import type { AccessChange } from '../../access/access-change.js'
+import { type AccessChange, accessArguments } from '../../access/access-change.js'
 import { CLUSTER_VERSION } from '../../model/command.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
+import { prefixOf } from '../../model/name-prefix.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 
 /** Whether an older cluster version refuses a change in this way. Members store and hash their refusals, so those cannot say why. */
 export function isTooNew(error: unknown, change: AccessChange): boolean {
+  if (hasReason(error, 'INVALID_NAME'))
+    return Object.values(accessArguments(change))
+      .flatMap((value) => String(value).split(','))
+      .some(prefixOf)
   if (!hasReason(error, 'INVALID_ARGUMENT')) return false
   if (change.action === 'grantRole') return change.role === 'reader' && error.field === 'arguments.scope'
   return error.field === 'action' || error.field === 'arguments.backup'

@@ -7,6 +7,7 @@ import { type Received, required } from '../../wire/message.js'
 import { requestIdToMessage } from '../../wire/request-options.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
+import { explainedByVersion, isTooNew } from './outdated-members.js'
 import { listToMessage, pageOf } from './paging.js'
 
 /** Usage and quota of a namespace. An absent bound means no limit. */
@@ -45,7 +46,11 @@ export class QuotaCalls {
       ...quota,
       requestId: requestIdToMessage(newRequestId(caller.random)),
     }
-    const answer = await caller.write('cluster', 'setQuota', request)
+    const answer = await caller.write('cluster', 'setQuota', request).catch(async (error: unknown) => {
+      throw isTooNew(error, { action: 'setQuota', namespace, quota })
+        ? await explainedByVersion(caller, error)
+        : error
+    })
     const { changed, index, historyId } = answer
     return { changed, quota: quotaFromMessage(required(answer.quota, 'quota')), index, historyId }
   }

@@ -2,6 +2,7 @@ import { LRUCache } from 'lru-cache'
 import type { PackageAnswer } from '../../interface/registry.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { foldedKey, type PackageRef, packageKey } from '../../model/package-id.js'
+import { formatNamespaceScope, namespacesOf } from '../../model/prefix-scope.js'
 import type { WatchedChange } from '../../model/watched-change.js'
 import type { GatewayCaller } from '../callers.js'
 import type { Document } from '../document.js'
@@ -129,12 +130,15 @@ export class PackageCache {
     const grant = this.grants.current(caller)
     if (grant === undefined) return undefined
     const [key, scopes] = [foldedKey(ref), grant.restrictedScopes]
-    const isRestricted =
-      ref.namespace !== undefined &&
-      scopes !== undefined &&
-      (scopes.has(`${ref.namespace}/`) || scopes.has(key))
+    // Only callers with the same most specific scope share an entry: a longer prefix may be hidden from the others.
+    const scope =
+      scopes &&
+      [key, ...namespacesOf(ref).flatMap((each) => (each ? formatNamespaceScope(each) : []))].find((each) =>
+        scopes.has(each),
+      )
+    const isRestricted = scope !== undefined
     // The feed may not say which restricted package has changed. So a change of any package outdates all of them.
-    return { key: isRestricted ? `${key} ${this.feed.packagesIndex}` : key, isRestricted }
+    return { key: isRestricted ? `${key} ${scope} ${this.feed.packagesIndex}` : key, isRestricted }
   }
 
   async #fill<T extends Cached>(key: string, entry: Entry, kind: string, building: Promise<T>): Promise<T> {

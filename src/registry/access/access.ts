@@ -1,5 +1,5 @@
 import type { AccessChange } from '../../access/access-change.js'
-import { type AccessScope, parseAccessScope } from '../../access/access-scope.js'
+import { type AccessScope, coversScope, parseAccessScope } from '../../access/access-scope.js'
 import type { Account, AccountKey } from '../../access/access-store.js'
 import { holderOf } from '../../access/authority.js'
 import { type BackupRight, backupRightOf } from '../../access/people/backup-right.js'
@@ -12,6 +12,7 @@ import type { AccessCommand, RequestId, SignedStatement } from '../../model/comm
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import { quoted } from '../../model/quoted.js'
 import type { KeyUse } from '../../state/access/key-use.js'
 import type { RecordedChange } from '../../state/access/recorded-change.js'
@@ -155,7 +156,14 @@ async function namesIn(
 ): Promise<Account['name'][]> {
   const facts = view.accessFacts(Math.max(view.logTimeMs, context.clock.wallMs()))
   const index = await accountIndexOf(context, view)
-  const grants = index.grants(facts, view.visibility.sees(scope) ? scope : {})
+  const { visibility } = view
+  // A prefix can have hidden ones inside, and a hidden one looks like any other in the prefix around it.
+  const around = namespacesOf(scope).find((namespace) => visibility.sees({ namespace }))
+  const grants = visibility.sees(scope)
+    ? inVisibleScopes(visibility, index.grants(facts, scope))
+    : index
+        .grants(facts, { namespace: around })
+        .filter((each) => coversScope(each.scope, { namespace: around }))
   const holders = [...new Set(grants.map(({ account }) => account.name))]
   const members = holders.flatMap((name) => index.members(facts, name).map((each) => each.name))
   return [...new Set([...holders, ...members])].sort()

@@ -1,9 +1,10 @@
 import { type AccessScope, coversScope, isWholeRegistry } from '../../access/access-scope.js'
 import type { AccessContext, Account, GrantedRole } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
-import { isRestricted } from '../../access/authority.js'
+import { reaches } from '../../access/authority.js'
 import { accountUntilMs, isTeam, membershipsOf } from '../../access/people/membership.js'
 import { foldName } from '../../model/package-id.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import type { StateView } from '../../state/state-view.js'
 import type { RegistryContext } from '../context.js'
 
@@ -37,12 +38,13 @@ export class AccountIndex {
 
   /** The grants in force in a scope, above it and below it. */
   grants({ book, nowMs }: AccessContext, scope: AccessScope): Grant[] {
-    const isOpen = !isRestricted(book, scope)
-    const everywhere = this.#grants.get('*')?.filter(({ role }) => isOpen || role === 'admin') ?? []
+    const everywhere = this.#grants.get('*') ?? []
     const here = isWholeRegistry(scope) ? [] : (this.#grants.get(bucketOf(scope)) ?? [])
     return [...here, ...everywhere].filter(
       (each) =>
-        (coversScope(each.scope, scope) || coversScope(scope, each.scope)) &&
+        (coversScope(each.scope, scope)
+          ? each.role === 'admin' || reaches(book, each.scope, scope)
+          : coversScope(scope, each.scope)) &&
         Math.min(each.untilMs ?? Infinity, accountUntilMs(renewed(book, each.account)) ?? Infinity) > nowMs,
     )
   }
@@ -98,9 +100,10 @@ export async function* allAccounts(view: StateView): AsyncGenerator<Account> {
   }
 }
 
-function bucketOf({ namespace, name }: AccessScope): string {
+function bucketOf(scope: AccessScope): string {
+  const namespace = namespacesOf(scope).at(-1)
   if (namespace !== undefined) return `${namespace}/`
-  return name === undefined ? '*' : foldName(name)
+  return scope.name === undefined ? '*' : foldName(scope.name)
 }
 
 function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {

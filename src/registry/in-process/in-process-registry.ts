@@ -19,6 +19,7 @@ import { defined } from '../../model/assert.js'
 import { type OwnerScope, toOwnerScope } from '../../model/owner-scope.js'
 import type { PackageDemand } from '../../model/package-description.js'
 import { type Namespace, type PackageRef, toNamespace } from '../../model/package-id.js'
+import { toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import type { ResolveRequest } from '../../model/resolution.js'
 import type { SignedChange, SignedOwnerChange, SignedVersion } from '../../model/signed-write.js'
@@ -215,7 +216,7 @@ export class InProcessRegistry implements Registry {
       afterIndex: start.index,
       historyId: start.historyId,
       includeExisting: from === 'existing',
-      namespaces: namespaces.map((each, at) => toNamespace(each, `namespaces[${at}]`)),
+      namespaces: namespaces.map((each, at) => toNamespaceOrPrefix(each, `namespaces[${at}]`)),
       packages: packages.map((each, at) => parseRefInput(each, `packages[${at}]`)),
       kinds: kinds.map((each, at) => toWatchedKind(each, `kinds[${at}]`)),
       progressMs,

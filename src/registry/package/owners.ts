@@ -3,6 +3,7 @@ import { assert } from '../../model/assert.js'
 import type { OwnerCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { OwnerScope } from '../../model/owner-scope.js'
+import { isPrefixScope } from '../../model/prefix-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { SignedOwnerChange } from '../../model/signed-write.js'
 import { stateCorrupt } from '../../state/stored-value.js'
@@ -30,6 +31,13 @@ export async function changeOwners(
   options: CallOptions = {},
 ): Promise<Unstamped<OwnersReceipt>> {
   const { action, scope, owner, signedAtMs, signature } = request
+  if (isPrefixScope(scope.namespace))
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field: 'scope',
+      message: `no key can own the prefix ${scope.namespace}`,
+      help: `give an account the role instead: ggen-market access grant NAME owner '${scope.namespace}'`,
+    })
   const requestId = requireRequestId(request.requestId)
   checkTime(signedAtMs)
   if ('publicKey' in owner) requirePublicKey(owner.publicKey, 'owner_public_key')

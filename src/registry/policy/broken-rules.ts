@@ -3,6 +3,7 @@ import type { Requirable } from '../../access/publish-rules.js'
 import { fits } from '../../access/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
+import { prefixOf } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import type { Policy } from '../../state/policy/policies.js'
@@ -32,7 +33,11 @@ export function brokenRules(
     broken.push({ scope, rule: 'licenses', field: 'metadata.license', message })
   }
   // Packages cannot be renamed, so those that exist keep their names.
-  if (isNewPackage && names.length > 0 && !names.some((name) => fits(name, id.name))) {
+  if (
+    isNewPackage &&
+    names.length > 0 &&
+    !names.some((name) => fits(name, id.name.slice(prefixOf(id.name)?.length)))
+  ) {
     const message = `its name ${quoted(id.name)} does not fit ${names.join(', ')}`
     broken.push({ scope, rule: 'names', field: 'metadata.id.name', message })
   }

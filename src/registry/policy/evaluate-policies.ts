@@ -4,7 +4,9 @@ import { MarketplaceError } from '../../model/error.js'
 import type { IndexMetadata } from '../../model/index-metadata.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { checkMetadata } from '../../model/metadata-rules.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
+import type { FileHead } from '../../model/release-file.js'
 import type { SignedVersion } from '../../model/signed-write.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -22,6 +24,8 @@ export type EvaluationContext = Pick<
 interface EvaluationOptions {
   /** What the archive says beside the metadata, once it was read. */
   readonly facts?: IndexMetadata | undefined
+  /** Each file of a version is evaluated, with its own metadata. */
+  readonly file?: FileHead | undefined
   /** Whether a version that exists is evaluated too. Default false. */
   readonly again?: boolean | undefined
   /** Whether the state may lack the newest reserved names. Then no upstream is asked, and a version that needs one is refused. Default false. */
@@ -64,7 +68,7 @@ export async function evaluatePolicies(
     return 0
   }
   const evaluateIn = async (view: StateView, { mayBeBehind }: EvaluationOptions = {}) => {
-    const options = { facts, mayBeBehind, visibility: known.visibility }
+    const options = { facts, file: version.file, mayBeBehind, visibility: known.visibility }
     const { rulesIndex, isThere, refusal } = await judge(context, view, version.metadata, options)
     if (refusal !== undefined) throw refusal
     if (!isThere) await askPlugins(rulesIndex)
@@ -103,7 +107,7 @@ export async function checkVersion(
 interface Evaluation {
   readonly index: number
   readonly rulesIndex: number
-  /** Whether the version exists. */
+  /** Whether the version exists, with this file. */
   readonly isThere: boolean
   readonly refusal: MarketplaceError | undefined
 }
@@ -135,14 +139,17 @@ async function readRules(
   { pinnedPlugins }: EvaluationContext,
   frozen: StateView,
   metadata: PackageMetadata,
-  { facts, again = false, visibility = frozen.visibility }: EvaluationOptions,
+  { facts, file, again = false, visibility = frozen.visibility }: EvaluationOptions,
   nowMs: number,
 ) {
   await using view = frozen
   pinnedPlugins.follow(view)
   const { id } = metadata
-  const isThere = view.version(id) !== undefined
-  const policies = isThere && !again ? [] : [view.policies.in(EVERYWHERE), view.policies.in(id.namespace)]
+  const isThere = view.has(id, file)
+  const policies =
+    isThere && !again
+      ? []
+      : ([EVERYWHERE, ...namespacesOf(id)] as const).map((scope) => view.policies.in(scope))
   const isNewPackage = view.package(id) === undefined
   // Of two ages, the longer one includes the other.
   const [oldest] = policies

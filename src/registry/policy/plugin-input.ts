@@ -4,13 +4,22 @@ import type { PluginVersion } from '../../plugin/plugin.js'
 
 /** Returns a version that is about to be published as plugins see it. */
 export function newVersionFor(
-  { metadata, contentHash, signatures }: Pick<SignedVersion, 'metadata' | 'contentHash' | 'signatures'>,
+  {
+    metadata,
+    contentHash,
+    file,
+    signatures,
+  }: Pick<SignedVersion, 'metadata' | 'contentHash' | 'file' | 'signatures'>,
   sizeBytes = 0,
 ): PluginVersion {
   return {
     ...described(metadata),
     ...(contentHash !== undefined && {
       contentHash: { algorithm: contentHash.algorithm, digest: contentHash.digest },
+    }),
+    ...(file !== undefined && {
+      fileName: file.name,
+      contentHash: { algorithm: 'sha256', digest: file.sha256 },
     }),
     ...(sizeBytes > 0 && { sizeBytes }),
     keyIds: signatures.map(({ keyId }) => keyId),

@@ -120,9 +120,10 @@ async function checkOwnerAndQuota(
       id,
       digest !== undefined && (version.file !== undefined || isNew(view)) ? [digest] : [],
     ) ??
-    (isNew(view)
-      ? (view.owners.signerCountRefusal(id, signers) ?? view.quotas.refusal(id, sizeBytes))
-      : undefined)
+    (view.has(id, version.file)
+      ? undefined
+      : (view.owners.signerCountRefusal(id, signers) ??
+        view.quotas.refusal(id, sizeBytes, isNew(view) ? 1 : 0)))
   if (sizeBytes <= STALE_CHECK_BYTES_MAX) {
     await using view = await state.view({ consistency: 'stale' })
     if (refusalIn(view) === undefined) return

@@ -1,5 +1,6 @@
 import type { Digest } from '../../model/content-hash.js'
 import { formatPackageId, type Namespace, type PackageId } from '../../model/package-id.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import type { StateView } from '../../state/state-view.js'
 
 /** Versions read from the state at once. */
@@ -13,12 +14,12 @@ export interface VisibleBlob {
   readonly isHidden: boolean
 }
 
-/** Finds the archives and readmes of restricted scopes by hash. The state has no such index, so this node keeps one in memory. */
+/** Finds the archives, files and readmes of restricted scopes by hash. The state has no such index, so this node keeps one in memory. */
 export class RestrictedContent {
   readonly #versions = new Map<Digest, Map<string, PackageId>>()
   /** Those whose versions are in the index, up to {@link #read}. */
   readonly #namespaces = new Set<Namespace>()
-  #read = { index: 0, versions: 0 }
+  #read = { index: 0, changedIndex: 0 }
   #reading: Promise<unknown> = Promise.resolve();
 
   /** Returns a function that describes blobs for the reader of a view. It is valid while the view is open. */
@@ -33,39 +34,48 @@ export class RestrictedContent {
       const hidden = [...(this.#versions.get(digest)?.values() ?? [])].filter((id) => !visibility.sees(id))
       const held = hidden.flatMap((id) => {
         const version = unfiltered.version(id)
-        return [version?.content?.sha256, version?.metadata.readmeSha256].filter((each) => each === digest)
+        const files = version?.unpublished ? [] : unfiltered.files(id).map(({ sha256 }) => sha256)
+        return [version?.content?.sha256, version?.metadata.readmeSha256, ...files].filter(
+          (each) => each === digest,
+        )
       })
       const references = (view.blobs.reference(digest)?.references ?? 0) - held.length
       return { references, isHidden: references === 0 && hidden.length > 0 }
     }
   }
 
-  #covers({ stats, visibility }: StateView): boolean {
+  #covers({ changes, visibility }: StateView): boolean {
     for (const namespace of visibility.hidden) if (!this.#namespaces.has(namespace)) return false
-    return stats.versions <= this.#read.versions
+    return changes.lastIndex <= this.#read.changedIndex
   }
 
   async #catchUp(view: StateView): Promise<void> {
     if (this.#covers(view)) return
-    const { unfiltered, visibility, appliedIndex: index, stats } = view
-    for (let before = index + 1; this.#namespaces.size > 0 && before > this.#read.index; ) {
-      const batch = await unfiltered.listRecent(before, BATCH)
-      for (const { id } of batch)
-        if (this.#namespaces.has(id.namespace as Namespace)) this.#add(unfiltered, id)
-      before = batch.at(-1)?.publishedIndex ?? 0
-    }
+    const { unfiltered, visibility, appliedIndex: index, changes } = view
+    for (const table of ['recent', 'recentFile'] as const)
+      for (let before = index + 1; this.#namespaces.size > 0 && before > this.#read.index; ) {
+        const batch = await unfiltered.listRecent(before, BATCH, table)
+        for (const { id, publishedIndex } of batch)
+          if (
+            publishedIndex > this.#read.index &&
+            namespacesOf(id).some((each) => this.#namespaces.has(each as Namespace))
+          )
+            this.#add(unfiltered, id)
+        before = batch.at(-1)?.publishedIndex ?? 0
+      }
     const added = [...visibility.hidden].filter((namespace) => !this.#namespaces.has(namespace))
     for (const namespace of added)
       for await (const { ref, versions } of unfiltered.storedRecords(namespace))
         for (const { version } of versions) this.#add(unfiltered, { ...ref, version })
     for (const namespace of added) this.#namespaces.add(namespace)
-    this.#read = { index, versions: stats.versions }
+    this.#read = { index, changedIndex: changes.lastIndex }
   }
 
   #add(view: StateView, id: PackageId): void {
     const { content, metadata, unpublished } = view.version(id) ?? {}
     const archive = content?.sha256 ?? unpublished?.contentSha256
-    for (const digest of [archive, metadata?.readmeSha256 ?? unpublished?.readmeSha256])
+    const files = view.files(id).map(({ sha256 }) => sha256)
+    for (const digest of [archive, metadata?.readmeSha256 ?? unpublished?.readmeSha256, ...files])
       if (digest !== undefined)
         this.#versions.set(digest, (this.#versions.get(digest) ?? new Map()).set(formatPackageId(id), id))
   }

@@ -2,6 +2,7 @@ import type { Visibility } from '../../access/people/visibility.js'
 import type { RegistryStatsAnswer, StatsOptions } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import type { StateView } from '../../state/state-view.js'
 import { formatDay } from '../../state/statistics/download-days.js'
@@ -53,7 +54,9 @@ async function totalsOf(view: StateView): Promise<Totals> {
   if (cached?.all === all) return cached.totals
   for (const namespace of visibility.hidden)
     for await (const { ref, versions } of unfiltered.storedRecords(namespace)) {
-      if (visibility.sees(ref)) continue
+      // A package in two hidden prefixes counts with the longer one.
+      const first = namespacesOf(ref).find((each) => each && visibility.hidden.has(each))
+      if (first !== namespace || visibility.sees(ref)) continue
       totals.packages--
       totals.versions -= versions.length
       totals.downloads -= unfiltered.downloads.ofPackage(ref)

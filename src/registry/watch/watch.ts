@@ -1,6 +1,7 @@
 import { SEES_ALL } from '../../access/people/visibility.js'
 import { MarketplaceError } from '../../model/error.js'
 import { foldName, type Namespace, type PackageRef } from '../../model/package-id.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { VersionSummary } from '../../model/summary.js'
 import type { ChangeRecord } from '../../state/change-feed.js'
@@ -148,7 +149,7 @@ function passes(demand: WatchDemand, record: ChangeRecord): boolean {
 function passesRef(demand: WatchDemand, { namespace, name }: PackageRef): boolean {
   const { namespaces, packages } = demand
   if (namespaces.length === 0 && packages.length === 0) return true
-  if (namespace !== undefined && namespaces.includes(namespace)) return true
+  if (namespacesOf({ namespace, name }).some((each) => each && namespaces.includes(each))) return true
   const folded = foldName(name)
   return packages.some((ref) => ref.namespace === namespace && foldName(ref.name) === folded)
 }

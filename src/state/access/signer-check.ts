@@ -5,6 +5,7 @@ import { EVERYWHERE } from '../../access/policy-scope.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { unlessRefused } from '../../model/error.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import { type RefusedResult, refusalOf, refused } from '../command-result.js'
 import { checkKeyId, notOwner, type Ownership } from '../package/ownership.js'
 import { readPolicy } from '../policy/policies.js'
@@ -88,7 +89,7 @@ export function checkSignerCount(
   signers: readonly VerifiedKey[],
   ownership: Ownership | undefined,
 ): RefusedResult | undefined {
-  const scopes = [ref.namespace, EVERYWHERE] as const
+  const scopes = [...namespacesOf(ref), EVERYWHERE] as const
   const signersMin = Math.max(...scopes.map((scope) => readPolicy(reader, scope).signersMin))
   if (signersMin < 2) return undefined
   const owners = ownersOf(ref, ownership)

@@ -170,19 +170,29 @@ function exceeded(
 
 /** Reads the use and the quota of namespaces in one frozen state. */
 export class StoredQuotas {
+  /** @param hiding the prefixes that the reader cannot see, and a reader that can */
   constructor(
     private readonly reader: StateReader,
     private readonly ranges: RangeReader,
+    private readonly hiding?: { readonly hidden: ReadonlySet<Namespace>; readonly all: StateReader },
   ) {}
 
-  /** Use and quota of each namespace after the given one. Packages without a namespace come first, as one entry. */
+  /**
+   * Use and quota of each namespace after the given one. Packages without a namespace come first, as one entry. A prefix is listed if it has
+   * a quota, or if it is the one for all packages of a format.
+   */
   async list(after: { scope: QuotaScope } | undefined, limit: number): Promise<NamespaceUse[]> {
     const table = ranges.table(TABLE.namespaceUse)
     const from = after === undefined ? table.from : successor(keys.namespaceUse(after.scope))
-    const read = await this.ranges.list({ ...table, from, limit }, (key, body) =>
-      decodeBody(key, body, decodeUse),
-    )
-    return read
+    const found: NamespaceUse[] = []
+    for await (const [key, body] of this.ranges.pairs({ ...table, from })) {
+      const use = decodeBody(key, body, decodeUse)
+      const isAlways = !isPrefixScope(use.scope) || (use.bytesMax ?? use.versionsMax) !== undefined
+      if (!isAlways && namespacesOf({ namespace: use.scope }).length > 1) continue
+      const visible = this.#withoutHidden(use)
+      if ((isAlways || visible.versions > 0) && found.push(visible) >= limit) break
+    }
+    return found
   }
 
   /** Returns what apply would say to one more version or file. */
@@ -191,6 +201,24 @@ export class StoredQuotas {
   }
 
   use(scope: QuotaScope): NamespaceUse {
-    return readUse(this.reader, scope)
+    const use = readUse(this.reader, scope)
+    return use.versions === 0 ? use : this.#withoutHidden(use)
+  }
+
+  #withoutHidden(use: NamespaceUse): NamespaceUse {
+    if (this.hiding === undefined || !isPrefixScope(use.scope)) return use
+    const { hidden, all } = this.hiding
+    let { bytes, versions } = use
+    for (const namespace of hidden) {
+      // One that is inside another hidden one is counted with that.
+      const next = namespacesOf({ namespace })
+        .slice(1)
+        .find((each) => each === use.scope || hidden.has(each as Namespace))
+      if (next !== use.scope) continue
+      const inner = readUse(all, namespace)
+      bytes -= inner.bytes
+      versions -= inner.versions
+    }
+    return { ...use, bytes, versions }
   }
 }

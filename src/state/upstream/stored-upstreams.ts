@@ -1,6 +1,9 @@
+import type { AccessScope } from '../../access/access-scope.js'
+import { isRestricted } from '../../access/authority.js'
 import { FORMATS } from '../../format/format.js'
 import type { IndexAlias } from '../../model/index-alias.js'
 import type { PackageRef } from '../../model/package-id.js'
+import { normalPattern } from '../../model/prefix-scope.js'
 import type { EvictionPause, UpstreamVersionId } from '../../model/upstream-package.js'
 import { readAccessSettings } from '../access/state-access-store.js'
 import { ranges } from '../key-layout.js'
@@ -62,11 +65,10 @@ export class StoredUpstreams {
 
   /** Whether a name is in a restricted scope. No upstream is asked for it. */
   isRestricted({ protocol, name }: Omit<UpstreamVersionId, 'version'>): boolean {
-    const [, namespace] = /^@?([^/]+)\//.exec(FORMATS[protocol].qualifiedName(name).toLowerCase()) ?? []
-    return (
-      namespace !== undefined &&
-      readAccessSettings(this.reader)?.restricted?.some((each) => each === namespace) === true
-    )
+    const text = FORMATS[protocol].qualifiedName(name).toLowerCase()
+    const [, namespace] = /^@?([^/]+)\//.exec(text) ?? []
+    const scope = { namespace, name: normalPattern(text) } as AccessScope
+    return isRestricted({ settings: readAccessSettings(this.reader) }, scope)
   }
 
   version(id: UpstreamVersionId): StoredVersion | undefined {
