@@ -1,4 +1,6 @@
+import type { FileHandle } from 'node:fs/promises'
 import { defined } from '../model/assert.js'
+import { LIMITS } from '../model/limit.js'
 import type { PackageMetadata } from '../model/metadata.js'
 import { PYPI_PREFIX, prefixOf } from '../model/name-prefix.js'
 import type { PackageId } from '../model/package-id.js'
@@ -16,6 +18,22 @@ export function fileInMemory(bytes: Uint8Array): StoredFile {
     sizeBytes: bytes.length,
     async *read(offset, lengthBytes) {
       yield bytes.subarray(offset, offset + lengthBytes)
+    },
+  }
+}
+
+/** The caller closes the handle. */
+export async function fileOfHandle(handle: FileHandle): Promise<StoredFile> {
+  return {
+    sizeBytes: (await handle.stat()).size,
+    async *read(offset, lengthBytes) {
+      for (let at = offset, end = offset + lengthBytes; at < end; ) {
+        const chunk = Buffer.allocUnsafe(Math.min(end - at, LIMITS.chunkBytesMax))
+        const { bytesRead } = await handle.read(chunk, 0, chunk.length, at)
+        if (bytesRead === 0) return
+        at += bytesRead
+        yield chunk.subarray(0, bytesRead)
+      }
     },
   }
 }

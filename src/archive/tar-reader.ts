@@ -17,6 +17,8 @@ export interface TarEntry {
   /** 0 for folders. */
   readonly sizeBytes: number
   readonly executable: boolean
+  /** Only with `isLenient`. A link is an empty file. */
+  readonly isLink: boolean
   /** The content. It can be read only before the next entry is requested, and may be skipped. */
   readonly body: AsyncIterable<Uint8Array>
   /** Reads the rest of the content, and returns a checksum of all of it, valid in this archive. Call it once, before the next entry is requested. */
@@ -55,9 +57,14 @@ const REFUSED_TYPES: Readonly<Record<string, string>> = {
  * Reads a tar archive, one entry at a time, in constant memory. Supports ustar, pax and GNU long names. Refuses links
  * and devices. Also refuses everything that other tar programs could read differently: bytes after the end, a missing
  * end, malformed numbers, unknown types.
+ * @param options.isLenient accepts links, and names that are not UTF-8. For archives that are never unpacked here.
  * @throws ARCHIVE_INVALID
  */
-export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerator<TarEntry, void, undefined> {
+export async function* readTar(
+  source: AsyncIterable<Uint8Array>,
+  { isLenient = false } = {},
+): AsyncGenerator<TarEntry, void, undefined> {
+  const decode = isLenient ? shownName : utf8
   const input = new ByteReader(source)
   try {
     let extension = NO_EXTENSION
@@ -69,11 +76,11 @@ export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerato
       if (extension.sizeBytes !== undefined && extension.sizeBytes !== header.sizeBytes)
         throw archiveInvalid(extension.path ?? shownName(header.nameBytes), SECOND_SIZE)
       if (EXTENDED_TYPES.includes(header.type)) {
-        const { path, sizeBytes } = await readExtension(input, header)
+        const { path, sizeBytes } = await readExtension(input, header, decode)
         extension = { path: path ?? extension.path, sizeBytes: sizeBytes ?? extension.sizeBytes }
         continue
       }
-      const entry = toEntry(header, extension.path ?? utf8(header.nameBytes), input)
+      const entry = toEntry(header, extension.path ?? decode(header.nameBytes), input, isLenient)
       extension = NO_EXTENSION
       yield entry
       await input.skip(entry.sizeBytes + padding(entry.sizeBytes) - input.takenOfEntry())
@@ -86,7 +93,11 @@ export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerato
 
 const SECOND_SIZE = 'an extended header gives it a second size'
 
-async function readExtension(input: ByteReader, header: StoredTarHeader): Promise<Extension> {
+async function readExtension(
+  input: ByteReader,
+  header: StoredTarHeader,
+  decode: typeof utf8,
+): Promise<Extension> {
   const own = shownName(header.nameBytes)
   if (header.sizeBytes > EXTENDED_HEADER_BYTES_MAX)
     throw archiveInvalid(own, `an extended header has more than ${EXTENDED_HEADER_BYTES_MAX} bytes`)
@@ -95,7 +106,7 @@ async function readExtension(input: ByteReader, header: StoredTarHeader): Promis
   const content = bytes.subarray(0, header.sizeBytes)
   // A link that follows is refused later, with its own name.
   if (header.type === 'K' || header.type === 'V') return NO_EXTENSION
-  if (header.type === 'L') return { path: utf8(withoutTrailingZeros(content)), sizeBytes: undefined }
+  if (header.type === 'L') return { path: decode(withoutTrailingZeros(content)), sizeBytes: undefined }
   const records = decodePaxRecords(content)
   // GNU tar unpacks such an entry to another name and content than programs that ignore these records.
   for (const key of records.keys())
@@ -105,7 +116,7 @@ async function readExtension(input: ByteReader, header: StoredTarHeader): Promis
   if (header.type === 'g' && path !== undefined)
     throw archiveInvalid(shownName(path), 'a global header gives the same path to all entries')
   if (header.type === 'g' && size !== undefined) throw archiveInvalid(own, SECOND_SIZE)
-  return { path: path && utf8(path), sizeBytes: size && readSize(size, own) }
+  return { path: path && decode(path), sizeBytes: size && readSize(size, own) }
 }
 
 /**
@@ -117,8 +128,9 @@ function readSize(bytes: Uint8Array, entry: string): number {
   return Number(digits)
 }
 
-function toEntry(header: StoredTarHeader, path: string, input: ByteReader): TarEntry {
-  if (header.type !== '0' && header.type !== '5')
+function toEntry(header: StoredTarHeader, path: string, input: ByteReader, isLenient: boolean): TarEntry {
+  const isLink = isLenient && (header.type === '1' || header.type === '2') && header.sizeBytes === 0
+  if (!isLink && header.type !== '0' && header.type !== '5')
     throw archiveInvalid(
       path,
       REFUSED_TYPES[header.type] ?? `its type ${JSON.stringify(header.type)} is not a file or folder`,
@@ -132,6 +144,7 @@ function toEntry(header: StoredTarHeader, path: string, input: ByteReader): TarE
     kind: folder ? 'folder' : 'file',
     sizeBytes: header.sizeBytes,
     executable: (header.mode & 0o100) !== 0,
+    isLink,
     body: input.body(header.sizeBytes, path),
     checksum: () => input.checksumOfEntry(header.sizeBytes, path),
   }

@@ -166,6 +166,12 @@ export const LIMITS = {
   similarDefault: 10,
   archiveEntriesMax: 100_000,
   archiveUnpackedBytesMax: 4 * GIB,
+  /** A wheel or a Python source archive may unpack to this many bytes, or to this many times its size if that is more. */
+  distributionUnpackedBytesMax: 64 * MIB,
+  distributionRatioMax: 100,
+  /** Of its `METADATA` or `PKG-INFO`, and of the list of its files. */
+  distributionMetadataBytesMax: 8 * MIB,
+  distributionListBytesMax: 32 * MIB,
   /** How long the result of a request id is remembered, in log time. */
   requestMemoryMs: 15 * 60_000,
   /**

@@ -53,6 +53,13 @@ function format({ epoch, release, pre, post, dev, local }: Pep440Parts): string 
   return head + suffix('.post', post) + suffix('.dev', dev) + suffix('+', local.join('.'))
 }
 
+/** Returns the normal form of a version in any spelling, or undefined if the text is not one. */
+export function normalPep440(text: string): Version | undefined {
+  const parts = splitPep440(text)
+  const normal = parts && format(parts)
+  return normal !== undefined && normal.length <= LIMITS.versionLengthMax ? (normal as Version) : undefined
+}
+
 function withoutTrailingZeros(release: readonly string[]): readonly string[] {
   return release.slice(0, Math.max(1, release.findLastIndex((part) => part !== '0') + 1))
 }
@@ -99,9 +106,8 @@ const partsOf = (version: Version) => splitPep440(version) as Pep440Parts
 /** Versions of Python packages. They are stored in their normal form. `1.0` is `1.0.0`, and `1.0+cpu` is not `1.0`. */
 export const PEP_440: VersionScheme = {
   parse(text, field = 'version') {
-    const parts = splitPep440(text)
-    const normal = parts && format(parts)
-    if (normal !== undefined && normal.length <= LIMITS.versionLengthMax) return normal as Version
+    const normal = normalPep440(text)
+    if (normal !== undefined) return normal
     throw new MarketplaceError({
       reason: 'INVALID_VERSION',
       field,

@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { type JsonText, JsonValues } from '../../archive/json-values.js'
+import { fileOfHandle } from '../../archive/stored-file.js'
 import { ZipDamage, zippedFiles } from '../../archive/zip-file.js'
 import { MarketplaceError } from '../../model/error.js'
 import { markedEncoding } from '../../model/file-text.js'
@@ -60,7 +61,7 @@ async function* zippedRecords(path: string, name: string): AsyncGenerator<NamedR
   await using file = await open(path)
   let allBytes = 0
   try {
-    for await (const zipped of zippedFiles(file, RECORD_BYTES_MAX)) {
+    for await (const zipped of zippedFiles(await fileOfHandle(file), RECORD_BYTES_MAX)) {
       const inside = `${name}: ${zipped.name}`
       if ('problem' in zipped) yield { name: inside, problem: zipped.problem }
       else {

@@ -1,0 +1,68 @@
+import { comparePep440, type Pep440Parts, splitPep440 } from './pep440.js'
+
+type Clause = (version: Pep440Parts, text: string) => boolean
+
+/**
+ * Whether a version satisfies a specifier such as `>=1.2, !=1.5.*` (PEP 440). Pre-releases match like other versions, and an empty specifier
+ * matches all. False if either is not valid.
+ */
+export function matchesSpecifier(specifier: string, version: string): boolean {
+  const parts = splitPep440(version)
+  return parts !== undefined && clausesOf(specifier).every((clause) => clause?.(parts, version))
+}
+
+export function isSpecifier(text: string): boolean {
+  return !clausesOf(text).includes(undefined)
+}
+
+function clausesOf(specifier: string): (Clause | undefined)[] {
+  return specifier
+    .split(',')
+    .map((text) => text.trim())
+    .filter((text) => text !== '')
+    .map(clauseOf)
+}
+
+const isEqual = (a: Pep440Parts, b: Pep440Parts) => comparePep440(a, b) === 0
+const publicOf = (version: Pep440Parts): Pep440Parts => ({ ...version, local: [] })
+
+function startsWith({ epoch, release }: Pep440Parts, bound: Pep440Parts, length: number): boolean {
+  return (
+    epoch === bound.epoch && bound.release.slice(0, length).every((part, at) => part === (release[at] ?? '0'))
+  )
+}
+
+function clauseOf(text: string): Clause | undefined {
+  const [, operator, written = ''] = /^(===|[=!~<>]=|[<>])\s*([^\s;)]*)$/.exec(text) ?? []
+  if (operator === '===') return (_, version) => version.toLowerCase() === written.toLowerCase()
+  const isPrefix = written.endsWith('.*')
+  const bound = splitPep440(isPrefix ? written.slice(0, -2) : written)
+  if (bound === undefined) return undefined
+  const { release, pre, post, dev, local } = bound
+  if (operator === '==' || operator === '!=') {
+    if (isPrefix && (pre || post || dev || local.length > 0)) return undefined
+    const matches = (version: Pep440Parts) =>
+      isPrefix
+        ? startsWith(version, bound, release.length)
+        : isEqual(local.length > 0 ? version : publicOf(version), bound)
+    return (version) => matches(version) === (operator === '==')
+  }
+  if (isPrefix || local.length > 0) return undefined
+  const order = (version: Pep440Parts) => comparePep440(publicOf(version), bound)
+  switch (operator) {
+    case '~=':
+      if (release.length < 2) return undefined
+      return (version) => order(version) >= 0 && startsWith(version, bound, release.length - 1)
+    case '>=':
+      return (version) => order(version) >= 0
+    case '<=':
+      return (version) => order(version) <= 0
+    case '<':
+      // `<2` excludes the pre-releases of 2.
+      return (version) => comparePep440(version, pre || dev ? bound : { ...bound, dev: '0' }) < 0
+    default:
+      // `>2` excludes the post-releases of 2.
+      return (version) =>
+        order(version) > 0 && !isEqual({ ...version, post: undefined, dev: undefined, local: [] }, bound)
+  }
+}
