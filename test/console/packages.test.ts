@@ -139,7 +139,7 @@ describe.skipIf(browserPath === undefined)('the pages of packages', () => {
     await site.change('grantRole', { name: 'web', role: 'owner', scope: 'acme/' })
     expect(await textOf('/packages/acme/web')).toContain('Ownerweb')
     expect(await textOf('/packages/acme/web/versions')).toMatch(
-      /1\.1\.0 latest[^.]*bob CI job[^.]*01\.0\.0[^.]*high advisory/,
+      /1\.1\.0 latest[^.]*bob CI job \d+ B0Changes1\.0\.0[^.]*bob \d+ B0high advisory/,
     )
   })
 

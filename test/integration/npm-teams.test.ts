@@ -127,10 +127,10 @@ test('everybody sees publishers and owners, and only accounts see the members of
   for (const path of ['/-/team/acme/web/user', '/-/org/acme/user', '/-/org/acme/team', '/-/user/bob/package'])
     expect(await get('nobody', path)).toHaveProperty('error')
   const page = await (await fetch(`${site.url}/packages/acme/web`)).text()
-  expect(page).toMatch(/Published by<\/dt><dd>bob<.*Owner<\/dt><dd>web</)
+  expect(page).toMatch(/Published by<\/dt><dd>bob ?<\/dd>.*Owner<\/dt><dd>web</)
   const trust = await (await fetch(`${site.url}/packages/acme/web/1.0.0/trust`)).text()
-  expect(trust).toMatch(/Signed by <span[^>]*>bob</)
-  expect(trust).not.toMatch(/<li>(<span[^>]*>)?<code>[0-9a-f]{16}/)
+  expect(trust).toContain('Signed by <strong>bob<')
+  expect(trust).not.toMatch(/<li><strong>(a key|[0-9a-f]{16})/)
 })
 
 test('the commands say who, and what a token can really do', async () => {
@@ -155,8 +155,8 @@ test('the commands say who, and what a token can really do', async () => {
 test('the page of an account shows what its tokens can really do', async () => {
   const headers = { authorization: `Bearer ${tokens.bob}` }
   const page = async (name: string) => (await fetch(`${site.url}/accounts/${name}`, { headers })).text()
-  expect(await page('eve')).toContain('<td>read (asked to publish)</td>')
-  expect(await page('bob')).toContain('<td>publish in the whole registry</td>')
+  expect(await page('eve')).toContain('"Role">read (asked to publish)</td>')
+  expect(await page('bob')).toContain('"Role">publish in the whole registry</td>')
 })
 
 test('refusals say who, before and after apply, and point to invitations', async () => {
