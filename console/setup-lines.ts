@@ -41,8 +41,10 @@ export function tokenLines(
     ...login,
     ...flags.map((flag) => `ggen-market setup ${tool} ${url}${flag}`),
   ]
+  // Cargo refuses a file that has the table twice.
+  const unlessSet = `grep -qsF ${url}/cargo/ .cargo/config.toml ||`
   const cargo = [
-    `mkdir -p .cargo && cat >> .cargo/config.toml <<'END'\n${cargoConfig(`${url}/cargo`)}\nEND`,
+    `mkdir -p .cargo\n${unlessSet} cat >> .cargo/config.toml <<'END'\n${cargoConfig(`${url}/cargo`)}\nEND`,
     ...ifToken(`echo ${TOKEN} | cargo login --registry ggen-market`),
   ]
   const own = hasToken ? login : [install, `export GGEN_MARKET_ENDPOINTS=${url}`]

@@ -25,7 +25,7 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
   /** Runs the lines of a tool in a new project, and then a command. */
   async function follow(tool: string, files: Record<string, string>, command: string): Promise<void> {
     const cwd = join(home, tool)
-    await mkdir(cwd)
+    await mkdir(cwd, { recursive: true })
     for (const [name, text] of Object.entries(files)) await writeFile(join(cwd, name), text)
     const lines = await page.locator(`[data-tool=${tool}] code`).allTextContents()
     const { PATH, RUSTUP_HOME = join(homedir(), '.rustup') } = process.env
@@ -50,6 +50,8 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
       { 'Cargo.toml': manifest, 'lib.rs': '' },
       'cargo publish --no-verify --registry ggen-market',
     )
+    // People paste the lines again when their token expires.
+    await follow('cargo', {}, 'cargo info tool --registry ggen-market')
     await page.reload()
     const text = await page.locator('main').innerText()
     expect(text).toMatch(/2 packages/)
