@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { setupLines } from './setup-lines.js'
+import { setupLines, tokenLines } from './setup-lines.js'
 
 const URL = 'https://packages.example.org'
 
@@ -24,4 +24,13 @@ it('without a scope, the last command names the registry, so nothing goes to the
   expect(setupLines(URL, [{ role: 'reader', scope: '*' }]).pnpm?.at(-1)).toBe(
     `pnpm add NAME --registry=${URL}/npm/`,
   )
+})
+
+it('the welcome page has lines for each tool of the start page', () => {
+  const lines = setupLines(URL, [{ role: 'publisher', scope: 'acme/' }])
+  expect(Object.keys(lines)).toEqual(Object.keys(tokenLines(URL, [], true)))
+  expect(lines.bun?.slice(-2)).toEqual([
+    'ggen-market setup bun --scope @acme',
+    `bun publish --registry=${URL}/npm/`,
+  ])
 })

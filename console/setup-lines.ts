@@ -65,13 +65,16 @@ export function setupLines(url: string, roles: readonly ShownRole[]): Record<str
     `${tool} ${last('publish', install)}${scope === undefined || writing.length > 0 ? ` --registry=${registry}` : ''}`,
   ]
   const login = [`npm install --global ${url}/cli.tgz`, `ggen-market login ${url}`]
-  const yarn = (scope === undefined ? [''] : scopes.map((each) => ` --scope ${each}`)).map(
-    (flag) => `ggen-market setup yarn${flag}`,
-  )
+  const flags = scope === undefined ? [''] : scopes.map((each) => ` --scope ${each}`)
+  const setup = (tool: string) => [...login, ...flags.map((flag) => `ggen-market setup ${tool}${flag}`)]
   return {
     npm: npm('npm', 'install'),
     pnpm: npm('pnpm', 'add'),
-    yarn: [...login, ...yarn, `yarn ${last('npm publish', 'add')}`],
+    yarn: [...setup('yarn'), `yarn ${last('npm publish', 'add')}`],
+    bun: [
+      ...setup('bun'),
+      `bun ${last('publish', 'add')}${writing.length > 0 ? ` --registry=${registry}` : ''}`,
+    ],
     cargo: [...login, 'ggen-market setup cargo', `cargo ${last('publish', 'add')} --registry ggen-market`],
     'ggen-market': [...login, `ggen-market ${last('publish', 'add')}`],
   }
