@@ -43,7 +43,8 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
     await page.getByText(/_authToken=ggm_/).waitFor()
     expect(await page.locator('#done').textContent()).toBe('Done')
     expect(await flawsOf(page, 'start-empty')).toEqual([])
-    await follow('npm', { 'package.json': '{"name":"@acme/web","version":"1.0.0"}' }, 'npm publish')
+    const web = { name: '@acme/web', version: '1.0.0', description: 'Many words. '.repeat(50) }
+    await follow('npm', { 'package.json': JSON.stringify(web) }, 'npm publish')
     const manifest = '[package]\nname = "tool"\nversion = "1.0.0"\n[lib]\npath = "lib.rs"\n'
     await follow(
       'cargo',
@@ -56,6 +57,15 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
     const text = await page.locator('main').innerText()
     expect(text).toMatch(/2 packages/)
     expect(text).not.toMatch(/ggm_|Nothing has been published/)
+  })
+
+  test('on a phone, a list cuts a long description after two lines', async () => {
+    const size = page.viewportSize()!
+    await page.setViewportSize({ width: 390, height: 800 })
+    await page.goto(`${site.url}/packages`)
+    const box = await page.getByText('Many words.').boundingBox()
+    await page.setViewportSize(size)
+    expect(box?.height).toBeLessThan(60)
   })
 
   test('lists no version that was taken down, whose page spells its name as it is', async () => {
