@@ -69,7 +69,8 @@ export function VersionsPage({
               {worst.severity} advisory{others.length > 0 && ` +${others.length}`}
             </Link>
           )}{' '}
-          <Flags yanked={yanked} deprecated={deprecated} /> {yankReason ?? deprecated}
+          <Flags yanked={yanked} deprecated={deprecated} />{' '}
+          {[yankReason, deprecated].filter(Boolean).join('; ')}
         </>
       ),
     ]

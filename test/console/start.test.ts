@@ -76,6 +76,21 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
     expect(await page.locator('section:has(> h2:text("New versions")) a').allInnerTexts()).toEqual(['tool'])
   })
 
+  test('the versions give the reason of a yank and the message of a deprecation', async () => {
+    await page.goto(`${site.url}/packages/crates/tool/settings`)
+    for (const [verb, field, text, undo] of [
+      ['Yank', 'reason', 'It leaks', 'Unyank'],
+      ['Deprecate', 'message', 'Use kit', 'Undeprecate'],
+    ] as const) {
+      await page.locator(`td button:text-is("${verb}")`).first().click()
+      await page.locator(`:popover-open [name=${field}]`).fill(text)
+      await page.keyboard.press('Enter')
+      await page.locator(`td button:text-is("${undo}")`).first().waitFor()
+    }
+    await page.getByRole('link', { name: 'Versions 1' }).click()
+    expect(await page.locator('tr.yanked').innerText()).toContain('It leaks; Use kit')
+  })
+
   test('leads an admin from the settings to the form that lets CI jobs sign in', async () => {
     await page.goto(`${site.url}/packages/crates/tool/settings`)
     await page.getByText('GitLab needs an admin first').click()
