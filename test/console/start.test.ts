@@ -68,6 +68,13 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
     expect(box?.height).toBeLessThan(60)
   })
 
+  test('a link in grey text is underlined, such as the team that gives a role', async () => {
+    await page.goto(`${site.url}/account`)
+    const link = `document.querySelector('.soft > a[href$="/web"]')`
+    const style = await page.evaluate(`getComputedStyle(${link}).textDecorationLine`)
+    expect(style).toBe('underline')
+  })
+
   test('lists no version that was taken down, whose page spells its name as it is', async () => {
     await site.change('takedown', { package: 'acme/web', version: '1.0.0', reason: 'a leak' })
     await page.goto(`${site.url}/packages/acme/web/1.0.0`)
