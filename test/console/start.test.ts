@@ -131,6 +131,9 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
     await page.getByRole('link', { name: 'web UI' }).click()
     await page.getByRole('heading', { name: 'The web UI' }).waitFor()
     expect(await flawsOf(page, 'manual')).toEqual([])
+    await page.setViewportSize({ width: 390, height: 800 })
+    const column = (await page.getByRole('columnheader', { name: 'Shows', exact: true }).boundingBox())!
+    expect(column.x + column.width).toBeLessThan(390)
     const statuses = ['design/consensus', 'constructor', '..%2fmanual.json'].map(
       async (name) => (await fetch(`${site.url}/manual/${name}`)).status,
     )
