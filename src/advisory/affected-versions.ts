@@ -1,5 +1,7 @@
 import { parse } from 'semver'
-import { type AffectedRange, type AffectedVersions, affects } from '../model/advisory.js'
+import { type AffectedRange, type AffectedVersions, affects, type Ecosystem } from '../model/advisory.js'
+import { unlessRefused } from '../model/error.js'
+import { PEP_440 } from '../model/pep440.js'
 import { compareVersionParts, splitVersion, type VersionParts } from '../model/version.js'
 
 /** A moment in the life of a vulnerability, as OSV writes it. */
@@ -10,9 +12,38 @@ export interface RangeEvent {
   readonly limit?: string
 }
 
-/** A version of an event that is not semver. */
+/** A version of an event that the ecosystem cannot have. */
 export class OddVersion extends Error {
   override readonly name = 'OddVersion'
+}
+
+/** How the records of an ecosystem write versions. */
+interface Versions {
+  readonly name: string
+  /** The lowest version of all. */
+  readonly first: string
+  /** Returns the form that is stored; undefined if the text is no version. */
+  read(text: string): string | undefined
+  compare(one: string, other: string): number
+}
+
+const SEMVER: Versions = {
+  name: 'semver',
+  first: '0.0.0-0',
+  read: semverOf,
+  compare: (one, other) =>
+    compareVersionParts(splitVersion(one) as VersionParts, splitVersion(other) as VersionParts),
+}
+
+const VERSIONS: Readonly<Record<Ecosystem, Versions>> = {
+  npm: SEMVER,
+  'crates.io': SEMVER,
+  PyPI: {
+    name: 'PEP 440',
+    first: '0.dev0',
+    read: (text) => unlessRefused(() => PEP_440.parse(text)),
+    compare: PEP_440.compare,
+  },
 }
 
 type Kind = 'fixed' | 'introduced' | 'last_affected'
@@ -21,10 +52,13 @@ type Kind = 'fixed' | 'introduced' | 'last_affected'
 const KINDS: readonly Kind[] = ['fixed', 'introduced', 'last_affected']
 
 /** Returns the ranges that the events of one OSV range describe, in ascending order. @throws OddVersion */
-export function rangesOf(events: readonly RangeEvent[]): AffectedRange[] {
+export function rangesOf(events: readonly RangeEvent[], of: Ecosystem): AffectedRange[] {
+  const { first, compare } = VERSIONS[of]
   const sorted = events
     .flatMap((event) =>
-      KINDS.flatMap((kind) => (event[kind] === undefined ? [] : [{ kind, version: boundOf(event[kind]) }])),
+      KINDS.flatMap((kind) =>
+        event[kind] === undefined ? [] : [{ kind, version: boundOf(event[kind], of) }],
+      ),
     )
     .sort(
       (one, other) =>
@@ -33,7 +67,7 @@ export function rangesOf(events: readonly RangeEvent[]): AffectedRange[] {
   const ranges: AffectedRange[] = []
   let open: { readonly from: string | undefined } | undefined
   for (const { kind, version } of sorted) {
-    if (kind === 'introduced') open ??= { from: version === FIRST ? undefined : version }
+    if (kind === 'introduced') open ??= { from: version === first ? undefined : version }
     else if (open !== undefined) {
       ranges.push({ ...open, [kind === 'fixed' ? 'before' : 'through']: version })
       open = undefined
@@ -42,30 +76,33 @@ export function rangesOf(events: readonly RangeEvent[]): AffectedRange[] {
   if (open !== undefined) ranges.push(open)
   const limits = events.flatMap(({ limit }) => (limit === undefined ? [] : [limit]))
   if (limits.length === 0 || limits.includes('*')) return ranges
-  const limit = limits.map(boundOf).reduce((one, other) => (compare(one, other) < 0 ? other : one))
-  return ranges.flatMap((range) => limited(range, limit))
+  const limit = limits
+    .map((each) => boundOf(each, of))
+    .reduce((one, other) => (compare(one, other) < 0 ? other : one))
+  return ranges.flatMap((range) => limited(range, limit, of))
 }
 
-/** Joins ranges that overlap, and leaves out versions that are inside a range, twice there or not semver. */
-export function simplified(ranges: readonly AffectedRange[], versions: readonly string[]): AffectedVersions {
-  const sorted = [...ranges].sort((one, other) => compare(one.from ?? FIRST, other.from ?? FIRST))
+/** Joins ranges that overlap, and leaves out versions that are inside a range, twice there or no versions. */
+export function simplified(
+  ranges: readonly AffectedRange[],
+  versions: readonly unknown[],
+  of: Ecosystem,
+): AffectedVersions {
+  const { first, compare, read } = VERSIONS[of]
+  const sorted = [...ranges].sort((one, other) => compare(one.from ?? first, other.from ?? first))
   const joined: AffectedRange[] = []
   for (const range of sorted) {
     const last = joined.at(-1)
-    if (last === undefined || !reaches(last, range.from ?? FIRST)) joined.push(range)
-    else if (endsEarlier(last, range)) joined[joined.length - 1] = { ...range, from: last.from }
+    if (last === undefined || !reaches(last, range.from ?? first, of)) joined.push(range)
+    else if (endsEarlier(last, range, of)) joined[joined.length - 1] = { ...range, from: last.from }
   }
-  const others = new Set(versions.flatMap((text) => semverOf(text) ?? []))
-  const outside = [...others].filter(
-    (version) => !affects({ ranges: joined, versions: [] }, splitVersion(version) as VersionParts),
-  )
+  const others = new Set(versions.flatMap((text) => (typeof text === 'string' && read(text)) || []))
+  const outside = [...others].filter((version) => !affects({ ranges: joined, versions: [] }, version, of))
   return { ranges: joined, versions: outside.sort(compare) }
 }
 
-/** The lowest version of all. */
-const FIRST = '0.0.0-0'
-
-function limited(range: AffectedRange, limit: string): AffectedRange[] {
+function limited(range: AffectedRange, limit: string, of: Ecosystem): AffectedRange[] {
+  const { compare } = VERSIONS[of]
   const { from, before, through } = range
   if (from !== undefined && compare(from, limit) >= 0) return []
   const isInside =
@@ -74,31 +111,30 @@ function limited(range: AffectedRange, limit: string): AffectedRange[] {
   return [isInside ? range : { from, before: limit }]
 }
 
-function reaches({ before, through }: AffectedRange, version: string): boolean {
+function reaches({ before, through }: AffectedRange, version: string, of: Ecosystem): boolean {
   const end = before ?? through
-  return end === undefined || compare(end, version) >= 0
+  return end === undefined || VERSIONS[of].compare(end, version) >= 0
 }
 
-function endsEarlier(one: AffectedRange, other: AffectedRange): boolean {
+function endsEarlier(one: AffectedRange, other: AffectedRange, of: Ecosystem): boolean {
   const [end, next] = [one.before ?? one.through, other.before ?? other.through]
   if (end === undefined) return false
   if (next === undefined) return true
-  return (compare(end, next) || (one.before !== undefined && other.through !== undefined ? -1 : 0)) < 0
+  return (
+    (VERSIONS[of].compare(end, next) || (one.before !== undefined && other.through !== undefined ? -1 : 0)) <
+    0
+  )
 }
 
-function compare(one: string, other: string): number {
-  return compareVersionParts(splitVersion(one) as VersionParts, splitVersion(other) as VersionParts)
-}
-
-function boundOf(text: string): string {
-  const version = text === '0' ? FIRST : semverOf(text)
-  if (version === undefined) throw new OddVersion(`${JSON.stringify(text)} is not a semver version`)
+function boundOf(text: string, of: Ecosystem): string {
+  const { name, first, read } = VERSIONS[of]
+  const version = text === '0' ? first : read(text)
+  if (version === undefined) throw new OddVersion(`${JSON.stringify(text)} is not a ${name} version`)
   return version
 }
 
 /** Reads also `v1.2.3`, `1.2` and other forms whose meaning is clear. */
-function semverOf(text: unknown): string | undefined {
-  if (typeof text !== 'string') return undefined
+function semverOf(text: string): string | undefined {
   const [, numbers = '', rest = ''] = /^\s*[v=]*\s*(\d+(?:\.\d+){0,2})(?![.\d])(.*?)\s*$/.exec(text) ?? []
   const missing = numbers === '' ? 0 : 3 - numbers.split('.').length
   return parse(`${numbers}${'.0'.repeat(missing)}${rest}`, { loose: true })?.version

@@ -1,7 +1,6 @@
 import { satisfies } from 'semver'
 import { describe, expect, it } from 'vitest'
 import { affectedRange, affects, patchedRange } from '../model/advisory.js'
-import { splitVersion, type VersionParts } from '../model/version.js'
 import { severityOfVector } from './cvss.js'
 import { readOsvRecord } from './osv-record.js'
 
@@ -18,8 +17,8 @@ function affectedOf(given: object, versions: readonly string[]): readonly string
   const [found] = readOsvRecord(given)?.affected ?? []
   if (found === undefined) throw new Error('no package is affected')
   const options = { includePrerelease: true }
-  const byRange = versions.filter((each) => satisfies(each, affectedRange(found), options))
-  expect(versions.filter((each) => affects(found, splitVersion(each) as VersionParts))).toEqual(byRange)
+  const byRange = versions.filter((each) => satisfies(each, affectedRange(found, 'npm'), options))
+  expect(versions.filter((each) => affects(found, each, 'npm'))).toEqual(byRange)
   return byRange
 }
 
@@ -60,7 +59,7 @@ describe('affected versions', () => {
     )
     expect(affectedOf(both, all)).toEqual(['0.9.0', '1.0.0-rc.1', '2.0.0'])
     const [found] = readOsvRecord(both)?.affected ?? []
-    expect(found && patchedRange(found)).toBe('>=1.0.0 <2.0.0 || >=2.1.0')
+    expect(found && patchedRange(found, 'npm')).toBe('>=1.0.0 <2.0.0 || >=2.1.0')
   })
 })
 
@@ -68,7 +67,7 @@ it('a withdrawn record affects nothing, and one of other ecosystems is none', ()
   const good = record(semver({ introduced: '0' }))
   expect(readOsvRecord({ ...good, withdrawn: '2026-01-01T00:00:00Z' })?.affected).toEqual([])
   expect(
-    readOsvRecord({ ...good, affected: [{ package: { ecosystem: 'PyPI', name: 'web' } }] }),
+    readOsvRecord({ ...good, affected: [{ package: { ecosystem: 'Go', name: 'web' } }] }),
   ).toBeUndefined()
 })
 
@@ -126,4 +125,20 @@ it.each([
   [{ ...semver({ introduced: '1.0.0' }), package: { ecosystem: 'NPM', name: 'web' } }, 'is written "npm"'],
 ])('a part that cannot be read refuses the record, although another part can: %j', (odd, why) => {
   expect(() => readOsvRecord(record(semver({ introduced: '0' }, { fixed: '0.9.0' }), odd))).toThrow(why)
+})
+
+it('reads a record of PyPI in the order of PEP 440, with one entry for all spellings of a name', () => {
+  const events = [{ introduced: '1.0rc1' }, { fixed: '1.10' }, { introduced: '1!0' }]
+  const given = record(
+    { package: { ecosystem: 'PyPI', name: 'Zope.Web' }, ranges: [{ type: 'ECOSYSTEM', events }] },
+    { package: { ecosystem: 'PyPI', name: 'zope_web' }, versions: ['0.5.0-Beta', '1.9', '2.0', 'old'] },
+  )
+  const [found, ...others] = readOsvRecord(given)?.affected ?? []
+  if (found === undefined) throw new Error('no package is affected')
+  expect([found.name, others]).toEqual(['zope-web', []])
+  expect(affectedRange(found, 'PyPI')).toBe('>=1.0rc1,<1.10 || >=1!0 || 0.5.0b0 || 2.0')
+  const hit = ['0.5b0', '1.0', '1.9.post1', '1.10.dev1', '2.0.0', '2.0+cpu', '1!3', 'what']
+  const safe = ['1.0b9', '1.0.dev1', '1.10.0', '1.10+cpu', '2.0.post1']
+  expect([...hit, ...safe].filter((each) => affects(found, each, 'PyPI'))).toEqual(hit)
+  expect(readOsvRecord(given, ['npm'])).toBeUndefined()
 })

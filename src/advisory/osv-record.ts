@@ -1,6 +1,7 @@
 import {
   type Advisory,
   type AffectedRange,
+  ECOSYSTEM_RULES,
   ECOSYSTEMS,
   type Ecosystem,
   type Severity,
@@ -33,10 +34,14 @@ const KNOWN_END = /^\s*(<=?)\s*(\S+)\s*$/
 
 /**
  * Reads an OSV record (https://ossf.github.io/osv-schema/).
+ * @param known the ecosystems that the registry has
  * @returns the advisory, without affected packages if it is withdrawn; undefined if it is about other ecosystems only
  * @throws FILE_INVALID
  */
-export function readOsvRecord(record: unknown): Advisory | undefined {
+export function readOsvRecord(
+  record: unknown,
+  known: readonly Ecosystem[] = ECOSYSTEMS,
+): Advisory | undefined {
   if (!isTable(record)) throw refused('it is not an object')
   const { id, modified } = record
   if (typeof id !== 'string' || id === '' || id.length > LIMITS.advisoryIdLengthMax)
@@ -45,7 +50,7 @@ export function readOsvRecord(record: unknown): Advisory | undefined {
   if (!(modifiedMs >= 0)) throw refused(`${id} does not say when it was modified`)
   const all = listed(id, record.affected, 'affected')
   for (const each of all) checkEcosystem(id, each)
-  const ours = all.filter((each) => ecosystemOf(each) !== undefined)
+  const ours = all.filter((each) => known.some((ecosystem) => ecosystem === ecosystemOf(each)))
   const isWithdrawn = typeof record.withdrawn === 'string' && record.withdrawn !== ''
   if (ours.length === 0 && !(isWithdrawn && all.length === 0)) return undefined
   const details = isTable(record.database_specific) ? record.database_specific : {}
@@ -65,9 +70,10 @@ function affectedOf(id: string, entries: readonly Table[]): Advisory['affected']
   const found = new Map<string, { ecosystem: Ecosystem; name: string; entries: Table[] }>()
   for (const entry of entries) {
     const ecosystem = ecosystemOf(entry) as Ecosystem
-    const name = isTable(entry.package) ? entry.package.name : undefined
-    if (typeof name !== 'string' || name === '' || name.length > LIMITS.advisoryNameLengthMax)
+    const given = isTable(entry.package) ? entry.package.name : undefined
+    if (typeof given !== 'string' || given === '' || given.length > LIMITS.advisoryNameLengthMax)
       throw refused(`${id} names no package`)
+    const name = ECOSYSTEM_RULES[ecosystem].storedName(given)
     const known = found.get(`${ecosystem} ${name}`) ?? { ecosystem, name, entries: [] }
     known.entries.push(entry)
     found.set(`${ecosystem} ${name}`, known)
@@ -75,8 +81,9 @@ function affectedOf(id: string, entries: readonly Table[]): Advisory['affected']
   return [...found.values()].map(({ ecosystem, name, entries }) => {
     const versions = entries.flatMap((each) => (Array.isArray(each.versions) ? each.versions : []))
     const affected = simplified(
-      entries.flatMap((each) => knownRanges(id, each)),
+      entries.flatMap((each) => knownRanges(id, each, ecosystem)),
       versions,
+      ecosystem,
     )
     if (affected.ranges.length + affected.versions.length === 0)
       throw refused(`${id} does not say which versions of ${name} are affected`)
@@ -84,17 +91,17 @@ function affectedOf(id: string, entries: readonly Table[]): Advisory['affected']
   })
 }
 
-function knownRanges(id: string, entry: Table): AffectedRange[] {
+function knownRanges(id: string, entry: Table, of: Ecosystem): AffectedRange[] {
   try {
-    const ranges = listed(id, entry.ranges, 'ranges').flatMap((range) => versionRanges(id, range))
+    const ranges = listed(id, entry.ranges, 'ranges').flatMap((range) => versionRanges(id, range, of))
     const last = ranges.at(-1)
     const details = isTable(entry.database_specific) ? entry.database_specific : {}
     const [, sign, end] = KNOWN_END.exec(String(details.last_known_affected_version_range ?? '')) ?? []
     if (last === undefined || end === undefined || (last.before ?? last.through) !== undefined) return ranges
-    const closed = rangesOf([
-      { introduced: last.from ?? '0' },
-      sign === '<' ? { fixed: end } : { last_affected: end },
-    ])
+    const closed = rangesOf(
+      [{ introduced: last.from ?? '0' }, sign === '<' ? { fixed: end } : { last_affected: end }],
+      of,
+    )
     return [...ranges.slice(0, -1), ...closed]
   } catch (error) {
     if (error instanceof OddVersion)
@@ -104,13 +111,13 @@ function knownRanges(id: string, entry: Table): AffectedRange[] {
 }
 
 /** What cannot be read refuses the record. Skipping it would make vulnerable versions look safe. */
-function versionRanges(id: string, { type, events }: Table): AffectedRange[] {
+function versionRanges(id: string, { type, events }: Table, of: Ecosystem): AffectedRange[] {
   // These are about commits of a repository.
   if (type === 'GIT') return []
   if (type !== 'SEMVER' && type !== 'ECOSYSTEM')
     throw refused(`${id} has a range of the type ${quoted(String(type))}, not SEMVER, ECOSYSTEM or GIT`)
   const read = listed(id, events, 'events').map((event) => eventOf(id, event))
-  if (read.some(({ introduced }) => introduced !== undefined)) return rangesOf(read)
+  if (read.some(({ introduced }) => introduced !== undefined)) return rangesOf(read, of)
   throw refused(`${id} has a range without the event "introduced"`)
 }
 
@@ -163,7 +170,7 @@ function summaryOf({ summary, details }: Table): string | undefined {
 /** A record about `NPM` would count as one of another ecosystem, and be left out. */
 function checkEcosystem(id: string, { package: of }: Table): void {
   const given = isTable(of) ? String(of.ecosystem) : ''
-  const meant = ECOSYSTEMS.find((each) => each !== given && each === given.trim().toLowerCase())
+  const meant = ECOSYSTEMS.find((each) => each !== given && each.toLowerCase() === given.trim().toLowerCase())
   if (meant !== undefined)
     throw refused(`${id} names the ecosystem ${quoted(given)}, which is written "${meant}"`)
 }

@@ -3,14 +3,16 @@ import {
   type AdvisoryImport,
   type AdvisoryText,
   type AffectedVersions,
+  ECOSYSTEM_RULES,
   ECOSYSTEMS,
+  type Ecosystem,
   type EcosystemPackage,
+  ecosystemsAt,
   type PackageAdvisory,
   SEVERITIES,
 } from './advisory.js'
 import { DecodeError, Decoder, Encoder } from './codec.js'
 import { LIMITS } from './limit.js'
-import { splitVersion } from './version.js'
 
 const BATCH_VERSION = 1
 
@@ -43,21 +45,25 @@ export function encodeBatch(
   return out.finish()
 }
 
-/** @throws DecodeError, also for values that no client may send */
-export function decodeBatch(bytes: Uint8Array): AdvisoryBatch {
+/** @throws DecodeError, also for values that no client may send, and for ecosystems that the cluster version does not have */
+export function decodeBatch(bytes: Uint8Array, clusterVersion: number): AdvisoryBatch {
+  const known = ecosystemsAt(clusterVersion)
   const input = new Decoder(bytes)
   const version = input.byte()
   if (version !== BATCH_VERSION) throw new DecodeError(`format ${version} is not known`)
   const batch = {
     imports: input.list(() => ({
-      ecosystem: oneOf(ECOSYSTEMS, input),
+      ecosystem: oneOf(known, input),
       advisories: input.uint(),
       newestMs: input.uint(),
     })),
     advisories: input.list(() => {
       const start = input.offset
       const text = readText(input)
-      const affected = input.list(() => ({ ...readPackage(input), ...readAffected(input) }))
+      const affected = input.list(() => {
+        const of = readPackage(input, known)
+        return { ...of, ...readAffected(input, of.ecosystem) }
+      })
       const sizeBytes = input.offset - start
       if (text.id === '' || text.id.length > LIMITS.advisoryIdLengthMax)
         throw new DecodeError(`the id of an advisory has ${text.id.length} characters`)
@@ -73,12 +79,12 @@ export function writePackage(out: Encoder, { ecosystem, name }: EcosystemPackage
   out.byte(ECOSYSTEMS.indexOf(ecosystem)).text(name)
 }
 
-export function readPackage(input: Decoder): EcosystemPackage {
-  const ecosystem = oneOf(ECOSYSTEMS, input)
+export function readPackage(input: Decoder, known: readonly Ecosystem[] = ECOSYSTEMS): EcosystemPackage {
+  const ecosystem = oneOf(known, input)
   const name = input.text()
   if (name === '' || name.length > LIMITS.advisoryNameLengthMax)
     throw new DecodeError(`the name of a package has ${name.length} characters`)
-  return { ecosystem, name }
+  return { ecosystem, name: ECOSYSTEM_RULES[ecosystem].storedName(name) }
 }
 
 export function writePackageAdvisory(out: Encoder, advisory: PackageAdvisory): void {
@@ -86,8 +92,8 @@ export function writePackageAdvisory(out: Encoder, advisory: PackageAdvisory): v
   writeAffected(out, advisory)
 }
 
-export function readPackageAdvisory(input: Decoder): PackageAdvisory {
-  return { ...readText(input), ...readAffected(input) }
+export function readPackageAdvisory(input: Decoder, of: Ecosystem): PackageAdvisory {
+  return { ...readText(input), ...readAffected(input, of) }
 }
 
 function writeText(out: Encoder, advisory: AdvisoryText): void {
@@ -118,11 +124,11 @@ function writeAffected(out: Encoder, { ranges, versions }: AffectedVersions): vo
   out.list(versions, version)
 }
 
-function readAffected(input: Decoder): AffectedVersions {
+function readAffected(input: Decoder, of: Ecosystem): AffectedVersions {
   const version = () => {
     const text = input.text()
-    if (splitVersion(text) === undefined)
-      throw new DecodeError(`a version before ${input.offset} is not semver`)
+    if (ECOSYSTEM_RULES[of].comparing(text) === undefined)
+      throw new DecodeError(`a version before ${input.offset} is not one of ${of}`)
     return text
   }
   return {

@@ -1,9 +1,65 @@
 import { FORMATS, PACKAGE_MANAGERS } from '../format/format.js'
+import { PREFIXED_NAMES_CLUSTER_VERSION } from './name-prefix.js'
+import { comparePep440, type Pep440Parts, splitPep440 } from './pep440.js'
 import { compareVersionParts, splitVersion, type VersionParts } from './version.js'
 
 /** The ecosystems of OSV whose packages this registry serves. The order is part of stored formats. */
 export const ECOSYSTEMS = PACKAGE_MANAGERS.map((id) => FORMATS[id].osvEcosystem)
 export type Ecosystem = (typeof ECOSYSTEMS)[number]
+
+/** Compares a version with the one in the text, which must be valid. */
+type Comparison = (text: string) => number
+
+interface EcosystemRules {
+  /** The first cluster version whose apply knows it. */
+  readonly since: number
+  /** Returns the name under which the advisories about a package are stored. */
+  storedName(name: string): string
+  /** Undefined if the text is no version of the ecosystem. */
+  comparing(version: string): Comparison | undefined
+  /** Stands between the two bounds of a range. */
+  readonly and: string
+}
+
+const SEMVER_RULES: EcosystemRules = {
+  since: 0,
+  storedName: (name) => name,
+  comparing(version) {
+    const parts = splitVersion(version)
+    return parts && ((text) => compareVersionParts(parts, splitVersion(text) as VersionParts))
+  },
+  and: ' ',
+}
+
+/** How each ecosystem spells names and orders versions. Apply uses it. */
+export const ECOSYSTEM_RULES: Readonly<Record<Ecosystem, EcosystemRules>> = {
+  npm: SEMVER_RULES,
+  'crates.io': SEMVER_RULES,
+  PyPI: {
+    since: PREFIXED_NAMES_CLUSTER_VERSION,
+    storedName: FORMATS.pypi.canonicalName,
+    comparing(version) {
+      const parts = splitPep440(version)
+      if (parts === undefined) return undefined
+      return (text) => {
+        const other = splitPep440(text) as Pep440Parts
+        // As in a specifier of PEP 440: `2.0+cpu` is a build of `2.0`, and has its vulnerabilities.
+        return comparePep440(other.local.length > 0 ? parts : { ...parts, local: [] }, other)
+      }
+    },
+    and: ',',
+  },
+}
+
+/** Returns the ecosystems that a cluster version has. Later ones come last, so the positions stay. */
+export function ecosystemsAt(clusterVersion: number): readonly Ecosystem[] {
+  return ECOSYSTEMS.filter((each) => ECOSYSTEM_RULES[each].since <= clusterVersion)
+}
+
+/** Whether earlier releases left a package out of the advisories that they imported. */
+export function isOfLaterEcosystem({ ecosystem }: EcosystemPackage): boolean {
+  return ECOSYSTEM_RULES[ecosystem].since > 0
+}
 
 /** From harmless to dangerous. The order is part of stored formats. */
 export const SEVERITIES = ['low', 'moderate', 'high', 'critical'] as const
@@ -65,39 +121,44 @@ export interface AdvisoryImport {
   readonly newestMs: number
 }
 
-/** Returns whether an advisory is about a version. Build metadata does not count. */
-export function affects({ ranges, versions }: AffectedVersions, version: VersionParts): boolean {
-  const compared = (text: string) => compareVersionParts(version, splitVersion(text) as VersionParts)
+/**
+ * Returns whether an advisory is about a version. Build metadata does not count. A text that is no version is affected: nobody can tell, and
+ * silence would read as "not affected".
+ */
+export function affects({ ranges, versions }: AffectedVersions, version: string, of: Ecosystem): boolean {
+  const compared = ECOSYSTEM_RULES[of].comparing(version)
   return (
+    compared === undefined ||
     ranges.some(
       ({ from, before, through }) =>
         (from === undefined || compared(from) >= 0) &&
         (before === undefined || compared(before) < 0) &&
         (through === undefined || compared(through) <= 0),
-    ) || versions.some((each) => compared(each) === 0)
+    ) ||
+    versions.some((each) => compared(each) === 0)
   )
 }
 
-/** Returns the affected versions as a range that npm reads. */
-export function affectedRange({ ranges, versions }: AffectedVersions): string {
+/** Returns the affected versions as a range that npm reads. For PyPI, a comma joins two bounds. */
+export function affectedRange({ ranges, versions }: AffectedVersions, of: Ecosystem): string {
   const parts = ranges.map(({ from, before, through }) => {
     const bounds = [
       from === undefined ? '' : `>=${from}`,
       before === undefined ? '' : `<${before}`,
       through === undefined ? '' : `<=${through}`,
     ].filter((bound) => bound !== '')
-    return bounds.length === 0 ? '*' : bounds.join(' ')
+    return bounds.length === 0 ? '*' : bounds.join(ECOSYSTEM_RULES[of].and)
   })
   return [...parts, ...versions].join(' || ')
 }
 
-/** Returns the versions that repair the package as a range that npm reads; empty if none is known. */
-export function patchedRange({ ranges }: AffectedVersions): string {
+/** Returns the versions that repair the package in the same form; empty if none is known. */
+export function patchedRange({ ranges }: AffectedVersions, of: Ecosystem): string {
   return ranges
     .flatMap(({ before }, at) => {
       if (before === undefined) return []
       const next = ranges[at + 1]?.from
-      return next === undefined ? `>=${before}` : `>=${before} <${next}`
+      return next === undefined ? `>=${before}` : `>=${before}${ECOSYSTEM_RULES[of].and}<${next}`
     })
     .join(' || ')
 }

@@ -2,10 +2,10 @@ import semver from 'semver'
 import satisfiesLicenses from 'spdx-satisfies'
 import type { UpstreamRule } from '../access/upstream.js'
 import { fits, fitsExactly } from '../access/upstream-names.js'
+import { FORMATS } from '../format/format.js'
 import { affects, type PackageAdvisory } from '../model/advisory.js'
 import { quietly } from '../model/quietly.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
-import { splitVersion } from '../model/version.js'
 import type { OfferedVersion } from './npm-document.js'
 
 const DAY_MS = 86_400_000
@@ -45,7 +45,7 @@ export function verdictOn(
       (rule.versions === undefined || isWithin(offered.version, rule.versions, rule.demand.kind === 'allow')),
   )
   const allowing = own.filter(({ demand }) => demand.kind === 'allow')
-  const malware = advisories.find((each) => isAbout(each, offered.version))
+  const malware = advisories.find((each) => affects(each, offered.version, FORMATS[protocol].osvEcosystem))
   const isExcepted = allowing.some(
     ({ packages, versions }) => !packages.endsWith('*') && versions === offered.version,
   )
@@ -55,12 +55,6 @@ export function verdictOn(
   // Somebody had a reason to name this version.
   const refusedBy = refusing.find(({ demand }) => demand.kind === 'block') ?? refusing[0]
   return { isAllowed: false, ...(refusedBy && { refusedBy }) }
-}
-
-/** A version that nobody can compare may be affected. */
-function isAbout(advisory: PackageAdvisory, version: string): boolean {
-  const parts = splitVersion(version)
-  return parts === undefined || affects(advisory, parts)
 }
 
 /** Pre-releases count like all others, and so does every version if nobody can read the range: a rule must not overlook one. */

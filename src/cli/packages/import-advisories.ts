@@ -1,6 +1,12 @@
 import { readOsvRecord } from '../../advisory/osv-record.js'
 import type { AdvisoryCalls } from '../../client/calls/advisory-calls.js'
-import type { Advisory, AdvisoryImport, Ecosystem } from '../../model/advisory.js'
+import {
+  type Advisory,
+  type AdvisoryImport,
+  type Ecosystem,
+  ecosystemsAt,
+  isOfLaterEcosystem,
+} from '../../model/advisory.js'
 import { encodeAdvisory, encodeBatch } from '../../model/advisory-codec.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -24,6 +30,8 @@ interface ReadAdvisory {
   readonly id: string
   readonly modifiedMs: number
   readonly isWithdrawn: boolean
+  /** An earlier release may have imported only a part of it, so it is always sent. */
+  readonly isMixed: boolean
   readonly bytes: Uint8Array
 }
 
@@ -44,8 +52,9 @@ export async function importAdvisories(
   const index = await context
     .withCluster(async (client) => {
       const sender = new Sender(client.advisories, signer, tally)
+      const known = ecosystemsAt((await client.clusterStatus()).clusterVersion ?? 0)
       for await (const record of advisoryRecords(shell, files)) {
-        const advisory = tally.read(record)
+        const advisory = tally.read(record, known)
         if (advisory !== undefined) await sender.add(advisory)
         tell(() => tally.text)
       }
@@ -98,14 +107,14 @@ class Tally {
     return [...this.#imports.values()]
   }
 
-  read(record: NamedRecord): ReadAdvisory | undefined {
+  read(record: NamedRecord, known: readonly Ecosystem[]): ReadAdvisory | undefined {
     const { name } = record
     if ('problem' in record) {
       this.refused.push({ record: name, message: record.problem })
       return undefined
     }
     try {
-      const advisory = readOsvRecord(record.value)
+      const advisory = readOsvRecord(record.value, known)
       if (advisory === undefined) {
         this.leftOut++
         return undefined
@@ -114,7 +123,8 @@ class Tally {
       const bytes = encodeAdvisory(advisory)
       if (bytes.length > LIMITS.advisoryBytesMax) throw tooLong(id, bytes.length)
       this.#note(advisory)
-      return { id, modifiedMs, isWithdrawn: affected.length === 0, bytes }
+      const isMixed = affected.some(isOfLaterEcosystem) && !affected.every(isOfLaterEcosystem)
+      return { id, modifiedMs, isWithdrawn: affected.length === 0, isMixed, bytes }
     } catch (error) {
       this.refused.push({ record: name, message: asMarketplaceError(error).message })
       return undefined
@@ -133,7 +143,7 @@ class Tally {
 /** Sends what the registry lacks, many advisories in one signed change. */
 class Sender {
   #read: ReadAdvisory[] = []
-  #batch: Pick<ReadAdvisory, 'bytes' | 'isWithdrawn'>[] = []
+  #batch: { readonly bytes: Uint8Array; readonly counts: 'imported' | 'withdrawn' | 'unchanged' }[] = []
   #batchBytes = 0
 
   constructor(
@@ -158,13 +168,16 @@ class Sender {
     this.#read = []
     if (read.length === 0) return
     const newIds = await this.advisories.compare(read.map(({ id, modifiedMs }) => ({ id, modifiedMs })))
-    for (const { id, isWithdrawn, bytes } of read) {
-      if (!newIds.has(id)) {
+    for (const { id, isWithdrawn, isMixed, bytes } of read) {
+      if (!newIds.has(id) && !isMixed) {
         this.tally.unchanged++
         continue
       }
       if (this.#batchBytes + bytes.length > BATCH_BYTES) await this.#send([])
-      this.#batch.push({ bytes, isWithdrawn })
+      this.#batch.push({
+        bytes,
+        counts: !newIds.has(id) ? 'unchanged' : isWithdrawn ? 'withdrawn' : 'imported',
+      })
       this.#batchBytes += bytes.length
     }
   }
@@ -178,9 +191,7 @@ class Sender {
       sent.map(({ bytes }) => bytes),
     )
     await this.advisories.import(this.signer, encoded)
-    const withdrawn = sent.filter(({ isWithdrawn }) => isWithdrawn).length
-    this.tally.withdrawn += withdrawn
-    this.tally.imported += sent.length - withdrawn
+    for (const { counts } of sent) this.tally[counts]++
   }
 }
 

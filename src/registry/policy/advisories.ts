@@ -2,6 +2,7 @@ import { FORMATS, PACKAGE_MANAGERS } from '../../format/format.js'
 import {
   affectedRange,
   affects,
+  ECOSYSTEM_RULES,
   ECOSYSTEMS,
   type Ecosystem,
   type PackageAdvisory,
@@ -12,7 +13,6 @@ import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { quoted } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { splitVersion } from '../../model/version.js'
 import type { StoredImport } from '../../state/policy/advisories.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
@@ -77,9 +77,12 @@ export async function findAdvisories(
   let answered = 0
   for (const { name, versions } of installed) {
     await work.step()
-    const isVisible = view.visibility.seesNamed(format?.qualifiedName(name) ?? name)
+    const isVisible = view.visibility.seesNamed(
+      format?.qualifiedName(ECOSYSTEM_RULES[of].storedName(name)) ?? name,
+    )
     const advisories = await matching(
       isVisible ? view.advisories.of({ ecosystem: of, name }) : [],
+      of,
       versions,
       work,
     )
@@ -114,22 +117,26 @@ export async function compareAdvisories(
 
 async function matching(
   all: readonly PackageAdvisory[],
+  of: Ecosystem,
   versions: readonly string[],
   work: LongWork,
 ): Promise<readonly FoundAdvisory[]> {
   if (all.length === 0) return []
-  const asked = versions.map((text) => ({ text, parts: splitVersion(text) }))
   const found: FoundAdvisory[] = []
   for (const advisory of all) {
     const affected: string[] = []
-    for (const { text, parts } of asked) {
+    for (const text of versions) {
       await work.step()
-      // Nobody can tell for other versions, and silence would read as "not affected".
-      if (parts === undefined || affects(advisory, parts)) affected.push(text)
+      if (affects(advisory, text, of)) affected.push(text)
     }
     if (affected.length === 0 && versions.length > 0) continue
-    const vulnerableVersions = affectedRange(advisory)
-    found.push({ advisory, vulnerableVersions, patchedVersions: patchedRange(advisory), versions: affected })
+    const vulnerableVersions = affectedRange(advisory, of)
+    found.push({
+      advisory,
+      vulnerableVersions,
+      patchedVersions: patchedRange(advisory, of),
+      versions: affected,
+    })
   }
   const rank = ({ advisory }: FoundAdvisory) => SEVERITIES.indexOf(advisory.severity)
   return withoutCopies(found.sort((one, other) => rank(other) - rank(one)))

@@ -98,3 +98,18 @@ it('only an admin imports, in a claimed registry, and exactly what was signed', 
   })
   expect(await about('x')).toEqual([])
 })
+
+it('PyPI is unreadable below cluster version 4, and then completes an advisory that was imported without it', async () => {
+  const { replica } = await claimed()
+  const part = advisory('A', 1, 'x')
+  const python = { ecosystem: 'PyPI', name: 'Zope.Web', ranges: [], versions: ['1.0.0'] } as const
+  const whole = { ...part, affected: [...part.affected, python] }
+  for (const early of [batch([whole]), batch([], [{ ...NPM, ecosystem: 'PyPI' }])])
+    expect(await replica.apply(early)).toMatchObject({ message: 'the advisories cannot be read' })
+  await replica.apply(batch([part]))
+  await replica.apply(raise(4))
+  expect(await replica.apply(batch([whole]))).toMatchObject(CHANGED)
+  expect(await replica.apply(batch([whole]))).toMatchObject(SAME)
+  await using view = replica.view()
+  expect(view.advisories.of({ ecosystem: 'PyPI', name: 'zope_web' })).toMatchObject([{ id: 'A' }])
+})

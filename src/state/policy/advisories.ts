@@ -1,10 +1,12 @@
 import type { AdvisoryChange } from '../../access/advisory-change.js'
-import type {
-  Advisory,
-  AdvisoryImport,
-  Ecosystem,
-  EcosystemPackage,
-  PackageAdvisory,
+import {
+  type Advisory,
+  type AdvisoryImport,
+  ECOSYSTEM_RULES,
+  type Ecosystem,
+  type EcosystemPackage,
+  isOfLaterEcosystem,
+  type PackageAdvisory,
 } from '../../model/advisory.js'
 import {
   type AdvisoryBatch,
@@ -39,9 +41,9 @@ interface KnownAdvisory {
 export class StoredAdvisories {
   constructor(private readonly reader: StateReader) {}
 
-  /** By id. */
+  /** By id. The name may have any spelling that the ecosystem allows. */
   of({ ecosystem, name }: EcosystemPackage): readonly PackageAdvisory[] {
-    return readAdvisories(this.reader, { ecosystem, name })
+    return readAdvisories(this.reader, { ecosystem, name: ECOSYSTEM_RULES[ecosystem].storedName(name) })
   }
 
   /** When the source changed an advisory last, as far as it was imported. Also of withdrawn ones. */
@@ -56,19 +58,19 @@ export class StoredAdvisories {
 }
 
 /**
- * Adds advisories. One that is not newer than the stored one with its id changes nothing.
+ * Adds advisories. One that is not newer than the stored one with its id changes nothing, unless it brings an ecosystem that was left out.
  * @param batch as the command brings it along
  * @returns whether something changed
  * @throws INVALID_ARGUMENT, LIMIT_EXCEEDED
  */
 export function importAdvisories(
-  { writer, counters }: ApplyContext,
+  { writer, counters, clusterVersion }: ApplyContext,
   { batchSha256 }: AdvisoryChange,
   batch: Uint8Array | undefined,
 ): boolean {
   if (batch === undefined || bytesToHex(sha256(batch)) !== batchSha256) throw otherBatch()
   if (batch.length > LIMITS.advisoryBatchBytesMax) throw tooLong(batch.length)
-  const { imports, advisories } = readBatch(batch)
+  const { imports, advisories } = readBatch(batch, clusterVersion)
   const changed = new Advised(writer)
   for (const advisory of advisories) changed.merge(advisory)
   changed.write()
@@ -95,7 +97,11 @@ class Advised {
   merge({ affected, ...text }: Advisory): void {
     const { id, modifiedMs } = text
     const before = this.#known.get(id) ?? readKnown(this.writer, id)
-    if (before !== undefined && before.modifiedMs >= modifiedMs) return
+    const completes =
+      before?.modifiedMs === modifiedMs &&
+      affected.some(isOfLaterEcosystem) &&
+      !before.packages.some(isOfLaterEcosystem)
+    if (before !== undefined && before.modifiedMs >= modifiedMs && !completes) return
     for (const each of before?.packages ?? [])
       this.#change(each, (all) => all.filter((other) => other.id !== id))
     for (const { ecosystem, name, ranges, versions } of affected)
@@ -142,7 +148,7 @@ class Advised {
 function readAdvisories(reader: StateReader, { ecosystem, name }: EcosystemPackage) {
   const read = () =>
     readBody(reader, keys.advisories(ecosystem, name), (input) =>
-      input.list(() => readPackageAdvisory(input)),
+      input.list(() => readPackageAdvisory(input, ecosystem)),
     )
   return read() ?? []
 }
@@ -162,9 +168,9 @@ function readKnown(reader: StateReader, id: string): KnownAdvisory | undefined {
   }))
 }
 
-function readBatch(batch: Uint8Array): AdvisoryBatch {
+function readBatch(batch: Uint8Array, clusterVersion: number): AdvisoryBatch {
   try {
-    return decodeBatch(batch)
+    return decodeBatch(batch, clusterVersion)
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
     throw new MarketplaceError({
