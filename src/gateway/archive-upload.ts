@@ -3,12 +3,15 @@ import { tmpdir } from 'node:os'
 import { PassThrough } from 'node:stream'
 import type { MarketplaceClient, NewVersion } from '../client/marketplace-client.js'
 import type { StoredContent } from '../interface/package-store.js'
-import type { PublishReceipt } from '../interface/registry.js'
+import type { PublishReceipt, VersionAnswer } from '../interface/registry.js'
 import { sha256Hash } from '../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { formatPackageId, type PackageId } from '../model/package-id.js'
 import { formatQuotaScope } from '../model/quota-scope.js'
+import type { FileHead } from '../model/release-file.js'
+import { CHUNK_BYTES } from './edge/request-body.js'
+import type { StreamedBody } from './edge/streamed-body.js'
 import type { GatewayParts } from './gateway.js'
 import { HttpError } from './gateway-error.js'
 import { GATEWAY_LIMITS } from './gateway-limits.js'
@@ -27,6 +30,7 @@ export class ArchiveUpload implements AsyncDisposable {
   constructor(
     private readonly client: MarketplaceClient,
     private readonly parts: Pick<GatewayParts, 'local' | 'logger'>,
+    private readonly bytesMax: number = LIMITS.blobBytesMax,
   ) {
     // In a container, only the folder of the node may be writable.
     const folders = parts.local === undefined ? [tmpdir()] : [tmpdir(), parts.local.temporaryFolder]
@@ -48,7 +52,7 @@ export class ArchiveUpload implements AsyncDisposable {
     let sizeBytes = 0
     for await (const chunk of source) {
       sizeBytes += chunk.length
-      if (sizeBytes > LIMITS.blobBytesMax) throw tooLarge()
+      if (sizeBytes > this.bytesMax) throw tooLarge(this.bytesMax)
       const isTaken = signal.aborted || this.#pipe.write(chunk)
       const taken = isTaken || once(this.#pipe, 'drain', { signal }).catch(() => {})
       await Promise.all([taken, this.#spool.append(chunk)])
@@ -59,10 +63,10 @@ export class ArchiveUpload implements AsyncDisposable {
   }
 
   /** Reads the archive again. Without a spool, the nodes must store it first. */
-  async *read({ sha256 }: StoredContent): AsyncGenerator<Uint8Array> {
-    if (this.#spool.isWhole) return yield* this.#spool.read()
+  async *read({ sha256 }: StoredContent, offset = 0): AsyncGenerator<Uint8Array> {
+    if (this.#spool.isWhole) return yield* this.#spool.read(offset)
     await this.#finish()
-    yield* this.client.download({ sha256 })
+    yield* this.client.download({ sha256, offset })
   }
 
   /** @throws every error of a publish */
@@ -76,6 +80,26 @@ export class ArchiveUpload implements AsyncDisposable {
     const isStored = await this.#finish()
     if (isStored) return register()
     return client.publish(version, { sha256, sizeBytes, read: () => this.#spool.read() })
+  }
+
+  /** Publishes it as one file of a version. @throws every error of `addFile` */
+  async addFile(
+    version: NewVersion,
+    file: FileHead & { readonly identity: string },
+  ): Promise<PublishReceipt> {
+    const { client } = this
+    const { name, identity, sha256, sizeBytes } = file
+    const register = () => client.register({ ...version, file: { name, sha256, sizeBytes } })
+    const repeated = await register().catch(unless('BLOB_MISSING'))
+    if (repeated !== undefined) return repeated
+    const known = (await this.#find(version.metadata.id))?.files?.find((each) => each.identity === identity)
+    if (known !== undefined && known.sha256 !== sha256)
+      throw exists(
+        version.metadata.id,
+        `already has ${known.name} with sha256 ${known.sha256}; offered: sha256 ${sha256}`,
+      )
+    if (await this.#finish()) return register()
+    return client.addFile(version, name, { sha256, sizeBytes, read: () => this.#spool.read() })
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -98,13 +122,18 @@ export class ArchiveUpload implements AsyncDisposable {
     }
   }
 
-  /** Checks what a node checks only with the blob. @throws VERSION_EXISTS, QUOTA_EXCEEDED */
-  async #checkRoom(id: PackageId, { sha256, sizeBytes }: StoredContent): Promise<void> {
-    const { client } = this
-    const found = await client.get(id).catch((error: unknown) => {
+  /** @throws VERSION_EXISTS if the version was removed */
+  #find(id: PackageId): Promise<VersionAnswer | undefined> {
+    return this.client.get(id).catch((error: unknown) => {
       if (hasReason(error, 'PURGED')) throw exists(id, 'was removed, and its number is never given again')
       return unless('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND')(error)
     })
+  }
+
+  /** Checks what a node checks only with the blob. @throws VERSION_EXISTS, QUOTA_EXCEEDED */
+  async #checkRoom(id: PackageId, { sha256, sizeBytes }: StoredContent): Promise<void> {
+    const { client } = this
+    const found = await this.#find(id)
     const stored = found?.version.content?.sha256
     if (stored === sha256) return
     if (found !== undefined)
@@ -117,6 +146,38 @@ export class ArchiveUpload implements AsyncDisposable {
         help: `ask the operator of the cluster to raise it: ggen-market cluster quota ${formatQuotaScope(id.namespace)} --bytes N`,
       })
   }
+}
+
+/**
+ * Reads a small archive into memory. Of a large one, it reads the start and reserves the memory of an {@link ArchiveUpload}.
+ * @param heldBytesMax the largest that counts as small
+ * @returns the chunks of a small archive, or all of a large one as a stream
+ * @throws OVERLOADED; every error of the source
+ */
+export async function holdIfSmall(
+  source: AsyncIterable<Uint8Array>,
+  body: StreamedBody,
+  heldBytesMax: number,
+): Promise<Uint8Array[] | AsyncIterable<Uint8Array>> {
+  const chunks = source[Symbol.asyncIterator]()
+  const held: Uint8Array[] = []
+  const { uploadStartBytes, uploadCostBytes } = GATEWAY_LIMITS
+  // Also in base64, such a body has a large archive. Holding its start would only cost memory.
+  const isLarge = body.announcedBytes > 2 * heldBytesMax
+  let heldBytes = 0
+  while (heldBytes <= (isLarge ? uploadStartBytes : heldBytesMax)) {
+    const next = await chunks.next()
+    if (next.done) return held
+    const costBytes = Math.max(next.value.length, CHUNK_BYTES)
+    body.hold(costBytes)
+    heldBytes += costBytes
+    held.push(next.value)
+  }
+  body.hold(uploadCostBytes - heldBytes)
+  return (async function* () {
+    for (let chunk = held.shift(); chunk !== undefined; chunk = held.shift()) yield chunk
+    yield* { [Symbol.asyncIterator]: () => chunks }
+  })()
 }
 
 function unless(...reasons: MarketplaceError['reason'][]): (error: unknown) => undefined {
@@ -134,10 +195,10 @@ function exists(id: PackageId, how: string): MarketplaceError {
   })
 }
 
-function tooLarge(): HttpError {
+function tooLarge(bytesMax: number): HttpError {
   return new HttpError(413, {
     reason: 'LIMIT_EXCEEDED',
-    message: `the archive is too large: it may have ${LIMITS.blobBytesMax / 2 ** 20} MiB`,
+    message: `the archive is too large: it may have ${bytesMax / 2 ** 20} MiB`,
     help: 'split the package, or remove files that its users do not need',
   })
 }

@@ -4,7 +4,7 @@ import type { ClientProtocol } from '../model/client-protocol.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { Ed25519Signer } from '../trust/signer.js'
-import { parseToken } from '../trust/token-text.js'
+import { looksLikeToken, parseToken } from '../trust/token-text.js'
 import { HttpError } from './gateway-error.js'
 
 /** Clients that are kept while nobody uses them. The one that was idle longest goes first. */
@@ -66,7 +66,7 @@ export class Callers implements AsyncDisposable {
 
   /**
    * Returns the caller of a request. Call {@link leave} when the request has ended.
-   * @param authorization the header: `Bearer TOKEN`, the token alone (cargo), or `Basic` with the token as password
+   * @param authorization the header: `Bearer TOKEN`, the token alone (cargo), or `Basic` with the token as password, or as user without one
    * @param onNew called if the token needs a new client
    * @throws CALLER_UNKNOWN if it is no token
    */
@@ -131,7 +131,9 @@ function keyOf(token: string, protocol: ClientProtocol): string {
 function tokenOf(authorization = ''): string {
   if (!BASIC.test(authorization)) return authorization.replace(BEARER, '').trim()
   const text = Buffer.from(authorization.replace(BASIC, ''), 'base64').toString()
-  return text.slice(text.indexOf(':') + 1)
+  const password = text.slice(text.indexOf(':') + 1)
+  // An address such as https://TOKEN@host/ has no password.
+  return password === '' && looksLikeToken(text) ? text.slice(0, -1) : password
 }
 
 function seedOf(token: string): Uint8Array {

@@ -30,6 +30,10 @@ export const GATEWAY_LIMITS = {
   npmDocumentBytesMax: 140 * MIB,
   /** The JSON before a crate. It has the readme. */
   crateDescriptionBytesMax: 16 * MIB,
+  /** The form of a Python upload without its file. It has the readme. */
+  uploadFormBytesMax: 16 * MIB,
+  /** Fields of that form. Each classifier and each requirement is one. */
+  uploadFormFieldsMax: 10_000,
   /** Between the heartbeats of a silent stream. Proxies end a connection after 30 to 60 idle seconds. */
   heartbeatMs: 10_000,
   /** How often a transfer is authorized again while it lasts. */

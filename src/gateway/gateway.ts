@@ -40,7 +40,7 @@ import { logRoutes } from './log-routes.js'
 import { LoginSessions } from './npm/login-sessions.js'
 import { npmRoutes, npmUrl } from './npm/npm-routes.js'
 import { type AskedName, PublicUrls } from './public-urls.js'
-import { pypiRoutes } from './pypi/pypi-routes.js'
+import { pypiRoutes, pypiUrl } from './pypi/pypi-routes.js'
 import { refuse } from './refusal.js'
 import { traceRequests } from './request-trace.js'
 import { restRoutes } from './rest/rest-routes.js'
@@ -134,7 +134,7 @@ export class Gateway implements AsyncDisposable {
       ...(secure && { serverFactory: (handler) => secure.listenTo(handler) }),
       trustProxy: trustedProxies ?? false,
       genReqId: requestIds(),
-      rewriteUrl: ({ url = '/' }: IncomingMessage) => npmUrl(originForm(url)),
+      rewriteUrl: ({ url = '/' }: IncomingMessage) => pypiUrl(npmUrl(originForm(url))),
       // Such a request passes no hook, so nothing else would stop its body.
       frameworkErrors: (error, request, reply) => {
         if (request.raw.httpVersionMajor === 1) reply.header('connection', 'close')
@@ -197,7 +197,7 @@ export class Gateway implements AsyncDisposable {
       refuse(
         notFound(
           `there is no ${request.method} here`,
-          `npm uses ${parts.url('/npm/', request)}, cargo sparse+${parts.url('/cargo/index/', request)}, and ${parts.url('/api/openapi.json', request)} lists what programs can use`,
+          `npm uses ${parts.url('/npm/', request)}, cargo sparse+${parts.url('/cargo/index/', request)}, pip ${parts.url('/pypi/simple/', request)}, and ${parts.url('/api/openapi.json', request)} lists what programs can use`,
         ),
         request,
         reply,

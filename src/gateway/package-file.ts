@@ -1,9 +1,10 @@
 import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
+import type { StoredFile } from '../archive/stored-file.js'
 import type { PackageAnswer } from '../interface/registry.js'
 import type { Digest } from '../model/content-hash.js'
 import { hasReason } from '../model/error.js'
-import type { PackageId, PackageRef } from '../model/package-id.js'
+import { type PackageId, type PackageRef, withVersionText } from '../model/package-id.js'
 import { parseVersion, type Version, versionIdentity } from '../model/version.js'
 import { type ByteRange, rangeIn } from './byte-range.js'
 import type { Cached } from './cache/package-cache.js'
@@ -73,10 +74,7 @@ export function askForVersion(
   ref: PackageRef,
   versionText: string,
 ): Promise<unknown> {
-  return client.get(
-    { ...ref, version: parseVersion(versionText) },
-    { consistency: 'stale', minIndex, historyId },
-  )
+  return client.get(withVersionText(ref, versionText), { consistency: 'stale', minIndex, historyId })
 }
 
 /** An archive that the registry has. */
@@ -130,6 +128,22 @@ export async function sendArchive(
   // Without any stream, Fastify would say that the archive is empty.
   if (method === 'HEAD') return reply.send(Readable.from([]))
   return reply.send(await bytesOf(parts, caller, archive, { from, to }))
+}
+
+/** Gives access to parts of an archive. Reading them is no download. */
+export function storedFileOf(
+  parts: Pick<GatewayParts, 'local' | 'archives'>,
+  caller: GatewayCaller,
+  { counted: _, ...archive }: Archive,
+): StoredFile {
+  return {
+    sizeBytes: archive.sizeBytes,
+    async *read(from, lengthBytes) {
+      if (lengthBytes === 0) return
+      const bytes = await bytesOf(parts, caller, archive, { from, to: from + lengthBytes })
+      yield* bytes instanceof Readable ? bytes : [bytes]
+    },
+  }
 }
 
 /** Returns some bytes of an archive from the nearest place that has them. */
@@ -199,7 +213,7 @@ function beyond(range: string | undefined, sizeBytes: number): HttpError {
 }
 
 /** Ends a stream after some bytes. */
-async function* upTo(
+export async function* upTo(
   lengthBytes: number,
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, undefined> {

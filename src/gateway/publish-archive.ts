@@ -9,9 +9,8 @@ import type { ContentDigests } from '../model/metadata.js'
 import { formatPackageId, type PackageId, packageKey } from '../model/package-id.js'
 import type { TagName } from '../model/tag-name.js'
 import { versionIdentity } from '../model/version.js'
-import { ArchiveUpload } from './archive-upload.js'
+import { ArchiveUpload, holdIfSmall } from './archive-upload.js'
 import type { GatewayCaller } from './callers.js'
-import { CHUNK_BYTES } from './edge/request-body.js'
 import type { StreamedBody } from './edge/streamed-body.js'
 import type { GatewayParts } from './gateway.js'
 import { badRequest, HttpError } from './gateway-error.js'
@@ -36,7 +35,7 @@ export interface ArchiveToPublish {
  * as is said afterwards, since npm's JSON can have its fields in any order.
  */
 export class ReceivedArchive implements AsyncDisposable {
-  readonly #held: Uint8Array[] = []
+  #held: Uint8Array[] = []
   #upload: ArchiveUpload | undefined
   #contents: ArchiveContents | undefined
   #isPublishing = false
@@ -49,27 +48,13 @@ export class ReceivedArchive implements AsyncDisposable {
 
   /** Reads the archive to its end. @throws ARCHIVE_INVALID, LIMIT_EXCEEDED, OVERLOADED; every error of the source */
   async receive(source: AsyncIterable<Uint8Array> = this.body.chunks): Promise<void> {
-    const chunks = source[Symbol.asyncIterator]()
-    const held = this.#held
-    const { heldArchiveBytesMax, uploadStartBytes, uploadCostBytes } = GATEWAY_LIMITS
-    // Also in base64, such a body has a large archive. Holding its start would only cost memory.
-    const isLarge = this.body.announcedBytes > 2 * heldArchiveBytesMax
-    let heldBytes = 0
-    while (heldBytes <= (isLarge ? uploadStartBytes : heldArchiveBytesMax)) {
-      const next = await chunks.next()
-      if (next.done) return
-      const costBytes = Math.max(next.value.length, CHUNK_BYTES)
-      this.body.hold(costBytes)
-      heldBytes += costBytes
-      held.push(next.value)
-    }
-    this.body.hold(uploadCostBytes - heldBytes)
-    async function* all() {
-      for (let chunk = held.shift(); chunk !== undefined; chunk = held.shift()) yield chunk
-      yield* { [Symbol.asyncIterator]: () => chunks }
+    const chunks = await holdIfSmall(source, this.body, GATEWAY_LIMITS.heldArchiveBytesMax)
+    if (Array.isArray(chunks)) {
+      this.#held = chunks
+      return
     }
     this.#upload = new ArchiveUpload(this.caller.client, this.parts)
-    this.#contents = await readArchive(this.#upload.send(all(), this.body.signal))
+    this.#contents = await readArchive(this.#upload.send(chunks, this.body.signal))
   }
 
   /**

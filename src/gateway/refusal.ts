@@ -20,13 +20,18 @@ export function refuse(
   // npm would repeat any 5xx for more than a minute before it shows the reason.
   const isLasting = isDiskFull(known) && request.url.startsWith('/npm/')
   const status = isLasting ? 409 : httpStatusOf(known)
-  reply.code(status)
-  const askedMs = known.reason === 'UPSTREAM_FAILED' ? Number(known.details.waitMs ?? 0) : 0
-  if (status === 429 || status === 503)
-    reply.header('retry-after', Math.max(RETRY_SECONDS, Math.ceil(askedMs / 1000)))
+  setStatus(reply, status, known)
   if (!request.url.startsWith('/api/')) return reply.type('application/json').send(errorBody(known))
   if (status === 401) reply.header('www-authenticate', 'Bearer')
   return reply.type(PROBLEM_TYPE).send(JSON.stringify(problemOf(known, status)))
+}
+
+/** Sets the status of a refusal, and says when to try again if that can help. */
+export function setStatus(reply: FastifyReply, status: number, { reason, details }: MarketplaceError): void {
+  reply.code(status)
+  const askedMs = reason === 'UPSTREAM_FAILED' ? Number(details.waitMs ?? 0) : 0
+  if (status === 429 || status === 503)
+    reply.header('retry-after', Math.max(RETRY_SECONDS, Math.ceil(askedMs / 1000)))
 }
 
 /** Returns what to tell a client. The log has what it need not know. */

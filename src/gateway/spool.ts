@@ -34,9 +34,9 @@ export class Spool implements AsyncDisposable {
     if (written?.bytesWritten !== chunk.length) await this[Symbol.asyncDispose]()
   }
 
-  async *read(): AsyncGenerator<Uint8Array, void, undefined> {
+  async *read(offset = 0): AsyncGenerator<Uint8Array, void, undefined> {
     const file = await this.#file
-    for (let position = 0; file !== undefined; ) {
+    for (let position = offset; file !== undefined; ) {
       const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(LIMITS.chunkBytesMin), position })
       if (bytesRead === 0) return
       position += bytesRead

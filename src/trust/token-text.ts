@@ -10,6 +10,11 @@ const CHECKSUM_DIGITS = 8
 /** Every token has this many digits: 36 bytes need 49.2 at most. */
 const LENGTH = 50
 
+/** Whether a text is meant as a token, valid or not. */
+export function looksLikeToken(text: string): boolean {
+  return text.startsWith(PREFIX)
+}
+
 /**
  * Returns the text of a token: `ggm_`, then its 32-byte seed and a checksum in base58. Secret scanners find it by the prefix, and a
  * mistyped character is noticed before anything is sent.

@@ -33,6 +33,11 @@ export const BODIES = {
     ...{ ...PUBLISH, bytesMax: LIMITS.blobBytesMax + GATEWAY_LIMITS.crateDescriptionBytesMax },
     tooLarge: { what: 'crate', help: 'leave out files with `exclude` in Cargo.toml' },
   },
+  /** The largest wheel, with its form. */
+  distribution: {
+    ...{ ...PUBLISH, bytesMax: LIMITS.largeBlobBytesMax + GATEWAY_LIMITS.uploadFormBytesMax },
+    tooLarge: { what: 'file', help: 'split the package' },
+  },
   archive: { ...PUBLISH, bytesMax: LIMITS.blobBytesMax },
   /** The tree of a project with tens of thousands of packages. */
   audit: {
@@ -140,6 +145,17 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'DELETE /cargo/api/v1/crates/:name/owners': { ...READ, body: BODIES.bytes },
   'POST /cargo/api/v1/trusted_publishing/tokens': { ...ANYONE, body: BODIES.bytes },
   'DELETE /cargo/api/v1/trusted_publishing/tokens': TOKEN,
+
+  'GET /pypi/simple': READ,
+  'GET /pypi/simple/': PACKAGE_READ,
+  'GET /pypi/simple/:name': READ,
+  'GET /pypi/simple/:name/': PACKAGE_READ,
+  'GET /pypi/files/:name/:file': PACKAGE_READ,
+  'POST /pypi/': { role: 'publisher', body: BODIES.distribution },
+  'GET /pypi/_/oidc/audience': ANYONE,
+  'POST /pypi/_/oidc/mint-token': { ...ANYONE, body: BODIES.bytes },
+  // The token to end is in the body.
+  'POST /pypi/_/oidc/burn-token': { ...ANYONE, body: BODIES.bytes },
 
   'GET /api/openapi.json': ANYONE,
   'GET /api/v1/packages': API_READ,
