@@ -14,6 +14,8 @@ export interface TarHeader extends TarFacts {
  */
 export interface StoredTarHeader extends TarFacts {
   readonly nameBytes: Uint8Array
+  /** The target, if it is a link. */
+  readonly linkBytes: Uint8Array
 }
 
 interface TarFacts {
@@ -29,6 +31,7 @@ const NAME = [0, 100] as const
 const MODE = [100, 8] as const
 const SIZE = [124, 12] as const
 const CHECKSUM = [148, 8] as const
+const LINK = [157, 100] as const
 const MAGIC = [257, 6] as const
 const PREFIX = [345, 155] as const
 
@@ -49,6 +52,7 @@ export function decodeTarHeader(block: Uint8Array): StoredTarHeader {
   const flag = String.fromCharCode(block[156] as number)
   return {
     nameBytes,
+    linkBytes: textBytes(block, LINK),
     // POSIX: type 7, a contiguous file, is read like a normal file.
     type: flag === '\0' || flag === '7' ? '0' : flag,
     sizeBytes: octal(block, SIZE, nameBytes),

@@ -1,4 +1,5 @@
 import { createCipheriv, generateKeySync } from 'node:crypto'
+import { posix } from 'node:path'
 import { assert } from '../model/assert.js'
 import { archiveInvalid } from './entry-path.js'
 import {
@@ -17,8 +18,8 @@ export interface TarEntry {
   /** 0 for folders. */
   readonly sizeBytes: number
   readonly executable: boolean
-  /** Only with `isLenient`. A link is an empty file. */
-  readonly isLink: boolean
+  /** Only with `isLenient`, for a link, which counts as an empty file: its target, from the top of the archive or absolute. */
+  readonly target: string | undefined
   /** The content. It can be read only before the next entry is requested, and may be skipped. */
   readonly body: AsyncIterable<Uint8Array>
   /** Reads the rest of the content, and returns a checksum of all of it, valid in this archive. Call it once, before the next entry is requested. */
@@ -33,11 +34,12 @@ const EXTENDED_HEADER_BYTES_MAX = 1024 * 1024
 
 /** The data of extended headers for the next entry. */
 interface Extension {
-  readonly path: string | undefined
-  readonly sizeBytes: number | undefined
+  readonly path?: string | undefined
+  readonly sizeBytes?: number | undefined
+  readonly link?: string | undefined
 }
 
-const NO_EXTENSION: Extension = { path: undefined, sizeBytes: undefined }
+const NO_EXTENSION: Extension = {}
 
 /**
  * In this order: pax records for the next entry and for all entries; GNU's long name, long link target and volume
@@ -76,11 +78,17 @@ export async function* readTar(
       if (extension.sizeBytes !== undefined && extension.sizeBytes !== header.sizeBytes)
         throw archiveInvalid(extension.path ?? shownName(header.nameBytes), SECOND_SIZE)
       if (EXTENDED_TYPES.includes(header.type)) {
-        const { path, sizeBytes } = await readExtension(input, header, decode)
-        extension = { path: path ?? extension.path, sizeBytes: sizeBytes ?? extension.sizeBytes }
+        const {
+          path = extension.path,
+          sizeBytes = extension.sizeBytes,
+          link = extension.link,
+        } = await readExtension(input, header, decode)
+        extension = { path, sizeBytes, link }
         continue
       }
-      const entry = toEntry(header, extension.path ?? decode(header.nameBytes), input, isLenient)
+      const isLink = isLenient && (header.type === '1' || header.type === '2') && header.sizeBytes === 0
+      const link = isLink ? (extension.link ?? decode(header.linkBytes)) : undefined
+      const entry = toEntry(header, extension.path ?? decode(header.nameBytes), input, link)
       extension = NO_EXTENSION
       yield entry
       await input.skip(entry.sizeBytes + padding(entry.sizeBytes) - input.takenOfEntry())
@@ -105,8 +113,9 @@ async function readExtension(
   if (bytes === undefined) throw archiveInvalid(own, 'the archive is truncated within it')
   const content = bytes.subarray(0, header.sizeBytes)
   // A link that follows is refused later, with its own name.
-  if (header.type === 'K' || header.type === 'V') return NO_EXTENSION
-  if (header.type === 'L') return { path: decode(withoutTrailingZeros(content)), sizeBytes: undefined }
+  if (header.type === 'K') return { link: shownName(withoutTrailingZeros(content)) }
+  if (header.type === 'V') return NO_EXTENSION
+  if (header.type === 'L') return { path: decode(withoutTrailingZeros(content)) }
   const records = decodePaxRecords(content)
   // GNU tar unpacks such an entry to another name and content than programs that ignore these records.
   for (const key of records.keys())
@@ -116,7 +125,8 @@ async function readExtension(
   if (header.type === 'g' && path !== undefined)
     throw archiveInvalid(shownName(path), 'a global header gives the same path to all entries')
   if (header.type === 'g' && size !== undefined) throw archiveInvalid(own, SECOND_SIZE)
-  return { path: path && decode(path), sizeBytes: size && readSize(size, own) }
+  const link = records.get('linkpath')
+  return { path: path && decode(path), sizeBytes: size && readSize(size, own), link: link && shownName(link) }
 }
 
 /**
@@ -128,9 +138,13 @@ function readSize(bytes: Uint8Array, entry: string): number {
   return Number(digits)
 }
 
-function toEntry(header: StoredTarHeader, path: string, input: ByteReader, isLenient: boolean): TarEntry {
-  const isLink = isLenient && (header.type === '1' || header.type === '2') && header.sizeBytes === 0
-  if (!isLink && header.type !== '0' && header.type !== '5')
+function toEntry(
+  header: StoredTarHeader,
+  path: string,
+  input: ByteReader,
+  link: string | undefined,
+): TarEntry {
+  if (link === undefined && header.type !== '0' && header.type !== '5')
     throw archiveInvalid(
       path,
       REFUSED_TYPES[header.type] ?? `its type ${JSON.stringify(header.type)} is not a file or folder`,
@@ -144,7 +158,7 @@ function toEntry(header: StoredTarHeader, path: string, input: ByteReader, isLen
     kind: folder ? 'folder' : 'file',
     sizeBytes: header.sizeBytes,
     executable: (header.mode & 0o100) !== 0,
-    isLink,
+    target: link && header.type === '2' && !link.startsWith('/') ? posix.join(path, '..', link) : link,
     body: input.body(header.sizeBytes, path),
     checksum: () => input.checksumOfEntry(header.sizeBytes, path),
   }

@@ -172,6 +172,8 @@ export const LIMITS = {
   /** Of its `METADATA` or `PKG-INFO`, and of the list of its files. */
   distributionMetadataBytesMax: 8 * MIB,
   distributionListBytesMax: 32 * MIB,
+  /** Fields of its metadata. */
+  distributionFieldsMax: 50_000,
   /** How long the result of a request id is remembered, in log time. */
   requestMemoryMs: 15 * 60_000,
   /**

@@ -15,13 +15,17 @@ export interface Pep440Parts {
   readonly local: readonly string[]
 }
 
+/** White space as Python has it. */
+const SPACE = '(?:[^\\S\\ufeff]|[\\x1c-\\x1f\\x85])*'
 const SPELLING = new RegExp(
   [
-    '^v?(?:(\\d+)!)?(\\d+(?:\\.\\d+)*)',
+    `^${SPACE}`,
+    'v?(?:(\\d+)!)?(\\d+(?:\\.\\d+)*)',
     '(?:[-_.]?(alpha|a|beta|b|preview|pre|c|rc)[-_.]?(\\d*))?',
     '(?:-(\\d+)|[-_.]?(?:post|rev|r)[-_.]?(\\d*))?',
     '(?:[-_.]?dev[-_.]?(\\d*))?',
-    '(?:\\+([a-z0-9]+(?:[-_.][a-z0-9]+)*))?$',
+    '(?:\\+([a-z0-9]+(?:[-_.][a-z0-9]+)*))?',
+    `${SPACE}$`,
   ].join(''),
   'i',
 )
@@ -31,7 +35,7 @@ const number = (digits: string) => digits.replace(/^0+/, '') || '0'
 
 /** Returns the parts of a version in any spelling, or undefined if the text is not one. */
 export function splitPep440(text: string): Pep440Parts | undefined {
-  const found = text.length > LIMITS.versionLengthMax ? null : SPELLING.exec(text.trim())
+  const found = text.length > LIMITS.versionLengthMax ? null : SPELLING.exec(text)
   if (found === null) return undefined
   const [, epoch = '', release = '', phase, pre = '', bare, post = bare, dev, local] = found
   const letter = phase?.[0]?.toLowerCase()

@@ -27,6 +27,7 @@ const PINNED = `
   ply 3.4; pyparsing 1.5.7 2.0.3; html5lib 0.999 1.0b8; webencodings 0.5.1; enum34 1.0.4; futures 2.2.0
   pep8 0.6.1; 2to3 1.0; jaraco.classes 3.4.0; types-requests 2.32.0.20241016; opentelemetry-instrumentation 0.48b0
   celery 5.4.0; fsspec 2024.10.0; tzdata 2024.2; pywin32-ctypes 0.2.3; PyGObject 3.50.0; paramiko 1.7.4 3.5.0
+  antlerinator 1!3.0.1
 `
 const FILE_BYTES_MAX = 15_000_000
 /** Of each release, the first file that matches each of these. */

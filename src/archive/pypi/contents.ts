@@ -102,8 +102,11 @@ export async function tarContents(file: StoredFile): Promise<Contents> {
         throw tooLarge(`its paths have at least ${listBytes} bytes`, LIMITS.distributionListBytesMax)
       const path = normalPath(entry.path)
       const isMetadata = PKG_INFO.test(path)
-      if (entry.isLink && isMetadata) throw invalid(`${quoted(path)} is a link`)
-      if (entry.kind === 'folder' || entry.isLink) continue
+      const { target } = entry
+      if (target !== undefined && isMetadata) throw invalid(`${quoted(path)} is a link`)
+      if (target !== undefined && leavesFolder(target))
+        throw invalid(`the link ${quoted(path)} leads out of its folder, to ${quoted(target)}`)
+      if (entry.kind === 'folder' || target !== undefined) continue
       if (isMetadata) {
         checkMetadataSize(path, entry.sizeBytes)
         const chunks: Uint8Array[] = []
@@ -132,7 +135,7 @@ async function* unpacked(file: StoredFile): AsyncGenerator<Uint8Array, void, und
   let bytes = 0
   for await (const chunk of pipeline(file.read(0, file.sizeBytes), gunzip, () => {})) {
     bytes += chunk.length
-    checkUnpacked(bytes, file)
+    checkUnpacked(bytes, file, LIMITS.archiveUnpackedBytesMax)
     yield chunk
   }
   // pip would unpack a zip that follows instead. Some tar programs pad with zeros.
@@ -145,11 +148,16 @@ async function* unpacked(file: StoredFile): AsyncGenerator<Uint8Array, void, und
 /** Returns the path as an installer on any system understands it. */
 function normalPath(name: string): string {
   if (!/^[./]|\/[./]|[\\:\0]/.test(name)) return name
-  const segments = name.split(/[/\\]/)
-  if (/^(?:[/\\]|[a-z]:)/i.test(name) || segments.includes('..'))
-    throw invalid(`the path ${quoted(name)} leads out of its folder`)
+  if (leavesFolder(name)) throw invalid(`the path ${quoted(name)} leads out of its folder`)
   if (name.includes('\0')) throw invalid(`the path ${quoted(name)} contains a NUL character`)
-  return segments.filter((segment) => segment !== '' && segment !== '.').join('/')
+  return name
+    .split(/[/\\]/)
+    .filter((segment) => segment !== '' && segment !== '.')
+    .join('/')
+}
+
+function leavesFolder(path: string): boolean {
+  return /^(?:[/\\]|[a-z]:)|(?:^|[/\\])\.\.(?:[/\\]|$)/i.test(path)
 }
 
 function twice(path: string): MarketplaceError {
@@ -161,8 +169,12 @@ function checkCount(count: number): void {
     throw tooLarge(`it has at least ${count} entries`, LIMITS.archiveEntriesMax)
 }
 
-function checkUnpacked(bytes: number, { sizeBytes }: StoredFile): void {
-  const max = Math.max(LIMITS.distributionUnpackedBytesMax, sizeBytes * LIMITS.distributionRatioMax)
+/** @param cap for an archive that has to be unpacked to be checked */
+function checkUnpacked(bytes: number, { sizeBytes }: StoredFile, cap = Number.POSITIVE_INFINITY): void {
+  const max = Math.max(
+    LIMITS.distributionUnpackedBytesMax,
+    Math.min(sizeBytes * LIMITS.distributionRatioMax, cap),
+  )
   if (bytes > max) throw tooLarge(`its ${sizeBytes} bytes unpack to at least ${bytes}`, max)
 }
 

@@ -23,8 +23,6 @@ export interface CoreMetadata {
 /** Shares of `metadataBytesMax`. The lists together leave room for the single texts. */
 const LIST_BYTES_MAX = LIMITS.metadataBytesMax / 16
 const DEPENDENCIES_BYTES_MAX = (LIMITS.metadataBytesMax * 11) / 16
-/** More fields of one name than any list can keep. */
-const REPEATS_MAX = 2 * LIMITS.dependenciesMax
 
 /**
  * Reads core metadata 1.0 to 2.5. What exceeds the registry's limits is left out: installers read the file itself.
@@ -65,12 +63,13 @@ export function readCoreMetadata(bytes: Uint8Array, path: string): CoreMetadata 
   const classifiers = all('classifier')
   const texts = {
     description: all('summary', LIMITS.descriptionBytesMax)[0],
-    license: all('license-expression')[0] ?? licenseOf(fields.get('license')?.[0] ?? '', classifiers),
+    license:
+      all('license-expression')[0] ?? oneLine(licenseOf(fields.get('license')?.[0] ?? '', classifiers) ?? ''),
     ...linksOf(all('home-page'), all('project-url')),
   }
-  const keywords = all('keywords', LIST_BYTES_MAX).flatMap((text) =>
-    text.split(text.includes(',') ? ',' : ' '),
-  )
+  const keywords = all('keywords', LIST_BYTES_MAX)
+    .slice(0, LIMITS.keywordsMax)
+    .flatMap((text) => text.split(text.includes(',') ? ',' : ' '))
   const topics = classifiers
     .filter((each) => each.startsWith('Topic :: '))
     .map((each) => each.split('::').at(-1) as string)
@@ -79,7 +78,7 @@ export function readCoreMetadata(bytes: Uint8Array, path: string): CoreMetadata 
     id,
     kind: 'library',
     language: 'python',
-    ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== undefined)),
+    ...Object.fromEntries(Object.entries(texts).filter(([, text]) => isStated(text))),
     authors: listOf(
       authors.length > 0 ? authors : peopleOf(all('maintainer'), all('maintainer-email')),
       LIMITS.authorsMax,
@@ -99,13 +98,15 @@ function splitMessage(whole: string): { fields: ReadonlyMap<string, readonly str
   const fields = new Map<string, string[]>()
   const [name, end] = [/[!-9;-~]*:/y, /\n(?![ \t])/g]
   let at = 0
-  for (; name.test(text); name.lastIndex = at) {
+  for (let count = 1; name.test(text); name.lastIndex = at, count++) {
+    if (count > LIMITS.distributionFieldsMax)
+      throw tooLarge(`its metadata has at least ${count} fields`, LIMITS.distributionFieldsMax)
     const key = text.slice(at, name.lastIndex - 1).toLowerCase()
     end.lastIndex = name.lastIndex
     at = end.test(text) ? end.lastIndex : text.length
     const values = fields.get(key) ?? []
-    if (values.length < REPEATS_MAX) values.push(text.slice(name.lastIndex, at).trim())
-    if (fields.size < REPEATS_MAX) fields.set(key, values)
+    values.push(text.slice(name.lastIndex, at).trim())
+    fields.set(key, values)
   }
   return { fields, body: text.slice(at).replace(/^\n/, '') }
 }
@@ -117,7 +118,9 @@ function unfolded(value: string): string {
 
 /** Returns a text without line breaks and control characters, cut to the limit. */
 function oneLine(value: string, bytesMax: number = LIMITS.textBytesMax): string {
-  const text = startOfText(value.replace(/[\s\p{Cc}]+/gu, ' ').trim(), bytesMax)
+  const text = startOfText(value, bytesMax)
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim()
   if (text.length * 3 <= bytesMax) return text
   return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(bytesMax)).read)
 }
@@ -139,7 +142,7 @@ function fitting<T>(
 function listOf(texts: readonly string[], countMax: number): string[] {
   const unique = new Set(
     texts
-      .slice(0, REPEATS_MAX)
+      .slice(0, 2 * countMax)
       .map((text) => oneLine(text))
       .filter((text) => text !== ''),
   )

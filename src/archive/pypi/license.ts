@@ -39,7 +39,7 @@ const SPDX_ID = /^(?:[\w.]+-[\w.+-]+|MIT|ISC|0BSD|Zlib|Unlicense|HPND)$/
 function idOf(text: string): string | undefined {
   const name = text
     .toLowerCase()
-    .replace(/\([^)]*\)$|\b(?:the|gnu|licen[sc]e|software|version)\b|v(?=\d)|[-_,"]/g, ' ')
+    .replace(/\([^)]*\)$|\b(?:the|gnu|licen[sc]e|software|version)\b|v(?=\d)|-(?:like|style)$|[-_,"]/g, ' ')
     .replace(/ +/g, ' ')
     .trim()
   const known = NAMES.find(([pattern]) => pattern.test(name))?.[1]
@@ -72,8 +72,11 @@ export function licenseOf(field: string, classifiers: readonly string[]): string
     .filter((each) => each.startsWith('License :: ') && each !== 'License :: OSI Approved')
     .map((each) => (each.split('::').at(-1) as string).trim().slice(0, NAME_LENGTH_MAX))
     .map((name) => idOf(name) ?? name)
+  if (stated !== undefined && !classified.some((id) => id.startsWith(stated))) classified.unshift(stated)
   // Classifiers do not say whether one license is enough. Rules are safe if all apply.
-  const joined = [...new Set(classified)].slice(0, 3).join(/\b(?:dual|or)\b/i.test(line) ? ' OR ' : ' AND ')
+  const joined = [...new Set(classified)].join(
+    /^dual\b| or (?!later|any|lesser)/i.test(line) ? ' OR ' : ' AND ',
+  )
   const isName = second === undefined && !/^(?:unknown$|copyright\b|see\b|licen[sc]e(?:\.\w+)?$)/i.test(line)
-  return joined || stated || (isName && line) || undefined
+  return joined || (isName && line) || undefined
 }

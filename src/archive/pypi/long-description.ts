@@ -16,7 +16,7 @@ export function markdownOf(text: string, contentType = ''): string {
     return text
   return `${fromRst(lines)
     .join('\n')
-    .replace(/\n{3,}/g, '\n\n')
+    .replace(/\n(?: *\n){2,}/g, '\n\n')
     .trim()}\n`
 }
 
@@ -89,7 +89,12 @@ function fromRst(given: readonly string[]): string[] {
     } else if (text.endsWith('::') && next === '') {
       out.push(inline(line.replace(/(?:^| )::$/, '').replace(/::$/, ':'), targets))
       addCode(take(isInside))
-    } else out.push(inline(line.replace(/^( *)#\. /, '$11. '), targets))
+    } else {
+      // The text of a link often goes on in the next line.
+      const isOpen = line.length < 300 && line.split('`').length % 2 === 0 && next.includes('`')
+      if (isOpen) lines[at] = `${line} ${next.trim()}`
+      else out.push(inline(line.replace(/^( *)#\. /, '$11. '), targets))
+    }
   }
   return out
 }
@@ -98,14 +103,16 @@ const INLINE =
   /``(.{1,300}?)``|(?::[\w:]{1,30}:)?`([^`]{1,300})`(_{0,2})|\|[\w-][\w .-]{0,40}(?<! )\|_{0,2}|\b([A-Za-z][\w.-]{0,40})_\b/g
 
 function inline(line: string, targets: ReadonlyMap<string, string>): string {
-  return line.replace(INLINE, (all, literal?: string, text?: string, link?: string, word?: string) => {
-    if (literal !== undefined) return all
-    const name = text ?? word
-    if (name === undefined) return ''
-    const open = name.endsWith('>') ? name.lastIndexOf('<') : -1
-    const [label, written] = open < 0 ? [name] : [name.slice(0, open).trim(), name.slice(open + 1, -1)]
-    const url = written ?? targets.get(name.toLowerCase())
-    if (word === undefined && !link) return `\`${label}\``
-    return url === undefined ? (word === undefined ? name : all) : `[${label || url}](${url})`
-  })
+  return line
+    .replaceAll('`\\ ', '`')
+    .replace(INLINE, (all, literal?: string, text?: string, link?: string, word?: string) => {
+      if (literal !== undefined) return all
+      const name = text ?? word
+      if (name === undefined) return ''
+      const open = name.endsWith('>') ? name.lastIndexOf('<') : -1
+      const [label, written] = open < 0 ? [name] : [name.slice(0, open).trim(), name.slice(open + 1, -1)]
+      const url = written ?? targets.get(name.toLowerCase())
+      if (word === undefined && !link) return `\`${label}\``
+      return url === undefined ? (word === undefined ? name : all) : `[${label || url}](${url})`
+    })
 }
