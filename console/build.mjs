@@ -31,6 +31,8 @@ const { output } = await build({
   input: { worker: 'worker.ts' },
   tsconfig: join(here, '../tsconfig.json'),
   platform: 'node',
+  // It has no `await using`.
+  transform: { target: 'node20' },
   output: { dir: outFolder, entryFileNames: '[name].mjs', codeSplitting: false },
 })
 writeFileSync(join(outFolder, 'LICENSES.txt'), licensesOf([...chunks, ...output]))

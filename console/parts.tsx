@@ -40,11 +40,12 @@ export function PackageLink({
   /** Absent if it is not known. */
   readonly format?: FormatId | undefined
 }) {
-  const prefix = shownName(to, format).slice(0, -to.name.length)
+  const name = shownName(to, format)
+  const prefix = name.slice(0, -to.name.length)
   return (
     <Link to={packagePage(to, part)} class="name">
       {prefix !== '' && <span class="namespace">{prefix}</span>}
-      {to.name}
+      {name.slice(prefix.length)}
     </Link>
   )
 }

@@ -32,12 +32,20 @@ it('a link to a value finds it again', () => {
 
 it('each tool that can install a package has its command', () => {
   const tools = (id: string, facts: Partial<IndexMetadata>) =>
-    installLines(parsePackageId(id), facts as IndexMetadata, false).map(({ command }) => command)
+    installLines(parsePackageId(id), facts as IndexMetadata, false, 'https://r.example').map(
+      ({ command }) => command,
+    )
   const npm = { npm: {} as IndexMetadata['npm'] }
   expect(tools('acme/web@1.2.0', npm)[0]).toBe('npm install @acme/web@1.2.0')
   expect(tools('crates/hello@1.2.0', { cargo: {} as IndexMetadata['cargo'] })).toEqual([
     'cargo add hello@1.2.0 --registry ggen-market',
     'ggen-market add crates/hello@=1.2.0',
+  ])
+  expect(tools('pypi:Demo.Pkg@1!2.0', {})).toEqual([
+    "pip install --index-url https://r.example/pypi/simple/ 'demo-pkg==1!2.0'",
+    "uv add --default-index ggen-market=https://r.example/pypi/simple/ 'demo-pkg==1!2.0'",
+    "poetry add --source ggen-market 'demo-pkg==1!2.0'",
+    "pdm add 'demo-pkg==1!2.0'",
   ])
   expect(tools('acme/data@1.2.0', {})).toEqual(['ggen-market add acme/data@=1.2.0'])
 })

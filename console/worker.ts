@@ -5,9 +5,14 @@ import { changesOf, diffsOf } from './files/changes.js'
 import { excerptOf } from './files/text.js'
 import { unpack } from './files/unpack.js'
 import { formatReadme } from './readme.js'
+import { sdistEntries, zipEntries } from './release/pypi-entries.js'
 
 /** The entries of each kind of archive. */
-const READERS = { 'tar.gz': (chunks: AsyncIterable<Uint8Array>) => new ArchiveReader(chunks).entries() }
+const READERS = {
+  'tar.gz': (chunks: AsyncIterable<Uint8Array>) => new ArchiveReader(chunks).entries(),
+  zip: zipEntries,
+  sdist: sdistEntries,
+}
 
 export type Packing = keyof typeof READERS
 

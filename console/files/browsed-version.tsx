@@ -1,20 +1,29 @@
 import type { ComponentChildren, VNode } from 'preact'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { GatewayParts } from '../../src/gateway/gateway.js'
-import { versionPath } from '../../src/gateway/rest/package-path.js'
+import { notFound } from '../../src/gateway/gateway-error.js'
+import { LATEST, refIn, releaseFilePath, versionPath } from '../../src/gateway/rest/package-path.js'
 import type { Digest } from '../../src/model/content-hash.js'
+import { hasFiles } from '../../src/model/name-prefix.js'
+import type { DescribedFile } from '../../src/model/package-description.js'
+import { quoted } from '../../src/model/quoted.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'
+import { formatBytes } from '../../src/model/size.js'
 import { type PackageData, readPackageAt } from '../pages/package-data.js'
 import { PackageFrame } from '../pages/package-frame.js'
+import { counterpartOf, packingOf, usualFile } from '../release/pypi-files.js'
+import { OtherFiles, ReleaseFiles, releaseFilePage } from '../release/release-files.js'
 import { packagePage } from '../site.js'
 import type { UpstreamData } from '../upstream/upstream-data.js'
 import { nativePage } from '../upstream/upstream-formats.js'
 import { UpstreamFrame } from '../upstream/upstream-frame.js'
 import { upstreamPackageOr } from '../upstream/upstream-pages.js'
+import { FILE_LIMITS } from './limits.js'
 import type { VersionArchive } from './version-files.js'
 
 /** A version as the pages of its files need it, whatever its format and origin. */
 export interface BrowsedVersion {
+  /** If a version has many files, the name of the chosen one stands for it, here and in addresses. */
   readonly version: string
   /** Path of its page. */
   readonly page: string
@@ -22,6 +31,8 @@ export interface BrowsedVersion {
   readonly archive: VersionArchive | string
   /** Path of the download of the archive, if there is one for browsers. */
   readonly download?: string
+  /** Shown in place of the top folder, until the reader has chosen one of many files. */
+  readonly overview?: VNode | undefined
   /** Returns the versions of the package that have an archive, the lowest first. */
   versions(): readonly string[]
   framed(part: 'files' | 'changes', children: ComponentChildren): VNode
@@ -36,8 +47,9 @@ export async function browseVersion(
   caller: GatewayCaller,
   params: VersionParams,
 ): Promise<BrowsedVersion> {
-  return readPackageAt(gateway, caller, params).then(
-    (data) => ownVersion(caller, data),
+  const isFile = hasFiles(refIn(params)) && /\.(whl|zip|tar\.gz)$/.test(params.version)
+  return readPackageAt(gateway, caller, isFile ? { ...params, version: LATEST } : params).then(
+    (data) => (isFile ? namedFile(caller, data, params.version) : ownVersion(caller, data)),
     async (absence) =>
       cachedVersion(caller, await upstreamPackageOr(absence, caller, params, gateway.changes.index)),
   )
@@ -45,6 +57,17 @@ export async function browseVersion(
 
 export function ownVersion(caller: GatewayCaller, data: PackageData): BrowsedVersion {
   const { metadata, content } = data.shown.version
+  const { files = [] } = data.shown
+  const file = usualFile(files)
+  if (file !== undefined)
+    return {
+      ...releaseFile(caller, data, file),
+      overview: (
+        <PackageFrame data={data} part="files">
+          <ReleaseFiles id={metadata.id} files={files} />
+        </PackageFrame>
+      ),
+    }
   return {
     version: metadata.id.version,
     page: packagePage(metadata.id),
@@ -56,6 +79,37 @@ export function ownVersion(caller: GatewayCaller, data: PackageData): BrowsedVer
       data.versions.flatMap(({ version }) => (version.content ? version.metadata.id.version : [])),
     framed: (part, children) => (
       <PackageFrame data={data} part={part}>
+        {children}
+      </PackageFrame>
+    ),
+  }
+}
+
+/** @throws PACKAGE_NOT_FOUND */
+function namedFile(caller: GatewayCaller, data: PackageData, name: string): BrowsedVersion {
+  for (const shown of data.versions) {
+    const file = shown.files?.find((each) => each.name === name)
+    const isLatest = shown.version.metadata.id.version === data.latest
+    if (file !== undefined) return releaseFile(caller, { ...data, shown, isLatest }, file)
+  }
+  throw notFound(`${data.ref.name} has no file ${quoted(name)}`, 'see the files of its versions')
+}
+
+function releaseFile(caller: GatewayCaller, data: PackageData, file: DescribedFile): BrowsedVersion {
+  const { id } = data.shown.version.metadata
+  const packing = packingOf(file.name)
+  return {
+    version: file.name,
+    page: releaseFilePage(id, file),
+    archive:
+      packing === 'zip' && file.sizeBytes > FILE_LIMITS.zipBytesMax
+        ? `This file has more than ${formatBytes(FILE_LIMITS.zipBytesMax)}. Download it to see what is in it.`
+        : { ...storedArchive(caller, file.sha256, data.demand), packing },
+    download: releaseFilePath(id, file.name),
+    versions: () => data.versions.flatMap(({ files = [] }) => counterpartOf(file, files)?.name ?? []),
+    framed: (part, children) => (
+      <PackageFrame data={data} part={part}>
+        <OtherFiles id={id} files={data.shown.files?.filter((each) => each !== file) ?? []} part={part} />
         {children}
       </PackageFrame>
     ),

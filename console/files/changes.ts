@@ -1,8 +1,16 @@
 import { MANIFEST_NAMES } from '../../src/archive/manifest-names.js'
 import { type DiffLine, unifiedDiff } from './hunks.js'
 import { FILE_LIMITS } from './limits.js'
-import { type ListedFile, Listing, type ListingData } from './listing.js'
+import { type ListedFile, Listing, type ListingData, versionless } from './listing.js'
 import { type Excerpt, FileText, fill, type NoText, newRoom, type Room, warningsOf } from './text.js'
+
+const MANIFESTS: readonly string[] = [
+  ...MANIFEST_NAMES,
+  '/dist-info/METADATA',
+  'PKG-INFO',
+  'pyproject.toml',
+  'setup.py',
+]
 
 /** A file that was added, removed or changed. */
 export interface FileChange {
@@ -23,16 +31,16 @@ export interface Contents {
 
 /** Returns a page of the files that differ, and counts all. Manifests come first: they say what an update runs and what it needs. */
 export function changesOf(from: ListingData, to: ListingData, cursor: number) {
-  const old = new Map(Array.from(new Listing(from), (file) => [file.path, file]))
+  const old = new Map(Array.from(new Listing(from), (file) => [versionless(file.path), file]))
   const all: FileChange[] = []
   for (const after of new Listing(to)) {
-    const before = old.get(after.path)
-    old.delete(after.path)
+    const before = old.get(versionless(after.path))
+    old.delete(versionless(after.path))
     if (before?.sha256 !== after.sha256 || before.executable !== after.executable)
       all.push({ path: after.path, before, after })
   }
   for (const before of old.values()) all.push({ path: before.path, before })
-  const rank = ({ path }: FileChange) => Number(!(MANIFEST_NAMES as readonly string[]).includes(path))
+  const rank = ({ path }: FileChange) => Number(!MANIFESTS.includes(versionless(path)))
   all.sort((one, other) => rank(one) - rank(other) || (one.path < other.path ? -1 : 1))
   const end = cursor + FILE_LIMITS.changedFilesMax
   const added = all.filter(({ before }) => before === undefined).length

@@ -11,7 +11,8 @@ import type { VersionFiles } from './version-files.js'
 
 /** Returns the page of a file or folder. @param cursor where it begins: an entry of the listing, or a line */
 export async function filePage(files: VersionFiles, of: BrowsedVersion, path: string, cursor: number) {
-  const { archive } = of
+  const { archive, overview } = of
+  if (overview !== undefined && path === '') return overview
   if (typeof archive === 'string') return of.framed('files', <p class="wide soft">{archive}</p>)
   const listing = await files.listing(archive)
   const file = listing.file(path)

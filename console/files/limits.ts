@@ -7,6 +7,8 @@ export const FILE_LIMITS = {
   fileBytesMax: 16 * MIB,
   /** An archive is cached in blocks. Each has the files that begin within this many bytes. */
   blockBytes: 16 * MIB,
+  /** A zip is read from its end, so a thread holds all of it. A larger one is not browsed. */
+  zipBytesMax: 128 * MIB,
   /** Of the list of all files of an archive. */
   listingBytesMax: 64 * MIB,
   /** A larger text is neither shown nor compared. */

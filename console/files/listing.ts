@@ -1,3 +1,5 @@
+import { FILE_LIMITS } from './limits.js'
+
 /** A file of a package. */
 export interface ListedFile {
   readonly path: string
@@ -40,6 +42,11 @@ function folderKeyOf(path: string): string {
   return path === '' ? '' : `${FOLDER}${path.replaceAll('/', FOLDER)}`
 }
 
+/** Returns the path by which versions are compared. A wheel has its version in the names of two folders, as in `demo-1.0.dist-info`. */
+export function versionless(path: string): string {
+  return path.replace(/^[^/]+-\d[^/]*\.(dist-info|data)\//, '/$1/')
+}
+
 /** The files of an archive, for binary search. */
 export class Listing {
   readonly #rows: Buffer
@@ -70,6 +77,16 @@ export class Listing {
     const at = this.#search(keyOf(path))
     const found = at < this.#length ? this.#at(at) : undefined
     return found?.path === path ? found : undefined
+  }
+
+  /** Returns the file that has this path in another version. */
+  counterpart(path: string): ListedFile | undefined {
+    const wanted = versionless(path)
+    if (wanted === path) return this.file(path)
+    const paths = this.folder('', FILE_LIMITS.folderEntriesMax)?.entries.map(
+      ({ name }) => name + path.slice(path.indexOf('/')),
+    )
+    return this.file(paths?.find((each) => versionless(each) === wanted) ?? path)
   }
 
   /** Returns the first file with this content. */

@@ -68,7 +68,10 @@ export class VersionFiles implements AsyncDisposable {
 
   /** Returns a page of the diff of one file. Undefined if neither version has it. */
   async change(from: VersionArchive, to: VersionArchive, path: string, line: number) {
-    const [before, after] = [(await this.listing(from)).file(path), (await this.listing(to)).file(path)]
+    const [before, after] = [
+      (await this.listing(from)).counterpart(path),
+      (await this.listing(to)).file(path),
+    ]
     if (before === undefined && after === undefined) return undefined
     const change = { path, before, after }
     const key = ['change', before?.sha256, after?.sha256, path, line]

@@ -1,4 +1,4 @@
-import { PACKAGE_MANAGERS } from '../../src/format/format.js'
+import { ARCHIVE_MANAGERS, PACKAGE_MANAGERS } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { MarketplaceError, type StatusCode } from '../../src/model/error.js'
 import type { PackageMetadata } from '../../src/model/metadata.js'
@@ -23,11 +23,13 @@ const ANY_VERSION = '0.0.0' as Version
 /** Reads what needs a package, and what each tool that can install it gets for its dependencies. */
 export async function readDependencies(
   caller: GatewayCaller,
-  { ref, shown, demand, indexAliases = [] }: PackageData,
+  { ref, shown, format, demand, indexAliases = [] }: PackageData,
 ) {
   const { client } = caller
   const { id, dependencies } = shown.version.metadata
-  const managers = PACKAGE_MANAGERS.filter((each) => shown.facts[each] !== undefined)
+  const managers = PACKAGE_MANAGERS.filter(
+    (each) => each === format || ARCHIVE_MANAGERS.some((id) => id === each && shown.facts[id] !== undefined),
+  )
   const [dependents, settings] = await Promise.all([
     client.registry.listDependents(ref, { pageSize: DEPENDENTS_SHOWN, ...demand }),
     ifThere(client.upstreams.list(demand)),

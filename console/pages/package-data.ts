@@ -6,12 +6,13 @@ import { throwTakedownOr } from '../../src/gateway/gateway-error.js'
 import { versionIn } from '../../src/gateway/rest/package-path.js'
 import type { PackageAnswer } from '../../src/interface/registry.js'
 import { MarketplaceError } from '../../src/model/error.js'
+import { versionsOf } from '../../src/model/name-prefix.js'
 import type { PackageQuery, ReadDemand } from '../../src/model/read-demand.js'
-import { versionIdentity } from '../../src/model/version.js'
 
-/** About what a version, and each of its dependencies, occupies in the cache. */
+/** About what a version, and each of its dependencies and files, occupies in the cache. */
 const VERSION_BYTES = 3_000
 const DEPENDENCY_BYTES = 300
+const FILE_BYTES = 1_500
 
 /**
  * Reads what all pages of a package show. Its versions come from the cache of the gateway, so a route that calls this has the row
@@ -36,7 +37,7 @@ export async function readPackage(
   const latest = described.tags.find(({ name }) => name === 'latest')?.version
   const identity = wanted ?? latest
   const shown =
-    (identity && byIdentity.get(versionIdentity(identity))) ??
+    (identity && byIdentity.get(versionsOf(ref).identity(identity))) ??
     (wanted === undefined ? described.versions.at(-1) : undefined)
   if (shown === undefined)
     throw new MarketplaceError({
@@ -55,10 +56,12 @@ export async function readPackage(
 async function indexed(described: PackageAnswer) {
   const { versions } = described
   const dependencies = versions.reduce((sum, { version }) => sum + version.metadata.dependencies.length, 0)
+  const files = versions.reduce((sum, each) => sum + (each.files?.length ?? 0), 0)
+  const { identity } = versionsOf(described.ref)
   return {
     described,
-    byIdentity: new Map(versions.map((each) => [versionIdentity(each.version.metadata.id.version), each])),
-    sizeBytes: versions.length * VERSION_BYTES + dependencies * DEPENDENCY_BYTES,
+    byIdentity: new Map(versions.map((each) => [identity(each.version.metadata.id.version), each])),
+    sizeBytes: versions.length * VERSION_BYTES + dependencies * DEPENDENCY_BYTES + files * FILE_BYTES,
   }
 }
 

@@ -1,14 +1,14 @@
 import { readAcceptedChange } from '../../src/access/signed-change.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { versionPath } from '../../src/gateway/rest/package-path.js'
-import type { PackageVersion } from '../../src/model/metadata.js'
+import { counted } from '../../src/model/count.js'
 import { type DescribedVersion, ownerNamesOf } from '../../src/model/package-description.js'
 import { formatBytes } from '../../src/model/size.js'
 import { keyIdOf } from '../../src/trust/public-key.js'
 import { jobInWords } from '../change-words.js'
 import { DownloadChart } from '../download-chart.js'
 import { Count, Link } from '../parts.js'
-import { qualified, searchPage } from '../site.js'
+import { packagePage, qualified, searchPage } from '../site.js'
 import { readAdvisories } from './package-advisories.js'
 import { ifThere, type PackageData } from './package-data.js'
 import { Who } from './who.js'
@@ -44,14 +44,19 @@ export function Publisher({ of: { publisher, isFromJob } }: { readonly of: Descr
   )
 }
 
-/** Downloads the archive of a version, and says its size. */
+/** Downloads the archive of a version, and says its size. Leads to its files if it has those instead. */
 export function ArchiveLink({
-  of: { metadata, content },
+  of: {
+    version: { metadata, content },
+    files,
+  },
   verb,
 }: {
-  readonly of: PackageVersion
+  readonly of: DescribedVersion
   readonly verb?: string
 }) {
+  if (files !== undefined)
+    return <Link to={packagePage(metadata.id, 'files')}>{counted(files.length, 'file')}</Link>
   if (content === undefined) return <span class="soft">none</span>
   return (
     <Link to={`/api/v1${versionPath(metadata.id)}/download`}>
@@ -71,7 +76,10 @@ export function Facts({
   const owners = ownerNamesOf(data)
   const { metadata, content } = shown.version
   const { npm, cargo } = shown.facts
-  const engines = npm?.engines.map(({ name, value }) => `${name} ${value}`) ?? []
+  const { files } = shown
+  const pythons = new Set(files?.flatMap(({ pypi }) => pypi?.requiresPython ?? []))
+  const engines =
+    npm?.engines.map(({ name, value }) => `${name} ${value}`) ?? [...pythons].map((each) => `Python ${each}`)
   return (
     <>
       {stats !== undefined && (
@@ -84,11 +92,11 @@ export function Facts({
         </section>
       )}
       <dl>
-        {content !== undefined && (
+        {(content ?? files) !== undefined && (
           <>
-            <dt>Archive</dt>
+            <dt>{files ? 'Download' : 'Archive'}</dt>
             <dd class="number">
-              <ArchiveLink of={shown.version} verb="Download" />
+              <ArchiveLink of={shown} verb="Download" />
               {npm !== undefined && `, ${formatBytes(npm.unpackedBytes)} unpacked`}
             </dd>
           </>

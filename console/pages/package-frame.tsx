@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { formatCount } from '../../src/model/count.js'
 import type { ClusterId } from '../../src/model/node-id.js'
-import { type InstallLine, installLines } from '../install-lines.js'
+import { type InstallLine, installLines, setupLine } from '../install-lines.js'
 import { Layout } from '../layout.js'
 import { Age, Flags, FormatLabel, Link } from '../parts.js'
 import { powersIn } from '../settings/powers.js'
@@ -60,7 +60,7 @@ export function PackageFrame({
                 {name.slice(0, -ref.name.length)}
               </Link>
             )}
-            {ref.name}
+            {name.slice(-ref.name.length)}
           </h1>
           <p class="facts">
             <span class="version">{id.version}</span> <FormatLabel of={format} />{' '}
@@ -84,8 +84,8 @@ export function PackageFrame({
               The latest version is <Link to={packagePage(ref)}>{latest}</Link>.
             </p>
           )}
-          {part === undefined && shown.version.content !== undefined && !yanked && (
-            <InstallLines lines={installLines(id, shown.facts, isLatest)} />
+          {part === undefined && (shown.version.content ?? shown.files) !== undefined && !yanked && (
+            <InstallLines lines={installLines(id, shown.facts, isLatest, site.url)} />
           )}
           <nav class="parts" aria-label="Package">
             {TABS.map((tab) => (
@@ -116,11 +116,7 @@ export function InstallLines({ lines }: { readonly lines: readonly InstallLine[]
         <p>Run this first, in its folder:</p>
         {lines.map(({ tool }) => (
           <p data-tool={tool}>
-            <code>
-              {tool === 'ggen-market'
-                ? `export GGEN_MARKET_ENDPOINTS=${url}`
-                : `ggen-market setup ${tool} ${url}`}
-            </code>
+            <code>{setupLine(tool, url)}</code>
           </p>
         ))}
         <p>

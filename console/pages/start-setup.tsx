@@ -1,6 +1,7 @@
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import { ChangeForm, Choice, DaysField, Field } from '../change-form.js'
 import { Link } from '../parts.js'
+import { pypiSetupLines } from '../release/pypi-lines.js'
 import { TOKEN, tokenLines } from '../setup-lines.js'
 import { useSite } from '../site.js'
 import { ToolTabs } from '../tool-tabs.js'
@@ -13,7 +14,9 @@ export function StartSetup({ me, scopes }: { readonly me: WhoAmI; readonly scope
     line
       .split(TOKEN)
       .flatMap((part, at) => (at === 0 ? [part] : [<span data-fill="token">TOKEN</span>, part]))
-  const lines = Object.entries(tokenLines(url, scopes, account !== undefined))
+  const { 'ggen-market': own = [], ...others } = tokenLines(url, scopes, account !== undefined)
+  const python = pypiSetupLines(url, account === undefined ? undefined : TOKEN)
+  const lines = Object.entries({ ...others, ...python, 'ggen-market': own })
   return (
     <section class="setup">
       <h2>Set up your tool</h2>
@@ -69,8 +72,8 @@ export function FirstSteps({ me: { claimed, account } }: { readonly me: WhoAmI }
         )}
         <li>
           Set up your tool. Then run <code>npm publish</code>,{' '}
-          <code>cargo publish --registry ggen-market</code> or <code>ggen-market publish</code> in the folder
-          of a package.
+          <code>cargo publish --registry ggen-market</code>, <code>twine upload dist/*</code> or{' '}
+          <code>ggen-market publish</code> in the folder of a package.
         </li>
         {rights.isAdmin && (
           <>

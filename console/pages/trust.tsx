@@ -8,6 +8,7 @@ import { logTimeOf } from '../../src/model/metadata.js'
 import { keyIdOf } from '../../src/trust/public-key.js'
 import { changeInWords } from '../change-words.js'
 import { Age } from '../parts.js'
+import { Table } from '../table.js'
 import { ifThere, type PackageData } from './package-data.js'
 import { PackageFrame } from './package-frame.js'
 
@@ -15,7 +16,7 @@ import { PackageFrame } from './package-frame.js'
 export async function readTrust({ client }: GatewayCaller, { shown, demand }: PackageData) {
   const { metadata, signedFormSha256 } = shown.version
   const { id } = metadata
-  const [{ version, publicKeys, accounts }, chain, entry] = await Promise.all([
+  const [{ version, publicKeys, accounts, files = [] }, chain, entry] = await Promise.all([
     client.get(id, demand),
     ifThere(client.access.trustChain(id, demand)),
     ifThere(client.log.locate({ id, signedFormSha256 })),
@@ -23,14 +24,11 @@ export async function readTrust({ client }: GatewayCaller, { shown, demand }: Pa
   const { crypto } = client
   const names = new Map(Object.entries({ ...namesInChain(chain), ...accounts }))
   try {
-    return {
-      chain,
-      entry,
-      names,
-      signers: verifyVersion(version, publicKeys, { verify: crypto.verifySignature.bind(crypto) }),
-    }
+    const verifier = { verify: crypto.verifySignature.bind(crypto) }
+    const signers = verifyVersion(version, publicKeys, verifier, undefined, files)
+    return { chain, entry, names, files, signers }
   } catch (error) {
-    if (error instanceof MarketplaceError) return { chain, entry, names, signers: error }
+    if (error instanceof MarketplaceError) return { chain, entry, names, files, signers: error }
     throw error
   }
 }
@@ -48,7 +46,7 @@ function namesInChain(chain: TrustChain | undefined): Record<string, string> {
 
 export function TrustPage({
   data,
-  trust: { chain, entry, names, signers },
+  trust: { chain, entry, names, files, signers },
 }: {
   readonly data: PackageData
   readonly trust: Awaited<ReturnType<typeof readTrust>>
@@ -56,7 +54,9 @@ export function TrustPage({
   const { version } = data.shown
   const { content, metadata, signatures, signedFormSha256 } = version
   const nameOf = (keyId: string) => names.get(keyId) ?? 'a key without an account'
-  const signedBy = <strong>{[...new Set(signatures.map(({ keyId }) => nameOf(keyId)))].join(' and ')}</strong>
+  const signersOf = (all: typeof signatures) =>
+    [...new Set(all.map(({ keyId }) => nameOf(keyId)))].join(' and ')
+  const signedBy = <strong>{signersOf(signatures)}</strong>
   const links = (chain?.links ?? []).map(({ index, changedAtMs, statement }) => {
     const change = readAcceptedChange(statement.text)
     return {
@@ -78,14 +78,22 @@ export function TrustPage({
           ) : (
             <p>
               Signed by {signedBy}
-              {data.shown.isFromJob && ', in a CI job'}. The signature fits the version and its archive.
+              {data.shown.isFromJob && ', in a CI job'}.{' '}
+              {files.length === 0
+                ? 'The signature fits the version and its archive.'
+                : 'The signatures fit the version and each of its files.'}
             </p>
           )}
+          <Table
+            columns={['File', 'Signed by']}
+            rows={files.map((file) => [file.name, signersOf(file.signatures)])}
+          />
           <Ids
             title="Keys and hashes"
             rows={[
               ...signatures.map(({ keyId }) => [`Key id, ${nameOf(keyId)}`, keyId] as const),
               ...(content === undefined ? [] : [['Archive, SHA-256', content.sha256] as const]),
+              ...files.map(({ name, sha256 }) => [`${name}, SHA-256`, sha256] as const),
               ['What was signed, SHA-256', signedFormSha256],
             ]}
           />
@@ -141,7 +149,13 @@ export function TrustPage({
         <section>
           <h2>Check it yourself</h2>
           <p>
-            <code>ggen-market add</code> checks this again on your machine.
+            {files.length === 0 ? (
+              <>
+                <code>ggen-market add</code> checks this again on your machine.
+              </>
+            ) : (
+              'Installers check the hash of each file. Keep the hashes in a lock file, so that they refuse other bytes later.'
+            )}
           </p>
         </section>
       </div>

@@ -1,6 +1,6 @@
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { formatCount } from '../../src/model/count.js'
-import { compareVersions, parseVersion } from '../../src/model/version.js'
+import { hasFiles, versionsOf } from '../../src/model/name-prefix.js'
 import { Age, Flags, Link, NextPage } from '../parts.js'
 import { packagePage } from '../site.js'
 import { Table } from '../table.js'
@@ -13,11 +13,12 @@ const VERSIONS_SHOWN = 50
 
 /** Reads a page of versions, the highest first. @param cursor the last version of the page before @throws INVALID_VERSION */
 export async function readVersions(caller: GatewayCaller, data: PackageData, cursor: string | undefined) {
-  const after = cursor === undefined ? undefined : parseVersion(cursor, 'cursor')
+  const { parse, compare } = versionsOf(data.ref)
+  const after = cursor === undefined ? undefined : parse(cursor, 'cursor')
   const end =
     1 +
     data.versions.findLastIndex(
-      ({ version }) => after === undefined || compareVersions(version.metadata.id.version, after) < 0,
+      ({ version }) => after === undefined || compare(version.metadata.id.version, after) < 0,
     )
   const shown = data.versions.slice(Math.max(0, end - VERSIONS_SHOWN), end).reverse()
   const versions = shown.map(({ version }) => version.metadata.id.version)
@@ -59,7 +60,7 @@ export function VersionsPage({
       </>,
       <Age atMs={publishedAtMs} />,
       <Publisher of={each} />,
-      <ArchiveLink of={each.version} />,
+      <ArchiveLink of={each} />,
       formatCount(downloads.get(version) ?? 0),
       each !== data.versions[0] && <Link to={packagePage({ ...ref, version }, 'changes')}>Changes</Link>,
       (worst !== undefined || yanked || deprecated !== undefined) && (
@@ -77,7 +78,7 @@ export function VersionsPage({
     return { cells, class: yanked ? 'yanked' : undefined }
   })
   const [archive, counted] = [
-    { name: 'Archive', class: 'number' },
+    { name: hasFiles(ref) ? 'Files' : 'Archive', class: 'number' },
     { name: 'Downloads', class: 'number' },
   ]
   return (

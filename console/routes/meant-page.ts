@@ -1,14 +1,20 @@
 import { CRATES_NAMESPACE } from '../../src/format/cargo.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { NO_NAMESPACE, refIn } from '../../src/gateway/rest/package-path.js'
+import { PYPI_PREFIX } from '../../src/model/name-prefix.js'
 import { ifThere } from '../pages/package-data.js'
 import { readUpstreamPackage } from '../upstream/upstream-data.js'
 import { nativeNameIn } from '../upstream/upstream-formats.js'
 
-/** Where the packages are whose tools name no namespace. The first that has a name wins. */
-const NAMESPACES = [NO_NAMESPACE, CRATES_NAMESPACE]
+/** Where the packages are whose tools name no namespace: a namespace, and what stands before the name. The first that has a name wins. */
+const PLACES = [
+  [NO_NAMESPACE, ''],
+  [CRATES_NAMESPACE, ''],
+  [NO_NAMESPACE, PYPI_PREFIX],
+] as const
 /** `/packages/NAME`, or `/packages/NAME/VERSION` and the rest. Another route has put `latest` in front of some tabs. */
-const SHORT = /^\/packages\/(?!_\/)([^/?]+)(?:\?|$|\/(\d+\.\d+\.\d[^/?]*)(?:\/latest(?=\/))?(.*)$)/
+const SHORT =
+  /^\/packages\/(?!_\/)([^/?]+)(?:\?|$|\/((?:\d+\.\d+\.\d|(?<=:[^/]+\/)\d)[^/?]*)(?:\/latest(?=\/))?(.*)$)/
 
 /** Returns the page that a reader means by an address that has none, if there is a likely one. */
 export async function meantPage(caller: GatewayCaller, url: string): Promise<string | undefined> {
@@ -18,16 +24,18 @@ export async function meantPage(caller: GatewayCaller, url: string): Promise<str
   const [, name, version, rest] = SHORT.exec(url) ?? []
   // A package may have a version for its name.
   if (name === undefined || (version && (await isOwn(caller, name, version)))) return undefined
-  return `/packages/${await namespaceOf(caller, name)}/${name}${version ? `/${version}` : ''}${rest ?? ''}`
+  return `/packages/${await placeOf(caller, name)}${version ? `/${version}` : ''}${rest ?? ''}`
 }
 
-/** Finds the namespace that a name was written without. Nodes answer as the caller, so a restricted package counts as absent for an outsider. */
-async function namespaceOf(caller: GatewayCaller, name: string): Promise<string> {
+/** Returns `NAMESPACE/NAME` for a name that was written alone. Nodes answer as the caller, so a restricted package counts as absent for an outsider. */
+async function placeOf(caller: GatewayCaller, name: string): Promise<string> {
   // Own packages come first: no upstream learns their names, or takes their addresses.
-  for (const each of NAMESPACES) if (await isOwn(caller, each, name)) return each
-  for (const each of NAMESPACES)
-    if (await ifThere(readUpstreamPackage(caller, nativeNameIn(each, name), undefined, 0))) return each
-  return NO_NAMESPACE
+  for (const [each, prefix] of PLACES)
+    if (await isOwn(caller, each, prefix + name)) return `${each}/${prefix}${name}`
+  for (const [each, prefix] of PLACES)
+    if (await ifThere(readUpstreamPackage(caller, nativeNameIn(each, prefix + name), undefined, 0)))
+      return `${each}/${prefix}${name}`
+  return `${NO_NAMESPACE}/${name}`
 }
 
 async function isOwn({ client }: GatewayCaller, namespace: string, name: string): Promise<boolean> {

@@ -1,9 +1,10 @@
-import { formatNamespaceScope, namespacesOf } from '../../src/model/prefix-scope.js'
 import { rangeMatcher } from '../../src/client/deprecation-range.js'
 import { FORMATS, managerOf } from '../../src/format/format.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { PackageVersion } from '../../src/model/metadata.js'
+import { hasFiles } from '../../src/model/name-prefix.js'
 import { packageKey } from '../../src/model/package-id.js'
+import { formatNamespaceScope, namespacesOf } from '../../src/model/prefix-scope.js'
 import { LATEST_TAG } from '../../src/model/tag-name.js'
 import { AskedChange, Field, FoldedChange } from '../change-form.js'
 import type { PackageData } from '../pages/package-data.js'
@@ -52,8 +53,9 @@ export function PackageSettingsPage(props: Props) {
           <p>
             {namespace !== undefined ? (
               <>
-                These are in the <Link to={settingsPage(namespace)}>settings of {formatNamespaceScope(namespace)}</Link>, for its
-                owners.
+                These are in the{' '}
+                <Link to={settingsPage(namespace)}>settings of {formatNamespaceScope(namespace)}</Link>, for
+                its owners.
               </>
             ) : rights.isAdmin ? (
               <>
@@ -88,7 +90,12 @@ function VersionsPart({ data, query: { versions: range = '', cursor } }: Props) 
     >
       {(data.versions.length > PAGE_VERSIONS_MAX || range !== '') && (
         <form class="fields" action={path(here)}>
-          <Field label="Version or range" name="versions" value={range} placeholder="1.2.3 or 1.x" />
+          <Field
+            label="Version or range"
+            name="versions"
+            value={range}
+            placeholder={hasFiles(data.ref) ? '1.2 or ==1.*' : '1.2.3 or 1.x'}
+          />
           <button type="submit">Find</button>
           {Array.isArray(found) && (
             <span class="soft found">
@@ -137,9 +144,9 @@ function VersionsPart({ data, query: { versions: range = '', cursor } }: Props) 
 }
 
 /** Highest first. */
-function versionsIn({ versions }: PackageData, range: string): PackageVersion[] | MarketplaceError {
+function versionsIn({ ref, versions }: PackageData, range: string): PackageVersion[] | MarketplaceError {
   try {
-    const matches = range === '' ? () => true : rangeMatcher(range)
+    const matches = range === '' ? () => true : rangeMatcher(range, ref)
     return versions
       .flatMap(({ version }) => (matches(version.metadata.id.version) ? [version] : []))
       .reverse()

@@ -4,7 +4,7 @@ import { Link } from '../parts.js'
 import { Table } from '../table.js'
 import type { Source } from './dependency-sources.js'
 import { HoldWords } from './hold.js'
-import { nativePage } from './upstream-formats.js'
+import { nativePage, UPSTREAM_FORMATS } from './upstream-formats.js'
 
 const ROWS_MAX = 1_000
 
@@ -48,10 +48,11 @@ export function DependencyTables({
   ]
   const shown = sources.slice(0, ROWS_MAX)
   const [needed, dev] = [shown.filter(({ isDev }) => !isDev), shown.filter(({ isDev }) => isDev)]
+  const [tool] = Object.keys(UPSTREAM_FORMATS[protocol].install('', ''))
   const columns = ['Package', 'Requires', 'Gets']
   return (
     <section class="wide">
-      <h2>What {protocol} gets for a new project</h2>
+      <h2>What {tool} gets for a new project</h2>
       <Table class="sources" columns={columns} rows={needed.map(rowOf)} empty="It has no dependencies." />
       {dev.length > 0 && (
         <details>

@@ -22,6 +22,7 @@ const OF_NAMESPACE = ['setQuota', 'setPolicy', 'setRetentionRule', 'removeRetent
 
 /** Actions whose signed names differ from the words of commands and pages. */
 const WORDS = new Map([
+  ['addFile', 'publish file'],
   ['endAccount', 'delete account'],
   ['withdrawRole', 'revoke role'],
 ])

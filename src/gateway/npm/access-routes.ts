@@ -6,6 +6,7 @@ import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { pagesOf } from '../../client/pages.js'
 import { hasNpmName } from '../../format/format.js'
 import { undefinedOn } from '../../model/error.js'
+import { prefixOf } from '../../model/name-prefix.js'
 import { type Namespace, npmNameOf, type PackageRef, toNamespace } from '../../model/package-id.js'
 import { quietly } from '../../model/quietly.js'
 import { quoted } from '../../model/quoted.js'
@@ -113,7 +114,9 @@ async function packagesOf(
   const rolesOf = await rolesInForce(client, parts.clock.wallMs())
   const counted = (where: Parameters<typeof rolesOf>[1]) =>
     rolesOf(account, where).filter(({ role, scope }) => role !== 'reader' || !isWholeRegistry(scope))
-  const scopes = counted({ namespace }).map(({ scope }) => scope)
+  const scopes = counted({ namespace }).flatMap(({ scope }) =>
+    prefixOf(scope.namespace ?? scope.name) ? [] : scope,
+  )
   const namespaces = new Set(scopes.map((scope) => scope.namespace ?? namespace))
   const rights = new Map<string, string>()
   for (const each of namespaces.has(undefined) ? [undefined] : namespaces) {

@@ -1,10 +1,11 @@
 import { MarketplaceError } from '../../model/error.js'
+import { prefixOf } from '../../model/name-prefix.js'
 import { type PackageRef, parsePackageRef } from '../../model/package-id.js'
 import { badRequest } from '../gateway-error.js'
 
 /** Reads `name` or `@scope/name`. @throws INVALID_NAME */
 export function parseNpmName(text: string): PackageRef {
-  if (text.includes('/') !== text.startsWith('@'))
+  if (text.includes('/') !== text.startsWith('@') || prefixOf(text) !== undefined)
     throw badRequest(
       `${JSON.stringify(text)} is not a package name`,
       /%2f/i.test(text)

@@ -1,12 +1,13 @@
+import { upstreamNameOf } from '../../format/format.js'
 import {
   type PackageId,
   type PackageRef,
   toNamespace,
   toPackageName,
   toRefName,
+  withVersionText,
 } from '../../model/package-id.js'
 import type { PackageQuery } from '../../model/read-demand.js'
-import { parseVersion } from '../../model/version.js'
 
 /**
  * Stands in a path for a namespace that a package does not have. No namespace can be called so. Without it, `/packages/web/1.2.0` could also be the
@@ -27,12 +28,18 @@ export function refIn({ namespace = NO_NAMESPACE, name = '' }: Path): PackageRef
 /** @throws INVALID_NAME, INVALID_VERSION */
 export function versionIn(path: Path): PackageQuery {
   const { version = LATEST } = path
-  return version === LATEST ? refIn(path) : { ...refIn(path), version: parseVersion(version, 'version') }
+  return version === LATEST ? refIn(path) : withVersionText(refIn(path), version)
 }
 
 /** Returns the path of a version below `/api/v1`. */
 export function versionPath({ version, ...ref }: PackageId): string {
   return `${packagePath(ref)}/${encodeURIComponent(version)}`
+}
+
+/** Returns the path at which installers get a file of a version, below the address of the gateway. */
+export function releaseFilePath(ref: PackageRef, file: string): string {
+  const { protocol, name } = upstreamNameOf(ref)
+  return `/${protocol}/files/${name}/${encodeURIComponent(file)}`
 }
 
 /** Returns the path of a package below `/api/v1`. */

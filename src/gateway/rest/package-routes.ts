@@ -1,6 +1,9 @@
+import { FORMAT_IDS } from '../../format/format.js'
 import { hasReason, type MarketplaceError } from '../../model/error.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import { toNamespace } from '../../model/package-id.js'
-import { badRequest, HttpError } from '../gateway-error.js'
+import { toListChoice } from '../../model/summary.js'
+import { badRequest, HttpError, notFound } from '../gateway-error.js'
 import { findArchive, sendArchive } from '../package-file.js'
 import { LATEST, NO_NAMESPACE, refIn, versionIn, versionPath } from './package-path.js'
 import {
@@ -43,18 +46,21 @@ export const packageRoutes: readonly Route[] = [
       ...PAGE_PARAMETERS,
       namespace: word('Only those in this namespace.'),
       author: word('Only those with a version by this author: a name or an address.'),
+      format: word(`Only those of this format: ${FORMAT_IDS.join(', ')}.`),
     },
     answer: packages,
-    async read({ caller: { client }, query: { namespace, author, ...page }, demand }) {
+    async read({ caller: { client }, query: { namespace, author, format, ...page }, demand }) {
       if (namespace !== undefined && author !== undefined)
         throw badRequest('namespace and author cannot be combined', 'use one of them', 'author')
+      if (format !== undefined && author !== undefined)
+        throw badRequest('format and author cannot be combined', 'use one of them', 'author')
       const options = listOptions(page, demand)
       const found =
         author === undefined
-          ? client.registry.listPackages(
-              namespace === undefined ? undefined : toNamespace(namespace),
-              options,
-            )
+          ? client.registry.listPackages(namespace === undefined ? undefined : toNamespace(namespace), {
+              ...options,
+              format: toListChoice(FORMAT_IDS, format, 'format'),
+            })
           : client.registry.listByAuthor(author, options)
       return formatPage(await found, formatPackageSummary)
     },
@@ -117,6 +123,11 @@ export const packageRoutes: readonly Route[] = [
     async handle({ parts, caller, path, request, reply, demand }: RestCall<never>) {
       const { version = '' } = path
       const ref = refIn(path)
+      if (hasFiles(ref))
+        throw notFound(
+          `the versions of ${ref.name} have files instead of one archive`,
+          'get the version: it lists the path of each file',
+        )
       if (version !== LATEST) {
         const file = { type: 'application/gzip', name: `${ref.name}-${version}.tgz` }
         return sendArchive(parts, caller, await findArchive(parts, caller, ref, version), reply, file)

@@ -2,11 +2,12 @@ import type { Owner, PackageAnswer, VersionAnswer } from '../../interface/regist
 import { bytesToBase64 } from '../../model/codec.js'
 import { type ContentHash, sha256Hash } from '../../model/content-hash.js'
 import type { NamedText } from '../../model/index-metadata.js'
-import type { Dependency, PackageVersion } from '../../model/metadata.js'
-import type { DescribedVersion } from '../../model/package-description.js'
+import type { Dependency, PackageVersion, Signature } from '../../model/metadata.js'
+import { versionsOf } from '../../model/name-prefix.js'
+import type { DescribedFile, DescribedVersion } from '../../model/package-description.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
 import type { PackageSummary, VersionSummary } from '../../model/summary.js'
-import { versionIdentity } from '../../model/version.js'
+import { releaseFilePath } from './package-path.js'
 import {
   bytes,
   choice,
@@ -21,12 +22,14 @@ import {
   type ValueOf,
 } from './schema.js'
 
+const VERSION = 'Semver, or PEP 440 for Python.'
+
 const refFields = {
   namespace: optional(text('Absent if the package has none.')),
-  name: text('Without the namespace.'),
+  name: text('Without the namespace. That of a Python package begins with `pypi:`.'),
 }
 export const refShape = object('PackageRef', 'Names a package.', refFields)
-export const idShape = object('PackageId', 'Names a version.', { ...refFields, version: text('Semver.') })
+export const idShape = object('PackageId', 'Names a version.', { ...refFields, version: text(VERSION) })
 
 export const hashShape = object('ContentHash', 'Hash of the archive.', {
   algorithm: choice('The algorithm.', ['sha256', 'blake3']),
@@ -87,13 +90,36 @@ export const cargoShape = object(
   },
 )
 
+const signatureShape = object('Signature', 'A signature.', {
+  keyId: text('Names the public key.'),
+  algorithm: choice('The algorithm.', ['ed25519']),
+  value: bytes('64 bytes.'),
+})
+
+const filesField = optional(
+  list(
+    'Of a Python package, which has these instead of one archive.',
+    object('ReleaseFile', 'A wheel or a source archive. It never changes.', {
+      name: text('Such as `demo-1.0-py3-none-any.whl`.'),
+      path: text('Where to download it, below the address of the gateway.'),
+      sha256: text('Lower-case hex.'),
+      sizeBytes: count('Its size.'),
+      addedAt: time('When it came to this registry.'),
+      publisher: optional(text('The account of its first signer, or else the id of that key.')),
+      requiresPython: optional(text('The versions of Python that it runs on.')),
+      signatures: list('Of its name, package, hash and size.', signatureShape),
+    }),
+  ),
+)
+
 const packageVersionShape = object('PackageVersion', 'A version of a package.', {
-  version: text('Semver.'),
+  version: text(VERSION),
   sizeBytes: count('Of the archive. 0 if there is none.'),
   ...versionStateFields,
   yankReason: optional(text('Why it is yanked.')),
   npm: optional(npmShape),
   cargo: optional(cargoShape),
+  files: filesField,
 })
 
 export const packageShape = object('Package', 'A package with all its versions.', {
@@ -104,7 +130,7 @@ export const packageShape = object('Package', 'A package with all its versions.'
   homepage: optional(text('Address of its page.')),
   repository: optional(text('Address of its source.')),
   keywords: list('As the author chose them.', text('A keyword.')),
-  tags: map('Versions by tag. There is always `latest`.', text('Semver.')),
+  tags: map('Versions by tag. There is always `latest`.', text(VERSION)),
   owners: list(
     'Keys that may publish and change the package.',
     object('PackageOwner', 'An owner.', {
@@ -142,14 +168,8 @@ export const versionShape = object(
     sizeBytes: count('Of the archive. 0 if there is none.'),
     ...versionStateFields,
     yankReason: optional(text('Why it is yanked.')),
-    signatures: list(
-      'Of the signed form.',
-      object('Signature', 'A signature.', {
-        keyId: text('Names the public key.'),
-        algorithm: choice('The algorithm.', ['ed25519']),
-        value: bytes('64 bytes.'),
-      }),
-    ),
+    files: filesField,
+    signatures: list('Of the signed form.', signatureShape),
     publicKeys: list('That the signatures refer to.', bytes('32 bytes.')),
     resembles: list('Popular packages of other owners with almost the same name.', refShape),
   },
@@ -224,10 +244,11 @@ export function formatPackageSummary(summary: PackageSummary): ValueOf<typeof pa
 
 export function formatPackage({ ref, tags, owners, versions }: PackageAnswer): ValueOf<typeof packageShape> {
   const latest = tags.find(({ name }) => name === 'latest')?.version
+  const { identity } = versionsOf(ref)
   const newest =
     versions.find(
       ({ version: { metadata } }) =>
-        latest !== undefined && versionIdentity(metadata.id.version) === versionIdentity(latest),
+        latest !== undefined && identity(metadata.id.version) === identity(latest),
     ) ?? versions.at(-1)
   const metadata = newest?.version.metadata
   return {
@@ -247,10 +268,12 @@ export function formatPackage({ ref, tags, owners, versions }: PackageAnswer): V
 function formatPackageVersion({
   version,
   facts: { npm, cargo },
+  files,
 }: DescribedVersion): ValueOf<typeof packageVersionShape> {
   return {
     version: version.metadata.id.version,
     ...formatStateOf(version),
+    files: files?.map((file) => formatFile(version.metadata.id, file)),
     npm: npm && {
       bin: asMap(npm.bin),
       engines: asMap(npm.engines),
@@ -272,6 +295,7 @@ export function formatVersionJson({
   version,
   publicKeys,
   resembles,
+  files,
 }: VersionAnswer): ValueOf<typeof versionShape> {
   const { metadata, signatures } = version
   const { id, dependencies, ...described } = metadata
@@ -290,13 +314,24 @@ export function formatVersionJson({
     dependencies: dependencies.map(formatDependency),
     readmeSha256: described.readmeSha256,
     ...formatStateOf(version),
-    signatures: signatures.map(({ keyId, algorithm, value }) => ({
-      keyId,
-      algorithm,
-      value: bytesToBase64(value),
-    })),
+    files: files?.map((file) => formatFile(id, file)),
+    signatures: signatures.map(formatSignature),
     publicKeys: publicKeys.map(bytesToBase64),
     resembles: resembles.map(formatRef),
+  }
+}
+
+function formatSignature({ keyId, algorithm, value }: Signature): ValueOf<typeof signatureShape> {
+  return { keyId, algorithm, value: bytesToBase64(value) }
+}
+
+function formatFile(ref: PackageRef, file: DescribedFile) {
+  const { name, sha256, sizeBytes, publisher } = file
+  return {
+    ...{ name, path: releaseFilePath(ref, name), sha256, sizeBytes, publisher },
+    addedAt: formatTime(file.addedAtMs),
+    requiresPython: file.pypi?.requiresPython,
+    signatures: file.signatures.map(formatSignature),
   }
 }
 

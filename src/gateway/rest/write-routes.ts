@@ -1,8 +1,9 @@
+import { managerOf } from '../../format/format.js'
 import type { ChangeReceipt, PublishReceipt } from '../../interface/registry.js'
-import type { PackageId } from '../../model/package-id.js'
+import { hasFiles } from '../../model/name-prefix.js'
+import { type PackageId, withVersionText } from '../../model/package-id.js'
 import { quietly } from '../../model/quietly.js'
 import { toTagName } from '../../model/tag-name.js'
-import { parseVersion } from '../../model/version.js'
 import type { StreamedBody } from '../edge/streamed-body.js'
 import { badRequest } from '../gateway-error.js'
 import { ReceivedArchive } from '../publish-archive.js'
@@ -50,6 +51,12 @@ export const writeRoutes: readonly Route[] = [
     async handle({ caller, path, query, request, reply, parts }: RestCall<{ tag: string | undefined }>) {
       const { tag } = query
       const wanted = { id: idIn(path), tag: tag === undefined ? undefined : toTagName(tag) }
+      if (hasFiles(wanted.id))
+        throw badRequest(
+          `the versions of ${wanted.id.name} have files instead of one archive`,
+          `upload each file to ${parts.url(`/${managerOf(wanted.id)}/`, request)} with its own tool`,
+          'name',
+        )
       await using archive = new ReceivedArchive(caller, request.body as StreamedBody, parts)
       await archive.receive()
       const receipt = await archive.publish(wanted)
@@ -96,7 +103,7 @@ export const writeRoutes: readonly Route[] = [
 
 /** Changes need a version: `latest` could be another one by then. @throws INVALID_NAME, INVALID_VERSION */
 function idIn(path: RestCall<unknown>['path']): PackageId {
-  return { ...refIn(path), version: parseVersion(path.version ?? '', 'version') }
+  return withVersionText(refIn(path), path.version ?? '')
 }
 
 function bodyOf(body: unknown): Buffer {
