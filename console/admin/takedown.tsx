@@ -97,7 +97,16 @@ function Sharing({ what, targets }: { readonly what: string; readonly targets: r
   )
 }
 
-function Preview({ target, sha256, description, reason, dependents, partial, ...same }: TakedownPreview) {
+function Preview({
+  target,
+  sha256,
+  files,
+  description,
+  reason,
+  dependents,
+  partial,
+  ...same
+}: TakedownPreview) {
   const id = formatTarget(target)
   const needing = dependents.map(({ version, requirement }) => `${version} (${requirement})`).join(', ')
   return (
@@ -107,8 +116,14 @@ function Preview({ target, sha256, description, reason, dependents, partial, ...
       </h2>
       {reason !== undefined && <p class="notice">It is taken down: {reason}</p>}
       <dl class="uses">
-        <dt>Archive</dt>
-        <dd>{sha256 === undefined ? 'none here' : <code>sha256 {sha256}</code>}</dd>
+        <dt>{files.length === 0 ? 'Archive' : 'Files'}</dt>
+        <dd>
+          {sha256 === undefined ? (
+            files.map(({ name }) => name).join(', ') || 'none here'
+          ) : (
+            <code>sha256 {sha256}</code>
+          )}
+        </dd>
         {description !== undefined && [<dt>Description, which stays</dt>, <dd>{description}</dd>]}
         <dt>Dependents</dt>
         <dd>{needing || (partial ? 'none found' : 'none in this registry')}</dd>

@@ -48,6 +48,7 @@ import {
   parseWebhookEvents,
   toWebhookName,
   toWebhookUrl,
+  WEBHOOK_EVENTS,
   type WebhookName,
   type WebhookSettings,
 } from './webhook.js'
@@ -362,7 +363,11 @@ function readFields(action: string, fields: JsonFields): AccessChange {
         webhook: toWebhookName(fields.text('webhook'), 'arguments.webhook'),
         scope: scope(),
         url: toWebhookUrl(fields.text('url'), mayBePrivate, 'arguments.url'),
-        events: parseWebhookEvents(fields.optionalText('events') ?? '', 'arguments.events'),
+        events: parseWebhookEvents(
+          fields.optionalText('events') ?? '',
+          'arguments.events',
+          fields.known('events', WEBHOOK_EVENTS),
+        ),
         mayBePrivate,
         secretSha256: bytesToHex(fields.bytes('secretSha256', 32)),
       }

@@ -45,6 +45,11 @@ export class JsonFields {
     return this.#fields.has(name) && !this.unknown.includes(name) ? this.text(name) : undefined
   }
 
+  /** Returns the choices for a field that the cluster version has. */
+  known<Choice extends string>(name: string, all: readonly Choice[]): readonly Choice[] {
+    return all.filter((choice) => !this.unknown.includes(`${name}=${choice}`))
+  }
+
   /** A text that is not empty. @throws INVALID_ARGUMENT */
   shortText(name: string, lengthMax: number): string {
     const value = this.text(name)
@@ -117,7 +122,7 @@ export class JsonFields {
   /** One of a few texts. @throws INVALID_ARGUMENT */
   oneOf<Choice extends string>(name: string, all: readonly Choice[]): Choice {
     const text = this.text(name)
-    const choices = all.filter((choice) => !this.unknown.includes(`${name}=${choice}`))
+    const choices = this.known(name, all)
     const found = choices.find((choice) => choice === text)
     if (found !== undefined) return found
     throw this.refused(name, `is ${quoted(text)}, not ${choices.join(', ')}`)

@@ -1,6 +1,12 @@
 import { FORMATS, PACKAGE_MANAGERS } from '../format/format.js'
 import { LIMITS } from '../model/limit.js'
-import { formatPackageId, type PackageId, packageKey, parsePackageRef } from '../model/package-id.js'
+import {
+  formatPackageId,
+  type PackageId,
+  packageKey,
+  parsePackageRef,
+  withVersionText,
+} from '../model/package-id.js'
 import type { UpstreamVersionId } from '../model/upstream-package.js'
 import { parseVersion } from '../model/version.js'
 import type { JsonFields } from './json-fields.js'
@@ -43,9 +49,11 @@ export function targetArguments(target: TakedownTarget): {
 /** @throws INVALID_ARGUMENT, INVALID_NAME, INVALID_VERSION */
 export function readTarget(fields: JsonFields): TakedownTarget {
   const name = fields.text('package')
+  if (fields.optionalText('upstream') === undefined) {
+    const ref = parsePackageRef(name, 'arguments.package', fields.namespaceRule)
+    return withVersionText(ref, fields.text('version'), 'arguments.version')
+  }
   const version = parseVersion(fields.text('version'), 'arguments.version')
-  if (fields.optionalText('upstream') === undefined)
-    return { ...parsePackageRef(name, 'arguments.package', fields.namespaceRule), version }
   const protocol = fields.oneOf('upstream', PACKAGE_MANAGERS)
   if (!isUpstreamPackageName(protocol, name)) throw fields.refused('package', `is no name of ${protocol}`)
   return { protocol, name: FORMATS[protocol].canonicalName(name), version }

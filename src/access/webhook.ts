@@ -7,7 +7,7 @@ import type { AccessScope } from './access-scope.js'
 /** The name of a webhook, unique in the registry. Made by {@link toWebhookName} only. */
 export type WebhookName = string & { readonly __brand: 'WebhookName' }
 
-/** What a webhook can be told of. */
+/** What a webhook can be told of. An event is stored as its position in this list. */
 export const WEBHOOK_EVENTS = [
   'version.published',
   'version.yanked',
@@ -17,6 +17,7 @@ export const WEBHOOK_EVENTS = [
   'version.unpublished',
   'owners.changed',
   'tags.changed',
+  'file.added',
 ] as const
 export type WebhookEvent = (typeof WEBHOOK_EVENTS)[number]
 
@@ -66,16 +67,24 @@ export function toWebhookUrl(text: string, mayBePrivate: boolean, field = 'url')
   })
 }
 
-/** Reads what {@link formatWebhookEvents} writes. @throws INVALID_ARGUMENT */
-export function parseWebhookEvents(text: string, field = 'events'): readonly WebhookEvent[] {
+/**
+ * Reads what {@link formatWebhookEvents} writes.
+ * @param known those of the cluster version
+ * @throws INVALID_ARGUMENT
+ */
+export function parseWebhookEvents(
+  text: string,
+  field = 'events',
+  known: readonly WebhookEvent[] = WEBHOOK_EVENTS,
+): readonly WebhookEvent[] {
   const names = text === '' ? [] : text.split(',')
-  const unknown = names.find((name) => !WEBHOOK_EVENTS.some((event) => event === name))
-  if (unknown === undefined) return WEBHOOK_EVENTS.filter((event) => names.includes(event))
+  const unknown = names.find((name) => !known.some((event) => event === name))
+  if (unknown === undefined) return known.filter((event) => names.includes(event))
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field,
     message: `${quoted(unknown)} is not an event that a webhook can be told of`,
-    help: `use some of ${WEBHOOK_EVENTS.join(', ')}, separated by commas`,
+    help: `use some of ${known.join(', ')}, separated by commas`,
   })
 }
 

@@ -19,8 +19,8 @@ export function transparencyService(registry: RegistryContext, api: ApiContext):
       const { note, consistency } = await newestCheckpoint(registry, known, { ...options, witnessed })
       return { note, consistency: [...consistency] }
     }),
-    ProveVersions: unary(api, 'ProveVersions', async ({ ids, knownSize, witnessed }, options) => {
-      const wanted = ids.map((id) => packageIdFromMessage(id, 'ids'))
+    ProveVersions: unary(api, 'ProveVersions', async ({ ids, fileNames, knownSize, witnessed }, options) => {
+      const wanted = ids.map((id, at) => ({ ...packageIdFromMessage(id, 'ids'), fileName: fileNames[at] }))
       const known = toCount(knownSize, 'known_size')
       const proven = await proveVersions(registry, wanted, known, { ...options, witnessed })
       const leaves = proven.leaves.map((each) => ({ ...each, path: [...each.path] }))

@@ -16,6 +16,7 @@ import { listWrites, type WriteRecord } from '../registry/access/writes.js'
 import type { RegistryContext } from '../registry/context.js'
 import { previewTakedown } from '../registry/takedown/takedown-preview.js'
 import type { TrustServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/TrustService.js'
+import { namedFileToMessage } from '../wire/file-message.js'
 import { required, type Sent } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { keyIdFromMessage } from '../wire/owner-message.js'
@@ -58,6 +59,7 @@ export function trustService(
       const found = await previewTakedown(registry, version, upstream, options)
       return {
         ...{ ...found, historyId, target: targetArguments(found.target) },
+        files: found.files.map(namedFileToMessage),
         sameArchive: found.sameArchive.map(targetArguments),
         sameReadme: found.sameReadme.map(targetArguments),
       }
@@ -151,6 +153,8 @@ export function trustService(
         known: found.isKnown,
         versions: found.versions.map(packageIdToMessage),
         versionCount: found.versionCount,
+        files: found.files.map(namedFileToMessage),
+        fileCount: found.fileCount,
         accounts: [...found.accounts],
         keys: found.keys.map(keyToMessage),
         roles: found.roles.map(({ account, ...role }) => ({ account, role: roleToMessage(role) })),

@@ -167,7 +167,12 @@ export class MarketplaceClient extends ClusterAdministration implements AsyncDis
       const tagging = await this.#tagging({ metadata: found.metadata, tag, signers: [signer] }, signed)
       const version = { ...signed, ...tagging }
       if (content === undefined) return this.registry.register(version)
-      return this.registry.publish({ ...version, contentHash: content.contentHash }, content, { onProgress })
+      if (found.file === undefined)
+        return this.registry.publish({ ...version, contentHash: content.contentHash }, content, {
+          onProgress,
+        })
+      await (await this.#calls.ready()).store.uploadStream(content)
+      return this.registry.register(version)
     })
   }
 
@@ -213,7 +218,7 @@ export class MarketplaceClient extends ClusterAdministration implements AsyncDis
 
   /**
    * Returns one version after checking its signatures on the client, so that the registry need not be trusted. The
-   * signatures cover the content hash, and `download` verifies that hash.
+   * signatures cover the hash of the content or of each file, and `download` verifies that hash.
    * @param options.pinned keys that were accepted before; one of them must have signed
    * @throws VERIFICATION_FAILED, and what `get` throws
    */
@@ -225,7 +230,7 @@ export class MarketplaceClient extends ClusterAdministration implements AsyncDis
     const answer = await this.get(query, rest)
     const { crypto } = this
     const verify = crypto.verifySignature.bind(crypto)
-    const keyIds = verifyVersion(answer.version, answer.publicKeys, { verify }, pinned)
+    const keyIds = verifyVersion(answer.version, answer.publicKeys, { verify }, pinned, answer.files)
     return { ...answer, keyIds }
   }
 

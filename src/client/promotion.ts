@@ -1,12 +1,15 @@
 import type { PublishReceipt, VersionAnswer } from '../interface/registry.js'
+import { defined } from '../model/assert.js'
 import { type ContentHash, type Digest, sha256Hash } from '../model/content-hash.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { KeyId } from '../model/metadata.js'
 import { formatPackageId, type PackageId } from '../model/package-id.js'
+import { type FileHead, totalBytes } from '../model/release-file.js'
 import type { SignedVersion } from '../model/signed-write.js'
 import type { TagName } from '../model/tag-name.js'
-import { publishForm } from '../trust/signed-form.js'
+import { keyIdOf } from '../trust/public-key.js'
+import { fileForm, publishForm } from '../trust/signed-form.js'
 import type { Signer } from '../trust/signer.js'
 import type { AccessCalls } from './calls/access-calls.js'
 import type { Content } from './calls/publish-call.js'
@@ -30,8 +33,10 @@ export interface PromotionRequest {
 /** A verified version of another registry. */
 export interface Promotable {
   readonly id: PackageId
-  /** Absent: it has metadata only. */
+  /** Absent: it has files, or metadata only. */
   readonly sha256: Digest | undefined
+  /** Set if it has files instead of an archive. `sizeBytes` is their sum. */
+  readonly files?: readonly FileHead[] | undefined
   readonly sizeBytes: number
   /** Who signed it there. */
   readonly signers: readonly KnownSigner[]
@@ -56,15 +61,15 @@ export type PublishFound = (
 /**
  * Takes a version over from another registry: the same bytes and signatures, and one more. A deprecation comes along.
  * @param to the registry that it goes to
- * @throws VERIFICATION_FAILED, PURGED; INVALID_ARGUMENT if the person signed it before, or if it is yanked there; what publishing throws
+ * @throws VERIFICATION_FAILED, PURGED; INVALID_ARGUMENT if the person signed it before, if it is yanked there, or if its files have different signers; what publishing throws
  */
 export async function promote(
-  { from, id, signer, onFound }: PromotionRequest,
+  { from, id, signer, onFound, onProgress }: PromotionRequest,
   to: Pick<MarketplaceClient, 'access' | 'deprecate'>,
   publish: PublishFound,
 ): Promise<Promotion> {
   const found = await from.getVerified(id, { readme: true })
-  const { version, publicKeys, readme = new Uint8Array(0) } = found
+  const { version, files, readme = new Uint8Array(0) } = found
   const { metadata, signatures, content } = version
   if (version.yanked) throw yankedThere(found)
   const known = await withAccounts(to.access, [...found.keyIds, signer.keyId])
@@ -72,21 +77,34 @@ export async function promote(
   const self = known.at(-1) as KnownSigner
   const before = signers.find((each) => isSamePerson(each, self))
   if (before !== undefined) throw signedBefore(metadata.id, before)
-  const { sha256, sizeBytes = 0 } = content ?? {}
-  await onFound?.({ id: metadata.id, sha256, sizeBytes, signers })
+  // A registry takes a file only from the signers of the metadata that comes with it, and keeps that of the first file alone.
+  const foreign = files?.find((file) => `${file.signatures.map(({ keyId }) => keyId)}` !== `${found.keyIds}`)
+  if (foreign !== undefined) throw otherSigners(metadata.id, foreign.name)
+  const { sha256, sizeBytes = totalBytes(files ?? []) } = content ?? {}
+  await onFound?.({ id: metadata.id, sha256, sizeBytes, signers, ...(files && { files }) })
   const contentHash = sha256 && sha256Hash(sha256)
   const signed = {
     metadata,
     contentHash,
     signatures: [...signatures, signer.sign(publishForm(metadata, contentHash))],
-    publicKeys: [...publicKeys, signer.publicKey],
+    publicKeys: [...found.publicKeys.filter((key) => found.keyIds.includes(keyIdOf(key))), signer.publicKey],
     readme,
     npmManifest: content && (await npmManifestOf(from, metadata.id)),
   }
-  const receipt = await publish(
-    signed,
-    sha256 && contentHash && { sha256, sizeBytes, contentHash, read: () => from.download({ sha256 }) },
-  )
+  const download = (sha256: Digest, sizeBytes: number) => ({
+    sha256,
+    sizeBytes,
+    contentHash: sha256Hash(sha256),
+    read: () => from.download({ sha256 }),
+  })
+  const receipts = files === undefined ? [await publish(signed, sha256 && download(sha256, sizeBytes))] : []
+  for (const [at, { name, sha256, sizeBytes, signatures }] of files?.entries() ?? []) {
+    const head = { name, sha256, sizeBytes }
+    const file = { ...head, signatures: [...signatures, signer.sign(fileForm(metadata.id, head))] }
+    receipts.push(await publish({ ...signed, file }, download(sha256, sizeBytes)))
+    onProgress?.(totalBytes(files?.slice(0, at + 1) ?? []))
+  }
+  const receipt = defined(receipts.findLast(({ created }) => created) ?? receipts.at(-1), 'a receipt')
   if (version.deprecated !== undefined) await to.deprecate(metadata.id, version.deprecated, signer)
   return { ...receipt, signers: known }
 }
@@ -129,6 +147,15 @@ function yankedThere({ version }: VersionAnswer): MarketplaceError {
     field: 'id',
     message: `${id} is yanked in the registry that it comes from${why}`,
     help: 'promote another version',
+  })
+}
+
+function otherSigners(id: PackageId, name: string): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'id',
+    message: `${name} is signed by other keys than the first file of ${formatPackageId(id)}, so its signatures cannot be taken over`,
+    help: 'upload all files of a version with the same key or token, or publish these files here directly',
   })
 }
 

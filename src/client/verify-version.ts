@@ -2,12 +2,14 @@ import { sha256Hash } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId, PackageVersion } from '../model/metadata.js'
 import { formatPackageId, type PackageId } from '../model/package-id.js'
+import type { SignedFile } from '../model/signed-write.js'
 import type { SignatureVerifier } from '../trust/public-key.js'
-import { verifyPublish } from '../trust/signature-check.js'
+import { keyIdOf } from '../trust/public-key.js'
+import { fileClaims, verifyPublish } from '../trust/signature-check.js'
 
 /**
  * Checks every signature of a version over its metadata and content hash, so that the registry need not be trusted.
- * @param pinned key ids accepted for this package before; one of them must have signed
+ * @param pinned key ids accepted for this package before; one of them must have signed it, and each file
  * @returns the ids of the keys that signed
  * @throws VERIFICATION_FAILED
  */
@@ -16,13 +18,19 @@ export function verifyVersion(
   publicKeys: readonly Uint8Array[],
   verifier: SignatureVerifier,
   pinned?: readonly KeyId[],
+  files: readonly SignedFile[] = [],
 ): readonly KeyId[] {
   const { metadata, signatures, content } = version
   const id = formatPackageId(metadata.id)
   let keyIds: readonly KeyId[]
   try {
     const contentHash = content && sha256Hash(content.sha256)
-    const verdict = verifyPublish({ metadata, contentHash, signatures, publicKeys }, verifier)
+    // The signers of all files together may be more than a version can have.
+    const keys = new Map(publicKeys.map((key) => [keyIdOf(key), key]))
+    const own = signatures.flatMap(({ keyId }) => keys.get(keyId) ?? [])
+    const verdict = verifyPublish({ metadata, contentHash, signatures, publicKeys: own }, verifier)
+    for (const claim of files.flatMap((file) => fileClaims(metadata.id, file, (keyId) => keys.get(keyId))))
+      if (!verifier.verify(claim.publicKey, claim.bytes, claim.signature)) throw claim.refusal()
     keyIds = verdict.verifiedKeys.map((key) => key.keyId)
   } catch (cause) {
     if (!(cause instanceof MarketplaceError)) throw cause
@@ -34,8 +42,9 @@ export function verifyVersion(
       cause,
     })
   }
-  if (pinned !== undefined && !keyIds.some((keyId) => pinned.includes(keyId)))
-    throw notPinned(metadata.id, keyIds, pinned)
+  for (const signed of [keyIds, ...files.map((file) => file.signatures.map(({ keyId }) => keyId))])
+    if (pinned !== undefined && !signed.some((keyId) => pinned.includes(keyId)))
+      throw notPinned(metadata.id, signed, pinned)
   return keyIds
 }
 

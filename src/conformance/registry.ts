@@ -1,6 +1,7 @@
 import { afterAll, beforeAll } from 'vitest'
 import type { PackageStore } from '../interface/package-store.js'
 import type { Registry } from '../interface/registry.js'
+import { registryFiles } from './registry-files.js'
 import { registryPackages } from './registry-packages.js'
 import { registryReads } from './registry-reads.js'
 import { registryRecommendations } from './registry-recommendations.js'
@@ -25,8 +26,13 @@ export interface RegistryHarness {
  *   return { registry: await MyRegistry.open(store), store }
  * })
  * ```
+ * @param options.files whether the registry has versions with files, such as Python releases. Default: false
  */
-export function registryConformance(name: string, make: () => Promise<RegistryHarness>): void {
+export function registryConformance(
+  name: string,
+  make: () => Promise<RegistryHarness>,
+  options: { readonly files?: boolean } = {},
+): void {
   suite(`registry: ${name}`, () => {
     const subject = new RegistrySubject()
     let harness: RegistryHarness | undefined
@@ -43,5 +49,6 @@ export function registryConformance(name: string, make: () => Promise<RegistryHa
     registryReads(subject)
     registryRecommendations(subject)
     registryPackages(subject)
+    if (options.files === true) registryFiles(subject)
   })
 }

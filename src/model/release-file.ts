@@ -2,6 +2,7 @@ import type { Decoder, Encoder } from './codec.js'
 import type { Digest } from './content-hash.js'
 import type { Signature } from './metadata.js'
 import { decodeSignatures, encodeSignatures } from './metadata-codec.js'
+import type { PackageId } from './package-id.js'
 
 /** What the signers of a file sign, together with its package and version (`fileForm`). */
 export interface FileHead {
@@ -42,6 +43,17 @@ export interface ReleaseFile extends AddedFile {
   /** Log index and log time at which it was added. */
   readonly addedIndex: number
   readonly addedAtMs: number
+}
+
+/** Names a file in a preview. */
+export interface NamedFile {
+  readonly id: PackageId
+  readonly name: string
+  readonly sha256: Digest
+}
+
+export function totalBytes(files: readonly { readonly sizeBytes: number }[]): number {
+  return files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
 }
 
 export function encodeAddedFile(out: Encoder, file: AddedFile): Encoder {

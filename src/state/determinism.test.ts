@@ -7,7 +7,9 @@ import { commands, histories } from '../../test/state/random-history.js'
 import { bytesToHex, DecodeError } from '../model/codec.js'
 import { CLUSTER_VERSION } from '../model/command.js'
 import { decodeCommand, encodeCommand } from '../model/command-codec.js'
+import { namespacesOf } from '../model/prefix-scope.js'
 import { formatQuotaScope } from '../model/quota-scope.js'
+import { totalBytes } from '../model/release-file.js'
 import type { Entry } from '../raft/entry.js'
 import { appendLeaf, EMPTY_RANGE, rootOf } from '../trust/transparency/compact-range.js'
 import { decodeEvent } from '../trust/transparency/registry-event.js'
@@ -97,11 +99,12 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
       )
       const newest = stored?.length === 0 ? [] : changes.slice(-(stored?.length ?? 0))
       expect(newest.map(({ blobs: _, ...rest }) => rest)).toEqual(stored)
-      for (const { records, blobs } of newest)
+      for (const { index, records, blobs } of newest)
         for (const record of records) {
           const version = record.kind === 'published' ? view.version(record.id) : undefined
           if (version?.unpublished !== undefined) continue
-          const referred = [version?.content?.sha256, version?.metadata.readmeSha256]
+          const file = 'id' in record ? view.fileAt(record.id, index) : undefined
+          const referred = [(version?.content ?? file)?.sha256, version?.metadata.readmeSha256]
           expect(blobs).toEqual(referred.filter((digest) => digest !== undefined))
           handedOn += blobs.length
         }
@@ -119,12 +122,12 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
       await using view = StateView.open(store)
       const held = new Map<string, { bytes: number; versions: number }>()
       for await (const { ref, versions } of view.records())
-        for (const { version } of versions) {
-          const scope = formatQuotaScope(ref.namespace)
-          const { bytes, versions } = held.get(scope) ?? { bytes: 0, versions: 0 }
-          const sizeBytes = view.version({ ...ref, version })?.content?.sizeBytes ?? 0
-          held.set(scope, { bytes: bytes + sizeBytes, versions: versions + 1 })
-        }
+        for (const { version } of versions)
+          for (const scope of namespacesOf(ref).map(formatQuotaScope)) {
+            const { bytes, versions } = held.get(scope) ?? { bytes: 0, versions: 0 }
+            const sizeBytes = totalBytes(view.contents({ ...ref, version }))
+            held.set(scope, { bytes: bytes + sizeBytes, versions: versions + 1 })
+          }
       for (const { scope, bytes, versions } of await view.quotas.list(undefined, 10)) {
         expect({ bytes, versions }).toEqual(held.get(formatQuotaScope(scope)) ?? { bytes: 0, versions: 0 })
         held.delete(formatQuotaScope(scope))
@@ -141,6 +144,7 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
     const property = fc.asyncProperty(histories, async (entries) => {
       const store = new MemoryKeyValueStore()
       const { results } = await run(entries, [6], store)
+      await using view = StateView.open(store)
       const expected: number[] = []
       let before: number[] = []
       let hasTree = false
@@ -153,13 +157,15 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
             result.changed &&
             result.index === index)
         if (isAccepted) (hasTree ? expected : before).push(index)
+        // A first file has a leaf beside that of its publish.
+        if (command?.type === 'register' && view.storedFiles(command.metadata.id)[0]?.addedIndex === index)
+          expected.push(index)
         if (command?.type === 'raiseVersion') hasTree = true
         if (command?.type !== 'backfillTree' || command.fromIndex !== 1 || !hasTree) continue
         expected.push(...before)
         older += before.length
         before = []
       }
-      await using view = StateView.open(store)
       const { tree } = view
       const leaves = Array.from({ length: tree.size }, (_, at) => tree.leaf(at) as Uint8Array)
       expect(leaves.map((leaf) => decodeEvent(leaf).index)).toEqual(expected)

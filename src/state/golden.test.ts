@@ -32,6 +32,7 @@ import {
   WEBHOOK_COMMANDS,
   WITNESS_COMMANDS,
 } from '../../test/state/newest-history.js'
+import { fileCommands } from '../../test/state/release-file.js'
 import { retentionCommands } from '../../test/state/retention.js'
 import { cacheCommands } from '../../test/state/upstream-cache.js'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
@@ -226,6 +227,11 @@ describe('golden files of format 1', () => {
       'retention rules',
       'retention',
       { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...retentionCommands() },
+    ],
+    [
+      'files',
+      'file',
+      { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...fileCommands() },
     ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(

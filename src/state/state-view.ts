@@ -4,10 +4,9 @@ import type { MarketplaceError } from '../model/error.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { Dependency, KeyId, PackageVersion } from '../model/metadata.js'
 import { decodePackageId } from '../model/metadata-codec.js'
-import { hasFiles } from '../model/name-prefix.js'
 import type { NpmSignature } from '../model/npm-signature.js'
 import { foldedKey, type PackageId, type PackageRef } from '../model/package-id.js'
-import type { ReleaseFile } from '../model/release-file.js'
+import type { FileHead, ReleaseFile } from '../model/release-file.js'
 import type { Version } from '../model/version.js'
 import type { Configuration } from '../raft/configuration.js'
 import { decodeRecordedChange, type RecordedChange } from './access/recorded-change.js'
@@ -22,7 +21,7 @@ import { type AppliedMark, type Counters, readApplied, readConfiguration, readCo
 import { foldAuthor } from './package/authors.js'
 import { countDependents, type Dependent, type DependentCount } from './package/dependents.js'
 import { DistrustedVersions } from './package/distrusted-versions.js'
-import { readFiles } from './package/files.js'
+import { readContents, readFiles } from './package/files.js'
 import { readIndexMetadata, readNpmManifest } from './package/index-metadata.js'
 import { readNpmKeys, readNpmSignature } from './package/npm-signatures.js'
 import { type DatedVersion, withOrigin } from './package/origins.js'
@@ -167,9 +166,24 @@ export class StateView implements AsyncDisposable {
     return readIndexMetadata(this.#reader, id)
   }
 
-  /** The files of a version, oldest first. None if it has an archive instead. */
+  /** The files that a version has or had, oldest first, without those that only stolen keys signed. None if it has an archive instead. */
   files(id: PackageId): readonly ReleaseFile[] {
-    return hasFiles(id) ? readFiles(this.#reader, id) : []
+    return this.storedFiles(id).filter((file) => !this.distrusted.hasFile(file))
+  }
+
+  /** The same with the distrusted ones. */
+  storedFiles(id: PackageId): readonly ReleaseFile[] {
+    return readFiles(this.#reader, id)
+  }
+
+  /** The file that a version gained at a log index. */
+  fileAt(id: PackageId, index: number): ReleaseFile | undefined {
+    return this.storedFiles(id).find(({ addedIndex }) => addedIndex === index)
+  }
+
+  /** The archive or the files that a version keeps on the disks. None once it is removed. */
+  contents(id: PackageId): readonly Omit<FileHead, 'name'>[] {
+    return readContents(this.#reader, id)
   }
 
   /** Whether a version exists, and has this file if one is given. */

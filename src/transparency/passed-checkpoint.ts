@@ -3,6 +3,7 @@ import type { Digest } from '../model/content-hash.js'
 import type { StateView } from '../state/state-view.js'
 import type { SignatureVerifier } from '../trust/public-key.js'
 import { isAgreed, parseCheckpoint } from '../trust/transparency/checkpoint.js'
+import { addedFileOf } from '../trust/transparency/file-event.js'
 import { judgeCheckpoint, type LogFault, type OfferedCheckpoint } from '../trust/transparency/known-log.js'
 import { decodeEvent } from '../trust/transparency/registry-event.js'
 
@@ -30,6 +31,7 @@ export function isFileSigned(view: StateView, digest: Digest, size: number): boo
   for (let position = size; position < tree.size; position++) {
     const leaf = tree.leaf(position)
     const event = leaf && decodeEvent(leaf)
+    if (addedFileOf(event)?.sha256 === digest) unsigned++
     if (event?.action !== 'publish') continue
     const version = view.version(event.id)
     if (version?.content?.sha256 === digest || version?.metadata.readmeSha256 === digest) unsigned++

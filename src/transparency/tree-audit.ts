@@ -5,7 +5,14 @@ import type { KeyId } from '../model/metadata.js'
 import { formatPackageId } from '../model/package-id.js'
 import type { StateView } from '../state/state-view.js'
 import type { SignatureVerifier } from '../trust/public-key.js'
-import { type PublishVerdict, publishClaims, type SignatureClaim } from '../trust/signature-check.js'
+import {
+  fileClaims,
+  type PublishVerdict,
+  publishClaims,
+  type SignatureClaim,
+} from '../trust/signature-check.js'
+import { fileForm, signedFormSha256 } from '../trust/signed-form.js'
+import { addedFileOf, fileChangeText } from '../trust/transparency/file-event.js'
 import { decodeEvent, type SignersEvent } from '../trust/transparency/registry-event.js'
 
 /** Publishes verified at once. */
@@ -33,7 +40,7 @@ export interface TreeAuditParts {
 }
 
 /**
- * Verifies again what is in the transparency tree, before this node signs it: the signatures of all publishes, whichever node admitted them,
+ * Verifies again what is in the transparency tree, before this node signs it: the signatures of all publishes and files, whichever node admitted them,
  * and the keys of new signers. Leaves are verified once.
  */
 export class TreeAudit {
@@ -92,6 +99,18 @@ export class TreeAudit {
     const event = decodeEvent(defined(tree.leaf(position), 'a leaf within the tree'))
     if (event.action === 'signers' && !this.parts.knows(event))
       throw notRight(position, 'names members by keys that they have not shown to this node')
+    const added = addedFileOf(event)
+    if (added !== undefined) {
+      const [{ id }, what] = [added, `adds ${added.name}`]
+      const file = view.fileAt(id, event.index)
+      const isSame =
+        file !== undefined &&
+        fileChangeText({ ...file, id }) === fileChangeText(added) &&
+        signedFormSha256(fileForm(id, file)) === event.proofSha256
+      if (!isSame) throw notRight(position, `${what}, which the state lacks`)
+      const claims = fileClaims(id, file, (keyId) => publicKeyOf(source, keyId))
+      return claims.map((claim) => ({ ...claim, position, what }))
+    }
     if (event.action !== 'publish' || this.#admitted.delete(keyOf(event.proofSha256, event.keyIds))) return []
     const what = `publishes ${formatPackageId(event.id)}`
     const version = view.version(event.id)

@@ -4,7 +4,7 @@ import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { KeyId, PackageMetadata, Signature } from '../model/metadata.js'
 import { formatOwnerScope } from '../model/owner-scope.js'
-import { formatPackageId } from '../model/package-id.js'
+import { formatPackageId, type PackageRef } from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'
 import type { SignedFile } from '../model/signed-write.js'
 import { keyIdOf, requirePublicKey, SIGNATURE_BYTES, type SignatureVerifier } from './public-key.js'
@@ -106,13 +106,24 @@ export function publishClaims(publish: SignedPublish): PublishClaims {
   if (file !== undefined) {
     if (`${file.signatures.map(({ keyId }) => keyId)}` !== `${[...seen]}`)
       throw invalid('file.signatures', file.name, 'it needs the signers of its version, in the same order')
-    const form = fileForm(metadata.id, file)
-    for (const [at, { publicKey }] of verifiedKeys.entries())
-      claims.push(
-        claimOf(form, file.signatures[at] as Signature, publicKey, `file.signatures[${at}]`, file.name),
-      )
+    claims.push(...fileClaims(metadata.id, file, (keyId) => keys.get(keyId)))
   }
   return { claims, verdict: { verifiedKeys, signedFormSha256: signedFormSha256(bytes) } }
+}
+
+/** Returns the signatures of a file, which still have to be verified. @throws SIGNATURE_INVALID */
+export function fileClaims(
+  ref: PackageRef,
+  file: SignedFile,
+  publicKeyOf: (keyId: KeyId) => Uint8Array | undefined,
+): readonly SignatureClaim[] {
+  if (file.signatures.length === 0) throw invalid('file.signatures', file.name, 'it has none')
+  const form = fileForm(ref, file)
+  return file.signatures.map((signature, at) => {
+    const [field, publicKey] = [`file.signatures[${at}]`, publicKeyOf(signature.keyId)]
+    if (publicKey === undefined) throw invalid(field, file.name, `public key ${signature.keyId} is missing`)
+    return claimOf(form, signature, publicKey, field, file.name)
+  })
 }
 
 /**

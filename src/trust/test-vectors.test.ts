@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
 import type { ContentHash } from '../model/content-hash.js'
 import type { KeyId, PackageMetadata } from '../model/metadata.js'
+import { parsePackageRef } from '../model/package-id.js'
+import type { FileHead } from '../model/release-file.js'
 import { loadNativeModule } from '../runtime/native-module.js'
 import { NativeVerifier } from './native-verifier.js'
 import { OpensslVerifier } from './openssl-verifier.js'
@@ -10,6 +12,7 @@ import { PortableVerifier } from './portable-verifier.js'
 import {
   type Change,
   changeForm,
+  fileForm,
   type OwnerChange,
   ownerChangeForm,
   publishForm,
@@ -55,6 +58,7 @@ type OwnerVector = SignedVector & {
   }
 }
 const ownerChanges = vectors<OwnerVector>('owner-change')
+const files = vectors<SignedVector & { readonly package: string; readonly file: FileHead }>('file')
 const openssl = new OpensslVerifier()
 const portable = new PortableVerifier()
 const nativeModule = loadNativeModule()
@@ -63,13 +67,17 @@ const verdicts = vectors<{ publicKey: string; message: string; signature: string
 
 describe('the published test vectors', () => {
   it('are all there', () => {
-    const all = [publishes, changes, ownerChanges, verdicts]
-    expect(all.map((each) => each.length)).toEqual([3, 5, 3, 15])
+    const all = [publishes, changes, ownerChanges, files, verdicts]
+    expect(all.map((each) => each.length)).toEqual([3, 5, 3, 2, 15])
   })
 
   it.each(publishes)('publish: $description', (vector) => {
     const none = { authors: [], keywords: [], categories: [], capabilities: [], dependencies: [] }
     holds(vector, publishForm({ ...none, ...vector.metadata }, vector.contentHash))
+  })
+
+  it.each(files)('file: $description', (vector) => {
+    holds(vector, fileForm(parsePackageRef(vector.package), vector.file))
   })
 
   it.each(changes)('change: $description', (vector) => {

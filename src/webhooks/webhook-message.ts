@@ -1,7 +1,7 @@
 import { type AccessScope, coversScope, formatAccessScope } from '../access/access-scope.js'
 import type { WebhookEvent, WebhookSettings } from '../access/webhook.js'
 import type { HistoryId } from '../model/node-id.js'
-import { packageKey } from '../model/package-id.js'
+import { type PackageId, packageKey } from '../model/package-id.js'
 import type { ChangeRecord, ChangesAtIndex } from '../state/change-feed.js'
 
 /** What a receiver gets, whatever it asked for. */
@@ -27,13 +27,18 @@ const EVENT_OF: Readonly<Record<ChangeRecord['kind'], WebhookEvent | undefined>>
   ownersChanged: 'owners.changed',
   tagsChanged: 'tags.changed',
   timesChanged: undefined,
+  fileAdded: 'file.added',
 }
+
+/** Returns the name of the file that a version gained at a log index, if it gained one. */
+export type FileNameAt = (id: PackageId, index: number) => string | undefined
 
 /** Returns what a webhook is told of the changes at one log index. It names packages, and says nothing that only some readers may know. */
 export function messagesOf(
   { scope, events }: Pick<WebhookSettings, 'scope' | 'events'>,
   { index, logTimeMs, records }: ChangesAtIndex,
   historyId: HistoryId,
+  fileNameAt?: FileNameAt,
 ): WebhookMessage[] {
   return records.flatMap((record, at) => {
     const event = EVENT_OF[record.kind]
@@ -41,7 +46,9 @@ export function messagesOf(
     const isWanted = events.length === 0 || events.includes(event)
     if (!isWanted || !coversScope(scope, scopeOf(record))) return []
     const id = `change_${historyId}_${index}_${at}`
-    return [{ id, event, body: bodyOf(event, logTimeMs, { ...factsOf(record), index, historyId }) }]
+    const file = 'id' in record ? fileNameAt?.(record.id, index) : undefined
+    const data = { ...factsOf(record), ...(file && { file }), index, historyId }
+    return [{ id, event, body: bodyOf(event, logTimeMs, data) }]
   })
 }
 

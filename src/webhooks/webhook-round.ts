@@ -3,7 +3,13 @@ import type { HistoryId } from '../model/node-id.js'
 import { hasArrived, type WebhookDelivery, type WebhookProgress } from '../model/webhook-delivery.js'
 import type { Webhook } from '../state/access/webhooks.js'
 import type { ChangesAtIndex } from '../state/change-feed.js'
-import { messagesOf, missingMessage, PING_EVENT, type WebhookMessage } from './webhook-message.js'
+import {
+  type FileNameAt,
+  messagesOf,
+  missingMessage,
+  PING_EVENT,
+  type WebhookMessage,
+} from './webhook-message.js'
 
 /** Messages that one webhook gets at a time. More follow once it is noted what became of these. */
 const ROUND_MESSAGES_MAX = 16
@@ -25,6 +31,7 @@ export interface FeedPart {
   readonly firstRetainedIndex: number
   readonly logTimeMs: number
   readonly historyId: HistoryId
+  readonly fileNameAt?: FileNameAt
 }
 
 export interface WebhookTry extends WebhookMessage {
@@ -44,7 +51,7 @@ export function nextRound(
   webhook: Pick<Webhook, 'scope' | 'events'>,
   { deliveries }: WebhookProgress,
   position: number,
-  { changes, firstRetainedIndex, logTimeMs, historyId }: FeedPart,
+  { changes, firstRetainedIndex, logTimeMs, historyId, fileNameAt }: FeedPart,
   nowMs: number,
 ): WebhookRound {
   const waiting = deliveries.filter(({ next }) => next !== undefined)
@@ -68,7 +75,9 @@ export function nextRound(
   let handledIndex = position
   for (const each of changes) {
     if (messages.length >= end) break
-    messages.push(...messagesOf(webhook, each, historyId).map((message) => ({ ...message, tries: 0 })))
+    messages.push(
+      ...messagesOf(webhook, each, historyId, fileNameAt).map((message) => ({ ...message, tries: 0 })),
+    )
     handledIndex = each.index
   }
   return { messages, handledIndex }

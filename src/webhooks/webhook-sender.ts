@@ -7,6 +7,7 @@ import type { Outbound } from '../runtime/outbound/outbound.js'
 import type { Runtime } from '../runtime/runtime.js'
 import type { Webhook } from '../state/access/webhooks.js'
 import type { StateView } from '../state/state-view.js'
+import type { FileNameAt } from './webhook-message.js'
 import {
   deliveryAfter,
   type FeedPart,
@@ -132,7 +133,8 @@ export class WebhookSender implements AsyncDisposable {
       const all = await read(position)
       const feed = { ...all, changes: all.changes && visibleChanges(view, webhook, all.changes, nowMs) }
       if (this.#stopped) return
-      const round = nextRound(webhook, progress, position, feed, nowMs)
+      const fileNameAt: FileNameAt = (id, index) => view.fileAt(id, index)?.name
+      const round = nextRound(webhook, progress, position, { ...feed, fileNameAt }, nowMs)
       const { handledIndex } = round
       if (round.messages.length > 0) {
         this.#busy.add(webhook.webhook)

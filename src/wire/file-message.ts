@@ -1,8 +1,10 @@
 import { toDigest } from '../model/content-hash.js'
 import type { DescribedFile } from '../model/package-description.js'
+import type { NamedFile } from '../model/release-file.js'
 import type { SignedFile } from '../model/signed-write.js'
 import { type Received, type Sent, textOrAbsent, toCount } from './message.js'
 import { signatureFromMessage, signatureToMessage, toBuffer } from './metadata-message.js'
+import { packageIdFromMessage, packageIdToMessage } from './package-id-message.js'
 
 type Head = Pick<Received<'SignedFile'>, 'name' | 'sha256' | 'sizeBytes' | 'signatures'>
 
@@ -60,4 +62,13 @@ export function releaseFileToMessage({
       ? { requiresPython: pypi.requiresPython ?? '', coreMetadata: pypi.coreMetadata ?? null }
       : null,
   }
+}
+
+/** @throws INVALID_ARGUMENT */
+export function namedFileFromMessage({ id, name, sha256 }: Received<'NamedFile'>): NamedFile {
+  return { id: packageIdFromMessage(id, 'files.id'), name, sha256: toDigest(sha256, 'files.sha256') }
+}
+
+export function namedFileToMessage(file: NamedFile): Sent<'NamedFile'> {
+  return { ...file, id: packageIdToMessage(file.id) }
 }

@@ -144,7 +144,7 @@ for (const [name, { members, make }] of Object.entries(clients))
   replicationConformance(name, make, { members })
 
 for (const [name, { members, make }] of Object.entries(markets)) {
-  registryConformance(name, make)
+  registryConformance(name, make, { files: true })
   packageStoreConformance(name, make, { leases: true })
   searchEngineConformance(name, make)
   replicationConformance(name, make, { members })

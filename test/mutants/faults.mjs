@@ -119,8 +119,8 @@ export const FAULTS = [
   {
     name: 'a version that exists is written again',
     file: 'src/state/package/register.ts',
-    find: 'if (existing !== undefined && readTakedown',
-    replace: 'if (existing?.yanked && readTakedown',
+    find: 'existing !== undefined && readTakedown',
+    replace: 'existing?.yanked && readTakedown',
   },
   {
     name: 'the log is cut before the state is synced',
@@ -170,6 +170,27 @@ export const FAULTS = [
         file: 'src/blob/file-blob-store.ts',
         find: 'if ((this.#promises.get(digest) ?? -1) >= logTimeMs) return false',
         replace: '',
+      },
+    ],
+  },
+  {
+    name: 'a later file gets no blob reference',
+    drawing: 'removals',
+    file: 'src/state/package/files.ts',
+    find: 'addBlobReference(writer, file.sha256, file.sizeBytes)',
+    replace: 'if (before.length === 0) addBlobReference(writer, file.sha256, file.sizeBytes)',
+  },
+  {
+    name: 'other bytes replace a known file',
+    drawing: 'removals',
+    file: 'src/state/package/files.ts',
+    find: 'if (known !== undefined && known.sha256 !== file.sha256)',
+    replace: 'if (false)',
+    also: [
+      {
+        file: 'src/state/package/files.ts',
+        find: '[...before, {',
+        replace: '[...before.filter(({ identity }) => identity !== file.identity), {',
       },
     ],
   },

@@ -35,7 +35,7 @@ for (const [name, backend] of Object.entries(markets)) {
     const opened = await openBackendRegistry({ backends: [backend()], search: 'memory' })
     return { ...opened, close: async () => opened[Symbol.asyncDispose]() }
   }
-  registryConformance(name, make)
+  registryConformance(name, make, { files: true })
   packageStoreConformance(name, make, { leases: true })
   searchEngineConformance(name, make)
   replicationConformance(name, make)

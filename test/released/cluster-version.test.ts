@@ -14,7 +14,7 @@ import { access, changes, realKey } from '../state/access.js'
 import { Log, raise, register, requestId } from '../state/history.js'
 import { MemoryKeyValueStore } from '../state/memory-key-value-store.js'
 import { newestHistory } from '../state/newest-history.js'
-import { packageChange, setTag } from '../state/package-change.js'
+import { packageChange, setTag, unpublish } from '../state/package-change.js'
 import { histories } from '../state/random-history.js'
 import { released } from './released-build.js'
 
@@ -86,6 +86,19 @@ test('namespaces with . or _ are refused as the release refuses them, and accept
   expect(await refusals(CLUSTER_VERSION)).toEqual([])
   const entries = logAt(RELEASED_VERSION)
   expect(await written(machines, entries)).toEqual(await written(releasedMachines, entries))
+})
+
+test('a Python package and the event file.added are refused as the release refuses them', async () => {
+  const log = new Log().configuration().command(raise(RELEASED_VERSION))
+  log.command(
+    access(changes.claim('anna'), 'anna'),
+    register('pypi:demo@1.0', { verifiedKeys: [realKey('anna')] }),
+  )
+  log.command(packageChange(unpublish('pypi:demo@1.0'), 'anna'))
+  const hook = { action: 'setWebhook', webhook: 'hook', url: 'https://example.com', scope: {} }
+  for (const event of ['file.added', 'other'])
+    log.command(access({ ...hook, events: [event], secretSha256: '00'.repeat(32) } as never, 'anna'))
+  expect(await written(machines, log.entries)).toEqual(await written(releasedMachines, log.entries))
 })
 
 test('prefixes and names with a format are refused in every scope as the release refuses them', async () => {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { formatTarget, isOfUpstream, type TakedownTarget } from '../../src/access/takedown-change.js'
 import { type Digest, toDigest } from '../../src/model/content-hash.js'
+import type { PackageId } from '../../src/model/package-id.js'
 import type { StateView } from '../../src/state/state-view.js'
 import type { CopyCount } from './copy-count.js'
 import type { SeededRandom } from './seeded-random.js'
@@ -16,11 +17,12 @@ export interface MarkedFile {
   readonly digest: Digest
 }
 
-/** What the clients know about a version. */
+/** What the clients know about a version, or about one file of a version that has files. */
 export interface LedgerEntry {
   readonly target: TakedownTarget
   readonly archive: MarkedFile
   readonly readme?: MarkedFile
+  readonly fileName?: string
   /** Log index of its last acknowledged publish or fetch. */
   storedIndex: number
   /** Log index of the last acknowledged eviction that named it. */
@@ -41,8 +43,16 @@ export class FileLedger {
 
   constructor(private readonly copies: Pick<CopyCount, 'requireMajority'>) {}
 
-  add(target: TakedownTarget, archive: MarkedFile, readme?: MarkedFile): LedgerEntry {
-    const entry = { target, archive, ...(readme && { readme }), storedIndex: 0, evictedIndex: 0, removals: 0 }
+  add(target: TakedownTarget, archive: MarkedFile, readme?: MarkedFile, fileName?: string): LedgerEntry {
+    const entry = {
+      target,
+      archive,
+      ...(readme && { readme }),
+      ...(fileName && { fileName }),
+      storedIndex: 0,
+      evictedIndex: 0,
+      removals: 0,
+    }
     this.entries.push(entry)
     return entry
   }
@@ -65,6 +75,14 @@ export class FileLedger {
 
   *wrongCounts(view: StateView): Iterable<string> {
     const live = this.liveFiles(view)
+    for (const entry of this.entries)
+      if (
+        entry.fileName &&
+        entry.storedIndex > 0 &&
+        entry.storedIndex <= view.appliedIndex &&
+        !isListed(view, entry)
+      )
+        yield `${entry.fileName} was acknowledged, and is not listed once with ${entry.archive.digest.slice(0, 8)}`
     for (const { digest } of new Set(this.entries.flatMap(filesOf))) {
       const expected = live.filter((each) => each === digest).length
       const counted = view.blobs.reference(digest)?.references ?? 0
@@ -103,7 +121,14 @@ export function filesOf({ archive, readme }: LedgerEntry): MarkedFile[] {
   return readme === undefined ? [archive] : [archive, readme]
 }
 
-function hasFiles(view: StateView, { target }: LedgerEntry): boolean {
+function isListed(view: StateView, { target, fileName, archive }: LedgerEntry): boolean {
+  const named = view.storedFiles(target as PackageId).filter(({ name }) => name === fileName)
+  return named.length === 1 && named[0]?.sha256 === archive.digest
+}
+
+function hasFiles(view: StateView, entry: LedgerEntry): boolean {
+  const { target } = entry
+  if (entry.fileName) return isListed(view, entry) && view.takedowns.of(target) === undefined
   if (!isOfUpstream(target)) return view.version(target)?.content !== undefined
   const cached = view.upstreams.version(target)
   return cached !== undefined && !cached.evicted

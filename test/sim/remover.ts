@@ -1,13 +1,15 @@
 import { formatTarget } from '../../src/access/takedown-change.js'
 import type { Holding } from '../../src/blob/quorum-blob-store.js'
 import { bytesToHex } from '../../src/model/codec.js'
-import type { Command, RequestId } from '../../src/model/command.js'
+import type { Command, RegisterCommand, RequestId, VerifiedKey } from '../../src/model/command.js'
 import type { Digest } from '../../src/model/content-hash.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { parsePackageId } from '../../src/model/package-id.js'
+import type { FileHead } from '../../src/model/release-file.js'
 import type { UpstreamVersionId } from '../../src/model/upstream-package.js'
 import type { Node } from '../../src/node/node.js'
 import type { Applied } from '../../src/node/replicated-state.js'
+import { fileForm, publishForm, signedFormSha256 } from '../../src/trust/signed-form.js'
 import { npmVersion, setNpmUpstream } from '../state/upstream-cache.js'
 import type { Administrator } from './administrator.js'
 import { blobPath } from './copy-count.js'
@@ -17,6 +19,7 @@ import type { SeededRandom } from './seeded-random.js'
 import { once, registerCommand } from './sim-client.js'
 import type { SimClock } from './sim-clock.js'
 import type { SimNode } from './sim-node.js'
+import { simSignature } from './sim-trust.js'
 import type { Tally } from './tally.js'
 
 const TRY_MS = 3_000
@@ -36,6 +39,10 @@ export const REMOVAL_RACES = [
   'evicted version fetched before its file went',
   'evicted version fetched after its file went',
   'cached version taken down amid its fetch',
+  'file beside others: stored',
+  'file beside others: VERSION_EXISTS',
+  'file amid a takedown: stored',
+  'file amid a takedown: VERSION_EXISTS',
 ]
 
 export interface RemoverParts {
@@ -49,7 +56,7 @@ export interface RemoverParts {
   readonly saw: (what: string) => void
 }
 
-/** Takes versions down and evicts cached ones, while others with the same files are published and fetched. */
+/** Takes versions down and evicts cached ones, while others with the same files are published and fetched, and while they gain files. */
 export class Remover {
   #stopped = false
   #made = 0
@@ -70,7 +77,7 @@ export class Remover {
     await administrator.byAdmin({ action: 'setUpstreamCacheLimit', sizeBytesMax: 1 })
     const stories = [this.#takeDownAmidPublishes, this.#takeDownAmidPublishes, this.#evictAmidFetches]
     await Promise.all(
-      [...stories, this.#evictAmidFetches].map(async (story) => {
+      [...stories, this.#evictAmidFetches, this.#addFiles].map(async (story) => {
         while (!this.#stopped) await story.call(this)
       }),
     )
@@ -163,6 +170,24 @@ export class Remover {
     saw('cached version taken down amid its fetch')
   }
 
+  /** Several files race to create a release. One is sent twice, and one has the name of another. */
+  async #addFiles(): Promise<void> {
+    const { random, ledger, saw } = this.parts
+    const id = parsePackageId(`pypi:removed-${this.#made++}@1.0`)
+    const [first, second, late, rival] = ['a', 'b', 'c', 'a'].map((tag) =>
+      ledger.add(id, markedFile(random), undefined, `${tag}.whl`),
+    ) as [LedgerEntry, LedgerEntry, LedgerEntry, LedgerEntry]
+    const add = async (entry: LedgerEntry, when: string) => saw(`file ${when}: ${await this.#publish(entry)}`)
+    await Promise.all([first, second, second, rival].map((entry) => add(entry, 'beside others')))
+    await this.#pause(PAUSE_MS)
+    if (random.chance(400)) return
+    for (const entry of [second, late, rival]) entry.removals++
+    await Promise.all([
+      add(late, 'amid a takedown'),
+      this.#pause(DAWDLE_MS).then(() => this.#takeDown(first)),
+    ])
+  }
+
   #newVersion(archive = markedFile(this.parts.random), readme = markedFile(this.parts.random)): LedgerEntry {
     return this.parts.ledger.add(parsePackageId(`removed-${this.#made++}@1.0.0`), archive, readme)
   }
@@ -175,9 +200,22 @@ export class Remover {
     if (signer === undefined) return 'no admin'
     const { digest, bytes } = entry.archive
     tally.unknown('published', key)
-    return this.#store(entry, (requestId, held) =>
-      registerCommand(key, signer, requestId, digest, bytes.length, held, entry.readme?.digest),
-    )
+    const { fileName } = entry
+    if (fileName !== undefined) tally.unknown('fileAdded', key)
+    return this.#store(entry, (requestId, held) => {
+      const command = registerCommand(
+        key,
+        signer,
+        requestId,
+        digest,
+        bytes.length,
+        held,
+        entry.readme?.digest,
+      )
+      return fileName === undefined
+        ? command
+        : withFile(command, signer, { name: fileName, sha256: digest, sizeBytes: bytes.length })
+    })
   }
 
   async #fetch(entry: LedgerEntry): Promise<void> {
@@ -258,6 +296,28 @@ export class Remover {
   #pause(msMax: number): Promise<void> {
     const { clock, random } = this.parts
     return new Promise((resolve) => clock.schedule(1 + random.below(msMax), resolve))
+  }
+}
+
+/** The command with a file instead of its archive. */
+function withFile(
+  command: RegisterCommand,
+  { keyId, publicKey }: VerifiedKey,
+  head: FileHead,
+): RegisterCommand {
+  const signed = (form: Uint8Array) => [
+    { keyId, algorithm: 'ed25519' as const, value: simSignature(publicKey, form) },
+  ]
+  const form = publishForm(command.metadata, undefined)
+  return {
+    ...command,
+    ...{ content: undefined, signatures: signed(form), signedFormSha256: signedFormSha256(form) },
+    file: {
+      ...head,
+      identity: head.name,
+      signatures: signed(fileForm(command.metadata.id, head)),
+      pypi: undefined,
+    },
   }
 }
 

@@ -22,6 +22,7 @@ import {
   setTag,
   unpublish,
 } from './package-change.js'
+import { fileCommands } from './release-file.js'
 import { retentionCommands } from './retention.js'
 import { cacheCommands } from './upstream-cache.js'
 
@@ -486,6 +487,8 @@ export function newestHistory(): Log {
   )
   log.command(...Object.values(retention))
   log.command(...Object.values(moveCommands(log.stampMs)))
+  log.stampMs += 61_000
+  log.command(...Object.values(fileCommands(log.stampMs, firstRuleIndex + 2)))
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',
     requestId: requestId(0),

@@ -21,6 +21,7 @@ import {
   sha256,
 } from './history.js'
 import { packageChange, removeTag, setTag, unpublish } from './package-change.js'
+import { addFile } from './release-file.js'
 
 const names = fc.constantFrom(
   'acme/web',
@@ -88,6 +89,15 @@ const registers = fc
         },
       }),
   )
+const files = fc
+  .record({
+    id: fc.constantFrom('pypi:a-web@1.0', 'pypi:a-web@1.0.0', 'pypi:a-web@1.0+cpu'),
+    name: fc.constantFrom('a.whl', 'A.whl', 'a.tar.gz'),
+    content: fc.constantFrom('a', 'a', 'file'),
+    by: who,
+    request: fc.integer({ min: 100, max: 140 }),
+  })
+  .map(({ id, name, ...parts }): Command => addFile(id, name, parts))
 const changes = fc
   .record({
     type: fc.constantFrom('yank' as const, 'unyank' as const, 'deprecate' as const),
@@ -133,6 +143,7 @@ const packageChanges = fc.constantFrom(
       signed(unpublish(`${name}@2.0.0-rc.1`), 6),
     ]
   }),
+  packageChange(unpublish('pypi:a-web@1.0'), 'anna', { request: 90, signedAtMs: NOON_MS + 60_000 }),
 )
 const downloads = fc
   .record({
@@ -174,6 +185,7 @@ const tick = fc.constant<Command>({ type: 'tick', requestId: requestId(77) })
 /** Commands of every type, often about the same few packages. */
 export const commands = fc.oneof(
   { weight: 12, arbitrary: registers },
+  { weight: 4, arbitrary: files },
   { weight: 8, arbitrary: changes },
   { weight: 4, arbitrary: ownerChanges },
   { weight: 2, arbitrary: downloads },

@@ -50,11 +50,13 @@ export async function revokeKey(context: CommandContext, id: string, options: Re
 async function formatPreview(preview: RevocationPreview): Promise<string[]> {
   // Other commands for keys do not need it, nor the client that it comes with.
   const { identityLine } = await import('./format-identity.js')
-  const { versions, versionCount, accounts, keys, roles, identities } = preview
+  const { versions, versionCount, files, fileCount, accounts, keys, roles, identities } = preview
   const hidden = versionCount - Math.min(versions.length, VERSIONS_SHOWN)
   const lines = [
     ...versions.slice(0, VERSIONS_SHOWN).map((id) => `  version ${formatPackageId(id)}`),
     ...(hidden > 0 ? [`  and ${counted(hidden, 'more version')}`] : []),
+    ...files.slice(0, VERSIONS_SHOWN).map(({ id, name }) => `  file ${name} of ${formatPackageId(id)}`),
+    ...(fileCount > VERSIONS_SHOWN ? [`  and ${counted(fileCount - VERSIONS_SHOWN, 'more file')}`] : []),
     ...accounts.map((name) => `  account ${name}`),
     ...keys.map(({ keyId, token }) =>
       token ? `  token ${keyId} ${token.label}`.trimEnd() : `  key ${keyId}`,
@@ -65,8 +67,18 @@ async function formatPreview(preview: RevocationPreview): Promise<string[]> {
   return lines.length === 0 ? ['nothing else was signed with it since then'] : ['also revoked:', ...lines]
 }
 
-function jsonOf({ versions, versionCount, accounts, keys, roles, identities }: RevocationPreview) {
-  return { versions: versions.map(formatPackageId), versionCount, accounts, keys, roles, identities }
+function jsonOf(preview: RevocationPreview) {
+  const { versions, versionCount, fileCount, accounts, keys, roles, identities } = preview
+  const files = preview.files.map((file) => ({ ...file, id: formatPackageId(file.id) }))
+  return {
+    versions: versions.map(formatPackageId),
+    versionCount,
+    ...(fileCount > 0 && { files, fileCount }),
+    accounts,
+    keys,
+    roles,
+    identities,
+  }
 }
 
 export function toKeyId(text: string): KeyId {

@@ -18,6 +18,7 @@ import {
   signersAmong,
   verifierKey,
 } from '../../trust/transparency/checkpoint.js'
+import { addedFileOf } from '../../trust/transparency/file-event.js'
 import type { RegistryEvent } from '../../trust/transparency/registry-event.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -181,9 +182,7 @@ function sizeOf({ note }: KnownLog): number {
 function placeOf(event: RegistryEvent): { readonly namespace?: string; readonly name?: string | undefined } {
   if ('id' in event) return event.id
   if ('package' in event) return event.package
-  // The text of an added file is `addFile NAME@VERSION …`.
-  if ('change' in event) return { name: event.change.split(/[ @]/)[1] }
-  return 'scope' in event ? event.scope : {}
+  return 'scope' in event ? event.scope : (addedFileOf(event)?.id ?? {})
 }
 
 function subjectOf(event: RegistryEvent): string {

@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import type { KnownSigner, Promotable } from '../../client/promotion.js'
 import { toEndpoint } from '../../model/address.js'
 import { sha256Hash } from '../../model/content-hash.js'
+import { counted } from '../../model/count.js'
 import { formatPackageId } from '../../model/package-id.js'
 import { formatBytes } from '../../model/size.js'
 import { toTagName } from '../../model/tag-name.js'
@@ -73,6 +74,7 @@ async function promote(context: CommandContext, name: string, options: PromoteOp
     {
       id: formatId(receipt.id),
       ...formatHash(sha256 && sha256Hash(sha256)),
+      files: found?.files?.map(({ name, sha256, sizeBytes }) => ({ name, sha256, sizeBytes })),
       signers: receipt.signers,
       created: receipt.created,
       index: receipt.index,
@@ -102,10 +104,14 @@ async function placeOf(
   return { endpoints, authority, identity }
 }
 
-function foundLines({ id, sha256, sizeBytes, signers }: Promotable, from: string): string[] {
-  const what = sha256 === undefined ? 'metadata only' : `${formatBytes(sizeBytes)}, sha256 ${sha256}`
+function foundLines({ id, sha256, files, sizeBytes, signers }: Promotable, from: string): string[] {
+  const withoutArchive = files
+    ? `${formatBytes(sizeBytes)} in ${counted(files.length, 'file')}`
+    : 'metadata only'
+  const what = sha256 === undefined ? withoutArchive : `${formatBytes(sizeBytes)}, sha256 ${sha256}`
   return [
     `${formatPackageId(id)} from ${from}: ${what}`,
+    ...(files ?? []).map(({ name, sha256 }) => `  ${name}, sha256 ${sha256}`),
     `signed there by ${signers.map(formatSigner).join(', ')}`,
   ]
 }

@@ -24,9 +24,9 @@ export const takedownCommand: AddCommand = (parent, context) => {
   parent
     .command('takedown')
     .description(
-      'Remove the archive and the readme of a version from all nodes for good, whatever depends on it. Only admins can. It also works for versions of upstreams.',
+      'Remove the archive or files and the readme of a version from all nodes for good, whatever depends on it. Only admins can. It also works for versions of upstreams.',
     )
-    .argument('<id...>', 'NAME@VERSION, NAMESPACE/NAME@VERSION or crates/NAME@VERSION')
+    .argument('<id...>', 'NAME@VERSION, NAMESPACE/NAME@VERSION, crates/NAME@VERSION or pypi:NAME@VERSION')
     .option('--reason <text>', 'Shown to everybody who asks for the version. Do not put the secret into it')
     .option('--upstream', "Mean the upstream's version, even if it is not cached")
     .option('--preview', 'Show what would happen, and change nothing')
@@ -73,7 +73,7 @@ async function takedown(context: CommandContext, ids: string[], options: Takedow
   }
   context.output.result({ versions }, [
     ...versions.map(({ id, changed }) => (changed ? `took down ${id}` : `${id} was taken down before`)),
-    ...(previews.some(({ sha256 }) => sha256 !== undefined)
+    ...(previews.some(({ sha256, files }) => sha256 !== undefined || files.length > 0)
       ? [
           'metadata stays, and so do copies in backups and in the caches of clients. If it had a secret, replace the secret',
         ]
@@ -100,21 +100,29 @@ function labelOf(target: TakedownTarget): string {
   return `${formatTarget(target)}${isOfUpstream(target) ? ' (upstream)' : ''}`
 }
 
-function jsonOf({ target, sameArchive, sameReadme, ...rest }: TakedownPreview) {
+function jsonOf({ target, files, sameArchive, sameReadme, ...rest }: TakedownPreview) {
   const named = (each: TakedownTarget) => ({ id: formatTarget(each), upstream: isOfUpstream(each) })
-  return { ...named(target), ...rest, sameArchive: sameArchive.map(named), sameReadme: sameReadme.map(named) }
+  return {
+    ...named(target),
+    ...rest,
+    ...(files.length > 0 && { files: files.map(({ name, sha256 }) => ({ name, sha256 })) }),
+    sameArchive: sameArchive.map(named),
+    sameReadme: sameReadme.map(named),
+  }
 }
 
 function previewLines(preview: TakedownPreview): string[] {
-  const { target, sha256, description, reason, dependents, sameArchive, sameReadme, partial } = preview
+  const { target, sha256, files, description, reason, dependents, sameArchive, sameReadme, partial } = preview
   const list = (heading: string, entries: readonly string[]) => [
     ...(entries.length === 0 ? [] : [`  ${heading}`]),
     ...entries.slice(0, SHOWN_MAX).map((each) => `    ${each}`),
     ...(entries.length > SHOWN_MAX ? [`    and ${counted(entries.length - SHOWN_MAX, 'more version')}`] : []),
   ]
   const needing = dependents.map(({ version, requirement }) => `${version} (${requirement})`)
+  const archive = sha256 === undefined ? 'no archive here' : `sha256 ${sha256}`
   return [
-    `${labelOf(target)}: ${sha256 === undefined ? 'no archive here' : `sha256 ${sha256}`}`,
+    `${labelOf(target)}: ${files.length === 0 ? archive : counted(files.length, 'file')}`,
+    ...files.map(({ name, sha256 }) => `  ${name}, sha256 ${sha256}`),
     ...(description === undefined
       ? []
       : [`  its metadata stays, with the description ${JSON.stringify(description)}`]),

@@ -9,6 +9,7 @@ import type { SignedStatement } from '../../model/command.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { ClusterId } from '../../model/node-id.js'
 import type { PackageId } from '../../model/package-id.js'
+import type { NamedFile } from '../../model/release-file.js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
 
 export interface ShownRole {
@@ -173,6 +174,9 @@ export interface RevocationPreview extends Reflected {
   readonly versions: readonly PackageId[]
   /** Number of all such versions. */
   readonly versionCount: number
+  /** Files that nobody else signed, except the first one of each version. Newest first, at most 1000. */
+  readonly files: readonly NamedFile[]
+  readonly fileCount: number
   /** Names of the accounts that were added with the key, or with a key that was. */
   readonly accounts: readonly string[]
   /** Keys and tokens that were added in the same way. */

@@ -14,6 +14,7 @@ import type { WriteFilter } from '../../model/write-filter.js'
 import { portableSigner } from '../../trust/portable-signer.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import { signStatement } from '../../trust/statement.js'
+import { namedFileFromMessage } from '../../wire/file-message.js'
 import { textOrAbsent } from '../../wire/message.js'
 import { toBuffer } from '../../wire/metadata-message.js'
 import { packageIdFromMessage, packageQueryToMessage } from '../../wire/package-id-message.js'
@@ -337,6 +338,8 @@ export class AccessCalls {
       known: answer.known,
       versions: answer.versions.map((id, at) => packageIdFromMessage(id, `versions[${at}]`)),
       versionCount: answer.versionCount,
+      files: answer.files.map(namedFileFromMessage),
+      fileCount: answer.fileCount,
       accounts: answer.accounts,
       keys: answer.keys.map(keyFromMessage),
       roles: answer.roles.flatMap(({ account, role }) =>

@@ -7,6 +7,7 @@ import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import { OpensslVerifier } from '../../trust/openssl-verifier.js'
 import { type LogSigner, parseCheckpoint } from '../../trust/transparency/checkpoint.js'
 import { cosignaturesBy, type WitnessDemand } from '../../trust/transparency/cosignature.js'
+import { addedFileOf } from '../../trust/transparency/file-event.js'
 import {
   describeSigners,
   judgeCheckpoint,
@@ -31,7 +32,9 @@ export type { LogEntry } from './log-events.js'
 /** A version whose metadata and signatures are verified already. */
 export interface VersionToProve {
   readonly id: PackageId
-  /** SHA-256 of what its author signed. */
+  /** Set to prove one of its files instead. */
+  readonly fileName?: string | undefined
+  /** SHA-256 of what its author signed: `publishForm`, or `fileForm`. */
   readonly signedFormSha256: Digest
 }
 
@@ -141,19 +144,23 @@ export class LogCalls {
     known: KnownLog | undefined,
   ): Promise<{ readonly log: KnownLog; readonly positions: readonly number[] }> {
     const ids = versions.map(({ id }) => packageIdToMessage(id))
-    const request = { ids, knownSize: sizeOf(known), witnessed: this.#isWitnessed }
+    const fileNames = versions.some(({ fileName }) => fileName)
+      ? versions.map(({ fileName = '' }) => fileName)
+      : []
+    const request = { ids, fileNames, knownSize: sizeOf(known), witnessed: this.#isWitnessed }
     const answer = await cluster.read('transparency', 'proveVersions', request)
     const { log, head } = await this.#judge(cluster, known, answer)
     const positions = versions.map((version, at) => {
       const { position, leaf, path } = required(answer.leaves[at], 'leaves')
       const hashes = path.map((place) => answer.hashes[place] ?? new Uint8Array())
       const event = provenEvent(head, { position, leaf, path: hashes })
+      const { identity } = versionsOf(version.id)
+      const subject = version.fileName ? addedFileOf(event) : event?.action === 'publish' ? event : undefined
       const isProven =
-        event?.action === 'publish' &&
-        event.proofSha256 === version.signedFormSha256 &&
-        versionsOf(version.id).identity(event.id.version) ===
-          versionsOf(version.id).identity(version.id.version)
-      if (!isProven) throw notInLog(version.id)
+        subject !== undefined &&
+        event?.proofSha256 === version.signedFormSha256 &&
+        identity(subject.id.version) === identity(version.id.version)
+      if (!isProven) throw notInLog(version)
       return position
     })
     return { log, positions }
@@ -240,11 +247,11 @@ function noEntry(position: number): MarketplaceError {
   })
 }
 
-function notInLog(id: PackageId): MarketplaceError {
+function notInLog({ id, fileName }: VersionToProve): MarketplaceError {
   return new MarketplaceError({
     reason: 'VERIFICATION_FAILED',
     field: 'log',
-    message: `${formatPackageId(id)} is not in the transparency log as this node shows it`,
+    message: `${fileName ?? formatPackageId(id)} is not in the transparency log as this node shows it`,
     help: 'nothing was installed. Tell the operator of the registry: one of its nodes may be in the hands of somebody else',
   })
 }

@@ -1,7 +1,9 @@
 import { JsonFields } from '../../access/json-fields.js'
 import { readTarget, type TakedownTarget } from '../../access/takedown-change.js'
 import { hasReason } from '../../model/error.js'
+import type { NamedFile } from '../../model/release-file.js'
 import type { TakedownTarget__Output } from '../../rpc/gen/ggen/marketplace/v1/TakedownTarget.js'
+import { namedFileFromMessage } from '../../wire/file-message.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import { explainedByVersion } from './outdated-members.js'
 
@@ -11,6 +13,8 @@ export interface TakedownPreview {
   readonly target: TakedownTarget
   /** Of its archive. Absent if the registry never had one. */
   readonly sha256?: string | undefined
+  /** Of a version that has files instead of an archive. All of them go. */
+  readonly files: readonly NamedFile[]
   /** It is signed, so it stays. */
   readonly description?: string | undefined
   /** Set if it was taken down before. */
@@ -36,6 +40,7 @@ export async function previewTakedown(
   return {
     target: targetOf(answer.target),
     sha256: answer.sha256 || undefined,
+    files: answer.files.map(namedFileFromMessage),
     description: answer.description || undefined,
     reason: answer.reason || undefined,
     dependents: answer.dependents,

@@ -5,11 +5,12 @@ import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { PackageId } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
+import type { NamedFile } from '../../model/release-file.js'
 import { datedChange } from '../../state/access/distrusted-keys.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
-import { publishedSince } from '../policy/published-since.js'
+import { addedSince, publishedSince } from '../policy/published-since.js'
 import { openView } from '../read-view.js'
 import type { FoundIdentity } from './sign-in.js'
 
@@ -22,6 +23,9 @@ export interface RevocationPreview {
   /** Newest first, and not more than a page has. */
   readonly versions: readonly PackageId[]
   readonly versionCount: number
+  /** Those that were added to a version after its first one. Newest first, and not more than a page has. */
+  readonly files: readonly NamedFile[]
+  readonly fileCount: number
   readonly accounts: readonly string[]
   /** Keys and tokens that were added with it, or with one that was. */
   readonly keys: readonly AccountKey[]
@@ -51,15 +55,22 @@ export async function previewRevocation(
   const work = new LongWork(context.clock, 'the search for its versions', LIMITS.matchMs, options)
   const versions: PackageId[] = []
   let versionCount = 0
+  const wasStolen = (signer: KeyId, atMs: number) =>
+    (found.keys.get(signer) ?? book.key(signer)?.distrustedSinceMs ?? Number.POSITIVE_INFINITY) <= atMs
   for await (const { id, publishedAtMs, signers } of publishedSince(view, sinceMs)) {
     await work.step()
-    const isAffected = signers.every((signer) => {
-      const knownMs = found.keys.get(signer) ?? book.key(signer)?.distrustedSinceMs
-      return knownMs !== undefined && knownMs <= publishedAtMs
-    })
+    const isAffected = signers.every((signer) => wasStolen(signer, publishedAtMs))
     if (!isAffected || view.distrusted.has(id, publishedAtMs)) continue
     versionCount++
     if (versions.length < LIMITS.pageEntriesMax) versions.push(id)
+  }
+  const files: NamedFile[] = []
+  for await (const { id, file } of addedSince(view, sinceMs)) {
+    await work.step()
+    const isAffected = file.signatures.every(({ keyId }) => wasStolen(keyId, file.addedAtMs))
+    if (!isAffected || view.distrusted.hasFile(file)) continue
+    if (view.shownVersion(id)?.publishedIndex !== file.addedIndex)
+      files.push({ id, name: file.name, sha256: file.sha256 })
   }
   const sees = (scope: AccessScope = {}) => view.visibility.sees(scope)
   const keys = [...found.keys.keys()].map((each) => book.key(each))
@@ -68,6 +79,8 @@ export async function previewRevocation(
     isKnown: book.key(keyId) !== undefined || view.key(keyId) !== undefined,
     versions,
     versionCount,
+    files: files.slice(0, LIMITS.pageEntriesMax),
+    fileCount: files.length,
     accounts: [...found.accounts].filter((name) => book.account(name)?.endedIndex === undefined),
     keys: keys.filter(
       (key) =>

@@ -107,8 +107,11 @@ export class BlobFeed {
       for (const { index, records } of changes ?? []) {
         const digests: Digest[] = []
         for (const record of records) {
-          if (record.kind !== 'published') continue
+          if (record.kind !== 'published' && record.kind !== 'fileAdded') continue
           const version = view.version(record.id)
+          const file = view.fileAt(record.id, index)
+          if (file !== undefined && version?.unpublished === undefined) digests.push(file.sha256)
+          if (record.kind === 'fileAdded') continue
           if (version?.content !== undefined) digests.push(version.content.sha256)
           if (version?.metadata.readmeSha256 !== undefined) digests.push(version.metadata.readmeSha256)
         }

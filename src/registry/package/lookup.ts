@@ -128,7 +128,7 @@ export async function isYanked(
 /**
  * Returns the highest version that is not yanked and meets the requirement. A bare version in the
  * requirement means a caret range. An empty requirement means any release.
- * @throws INVALID_REQUIREMENT, PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, ALL_YANKED, DEADLINE,
+ * @throws INVALID_ARGUMENT, INVALID_REQUIREMENT, PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, ALL_YANKED, DEADLINE,
  *   CANCELLED
  */
 export async function resolveVersion(
@@ -138,6 +138,7 @@ export async function resolveVersion(
   demand: ReadDemand,
   options: CallOptions = {},
 ): Promise<Unstamped<VersionSummaryAnswer>> {
+  checkResolvable(ref, 'ref')
   const wanted = parseRequirement(requirement.trim() === '' ? '*' : requirement, {
     bare: 'caret',
     field: 'requirement',
@@ -156,6 +157,17 @@ export async function resolveVersion(
     index: view.appliedIndex,
     version: summarizeVersion(view, { ...record.ref, version: found.version }),
   }
+}
+
+/** Which file fits depends on the machine, so only an installer can choose. @throws INVALID_ARGUMENT */
+export function checkResolvable(ref: PackageRef, field: string): void {
+  if (!hasFiles(ref)) return
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field,
+    message: `the registry does not resolve ${packageKey(ref)}: which of its files fits depends on your machine`,
+    help: 'let its own installer choose, such as pip or uv; `ggen-market setup` points one at this registry',
+  })
 }
 
 /**

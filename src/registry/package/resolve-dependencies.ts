@@ -27,7 +27,7 @@ import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
 import { openView } from '../read-view.js'
-import { noneMeets, requirePackage, versionSummary } from './lookup.js'
+import { checkResolvable, noneMeets, requirePackage, versionSummary } from './lookup.js'
 import { RemovedVersions } from './removed-versions.js'
 
 /** Limit for the approximate size of an answer. The rest of the message size is a reserve. */
@@ -49,12 +49,14 @@ export async function resolveDependencies(
   const { locked = [] } = request
   checkCount(request.roots.length, 1, LIMITS.resolveRootsMax, 'roots')
   checkCount(locked.length, 0, LIMITS.resolveLockedMax, 'locked')
+  for (const [at, id] of locked.entries()) checkResolvable(id, `locked[${at}]`)
   const { clock } = context
   const endMs = clock.monotonicMs() + Math.min(options.deadlineMs ?? LIMITS.resolveMs, LIMITS.resolveMs)
   const leftMs = () => Math.max(0, endMs - clock.monotonicMs())
   const work = new LongWork(clock, 'the resolution', LIMITS.resolveMs, options)
   const roots: ResolveRoot[] = []
   for (const [at, { ref, requirement }] of request.roots.entries()) {
+    checkResolvable(ref, `roots[${at}].ref`)
     const field = `roots[${at}].requirement`
     const wanted = parseRequirement(requirement.trim() === '' ? '*' : requirement, { bare: 'caret', field })
     roots.push({ ref, requirement: formatRequirement(wanted) })

@@ -2,8 +2,7 @@ import type { InstalledVersion, UpdateState } from '../../interface/registry.js'
 import { LIMITS } from '../../model/limit.js'
 import { type PackageId, packageKey } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { parseRequirement, type Requirement, requirementMatcher } from '../../model/requirement.js'
-import type { Version } from '../../model/version.js'
+import { type VersionMatcher, versionMatcher } from '../../model/version-matcher.js'
 import { latestOf, type PackageRecord } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -33,22 +32,22 @@ export async function checkUpdates(
     LIMITS.matchMs,
     options,
   )
-  const wanted: Requirement[] = []
-  for (const [at, { requirement }] of installed.entries()) {
+  const wanted: VersionMatcher[] = []
+  for (const [at, { id, requirement }] of installed.entries()) {
     const field = `installed[${at}].requirement`
-    wanted.push(parseRequirement(requirement.trim() === '' ? '*' : requirement, { bare: 'caret', field }))
+    wanted.push(versionMatcher(id, requirement.trim() === '' ? '*' : requirement, { bare: 'caret', field }))
     await work.step()
   }
   await using view = await openView(context, demand, options)
   const records = new Map<string, PackageRecord | undefined>()
   const updates: UpdateState[] = []
-  for (const [at, requirement] of wanted.entries()) {
+  for (const [at, meets] of wanted.entries()) {
     const id = installed[at]?.id
     if (id === undefined) continue
     const key = packageKey(id)
     if (records.size >= RECORDS_MAX && !records.has(key)) records.clear()
     if (!records.has(key)) records.set(key, view.package(id))
-    updates.push(await stateOf(view, records.get(key), id, requirementMatcher(requirement), work))
+    updates.push(await stateOf(view, records.get(key), id, meets, work))
   }
   return { index: view.appliedIndex, updates }
 }
@@ -57,7 +56,7 @@ async function stateOf(
   view: StateView,
   record: PackageRecord | undefined,
   id: PackageId,
-  meets: (version: Version) => boolean,
+  meets: VersionMatcher,
   work: LongWork,
 ): Promise<UpdateState> {
   await work.step()

@@ -1,9 +1,10 @@
 import type { RetentionRule } from '../../access/policy-retention.js'
 import { foldedKey, type PackageId, type PackageRef } from '../../model/package-id.js'
-import { quietly } from '../../model/quietly.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import type { QuotaScope } from '../../model/quota-scope.js'
-import { parseRequirement, requirementMatcher } from '../../model/requirement.js'
+import { totalBytes } from '../../model/release-file.js'
 import type { Version } from '../../model/version.js'
+import { admittedBy, requirementOf } from '../../model/version-matcher.js'
 import type { PackageRecord } from '../../state/package/packages.js'
 import { type KeptReason, keptBy } from '../../state/policy/retention.js'
 import type { StateView } from '../../state/state-view.js'
@@ -46,9 +47,9 @@ export async function* outdatedPackages(
   onKept?: (reasons: readonly KeptReason[]) => void,
 ): AsyncGenerator<{ readonly ref: PackageRef; readonly versions: readonly PurgeableVersion[] }> {
   for (let after: PackageRef | undefined; ; ) {
-    // The packages without a namespace are stored under an empty one.
+    // The packages without a namespace are stored under an empty one. So are those of prefixes, which its rules do not cover.
     const batch = await view.listPackages({ namespace: scope ?? '', after, limit: BATCH })
-    for (const record of batch) {
+    for (const record of batch.filter(({ ref }) => namespacesOf(ref).includes(scope))) {
       const versions = await outdatedVersions(view, record, search, onKept)
       if (versions.length > 0) yield { ref: record.ref, versions }
     }
@@ -92,7 +93,7 @@ export async function planPurge(
   for (const each of packages.flatMap(({ versions }) => versions)) {
     await search.work.step()
     if (!gone.has(keyOf(each.id))) onKept?.(['needed'])
-    else found.push({ ...each, sizeBytes: view.shownVersion(each.id)?.content?.sizeBytes ?? 0 })
+    else found.push({ ...each, sizeBytes: totalBytes(view.contents(each.id)) })
   }
   return found
 }
@@ -127,6 +128,8 @@ async function needsOf(
 ): Promise<readonly Need[]> {
   const needs = new Map<string, Need>()
   const wanted = foldedKey(on)
+  const available =
+    versions.length === 0 ? [] : view.versions(on)?.flatMap(({ version, yanked }) => (yanked ? [] : version))
   for (let after: PackageRef | undefined; versions.length > 0; ) {
     const batch = await view.listDependents(on, { after, limit: BATCH })
     for (const { record } of batch)
@@ -135,8 +138,8 @@ async function needsOf(
         const id = { ...record.ref, version }
         for (const dependency of unpublished ? [] : (view.version(id)?.metadata.dependencies ?? [])) {
           if (foldedKey(dependency) !== wanted) continue
-          const { requirement } = dependency
-          const need = needs.get(requirement) ?? { admits: matcherOf(requirement), dependents: [] }
+          const requirement = requirementOf(dependency)
+          const need = needs.get(requirement) ?? { admits: admittedBy(dependency, available), dependents: [] }
           need.dependents.push(keyOf(id))
           needs.set(requirement, need)
         }
@@ -162,9 +165,4 @@ async function unneeded(
 
 function keyOf(id: PackageId): string {
   return `${foldedKey(id)}@${id.version}`
-}
-
-/** An imported requirement that nobody can read may mean any version. */
-function matcherOf(requirement: string): (version: Version) => boolean {
-  return quietly(() => requirementMatcher(parseRequirement(requirement))) ?? (() => true)
 }

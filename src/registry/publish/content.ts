@@ -118,9 +118,11 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
   return { index, digest, id, yanked: version.yanked, yankReason: version.yankReason }
 }
 
-/** @throws INVALID_ARGUMENT unless the hash is that of one of the version's files */
+/** @throws INVALID_ARGUMENT unless the hash is that of one of the version's files; VERSION_DISTRUSTED */
 function fileOf(view: StateView, id: PackageId, asked: Digest | undefined): Digest {
   if (view.files(id).some(({ sha256 }) => sha256 === asked)) return asked as Digest
+  const hidden = view.storedFiles(id).find(({ sha256 }) => sha256 === asked)
+  if (hidden !== undefined) throw view.distrusted.fileRefusal(id, hidden)
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: 'content_hash',

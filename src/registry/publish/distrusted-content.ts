@@ -2,9 +2,9 @@ import type { Digest } from '../../model/content-hash.js'
 import type { MarketplaceError } from '../../model/error.js'
 import type { PackageId } from '../../model/package-id.js'
 import type { StateView } from '../../state/state-view.js'
-import { publishedSince } from '../policy/published-since.js'
+import { addedSince, publishedSince } from '../policy/published-since.js'
 
-/** Finds the content that only distrusted versions have, for whoever asks for it by its hash. */
+/** Finds the content that only distrusted versions or files have, for whoever asks for it by its hash. */
 export class DistrustedContent {
   #changedIndex = 0
   #found: ReadonlyMap<Digest, readonly PackageId[]> = new Map()
@@ -19,7 +19,9 @@ export class DistrustedContent {
     }
     const [id, ...others] = this.#found.get(digest) ?? []
     const references = view.blobs.reference(digest)?.references ?? 0
-    return id === undefined || references > others.length + 1 ? undefined : view.distrusted.refusal(id)
+    if (id === undefined || references > others.length + 1) return undefined
+    const file = view.storedFiles(id).find(({ sha256 }) => sha256 === digest)
+    return view.distrusted.refusal(id) ?? (file && view.distrusted.fileRefusal(id, file))
   }
 }
 
@@ -29,5 +31,7 @@ async function readAll(view: StateView, sinceMs: number): Promise<Map<Digest, Pa
     if (sha256 === undefined || !view.distrusted.has(id, publishedAtMs)) continue
     found.set(sha256, [...(found.get(sha256) ?? []), id])
   }
+  for await (const { id, file } of addedSince(view, sinceMs))
+    if (view.distrusted.hasFile(file)) found.set(file.sha256, [...(found.get(file.sha256) ?? []), id])
   return found
 }

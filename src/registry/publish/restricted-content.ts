@@ -33,11 +33,8 @@ export class RestrictedContent {
     return (digest) => {
       const hidden = [...(this.#versions.get(digest)?.values() ?? [])].filter((id) => !visibility.sees(id))
       const held = hidden.flatMap((id) => {
-        const version = unfiltered.version(id)
-        const files = version?.unpublished ? [] : unfiltered.files(id).map(({ sha256 }) => sha256)
-        return [version?.content?.sha256, version?.metadata.readmeSha256, ...files].filter(
-          (each) => each === digest,
-        )
+        const contents = unfiltered.contents(id).map(({ sha256 }) => sha256)
+        return [...contents, unfiltered.version(id)?.metadata.readmeSha256].filter((each) => each === digest)
       })
       const references = (view.blobs.reference(digest)?.references ?? 0) - held.length
       return { references, isHidden: references === 0 && hidden.length > 0 }
@@ -74,7 +71,7 @@ export class RestrictedContent {
   #add(view: StateView, id: PackageId): void {
     const { content, metadata, unpublished } = view.version(id) ?? {}
     const archive = content?.sha256 ?? unpublished?.contentSha256
-    const files = view.files(id).map(({ sha256 }) => sha256)
+    const files = view.storedFiles(id).map(({ sha256 }) => sha256)
     for (const digest of [archive, metadata?.readmeSha256 ?? unpublished?.readmeSha256, ...files])
       if (digest !== undefined)
         this.#versions.set(digest, (this.#versions.get(digest) ?? new Map()).set(formatPackageId(id), id))

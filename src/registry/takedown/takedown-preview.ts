@@ -5,6 +5,7 @@ import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, undefinedOn, unlessRefused } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageVersion } from '../../model/metadata.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import {
   foldedKey,
   formatPackageId,
@@ -12,9 +13,10 @@ import {
   parsePackageRef,
   splitAtVersion,
 } from '../../model/package-id.js'
-import { parseRequirement, requirementMatcher } from '../../model/requirement.js'
+import type { NamedFile } from '../../model/release-file.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
-import { parseVersion, type Version, versionIdentity } from '../../model/version.js'
+import { type Version, versionIdentity } from '../../model/version.js'
+import { admittedBy, requirementOf } from '../../model/version-matcher.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
@@ -29,6 +31,8 @@ export interface TakedownPreview {
   readonly target: TakedownTarget
   /** Of its archive. Absent if the registry never had one. */
   readonly sha256?: Digest | undefined
+  /** Of a version that has files instead of an archive. */
+  readonly files: readonly NamedFile[]
   /** It is signed, so it stays. */
   readonly description?: string | undefined
   /** Set if it was taken down before. */
@@ -61,26 +65,30 @@ export async function previewTakedown(
     ? (view.upstreams.version(target)?.sha256 ?? takedown?.sha256)
     : (own?.content?.sha256 ?? own?.unpublished?.contentSha256)
   const readme = own?.metadata.readmeSha256 ?? own?.unpublished?.readmeSha256
+  const files = isOfUpstream(target)
+    ? []
+    : view.storedFiles(target).map(({ name, sha256 }) => ({ id: target, name, sha256 }))
+  const archives = new Set([sha256, ...files.map((file) => file.sha256)])
   const dependents: TakedownPreview['dependents'] = []
   const [sameArchive, sameReadme]: [TakedownTarget[], TakedownTarget[]] = [[], []]
   const work = new LongWork(context.clock, 'the preview', LIMITS.matchMs / 2, options)
   // A large registry must not keep an admin from removing a secret.
   const isWhole = await (async () => {
     const referencesOf = (digest?: Digest) => (digest && view.blobs.reference(digest)?.references) || 0
-    let left = referencesOf(sha256) + referencesOf(readme)
+    let left = [...archives, readme].reduce((sum, digest) => sum + referencesOf(digest), 0)
     for await (const each of left === 0 ? [] : storedFiles(view)) {
       await work.step()
       const isOther =
         formatTarget(each.target) !== formatTarget(target) ||
         isOfUpstream(each.target) !== isOfUpstream(target)
       for (const digest of each.digests) {
-        if (digest === undefined || (digest !== sha256 && digest !== readme)) continue
-        if (isOther) (digest === sha256 ? sameArchive : sameReadme).push(each.target)
+        if (digest === undefined || (!archives.has(digest) && digest !== readme)) continue
+        if (isOther) (archives.has(digest) ? sameArchive : sameReadme).push(each.target)
         left--
       }
       if (left === 0) break
     }
-    if (ref !== undefined) await findDependents(view, ref, parseVersion(target.version), work, dependents)
+    if (ref !== undefined) await findDependents(view, ref, target.version as Version, work, dependents)
     return true
   })().catch(undefinedOn('DEADLINE'))
   const cuts = [dependents, sameArchive, sameReadme].flatMap((list: unknown[]) =>
@@ -91,6 +99,7 @@ export async function previewTakedown(
       index: view.appliedIndex,
       target,
       sha256,
+      files,
       reason: takedown?.reason,
       description: own && descriptionOf(view, own),
     },
@@ -111,7 +120,7 @@ async function findTarget(
   ofUpstream: boolean,
 ): Promise<{ readonly target: TakedownTarget; readonly ref: PackageRef | undefined }> {
   const { ref: typed, rest = '' } = splitAtVersion(text)
-  const version = parseVersion(rest, 'version')
+  const version = versionsOf({ name: typed }).parse(rest, 'version')
   const upstream = upstreamPackageNamed(typed)
   const ref = upstream ? unlessRefused(() => parsePackageRef(typed)) : parsePackageRef(typed, 'version')
   if (ref !== undefined && !ofUpstream) {
@@ -149,8 +158,8 @@ async function* storedFiles(
   for (let before: number | undefined; before !== 0; ) {
     const batch = await view.listRecent(before, BATCH)
     for (const { id } of batch) {
-      const version = view.version(id)
-      yield { target: id, digests: [version?.content?.sha256, version?.metadata.readmeSha256] }
+      const contents = view.contents(id).map(({ sha256 }) => sha256)
+      yield { target: id, digests: [...contents, view.version(id)?.metadata.readmeSha256] }
     }
     before = batch.at(-1)?.publishedIndex ?? 0
   }
@@ -171,11 +180,10 @@ async function findDependents(
       for (const listing of record.versions.filter(({ unpublished }) => !unpublished).reverse()) {
         await work.step()
         const id = { ...record.ref, version: listing.version }
-        for (const { requirement, ...each } of view.version(id)?.metadata.dependencies ?? []) {
+        for (const each of view.version(id)?.metadata.dependencies ?? []) {
           if (foldedKey(each) !== foldedKey(on)) continue
-          // An imported requirement that nobody can read may mean any version.
-          if (unlessRefused(() => requirementMatcher(parseRequirement(requirement))(version)) !== false)
-            found.push({ version: formatPackageId(id), requirement })
+          if (admittedBy(each, [version])(version))
+            found.push({ version: formatPackageId(id), requirement: requirementOf(each) })
         }
       }
     after = batch.at(-1)?.record.ref

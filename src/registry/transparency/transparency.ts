@@ -2,6 +2,7 @@ import { bytesToHex } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
+import { quoted } from '../../model/quoted.js'
 import type { StateView } from '../../state/state-view.js'
 import type { OfferedCheckpoint } from '../../trust/transparency/known-log.js'
 import { hashTile, leavesOfTile, TILE_WIDTH, type TileId } from '../../trust/transparency/tile.js'
@@ -19,6 +20,9 @@ export interface CheckpointOptions extends CallOptions {
   /** Whether the caller wants the signatures of outside witnesses, even if the checkpoint is older then. */
   readonly witnessed?: boolean
 }
+
+/** A version, or one of its files. */
+type WantedLeaf = PackageId & { readonly fileName?: string | undefined }
 
 export interface ProvenVersions extends OfferedCheckpoint {
   /** One for each version, in the same order. */
@@ -66,7 +70,7 @@ export async function newestCheckpoint(
  */
 export async function proveVersions(
   context: LogContext,
-  ids: readonly PackageId[],
+  ids: readonly WantedLeaf[],
   knownSize: number,
   options: CheckpointOptions = {},
 ): Promise<ProvenVersions> {
@@ -159,13 +163,14 @@ async function viewWith({ state }: LogContext, leaves: number): Promise<StateVie
 /** A mirror answers by itself, unless the caller knows more than it has. */
 async function viewToProve(
   context: LogContext,
-  ids: readonly PackageId[],
+  ids: readonly WantedLeaf[],
   knownSize: number,
   options: CallOptions,
 ): Promise<StateView> {
   if (context.isMirror) {
     const view = await openView(context, { consistency: 'stale' }, options)
-    if (view.tree.size >= knownSize && ids.every((id) => view.version(id) !== undefined)) return view
+    if (view.tree.size >= knownSize && ids.every((id) => (id.fileName ? fileOf(view, id) : view.version(id))))
+      return view
     await view[Symbol.asyncDispose]()
   }
   return openView(context, { consistency: 'linearizable' }, options)
@@ -195,11 +200,24 @@ function consistencyOf({ tree }: StateView, knownSize: number, size: number): re
   return knownSize === 0 || knownSize > size ? [] : tree.consistencyProof(knownSize, size)
 }
 
-function positionOf(view: StateView, id: PackageId): number {
+function fileOf(view: StateView, id: WantedLeaf) {
+  return view.storedFiles(id).find(({ name }) => name === id.fileName)
+}
+
+function positionOf(view: StateView, id: WantedLeaf): number {
   const version = view.version(id)
   if (version === undefined) throw versionNotFound(requirePackage(view, id), id.version)
-  const position = view.tree.positionOf(version.publishedIndex)
-  if (position !== undefined) return position
+  const file = fileOf(view, id)
+  if (id.fileName && file === undefined)
+    throw new MarketplaceError({
+      reason: 'VERSION_NOT_FOUND',
+      field: 'file_names',
+      message: `${formatPackageId(id)} has no file ${quoted(id.fileName)}`,
+      help: `\`ggen-market info ${formatPackageId(id)}\` lists its files`,
+    })
+  const position = view.tree.positionOf(file?.addedIndex ?? version.publishedIndex)
+  // The leaf of a first file follows that of its publish.
+  if (position !== undefined) return file?.addedIndex === version.publishedIndex ? position + 1 : position
   throw new MarketplaceError({
     reason: 'UNSUPPORTED',
     message: `${formatPackageId(id)} is not in the transparency log yet`,

@@ -1,5 +1,7 @@
-import { FORMAT_IDS, managerOf, PACKAGE_MANAGERS } from '../../format/format.js'
+import { FORMAT_IDS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
 import { LIMITS } from '../../model/limit.js'
+import { hasFiles } from '../../model/name-prefix.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import { formatQuotaScope } from '../../model/quota-scope.js'
 import { type RegistryUsage, USAGE_MS_MAX } from '../../model/registry-usage.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -29,8 +31,13 @@ export async function registryUsage(
   ]
   const add = (groups: UsageGroups, name: string, format: string, content?: Omit<Archive, 'references'>) => {
     if (content === undefined) return
-    const { sha256, sizeBytes } = content
-    const archive = { sha256, sizeBytes, references: view.blobs.reference(sha256)?.references ?? 1 }
+    const { sha256, sizeBytes, isLaterFile } = content
+    const archive = {
+      sha256,
+      sizeBytes,
+      isLaterFile,
+      references: view.blobs.reference(sha256)?.references ?? 1,
+    }
     groups.add(name, archive)
     formats.add(format, archive)
     all.add('', archive)
@@ -41,10 +48,16 @@ export async function registryUsage(
       await work.step()
       if (!hasContent) continue
       const id = { ...ref, version }
-      const facts = view.facts(id)
+      const facts: Partial<Record<PackageManager, unknown>> | undefined = view.facts(id)
       // An archive with several manifests counts for the format of its name.
-      const format = [managerOf(ref), ...PACKAGE_MANAGERS].find((each) => facts?.[each]) ?? FORMAT_IDS[0]
-      add(namespaces, formatQuotaScope(ref.namespace), format, view.shownVersion(id)?.content)
+      const format = hasFiles(ref)
+        ? managerOf(ref)
+        : ([managerOf(ref), ...PACKAGE_MANAGERS].find((each) => facts?.[each]) ?? FORMAT_IDS[0])
+      for (const [at, content] of view.contents(id).entries())
+        add(namespaces, formatQuotaScope(namespacesOf(ref).at(-1)), format, {
+          ...content,
+          isLaterFile: at > 0,
+        })
     }
 
   const cached = await cacheEntries(view, nowMs)

@@ -182,6 +182,7 @@ import type { ListWritesResponse as ggen_marketplace_v1_ListWritesResponse, List
 import type { LogInRequest as ggen_marketplace_v1_LogInRequest, LogInRequest__Output as ggen_marketplace_v1_LogInRequest__Output } from './ggen/marketplace/v1/LogInRequest.js'
 import type { LogInResponse as ggen_marketplace_v1_LogInResponse, LogInResponse__Output as ggen_marketplace_v1_LogInResponse__Output } from './ggen/marketplace/v1/LogInResponse.js'
 import type { MemberLag as ggen_marketplace_v1_MemberLag, MemberLag__Output as ggen_marketplace_v1_MemberLag__Output } from './ggen/marketplace/v1/MemberLag.js'
+import type { NamedFile as ggen_marketplace_v1_NamedFile, NamedFile__Output as ggen_marketplace_v1_NamedFile__Output } from './ggen/marketplace/v1/NamedFile.js'
 import type { NamedText as ggen_marketplace_v1_NamedText, NamedText__Output as ggen_marketplace_v1_NamedText__Output } from './ggen/marketplace/v1/NamedText.js'
 import type { NamespaceQuota as ggen_marketplace_v1_NamespaceQuota, NamespaceQuota__Output as ggen_marketplace_v1_NamespaceQuota__Output } from './ggen/marketplace/v1/NamespaceQuota.js'
 import type { NodeStatus as ggen_marketplace_v1_NodeStatus, NodeStatus__Output as ggen_marketplace_v1_NodeStatus__Output } from './ggen/marketplace/v1/NodeStatus.js'
@@ -596,6 +597,7 @@ export interface Messages {
   'ggen.marketplace.v1.LogInRequest': { input: ggen_marketplace_v1_LogInRequest; output: ggen_marketplace_v1_LogInRequest__Output }
   'ggen.marketplace.v1.LogInResponse': { input: ggen_marketplace_v1_LogInResponse; output: ggen_marketplace_v1_LogInResponse__Output }
   'ggen.marketplace.v1.MemberLag': { input: ggen_marketplace_v1_MemberLag; output: ggen_marketplace_v1_MemberLag__Output }
+  'ggen.marketplace.v1.NamedFile': { input: ggen_marketplace_v1_NamedFile; output: ggen_marketplace_v1_NamedFile__Output }
   'ggen.marketplace.v1.NamedText': { input: ggen_marketplace_v1_NamedText; output: ggen_marketplace_v1_NamedText__Output }
   'ggen.marketplace.v1.NamespaceQuota': { input: ggen_marketplace_v1_NamespaceQuota; output: ggen_marketplace_v1_NamespaceQuota__Output }
   'ggen.marketplace.v1.NodeStatus': { input: ggen_marketplace_v1_NodeStatus; output: ggen_marketplace_v1_NodeStatus__Output }

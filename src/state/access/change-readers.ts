@@ -6,6 +6,7 @@ import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/peop
 import { isRetentionChange, RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
 import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
 import { isCacheChange } from '../../access/upstream-change.js'
+import { PREFIXED_NAMES_CLUSTER_VERSION } from '../../model/name-prefix.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
 import { EVICTION_CLUSTER_VERSION } from '../upstream/cache-settings.js'
@@ -21,6 +22,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
     ...(clusterVersion < UPSTREAM_HOSTS_CLUSTER_VERSION ? ['archiveOrigins'] : []),
     ...(clusterVersion < ONE_TIME_CLUSTER_VERSION ? ['nodeKey', 'purpose=link', 'purpose=invitation'] : []),
     ...(clusterVersion < PEOPLE_CLUSTER_VERSION ? ['backup'] : []),
+    ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added'] : []),
   ]
   return (action, given) => {
     if (clusterVersion >= firstVersionWith(action))

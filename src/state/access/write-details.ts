@@ -14,7 +14,7 @@ export const DETAIL_LENGTH_MAX = 200
 
 /** The signed arguments that the audit log shows, in this order. Addresses of webhooks and upstreams, and settings of plugins, may hold secrets. */
 const SHOWN = `
-  tag role mode kind team teams group label webhook events upstream rule plugin package packages versions alias issuer use subject claims allow
+  file tag role mode kind team teams group label webhook events upstream rule plugin package packages versions alias issuer use subject claims allow
   admins expiresDays keyId add promote remove bytesMax versionsMax sizeBytesMax unusedDaysMax signersMin purgePrereleasesDays licenses names
   required minDependencyAgeDays keepLast olderThanDays notDownloadedDays releases existing purpose backup until compromisedSince batchSha256 reason`
   .trim()
@@ -45,6 +45,7 @@ function argumentsOf(
   clusterId: ClusterId | undefined,
   version: number,
 ): object {
+  if (command.type === 'register') return { file: command.file?.name }
   if ('owner' in command) return { keyId: command.owner.keyId }
   if (command.type === 'setQuota') return command.quota
   if (command.type === 'packageChange') {

@@ -1,6 +1,7 @@
 import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
 import { formatPackageId, type PackageId, type PackageRef, packageKey } from '../../model/package-id.js'
+import type { ReleaseFile } from '../../model/release-file.js'
 import type { Version } from '../../model/version.js'
 import { type DistrustedTimes, readDistrustedTimes } from '../access/distrusted-keys.js'
 import { StateAccessReader } from '../access/state-access-store.js'
@@ -14,7 +15,7 @@ interface StolenKey {
 }
 
 /**
- * Tells which versions only stolen keys signed. Nothing marks the versions themselves, so revoking a key costs the same however much it
+ * Tells which versions and files only stolen keys signed. Nothing marks the versions themselves, so revoking a key costs the same however much it
  * published.
  */
 export class DistrustedVersions {
@@ -33,6 +34,17 @@ export class DistrustedVersions {
   /** Whether every signer of a version was distrusted when it was published. */
   has(id: PackageId, publishedAtMs: number): boolean {
     return this.#isWithin(publishedAtMs) && this.#firstOf(readSigners(this.reader, id)) !== undefined
+  }
+
+  /** Whether every signer of a file was distrusted when it was added. Its version may be older, and trusted. */
+  hasFile(file: ReleaseFile): boolean {
+    return this.#firstOfFile(file) !== undefined
+  }
+
+  /** Returns the error for whoever asks for a file; undefined if it is trusted. */
+  fileRefusal(id: PackageId, file: ReleaseFile): MarketplaceError | undefined {
+    const stolen = this.#firstOfFile(file)
+    return stolen && refused(id, stolen, true, file.name)
   }
 
   /** The package without these versions and their tags. No version may be left. */
@@ -74,6 +86,11 @@ export class DistrustedVersions {
     return times !== undefined && publishedAtMs >= times.fromMs && publishedAtMs <= times.throughMs
   }
 
+  #firstOfFile({ addedAtMs, signatures }: ReleaseFile): StolenKey | undefined {
+    if (!this.#isWithin(addedAtMs)) return undefined
+    return this.#firstOf({ publishedAtMs: addedAtMs, signers: signatures.map(({ keyId }) => keyId) })
+  }
+
   /** The first signer, if all of them were distrusted at the time. */
   #firstOf(version: SignedVersion | undefined): StolenKey | undefined {
     if (version === undefined || !this.#isWithin(version.publishedAtMs)) return undefined
@@ -88,7 +105,12 @@ export class DistrustedVersions {
   }
 }
 
-function refused(id: PackageId, { keyId, sinceMs }: StolenKey, hasOther: boolean): MarketplaceError {
+function refused(
+  id: PackageId,
+  { keyId, sinceMs }: StolenKey,
+  hasOther: boolean,
+  what = formatPackageId(id),
+): MarketplaceError {
   const since = new Date(sinceMs).toISOString()
   const instead = hasOther
     ? `use another version: \`ggen-market info ${packageKey(id)} --versions\` lists them`
@@ -96,7 +118,7 @@ function refused(id: PackageId, { keyId, sinceMs }: StolenKey, hasOther: boolean
   return new MarketplaceError({
     reason: 'VERSION_DISTRUSTED',
     field: 'version',
-    message: `${formatPackageId(id)} is distrusted: it was signed with key ${keyId}, which somebody else may have had since ${since}`,
+    message: `${what} is distrusted: it was signed with key ${keyId}, which somebody else may have had since ${since}`,
     help: `${instead}. If you have installed it, remove it and check what it did`,
     details: { keyId, since },
   })

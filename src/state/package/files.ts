@@ -1,11 +1,13 @@
 import type { RegisterCommand } from '../../model/command.js'
 import { LIMITS } from '../../model/limit.js'
 import { encodePackageId } from '../../model/metadata-codec.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import {
   type AddedFile,
   decodeAddedFile,
   encodeAddedFile,
+  type FileHead,
   type ReleaseFile,
 } from '../../model/release-file.js'
 import type { ApplyContext } from '../apply-context.js'
@@ -14,15 +16,24 @@ import { type RefusedResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader } from '../stored-value.js'
 import { recordAddedFile } from '../transparency/record-event.js'
+import { readShownVersion, readVersion } from './versions.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
-/** The files of a version, in the order in which they were added. None for a version with an archive. */
+/** The files of a version, in the order in which they were added. A version that was removed keeps the list. None if it has an archive. */
 export function readFiles(reader: StateReader, id: PackageId): readonly ReleaseFile[] {
+  if (!hasFiles(id)) return []
   const files = readBody(reader, keys.files(id, id.version), (input) =>
     input.list(() => ({ ...decodeAddedFile(input), addedIndex: input.uint(), addedAtMs: input.uint() })),
   )
   return files ?? []
+}
+
+/** The archive or the files that a version refers to now. */
+export function readContents(reader: StateReader, id: PackageId): readonly Omit<FileHead, 'name'>[] {
+  if (hasFiles(id)) return readVersion(reader, id)?.unpublished ? [] : readFiles(reader, id)
+  const content = readShownVersion(reader, id)?.content
+  return content === undefined ? [] : [content]
 }
 
 /** Refuses other bytes under a known name, and a file too many. */

@@ -7,12 +7,14 @@ import {
   type PackageRef,
   packageKey,
 } from '../../model/package-id.js'
+import { totalBytes } from '../../model/release-file.js'
 import type { Version } from '../../model/version.js'
 import { keys, ranges, TABLE } from '../key-layout.js'
 import type { KeyRange, KeyValueSnapshot } from '../key-value-store.js'
 import { readPackageDownloads, readVersionDownloads } from '../statistics/downloads.js'
 import { type StateReader, snapshotReader } from '../stored-value.js'
 import { DistrustedVersions } from './distrusted-versions.js'
+import { readContents } from './files.js'
 import { withOrigin } from './origins.js'
 import { readPackage, shownOf } from './packages.js'
 import { readShownVersion } from './versions.js'
@@ -38,7 +40,7 @@ export interface VersionRow extends Omit<PackageRow, 'latest' | 'versions'> {
   readonly yanked: boolean
   readonly yankReason?: string | undefined
   readonly deprecated?: string | undefined
-  /** Absent, like the digest, if the version has no package file. */
+  /** Absent, like the digest, if the version has no package file. Of several files, it is the sum, and there is no digest. */
   readonly sizeBytes?: number | undefined
   readonly sha256?: Digest | undefined
 }
@@ -60,7 +62,13 @@ export const ROW_RANGES: readonly KeyRange[] = [ranges.table(TABLE.package), ran
 /** Ends each text in a key. */
 const TEXT_END = '\0\u0001'
 
-const SHOWN: ReadonlySet<number> = new Set([TABLE.package, TABLE.version, TABLE.downloads, TABLE.origin])
+const SHOWN: ReadonlySet<number> = new Set([
+  TABLE.package,
+  TABLE.version,
+  TABLE.files,
+  TABLE.downloads,
+  TABLE.origin,
+])
 
 /**
  * Returns the rows that follow from the state after a write, for a store that shows them beside the state.
@@ -136,7 +144,7 @@ function versionRow(reader: StateReader, trust: DistrustedVersions, id: PackageI
     yanked,
     yankReason,
     deprecated,
-    sizeBytes: content?.sizeBytes,
+    sizeBytes: content?.sizeBytes ?? (totalBytes(readContents(reader, id)) || undefined),
     sha256: content?.sha256,
     downloads: readVersionDownloads(reader, id),
   }

@@ -9,6 +9,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { removeBlobReference } from '../blob/blob-references.js'
 import { QUOTA_CLUSTER_VERSION, releaseBytes } from '../policy/quota.js'
 import { findDependent } from './dependents.js'
+import { readFiles } from './files.js'
 import { removeIndexMetadata } from './index-metadata.js'
 import { removeNpmSignature } from './npm-signatures.js'
 import { removeOrigin } from './origins.js'
@@ -36,7 +37,7 @@ export function unpublish(context: ApplyContext, record: PackageRecord, change: 
 }
 
 /**
- * Takes content, readme and index metadata of a version. Its record stays, marked.
+ * Takes content or files, readme and index metadata of a version. Its record stays, marked.
  * @returns the record of the package afterwards
  */
 export function withoutContent(
@@ -47,9 +48,9 @@ export function withoutContent(
 ): PackageRecord {
   const { metadata, content } = version
   const { readmeSha256, ...rest } = metadata
-  if (content !== undefined) {
-    removeBlobReference(writer, content.sha256)
-    if (clusterVersion >= QUOTA_CLUSTER_VERSION) releaseBytes(writer, metadata.id, content.sizeBytes)
+  for (const { sha256, sizeBytes } of content === undefined ? readFiles(writer, metadata.id) : [content]) {
+    removeBlobReference(writer, sha256)
+    if (clusterVersion >= QUOTA_CLUSTER_VERSION) releaseBytes(writer, metadata.id, sizeBytes)
   }
   if (readmeSha256 !== undefined) removeBlobReference(writer, readmeSha256)
   removeIndexMetadata(writer, metadata.id)

@@ -24,7 +24,12 @@ function purged(conditions: Partial<RetentionConditions>, published: string, nam
       }),
     { ref: parsePackageRef(name), versions: [] },
   )
-  const facts = { nowMs: NOON_MS, recordedSinceDay: 0, lastDownloadDay: () => undefined }
+  const facts = {
+    nowMs: NOON_MS,
+    recordedSinceDay: 0,
+    lastDownloadDay: () => undefined,
+    lastFileAtMs: () => undefined,
+  }
   const judge = keptBy({ ...NO_CONDITIONS, ...conditions }, record, facts)
   return record.versions.flatMap((each) => (judge(each) ? [] : [each.version])).join(' ')
 }
@@ -32,6 +37,13 @@ function purged(conditions: Partial<RetentionConditions>, published: string, nam
 describe('which versions a rule purges', () => {
   const two = { keepLast: 2, releases: true }
   const all = { olderThanDays: 1, releases: true }
+  it.each([
+    [{ olderThanDays: 1 }, '1.0.dev1 1.0rc1 1.0 1.0.post1 1.1', '1.0.dev1 1.0rc1'],
+    [all, '0.3 0.3.post1 1 1.9 1.10 1.10+cpu 1.10+gpu 2 2.post1 3', '0.3 1 1.9 2'],
+  ])('by PEP 440 with %j', (conditions, published, expected) => {
+    expect(purged(conditions, published, 'pypi:web')).toBe(expected)
+  })
+
   it.each([
     ['no releases without the flag', { keepLast: 1 }, '1.0.0-a 1.0.0 1.0.1-a 1.0.1 1.0.2', '1.0.0-a'],
     ['pre-releases push no release out', two, '1.0.0 1.1.0 1.2.0 2.0.0-a 2.0.0-b 2.0.0-c', '1.0.0 2.0.0-a'],

@@ -1,5 +1,5 @@
 import type { RetentionConditions } from '../../access/policy-retention.js'
-import { versionsOf } from '../../model/name-prefix.js'
+import { hasFiles, prefixOf, versionsOf } from '../../model/name-prefix.js'
 import { foldName, type PackageId } from '../../model/package-id.js'
 import type { PackageRecord, VersionListing } from '../package/packages.js'
 import { tagsOf } from '../package/tags.js'
@@ -17,6 +17,8 @@ export interface RetentionFacts {
   readonly recordedSinceDay: number | undefined
   /** The last day on which a version was downloaded. Undefined: on none that was recorded. */
   lastDownloadDay(id: PackageId): number | undefined
+  /** When a version gained its newest file. Undefined if it has an archive instead. */
+  lastFileAtMs(id: PackageId): number | undefined
 }
 
 /**
@@ -28,29 +30,30 @@ export function keptBy(
   record: PackageRecord,
   facts: RetentionFacts,
 ): (listing: VersionListing) => KeptReason | undefined {
-  if (!fitsAny(rule.packages.map(foldName), foldName(record.ref.name))) return () => 'pattern'
+  const { ref } = record
+  const { identity, isPrerelease } = versionsOf(ref)
+  const name = ref.name.slice(prefixOf(ref.name)?.length)
+  if (!fitsAny(rule.packages.map(foldName), foldName(name))) return () => 'pattern'
+  // The identity of Python's 1.0.dev1 is 1.dev1, which nobody would write in a pattern.
   const fits = ({ version }: VersionListing) =>
-    fitsAny(rule.versions, versionsOf(record.ref).identity(version))
+    fitsAny(rule.versions, hasFiles(ref) ? version : identity(version))
   const there = record.versions.filter(({ unpublished }) => !unpublished)
   const lastIndex = there.reduce((max, { publishedIndex }) => Math.max(max, publishedIndex), 0)
-  const tagged = new Set(tagsOf(record).map(({ version }) => versionsOf(record.ref).identity(version)))
-  const releases = rule.releases
-    ? there.filter(({ version }) => !versionsOf(record.ref).isPrerelease(version))
-    : []
+  const tagged = new Set(tagsOf(record).map(({ version }) => identity(version)))
+  const releases = rule.releases ? there.filter(({ version }) => !isPrerelease(version)) : []
   const majors = new Map(releases.filter(({ yanked }) => !yanked).map((each) => [majorOf(each), each]))
-  const kinds =
-    rule.keepLast === 0
-      ? []
-      : [releases, there.filter(({ version }) => versionsOf(record.ref).isPrerelease(version))]
+  const kinds = rule.keepLast === 0 ? [] : [releases, there.filter(({ version }) => isPrerelease(version))]
   const last = new Set(kinds.flatMap((kind) => lastOf(kind.filter(fits), rule.keepLast)))
   return (listing) => {
-    const { version, publishedAtMs } = listing
+    const { version } = listing
     if (!fits(listing)) return 'pattern'
-    if (!rule.releases && !versionsOf(record.ref).isPrerelease(version)) return 'release'
-    if (tagged.has(versionsOf(record.ref).identity(version))) return 'tagged'
+    if (!rule.releases && !isPrerelease(version)) return 'release'
+    if (tagged.has(identity(version))) return 'tagged'
     if (listing === there.at(-1) || listing.publishedIndex === lastIndex) return 'newest'
     if (last.has(listing)) return 'keepLast'
-    if (majors.get(majorOf(listing)) === listing) return 'newestOfMajor'
+    // The builds of one release, such as 2.0+cpu and 2.0+gpu, do not replace each other.
+    if (majors.get(majorOf(listing))?.version.split('+')[0] === version.split('+')[0]) return 'newestOfMajor'
+    const publishedAtMs = facts.lastFileAtMs({ ...ref, version }) ?? listing.publishedAtMs
     if (rule.olderThanDays > 0 && facts.nowMs - publishedAtMs <= rule.olderThanDays * DAY_MS) return 'young'
     if (rule.notDownloadedDays === 0) return undefined
     // Only whole days count.
@@ -72,9 +75,9 @@ function lastOf(ascending: readonly VersionListing[], count: number): readonly V
   })
 }
 
-/** `2` for 2.1.0. Below 1.0.0, each minor version is incompatible with the others, so `0.3` for 0.3.1. */
+/** `2` for 2.1.0. Below 1.0.0, each minor version is incompatible with the others, so `0.3` for 0.3.1. An epoch stays: `1!2`. */
 function majorOf({ version }: VersionListing): string {
-  return version.split('.', version.startsWith('0.') ? 2 : 1).join('.')
+  return /^(?:\d+!)?(?:0\.\d+|\d+)/.exec(version)?.[0] ?? version
 }
 
 function fitsAny(patterns: readonly string[], text: string): boolean {

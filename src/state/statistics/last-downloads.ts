@@ -4,7 +4,7 @@ import type { PackageId } from '../../model/package-id.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
 import { encodeNumber, readConfiguration, readNumber } from '../meta.js'
-import { readShownVersion } from '../package/versions.js'
+import { readContents, readFiles } from '../package/files.js'
 import type { RetentionFacts } from '../policy/retention.js'
 import { bodyEncoder, readBody, type StateReader } from '../stored-value.js'
 import { dayOf } from './download-days.js'
@@ -21,7 +21,8 @@ export function recordLastDownloads(
   const today = dayOf(counters.logTimeMs)
   if (readRecordedSinceDay(writer) === undefined)
     writer.put(keys.downloadsRecorded(), bodyEncoder().text(historyOf(writer)).uint(today).view())
-  for (const digest of [...ids.map((id) => contentOf(writer, id)), ...digests])
+  // Rules ask for the last download of any file, so the first one stands for its version.
+  for (const digest of [...ids.map((id) => readContents(writer, id)[0]?.sha256), ...digests])
     if (digest !== undefined && isUnrecorded(writer, digest, today))
       writer.put(keys.lastDownload(digest), encodeNumber(today))
 }
@@ -40,9 +41,12 @@ export function retentionFacts(reader: StateReader, nowMs: number): RetentionFac
     nowMs,
     recordedSinceDay: readRecordedSinceDay(reader),
     lastDownloadDay(id) {
-      const digest = contentOf(reader, id)
-      return digest && readNumber(reader, keys.lastDownload(digest))
+      const days = readContents(reader, id).flatMap(
+        ({ sha256 }) => readNumber(reader, keys.lastDownload(sha256)) ?? [],
+      )
+      return days.length === 0 ? undefined : Math.max(...days)
     },
+    lastFileAtMs: (id) => readFiles(reader, id).at(-1)?.addedAtMs,
   }
 }
 
@@ -57,8 +61,4 @@ function readRecordedSinceDay(reader: StateReader): number | undefined {
 
 function historyOf(reader: StateReader): string {
   return readConfiguration(reader)?.historyId ?? ''
-}
-
-function contentOf(reader: StateReader, id: PackageId): Digest | undefined {
-  return readShownVersion(reader, id)?.content?.sha256
 }

@@ -7,6 +7,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { readBlobReference } from '../blob/blob-references.js'
 import { appendChanges } from '../change-feed.js'
 import { keys } from '../key-layout.js'
+import { readFiles } from '../package/files.js'
 import { readIndexMetadata, writeIndexMetadata } from '../package/index-metadata.js'
 import { changedNow, readPackage, writePackage } from '../package/packages.js'
 import { withoutContent } from '../package/unpublish.js'
@@ -33,6 +34,8 @@ export function takeDown(context: ApplyContext, { target, reason }: TakedownChan
     : removeOwn(context, target, reason)
   const takedown = { index, atMs: counters.logTimeMs, reason, sha256 }
   blockArchive(writer, target, takedown)
+  for (const file of isOfUpstream(target) ? [] : readFiles(writer, target))
+    writeTakedown(writer, keys.blobTakedown(file.sha256), { ...takedown, sha256: file.sha256 })
   if (readmeSha256 === undefined || readBlobReference(writer, readmeSha256) !== undefined) return true
   if (readBlobTakedown(writer, readmeSha256)?.sha256 !== readmeSha256)
     writeTakedown(writer, keys.blobTakedown(readmeSha256), takedown)

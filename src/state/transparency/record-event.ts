@@ -2,18 +2,19 @@ import { defined } from '../../model/assert.js'
 import type { AccessCommand, SignedStatement, VerifiedKey } from '../../model/command.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
-import { formatPackageId } from '../../model/package-id.js'
 import type { AddedFile } from '../../model/release-file.js'
 import type { PackageChange } from '../../trust/package-change.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { fileForm, signedFormSha256 } from '../../trust/signed-form.js'
+import { fileChangeText } from '../../trust/transparency/file-event.js'
 import { proofOfSignature, type RegistryEvent } from '../../trust/transparency/registry-event.js'
 import type { ApplyContext } from '../apply-context.js'
 import { type AuditRecord, readAudit } from '../audit.js'
+import { keys } from '../key-layout.js'
 import { readPackage } from '../package/packages.js'
 import { readShownVersion } from '../package/versions.js'
 import type { SignedRule } from '../policy/policies.js'
-import type { StateReader } from '../stored-value.js'
+import { bodyEncoder, type StateReader } from '../stored-value.js'
 
 /** The first cluster version with a transparency tree. Every accepted change since then is a leaf of its own. */
 export const TREE_CLUSTER_VERSION = 3
@@ -22,17 +23,20 @@ export function recordPublish(context: ApplyContext, version: PackageVersion): v
   record(context, () => publishEvent(version))
 }
 
-/** Released clients throw on a new kind of leaf. They accept that of a change to access, whose text is free. */
+/** The leaf of a first file follows that of its publish. A later file notes where its leaf is, as a publish does. */
 export function recordAddedFile(
   context: ApplyContext,
   id: PackageId,
   file: AddedFile,
   signers: readonly VerifiedKey[],
 ): void {
+  const { writer, index, tree } = context
+  if (writer.get(keys.publishLeaf(index)) === undefined)
+    writer.put(keys.publishLeaf(index), bodyEncoder().uint(tree.size).view())
   record(context, () => ({
     action: 'access',
-    change: `addFile ${formatPackageId(id)} ${file.name} sha256:${file.sha256}`,
-    index: context.index,
+    change: fileChangeText({ ...file, id }),
+    index,
     logTimeMs: context.counters.logTimeMs,
     keyIds: signers.map(({ keyId }) => keyId),
     proofSha256: signedFormSha256(fileForm(id, file)),

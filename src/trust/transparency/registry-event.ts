@@ -40,7 +40,7 @@ export interface OwnerEvent extends Recorded {
 /** A change to accounts, roles, keys, quotas or the access mode. */
 export interface AccessEvent extends Recorded {
   readonly action: 'access'
-  /** The action that the signed text names. */
+  /** The action that the signed text names, or an added file (`file-event.ts`). */
   readonly change: string
 }
 

@@ -2,6 +2,7 @@
 
 import type { TakedownTarget as _ggen_marketplace_v1_TakedownTarget, TakedownTarget__Output as _ggen_marketplace_v1_TakedownTarget__Output } from '../../../ggen/marketplace/v1/TakedownTarget.js';
 import type { DependentVersion as _ggen_marketplace_v1_DependentVersion, DependentVersion__Output as _ggen_marketplace_v1_DependentVersion__Output } from '../../../ggen/marketplace/v1/DependentVersion.js';
+import type { NamedFile as _ggen_marketplace_v1_NamedFile, NamedFile__Output as _ggen_marketplace_v1_NamedFile__Output } from '../../../ggen/marketplace/v1/NamedFile.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface PreviewTakedownResponse {
@@ -15,6 +16,7 @@ export interface PreviewTakedownResponse {
   'sameReadme'?: (_ggen_marketplace_v1_TakedownTarget)[];
   'partial'?: (boolean);
   'description'?: (string);
+  'files'?: (_ggen_marketplace_v1_NamedFile)[];
 }
 
 export interface PreviewTakedownResponse__Output {
@@ -28,4 +30,5 @@ export interface PreviewTakedownResponse__Output {
   'sameReadme': (_ggen_marketplace_v1_TakedownTarget__Output)[];
   'partial': (boolean);
   'description': (string);
+  'files': (_ggen_marketplace_v1_NamedFile__Output)[];
 }

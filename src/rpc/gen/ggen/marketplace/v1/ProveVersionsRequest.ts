@@ -7,10 +7,12 @@ export interface ProveVersionsRequest {
   'ids'?: (_ggen_marketplace_v1_PackageId)[];
   'knownSize'?: (number | string | Long);
   'witnessed'?: (boolean);
+  'fileNames'?: (string)[];
 }
 
 export interface ProveVersionsRequest__Output {
   'ids': (_ggen_marketplace_v1_PackageId__Output)[];
   'knownSize': (number);
   'witnessed': (boolean);
+  'fileNames': (string)[];
 }

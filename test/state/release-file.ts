@@ -1,0 +1,43 @@
+import type { Command, RegisterCommand } from '../../src/model/command.js'
+import { parsePackageId } from '../../src/model/package-id.js'
+import { access, realKey } from './access.js'
+import { NOON_MS, register, sha256 } from './history.js'
+
+/** The command `addFile`, signed by `anna`. Default content: the name of the file. */
+export function addFile(
+  id: string,
+  name: string,
+  parts: Parameters<typeof register>[1] = {},
+): RegisterCommand {
+  const { content = name, by = 'anna', ...rest } = parts
+  const key = realKey(by)
+  const signatures = [{ keyId: key.keyId, algorithm: 'ed25519' as const, value: new Uint8Array(64).fill(7) }]
+  const coreMetadata = { sha256: sha256('METADATA'), offset: 300, packedBytes: 20, isDeflated: true }
+  return register(id, {
+    request: Number.parseInt(sha256(`${id} ${name} ${content} ${by}`).slice(0, 12), 16),
+    ...{ content: undefined, verifiedKeys: [key], signatures, leaseEndMs: NOON_MS * 2 },
+    file: {
+      ...{
+        name,
+        identity: name.toLowerCase(),
+        sha256: sha256(content),
+        sizeBytes: content.length,
+        signatures,
+      },
+      pypi: { requiresPython: '>=3.9', coreMetadata: name.endsWith('.whl') ? coreMetadata : undefined },
+    },
+    ...rest,
+  })
+}
+
+/** Versions with files, from cluster version 4. Golden files hold their bytes. */
+export function fileCommands(signedAtMs = NOON_MS, rulesIndex?: number): Readonly<Record<string, Command>> {
+  const parts = rulesIndex === undefined ? {} : { rulesIndex }
+  const target = parsePackageId('pypi:demo@2.0rc1')
+  return {
+    'first-file': addFile('pypi:demo@1.0', 'demo-1.0-py3-none-any.whl', parts),
+    'later-file': addFile('pypi:demo@1.0.0', 'demo-1.0.0.tar.gz', parts),
+    'leaking-file': addFile('pypi:demo@2.0rc1', 'demo-2.0rc1.tar.gz', parts),
+    takedown: access({ action: 'takedown', target, reason: 'leak' }, 'anna', { request: 260, signedAtMs }),
+  }
+}
