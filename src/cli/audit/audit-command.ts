@@ -46,7 +46,7 @@ export const auditCommand: AddCommand = (parent, context) => {
     )
     .argument(
       '[file]',
-      'A ggen-market.lock, package-lock.json, npm-shrinkwrap.json or Cargo.lock (default: the nearest one)',
+      'A ggen-market.lock, package-lock.json, npm-shrinkwrap.json, Cargo.lock, uv.lock, poetry.lock, pdm.lock or pylock.toml (default: the nearest one)',
     )
     .addOption(
       parent
@@ -161,7 +161,10 @@ function summary(
       ? 'no known vulnerabilities'
       : `${counted(severe.length, 'vulnerability', 'vulnerabilities')} (${counts.join(', ')})`
   const gone = withdrawn.length === 0 ? '' : ` and ${counted(withdrawn.length, 'withdrawn version')}`
-  const skipped = leftOut === 0 ? '' : `; ${leftOut} left out, because no registry knows them`
+  const skipped =
+    leftOut === 0
+      ? ''
+      : `; ${leftOut} left out, because no registry knows them (folders, files or repositories)`
   return `${many}${gone} in ${counted(used.length, 'package')} of ${path}${skipped}`
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { parse, TomlError } from 'smol-toml'
@@ -8,6 +8,8 @@ import { LOCK_NAME, type LockedPackage, readLockAt } from '../../install/lock-fi
 import type { Ecosystem } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
+import { quietly } from '../../model/quietly.js'
+import { isPypiLock, NAMED_PYLOCK, PYPI_LOCK_NAMES, readPypiLock } from './pypi-lock.js'
 
 /** A version that a project uses, by the name that its ecosystem gives to the package. */
 export interface UsedVersion {
@@ -37,11 +39,13 @@ const LOCKS: Readonly<Record<FormatId, LockReader>> = {
   ggen: { names: [LOCK_NAME], recognizes: () => true, read: ofOwnLock },
   npm: { names: ['npm-shrinkwrap.json', 'package-lock.json'], recognizes: isNpmLock, read: ofNpmLock },
   cargo: { names: ['Cargo.lock'], recognizes: (_, text) => !isJson(text), read: ofCargoLock },
-  pypi: { names: [], recognizes: () => false, read: ofCargoLock },
+  pypi: { names: PYPI_LOCK_NAMES, recognizes: (_, text) => isPypiLock(text), read: ofPypiLock },
 }
 
 /** In one folder, the first one counts: npm too prefers its shrinkwrap. */
 const NAMES = FORMAT_IDS.flatMap((id) => LOCKS[id].names)
+
+const NO_LOCK = 'it is no lock of npm, cargo, Python or ggen-market'
 
 /** Locks of other tools, each with the command of that tool that asks this registry. */
 const COMMANDS: Readonly<Record<string, string>> = {
@@ -58,7 +62,8 @@ export function findProjectLock(folder: string): {
 } {
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return { path: folder, others: [] }
   for (let at = resolve(folder); ; at = dirname(at)) {
-    const [first, ...others] = NAMES.filter((name) => existsSync(join(at, name)))
+    const named = quietly(() => readdirSync(at).filter((name) => NAMED_PYLOCK.test(name))) ?? []
+    const [first, ...others] = [...NAMES.filter((name) => existsSync(join(at, name))), ...named.sort()]
     const unreadables = Object.keys(COMMANDS).filter((name) => existsSync(join(at, name)))
     const hints = unreadables.map((name) => `${name}; run \`${COMMANDS[name]}\``)
     if (first !== undefined) return { path: join(at, first), others: [...others, ...hints] }
@@ -89,7 +94,7 @@ function ofNpmLock(path: string, text: string): ProjectLock {
   const lock = readNpmLock(content)
   // Other files, such as package.json, have `dependencies` too. An audit of nothing must not look like good news.
   const isEmpty = lock?.packages.length === 0 && !Object.hasOwn(content, 'lockfileVersion')
-  if (lock === undefined || isEmpty) throw unreadable(path, 'it is no lock of npm, cargo or ggen-market')
+  if (lock === undefined || isEmpty) throw unreadable(path, NO_LOCK)
   const used = lock.packages.map(({ name, version }) => ({ ecosystem: 'npm' as const, name, version }))
   return { path, used, leftOut: lock.leftOut, own: [] }
 }
@@ -106,7 +111,7 @@ async function ofOwnLock(path: string): Promise<ProjectLock> {
 /** Packages without a source are folders of the project. */
 function ofCargoLock(path: string, text: string): ProjectLock {
   const entries = tomlOf(path, text).package
-  if (!Array.isArray(entries)) throw unreadable(path, 'it is no lock of npm, cargo or ggen-market')
+  if (!Array.isArray(entries)) throw unreadable(path, NO_LOCK)
   const used = entries.flatMap((entry): UsedVersion[] => {
     const { name, version, source } = entry as Readonly<Record<string, unknown>>
     const isFromRegistry = typeof source === 'string' && /^(registry|sparse)\+/.test(source)
@@ -115,6 +120,12 @@ function ofCargoLock(path: string, text: string): ProjectLock {
       : []
   })
   return { path, own: [], used, leftOut: entries.length - used.length }
+}
+
+function ofPypiLock(path: string, text: string): ProjectLock {
+  const lock = readPypiLock(tomlOf(path, text))
+  if (lock === undefined) throw unreadable(path, NO_LOCK)
+  return { path, own: [], ...lock }
 }
 
 function jsonOf(path: string, text: string): object {
@@ -130,11 +141,7 @@ function tomlOf(path: string, text: string): Record<string, unknown> {
     return parse(text)
   } catch (cause) {
     if (!(cause instanceof TomlError)) throw cause
-    throw unreadable(
-      path,
-      `it is no lock of npm, cargo or ggen-market (${cause.message.split('\n', 1)[0]})`,
-      cause,
-    )
+    throw unreadable(path, `${NO_LOCK} (${cause.message.split('\n', 1)[0]})`, cause)
   }
 }
 
