@@ -65,7 +65,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
   },
   'Use npm or cargo:': {
     setup: {
-      summary: 'Point npm, pnpm, yarn, bun or cargo at a registry',
+      summary: 'Point npm, cargo, pip, uv or another tool at a registry',
       load: async () => (await import('./setup/setup-command.js')).setupCommand,
     },
   },

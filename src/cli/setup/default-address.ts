@@ -1,7 +1,7 @@
 import { isLoopback, isUrl } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
-import { readClientSetting } from '../endpoints.js'
+import { type ClientKey, type ClientSources, findAuthority, readClientSetting } from '../endpoints.js'
 import { userConfigFile } from '../user-folder.js'
 import { readSetting } from './settings-file.js'
 import type { Tool, ToolFiles, ToolPlace } from './tool-files.js'
@@ -19,11 +19,9 @@ export async function defaultUrl(context: CommandContext, tool: Tool): Promise<s
   const url = endpoints.find(isUrl)
   if (url === undefined) return endpoints.some(isLoopback) ? localUrl(context) : URL_DEFAULT
   const sources = { ...context.sources(), flag: context.options.endpoint }
-  const { kind, name } = readClientSetting('client.endpoints', sources)?.source ?? {}
-  const isOfProject =
-    kind === 'file' && sources.configFile === undefined && name !== userConfigFile(sources.env)
+  const { name } = readClientSetting('client.endpoints', sources)?.source ?? {}
   const login = await context.logins.find([url])
-  if (!isOfProject || login !== undefined) return login?.publicUrl ?? url
+  if (!isOfProject('client.endpoints', sources) || login !== undefined) return login?.publicUrl ?? url
   // A cloned repository must not choose who gets a token.
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
@@ -31,6 +29,24 @@ export async function defaultUrl(context: CommandContext, tool: Tool): Promise<s
     message: `${name} names the registry ${url}, where you are not logged in`,
     help: `if you trust it, run \`ggen-market setup ${tool} ${url}\``,
   })
+}
+
+/** Returns the private CA that the tools should trust for an address. A cloned repository must not choose it for all projects. */
+export function authorityFor(
+  context: CommandContext,
+  url: string,
+): Pick<ToolPlace, 'authority' | 'mayNeedAuthority'> {
+  if (!url.startsWith('https:')) return {}
+  const sources = { ...context.sources(), flag: context.options.ca }
+  const authority = findAuthority(sources)
+  if (authority === 'system') return {}
+  if (authority !== undefined && !isOfProject('client.ca', sources)) return { authority }
+  return { mayNeedAuthority: Boolean(authority ?? sources.env.NODE_EXTRA_CA_CERTS) }
+}
+
+function isOfProject(key: ClientKey, sources: ClientSources): boolean {
+  const { kind, name } = readClientSetting(key, sources)?.source ?? {}
+  return kind === 'file' && sources.configFile === undefined && name !== userConfigFile(sources.env)
 }
 
 /** Takes the port of `ggen-market gateway` only if it serves the configured cluster, and the usual port does not. */
@@ -49,7 +65,7 @@ function asUnknown(error: unknown): undefined {
 }
 
 /** An address as `setup` writes it. The group is the address of the gateway. */
-const WRITTEN = /^(?:sparse\+)?(https?:\/\/[\w.:/[\]~%-]+)\/(?:npm|cargo\/index)\/?$/
+const WRITTEN = /^(?:sparse\+)?(https?:\/\/[\w.:/[\]~%-]+)\/(?:npm|cargo\/index|pypi(?:\/simple)?)\/?$/
 
 /**
  * Returns a warning if the default address is probably not the one that the user means. Call it before the files change.
@@ -59,8 +75,9 @@ export async function warningAboutDefault(
   context: CommandContext,
   tool: Tool,
   { url, scope }: Pick<ToolPlace, 'url' | 'scope'>,
-  { project: [file], registry }: ToolFiles,
+  { project, user, registry }: ToolFiles,
 ): Promise<string | undefined> {
+  const [file] = [...project, ...user]
   const command = (address: string) =>
     `ggen-market setup ${tool} ${address}${scope ? ` --scope ${scope}` : ''}`
   const begin = `no address was given, so ${tool} uses ${url}`

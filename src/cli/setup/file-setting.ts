@@ -8,6 +8,8 @@ export interface FileSetting {
   readonly value: string | number | boolean
   /** The setting is a list, and the value is one of its entries. */
   readonly isEntry?: true
+  /** The first keys of `at`, if they lead to a list of tables. The next key is the `name` of one of them. */
+  readonly listAt?: readonly string[]
   /** A value that the file has already stays. */
   readonly isDefault?: true
 }

@@ -10,10 +10,18 @@ import { CommandContext, signerOfToken } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
 import { home } from '../user-folder.js'
 import { replacesCratesIo } from './cargo-source-replacement.js'
-import { defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
+import { authorityFor, defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
 import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
-import { formatOfTool, TOOLS, type Tool, type ToolFiles, type ToolPlace, toolFiles } from './tool-files.js'
+import {
+  formatOfTool,
+  SETUPS,
+  TOOLS,
+  type Tool,
+  type ToolFiles,
+  type ToolPlace,
+  toolFiles,
+} from './tool-files.js'
 import { findSigner, findToolToken, type ToolToken } from './tool-token.js'
 
 interface SetupOptions {
@@ -27,10 +35,11 @@ interface SetupOptions {
 export const setupCommand: AddCommand = (parent, context) => {
   parent
     .command('setup')
-    .summary('Point npm, pnpm, yarn, bun or cargo at a registry')
+    .summary('Point npm, cargo, pip, uv or another tool at a registry')
     .description(
-      'Point npm, pnpm, yarn, bun or cargo at a registry, in this project.\n\n' +
+      'Point npm, pnpm, yarn, bun, cargo, pip, uv, poetry or twine at a registry, in this project.\n\n' +
         'The address goes into a file of the project, which you can commit. A token goes into your own file.\n\n' +
+        'pip and twine have no such file, so they are set up for your user. With --ca, pip, poetry and twine trust that CA.\n\n' +
         'yarn1 is yarn 1. If the project has its lock file, yarn means the same.',
     )
     .addArgument(new Argument('<tool>', 'Tool to set up').choices(TOOLS))
@@ -44,7 +53,12 @@ export const setupCommand: AddCommand = (parent, context) => {
     .option('--print', 'Print the lines and write nothing')
     .addHelpText(
       'after',
-      example('setup npm', 'setup pnpm https://packages.example.org --scope @acme', 'setup cargo --print'),
+      example(
+        'setup npm',
+        'setup pnpm https://packages.example.org --scope @acme',
+        'setup cargo --print',
+        'setup uv',
+      ),
     )
     .action((tool: Tool, url: string | undefined, options: SetupOptions, command) =>
       setup(context(command), tool, url, options),
@@ -66,18 +80,36 @@ async function setup(
   const context = await registryAt(configured, url, given !== undefined, options)
   const isForAllCrates = await replacesCratesIo(context, tool, options.allCrates)
   const isOldPnpm = tool === 'pnpm' && usesOldPnpm(project, env)
-  const place = { url, scope, project, home: home(), env, isForAllCrates, isOldPnpm }
+  const place = {
+    url,
+    scope,
+    project,
+    home: home(),
+    env,
+    isForAllCrates,
+    isOldPnpm,
+    ...authorityFor(configured, url),
+  }
   const files = toolFiles(tool, place)
   if (options.print) return print(context, tool, files, options.token)
   const warning = given === undefined ? await warningAboutDefault(configured, tool, place, files) : undefined
   if (warning !== undefined && !context.output.json) context.output.note(`warning: ${warning}`)
   // The address comes first: without it, the next `npm publish` would go to the public registry.
-  const edited = await editAll([...files.project, ...files.user])
+  const all = await editAll([...files.project, ...files.user])
   const token = await tokenFor(context, tool, place, options.token).catch((error) => {
     if (!context.output.json) context.output.note(`${tool} uses ${files.registry} now, but has no new token`)
     throw error
   })
-  if (token.text !== undefined) edited.push(...(await editAll([tokenFile(files, token.text)])))
+  if (token.text !== undefined) all.push(...(await editAll([tokenFile(files, token.text)])))
+  // twine has the address and the token in one file.
+  const edited = all.filter(
+    ({ path, outcome }, at) =>
+      outcome === 'refused' ||
+      !all.some(
+        (other, there) =>
+          other.path === path && (other.outcome === outcome ? there > at : other.outcome === 'changed'),
+      ),
+  )
   const refused = edited.filter(({ outcome }) => outcome === 'refused')
   context.output.result(
     {
@@ -91,7 +123,7 @@ async function setup(
       hasToken: token.text !== undefined,
     },
     [
-      `${tool} uses ${files.registry}${scope === undefined ? '' : ` for ${scope}`} in ${project}`,
+      `${tool} uses ${files.registry}${scope === undefined ? '' : ` for ${scope}`} ${files.project.length === 0 ? 'in all your projects' : `in ${project}`}`,
       ...edited
         .filter(({ outcome }) => outcome !== 'refused')
         .map(
@@ -104,7 +136,8 @@ async function setup(
       ]),
     ],
   )
-  if (token.hint !== undefined && !context.output.json) context.output.note(token.hint)
+  for (const note of [...(files.notes ?? []), token.hint])
+    if (note !== undefined && !context.output.json) context.output.note(note)
   if (refused.length > 0) throw new ToldInResult(EXIT.conflict)
 }
 
@@ -161,7 +194,9 @@ async function tokenFor(
       help: 'use an address with https, or leave out --token',
     })
   }
-  const [known, ...others] = await Promise.all([tool, ...NAMING_ADDRESS].map((each) => tokenOf(each, place)))
+  const known = await tokenOf(tool, place)
+  const { sharing = [] } = SETUPS[formatOfTool(tool)]
+  const others = await Promise.all([...sharing, ...NAMING_ADDRESS].map((each) => sharedToken(each, place)))
   const token: ToolToken =
     given === undefined
       ? await findToolToken(
@@ -193,16 +228,27 @@ function tokenOf(tool: Tool, place: ToolPlace): Promise<string | undefined> {
   return readSetting(token, token.at)
 }
 
+/** Returns the token of another tool, unless the user's files name another address for it. */
+async function sharedToken(tool: Tool, place: ToolPlace): Promise<string | undefined> {
+  for (const file of toolFiles(tool, place).user)
+    for (const { at, value } of file.settings)
+      if (String(value).startsWith(place.url) && (await readSetting(file, at)) !== value) return undefined
+  return tokenOf(tool, place)
+}
+
 function tokenFile({ token, beside }: ToolFiles, text: string): SettingsFile {
   const { path, format, at } = token
   return { path, format, settings: [{ at, value: text }, ...beside], isSecret: true }
 }
 
 function print(context: CommandContext, tool: Tool, files: ToolFiles, token = 'TOKEN'): void {
-  const all = [...files.project, ...files.user, tokenFile(files, token)].map((file) => ({
-    path: file.path,
-    lines: linesOf(file),
-  }))
+  const byPath = new Map<string, SettingsFile>()
+  for (const file of [...files.project, ...files.user, tokenFile(files, token)])
+    byPath.set(file.path, {
+      ...file,
+      settings: [...(byPath.get(file.path)?.settings ?? []), ...file.settings],
+    })
+  const all = [...byPath].map(([path, file]) => ({ path, lines: linesOf(file) }))
   context.output.result(
     { tool, registry: files.registry, files: all },
     all.flatMap(({ path, lines }, at) => [...(at === 0 ? [] : ['']), `# ${path}`, ...lines]),
@@ -215,7 +261,7 @@ function print(context: CommandContext, tool: Tool, files: ToolFiles, token = 'T
 function gatewayUrl(given: string): string {
   try {
     const url = readPublicUrl(given.replace(/^sparse\+/, ''))
-    return url.replace(/\/(npm|cargo|cargo\/index)$/, '')
+    return url.replace(/\/(npm|cargo|cargo\/index|pypi|pypi\/simple)$/, '')
   } catch (error) {
     if (!(error instanceof Refusal)) throw error
     const meant = `http://${given}`

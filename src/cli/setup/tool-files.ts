@@ -4,11 +4,12 @@ import { PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
 import { defined } from '../../model/assert.js'
 import type { FileSetting } from './file-setting.js'
 import { editNpmrc, readNpmrc } from './npmrc.js'
+import { PYPI_TOOLS } from './pypi-files.js'
 import type { FileFormat, SettingsFile } from './settings-file.js'
 import { editToml, readToml } from './toml-text.js'
 import { editYaml, readYaml } from './yaml-text.js'
 
-export const TOOLS = ['npm', 'pnpm', 'yarn', 'bun', 'cargo', 'yarn1'] as const
+export const TOOLS = ['npm', 'pnpm', 'yarn', 'bun', 'cargo', 'yarn1', 'pip', 'uv', 'poetry', 'twine'] as const
 export type Tool = (typeof TOOLS)[number]
 
 /** Name of the registry in `Cargo.toml`. */
@@ -32,6 +33,10 @@ export interface ToolPlace {
   readonly isForAllCrates?: boolean | undefined
   /** Whether pnpm is older than 11, and so gets no workspace file. */
   readonly isOldPnpm?: boolean
+  /** File of the private CA of the gateway. */
+  readonly authority?: string | undefined
+  /** Whether the user has a private CA that may be for other servers only. */
+  readonly mayNeedAuthority?: boolean
 }
 
 /** The files of a tool that point it at the registry. */
@@ -45,10 +50,14 @@ export interface ToolFiles {
   readonly token: Pick<SettingsFile, 'path' | 'format'> & { readonly at: FileSetting['at'] }
   /** What the tool needs beside the token. */
   readonly beside: readonly FileSetting[]
+  /** What the user has to know or do. */
+  readonly notes?: readonly string[]
 }
 
 interface FormatSetup {
   readonly tools: readonly Tool[]
+  /** Further tools whose token one of these takes in a registry without accounts. */
+  readonly sharing?: readonly Tool[]
   readonly manifest: string
   /** Whether a folder with this text in its manifest is the root of a workspace. */
   isWorkspace(manifest: string, folder: string): boolean
@@ -68,7 +77,13 @@ export const SETUPS: Readonly<Record<PackageManager, FormatSetup>> = {
     isWorkspace: (text) => /^\s*\[workspace[\].]/m.test(text),
     files: cargoFiles,
   },
-  pypi: { tools: [], manifest: 'pyproject.toml', isWorkspace: () => false, files: cargoFiles },
+  pypi: {
+    tools: ['pip', 'uv', 'poetry', 'twine'],
+    sharing: ['uv', 'poetry', 'twine'],
+    manifest: 'pyproject.toml',
+    isWorkspace: (text) => /^\s*\[tool\.uv\.workspace\]/m.test(text),
+    files: (place, tool) => PYPI_TOOLS[tool as keyof typeof PYPI_TOOLS](place),
+  },
 }
 
 export function formatOfTool(tool: Tool): PackageManager {

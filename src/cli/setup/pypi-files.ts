@@ -1,0 +1,166 @@
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { isOpenUrl } from '../../model/address.js'
+import { isTable } from '../../model/table.js'
+import { readIfAny } from '../../runtime/absent.js'
+import type { FileSetting } from './file-setting.js'
+import { editIni, readIni } from './ini-text.js'
+import { editNetrc, readNetrc } from './netrc.js'
+import type { FileFormat } from './settings-file.js'
+import { editToml, readToml } from './toml-text.js'
+import type { ToolFiles, ToolPlace } from './tool-files.js'
+
+/** Name of the registry in the settings of uv, poetry and twine. */
+const NAME = 'ggen-market'
+const USER = '__token__'
+
+const INI: FileFormat = { edit: editIni, read: readIni }
+const NETRC: FileFormat = { edit: editNetrc, read: readNetrc }
+const TOML: FileFormat = { edit: editToml, read: readToml }
+
+/** Returns the files of each tool for Python. */
+export const PYPI_TOOLS = { pip: pipFiles, uv: uvFiles, poetry: poetryFiles, twine: twineFiles }
+
+/** pip reads no file of a project. */
+function pipFiles(place: ToolPlace): ToolFiles {
+  const { url, project, home, env, authority } = place
+  const registry = `${url}/pypi/simple/`
+  const library = join(home, 'Library/Application Support/pip')
+  const folder = process.platform === 'darwin' && existsSync(library) ? library : configFolder(place, 'pip')
+  const named = env.PIP_CONFIG_FILE?.replace(/^\/dev\/null$/, '')
+  const path = resolve(project, named || join(folder, 'pip.conf'))
+  const settings: FileSetting[] = [{ at: ['global', 'index-url'], value: registry }]
+  if (authority !== undefined) settings.push({ at: ['global', 'cert'], value: authority })
+  // Otherwise pip ignores an index without TLS.
+  if (isOpenUrl(url))
+    settings.push({ at: ['global', 'trusted-host'], value: new URL(url).host, isEntry: true })
+  const text = readIfAny(path) ?? ''
+  const others = ['global', 'install'].some((section) => readIni(text, [section, 'extra-index-url']))
+  const isOverridden = readIni(text, ['install', 'index-url']) !== undefined
+  if (isOverridden) settings.push({ at: ['install', 'index-url'], value: registry })
+  return {
+    registry,
+    project: [],
+    user: [{ path, format: INI, settings }],
+    ...netrcToken(place),
+    notes: [...mixed('pip', path, others ? ['extra-index-url'] : []), ...aboutAuthority(place)],
+  }
+}
+
+function uvFiles(place: ToolPlace): ToolFiles {
+  const { url, project, authority } = place
+  const registry = `${url}/pypi/simple/`
+  // uv ignores its settings in `pyproject.toml` if there is a `uv.toml`.
+  const isAlone = existsSync(join(project, 'uv.toml')) || !existsSync(join(project, 'pyproject.toml'))
+  const path = join(project, isAlone ? 'uv.toml' : 'pyproject.toml')
+  const at = (...keys: FileSetting['at']): FileSetting['at'] => (isAlone ? keys : ['tool', 'uv', ...keys])
+  const settings: FileSetting[] = [
+    // Otherwise `uv publish` uploads to PyPI.
+    { at: at('publish-url'), value: `${url}/pypi/` },
+    { at: at('index', NAME, 'url'), value: registry, listAt: at('index') },
+    { at: at('index', NAME, 'publish-url'), value: `${url}/pypi/`, listAt: at('index') },
+    { at: at('index', NAME, 'default'), value: true, listAt: at('index') },
+  ]
+  const text = readIfAny(path) ?? ''
+  const others = [
+    ...otherIndexes(readToml(text, at('index')), ({ explicit }) => explicit === true),
+    ...['index-url', 'extra-index-url'].filter((key) => readToml(text, at(key)) !== undefined),
+  ]
+  const trust = `uv has no setting for a private CA: set SSL_CERT_FILE=${authority ?? 'FILE'}`
+  return {
+    registry,
+    project: [{ path, format: TOML, settings }],
+    user: [],
+    ...netrcToken(place),
+    notes: [...mixed('uv', path, others), ...(authority || place.mayNeedAuthority ? [trust] : [])],
+  }
+}
+
+function poetryFiles(place: ToolPlace): ToolFiles {
+  const { url, project, home, env, authority } = place
+  const registry = `${url}/pypi/simple/`
+  const usual =
+    process.platform === 'darwin'
+      ? join(home, 'Library/Application Support/pypoetry')
+      : configFolder(place, 'pypoetry')
+  const folder = resolve(project, env.POETRY_CONFIG_DIR || usual)
+  const path = join(project, 'pyproject.toml')
+  const listAt = ['tool', 'poetry', 'source'] as const
+  // A primary source takes the place of PyPI.
+  const source: FileSetting[] = [
+    { at: [...listAt, NAME, 'url'], value: registry, listAt },
+    { at: [...listAt, NAME, 'priority'], value: 'primary', listAt },
+  ]
+  // poetry sends the token to the host that this file names, whatever a cloned project calls by the same name.
+  const settings: FileSetting[] = [{ at: ['repositories', NAME, 'url'], value: `${url}/pypi/` }]
+  if (authority !== undefined) settings.push({ at: ['certificates', NAME, 'cert'], value: authority })
+  const others = otherIndexes(readToml(readIfAny(path) ?? '', listAt), (each) => each.priority === 'explicit')
+  return {
+    registry,
+    project: [{ path, format: TOML, settings: source }],
+    user: [{ path: join(folder, 'config.toml'), format: TOML, settings }],
+    token: { path: join(folder, 'auth.toml'), format: TOML, at: ['http-basic', NAME, 'password'] },
+    beside: [{ at: ['http-basic', NAME, 'username'], value: USER }],
+    notes: [
+      ...mixed('poetry', path, others),
+      ...aboutAuthority(place),
+      `publish with \`poetry publish -r ${NAME}\`: without -r, poetry uploads to PyPI`,
+    ],
+  }
+}
+
+function twineFiles(place: ToolPlace): ToolFiles {
+  const { url, home, authority } = place
+  const registry = `${url}/pypi/`
+  const path = join(home, '.pypirc')
+  const settings: FileSetting[] = [
+    // What twine assumes without a list.
+    { at: ['distutils', 'index-servers'], value: 'pypi testpypi', isDefault: true },
+    { at: ['distutils', 'index-servers'], value: NAME, isEntry: true },
+    { at: [NAME, 'repository'], value: registry },
+  ]
+  if (authority !== undefined) settings.push({ at: [NAME, 'ca_cert'], value: authority })
+  return {
+    registry,
+    project: [],
+    user: [{ path, format: INI, settings }],
+    token: { path, format: INI, at: [NAME, 'password'] },
+    beside: [{ at: [NAME, 'username'], value: USER }],
+    notes: [
+      ...aboutAuthority(place),
+      `publish with \`twine upload -r ${NAME} dist/*\`: without -r, twine uploads to PyPI`,
+    ],
+  }
+}
+
+/** Not in the address of the index: tools such as pip-compile copy that into files of the project. */
+function netrcToken({ url, project, home, env }: ToolPlace): Pick<ToolFiles, 'token' | 'beside'> {
+  const host = new URL(url).hostname.replace(/^\[|\]$/g, '')
+  const path = resolve(project, env.NETRC || join(home, '.netrc'))
+  return { token: { path, format: NETRC, at: [host, USER] }, beside: [] }
+}
+
+function configFolder({ home, env }: ToolPlace, tool: string): string {
+  return join((process.platform !== 'darwin' && env.XDG_CONFIG_HOME) || join(home, '.config'), tool)
+}
+
+/** @param isExplicit whether only the packages that name an index come from it */
+function otherIndexes(
+  list: unknown,
+  isExplicit: (index: Readonly<Record<string, unknown>>) => boolean,
+): string[] {
+  return (Array.isArray(list) ? list.filter(isTable) : [])
+    .filter((each) => each.name !== NAME && !isExplicit(each))
+    .map(({ name }) => (name === undefined ? 'an index without a name' : `the index ${name}`))
+}
+
+function mixed(tool: string, path: string, others: readonly string[]): string[] {
+  return others.map(
+    (each) =>
+      `warning: ${path} also has ${each}, so ${tool} may take a package with the name of yours from there. Remove it, and add an upstream to the registry instead`,
+  )
+}
+
+function aboutAuthority({ mayNeedAuthority }: ToolPlace): string[] {
+  return mayNeedAuthority ? ['if the registry has a private CA, repeat this with --ca FILE'] : []
+}
