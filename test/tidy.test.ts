@@ -79,6 +79,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
       'compose/marketplace-builder',
       'compose/backend-migration',
       'advisory',
+      'upstream/pypi-page',
       'model',
       'trust',
       'archive',

@@ -63,7 +63,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       load: async () => (await import('./install/resolve.js')).resolveCommand,
     },
   },
-  'Use npm or cargo:': {
+  'Use npm, cargo or pip:': {
     setup: {
       summary: 'Point npm, cargo, pip, uv or another tool at a registry',
       load: async () => (await import('./setup/setup-command.js')).setupCommand,

@@ -1,5 +1,6 @@
 import { translateCaretRequirement } from '../archive/cargo/caret-requirement.js'
 import { MarketplaceError } from '../model/error.js'
+import { PYPI_PREFIX, prefixOf } from '../model/name-prefix.js'
 import { type PackageRef, splitAtVersion } from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'
 import { requirementHint } from '../model/requirement-hint.js'
@@ -17,6 +18,7 @@ export interface WantedPackage {
  * @throws INVALID_NAME, INVALID_REQUIREMENT
  */
 export function parseWanted(text: string): WantedPackage {
+  if (prefixOf(text) === PYPI_PREFIX) throw forPython(text)
   const { ref: name, rest } = splitAtVersion(text)
   const ref = parseTypedPackage(name, 'NAME')
   if (rest === undefined) return { ref, requirement: undefined }
@@ -29,5 +31,15 @@ export function parseWanted(text: string): WantedPackage {
     help:
       requirementHint(rest) ??
       `use for example ${name}@1.2 (which means ^1.2), ${name}@=1.2.0 or "${name}@>=1 <3"`,
+  })
+}
+
+function forPython(text: string): MarketplaceError {
+  const [name = ''] = text.slice(PYPI_PREFIX.length).split(/[^\w.-]/)
+  return new MarketplaceError({
+    reason: 'INVALID_NAME',
+    field: 'NAME',
+    message: `${quoted(text)} is a Python package, which pip, uv or poetry installs`,
+    help: `run \`ggen-market setup pip\`, and then \`pip install ${name}\``,
   })
 }

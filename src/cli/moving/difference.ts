@@ -2,9 +2,11 @@ import type { PackageAnswer } from '../../client/marketplace-client.js'
 import { FORMATS } from '../../format/format.js'
 import { isoTime } from '../../model/duration.js'
 import { logTimeOf, type PackageVersion } from '../../model/metadata.js'
+import { versionsOf } from '../../model/name-prefix.js'
+import type { DescribedVersion } from '../../model/package-description.js'
 import { type Version, versionIdentity } from '../../model/version.js'
 import { oldIndexesOf } from './inner-dependencies.js'
-import type { SourcePackage, SourceVersion } from './source.js'
+import type { SourceFile, SourcePackage, SourceVersion } from './source.js'
 
 /** Something that is not the same in both registries. */
 export interface Difference {
@@ -14,6 +16,7 @@ export interface Difference {
   readonly what:
     | 'version'
     | 'content'
+    | 'file'
     | 'publishedAt'
     | 'yanked'
     | 'deprecated'
@@ -22,6 +25,7 @@ export interface Difference {
     | 'dependency'
   readonly version?: string
   readonly tag?: string
+  readonly file?: string
   /** In the registry that packages come from. Absent if only this one has it: that is nothing to move. */
   readonly there?: string
   readonly here?: string
@@ -33,12 +37,13 @@ export type PackageHere = Pick<PackageAnswer, 'versions' | 'tags' | 'indexAliase
 /** Compares a package in both registries. @param here undefined if there is none */
 export function differencesOf(there: SourcePackage, here: PackageHere | undefined): Difference[] {
   const { name } = there
+  const { identity: identityOf } = versionsOf(there.ref)
   const versionsHere = new Map(
-    (here?.versions ?? []).map(({ version }) => [versionIdentity(version.metadata.id.version), version]),
+    (here?.versions ?? []).map((each) => [identityOf(each.version.metadata.id.version), each]),
   )
   const found: Difference[] = []
   for (const each of there.versions) {
-    const identity = versionIdentity(each.version)
+    const identity = identityOf(each.version)
     const ours = versionsHere.get(identity)
     versionsHere.delete(identity)
     found.push(
@@ -46,7 +51,9 @@ export function differencesOf(there: SourcePackage, here: PackageHere | undefine
     )
   }
   // A refused version is reported as such, and one that was published here since is no less there.
-  for (const { metadata } of versionsHere.values())
+  for (const {
+    version: { metadata },
+  } of versionsHere.values())
     found.push({ package: name, what: 'version', version: metadata.id.version, here: metadata.id.version })
   for (const address of here === undefined ? [] : oldIndexesOf(there, here))
     found.push({ package: name, what: 'index', there: 'the same registry', here: address })
@@ -60,13 +67,16 @@ export function isSameContent({ hash }: SourceVersion, { content }: PackageVersi
 
 type Found = Omit<Difference, 'package'>
 
-function ofVersion(there: SourceVersion, here: PackageVersion | undefined): Found[] {
-  if (here === undefined) return [{ what: 'version', there: there.version }]
-  if (!isSameContent(there, here)) {
+function ofVersion(there: SourceVersion, described: DescribedVersion | undefined): Found[] {
+  if (described === undefined) return [{ what: 'version', there: there.version }]
+  const { version: here, files = [] } = described
+  if (there.files === undefined && !isSameContent(there, here)) {
     const { algorithm = 'sha512', digest = 'no hash' } = there.hash ?? {}
     return [{ what: 'content', there: digest, here: here.content?.[algorithm] ?? 'no archive' }]
   }
-  const found: Found[] = []
+  const found = (there.files ?? []).flatMap((file) => ofFile(file, files))
+  // A release with other bytes is not the one that the source speaks of.
+  if (found.some(({ what }) => what === 'content')) return found
   const { publishedAtMs: thereMs } = there
   // The clock of the other registry may be ahead. A version cannot be younger than its record here.
   if (thereMs !== undefined && thereMs !== here.publishedAtMs && thereMs <= logTimeOf(here))
@@ -76,6 +86,17 @@ function ofVersion(there: SourceVersion, here: PackageVersion | undefined): Foun
   if (there.deprecated !== here.deprecated)
     found.push({ what: 'deprecated', ...text('there', there.deprecated), ...text('here', here.deprecated) })
   return found
+}
+
+function ofFile({ name, hash }: SourceFile, files: NonNullable<DescribedVersion['files']>): Found[] {
+  const sha256 = hash?.algorithm === 'sha256' ? hash.digest : undefined
+  const here = files.find((each) => each.name === name)
+  if (here === undefined)
+    // Another spelling of its name may be here.
+    return files.some((each) => each.sha256 === sha256) ? [] : [{ what: 'file', file: name, there: name }]
+  return sha256 === undefined || sha256 === here.sha256
+    ? []
+    : [{ what: 'content', file: name, there: sha256, here: here.sha256 }]
 }
 
 function ofTags({ tags, manager, versions }: SourcePackage, here: PackageHere | undefined): Found[] {
@@ -115,13 +136,15 @@ export function differenceLines(differences: readonly Difference[]): string[] {
 
 const VERSIONS_SHOWN = 10
 
-function lineOf({ package: name, what, version, tag, there, here }: Difference): string {
+function lineOf({ package: name, what, version, tag, file, there, here }: Difference): string {
   const id = version === undefined ? name : `${name}@${version}`
   switch (what) {
     case 'version':
       return `${id}: only here`
     case 'content':
-      return `${id}: other bytes, so it stays as it is: ${there} there, ${here} here`
+      return `${file ?? id}: other bytes, so it stays as it is: ${there} there, ${here} here`
+    case 'file':
+      return `${id}: not here: ${file}`
     case 'index':
       return `${id}: its dependencies still come from ${here}; an admin can change that: ggen-market upstream alias ${here}`
     case 'dependency':

@@ -1,3 +1,4 @@
+import { Option } from 'commander'
 import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -30,24 +31,30 @@ const SHOWN_MAX = 50
 export const importRegistryCommand: AddCommand = (parent, context) => {
   parent
     .command('registry')
-    .summary('Move packages in from another npm or cargo registry')
+    .summary('Move packages in from another npm, cargo or Python registry')
     .description(
       [
-        'Move packages in from another npm or cargo registry: archives, tags, times, deprecations, yanks and owners.',
+        'Move packages in from another npm, cargo or Python registry: archives, tags, times, deprecations, yanks and owners.',
         '',
         'Archives keep their bytes, so lock files stay valid. Run it again to continue, or to fetch what is new.',
         'It adds what is missing here, and takes nothing away. At the end it compares both registries.',
       ].join('\n'),
     )
-    .argument('<url>', 'Address of the npm registry, or of the index of a cargo registry: sparse+https://…')
+    .argument(
+      '<url>',
+      'Address of the npm registry, of the index of a cargo registry (sparse+https://…), or of a Python index',
+    )
     .argument('[names...]', 'Packages to move (default: all that the registry lists)')
     .addOption(keyOption())
     .option('--packages <file>', 'Read names of packages from a file, one a line; - for standard input')
     .option('--check', 'Only compare both registries, and change nothing')
     .option('--cargo', 'The address is the index of a cargo registry')
+    .addOption(
+      new Option('--pypi', "The address is a Python index, as in pip's index-url").conflicts('cargo'),
+    )
     .option(
       '--token-file <file>',
-      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc)',
+      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc). With --pypi, also USER:PASSWORD',
     )
     .option(
       '--owner <name=account>',
@@ -61,6 +68,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
         'import registry https://npm.example.org --check',
         'import registry https://npm.example.org @acme/web --owner jane.doe=jane',
         'import registry sparse+https://crates.example.org/index/ --token-file token.txt',
+        'import registry https://pypi.example.org/simple/ --pypi',
       )}\n\nThe exit code is 0 if everything that the other registry has is here.`,
     )
     .action((url, names, options, command) => importRegistry(context(command), url, names, options))
@@ -125,8 +133,8 @@ async function importRegistry(
     [
       ...shortened(
         refused.map(
-          ({ package: name, version, message, help }) =>
-            `refused ${version === undefined ? name : `${name}@${version}`}: ${message}; ${help}`,
+          ({ package: name, version, file, message, help }) =>
+            `refused ${file ?? (version === undefined ? name : `${name}@${version}`)}: ${message}; ${help}`,
         ),
       ),
       ...shortened(differenceLines(report.told)),
@@ -152,7 +160,7 @@ class Report {
 
   /** A later comparison meets the same refusals again. */
   refuse(refused: Refused): void {
-    const key = `${refused.package}@${refused.version ?? ''}`
+    const key = `${refused.package}@${refused.file ?? refused.version ?? ''}`
     if (!this.#refused.has(key)) this.#refused.set(key, refused)
   }
 
@@ -166,9 +174,13 @@ class Report {
 
   /** The differences without versions whose refusal says why they are missing. */
   get told(): readonly Difference[] {
-    const known = new Set(this.refused.map((each) => `${each.package}@${each.version}`))
+    const known = new Set(
+      this.refused.flatMap((each) =>
+        [each.version, each.file].map((part) => `${each.package}@${part ?? ''}`),
+      ),
+    )
     return this.differences.filter(
-      (each) => each.what !== 'version' || !known.has(`${each.package}@${each.there}`),
+      (each) => !['version', 'file'].includes(each.what) || !known.has(`${each.package}@${each.there}`),
     )
   }
 }

@@ -3,9 +3,9 @@ import { FORMATS } from '../../format/format.js'
 import { hasReason } from '../../model/error.js'
 import { isAliased, toIndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
-import { parseVersion } from '../../model/version.js'
 import type { Semaphore } from '../../runtime/semaphore.js'
 import type { OriginTime } from '../../trust/package-change.js'
 import { asMarketplaceError } from '../output.js'
@@ -14,8 +14,8 @@ import { type Difference, differencesOf } from './difference.js'
 import { neededCratesOf, oldIndexesOf } from './inner-dependencies.js'
 import { type LeftBehind, leftBehindOf } from './left-behind.js'
 import type { Maintainers } from './maintainers.js'
-import { type Destination, moveVersion } from './move-version.js'
-import type { Refused, Source, SourcePackage } from './source.js'
+import { type Destination, moveFile, moveVersion } from './move-version.js'
+import type { Refused, Source, SourcePackage, SourceVersion } from './source.js'
 import { SourceTrouble } from './source-server.js'
 
 /** Everything that packages are moved with. */
@@ -24,7 +24,7 @@ export interface Move extends Destination {
   readonly maintainers: Maintainers
   /** For the archives of all packages. */
   readonly slots: Semaphore
-  /** Called for each version that is now here. */
+  /** Called for each version that is now here, or has more files now. */
   readonly onPublished: () => void
   readonly onRefused: (refused: Refused) => void
 }
@@ -39,17 +39,22 @@ export async function movePackage(move: Move, name: string): Promise<void> {
   await attempt(move, { package: name }, async () => {
     const there = await source.read(name)
     const missing = new Set(
-      differencesOf(there, await findPackage(move, there.ref)).flatMap(({ what, there: version }) =>
-        what === 'version' && version !== undefined ? [version] : [],
+      differencesOf(there, await findPackage(move, there.ref)).flatMap(({ what, there: wanted }) =>
+        (what === 'version' || what === 'file') && wanted !== undefined ? [wanted] : [],
       ),
     )
-    const moveOne = (version: SourcePackage['versions'][number]) =>
-      attempt(move, { package: name, version: version.version }, async () => {
-        await moveVersion(move, source.server, there, version)
-        move.onPublished()
-      })
-    const versions = there.versions.filter(({ version }) => missing.has(version))
-    await Promise.all(versions.map((version) => slots.run(() => moveOne(version))))
+    const moveOne = async (each: SourceVersion) => {
+      const { version, files } = each
+      const lacking = files?.filter((file) => missing.has(version) || missing.has(file.name))
+      let hasMoved = false
+      for (const file of lacking ?? (missing.has(version) ? [undefined] : []))
+        await attempt(move, { package: name, version, ...(file && { file: file.name }) }, async () => {
+          await (file ? moveFile(move, source.server, file) : moveVersion(move, source.server, there, each))
+          hasMoved = true
+        })
+      if (hasMoved) move.onPublished()
+    }
+    await Promise.all(there.versions.map((version) => slots.run(() => moveOne(version))))
     const here = await findPackage(move, there.ref)
     if (here === undefined) return
     await attempt(move, { package: name }, () => recordOldIndexes(move, there, here))
@@ -86,20 +91,24 @@ async function alignPackage(
 ): Promise<void> {
   const { client, signer } = move
   const { ref, name } = there
+  const { parse } = versionsOf(ref)
   const times: OriginTime[] = []
   for (const { what, version: text, tag, there: wanted } of differences) {
     if (wanted === undefined) continue
     await attempt(move, { package: name, version: text }, async () => {
       if (tag !== undefined) {
-        const id = { ...ref, version: parseVersion(wanted) }
+        const id = { ...ref, version: parse(wanted) }
         // The version was refused, and is reported as such.
         if (differences.some((each) => each.what === 'version' && each.there === wanted)) return
         await client.changePackage({ action: 'setTag', id, tag: toTagName(tag) }, signer)
       }
       if (text === undefined) return
-      const version = parseVersion(text)
+      const version = parse(text)
       if (what === 'deprecated') await client.deprecate({ ...ref, version }, wanted, signer)
-      if (what === 'yanked') await client.yank({ ...ref, version }, undefined, signer)
+      if (what === 'yanked') {
+        const { yankReason } = there.versions.find((each) => each.version === text) ?? {}
+        await client.yank({ ...ref, version }, yankReason, signer)
+      }
       if (what === 'publishedAt') times.push({ version, firstPublishedAtMs: Date.parse(wanted) })
     })
   }

@@ -13,7 +13,8 @@ import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { versionIdentity } from '../../model/version.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import type { Signer } from '../../trust/signer.js'
-import type { SourcePackage, SourceVersion } from './source.js'
+import { readDistribution } from '../pypi/distribution-file.js'
+import type { SourceFile, SourcePackage, SourceVersion } from './source.js'
 import { retrying, type SourceServer, SourceTrouble } from './source-server.js'
 
 /** Whose registry packages go to, and who signs them. */
@@ -32,10 +33,8 @@ export async function moveVersion(
   { ref, manager }: SourcePackage,
   version: SourceVersion,
 ): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'ggen-market-import-'))
-  try {
-    const path = join(folder, 'archive')
-    await fetchArchive(server, version, path)
+  if (version.hash === undefined) throw noHash(version.archiveUrl)
+  await withArchive(server, version, LIMITS.blobBytesMax, async (path) => {
     const read = () => createReadStream(path, { highWaterMark: LIMITS.chunkBytesMin })
     const report = await inspectArchive(read(), undefined, { manager, foreign: 'keep' })
     const { id } = report.manifest.metadata
@@ -47,25 +46,51 @@ export async function moveVersion(
     const { sizeBytes, sha256 } = report.digests
     const { npmManifest } = version
     await client.publish({ metadata, readme, signers: [signer], npmManifest }, { sha256, sizeBytes, read })
+  })
+}
+
+/** Does the same for one file of a version. The check of the file ensures that it is of the version in its name. */
+export function moveFile(
+  { client, signer }: Destination,
+  server: SourceServer,
+  file: SourceFile,
+): Promise<void> {
+  return withArchive(server, file, LIMITS.largeBlobBytesMax, async (path) => {
+    const { metadata, readme, content } = await readDistribution(path, file.name)
+    await client.addFile({ metadata, readme, signers: [signer] }, file.name, content)
+  })
+}
+
+type Archive = Omit<SourceFile, 'name'>
+
+async function withArchive(
+  server: SourceServer,
+  archive: Archive,
+  bytesMax: number,
+  use: (path: string) => Promise<void>,
+): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), 'ggen-market-import-'))
+  try {
+    const path = join(folder, 'archive')
+    await fetchArchive(server, archive, bytesMax, path)
+    await use(path)
   } finally {
     await rm(folder, { recursive: true, force: true })
   }
 }
 
 /** Writes the archive to a file. @throws SourceTrouble; the system's errors for the file */
-async function fetchArchive(server: SourceServer, version: SourceVersion, path: string): Promise<void> {
-  const { archiveUrl, hash } = version
-  if (hash === undefined)
-    throw new SourceTrouble({
-      reason: 'VERIFICATION_FAILED',
-      message: `the source names no hash for ${archiveUrl}, so nobody can tell whether the archive is complete`,
-      help: 'download it, check it, and publish it with `ggen-market publish FILE`',
-    })
+async function fetchArchive(
+  server: SourceServer,
+  { archiveUrl, hash }: Archive,
+  bytesMax: number,
+  path: string,
+): Promise<void> {
   const pauseOrThrow = retrying()
   for (;;) {
-    const hasher = createHash(hash.algorithm)
+    const hasher = createHash(hash?.algorithm ?? 'sha256')
     const hashed = async function* () {
-      for await (const chunk of server.bytes(archiveUrl, LIMITS.blobBytesMax)) {
+      for await (const chunk of server.bytes(archiveUrl, bytesMax)) {
         hasher.update(chunk)
         yield chunk
       }
@@ -77,10 +102,18 @@ async function fetchArchive(server: SourceServer, version: SourceVersion, path: 
       continue
     }
     const digest = hasher.digest('hex')
-    if (digest !== hash.digest)
+    if (hash !== undefined && digest !== hash.digest)
       throw await otherBytes(archiveUrl, path, `${hash.algorithm} ${hash.digest}`, digest)
     return
   }
+}
+
+function noHash(url: string): SourceTrouble {
+  return new SourceTrouble({
+    reason: 'VERIFICATION_FAILED',
+    message: `the source names no hash for ${url}, so nobody can tell whether the archive is complete`,
+    help: 'download it, check it, and publish it with `ggen-market publish FILE`',
+  })
 }
 
 async function otherBytes(url: string, path: string, wanted: string, found: string): Promise<SourceTrouble> {

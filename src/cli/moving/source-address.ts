@@ -2,17 +2,20 @@ import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { NPM } from '../../format/npm.js'
+import { PYPI } from '../../format/pypi.js'
 import { withoutCredentials } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { Shell } from '../command-context.js'
 import { readNpmrc } from '../setup/npmrc.js'
 import { CargoSource } from './cargo-source.js'
 import { NpmSource } from './npm-source.js'
+import { PypiSource } from './pypi-source.js'
 import type { Source } from './source.js'
 import { SourceServer } from './source-server.js'
 
 export interface SourceOptions {
   readonly cargo?: boolean
+  readonly pypi?: boolean
   readonly tokenFile?: string
 }
 
@@ -24,9 +27,16 @@ export async function openSource(shell: Shell, address: string, options: SourceO
   const isCargo = options.cargo === true || address.startsWith('sparse+')
   const base = baseOf(address)
   const token = await givenToken(shell, options.tokenFile)
+  if (options.pypi === true)
+    return new PypiSource(new SourceServer(base, { authorization: token && pypiAuthorization(token) }))
   if (isCargo) return new CargoSource(new SourceServer(base, { authorization: token }))
   const authorization = token === undefined ? await npmrcAuthorization(shell, base) : NPM.authorization(token)
   return new NpmSource(new SourceServer(base, { authorization }))
+}
+
+/** Takes `USER:PASSWORD` too. */
+function pypiAuthorization(token: string): string {
+  return token.includes(':') ? `Basic ${Buffer.from(token).toString('base64')}` : PYPI.authorization(token)
 }
 
 function baseOf(address: string): string {

@@ -61,12 +61,21 @@ export class SourceServer {
 
   /** @throws SourceTrouble */
   async text(url: string): Promise<string> {
+    return (await this.document(url)).text
+  }
+
+  /** Reads a text, with its type and its address after redirects. @throws SourceTrouble */
+  async document(url: string, accept = '*/*'): Promise<{ text: string; contentType: string; url: string }> {
+    const head = { contentType: '', url }
+    const onAnswer = (answer: FetchedResponse) =>
+      Object.assign(head, { contentType: answer.headers.get('content-type') ?? '', url: answer.url })
     const pauseOrThrow = retrying()
     for (;;) {
       try {
         const chunks: Uint8Array[] = []
-        for await (const chunk of this.bytes(url, DOCUMENT_BYTES_MAX)) chunks.push(chunk)
-        return Buffer.concat(chunks).toString('utf8')
+        for await (const chunk of this.bytes(url, DOCUMENT_BYTES_MAX, { accept, onAnswer }))
+          chunks.push(chunk)
+        return { ...head, text: Buffer.concat(chunks).toString('utf8') }
       } catch (error) {
         await pauseOrThrow(error)
       }
@@ -74,13 +83,21 @@ export class SourceServer {
   }
 
   /** Streams the body of an answer as it was sent, without another try. @throws SourceTrouble */
-  async *bytes(url: string, bytesMax: number): AsyncGenerator<Uint8Array, void, undefined> {
+  async *bytes(
+    url: string,
+    bytesMax: number,
+    { accept = '*/*', onAnswer = (_: FetchedResponse): unknown => undefined } = {},
+  ): AsyncGenerator<Uint8Array, void, undefined> {
     const { silenceMs = SILENCE_MS } = this.options
     const controller = new AbortController()
     const timer = setTimeout(() => controller.abort(), silenceMs)
     try {
-      const answer = await proxyFetch(url, { headers: this.#headers(url), signal: controller.signal })
+      const answer = await proxyFetch(url, {
+        headers: { ...this.#headers(url), accept },
+        signal: controller.signal,
+      })
       if (!answer.ok) throw refusedBySource(url, answer)
+      onAnswer(answer)
       let bytes = 0
       for await (const chunk of answer.body) {
         timer.refresh()

@@ -4,12 +4,21 @@ import type { PackageRef } from '../../model/package-id.js'
 import type { TagName } from '../../model/tag-name.js'
 import type { Version } from '../../model/version.js'
 import { asMarketplaceError } from '../output.js'
+import type { LeftBehind } from './left-behind.js'
 import type { SourceServer } from './source-server.js'
 
 /** What an archive must hash to, in lower-case hex. */
 export interface SourceHash {
   readonly algorithm: 'sha512' | 'sha256' | 'sha1'
   readonly digest: string
+}
+
+/** A wheel or a source archive. */
+export interface SourceFile {
+  readonly name: string
+  readonly archiveUrl: string
+  /** Undefined if the source names none. */
+  readonly hash: { readonly algorithm: string; readonly digest: string } | undefined
 }
 
 /** A version in the registry that packages come from. */
@@ -21,6 +30,9 @@ export interface SourceVersion {
   readonly publishedAtMs: number | undefined
   readonly deprecated: string | undefined
   readonly yanked: boolean
+  readonly yankReason?: string | undefined
+  /** In the order in which they move. A version with files has no archive of its own. */
+  readonly files?: readonly SourceFile[] | undefined
   /** The version in the document of an npm registry, as JSON. */
   readonly npmManifest?: string | undefined
   /** The source vouches for how it was published: with provenance, by a trusted publisher, or after an approval. */
@@ -34,6 +46,7 @@ export interface Refused {
   /** As the source calls it. */
   readonly package: string
   readonly version?: string | undefined
+  readonly file?: string | undefined
   readonly error: MarketplaceError
 }
 
@@ -47,6 +60,7 @@ export interface SourcePackage {
   readonly maintainers: readonly string[]
   /** Versions and tags that the rules of this registry refuse. */
   readonly refused: readonly Refused[]
+  readonly leftBehind?: readonly LeftBehind[]
 }
 
 export interface SourceNames {

@@ -1,17 +1,21 @@
 import { versionsToDeprecate } from '../../client/deprecation-range.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
-import { packageKey, splitAtVersion } from '../../model/package-id.js'
+import { packageKey } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { splitArgument } from './package-argument.js'
 
 /** `ggen-market deprecate NAME[@RANGE] MESSAGE` */
 export const deprecateCommand: AddCommand = (parent, context) => {
   parent
     .command('deprecate')
     .description('Warn those who install a version. It can still be installed.')
-    .argument('<versions>', 'NAME@VERSION, NAME@RANGE, or NAME for all. A range includes pre-releases')
+    .argument(
+      '<versions>',
+      'NAME@VERSION, NAME@RANGE, or NAME for all. A range includes pre-releases. For pypi:NAME, write it as for pip',
+    )
     .argument('[message]', 'The warning')
     .option('--undo', 'Remove the warning')
     .addOption(keyOption())
@@ -25,7 +29,7 @@ async function deprecate(
   { key, undo = false }: KeyOption & { readonly undo?: boolean },
   message = '',
 ): Promise<void> {
-  const { ref: name, rest: range = '*' } = splitAtVersion(text)
+  const { ref: name, rest: range = '*' } = splitArgument(text)
   const ref = parseTypedPackage(name, 'NAME')
   // `NAME@$VERSION` with an empty variable must not mean all versions.
   if (range.trim() === '')

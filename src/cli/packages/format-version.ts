@@ -1,7 +1,11 @@
-import type { ContentHash } from '../../model/content-hash.js'
+import { type ContentHash, sha256Hash } from '../../model/content-hash.js'
 import type { PackageMetadata, PackageVersion } from '../../model/metadata.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
+import type { ReleaseFile } from '../../model/release-file.js'
 import { formatBytes } from '../../model/size.js'
+
+const LABEL_LENGTH = 14
 
 /** Returns an id as JSON output shows it. */
 export function formatId(id: PackageId): Record<string, string> {
@@ -53,7 +57,7 @@ export function describeVersion(
     `${formatPackageId(metadata.id)}  ${metadata.kind}${metadata.license ? `, ${metadata.license}` : ''}`,
   ]
   const add = (label: string, value: string | undefined) => {
-    if (value !== undefined && value !== '') lines.push(`${`${label}:`.padEnd(14)}${value}`)
+    if (value !== undefined && value !== '') lines.push(`${`${label}:`.padEnd(LABEL_LENGTH)}${value}`)
   }
   if (version.yanked) add('yanked', version.yankReason ?? 'yes')
   add('deprecated', version.deprecated)
@@ -70,7 +74,27 @@ export function describeVersion(
   add('content', content && `sha256 ${content.sha256}, ${formatBytes(content.sizeBytes)}`)
   for (const each of metadata.dependencies) {
     const name = each.namespace === undefined ? each.name : `${each.namespace}/${each.name}`
-    add(each.kind === 'normal' ? 'depends on' : each.kind, `${name} ${each.requirement}`)
+    const requirement = hasFiles(each) ? (each.originalRequirement ?? '') : each.requirement
+    add(each.kind === 'normal' ? 'depends on' : each.kind, `${name} ${requirement}`.trimEnd())
   }
   return lines
+}
+
+/** Returns the files of a version as `info --json` shows them. */
+export function formatFiles(files: readonly ReleaseFile[]): Record<string, unknown>[] {
+  return files.map(({ name, sha256, sizeBytes, signatures, addedAtMs, pypi }) => ({
+    name,
+    ...formatHash(sha256Hash(sha256)),
+    sizeBytes,
+    keyIds: signatures.map(({ keyId }) => keyId),
+    addedAt: new Date(addedAtMs).toISOString(),
+    requiresPython: pypi?.requiresPython,
+  }))
+}
+
+export function describeFiles(files: readonly ReleaseFile[]): string[] {
+  return files.flatMap(({ name, sha256, sizeBytes, pypi }) => [
+    `${'file:'.padEnd(LABEL_LENGTH)}${name}, ${formatBytes(sizeBytes)}${pypi?.requiresPython ? `, Python ${pypi.requiresPython}` : ''}`,
+    `${''.padEnd(LABEL_LENGTH)}sha256 ${sha256}`,
+  ])
 }

@@ -1,11 +1,19 @@
 import { undefinedOn } from '../../model/error.js'
 import type { PackageVersion } from '../../model/metadata.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import { packageKey } from '../../model/package-id.js'
 import { isPrerelease } from '../../model/version.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
+import { hintAtPypi, howToInstallRelease, releaseOfFile } from '../pypi/release.js'
 import { describeMerit, formatMerit } from './format-quality.js'
-import { describeVersion, formatHash, formatVersionJson } from './format-version.js'
+import {
+  describeFiles,
+  describeVersion,
+  formatFiles,
+  formatHash,
+  formatVersionJson,
+} from './format-version.js'
 import { parseNameAndVersion } from './package-argument.js'
 import { formatResemblance, noteResemblance } from './resemblance.js'
 
@@ -21,7 +29,10 @@ export const infoCommand: AddCommand = (parent, context) => {
   parent
     .command('info')
     .description('Show details of the latest version of a package, or of the version that you name')
-    .argument('<name>', 'NAME or NAMESPACE/NAME, optionally with @VERSION')
+    .argument(
+      '<name>',
+      'NAME, NAMESPACE/NAME or pypi:NAME, optionally with @VERSION. Or a wheel or a source archive',
+    )
     .option('--versions', 'List all versions instead')
     .addOption(staleOption())
     .addHelpText(
@@ -31,16 +42,17 @@ export const infoCommand: AddCommand = (parent, context) => {
         'info acme/web-framework@1.2.0',
         'info zlib --versions',
         'info zlib --stale',
+        'info pypi:requests',
       ),
     )
     .action((name, options, command) => info(context(command), name, options))
 }
 
 async function info(context: CommandContext, name: string, options: InfoOptions): Promise<void> {
-  const query = parseNameAndVersion(name)
+  const query = parseNameAndVersion(await releaseOfFile(context.shell, name))
   if (options.versions === true) {
     const { versions, index } = await context.withClient((client) =>
-      client.listVersions(query, readDemand(options)),
+      client.listVersions(query, readDemand(options)).catch((error) => hintAtPypi(client, query, error)),
     )
     context.output.result(
       {
@@ -54,7 +66,9 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
       versions.map(({ id, contentHash, yanked, yankReason }) =>
         [
           id.version.padEnd(16),
-          contentHash === undefined ? 'metadata only' : `sha256 ${contentHash.digest}`,
+          ...(hasFiles(id)
+            ? []
+            : [contentHash === undefined ? 'metadata only' : `sha256 ${contentHash.digest}`]),
           yanked ? `yanked${yankReason === undefined ? '' : `: ${yankReason}`}` : '',
         ]
           .join('  ')
@@ -71,7 +85,7 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
       client.get(query, demand),
       isLatest ? ifOffered(client.quality(query, demand)) : undefined,
       isLatest ? ifOffered(client.usedTogether(query, { ...demand, limit: TOGETHER_SHOWN })) : undefined,
-    ])
+    ]).catch((error) => hintAtPypi(client, query, error))
     return { answer, quality, together }
   })
   noteResemblance(context.output, answer.version.metadata.id, answer.resembles)
@@ -80,6 +94,7 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
   context.output.result(
     {
       ...formatVersionJson(answer.version),
+      ...(answer.files && { files: formatFiles(answer.files) }),
       accounts: answer.accounts,
       ...resembles,
       ...merit,
@@ -87,6 +102,7 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
     },
     [
       ...describeVersion(answer.version, answer.accounts),
+      ...describeFiles(answer.files ?? []),
       ...describeMerit(quality, together),
       ...howToInstall(answer.version, query.version !== undefined),
     ],
@@ -103,8 +119,10 @@ function ifOffered<T>(answer: Promise<T>): Promise<T | undefined> {
  * because a name alone means the latest release. It also names a pre-release, because `add` never chooses one by itself.
  */
 function howToInstall(version: PackageVersion, named: boolean): string[] {
-  if (version.yanked || version.content === undefined) return []
   const { id } = version.metadata
+  if (version.yanked) return []
+  if (hasFiles(id)) return howToInstallRelease(id, named)
+  if (version.content === undefined) return []
   const requirement = named ? `@=${id.version}` : isPrerelease(id.version) ? `@${id.version}` : ''
   return [`(install it with \`ggen-market add ${packageKey(id)}${requirement}\`)`]
 }

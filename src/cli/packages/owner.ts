@@ -3,6 +3,7 @@ import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { bytesToHex } from '../../model/codec.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import type { OwnerScope } from '../../model/owner-scope.js'
 import { ownerNamesOf } from '../../model/package-description.js'
 import { parsePackageRef } from '../../model/package-id.js'
@@ -14,7 +15,7 @@ import { type AddCommand, example, type KeyOption, keyOption, staleOption } from
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { findPublicKey, isKeyId, PUBLIC_KEY } from '../public-key-argument.js'
 
-const SCOPE = 'NAME, NAMESPACE/NAME, or @NAMESPACE for a whole namespace'
+const SCOPE = 'NAME, NAMESPACE/NAME, pypi:NAME, or @NAMESPACE for a whole namespace'
 const HOW_TO_GET_KEY =
   'With accounts, use `ggen-market access grant NAME owner SCOPE`. Without, the new owner runs `ggen-market keys export > colleague.pub.pem` and sends you the file.'
 
@@ -155,7 +156,7 @@ async function change(
 /** Explains a scope that was not found. A single word means a package. A namespace can have packages and no owner, if roles published them. */
 function toldOfScope({ namespace, name }: OwnerScope, error: unknown): never {
   if (!hasReason(error, 'PACKAGE_NOT_FOUND')) throw error
-  if (namespace !== undefined && name !== undefined) throw error
+  if (name !== undefined && (namespace !== undefined || hasFiles({ name }))) throw error
   const told =
     name === undefined
       ? {

@@ -1,14 +1,22 @@
 import { MarketplaceError } from '../../model/error.js'
+import { prefixOf } from '../../model/name-prefix.js'
 import { type PackageId, type PackageRef, splitAtVersion, withVersionText } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import type { Version } from '../../model/version.js'
+
+/** Splits `NAME@REST`. After a name such as `pypi:requests`, the rest may follow as for pip: `==2.0` gives `2.0`, and `<2` stays. */
+export function splitArgument(text: string): { ref: string; rest?: string } {
+  const [, ref = '', rest = ''] = /^([^@=<>~!]+)((?:[=~!]=|[<>]).*)$/.exec(text) ?? []
+  if (prefixOf(ref) === undefined) return splitAtVersion(text)
+  return { ref: ref.trim(), rest: rest.replace(/^==(?=[^=*,]*$)/, '') }
+}
 
 /**
  * Parses `NAME` or `NAME@VERSION`.
  * @throws INVALID_NAME, INVALID_VERSION
  */
 export function parseNameAndVersion(text: string): PackageRef & { readonly version?: Version } {
-  const { ref, rest } = splitAtVersion(text)
+  const { ref, rest } = splitArgument(text)
   const name = parseTypedPackage(ref, 'NAME')
   return rest === undefined ? name : withVersionText(name, rest, 'VERSION')
 }
@@ -18,7 +26,7 @@ export function parseNameAndVersion(text: string): PackageRef & { readonly versi
  * @throws INVALID_NAME, INVALID_VERSION
  */
 export function parseExactId(text: string): PackageId {
-  const { ref, rest } = splitAtVersion(text)
+  const { ref, rest } = splitArgument(text)
   const name = parseTypedPackage(ref, 'NAME')
   if (rest !== undefined) return withVersionText(name, rest, 'VERSION')
   throw new MarketplaceError({

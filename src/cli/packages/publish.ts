@@ -25,6 +25,7 @@ import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import type { Output } from '../output.js'
 import { startProgress } from '../progress.js'
+import { findDistributions, publishDistributions } from '../pypi/publish-distributions.js'
 import { looksLikeCredentials } from './credential-name.js'
 import { fileLines, type ListedFile } from './file-list.js'
 import { formatHash, formatId } from './format-version.js'
@@ -60,24 +61,36 @@ export const publishCommand: AddCommand = (parent, context) => {
         'Your first publish also creates your signing key.',
     )
     .argument(
-      '[path]',
-      'Folder with package.toml, package.json, Cargo.toml, pack.toml or gpack.toml, or a packed .tar.gz',
-      '.',
+      '[path...]',
+      'Folder with package.toml, package.json, Cargo.toml, pack.toml or gpack.toml, or a packed .tar.gz. ' +
+        'For Python: wheels and source archives, or a folder of them (default: .)',
     )
     .addOption(keyOption())
     .option('--plugin <file>', 'Plugin that reads the manifest, if the folder has none of these')
     .option('--dry-run', 'Check the package and list its files, but publish nothing')
     .addHelpText(
       'after',
-      example('publish', 'publish ./web-framework --key 21fe31dfa154a261', 'publish --dry-run'),
+      example(
+        'publish',
+        'publish ./web-framework --key 21fe31dfa154a261',
+        'publish --dry-run',
+        'publish dist/*',
+      ),
     )
-    .action((path, options) => publish(context(command), path, options))
+    .action((paths, options) => publish(context(command), paths, options))
   addManifestFlags(command)
 }
 
-async function publish(context: CommandContext, path: string, options: PublishOptions): Promise<void> {
+async function publish(
+  context: CommandContext,
+  paths: readonly string[],
+  options: PublishOptions,
+): Promise<void> {
   const { output, shell } = context
-  const absolute = resolve(shell.workFolder, path)
+  const [absolute = shell.workFolder, ...others] = paths.map((path) => resolve(shell.workFolder, path))
+  const isOther = (options.manifest ?? options.plugin) !== undefined && others.length === 0
+  const distributions = isOther ? [] : await findDistributions([absolute, ...others])
+  if (distributions.length > 0) return publishDistributions(context, distributions, options)
   await using prepared = await prepare(
     absolute,
     manifestOptionsOf(options),

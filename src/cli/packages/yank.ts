@@ -1,6 +1,7 @@
 import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { releaseOfFile } from '../pypi/release.js'
 import { formatId } from './format-version.js'
 import { parseExactId } from './package-argument.js'
 
@@ -16,7 +17,10 @@ export const yankCommand: AddCommand = (parent, context) => {
     .description(
       'Hide a version from search and new installs. Projects that have it in their lock file can still install it.',
     )
-    .argument('<id>', 'NAME@VERSION or NAMESPACE/NAME@VERSION')
+    .argument(
+      '<id>',
+      'NAME@VERSION, NAMESPACE/NAME@VERSION or pypi:NAME@VERSION. A wheel or a source archive stands for its whole release',
+    )
     .option('--reason <text>', 'Reason, shown to users of the version')
     .addOption(keyOption())
     .addHelpText('after', example('yank acme/web-framework@1.2.0 --reason "loses data"'))
@@ -24,7 +28,7 @@ export const yankCommand: AddCommand = (parent, context) => {
 }
 
 async function yank(context: CommandContext, name: string, options: YankOptions): Promise<void> {
-  const id = parseExactId(name)
+  const id = parseExactId(await releaseOfFile(context.shell, name))
   const { signer } = await context.signingKey(options.key, { make: false })
   const receipt = await context.withClient((client) => client.yank(id, options.reason, signer))
   context.output.result(

@@ -234,3 +234,81 @@ describe('setup', () => {
     expect([code, err]).toEqual([EXIT.usage, expect.stringContaining(text)])
   })
 })
+
+describe('setup for Python', () => {
+  const at = (tool: string, ...more: string[]) =>
+    setup([tool, 'https://r.example/sub/', '--token', TOKEN, ...more])
+  const INDEX = 'https://r.example/sub/pypi/simple/'
+  const UPLOAD = 'https://r.example/sub/pypi/'
+  const write = (path: string, text: string) => writeFile(join(folder, path), text)
+  const env = { PIP_CONFIG_FILE: 'pip.conf', POETRY_CONFIG_DIR: 'home' }
+
+  it.each([
+    ['pip', '.netrc'],
+    ['uv', '.netrc'],
+    ['poetry', 'auth.toml'],
+    ['twine', '.pypirc'],
+  ])(
+    'gives %s its token only in %s, with mode 600, and changes nothing the second time',
+    async (tool, secret) => {
+      const files = async (url: string): Promise<{ path: string; outcome: string }[]> =>
+        JSON.parse((await setup([tool, url, '--token', TOKEN, '--json'], { env })).out).files
+      const first = await files('https://r.example/sub')
+      const texts = await Promise.all(first.map(({ path }) => readFile(path, 'utf8')))
+      expect(first.filter((_, at) => texts[at]?.includes(TOKEN))).toEqual([
+        { path: join(folder, 'home', secret), outcome: 'changed' },
+      ])
+      expect(await modeOf(`home/${secret}`)).toBe(0o600)
+      expect(await files(INDEX)).toEqual(first.map(({ path }) => ({ path, outcome: 'unchanged' })))
+    },
+  )
+
+  it('keeps the other lines of pip.conf and .netrc, and warns of a second index', async () => {
+    const extra = 'extra-index-url =\n  https://a.example\n'
+    await write('pip.conf', `# mine\n[global]\nindex_url:\n  https://old.example\n${extra}`)
+    await write(
+      'home/.netrc',
+      '# machine r.example\nmachine git.example\n login me\n password x\ndefault login a password b\n',
+    )
+    const { err } = await setup(['pip', INDEX, '--token', TOKEN, '--ca', 'ca.pem'], { env })
+    expect(await read('pip.conf')).toBe(
+      `# mine\n[global]\ncert = ${folder}/ca.pem\nindex_url:${INDEX}\n${extra}`,
+    )
+    expect(await read('home/.netrc')).toContain(
+      `password x\nmachine r.example login __token__ password ${TOKEN}\ndefault`,
+    )
+    expect(err).toContain('also has extra-index-url')
+  })
+
+  it("never replaces another login in .netrc, and takes no CA from a project's file", async () => {
+    await write('home/.netrc', 'machine r.example login me password git\n')
+    await write('ggen-market.toml', '[client]\nca = "cloned.pem"\n')
+    expect((await setup(['pip', INDEX, '--token', TOKEN], { env })).code).toBe(EXIT.conflict)
+    expect(await read('home/.netrc')).toBe('machine r.example login me password git\n')
+    expect(await read('pip.conf')).not.toContain('cloned')
+  })
+
+  it('changes its own index of uv and no other, in uv.toml if there is one', async () => {
+    const torch = '[[tool.uv.index]]\nname = "torch"\nurl = "https://t.example"\nexplicit = true\n'
+    await write(
+      'pyproject.toml',
+      `[[tool.uv.index]] # ours\nname = "ggen-market"\nurl = "https://old.example"\n\n${torch}`,
+    )
+    expect((await at('uv')).err).toBe('')
+    const own = `name = "ggen-market"\nurl = "${INDEX}"\npublish-url = "${UPLOAD}"\ndefault = true\n`
+    expect(await read('pyproject.toml')).toBe(
+      `[[tool.uv.index]] # ours\n${own}\n${torch}\n[tool.uv]\npublish-url = "${UPLOAD}"\n`,
+    )
+    await write('uv.toml', '[pip]\nstrict = true\n')
+    await at('uv')
+    expect(await read('uv.toml')).toBe(`publish-url = "${UPLOAD}"\n[pip]\nstrict = true\n\n[[index]]\n${own}`)
+  })
+
+  it('adds to the list of twine', async () => {
+    await write('home/.pypirc', '[distutils]\nindex-servers =\n    pypi\n\n[pypi]\nusername = me\n')
+    await at('twine')
+    expect(await read('home/.pypirc')).toContain(
+      'index-servers =\n    pypi ggen-market\n\n[pypi]\nusername = me\n',
+    )
+  })
+})

@@ -26,7 +26,7 @@ export interface FetchOptions {
 }
 
 /** The part of `Response` that downloads need. */
-export interface FetchedResponse extends Pick<Response, 'ok' | 'status' | 'headers'> {
+export interface FetchedResponse extends Pick<Response, 'ok' | 'status' | 'headers' | 'url'> {
   readonly body: AsyncIterable<Uint8Array>
 }
 
@@ -41,7 +41,13 @@ export async function proxyFetch(address: string, options: FetchOptions): Promis
     if (location === undefined || ![301, 302, 303, 307, 308].includes(status)) {
       const received = Object.entries(answer.headers).map(([name, value]) => [name, String(value)])
       const ok = status >= 200 && status < 300
-      return { ok, status, headers: new Headers(Object.fromEntries(received)), body: decoded(answer) }
+      return {
+        ok,
+        status,
+        url: url.href,
+        headers: new Headers(Object.fromEntries(received)),
+        body: decoded(answer),
+      }
     }
     answer.resume()
     const next = new URL(location, url)
