@@ -81,7 +81,7 @@ function parseMetadataInput(metadata: PackageMetadata): PackageMetadata {
       return {
         ...each,
         namespace: isAbsent(each.namespace) ? undefined : toNamespace(each.namespace, `${field}.namespace`),
-        name: toPackageName(each.name, `${field}.name`),
+        name: (isAbsent(each.namespace) ? toLoneName : toPackageName)(each.name, `${field}.name`),
         originalRequirement: textOrAbsent(each.originalRequirement),
       }
     }),
