@@ -10,7 +10,7 @@ import { FORMAT_IDS, FORMATS, type FormatId } from '../src/format/format.js'
  */
 const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] }> = {
   model: { code: [] },
-  format: { code: ['model/package-id', 'model/name-prefix'] },
+  format: { code: ['model/package-id', 'model/name-prefix', 'model/pep440', 'model/quietly'] },
   raft: { code: ['model'] },
   trust: { code: ['model', 'access'], types: ['interface'] },
   access: { code: ['model'] },

@@ -1,4 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact'
+import { FORMATS } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { GatewayParts } from '../../src/gateway/gateway.js'
 import { notFound } from '../../src/gateway/gateway-error.js'
@@ -122,7 +123,9 @@ function cachedVersion(caller: GatewayCaller, data: UpstreamData): BrowsedVersio
   const whyNot =
     sizeBytes === undefined
       ? 'This version is not cached. Its files are shown after somebody has installed it.'
-      : 'This version is held back, so its files are not shown.'
+      : FORMATS[data.of.protocol].files === undefined
+        ? 'This version is held back, so its files are not shown.'
+        : 'The contents of cached files are not shown for this format.'
   return {
     version,
     page: nativePage(data.of, version),

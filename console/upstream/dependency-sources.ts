@@ -1,9 +1,10 @@
 import type { NamePattern } from '../../src/access/upstream.js'
-import { fits } from '../../src/access/upstream-names.js'
+import { covers } from '../../src/access/upstream-names.js'
 import type { ShownUpstreams } from '../../src/client/calls/upstream-calls.js'
 import { FORMATS, type PackageManager } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { hasReason, MarketplaceError, unlessRefused } from '../../src/model/error.js'
+import { hasFiles } from '../../src/model/name-prefix.js'
 import { parsePackageRef } from '../../src/model/package-id.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'
 import type { UpstreamDescription, UpstreamVersion } from '../../src/model/upstream-description.js'
@@ -40,7 +41,9 @@ export function readSources(
   const sorted = declared.toSorted((one, other) => Number(one.isDev === true) - Number(other.isDev === true))
   const upstreams = context.settings?.upstreams.filter((each) => each.protocol === protocol) ?? []
   const isProxied = (name: string) =>
-    upstreams.some(({ packages }) => packages.some((pattern) => fits(pattern as NamePattern, name)))
+    upstreams.some(({ packages }) =>
+      packages.some((pattern) => covers(pattern as NamePattern, { protocol, name })),
+    )
   return Promise.all(
     sorted.map(async (each, at): Promise<Source> => {
       const elsewhere = each.elsewhere ?? (isProxied(each.name) ? undefined : each.withoutUpstream)
@@ -80,7 +83,11 @@ async function ownVersions(
   if (!found || found.isUnhidden) return undefined
   if (format.canonicalName(format.nativeName(found.ref)) !== format.canonicalName(name)) return []
   return found.versions
-    .filter(({ version, facts }) => facts[protocol] !== undefined && version.content !== undefined)
+    .filter(({ version, facts }) =>
+      hasFiles(found.ref)
+        ? version.unpublished === undefined
+        : Reflect.get(facts, protocol) !== undefined && version.content !== undefined,
+    )
     .map(({ version: { metadata, yanked, deprecated } }) => ({
       version: metadata.id.version,
       tags: found.tags.flatMap((tag) => (tag.version === metadata.id.version ? tag.name : [])),

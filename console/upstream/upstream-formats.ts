@@ -4,6 +4,8 @@ import { isOwnIndex } from '../../src/gateway/cargo/index-file.js'
 import { isAliased } from '../../src/model/index-alias.js'
 import type { IndexMetadata, NamedText, NpmIndexMetadata } from '../../src/model/index-metadata.js'
 import type { PackageMetadata } from '../../src/model/metadata.js'
+import { PEP_440 } from '../../src/model/pep440.js'
+import { matchesSpecifier } from '../../src/model/pep440-specifier.js'
 import { quietly } from '../../src/model/quietly.js'
 import { parseRequirement, requirementMatcher } from '../../src/model/requirement.js'
 import { LATEST_TAG } from '../../src/model/tag-name.js'
@@ -46,6 +48,8 @@ interface UpstreamFormat {
   ): Declared[]
   /** @param manifest from an upstream, so any field may have any type */
   declaredThere(manifest: Fields): Declared[]
+  /** Whether a manifest says what the version needs. Default: all do. */
+  listsDependencies?(manifest: Fields): boolean
   /** Returns the versions that meet a requirement, the one that the tool prefers first. @param versions the highest first */
   matching<T extends UpstreamVersion>(versions: readonly T[], requirement: string): T[]
 }
@@ -117,10 +121,22 @@ export const UPSTREAM_FORMATS: Readonly<Record<PackageManager, UpstreamFormat>> 
   },
   pypi: {
     preset: { title: 'pypi.org', name: 'pypi', url: 'https://pypi.org/simple' },
-    install: (name, at) => ({ pip: `pip install ${name}${at.replace('@', '==')}` }),
-    declaredHere: () => [],
-    declaredThere: () => [],
-    matching: (versions) => [...versions],
+    install(name, at) {
+      const wanted = name + at.replace('@', '==')
+      return { pip: `pip install ${wanted}`, uv: `uv add ${wanted}`, poetry: `poetry add ${wanted}` }
+    },
+    declaredHere: (_, __, metadata) =>
+      metadata.map((each) => pythonDependency(FORMATS.pypi.nativeName(each), each.originalRequirement ?? '')),
+    declaredThere: ({ requires }) =>
+      (Array.isArray(requires) ? requires : []).map(([name, text]) => pythonDependency(name, text)),
+    listsDependencies: ({ requires }) => requires !== undefined,
+    // Installers take a pre-release only if nothing else fits.
+    matching(versions, requirement) {
+      const rank = ({ version }: UpstreamVersion) => Number(PEP_440.isPrerelease(version as Version))
+      return versions
+        .filter(({ version }) => requirement === '*' || matchesSpecifier(requirement, version))
+        .sort((one, other) => rank(one) - rank(other))
+    },
   },
 }
 
@@ -187,6 +203,14 @@ function crateDependency(each: Fields): Declared {
       ? { withoutUpstream: 'from crates.io directly' }
       : registry !== '' && { elsewhere: `from the registry ${registry}` }),
   }
+}
+
+/** @param text what follows the name (PEP 508), such as `[socks]>=2; extra == "net"` */
+function pythonDependency(name: string, text: string): Declared {
+  const [, extras, wanted = '', marker] = /^\s*(\[[^\]]*\])?([^;]*)(?:;(.*))?/s.exec(text) ?? []
+  const requirement = wanted.replace(/[()]/g, '').trim() || '*'
+  const notes = [extras, marker?.trim()].flatMap((note) => note || [])
+  return { name, requirement, notes, ...(requirement.startsWith('@') && { elsewhere: 'from that URL' }) }
 }
 
 function textsIn(value: unknown): NamedText[] {

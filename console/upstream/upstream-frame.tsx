@@ -112,7 +112,10 @@ export function UpstreamFrame({
               Versions <span class="soft number">{versions.length}</span>
             </Link>
             <Link to={place('dependencies')} current={part === 'dependencies'}>
-              Dependencies <span class="soft number">{needed.length}</span>
+              Dependencies{' '}
+              {UPSTREAM_FORMATS[of.protocol].listsDependencies?.(manifest) !== false && (
+                <span class="soft number">{needed.length}</span>
+              )}
             </Link>
           </nav>
         </header>

@@ -75,7 +75,14 @@ export async function upstreamPageOr(
       const sources = await readSources(caller, of.protocol, declared, { demand, settings })
       return (
         <UpstreamFrame data={data} part="dependencies">
-          <DependencyTables protocol={of.protocol} sources={sources} rules={rules} />
+          {UPSTREAM_FORMATS[of.protocol].listsDependencies?.(data.manifest) === false ? (
+            <p class="soft">
+              The upstream does not list dependencies. They are shown after somebody has installed this
+              version.
+            </p>
+          ) : (
+            <DependencyTables protocol={of.protocol} sources={sources} rules={rules} />
+          )}
         </UpstreamFrame>
       )
     }

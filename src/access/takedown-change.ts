@@ -7,8 +7,7 @@ import {
   parsePackageRef,
   withVersionText,
 } from '../model/package-id.js'
-import type { UpstreamVersionId } from '../model/upstream-package.js'
-import { parseVersion } from '../model/version.js'
+import { type UpstreamVersionId, upstreamVersionsOf } from '../model/upstream-package.js'
 import type { JsonFields } from './json-fields.js'
 import { isUpstreamPackageName } from './upstream-names.js'
 
@@ -53,9 +52,9 @@ export function readTarget(fields: JsonFields): TakedownTarget {
     const ref = parsePackageRef(name, 'arguments.package', fields.namespaceRule)
     return withVersionText(ref, fields.text('version'), 'arguments.version')
   }
-  const version = parseVersion(fields.text('version'), 'arguments.version')
   const protocol = fields.oneOf('upstream', PACKAGE_MANAGERS)
   if (!isUpstreamPackageName(protocol, name)) throw fields.refused('package', `is no name of ${protocol}`)
+  const version = upstreamVersionsOf({ protocol, name }).parse(fields.text('version'), 'arguments.version')
   return { protocol, name: FORMATS[protocol].canonicalName(name), version }
 }
 

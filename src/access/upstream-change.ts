@@ -8,8 +8,8 @@ import {
   type CacheLimit,
   type NamePattern,
   toArchiveOrigins,
-  toNamePattern,
   toUpstreamName,
+  toUpstreamPattern,
   toUpstreamUrl,
   type Upstream,
   type UpstreamDemand,
@@ -108,7 +108,10 @@ export function readUpstreamChange(action: UpstreamChange['action'], fields: Jso
     case 'releaseNames':
     case 'pinUpstreamPackages':
     case 'unpinUpstreamPackages':
-      return { action, packages: toNamePattern(fields.text('packages'), 'arguments.packages') }
+      return {
+        action,
+        packages: toUpstreamPattern(fields.text('packages'), 'arguments.packages', fields.namespaceRule),
+      }
     case 'setUpstreamCacheLimit':
       return {
         action,
@@ -123,7 +126,7 @@ export function readUpstreamChange(action: UpstreamChange['action'], fields: Jso
           fields.optionalText('protocol') === undefined
             ? undefined
             : fields.oneOf('protocol', PACKAGE_MANAGERS),
-        packages: toNamePattern(fields.text('packages'), 'arguments.packages'),
+        packages: toUpstreamPattern(fields.text('packages'), 'arguments.packages', fields.namespaceRule),
         versions: optionalShort(fields, 'versions'),
         demand: readDemand(fields),
         comment: optionalShort(fields, 'comment'),
@@ -164,7 +167,7 @@ function readDemand(fields: JsonFields): UpstreamDemand {
 function readPatterns(fields: JsonFields): readonly NamePattern[] {
   const texts = fields.text('packages').split(',')
   if (texts.length <= LIMITS.upstreamPatternsMax)
-    return texts.map((text) => toNamePattern(text, 'arguments.packages'))
+    return texts.map((text) => toUpstreamPattern(text, 'arguments.packages', fields.namespaceRule))
   throw new MarketplaceError({
     reason: 'LIMIT_EXCEEDED',
     field: 'arguments.packages',

@@ -1,7 +1,10 @@
 import { FORMATS } from '../format/format.js'
+import { prefixOf } from '../model/name-prefix.js'
 import { foldName } from '../model/package-id.js'
-import type { UpstreamProtocol } from '../model/upstream-package.js'
+import type { UpstreamProtocol, UpstreamVersionId } from '../model/upstream-package.js'
 import type { NamePattern, Upstream } from './upstream.js'
+
+type Named = Omit<UpstreamVersionId, 'version'>
 
 /** npm allows the most. */
 const NAME_LENGTH_MAX = 214
@@ -16,9 +19,30 @@ export function fits(pattern: NamePattern, name: string): boolean {
   return matches(foldName(pattern), foldName(name))
 }
 
-/** As {@link fits}, for a pattern that allows something: it must not admit another package with a similar name. */
-export function fitsExactly(protocol: UpstreamProtocol, pattern: NamePattern, name: string): boolean {
-  return FORMATS[protocol].hasSimilarNames ? matches(pattern, name) : fits(pattern, name)
+/** As {@link fits}, for the package of an upstream. A pattern such as `pypi:acme-*` stands only for names of that format. */
+export function covers(pattern: NamePattern, { protocol, name }: Named): boolean {
+  return matches(formOf(protocol, pattern), formOf(protocol, name))
+}
+
+/** As {@link covers}, for a pattern that allows something: it must not admit another package with a similar name. */
+export function coversExactly(pattern: NamePattern, of: Named): boolean {
+  return FORMATS[of.protocol].hasSimilarNames ? matches(pattern, of.name) : covers(pattern, of)
+}
+
+/** Returns the pattern for just this package: `lodash`, `pypi:requests`. */
+export function patternFor({ protocol, name }: Named): string {
+  return prefixFor(protocol) + name
+}
+
+function prefixFor(protocol: UpstreamProtocol): string {
+  return prefixOf(FORMATS[protocol].qualifiedName('')) ?? ''
+}
+
+/** Returns the form in which the names and patterns of a format are compared. */
+function formOf(protocol: UpstreamProtocol, text: string): string {
+  const prefix = prefixFor(protocol)
+  if (prefix === '') return foldName(text)
+  return FORMATS[protocol].canonicalName(text.startsWith(prefix) ? text.slice(prefix.length) : text)
 }
 
 function matches(pattern: string, name: string): boolean {
@@ -26,8 +50,8 @@ function matches(pattern: string, name: string): boolean {
 }
 
 /** Whether a name is reserved for this registry, and never asked for outside. */
-export function isReserved(reserved: readonly NamePattern[], name: string): boolean {
-  return reserved.some((pattern) => fits(pattern, name))
+export function isReserved(reserved: readonly NamePattern[], of: Named): boolean {
+  return reserved.some((pattern) => covers(pattern, of))
 }
 
 /** Returns the upstream that is asked for a name: only one ever is, the one whose pattern is longest. */
@@ -37,7 +61,10 @@ export function upstreamFor<T extends Upstream>(
   name: string,
 ): T | undefined {
   const lengthOf = ({ packages }: T) =>
-    Math.max(-1, ...packages.filter((pattern) => fits(pattern, name)).map(({ length }) => length))
+    Math.max(
+      -1,
+      ...packages.map((each) => (covers(each, { protocol, name }) ? formOf(protocol, each).length : -1)),
+    )
   let best: T | undefined
   for (const each of upstreams) {
     if (each.protocol !== protocol || lengthOf(each) < 0) continue

@@ -1,4 +1,6 @@
 import { MarketplaceError } from '../model/error.js'
+import { prefixOf } from '../model/name-prefix.js'
+import { type NamespaceRule, toFirstNamespace } from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
 
@@ -7,7 +9,7 @@ import type { UpstreamProtocol } from '../model/upstream-package.js'
 /** Names an upstream or a rule. Made by {@link toUpstreamName} only. */
 export type UpstreamName = string & { readonly __brand: 'UpstreamName' }
 
-/** A name such as `lodash` or `@types/node`, or the begin of many, such as `@types/*`. Made by {@link toNamePattern} only. */
+/** A name such as `lodash` or `@types/node`, or the begin of many, such as `@types/*`. Made by {@link toNamePattern} and {@link toUpstreamPattern} only. */
 export type NamePattern = string & { readonly __brand: 'NamePattern' }
 
 /** A registry behind this one. */
@@ -38,7 +40,7 @@ export interface UpstreamRule {
   /** Absent: all. */
   readonly protocol?: UpstreamProtocol | undefined
   readonly packages: NamePattern
-  /** A requirement in npm's grammar, such as `<1.2.3`. Absent: all versions. */
+  /** A requirement in npm's grammar, such as `<1.2.3`; for Python packages that of PEP 440. Absent: all versions. */
   readonly versions?: string | undefined
   readonly demand: UpstreamDemand
   /** Why the rule is there. Shown to people whom it stops. */
@@ -83,6 +85,12 @@ export function toNamePattern(text: string, field = 'packages'): NamePattern {
     message: `${quoted(text)} stands for no packages`,
     help: 'use a name such as `lodash` or `@types/node`, or the begin of many with a star, such as `@types/*`',
   })
+}
+
+/** As {@link toNamePattern}, and also `pypi:acme-*`, unless the cluster version has the first rule for namespaces. @throws INVALID_NAME */
+export function toUpstreamPattern(text: string, field: string, rule?: NamespaceRule): NamePattern {
+  const prefix = rule === toFirstNamespace || text.includes('@') ? '' : (prefixOf(text) ?? '')
+  return (prefix + toNamePattern(text.slice(prefix.length), field)) as NamePattern
 }
 
 /** @throws INVALID_ARGUMENT */

@@ -1,5 +1,6 @@
 import { hasNpmName, managerOf } from '../format/format.js'
 import { MarketplaceError } from '../model/error.js'
+import { prefixOf } from '../model/name-prefix.js'
 import { type PackageRef, parsePackageRef } from '../model/package-id.js'
 import type { SharedName } from '../model/upstream-package.js'
 import type { MarketplaceClient } from './marketplace-client.js'
@@ -61,7 +62,9 @@ function warningOf(first: SharedName, names: readonly string[]): string {
   const name = names.length === 1 ? first.name : 'NAME'
   const ref = parsePackageRef(first.package)
   const flag = hasNpmName(ref) ? '' : ` --${managerOf(ref)}`
-  const confirm = isReserved ? '' : `confirm that with \`ggen-market upstream reserve ${name}\`, or `
+  const confirm = isReserved
+    ? ''
+    : `confirm that with \`ggen-market upstream reserve ${prefixOf(ref.name) ?? ''}${name}\`, or `
   return (
     `${names.slice(0, NAMED_MAX).join(', ')}${more}: a package here hides ${what}. ` +
     `An admin can ${confirm}undo it with \`ggen-market upstream unhide ${name}${flag}\``

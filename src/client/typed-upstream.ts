@@ -3,31 +3,36 @@ import {
   type CacheLimit,
   type NamePattern,
   toArchiveOrigins,
-  toNamePattern,
   toUpstreamName,
+  toUpstreamPattern,
   toUpstreamUrl,
   type Upstream,
   type UpstreamDemand,
   type UpstreamRule,
 } from '../access/upstream.js'
-import { FORMATS, managerOf } from '../format/format.js'
+import { FORMATS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { withoutCredentials } from '../model/address.js'
 import { parseByteSize } from '../model/byte-size.js'
 import { MarketplaceError } from '../model/error.js'
+import { prefixOf } from '../model/name-prefix.js'
+import { ruleSpecifiers } from '../model/pep440-specifier.js'
+import { normalPattern } from '../model/prefix-scope.js'
 import { quoted } from '../model/quoted.js'
 import { typedNamespace } from '../model/typed-namespace.js'
 import { checkedLicense } from './typed-policy.js'
 
+/** Flags such as `--cargo`. */
+export type FormatFlags = Readonly<Partial<Record<PackageManager, boolean>>>
+
 /** An upstream as people type it into a command or a form. */
-export interface UpstreamOptions {
-  readonly cargo?: boolean
+export interface UpstreamOptions extends FormatFlags {
   readonly packages: string
   readonly privateNetwork?: boolean
   readonly archiveHost?: string | undefined
 }
 
 /** The same for a rule. */
-export interface RuleOptions {
+export interface RuleOptions extends FormatFlags {
   readonly packages: string
   readonly versions?: string | undefined
   readonly minAge?: string
@@ -35,8 +40,6 @@ export interface RuleOptions {
   readonly block?: boolean
   readonly allow?: boolean
   readonly comment?: string | undefined
-  readonly npm?: boolean
-  readonly cargo?: boolean
 }
 
 /** @throws INVALID_NAME, INVALID_ARGUMENT, LIMIT_EXCEEDED */
@@ -44,7 +47,7 @@ export function readUpstream(name: string, url: string, options: UpstreamOptions
   const mayBePrivate = options.privateNetwork === true
   return {
     upstream: toUpstreamName(name, 'NAME'),
-    protocol: options.cargo === true ? 'cargo' : 'npm',
+    protocol: formatIn(options),
     url: toUpstreamUrl(addressIn(url), mayBePrivate, 'URL'),
     packages: options.packages.split(',').map((each) => parsePatternArgument(each.trim(), '--packages')),
     mayBePrivate,
@@ -68,11 +71,18 @@ export function isUpstreamToken(token: string): boolean {
 
 /** @throws INVALID_NAME, INVALID_ARGUMENT, INVALID_REQUIREMENT */
 export function readUpstreamRule(name: string, options: RuleOptions): UpstreamRule {
+  const named = PACKAGE_MANAGERS.filter((id) => options[id] === true)
+  // `--npm --cargo` has always meant all formats.
+  const protocol =
+    named.length > 1 && named.every((id) => FORMATS[id].files === undefined)
+      ? undefined
+      : flaggedFormat(options)
   return {
     rule: toUpstreamName(name, 'NAME'),
-    protocol: protocolOf(options),
+    protocol,
     packages: parsePatternArgument(options.packages, '--packages'),
-    versions: options.versions && checkedRange(options.versions),
+    versions:
+      options.versions && checkedRange(options.versions, protocol ?? managerOf({ name: options.packages })),
     demand: demandOf(options),
     comment: options.comment,
   }
@@ -100,7 +110,8 @@ export function parsePatternArgument(text: string, field: string): NamePattern {
   // Patterns name crates without their namespace, so `crates/` would silently match none of them.
   const isScope =
     namespace !== undefined && (FORMATS[managerOf({ namespace })].hasScopes || text.startsWith('@'))
-  return toNamePattern(isScope ? `@${namespace}/*` : text, field)
+  const pattern = toUpstreamPattern(isScope ? `@${namespace}/*` : text, field)
+  return (normalPattern(pattern) ?? pattern) as NamePattern
 }
 
 /** Returns the address of an upstream as it is signed. @throws INVALID_ARGUMENT if it has a password, since signed texts are public */
@@ -121,9 +132,26 @@ export function originIn(given: string): string {
   return URL.canParse(address) && /^https?:/i.test(address) ? new URL(address).origin : text
 }
 
-function protocolOf({ npm, cargo }: RuleOptions): 'npm' | 'cargo' | undefined {
-  if (npm === cargo) return undefined
-  return npm === true ? 'npm' : 'cargo'
+/** Returns the format that a flag names, or else that of a name such as `pypi:requests`. Default: npm. @throws INVALID_ARGUMENT */
+export function formatIn(flags: FormatFlags, name = ''): PackageManager {
+  return flaggedFormat(flags) ?? managerOf({ name })
+}
+
+/** Returns the name in a text that may begin with its format. Other spellings of a Python name become the normal one. */
+export function nativeNameIn(protocol: PackageManager, text: string): string {
+  const { files, canonicalName } = FORMATS[protocol]
+  return files === undefined ? text : canonicalName(text.slice(prefixOf(text)?.length))
+}
+
+function flaggedFormat(flags: FormatFlags): PackageManager | undefined {
+  const [first, second] = PACKAGE_MANAGERS.filter((id) => flags[id] === true)
+  if (second === undefined) return first
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: `--${second}`,
+    message: `--${first} and --${second} name two formats`,
+    help: 'use one of them',
+  })
 }
 
 /** @throws INVALID_ARGUMENT unless there is exactly one */
@@ -146,14 +174,28 @@ function demandOf({ minAge, licenses, block, allow }: RuleOptions): UpstreamDema
   })
 }
 
+const SEMVER_RANGE = {
+  isRange: (text: string) => validRange(text, { includePrerelease: true, loose: true }) !== null,
+  help: "use one such as '<1.2.3', or several versions such as '1.0.0 || 1.0.1'. For Python versions, add --pypi",
+}
+const RANGES: Readonly<Record<PackageManager, typeof SEMVER_RANGE>> = {
+  npm: SEMVER_RANGE,
+  cargo: SEMVER_RANGE,
+  pypi: {
+    isRange: (text) => ruleSpecifiers(text) !== undefined,
+    help: "use one such as '>=1.2,<2', or several versions such as '1.0 || 1.0.post1'",
+  },
+}
+
 /** A range that nobody can read would hold back everything. @throws INVALID_REQUIREMENT */
-function checkedRange(text: string): string {
-  if (validRange(text, { includePrerelease: true, loose: true }) !== null) return text
+function checkedRange(text: string, protocol: PackageManager): string {
+  const { isRange, help } = RANGES[protocol]
+  if (isRange(text)) return text
   throw new MarketplaceError({
     reason: 'INVALID_REQUIREMENT',
     field: '--versions',
     message: `--versions ${quoted(text)} is not a range of versions`,
-    help: "use one such as '<1.2.3', or several versions such as '1.0.0 || 1.0.1'",
+    help,
   })
 }
 

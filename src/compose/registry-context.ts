@@ -45,7 +45,7 @@ import type { KeyValueStore } from '../state/key-value-store.js'
 import { LOCAL_NODE } from '../storage/registry-secret.js'
 import { NativeVerifier } from '../trust/native-verifier.js'
 import { UpstreamClient } from '../upstream/upstream-client.js'
-import { DOCUMENT_FUNCTIONS, UpstreamDocuments } from '../upstream/upstream-documents.js'
+import { DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY, UpstreamDocuments } from '../upstream/upstream-documents.js'
 
 /** What the blob store of a registry needs. */
 export interface BlobParts {
@@ -141,7 +141,10 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   closers.add('requests to other servers', () => outbound.close())
   const upstreamClient = new UpstreamClient({ outbound, clock, random, logger, metrics })
   closers.add('retries at upstream registries', () => upstreamClient.close())
-  const thread = closers.use('thread for large documents', new SideThread(DOCUMENT_FUNCTIONS))
+  const thread = closers.use(
+    'thread for large documents',
+    new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY),
+  )
   const plugins = closers.use('plugins', new PluginHost({ logger }))
   const pinnedPlugins = new PinnedPlugins({ state, blobs, plugins, logger })
   closers.add('list of plugins', async () => pinnedPlugins[Symbol.dispose]())

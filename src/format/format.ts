@@ -48,6 +48,13 @@ export interface PackageManagerFormat extends Format {
   authorization(token: string): string
   /** Lists the versions in the document that its registries have for a package. */
   versionsIn(document: string): string[]
+  /** Set if a version has several files. Each is then cached by itself, with its name as `UpstreamVersionId.version`. */
+  readonly files?: {
+    /** Returns the version of a file in normal form; undefined if it is no file of the package. */
+    versionOf(nativeName: string, file: string): string | undefined
+    /** Returns the file that another one was copied out of; undefined for a file of its own. */
+    containerOf(file: string): string | undefined
+  }
 }
 
 export const FORMATS: Readonly<Record<FormatId, Format> & Record<PackageManager, PackageManagerFormat>> = {

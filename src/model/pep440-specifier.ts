@@ -15,6 +15,17 @@ export function isSpecifier(text: string): boolean {
   return !clausesOf(text).includes(undefined)
 }
 
+/** Reads the versions of a rule: specifiers or plain versions, joined by `||`. A blank may stand for a comma. Undefined if one is not valid. */
+export function ruleSpecifiers(text: string): string[] | undefined {
+  const all = text.split('||').map((each) =>
+    each
+      .trim()
+      .replace(/^(?=v?\d)/, '==')
+      .replace(/(?<=[\w*]) +(?=[<>=!~])/g, ','),
+  )
+  return all.every((each) => each !== '' && isSpecifier(each)) ? all : undefined
+}
+
 function clausesOf(specifier: string): (Clause | undefined)[] {
   return specifier
     .split(',')

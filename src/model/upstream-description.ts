@@ -1,7 +1,12 @@
 import type { Digest } from './content-hash.js'
 import { LATEST_TAG } from './tag-name.js'
-import type { Amount, UpstreamProtocol } from './upstream-package.js'
-import { compareVersionParts, splitVersion } from './version.js'
+import {
+  type Amount,
+  type UpstreamProtocol,
+  type UpstreamVersionId,
+  upstreamVersionsOf,
+} from './upstream-package.js'
+import { compareVersionParts, SEMVER, splitVersion, type Version } from './version.js'
 
 /** Why new projects do not get a version. Lock files still get one that is `withdrawn` or `yanked`. */
 export type Hold = 'takedown' | 'malware' | 'rule' | 'withdrawn' | 'yanked'
@@ -59,8 +64,15 @@ export interface CachedPackage {
   readonly cached: Amount
 }
 
-/** Sorts versions, the highest first. Those that nobody can compare come last. */
-export function highestFirst<T extends { readonly version: string }>(versions: readonly T[]): T[] {
+/** Sorts versions, the highest first. Those that nobody can compare come last. @param of default: a package with semver */
+export function highestFirst<T extends { readonly version: string }>(
+  versions: readonly T[],
+  of?: Omit<UpstreamVersionId, 'version'>,
+): T[] {
+  const scheme = of === undefined ? SEMVER : upstreamVersionsOf(of)
+  // In other schemes, only valid versions are listed.
+  if (scheme !== SEMVER)
+    return versions.toSorted((one, other) => scheme.compare(other.version as Version, one.version as Version))
   return versions
     .map((each) => ({ each, parts: splitVersion(each.version) }))
     .sort(({ parts: one }, { parts: other }) =>
@@ -69,6 +81,9 @@ export function highestFirst<T extends { readonly version: string }>(versions: r
     .map(({ each }) => each)
 }
 
+/** In semver, and in the normal form of PEP 440. */
+const PRERELEASE = /^[^+]*(-|a|b|rc|dev)/
+
 /** Returns the version that a new project gets, or else the best one to show. @param versions the highest first */
 export function latestOf<T extends UpstreamVersion>(versions: readonly T[]): T | undefined {
   const tagged = versions.findIndex(({ tags }) => tags.includes(LATEST_TAG))
@@ -76,7 +91,9 @@ export function latestOf<T extends UpstreamVersion>(versions: readonly T[]): T |
   // Authors have not made a higher version the latest, so a lower one takes the place of a held one.
   const free = versions.slice(Math.max(tagged, 0)).filter(isFree)
   return (
-    free.find((each) => each === versions[tagged] || (!each.isDeprecated && !/^[^+]*-/.test(each.version))) ??
+    free.find(
+      (each) => each === versions[tagged] || (!each.isDeprecated && !PRERELEASE.test(each.version)),
+    ) ??
     free[0] ??
     versions.find(isFree) ??
     versions.find(({ hold }) => hold !== 'takedown') ??

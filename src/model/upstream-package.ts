@@ -1,6 +1,8 @@
-import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
+import { FORMATS, PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
 import type { Digest } from './content-hash.js'
+import { versionsOf } from './name-prefix.js'
+import type { Version, VersionScheme } from './version.js'
 
 /** The kind of an upstream registry. It is stored as its position in {@link PACKAGE_MANAGERS}. */
 export type UpstreamProtocol = PackageManager
@@ -10,14 +12,36 @@ export interface UpstreamVersionId {
   readonly protocol: UpstreamProtocol
   /** As the upstream writes it, such as `@types/node`. The rules for names of this registry do not count. */
   readonly name: string
+  /** If versions have several files, what is offered or cached is a file, and this is its name. See {@link releaseOf}. */
   readonly version: string
+}
+
+/** Returns how the versions of an upstream's package are read and compared. */
+export function upstreamVersionsOf({ protocol, name }: Omit<UpstreamVersionId, 'version'>): VersionScheme {
+  return versionsOf({ name: FORMATS[protocol].qualifiedName(name) })
+}
+
+/** Returns the version as people know it: that of a file, and otherwise `version` itself. */
+export function releaseOf({ protocol, name, version }: UpstreamVersionId): string {
+  return FORMATS[protocol].files?.versionOf(name, version) ?? version
+}
+
+/** Returns a text that is equal for all spellings of a version, and for all its files. Apply uses it. */
+export function releaseIdentity(id: UpstreamVersionId): string {
+  return upstreamVersionsOf(id).identity(releaseOf(id) as Version)
+}
+
+/** Returns the wheel that a metadata file was copied out of; undefined for everything else. */
+export function containerOf({ protocol, name, version }: UpstreamVersionId): UpstreamVersionId | undefined {
+  const container = FORMATS[protocol].files?.containerOf(version)
+  return container === undefined ? undefined : { protocol, name, version: container }
 }
 
 /** A version of another registry whose archive is cached here. */
 export interface CachedVersion extends UpstreamVersionId {
   readonly sha256: Digest
   readonly sizeBytes: number
-  /** npm: its part of the document, as JSON, without `dist.tarball`. cargo: its line of the index. */
+  /** npm: its part of the document, as JSON, without `dist.tarball`. cargo: its line of the index. pypi: an `UpstreamFile`. */
   readonly manifest: string
   /** When the upstream published it, if it says so. */
   readonly publishedAtMs?: number | undefined

@@ -6,6 +6,8 @@ export type SideFunction = (modules: SideModules, ...parameters: never[]) => unk
 /** What functions on the thread can use. */
 export interface SideModules {
   readonly zlib: typeof import('node:zlib')
+  /** The functions that the thread was given for this purpose. They use nothing outside themselves. */
+  readonly library?: unknown
 }
 
 interface Pending {
@@ -19,6 +21,7 @@ interface Answer {
   readonly error?: string
 }
 
+type Table = Readonly<Record<string, (...parameters: never[]) => unknown>>
 type Rest<F> = F extends (modules: SideModules, ...rest: infer R) => unknown ? R : never
 type Result<F> = F extends (...all: never[]) => infer R ? R : never
 
@@ -34,7 +37,10 @@ export class SideThread<Functions extends Readonly<Record<string, SideFunction>>
   #worker: Worker | undefined
   #lastId = 0
 
-  constructor(private readonly functions: Functions) {}
+  constructor(
+    private readonly functions: Functions,
+    private readonly library: Table = {},
+  ) {}
 
   /** @throws Error with the message of the function's own error, or if the thread ended */
   run<Name extends keyof Functions & string>(
@@ -55,7 +61,7 @@ export class SideThread<Functions extends Readonly<Record<string, SideFunction>>
 
   #start(): Worker {
     const resourceLimits = { maxOldGenerationSizeMb: HEAP_MIB_MAX }
-    const worker = new Worker(programOf(this.functions), {
+    const worker = new Worker(programOf(this.functions, this.library), {
       eval: true,
       name: 'side-thread',
       execArgv: [],
@@ -83,12 +89,13 @@ export class SideThread<Functions extends Readonly<Record<string, SideFunction>>
   }
 }
 
-function programOf(functions: Readonly<Record<string, SideFunction>>): string {
-  const texts = Object.entries(functions).map(([name, each]) => `${JSON.stringify(name)}: ${each.toString()}`)
+function programOf(functions: Table, library: Table): string {
+  const textOf = (table: Table) =>
+    `{ ${Object.entries(table).map(([name, each]) => `${JSON.stringify(name)}: ${each.toString()}\n`)} }`
   return `'use strict'
 const { parentPort } = require('node:worker_threads')
-const modules = { zlib: require('node:zlib') }
-const functions = { ${texts.join(',\n')} }
+const modules = { zlib: require('node:zlib'), library: ${textOf(library)} }
+const functions = ${textOf(functions)}
 parentPort.on('message', ({ id, name, parameters }) => {
   try {
     parentPort.postMessage({ id, value: functions[name](modules, ...parameters) })

@@ -8,8 +8,8 @@ import { versionsOf } from '../model/name-prefix.js'
 import type { NodeId } from '../model/node-id.js'
 import { foldName, type Namespace, type PackageName, type PackageRef } from '../model/package-id.js'
 import { isPrefixScope } from '../model/prefix-scope.js'
-import type { UpstreamVersionId } from '../model/upstream-package.js'
-import { type Version, versionIdentity } from '../model/version.js'
+import { releaseIdentity, type UpstreamVersionId } from '../model/upstream-package.js'
+import type { Version } from '../model/version.js'
 import { cutBytes } from './byte-pool.js'
 import type { KeyRange } from './key-value-store.js'
 
@@ -94,6 +94,7 @@ const UPSTREAM = {
   cache: 6,
   usesSince: 7,
   pauses: 8,
+  files: 9,
 } as const
 /** Second byte of the keys in the advisory table; never reused. */
 const ADVISORY = { package: 1, id: 2, import: 3 } as const
@@ -353,6 +354,15 @@ export const keys = {
   /** A version of another registry that is kept here. */
   upstreamVersion: ({ protocol, name, version }: UpstreamVersionId) =>
     builder.of(TABLE.upstream).byte(UPSTREAM.version).text(protocol).text(name).text(version).finish(),
+  /** The files of such a version that were ever kept. */
+  upstreamFiles: (id: UpstreamVersionId) =>
+    builder
+      .of(TABLE.upstream)
+      .byte(UPSTREAM.files)
+      .text(id.protocol)
+      .text(id.name)
+      .text(releaseIdentity(id))
+      .finish(),
   upstreamNpmKeys: () => builder.of(TABLE.upstream).byte(UPSTREAM.npmKeys).finish(),
   /** Limit and pins of the cache; the day since which uses are recorded; upstreams for which eviction is paused. */
   upstreamCache: (record: 'cache' | 'usesSince' | 'pauses') =>
@@ -396,12 +406,8 @@ export const keys = {
       .text(foldName(name))
       .text(versionsOf({ name }).identity(version))
       .finish(),
-  upstreamTakedown: ({ protocol, name, version }: UpstreamVersionId) =>
-    takedowns(TAKEDOWN.upstream)
-      .text(protocol)
-      .text(name)
-      .text(versionIdentity(version as Version))
-      .finish(),
+  upstreamTakedown: (id: UpstreamVersionId) =>
+    takedowns(TAKEDOWN.upstream).text(id.protocol).text(id.name).text(releaseIdentity(id)).finish(),
   blobTakedown: (digest: Digest) => takedowns(TAKEDOWN.blob).raw(hexToBytes(digest)).finish(),
   chain: (slot: number) => builder.of(TABLE.chain).byte(slot).finish(),
 } as const

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 
 /** Strongest first. */
-const ALGORITHMS = ['sha512', 'sha384', 'sha256', 'sha1'] as const
+const ALGORITHMS = ['sha512', 'sha384', 'sha256', 'sha1', 'md5'] as const
 
 /** A hash that an archive must have. */
 export interface ExpectedHash {
@@ -11,11 +11,11 @@ export interface ExpectedHash {
 }
 
 /** Returns the strongest hash in a text such as `sha512-… sha1-…` (Subresource Integrity); undefined if there is none that counts. */
-export function strongestHash(integrity: string): ExpectedHash | undefined {
+export function strongestHash(integrity: string, takesMd5 = false): ExpectedHash | undefined {
   const given = integrity.split(/\s+/).map((part) => /^([a-z0-9]+)-([A-Za-z0-9+/]+=*)/.exec(part))
   for (const algorithm of ALGORITHMS) {
     const value = given.find((found) => found?.[1] === algorithm)?.[2]
-    if (value !== undefined) return { algorithm, value }
+    if (value !== undefined && (takesMd5 || algorithm !== 'md5')) return { algorithm, value }
   }
   return undefined
 }

@@ -5,6 +5,8 @@ import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
 import { hashInManifest } from './integrity.js'
 import type { Source } from './npm-document.js'
 import { pingNpm } from './npm-ping.js'
+import { SIMPLE_ACCEPT } from './pypi-page.js'
+import { probeSimpleIndex } from './pypi-probe.js'
 import type { ReachedUpstream, UpstreamClient, UpstreamRequest } from './upstream-client.js'
 import type { DocumentParts } from './upstream-documents.js'
 import type { UpstreamFailure } from './upstream-failure.js'
@@ -16,7 +18,7 @@ interface UpstreamAdapter {
   /** Media type of a document. */
   readonly accept: string
   /** The functions of the side thread that read a document, and that shrink it for callers that take no large answers. */
-  readonly read: 'readNpmDocument' | 'readIndexDocument'
+  readonly read: 'readNpmDocument' | 'readIndexDocument' | 'readPypiDocument'
   readonly reduce: 'reduceNpmDocument' | undefined
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
   sourceOf(
@@ -28,6 +30,8 @@ interface UpstreamAdapter {
   hashIn(manifest: string): string
   /** Returns the name in a `Source.manifest`, if it can differ from the one that was asked for. */
   spellingIn?(manifest: string): string
+  /** Whether a file needs no hash, or only MD5. Its first content then counts. */
+  readonly takesWeakHashes?: true
   readonly licenseIn: 'document' | 'archive'
   /** Whether the registries list keys at `/-/npm/v1/keys`. */
   readonly hasNpmKeys: boolean
@@ -74,5 +78,19 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
     // cargo needs a list also with a lock file.
     listsCachedAfter: (kind) => kind !== 'throttled',
     probe: (...all) => readCargoSettings(...all).then(() => undefined),
+  },
+  pypi: {
+    pathOf: (name) => `${name}/`,
+    accept: SIMPLE_ACCEPT,
+    read: 'readPypiDocument',
+    reduce: undefined,
+    sourceOf: ({ thread }, document, file) => thread.run('findPypiSource', document, file),
+    hashIn: (file) => JSON.parse(file).hash,
+    takesWeakHashes: true,
+    licenseIn: 'archive',
+    hasNpmKeys: false,
+    // pip needs a list also for pinned versions.
+    listsCachedAfter: (kind) => kind !== 'throttled' && kind !== 'unusable',
+    probe: probeSimpleIndex,
   },
 }

@@ -125,6 +125,17 @@ test('closing ends a backoff', async () => {
   expect([script.clock.monotonicMs(), script.clock.pending]).toEqual([1_000, 0])
 })
 
+test('a Python index gets its token with Basic, and the public host of its files gets none', async () => {
+  const script = scripted({ body: 'found' })
+  const upstream = { ...UPSTREAM, protocol: 'pypi', token: 'secret' } as const
+  for (const url of ['/simple/demo/', 'https://files.example.org/demo-1.zip'])
+    await get(script, url, upstream)
+  expect(script.requests.map(({ headers }) => headers?.authorization)).toEqual([
+    `Basic ${btoa('__token__:secret')}`,
+    undefined,
+  ])
+})
+
 test('a server that an admin has named for archives may be private, and gets the token unless a redirect leads there', async () => {
   const store = 'http://store.example.org:9000'
   const upstream = { ...UPSTREAM, token: 'Basic YTpi', archiveOrigins: [store] }

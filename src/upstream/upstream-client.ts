@@ -48,7 +48,10 @@ export interface UpstreamRequest {
 }
 
 /** An answer that is no redirect and asks for no retry. Its body throws UPSTREAM_FAILED if it breaks off. */
-export type UpstreamResponse = Omit<OutboundStream, 'close'>
+export interface UpstreamResponse extends Omit<OutboundStream, 'close'> {
+  /** After redirects. */
+  readonly url: string
+}
 
 export interface UpstreamClientParts extends Omit<Runtime, 'random'> {
   readonly outbound: Pick<Outbound, 'open'>
@@ -150,21 +153,24 @@ export class UpstreamClient {
     request: UpstreamRequest,
     read: (response: UpstreamResponse) => Promise<T>,
   ): Promise<T> {
-    const { status, headers, body, close } = await this.#follow(upstream, request)
+    const { url, status, headers, body, close } = await this.#follow(upstream, request)
     try {
       const why = `it answers with status ${status}`
       const waitMs = retryAfterMs(headers, this.parts.clock.wallMs())
       if (status === 429 || (status >= 500 && waitMs !== undefined))
         throw new UpstreamFailure(upstream, why, { kind: 'throttled', ...(waitMs && { waitMs }) })
       if (status === 408 || status >= 500) throw new UpstreamFailure(upstream, why, { kind: 'serverError' })
-      return await read({ status, headers, body: this.#watched(upstream, body, request.silenceMs) })
+      return await read({ url, status, headers, body: this.#watched(upstream, body, request.silenceMs) })
     } finally {
       close()
     }
   }
 
   /** Private addresses are allowed only at servers that an admin has named. A redirect never takes the token to another server. */
-  async #follow(upstream: ReachedUpstream, request: UpstreamRequest): Promise<OutboundStream> {
+  async #follow(
+    upstream: ReachedUpstream,
+    request: UpstreamRequest,
+  ): Promise<OutboundStream & UpstreamResponse> {
     const first = withSchemeOf(upstream.url, request.url)
     let url = first
     for (let redirects = 0; redirects <= UPSTREAM_LIMITS.redirectsMax; redirects++) {
@@ -183,7 +189,8 @@ export class UpstreamClient {
         .catch((error: unknown) => Promise.reject(failureOf(upstream, error, isOwn)))
       const { status, headers } = answer
       const { location } = headers
-      if (status < 300 || status === 304 || status >= 400 || typeof location !== 'string') return answer
+      if (status < 300 || status === 304 || status >= 400 || typeof location !== 'string')
+        return { ...answer, url }
       answer.close()
       url = URL.canParse(location, url) ? new URL(location, url).href : location
     }

@@ -4,6 +4,8 @@ import type { SideThread } from '../runtime/side-thread.js'
 import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
 import { findIndexSource, readIndexDocument } from './index-document.js'
 import { findNpmSource, type ReadDocument, readNpmDocument } from './npm-document.js'
+import { findPypiSource, readPypiDocument } from './pypi-document.js'
+import { readSimplePage } from './pypi-page.js'
 import { reduceNpmDocument } from './reduced-document.js'
 import { UPSTREAM_ADAPTERS } from './upstream-adapter.js'
 import { type ReachedUpstream, readBody, type UpstreamClient } from './upstream-client.js'
@@ -13,10 +15,15 @@ import { UpstreamFailure, unexpectedStatus } from './upstream-failure.js'
 export const DOCUMENT_FUNCTIONS = {
   readNpmDocument,
   readIndexDocument,
+  readPypiDocument,
   findNpmSource,
   findIndexSource,
+  findPypiSource,
   reduceNpmDocument,
 } as const
+
+/** What those functions call. */
+export const DOCUMENT_LIBRARY = { readSimplePage } as const
 
 export const DOCUMENT_LIMITS = {
   /** A document is used for this long before the upstream is asked whether it is still right. */
@@ -198,8 +205,9 @@ export class UpstreamDocuments {
       if (status !== 200) throw unexpectedStatus(upstream, name, status)
       const body = await readBody(upstream, response, DOCUMENT_LIMITS.bodyBytesMax)
       const encoding = String(headers['content-encoding'] ?? 'identity')
+      const page = { url: response.url, type: String(headers['content-type']) }
       const document = await this.parts.thread
-        .run(read, body, encoding, name, DOCUMENT_LIMITS.textBytesMax)
+        .run(read, body, encoding, name, DOCUMENT_LIMITS.textBytesMax, page)
         .catch((cause: Error) => {
           const why = `asked for ${name}, it gives an answer of no use: ${cause.message}`
           throw new UpstreamFailure(upstream, why, { cause })

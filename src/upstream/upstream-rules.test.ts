@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest'
-import { toNamePattern, toUpstreamName, type UpstreamDemand, type UpstreamRule } from '../access/upstream.js'
+import {
+  toNamePattern,
+  toUpstreamName,
+  toUpstreamPattern,
+  type UpstreamDemand,
+  type UpstreamRule,
+} from '../access/upstream.js'
 import { isReserved, upstreamFor } from '../access/upstream-names.js'
 import type { PackageAdvisory } from '../model/advisory.js'
 import { isLicensed, isMalware, verdictOn } from './upstream-rules.js'
@@ -17,9 +23,9 @@ function refusing(rules: readonly UpstreamRule[], version: string, more = {}): s
 test('a reserved pattern also stands for names that look alike', () => {
   const reserved = ['@acme/*', 'acme-*', 'zlib'].map((text) => toNamePattern(text))
   for (const name of ['@acme/web', '@ACME/x', 'acme_tools', 'Acme-web', 'ZLib'])
-    expect([name, isReserved(reserved, name)]).toEqual([name, true])
+    expect([name, isReserved(reserved, { protocol: 'npm', name: name })]).toEqual([name, true])
   for (const name of ['acme', '@acmes/web', 'zlib2'])
-    expect([name, isReserved(reserved, name)]).toEqual([name, false])
+    expect([name, isReserved(reserved, { protocol: 'npm', name: name })]).toEqual([name, false])
 })
 
 test('one upstream is asked for a name: the one with the longest pattern, of the same kind', () => {
@@ -127,4 +133,17 @@ test('a rule blocks similar names too, but allows them only where they are the s
     false,
     false,
   ])
+})
+
+test('a pattern matches Python names in their normal form, and one with a format matches no other', () => {
+  const reservedBy = (pattern: string, name: string) =>
+    (['npm', 'cargo', 'pypi'] as const).filter((protocol) =>
+      isReserved([toUpstreamPattern(pattern, 'name')], { protocol, name }),
+    )
+  expect(reservedBy('Acme_*', 'acme-web')).toEqual(['npm', 'cargo', 'pypi'])
+  for (const pattern of ['acme.*', 'acme--web', 'pypi:Acme._*', 'pypi:*'])
+    expect(reservedBy(pattern, 'acme-web')).toEqual(['pypi'])
+  expect(reservedBy('pypi:acme.*', 'acmeweb')).toEqual([])
+  for (const wrong of ['pypi:', 'pypi:@acme/*', 'npm:acme'])
+    expect(() => reservedBy(wrong, 'a')).toThrow('stands for no packages')
 })

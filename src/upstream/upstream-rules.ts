@@ -1,12 +1,12 @@
-import semver from 'semver'
 import satisfiesLicenses from 'spdx-satisfies'
 import type { UpstreamRule } from '../access/upstream.js'
-import { fits, fitsExactly } from '../access/upstream-names.js'
+import { covers, coversExactly } from '../access/upstream-names.js'
 import { FORMATS } from '../format/format.js'
 import { affects, type PackageAdvisory } from '../model/advisory.js'
 import { quietly } from '../model/quietly.js'
-import type { UpstreamProtocol } from '../model/upstream-package.js'
+import { releaseOf, type UpstreamProtocol } from '../model/upstream-package.js'
 import type { OfferedVersion } from './npm-document.js'
+import { VERSION_RANGES } from './version-ranges.js'
 
 const DAY_MS = 86_400_000
 
@@ -36,18 +36,21 @@ export function verdictOn(
   nowMs: number,
   advisories: readonly PackageAdvisory[] = [],
 ): Verdict {
+  const ranges = VERSION_RANGES[protocol]
+  // Most packages have no rule about versions, and thousands of files.
+  const version = () => releaseOf({ protocol, name, version: offered.version })
   const own = rules.filter(
-    (rule) =>
-      (rule.protocol ?? protocol) === protocol &&
-      (rule.demand.kind === 'allow'
-        ? fitsExactly(protocol, rule.packages, name)
-        : fits(rule.packages, name)) &&
-      (rule.versions === undefined || isWithin(offered.version, rule.versions, rule.demand.kind === 'allow')),
+    ({ demand, packages, versions, protocol: only = protocol }) =>
+      only === protocol &&
+      (demand.kind === 'allow' ? coversExactly : covers)(packages, { protocol, name }) &&
+      // If nobody can read the range, every version counts: a rule must not overlook one.
+      (versions === undefined || (ranges.includes(versions, version()) ?? demand.kind !== 'allow')),
   )
   const allowing = own.filter(({ demand }) => demand.kind === 'allow')
-  const malware = advisories.find((each) => affects(each, offered.version, FORMATS[protocol].osvEcosystem))
+  const malware = advisories.find((each) => affects(each, version(), FORMATS[protocol].osvEcosystem))
   const isExcepted = allowing.some(
-    ({ packages, versions }) => !packages.endsWith('*') && versions === offered.version,
+    ({ packages, versions }) =>
+      !packages.endsWith('*') && versions !== undefined && ranges.isOnly(versions, version()),
   )
   if (malware !== undefined && !isExcepted) return { isAllowed: false, malware }
   if (allowing.length > 0) return { isAllowed: true }
@@ -55,14 +58,6 @@ export function verdictOn(
   // Somebody had a reason to name this version.
   const refusedBy = refusing.find(({ demand }) => demand.kind === 'block') ?? refusing[0]
   return { isAllowed: false, ...(refusedBy && { refusedBy }) }
-}
-
-/** Pre-releases count like all others, and so does every version if nobody can read the range: a rule must not overlook one. */
-function isWithin(version: string, range: string, isAllowing: boolean): boolean {
-  if (version === range) return true
-  const options = { includePrerelease: true, loose: true }
-  if (semver.validRange(range, options) === null) return !isAllowing
-  return semver.satisfies(version, range, options)
 }
 
 function meets({ demand }: UpstreamRule, { publishedAtMs, license }: OfferedVersion, nowMs: number): boolean {

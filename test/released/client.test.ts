@@ -340,8 +340,15 @@ test('its command line claims a registry, makes it private, and manages it', asy
     ['access', 'grant', 'ada', 'publisher', '@dot.ted'],
     ['cluster', 'quota', '@dot.ted', '--versions', '5'],
     ['policy', 'set', '@dot.ted', '--purge-prereleases', '90d'],
+    ['upstream', 'add', 'pypi', `http://${cluster.endpoints[0]}/simple`, '--pypi', '--private-network'],
+    ['upstream', 'reserve', 'pypi:acme-*'],
+    ['upstream', 'rule', 'old', '--pypi', '--packages', 'pypi:six', '--versions', '<1,!=0.9.*', '--block'],
   ])
     await done(runCommand(args, place()))
+  expect(await oldCommand('upstream', 'list')).toMatchObject({
+    upstreams: [{ protocol: 'pypi' }],
+    rules: [{ name: 'old' }],
+  })
   await oldCommand('token', 'create', 'ci')
   expect(await oldCommand('whoami')).toMatchObject({ account: 'ada' })
   await oldCommand('yank', 'inner/kit@1.0.0')

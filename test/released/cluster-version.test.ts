@@ -135,6 +135,37 @@ test('prefixes and names with a format are refused in every scope as the release
   expect(await written(machines, log.entries)).toEqual(await written(releasedMachines, log.entries))
 })
 
+test('Python upstreams, their rules and their patterns are refused as the release refuses them, and accepted at version 4', async () => {
+  const upstream = {
+    action: 'setUpstream',
+    upstream: 'pypi',
+    url: 'https://pypi.org/simple',
+    packages: ['*'],
+  }
+  const rule = { action: 'setUpstreamRule', rule: 'bad', packages: '*', demand: { kind: 'block' } }
+  const signed = [
+    ...['pypi', 'maven'].flatMap((protocol) => [upstream, rule].map((each) => ({ ...each, protocol }))),
+    { ...upstream, protocol: 'npm', packages: ['pypi:acme-*'] },
+    { ...rule, packages: 'pypi:acme' },
+    { action: 'reserveNames', packages: 'pypi:acme-*' },
+    { action: 'takedown', target: { protocol: 'pypi', name: 'demo', version: '1.0' }, reason: 'secret' },
+  ] as AccessChange[]
+  const logAt = (version: number) => {
+    const log = new Log().configuration().command(raise(version))
+    log.command(access(changes.claim('anna'), 'anna', { request: 1 }))
+    for (const [at, change] of signed.entries()) log.command(access(change, 'anna', { request: 2 + at }))
+    return log.entries
+  }
+  const refusals = async (version: number) =>
+    (await machines.StateMachine.open(new MemoryKeyValueStore()))
+      .apply(logAt(version))
+      .results.filter(({ result }) => result?.type === 'refused')
+  expect(await refusals(RELEASED_VERSION)).toHaveLength(signed.length)
+  expect(await refusals(CLUSTER_VERSION)).toHaveLength(2)
+  const entries = logAt(RELEASED_VERSION)
+  expect(await written(machines, entries)).toEqual(await written(releasedMachines, entries))
+})
+
 test('random logs, with their refusals, give the keys and values that the release writes', async () => {
   await fc.assert(
     fc.asyncProperty(histories, async (history) => {

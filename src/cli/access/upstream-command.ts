@@ -32,6 +32,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .argument('<name>', 'Its name in this registry, such as npmjs')
     .argument('<url>', 'Its address, such as https://registry.npmjs.org or https://index.crates.io')
     .option('--cargo', 'It has crates; the address is that of its sparse index')
+    .option('--pypi', 'It has Python packages; the address is that of its simple index')
     .option('--packages <list>', "Only these names, separated by commas, such as '@types/*'", '*')
     .option('--private-network', 'The address may be in a private network, and use plain HTTP')
     .option('--token-file <file>', 'File with its token, or with a whole header such as `Basic …`')
@@ -45,6 +46,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
       example(
         'upstream add npmjs https://registry.npmjs.org',
         'upstream add crates-io https://index.crates.io --cargo',
+        'upstream add pypi https://pypi.org/simple --pypi',
       ),
     )
     .action((name, url, options, command) => add(context(command), name, url, options))
@@ -59,7 +61,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .argument('<name>', 'Its name, as `upstream list` shows it')
     .addHelpText('after', example('upstream remove npmjs'))
     .action((name, _, command) => remove(context(command), name))
-  const names = 'Names, such as acme-web, or prefixes with a star, such as @acme/*'
+  const names = 'Names, such as acme-web, or prefixes with a star, such as @acme/* or pypi:acme-*'
   upstream
     .command('reserve')
     .description('Never ask upstreams for these names (against dependency confusion)')

@@ -23,6 +23,7 @@ export const addUpstreamRuleCommand: AddCommand = (parent: Command, context) => 
     .option('--comment <text>', 'Why. People see it when the rule stops them')
     .option('--npm', 'Only packages of npm registries')
     .option('--cargo', 'Only crates')
+    .option('--pypi', 'Only Python packages')
     .option('--remove', 'Remove the rule')
     .addHelpText(
       'after',

@@ -1,13 +1,21 @@
 import { gunzipSync } from 'node:zlib'
 import type { ShownUpstreamRule, UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { type FormatFlags, formatIn, nativeNameIn } from '../../client/typed-upstream.js'
 import { ruleLine } from '../../client/upstream-text.js'
 import { FORMATS } from '../../format/format.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import { splitAtVersion } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
-import { EVICTED, type UpstreamProtocol } from '../../model/upstream-package.js'
+import { highestFirst } from '../../model/upstream-description.js'
+import {
+  containerOf,
+  EVICTED,
+  releaseOf,
+  type UpstreamProtocol,
+  type UpstreamVersionId,
+} from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 
@@ -32,17 +40,15 @@ export const addUpstreamShowCommand: AddCommand = (parent, context) => {
     .description('Show which versions of a package the upstreams have, and which rules block some')
     .argument('<package>', 'Name of the package there, optionally with @VERSION')
     .option('--cargo', 'It is a crate')
+    .option('--pypi', 'It is a Python package')
     .addHelpText('after', example('upstream show @types/node', 'upstream show serde@1.0.0 --cargo'))
     .action((name, options, command) => show(context(command), name, options))
 }
 
-async function show(
-  context: CommandContext,
-  text: string,
-  options: { readonly cargo?: boolean },
-): Promise<void> {
-  const protocol = options.cargo === true ? 'cargo' : 'npm'
-  const { ref: name, rest: version } = splitAtVersion(text)
+async function show(context: CommandContext, text: string, options: FormatFlags): Promise<void> {
+  const { ref: typed, rest: version } = splitAtVersion(text)
+  const protocol = formatIn(options, typed)
+  const name = nativeNameIn(protocol, typed)
   const { found, rules } = await context.withCluster(async (client) => {
     if (await isOwn(client, protocol, name)) throw ownPackage(name)
     const { upstreams } = client
@@ -50,7 +56,7 @@ async function show(
     return { found, rules }
   })
   if (found === undefined) return
-  const states = statesOf(found, protocol)
+  const states = byRelease({ protocol, name }, statesOf(found, protocol))
   const { stale, failure, document } = found
   const left = document === undefined ? 'Only the cached versions are listed' : 'This is its last answer'
   const notes = stale ? [`${failure ?? 'no other registry answers for this name'}. ${left}.`] : []
@@ -60,7 +66,7 @@ async function show(
       ...overview(name, states, rules),
     ])
   const state = states.find((each) => each.version === version)
-  if (state === undefined) throw unknownVersion(name, version)
+  if (state === undefined) throw unknownVersion(name, version, protocol)
   context.output.result({ protocol, name, stale, failure, ...state }, [
     ...notes,
     lineOf(name, state, rules, stale),
@@ -113,6 +119,20 @@ function statesOf(
   })
 }
 
+/** If versions have several files, returns each version with the state of its best file, the lowest first. */
+function byRelease(of: Omit<UpstreamVersionId, 'version'>, states: VersionState[]): VersionState[] {
+  if (FORMATS[of.protocol].files === undefined) return states
+  const best = new Map<string, VersionState>()
+  for (const each of states) {
+    const id = { ...of, version: each.version }
+    const version = releaseOf(id)
+    if (version === each.version || containerOf(id) !== undefined) continue
+    if (!best.has(version) || (each.rule === undefined && best.get(version)?.rule !== undefined))
+      best.set(version, { ...each, version })
+  }
+  return highestFirst([...best.values()], of).reverse()
+}
+
 function overview(
   name: string,
   states: readonly VersionState[],
@@ -163,11 +183,12 @@ function described(name: string, rules: readonly ShownUpstreamRule[]): string {
   return name === name.toLowerCase() ? `the rule ${name}` : `the malware advisory ${name}`
 }
 
-function unknownVersion(name: string, version: string): MarketplaceError {
+function unknownVersion(name: string, version: string, protocol: UpstreamProtocol): MarketplaceError {
+  const flag = protocol === formatIn({}) ? '' : ` --${protocol}`
   return new MarketplaceError({
     reason: 'VERSION_NOT_FOUND',
     field: 'VERSION',
     message: `${name} has no version ${version}`,
-    help: `list them with \`ggen-market upstream show ${name}\``,
+    help: `list them with \`ggen-market upstream show ${name}${flag}\``,
   })
 }

@@ -1,9 +1,10 @@
 import type { NamePattern } from '../../access/upstream.js'
-import { fits } from '../../access/upstream-names.js'
+import { covers } from '../../access/upstream-names.js'
 import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { allEntries } from '../../client/pages.js'
-import { FORMATS, PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
+import { formatIn, nativeNameIn } from '../../client/typed-upstream.js'
+import { FORMATS, PACKAGE_MANAGERS, type PackageManager, upstreamNameOf } from '../../format/format.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { toIndexAlias } from '../../model/index-alias.js'
 import { type PackageRef, packageKey, parsePackageRef } from '../../model/package-id.js'
@@ -32,10 +33,9 @@ export const addUpstreamMoveCommands: AddCommand = (parent, context) => {
     )
     .argument('<names...>', 'Names, such as lodash or @types/node')
     .option('--cargo', 'They are crates')
+    .option('--pypi', 'They are Python packages')
     .addHelpText('after', example('upstream unhide lodash', 'upstream unhide serde --cargo'))
-    .action((names, options, command) =>
-      unhide(context(command), names, options.cargo === true ? 'cargo' : 'npm'),
-    )
+    .action((names, options, command) => unhide(context(command), names, formatIn(options, names[0])))
 }
 
 async function alias(context: CommandContext, given: string, removes: boolean): Promise<void> {
@@ -55,7 +55,9 @@ async function unhide(
   names: readonly string[],
   manager: PackageManager,
 ): Promise<void> {
-  const refs = names.map((name) => parseTypedPackage(FORMATS[manager].qualifiedName(name), 'NAMES'))
+  const refs = names.map((name) =>
+    parseTypedPackage(FORMATS[manager].qualifiedName(nativeNameIn(manager, name)), 'NAMES'),
+  )
   const { signer } = await context.signingKey(undefined, { make: false })
   const done = await context.withCluster(async (client) => {
     const done = []
@@ -75,7 +77,7 @@ async function unhideOne({ access, upstreams }: MarketplaceClient, signer: Signe
     throw refused(`no upstream is for ${packageKey(ref)}`, 'add one first: ggen-market upstream add')
   const { name, upstream } = shared
   const reserved = (await upstreams.list()).reserved as readonly NamePattern[]
-  const covering = reserved.filter((pattern) => fits(pattern, name))
+  const covering = reserved.filter((pattern) => covers(pattern, upstreamNameOf(ref)))
   const wide = covering.find((pattern) => pattern.endsWith('*'))
   if (wide !== undefined)
     throw refused(

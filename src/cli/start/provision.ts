@@ -30,6 +30,7 @@ const LOOK_MS = 20
 const UPSTREAMS = [
   { name: 'npmjs', protocol: 'npm', url: 'https://registry.npmjs.org' },
   { name: 'crates-io', protocol: 'cargo', url: 'https://index.crates.io' },
+  { name: 'pypi', protocol: 'pypi', url: 'https://pypi.org/simple' },
 ] as const
 
 /** What was set up before the gateway took its first request. */

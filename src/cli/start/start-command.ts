@@ -24,7 +24,7 @@ export const startCommand: AddCommand = (parent, context) => {
     )
     .option('--trusted-proxies <list>', 'Addresses of the proxies that end TLS (default: this machine)')
     .option('--host <address>', 'Address at which other nodes reach this machine (default: detected)')
-    .option('--upstreams', 'Also proxy and cache npmjs.org and crates.io')
+    .option('--upstreams', 'Also proxy and cache npmjs.org, crates.io and pypi.org')
     .option('--join <invitation>', 'Join a cluster. `ggen-market cluster invite` prints the whole command')
     .option('--restore <folder>', 'Begin with this backup; the data folder must be empty')
     .addHelpText(

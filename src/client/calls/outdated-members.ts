@@ -12,7 +12,7 @@ export function isTooNew(error: unknown, change: AccessChange): boolean {
       .some(prefixOf)
   if (!hasReason(error, 'INVALID_ARGUMENT')) return false
   if (change.action === 'grantRole') return change.role === 'reader' && error.field === 'arguments.scope'
-  return error.field === 'action' || error.field === 'arguments.backup'
+  return ['action', 'arguments.backup', 'arguments.protocol'].includes(error.field ?? '')
 }
 
 /** Returns MEMBERS_OUTDATED if the cluster version is older than that of this client, and otherwise the error itself. */

@@ -26,7 +26,7 @@ interface FilePath {
 }
 
 /** What hosted and proxied projects both offer. */
-type Project = Pick<HostedProject, 'page' | 'file' | 'coreMetadata'>
+type Project = HostedProject | UpstreamProject
 
 /** The simple repository API, and the files that its pages link to. */
 export function installRoutes(app: FastifyInstance, parts: GatewayParts): void {
@@ -65,7 +65,9 @@ export function installRoutes(app: FastifyInstance, parts: GatewayParts): void {
     if (!file.endsWith(METADATA_SUFFIX))
       return sendArchive(parts, caller, await find(caller, ref, (project) => project.file(file)), reply)
     const wheel = file.slice(0, -METADATA_SUFFIX.length)
-    const { sha256, bytes } = await find(caller, ref, (project) => project.coreMetadata(wheel))
+    const found = await find(caller, ref, async (project) => project.coreMetadata(wheel))
+    if (!('bytes' in found)) return sendArchive(parts, caller, found, reply)
+    const { sha256, bytes } = found
     reply.header('etag', `"${sha256}"`).header('cache-control', 'public, max-age=31536000, immutable')
     if (hasTag(request.headers['if-none-match'], `"${sha256}"`)) return reply.code(304).send()
     return reply.type('application/octet-stream').send(bytes)

@@ -1,34 +1,87 @@
-import { MarketplaceError } from '../../model/error.js'
+import type { UpstreamPackage } from '../../client/calls/upstream-calls.js'
+import { PYPI } from '../../format/pypi.js'
+import type { UpstreamFile } from '../../format/pypi-file.js'
+import { highestFirst } from '../../model/upstream-description.js'
 import type { Found } from '../cache/package-cache.js'
 import type { GatewayCaller } from '../callers.js'
-import type { Document } from '../document.js'
+import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
+import { notFound } from '../gateway-error.js'
 import type { Archive } from '../package-file.js'
-import type { CoreMetadata } from './hosted-project.js'
-import type { PageType } from './project-page.js'
+import { contentTypeOf, type ListedFile, type PageType, projectPage } from './project-page.js'
 
-/** A Python package of an upstream registry. It has the methods of `HostedProject`. */
+/** A project of an upstream index. */
 export class UpstreamProject {
+  readonly #id: { readonly protocol: 'pypi'; readonly name: string }
+
   /** @param name in normal form, without `pypi:` */
   constructor(
-    readonly parts: GatewayParts,
-    readonly name: string,
-    readonly caller: GatewayCaller,
-  ) {}
-
-  async page(_type: PageType): Promise<Found<Document>> {
-    throw unsupported()
+    private readonly parts: Pick<GatewayParts, 'upstreams'>,
+    name: string,
+    private readonly caller: GatewayCaller,
+  ) {
+    this.#id = { protocol: 'pypi', name }
   }
 
-  async file(_name: string): Promise<Archive> {
-    throw unsupported()
+  /** Lists the files that no rule holds back. @throws PACKAGE_NOT_FOUND, UPSTREAM_FAILED; UPSTREAM_REFUSED if rules hold all back */
+  page(type: PageType): Promise<Found<Document>> {
+    const { name } = this.#id
+    return this.parts.upstreams.find(type, this.#id, this.caller, async (found) => {
+      const hidden = new Set(found.hidden.map(({ version }) => version))
+      const all = (await filesIn(found)).flatMap((file) => {
+        const version = PYPI.files?.versionOf(name, file.filename)
+        return version === undefined ? [] : [{ file, version }]
+      })
+      const shown = all.filter(({ file }) => !hidden.has(file.filename))
+      if (shown.length === 0) {
+        // The refusal of a download names the rule.
+        const [highest] = highestFirst(all, this.#id)
+        if (highest !== undefined) await this.file(highest.file.filename)
+        throw notFound(`${name} has no wheel or source archive that can be installed`, 'check the name')
+      }
+      const versions = [...new Set(shown.map(({ version }) => version))]
+      const files = shown.map(({ file }) => listed(file))
+      return makeDocument(contentTypeOf(type), projectPage(type, { name, versions, files }))
+    })
   }
 
-  async coreMetadata(_name: string): Promise<CoreMetadata> {
-    throw unsupported()
+  /** @param name of the wheel @throws what {@link file} throws */
+  coreMetadata(name: string): Promise<Archive> {
+    return this.file(`${name}.metadata`)
+  }
+
+  /** @throws VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, PURGED */
+  file(name: string): Promise<Archive> {
+    return this.parts.upstreams.archive(this.#id, name, this.caller)
   }
 }
 
-function unsupported(): MarketplaceError {
-  return new MarketplaceError({ reason: 'UNSUPPORTED', message: 'Python has no upstreams', help: '' })
+/** A file never changes, so a cached one takes the place of the upstream's. */
+async function filesIn({ document, kept }: UpstreamPackage): Promise<UpstreamFile[]> {
+  const given: UpstreamFile[] = document ? JSON.parse(await textOf({ compressed: document })) : []
+  const all = [...given, ...kept.map(({ manifest }): UpstreamFile => JSON.parse(manifest))]
+  const files = new Map(all.map((file) => [file.filename, file]))
+  return [...files.values()].flatMap((file) => {
+    if (PYPI.files?.containerOf(file.filename) !== undefined) return []
+    // Metadata that was cached before the upstream replaced the wheel is not that of this wheel.
+    const cached = files.get(`${file.filename}.metadata`)
+    return cached && cached.hash !== file.metadataHash ? { ...file, metadataHash: undefined } : file
+  })
+}
+
+function listed({
+  filename,
+  hash,
+  size,
+  metadataHash,
+  yanked,
+  uploadTime,
+  requiresPython,
+}: UpstreamFile): ListedFile {
+  const sha256In = (text: string) => /^sha256=(.+)/.exec(text)?.[1]
+  return {
+    ...{ name: filename, sha256: sha256In(hash), sizeBytes: size, uploadTime, requiresPython },
+    coreMetadata: metadataHash === undefined ? undefined : (sha256In(metadataHash) ?? true),
+    yanked: yanked === '' || yanked,
+  }
 }

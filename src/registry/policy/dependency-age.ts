@@ -46,7 +46,7 @@ export async function findYoung(
       if (!hasOldEnough(offered, wanted, days, nowMs)) young.push(tooYoung(wanted, days))
       continue
     }
-    const isOwnName = isReserved(reserved, wanted.name) || view.upstreams.isRestricted(wanted)
+    const isOwnName = isReserved(reserved, wanted) || view.upstreams.isRestricted(wanted)
     if (isOwnName || !isUpstreamPackageName(wanted.protocol, wanted.name)) {
       young.push(notHere(wanted))
       continue

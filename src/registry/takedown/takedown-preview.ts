@@ -1,11 +1,11 @@
 import { formatTarget, isOfUpstream, type TakedownTarget } from '../../access/takedown-change.js'
 import { isUpstreamPackageName } from '../../access/upstream-names.js'
-import { FORMATS, managerOf } from '../../format/format.js'
+import { FORMATS, upstreamNameOf } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, undefinedOn, unlessRefused } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageVersion } from '../../model/metadata.js'
-import { versionsOf } from '../../model/name-prefix.js'
+import { normalPrefixedName, versionsOf } from '../../model/name-prefix.js'
 import {
   foldedKey,
   formatPackageId,
@@ -14,8 +14,8 @@ import {
   splitAtVersion,
 } from '../../model/package-id.js'
 import type { NamedFile } from '../../model/release-file.js'
-import type { UpstreamVersionId } from '../../model/upstream-package.js'
-import { type Version, versionIdentity } from '../../model/version.js'
+import { releaseIdentity, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import type { Version } from '../../model/version.js'
 import { admittedBy, requirementOf } from '../../model/version-matcher.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -66,7 +66,7 @@ export async function previewTakedown(
     : (own?.content?.sha256 ?? own?.unpublished?.contentSha256)
   const readme = own?.metadata.readmeSha256 ?? own?.unpublished?.readmeSha256
   const files = isOfUpstream(target)
-    ? []
+    ? cachedFiles(view, target, ref)
     : view.storedFiles(target).map(({ name, sha256 }) => ({ id: target, name, sha256 }))
   const archives = new Set([sha256, ...files.map((file) => file.sha256)])
   const dependents: TakedownPreview['dependents'] = []
@@ -107,6 +107,13 @@ export async function previewTakedown(
   }
 }
 
+function cachedFiles(view: StateView, target: UpstreamVersionId, ref: PackageRef | undefined): NamedFile[] {
+  const id = ref && { ...ref, version: target.version as Version }
+  return id === undefined
+    ? []
+    : view.upstreams.files(target).map(({ version: name, sha256 }) => ({ id, name, sha256 }))
+}
+
 /** Without one in package.json, npm sends the first paragraph of the readme. That stays in the Raft log. */
 function descriptionOf(view: StateView, { metadata }: PackageVersion): string | undefined {
   const { description } = JSON.parse(view.npmManifest(metadata.id) ?? '{}')
@@ -129,9 +136,10 @@ async function findTarget(
     if (found !== undefined) return { target: found, ref }
   }
   if (upstream !== undefined) {
-    const isSame = (each: UpstreamVersionId) => each.version.split('+')[0] === versionIdentity(version)
+    const isSame = (each: UpstreamVersionId) =>
+      releaseIdentity(each) === releaseIdentity({ ...upstream, version })
     const cached = (await view.upstreams.versions(upstream)).find(isSame)
-    const target = { ...upstream, version: cached?.version ?? version }
+    const target = { ...upstream, version: cached === undefined ? version : releaseOf(cached) }
     if (ofUpstream || cached !== undefined || view.takedowns.of(target) !== undefined) return { target, ref }
   }
   throw new MarketplaceError({
@@ -142,11 +150,11 @@ async function findTarget(
   })
 }
 
-/** @param typed `lodash`, `@types/node`, `types/node` or `crates/serde` */
+/** @param typed `lodash`, `@types/node`, `types/node`, `crates/serde` or `pypi:requests` */
 function upstreamPackageNamed(typed: string): Omit<UpstreamVersionId, 'version'> | undefined {
   const [, namespace, name = typed] = /^@?([^/]+)\/(.+)$/.exec(typed) ?? []
-  const protocol = managerOf({ namespace })
-  const native = FORMATS[protocol].nativeName({ namespace, name } as PackageRef)
+  const ref = { namespace, name: normalPrefixedName(name, 'version') ?? name } as PackageRef
+  const { protocol, name: native } = upstreamNameOf(ref)
   if (!isUpstreamPackageName(protocol, native)) return undefined
   return { protocol, name: FORMATS[protocol].canonicalName(native) }
 }
@@ -164,7 +172,10 @@ async function* storedFiles(
     before = batch.at(-1)?.publishedIndex ?? 0
   }
   for await (const { protocol, name, version, sha256, evicted } of view.upstreams.allVersions())
-    yield { target: { protocol, name, version }, digests: evicted ? [] : [sha256] }
+    yield {
+      target: { protocol, name, version: releaseOf({ protocol, name, version }) },
+      digests: evicted ? [] : [sha256],
+    }
 }
 
 async function findDependents(

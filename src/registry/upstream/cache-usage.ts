@@ -46,7 +46,7 @@ export async function cacheEntries(view: StateView, nowMs: number): Promise<Cach
     const upstream = mayAskFor(view, of, settings.reserved)
       ? upstreamFor(settings.upstreams, of.protocol, of.name)
       : undefined
-    return { isPinned: isPinned(cache.pins, of.name), upstream }
+    return { isPinned: isPinned(cache.pins, of), upstream }
   }
 }
 
@@ -57,9 +57,7 @@ export function mayAskFor(
   reserved = view.upstreams.settings.reserved,
 ): boolean {
   return (
-    !isReserved(reserved, of.name) &&
-    !view.upstreams.isRestricted(of) &&
-    ownPackageNamed(view, of) === undefined
+    !isReserved(reserved, of) && !view.upstreams.isRestricted(of) && ownPackageNamed(view, of) === undefined
   )
 }
 

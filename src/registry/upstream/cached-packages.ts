@@ -4,7 +4,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { foldName } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import { type CachedPackage, highestFirst } from '../../model/upstream-description.js'
-import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import { containerOf, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
 import { ranges } from '../../state/key-layout.js'
 import type { StateView } from '../../state/state-view.js'
 import type { RegistryContext } from '../context.js'
@@ -47,16 +47,17 @@ export class CachedPackages {
       if (packages.length === size || ++read > READ_PACKAGES_MAX)
         return query ? { packages } : { packages, nextPageToken }
       nextPageToken = `${protocol}:${name}`
-      const cached = (await view.upstreams.versions(of)).filter(
-        (each) => !each.evicted && view.takedowns.of(each) === undefined,
-      )
-      const [highest] = highestFirst(cached)
+      const cached = (await view.upstreams.versions(of))
+        .filter((each) => !each.evicted && !containerOf(each) && view.takedowns.of(each) === undefined)
+        .map((each) => ({ ...each, version: releaseOf(each) }))
+      const [highest] = highestFirst(cached, of)
+      const versions = new Set(cached.map(({ version }) => version)).size
       if (highest === undefined) continue
       const { description } = JSON.parse(highest.manifest)
       packages.push({
         ...{ ...of, version: highest.version, upstream: upstreamFor(upstreams, protocol, name)?.upstream },
         description: typeof description === 'string' ? description.slice(0, DESCRIPTION_LENGTH_MAX) : '',
-        cached: { versions: cached.length, bytes: cached.reduce((sum, each) => sum + each.sizeBytes, 0) },
+        cached: { versions, bytes: cached.reduce((sum, each) => sum + each.sizeBytes, 0) },
       })
     }
     return { packages }

@@ -19,7 +19,7 @@ function described(demands: readonly UpstreamDemand[], more: object = {}, malwar
     takenDown: [],
     ...more,
   }
-  return describeVersions(known, (version, _, atMs = DAY_MS) =>
+  return describeVersions({ ...known, of: { protocol: 'npm', name: 'ms' } }, (version, _, atMs = DAY_MS) =>
     verdictOn(rules, { protocol: 'npm', name: 'ms' }, version, atMs, malware),
   )[0]
 }

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { gunzipped } from '../../archive/gunzipped.js'
-import { inspectArchive } from '../../archive/inspect.js'
+import { FORMATS } from '../../format/format.js'
 import type { UpstreamCommand } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
@@ -18,6 +18,7 @@ import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
 import type { ReachedUpstream } from '../../upstream/upstream-client.js'
 import { UpstreamFailure, unexpectedStatus } from '../../upstream/upstream-failure.js'
 import type { ReplicatedBlob } from '../context.js'
+import { CACHED_CONTENTS, storedFileOf } from './cached-contents.js'
 import type { UpstreamContext } from './upstream-packages.js'
 
 /** Of what is kept beside an archive. It is part of the log. */
@@ -118,8 +119,10 @@ export class UpstreamFetches {
     const { url, needsToken, integrity, manifest } = source
     if (Buffer.byteLength(manifest) > MANIFEST_BYTES_MAX)
       throw new UpstreamFailure(upstream, `its manifest of ${what} has more than ${MANIFEST_BYTES_MAX} bytes`)
-    const expected = strongestHash(integrity)
-    if (expected === undefined) throw new UpstreamFailure(upstream, `it names no hash for ${what}`)
+    const { takesWeakHashes } = UPSTREAM_ADAPTERS[id.protocol]
+    const expected = strongestHash(integrity, takesWeakHashes)
+    if (expected === undefined && !takesWeakHashes)
+      throw new UpstreamFailure(upstream, `it names no hash for ${what}`)
     // Without the header, every coding is acceptable (RFC 9110 §12.5.3).
     const headers = { accept: '*/*', 'accept-encoding': 'identity' }
     const request = { url, needsToken, headers }
@@ -128,8 +131,12 @@ export class UpstreamFetches {
     const download = (decode: (body: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>) =>
       this.context.upstreamClient.get(upstream, request, async ({ status, headers, body }) => {
         if (status !== 200) throw unexpectedStatus(upstream, `the archive of ${what}`, status)
+        // Without a hash, a page for signing in would be kept for ever.
+        if (expected === undefined && /^text\/html/.test(String(headers['content-type'])))
+          throw new UpstreamFailure(upstream, `asked for ${what}, it answers with a web page`)
         isEncoded = headers['content-encoding'] === 'gzip'
-        const promised = withHash(withinLimit(decode(body)), expected, mismatch)
+        const limited = withinLimit(decode(body), id)
+        const promised = expected ? withHash(limited, expected, mismatch) : limited
         return this.#receive(
           id,
           manifest,
@@ -155,21 +162,20 @@ export class UpstreamFetches {
     archive: AsyncGenerator<Uint8Array, void, undefined>,
   ): Promise<Fetched> {
     const { start, rest } = await readStart(archive, SMALL_BYTES_MAX)
-    const known = {
-      ...{ protocol: id.protocol, name: id.name, version: id.version },
-      manifest,
-      publishedAtMs,
-    }
-    const licenseIn = async (open: () => Promise<AsyncIterable<Uint8Array>>) =>
-      license ??
-      (UPSTREAM_ADAPTERS[id.protocol].licenseIn === 'archive' ? licenseOf(await open()) : undefined)
+    const { protocol, name, version } = id
     const { blobs } = this.context
+    const keptOf = async (
+      sha256: Digest,
+      sizeBytes: number,
+      archive?: Uint8Array,
+    ): Promise<CachedVersion> => {
+      const file = storedFileOf(blobs, { sha256, sizeBytes, archive })
+      const inside = await CACHED_CONTENTS[protocol].inspect?.(version, file, manifest)
+      return { protocol, name, version, manifest, publishedAtMs, license, sha256, sizeBytes, ...inside }
+    }
     if (rest === undefined && this.#unstoredBytes + start.length <= UNSTORED_BYTES_MAX) {
       const content = { digest: hash('sha256', start) as Digest, sizeBytes: start.length }
-      const kept = {
-        ...{ ...known, sha256: content.digest, sizeBytes: start.length },
-        license: await licenseIn(async () => once(start)),
-      }
+      const kept = await keptOf(content.digest, start.length, start)
       this.#unstoredBytes += start.length
       const stored = this.#store(kept, () => blobs.write(once(start), content)).finally(() => {
         this.#unstoredBytes -= start.length
@@ -179,10 +185,7 @@ export class UpstreamFetches {
     const { digest: sha256, sizeBytes } = await (rest === undefined
       ? blobs.hold(once(start), { sizeBytes: start.length })
       : blobs.hold(rest))
-    const kept = {
-      ...{ ...known, sha256, sizeBytes },
-      license: await licenseIn(async () => (await blobs.read(sha256)).body),
-    }
+    const kept = await keptOf(sha256, sizeBytes)
     if (this.context.isMirror !== true) return { kept, stored: this.#store(kept, () => blobs.ensure(sha256)) }
     // A mirror serves only what its state refers to. The view makes it flush the reference.
     await this.#propose(kept, await blobs.ensure(sha256))
@@ -241,16 +244,6 @@ export class UpstreamFetches {
   }
 }
 
-/** Undefined if the archive does not say it in a way that this registry reads. */
-async function licenseOf(archive: AsyncIterable<Uint8Array>): Promise<string | undefined> {
-  try {
-    return (await inspectArchive(archive)).manifest.metadata.license
-  } catch (error) {
-    if (error instanceof MarketplaceError) return undefined
-    throw error
-  }
-}
-
 /**
  * Reads the begin of a stream.
  * @returns `start` alone if that is everything; else `rest` with all bytes, also those of the start
@@ -270,11 +263,15 @@ async function readStart(
   }
 }
 
-async function* withinLimit(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+/** The files of a version may be larger than an archive: only the limit of the blob store counts for them. */
+async function* withinLimit(
+  source: AsyncIterable<Uint8Array>,
+  { protocol }: UpstreamVersionId,
+): AsyncGenerator<Uint8Array, void, undefined> {
   let bytes = 0
   for await (const chunk of source) {
     bytes += chunk.length
-    checkBlobSize(bytes)
+    if (FORMATS[protocol].files === undefined) checkBlobSize(bytes)
     yield chunk
   }
 }

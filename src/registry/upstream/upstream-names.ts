@@ -41,7 +41,7 @@ export async function sharedNames(view: StateView, packages: readonly string[]):
     const cached = await view.upstreams.versions({ protocol, name: FORMATS[protocol].canonicalName(name) }, 1)
     found.push({
       ...{ package: text, name, upstream, isOwn: ownPackageNamed(view, of) !== undefined },
-      ...{ isReserved: isReserved(reserved, name), isCached: cached.length > 0 },
+      ...{ isReserved: isReserved(reserved, of), isCached: cached.length > 0 },
     })
   }
   return found

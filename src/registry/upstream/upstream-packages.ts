@@ -2,8 +2,8 @@ import { hash } from 'node:crypto'
 import { isReserved, isUpstreamPackageName, upstreamFor } from '../../access/upstream-names.js'
 import { FORMATS } from '../../format/format.js'
 import type { PackageAdvisory } from '../../model/advisory.js'
+import type { Digest } from '../../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
-import { quoted } from '../../model/quoted.js'
 import { newRequestId } from '../../model/request-id.js'
 import { LATEST_TAG } from '../../model/tag-name.js'
 import {
@@ -11,8 +11,14 @@ import {
   latestOf,
   type UpstreamDescription,
 } from '../../model/upstream-description.js'
-import { type CachedVersion, EVICTED, type UpstreamVersionId } from '../../model/upstream-package.js'
-import { type Version, versionIdentity } from '../../model/version.js'
+import {
+  type CachedVersion,
+  containerOf,
+  EVICTED,
+  releaseIdentity,
+  releaseOf,
+  type UpstreamVersionId,
+} from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
@@ -22,9 +28,18 @@ import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-docu
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
-import { describeVersions } from './described-versions.js'
+import { CACHED_CONTENTS, storedFileOf } from './cached-contents.js'
+import { byRelease, describeVersions } from './described-versions.js'
 import { UpstreamFetches } from './upstream-fetches.js'
 import { ownPackageNamed } from './upstream-names.js'
+import {
+  nameIsOwn,
+  nameIsReserved,
+  noticeOf,
+  packageMissing,
+  refuseIfBlocked,
+  versionMissing,
+} from './upstream-refusals.js'
 
 export type UpstreamContext = Pick<
   RegistryContext,
@@ -47,7 +62,7 @@ type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
 /** What decides about the versions of one package. */
 interface PackageSettings extends UpstreamSettings {
   readonly malware: readonly PackageAdvisory[]
-  /** Versions, without build metadata. */
+  /** Each is a `releaseIdentity`. */
   readonly takenDown: readonly string[]
 }
 
@@ -89,7 +104,9 @@ export class UpstreamPackages {
       minIndex,
     )
     const isTakenDown = ({ version }: { readonly version: string }) =>
-      asked.takenDown.includes(versionIdentity(version as Version))
+      asked.takenDown.length > 0 && asked.takenDown.includes(releaseIdentity({ ...of, version }))
+    const isListed = ({ version }: { readonly version: string }) =>
+      containerOf({ ...of, version }) === undefined
     const known = stored.filter((each) => !isTakenDown(each))
     const [kept, evicted] = [known.filter((each) => !each.evicted), known.filter((each) => each.evicted)]
     const outcome = await this.#askWithNews(asked, of, kept)
@@ -98,7 +115,7 @@ export class UpstreamPackages {
     const judge = (version: Parameters<typeof verdictOn>[2]) =>
       verdictOn(settings.rules, of, version, this.context.clock.wallMs(), settings.malware)
     if (outcome.kind === 'away') {
-      const shown = kept.filter((each) => isShown(each, judge(each)))
+      const shown = kept.filter((each) => isListed(each) && isShown(each, judge(each)))
       if (shown.length === 0 || !mayListCached(of, outcome.error)) throw outcome.error
       const withdrawn = kept.filter((each) => each.withdrawn).map(({ version }) => version)
       const failure = outcome.error instanceof UpstreamFailure ? outcome.error.message : undefined
@@ -120,11 +137,12 @@ export class UpstreamPackages {
     })
     if (outcome.kind === 'absent' && shown.length === 0) throw packageMissing(of, settings)
     const withdrawn = kept.filter(isGone).map(({ version }) => version)
-    const licenses = new Map(known.map(({ version, license }) => [version, license]))
+    const licenseOf = knownLicenses(of, known)
     const unavailable = new Set(failure === undefined ? [] : evicted.map(({ version }) => version))
-    const hidden = [...offered.values()].flatMap((each) => {
-      const licensed = { ...each, license: each.license ?? licenses.get(each.version) }
-      const { refusedBy, malware } = this.#evaluateOffer(settings, of, licensed, licenses.has(each.version))
+    const hidden = [...offered.values()].filter(isListed).flatMap((each) => {
+      const found = licenseOf(each.version)
+      const licensed = { ...each, license: each.license ?? found?.license }
+      const { refusedBy, malware } = this.#evaluateOffer(settings, of, licensed, found !== undefined)
       const rule = isTakenDown(each)
         ? 'takedown'
         : (malware?.id ?? refusedBy?.rule ?? (unavailable.has(each.version) ? EVICTED : undefined))
@@ -136,8 +154,35 @@ export class UpstreamPackages {
 
   /** @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, NO_QUORUM, DISK_FULL, INDEX_NOT_REACHED */
   async fetch(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
+    const container = containerOf(id)
+    if (container === undefined) return this.#fetch(id, minIndex)
+    // A metadata file that was announced must exist, also if the upstream is gone or has lost it.
+    const read = async (view: StateView) => [id, container].map((each) => view.upstreams.version(each))
+    const [own, around] = (await this.#look(id, read, minIndex)).kept.map((each) => !each?.evicted && each)
+    const copied = !own && around ? await this.#copyOut(container, minIndex, around.manifest) : undefined
+    if (copied !== undefined) return copied
+    return this.#fetch(id, minIndex).catch(async (error: unknown) => {
+      const isLost = error instanceof UpstreamFailure && error.kind === 'unusable'
+      return (isLost && (await this.#copyOut(container, minIndex))) || Promise.reject(error)
+    })
+  }
+
+  /** Reads a metadata file out of its wheel, and stores no copy. */
+  async #copyOut(
+    id: UpstreamVersionId,
+    minIndex: number,
+    manifest?: string,
+  ): Promise<FetchedVersion | undefined> {
+    const file = storedFileOf(this.context.blobs, await this.#fetch(id, minIndex))
+    const archive = await CACHED_CONTENTS[id.protocol].copyOut?.(id.version, file, manifest)
+    return archive && { sha256: hash('sha256', archive) as Digest, sizeBytes: archive.length, archive }
+  }
+
+  async #fetch(id: UpstreamVersionId, minIndex: number): Promise<FetchedVersion> {
     const { settings, kept } = await this.#look(id, async (view) => view.upstreams.version(id), minIndex)
     if (kept !== undefined && !kept.evicted) return this.#use(settings, kept)
+    // No rule or takedown could tell the version of such a file.
+    if (FORMATS[id.protocol].files !== undefined && releaseOf(id) === id.version) throw versionMissing(id)
     let outcome = await this.#ask(settings, id)
     // It may have been published after the answer that is remembered.
     if (outcome.kind !== 'away' && !versionsOf(outcome).has(id.version))
@@ -178,9 +223,10 @@ export class UpstreamPackages {
     const settings = await this.#withSpellings(asked, of, [...kept, ...offered.values()])
     // An answer that was only remembered may be older than a cached version.
     const isFresh = query.mayAsk && outcome !== undefined && isCertain(outcome)
-    const versions = describeVersions({ ...settings, kept, offered, isFresh }, (version, isKept, atMs) =>
+    const described = describeVersions({ ...settings, of, kept, offered, isFresh }, (version, isKept, atMs) =>
       this.#evaluateOffer(settings, of, version, isKept, atMs),
     )
+    const { versions, filesOf } = byRelease(of, described)
     if (versions.length === 0 && (upstream === undefined || outcome?.kind === 'absent'))
       throw packageMissing(of)
     const error = outcome?.kind === 'away' ? outcome.error : outcome && staleBecause(outcome)
@@ -190,13 +236,15 @@ export class UpstreamPackages {
     if (version === undefined) return found
     // It refuses a version that was taken down.
     await this.#look({ ...of, version }, async () => {}, minIndex)
+    const files = filesOf(version)
+    const [first = version] = files
     const manifest =
-      kept.find((each) => each.version === version)?.manifest ??
+      kept.find((each) => files.includes(each.version))?.manifest ??
       (upstream && outcome?.kind === 'document' && mayParse(outcome.document, query)
-        ? await documents.manifestIn(upstream, outcome.document, version)
+        ? await documents.manifestIn(upstream, outcome.document, first)
         : undefined)
     if (manifest !== undefined) return { ...found, shown: { version, manifest } }
-    if (found.isComplete && !offered.has(version)) throw versionMissing({ ...of, version })
+    if (found.isComplete && !offered.has(first)) throw versionMissing({ ...of, version })
     return found
   }
 
@@ -260,9 +308,9 @@ export class UpstreamPackages {
     await using view = await this.context.state.view(minIndex === 0 ? {} : { consistency: 'stale', minIndex })
     const { settings } = view.upstreams
     if (view.upstreams.isRestricted(of)) throw packageMissing(of)
-    if (isReserved(settings.reserved, of.name)) throw reserved(of)
-    if (ownPackageNamed(view, of) !== undefined) throw own(of)
-    const refusal = 'version' in of ? view.takedowns.refusal(of) : undefined
+    if (isReserved(settings.reserved, of)) throw nameIsReserved(of)
+    if (ownPackageNamed(view, of) !== undefined) throw nameIsOwn(of)
+    const refusal = 'version' in of ? view.takedowns.refusal({ ...of, version: releaseOf(of) }) : undefined
     if (refusal !== undefined) throw refusal
     const takenDown = 'version' in of ? [] : await view.takedowns.upstreamVersions(of)
     return { settings: { ...settings, malware: malwareOf(view, of), takenDown }, kept: await read(view) }
@@ -325,6 +373,18 @@ function mayParse(document: Uint8Array, { mayAsk, version }: DescriptionQuery): 
   return mayAsk || version === LATEST_TAG || document.length <= PARSED_BYTES_MAX
 }
 
+/** Returns a look-up for what cached archives say about licenses. A file that is not cached counts as the others of its version. */
+function knownLicenses(of: UpstreamPackageId, known: readonly StoredVersion[]) {
+  const found = new Map<string, StoredVersion>()
+  for (const each of known) {
+    const release = releaseOf(each)
+    if (found.get(release)?.license === undefined) found.set(release, each)
+    found.set(each.version, each)
+  }
+  return (version: string) =>
+    found.size === 0 ? undefined : (found.get(version) ?? found.get(releaseOf({ ...of, version })))
+}
+
 function malwareOf(view: StateView, { protocol, name }: UpstreamPackageId): PackageAdvisory[] {
   return view.advisories.of({ ecosystem: FORMATS[protocol].osvEcosystem, name }).filter(isMalware)
 }
@@ -373,90 +433,4 @@ function withRevision(found: Omit<FoundUpstreamPackage, 'revision'>): FoundUpstr
   const lists = [hidden.map(({ version }) => version), kept.map(({ version }) => version), withdrawn]
   const parts = [digest, ...lists, failure === undefined]
   return { ...found, revision: hash('sha256', JSON.stringify(parts), 'base64url').slice(0, 27) }
-}
-
-function refuseIfBlocked(
-  { name, version, publishedAtMs }: UpstreamVersionId & Pick<OfferedVersion, 'publishedAtMs'>,
-  { refusedBy, malware }: Verdict,
-): void {
-  const allow = `ggen-market upstream rule NAME --packages ${name} --versions ${version} --allow`
-  if (malware !== undefined)
-    throw new MarketplaceError({
-      reason: 'UPSTREAM_REFUSED',
-      field: 'version',
-      message: `${quoted(`${name}@${version}`)} is malware, says the advisory ${malware.id} (${malware.url})`,
-      help: `choose another version, and check the machines that have installed it. If the advisory is wrong, an admin can allow it: ${allow}`,
-      details: { rule: malware.id },
-    })
-  if (refusedBy === undefined) return
-  const { rule, comment, demand } = refusedBy
-  if (demand.kind === 'minimumAge' && publishedAtMs === undefined)
-    throw new MarketplaceError({
-      reason: 'UPSTREAM_REFUSED',
-      field: 'version',
-      message: `the rule ${rule} blocks ${quoted(`${name}@${version}`)}: its upstream does not say when it was published, so waiting does not help`,
-      help: `ask an admin to limit the rule with --npm, --cargo or --packages, or to allow the version: ${allow}`,
-      details: { rule },
-    })
-  const why = {
-    minimumAge: demand.kind === 'minimumAge' ? `it must be at least ${demand.days} days old` : '',
-    licenses: 'its license is not among the allowed ones',
-    block: 'it is blocked',
-    allow: '',
-  }[demand.kind]
-  throw new MarketplaceError({
-    reason: 'UPSTREAM_REFUSED',
-    field: 'version',
-    message: `the rule ${rule} blocks ${quoted(`${name}@${version}`)}: ${comment ?? why}`,
-    help: `choose another version, or ask an admin to allow it: ${allow}`,
-    details: { rule },
-  })
-}
-
-function noticeOf({ name, version }: UpstreamVersionId): string {
-  return `${name}@${version} was withdrawn by the registry that it came from. It is kept here for lock files: look for another version.`
-}
-
-/** @param answered if an upstream said so. With a wrong address, it says so of every name */
-function packageMissing(
-  { name, protocol }: UpstreamPackageId,
-  answered?: UpstreamSettings,
-): MarketplaceError {
-  const asked = answered && upstreamFor(answered.upstreams, protocol, name)
-  return new MarketplaceError({
-    reason: 'PACKAGE_NOT_FOUND',
-    field: 'name',
-    message: `neither this registry nor an upstream has the ${FORMATS[protocol].noun} ${quoted(name)}`,
-    help:
-      asked === undefined
-        ? 'check the name'
-        : `check the name. The upstream ${asked.upstream} was asked, at ${asked.url}${asked.token === undefined ? '' : '. It may also answer so if its token has expired'}`,
-  })
-}
-
-function versionMissing({ name, version }: UpstreamVersionId): MarketplaceError {
-  return new MarketplaceError({
-    reason: 'VERSION_NOT_FOUND',
-    field: 'version',
-    message: `the upstream registry has no version ${quoted(version)} of ${quoted(name)}`,
-    help: 'check the version. If it was there once, the upstream has withdrawn it',
-  })
-}
-
-function reserved({ name }: UpstreamPackageId): MarketplaceError {
-  return new MarketplaceError({
-    reason: 'PACKAGE_NOT_FOUND',
-    field: 'name',
-    message: `there is no package ${quoted(name)} here. Its name is reserved for this registry, so no other one is asked`,
-    help: 'publish it here first',
-  })
-}
-
-function own({ name }: UpstreamPackageId): MarketplaceError {
-  return new MarketplaceError({
-    reason: 'PACKAGE_NOT_FOUND',
-    field: 'name',
-    message: `${quoted(name)} is a package of this registry, so no other one is asked`,
-    help: 'read it as a package of this registry',
-  })
 }

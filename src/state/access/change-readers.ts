@@ -6,6 +6,7 @@ import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/peop
 import { isRetentionChange, RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
 import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
 import { isCacheChange } from '../../access/upstream-change.js'
+import { ARCHIVE_MANAGERS, PACKAGE_MANAGERS } from '../../format/format.js'
 import { PREFIXED_NAMES_CLUSTER_VERSION } from '../../model/name-prefix.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
@@ -17,12 +18,14 @@ import { UPSTREAM_HOSTS_CLUSTER_VERSION } from '../upstream/upstream-settings.js
 
 type ReadChange<Change> = (action: string, given: unknown) => Change
 
+const LATER_PROTOCOLS = PACKAGE_MANAGERS.slice(ARCHIVE_MANAGERS.length).map((id) => `protocol=${id}`)
+
 export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
   const unknown = [
     ...(clusterVersion < UPSTREAM_HOSTS_CLUSTER_VERSION ? ['archiveOrigins'] : []),
     ...(clusterVersion < ONE_TIME_CLUSTER_VERSION ? ['nodeKey', 'purpose=link', 'purpose=invitation'] : []),
     ...(clusterVersion < PEOPLE_CLUSTER_VERSION ? ['backup'] : []),
-    ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added'] : []),
+    ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added', ...LATER_PROTOCOLS] : []),
   ]
   return (action, given) => {
     if (clusterVersion >= firstVersionWith(action))

@@ -13,8 +13,16 @@ import { changedNow, readPackage, writePackage } from '../package/packages.js'
 import { withoutContent } from '../package/unpublish.js'
 import { readVersion } from '../package/versions.js'
 import type { StateWriter } from '../stored-value.js'
+import { readCachedFiles } from '../upstream/cached-files.js'
 import { evictVersion, readCachedVersion } from '../upstream/cached-versions.js'
-import { blockArchive, readBlobTakedown, readTakedown, takedownKey, writeTakedown } from './takedowns.js'
+import {
+  blockArchive,
+  blockCachedFile,
+  readBlobTakedown,
+  readTakedown,
+  takedownKey,
+  writeTakedown,
+} from './takedowns.js'
 
 interface Files {
   readonly sha256?: Digest | undefined
@@ -33,6 +41,10 @@ export function takeDown(context: ApplyContext, { target, reason }: TakedownChan
     ? removeCached(context, target)
     : removeOwn(context, target, reason)
   const takedown = { index, atMs: counters.logTimeMs, reason, sha256 }
+  for (const file of isOfUpstream(target) ? readCachedFiles(writer, target) : []) {
+    evictVersion(context, file)
+    blockCachedFile(writer, file.sha256, takedown)
+  }
   blockArchive(writer, target, takedown)
   for (const file of isOfUpstream(target) ? [] : readFiles(writer, target))
     writeTakedown(writer, keys.blobTakedown(file.sha256), { ...takedown, sha256: file.sha256 })
@@ -70,10 +82,11 @@ function removeCached(context: ApplyContext, id: UpstreamVersionId): Files {
 
 /** Takes back what a stolen key did to a version of an upstream, which can be fetched again. Those of this registry are gone. */
 export function removeDistrustedTakedown(writer: StateWriter, { target }: TakedownChange): void {
-  const takedown = isOfUpstream(target) ? readTakedown(writer, target) : undefined
+  if (!isOfUpstream(target)) return
+  const takedown = readTakedown(writer, target)
   if (takedown === undefined) return
   writer.delete(takedownKey(target))
-  const { sha256, index } = takedown
-  if (sha256 !== undefined && readBlobTakedown(writer, sha256)?.index === index)
-    writer.delete(keys.blobTakedown(sha256))
+  for (const { sha256 } of [takedown, ...readCachedFiles(writer, target)])
+    if (sha256 !== undefined && readBlobTakedown(writer, sha256)?.index === takedown.index)
+      writer.delete(keys.blobTakedown(sha256))
 }

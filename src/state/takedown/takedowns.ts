@@ -51,6 +51,12 @@ export function blockArchive(writer: StateWriter, target: TakedownTarget, takedo
   writeTakedown(writer, keys.blobTakedown(sha256), takedown)
 }
 
+/** Blocks a file of an upstream's version, unless an earlier takedown has. */
+export function blockCachedFile(writer: StateWriter, sha256: Digest, takedown: Takedown): void {
+  if (archiveRefusal(writer, sha256) === undefined)
+    writeTakedown(writer, keys.blobTakedown(sha256), { ...takedown, sha256 })
+}
+
 function decodeTakedown(input: Decoder): Takedown {
   const [index, atMs, reason] = [input.uint(), input.uint(), input.text()]
   return { index, atMs, reason, sha256: input.optional(() => input.hex(32) as Digest) }

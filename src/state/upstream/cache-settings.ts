@@ -1,9 +1,10 @@
 import type { DatedChange } from '../../access/distrust.js'
 import type { CacheLimit, NamePattern } from '../../access/upstream.js'
 import type { CacheChange } from '../../access/upstream-change.js'
-import { fits } from '../../access/upstream-names.js'
+import { covers } from '../../access/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
+import type { UpstreamVersionId } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
 import { dayOf } from '../statistics/download-days.js'
@@ -27,8 +28,8 @@ export function hasLimit({ sizeBytesMax, unusedDaysMax }: CacheLimit): boolean {
   return sizeBytesMax !== undefined || unusedDaysMax !== undefined
 }
 
-export function isPinned(pins: readonly NamePattern[], name: string): boolean {
-  return pins.some((pattern) => fits(pattern, name))
+export function isPinned(pins: readonly NamePattern[], of: Omit<UpstreamVersionId, 'version'>): boolean {
+  return pins.some((pattern) => covers(pattern, of))
 }
 
 /** @returns whether something changed. @throws LIMIT_EXCEEDED */

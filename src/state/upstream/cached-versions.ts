@@ -1,4 +1,5 @@
 import { upstreamFor } from '../../access/upstream-names.js'
+import { FORMATS } from '../../format/format.js'
 import type { UpstreamCommand } from '../../model/command.js'
 import {
   type CachedVersion,
@@ -17,7 +18,7 @@ import { type CommandResult, refused } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { dayOf } from '../statistics/download-days.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
-import { blockArchive, checkNotTakenDown, readTakedown } from '../takedown/takedowns.js'
+import { blockArchive, blockCachedFile, checkNotTakenDown, readTakedown } from '../takedown/takedowns.js'
 import {
   EVICTION_CLUSTER_VERSION,
   hasLimit,
@@ -25,6 +26,7 @@ import {
   readCacheSettings,
   startUses,
 } from './cache-settings.js'
+import { noteCachedFile } from './cached-files.js'
 import { readUpstreamSettings } from './upstream-settings.js'
 
 /** A version of another registry that is cached here, as stored. */
@@ -68,7 +70,9 @@ function keep(context: ApplyContext, kept: Kept): CommandResult | undefined {
   const takedown = readTakedown(writer, kept)
   if (takedown !== undefined) {
     // It was fetched before its takedown, and has just been stored.
-    blockArchive(writer, kept, { ...takedown, sha256: takedown.sha256 ?? kept.sha256 })
+    if (FORMATS[kept.protocol].files !== undefined) blockCachedFile(writer, kept.sha256, takedown)
+    else blockArchive(writer, kept, { ...takedown, sha256: takedown.sha256 ?? kept.sha256 })
+    noteCachedFile(writer, kept)
     return undefined
   }
   const before = readCachedVersion(writer, kept)
@@ -81,6 +85,7 @@ function keep(context: ApplyContext, kept: Kept): CommandResult | undefined {
   if (missing !== undefined) return missing
   const used = context.clusterVersion >= EVICTION_CLUSTER_VERSION ? useNow(context) : undefined
   writeCachedVersion(writer, { ...(before ?? kept), withdrawn: false, evicted: undefined, used })
+  noteCachedFile(writer, kept)
   addBlobReference(writer, kept.sha256, kept.sizeBytes)
   // Members that missed the upload fetch it at once.
   changes.push({ index, logTimeMs: counters.logTimeMs, records: [], blobs: [kept.sha256] })
@@ -107,7 +112,7 @@ function evictByLimit(
   const { upstreams } = readUpstreamSettings(writer)
   for (const id of ids) {
     const version = readCachedVersion(writer, id)
-    if (version === undefined || version.withdrawn || isPinned(pins, id.name)) continue
+    if (version === undefined || version.withdrawn || isPinned(pins, id)) continue
     const upstream = upstreamFor(upstreams, id.protocol, id.name)
     if (upstream !== undefined && Math.max(upstream.setIndex, version.used?.index ?? 0) <= seenIndex)
       evictVersion(context, id)

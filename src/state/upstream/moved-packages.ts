@@ -18,7 +18,7 @@ export const MOVES_CLUSTER_VERSION = 4
 /** Whether npm and cargo get the upstream's package instead of this one. A reservation counts more. */
 export function isUnhidden(reader: StateReader, ref: PackageRef): boolean {
   if (reader.get(keys.unhidden(ref)) === undefined) return false
-  return !isReserved(readUpstreamSettings(reader).reserved, upstreamNameOf(ref).name)
+  return !isReserved(readUpstreamSettings(reader).reserved, upstreamNameOf(ref))
 }
 
 /** @param ref of a crate. Absent: those that count for all crates */

@@ -1,4 +1,4 @@
-import { isReserved, upstreamFor } from '../../access/upstream-names.js'
+import { isReserved, patternFor, upstreamFor } from '../../access/upstream-names.js'
 import { upstreamNameOf } from '../../format/format.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { type RefusedResult, refused } from '../command-result.js'
@@ -16,12 +16,12 @@ export function checkNameIsOwn(reader: StateReader, ref: PackageRef): RefusedRes
   if (upstreams.length === 0) return undefined
   const { protocol, name } = upstreamNameOf(ref)
   const upstream = upstreamFor(upstreams, protocol, name)
-  if (upstream === undefined || isReserved(reserved, name)) return undefined
+  if (upstream === undefined || isReserved(reserved, { protocol, name })) return undefined
   return refused({
     reason: 'NAME_NOT_RESERVED',
     field: 'metadata.id.name',
     message: `the name ${name} belongs to the upstream registry ${upstream.upstream}`,
-    help: `an admin can reserve it for this registry: ggen-market upstream reserve '${name}'`,
+    help: `an admin can reserve it for this registry: ggen-market upstream reserve '${patternFor({ protocol, name })}'`,
     details: { upstream: upstream.upstream },
   })
 }

@@ -10,6 +10,7 @@ import { ranges } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
 import { decodeBody, type StateReader } from '../stored-value.js'
 import { type CacheSettings, readCacheSettings, readUsesSinceDay } from './cache-settings.js'
+import { readCachedFiles } from './cached-files.js'
 import {
   decodeStoredVersion,
   readCachedVersion,
@@ -73,6 +74,11 @@ export class StoredUpstreams {
 
   version(id: UpstreamVersionId): StoredVersion | undefined {
     return readCachedVersion(this.reader, id)
+  }
+
+  /** The files that were ever cached of a version that has several. */
+  files(id: UpstreamVersionId) {
+    return readCachedFiles(this.reader, id)
   }
 
   /** The versions of all packages, also evicted ones. */

@@ -1,0 +1,100 @@
+import { patternFor, upstreamFor } from '../../access/upstream-names.js'
+import { FORMATS } from '../../format/format.js'
+import { MarketplaceError } from '../../model/error.js'
+import { quoted } from '../../model/quoted.js'
+import { releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
+import type { OfferedVersion } from '../../upstream/npm-document.js'
+import type { Verdict } from '../../upstream/upstream-rules.js'
+
+type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
+
+/** @throws UPSTREAM_REFUSED */
+export function refuseIfBlocked(
+  id: UpstreamVersionId & Pick<OfferedVersion, 'publishedAtMs'>,
+  { refusedBy, malware }: Verdict,
+): void {
+  if (malware === undefined && refusedBy === undefined) return
+  const { name, publishedAtMs } = id
+  const version = releaseOf(id)
+  const allow = `ggen-market upstream rule NAME --packages ${patternFor(id)} --versions ${version} --allow`
+  if (malware !== undefined)
+    throw new MarketplaceError({
+      reason: 'UPSTREAM_REFUSED',
+      field: 'version',
+      message: `${quoted(`${name}@${version}`)} is malware, says the advisory ${malware.id} (${malware.url})`,
+      help: `choose another version, and check the machines that have installed it. If the advisory is wrong, an admin can allow it: ${allow}`,
+      details: { rule: malware.id },
+    })
+  if (refusedBy === undefined) return
+  const { rule, comment, demand } = refusedBy
+  if (demand.kind === 'minimumAge' && publishedAtMs === undefined)
+    throw new MarketplaceError({
+      reason: 'UPSTREAM_REFUSED',
+      field: 'version',
+      message: `the rule ${rule} blocks ${quoted(`${name}@${version}`)}: its upstream does not say when it was published, so waiting does not help`,
+      help: `ask an admin to limit the rule with --npm, --cargo, --pypi or --packages, or to allow the version: ${allow}`,
+      details: { rule },
+    })
+  const why = {
+    minimumAge: demand.kind === 'minimumAge' ? `it must be at least ${demand.days} days old` : '',
+    licenses: 'its license is not among the allowed ones',
+    block: 'it is blocked',
+    allow: '',
+  }[demand.kind]
+  throw new MarketplaceError({
+    reason: 'UPSTREAM_REFUSED',
+    field: 'version',
+    message: `the rule ${rule} blocks ${quoted(`${name}@${version}`)}: ${comment ?? why}`,
+    help: `choose another version, or ask an admin to allow it: ${allow}`,
+    details: { rule },
+  })
+}
+
+export function noticeOf({ name, version }: UpstreamVersionId): string {
+  return `${name}@${version} was withdrawn by the registry that it came from. It is kept here for lock files: look for another version.`
+}
+
+/** @param answered if an upstream said so. With a wrong address, it says so of every name */
+export function packageMissing(
+  { name, protocol }: UpstreamPackageId,
+  answered?: UpstreamSettings,
+): MarketplaceError {
+  const asked = answered && upstreamFor(answered.upstreams, protocol, name)
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    field: 'name',
+    message: `neither this registry nor an upstream has the ${FORMATS[protocol].noun} ${quoted(name)}`,
+    help:
+      asked === undefined
+        ? 'check the name'
+        : `check the name. The upstream ${asked.upstream} was asked, at ${asked.url}${asked.token === undefined ? '' : '. It may also answer so if its token has expired'}`,
+  })
+}
+
+export function versionMissing({ name, version }: UpstreamVersionId): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'VERSION_NOT_FOUND',
+    field: 'version',
+    message: `the upstream registry has no version ${quoted(version)} of ${quoted(name)}`,
+    help: 'check the version. If it was there once, the upstream has withdrawn it',
+  })
+}
+
+export function nameIsReserved({ name }: UpstreamPackageId): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    field: 'name',
+    message: `there is no package ${quoted(name)} here. Its name is reserved for this registry, so no other one is asked`,
+    help: 'publish it here first',
+  })
+}
+
+export function nameIsOwn({ name }: UpstreamPackageId): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    field: 'name',
+    message: `${quoted(name)} is a package of this registry, so no other one is asked`,
+    help: 'read it as a package of this registry',
+  })
+}

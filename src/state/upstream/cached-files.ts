@@ -1,0 +1,26 @@
+import { FORMATS } from '../../format/format.js'
+import type { Digest } from '../../model/content-hash.js'
+import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
+import { keys } from '../key-layout.js'
+import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
+
+type CachedFile = UpstreamVersionId & Pick<CachedVersion, 'sha256'>
+
+/** Lists the files that were ever fetched of a version with several. Apply reads no ranges, and a takedown needs them all. */
+export function readCachedFiles(reader: StateReader, id: UpstreamVersionId): CachedFile[] {
+  const { protocol, name } = id
+  const files = readBody(reader, keys.upstreamFiles(id), (input) =>
+    input.list(() => ({ protocol, name, version: input.text(), sha256: input.hex(32) as Digest })),
+  )
+  return files ?? []
+}
+
+/** Does nothing for a version that has one archive. */
+export function noteCachedFile(writer: StateWriter, file: CachedFile): void {
+  if (FORMATS[file.protocol].files === undefined) return
+  const before = readCachedFiles(writer, file)
+  if (before.some(({ version }) => version === file.version)) return
+  const out = bodyEncoder()
+  out.list([...before, file], ({ version, sha256 }) => out.text(version).hex(sha256, 32))
+  writer.put(keys.upstreamFiles(file), out.view())
+}

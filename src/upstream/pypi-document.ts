@@ -1,0 +1,72 @@
+import type { UpstreamFile } from '../format/pypi-file.js'
+import type { SideModules } from '../runtime/side-thread.js'
+import type { OfferedVersion, ReadDocument, Source } from './npm-document.js'
+import type { readSimplePage } from './pypi-page.js'
+
+/**
+ * Reads the page of a Python project into a list of {@link UpstreamFile}. Each file is offered by itself, and so is its metadata file. Runs on a
+ * side thread, so it uses nothing outside itself.
+ */
+export function readPypiDocument(
+  { zlib, library }: SideModules,
+  body: Uint8Array,
+  encoding: string,
+  name: string,
+  textBytesMax: number,
+  page: { readonly url: string; readonly type: string },
+): ReadDocument {
+  const limits = { maxOutputLength: textBytesMax }
+  const bytes =
+    encoding === 'gzip'
+      ? zlib.gunzipSync(body, limits)
+      : encoding === 'br'
+        ? zlib.brotliDecompressSync(body, limits)
+        : body
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString()
+  const strongest = (hashes: Readonly<Record<string, string>>) => {
+    // SHA-256 comes first, since pages pass it on.
+    const algorithm = ['sha256', 'sha512', 'sha384', 'sha1', 'md5'].find((each) => each in hashes)
+    return algorithm === undefined ? '' : `${algorithm}=${hashes[algorithm]}`
+  }
+  const files = new Map<string, UpstreamFile>()
+  const versions: OfferedVersion[] = []
+  const read = (library as { readSimplePage: typeof readSimplePage }).readSimplePage
+  for (const { name: filename, hashes, coreMetadata, ...rest } of read(text, page.type, page.url)) {
+    if (!/^[\w.+!-]+\.(whl|tar\.\w+|tgz|zip|egg)$/.test(filename) || files.has(filename)) continue
+    const hash = strongest(hashes)
+    const metadataHash = coreMetadata && filename.endsWith('.whl') ? strongest(coreMetadata) : undefined
+    files.set(filename, { filename, hash, metadataHash, ...rest })
+    const facts = {
+      ...(rest.uploadTime !== undefined && { publishedAtMs: Date.parse(rest.uploadTime) }),
+      ...(rest.yanked !== undefined && { isYanked: true as const }),
+    }
+    versions.push({ version: filename, hash, ...facts })
+    if (metadataHash !== undefined)
+      versions.push({ version: `${filename}.metadata`, hash: metadataHash, ...facts })
+  }
+  // A page for signing in must not make all cached files count as withdrawn.
+  if (files.size === 0 && !/^\s*\{|links for|repository-version/i.test(text))
+    throw new Error(`it is a web page without files of ${name}`)
+  // A copy, as in `readNpmDocument`.
+  return { document: new Uint8Array(zlib.gzipSync(JSON.stringify([...files.values()]))), versions }
+}
+
+/** Finds out where a file or its metadata file is. Runs on a side thread, so it uses nothing outside itself. */
+export function findPypiSource(
+  { zlib }: SideModules,
+  document: Uint8Array,
+  wanted: string,
+): Source | undefined {
+  const files: UpstreamFile[] = JSON.parse(zlib.gunzipSync(document).toString())
+  const found = files.find(({ filename }) => wanted === filename || wanted === `${filename}.metadata`)
+  if (found?.url === undefined) return undefined
+  const isMetadata = wanted !== found.filename
+  const file = isMetadata ? { filename: wanted, hash: found.metadataHash } : { ...found, url: undefined }
+  if (file.hash === undefined) return undefined
+  const [algorithm, hex] = file.hash.split('=')
+  return {
+    url: isMetadata ? found.url.replace(/\?|$/, '.metadata$&') : found.url,
+    integrity: hex === undefined ? '' : `${algorithm}-${Buffer.from(hex, 'hex').toString('base64')}`,
+    manifest: JSON.stringify(file),
+  }
+}
