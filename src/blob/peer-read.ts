@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
 import type { Random } from '../runtime/random.js'
 import { blobCorrupt, blobNotFound } from './blob-error.js'
@@ -97,7 +97,13 @@ function unreachable(digest: Digest, silent: readonly Source[]): MarketplaceErro
     reason: 'UNREACHABLE',
     message: `blob ${digest} is not on this node and could not be read from ${silent.join(', ')}`,
     help: 'retry, or use another node',
+    details: { silent: silent.join() },
   })
+}
+
+/** Returns the sources that an error of {@link PeerRead} names as silent. All others have said that they lack the blob. */
+export function silentIn(error: unknown): readonly string[] | undefined {
+  return hasReason(error, 'UNREACHABLE') ? error.details.silent?.split(',') : undefined
 }
 
 /** Resolves with the first value that is defined, or with undefined once all are undefined. The promises must not reject. */

@@ -393,10 +393,12 @@ describe('ensuring a blob that was uploaded before', () => {
     expect((await holdersOf(cluster, digest)).length).toBeGreaterThanOrEqual(2)
   })
 
-  test('nobody holds it: BLOB_MISSING; nobody in reach does: UNREACHABLE', async () => {
+  test('a majority lacks it: BLOB_MISSING; only a minority is in reach: UNREACHABLE', async () => {
     const cluster = await SimBlobCluster.start(3)
     expect(await cluster.settle(reasonOf(cluster.node(1).store.ensure(digest)))).toBe('BLOB_MISSING')
     cluster.crash(cluster.id(3))
+    expect(await cluster.settle(reasonOf(cluster.node(1).store.ensure(digest)))).toBe('BLOB_MISSING')
+    cluster.crash(cluster.id(2))
     expect(await cluster.settle(reasonOf(cluster.node(1).store.ensure(digest)))).toBe('UNREACHABLE')
   })
 

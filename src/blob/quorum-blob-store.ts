@@ -15,7 +15,7 @@ import { BlobService } from './blob-service.js'
 import type { BlobInfo, BlobRange, BlobStore, OpenedBlob } from './blob-store.js'
 import { ByteChannel } from './byte-channel.js'
 import type { KeptBlobStore } from './kept-blob-store.js'
-import { type BEHIND, firstDefined, PeerRead } from './peer-read.js'
+import { type BEHIND, firstDefined, PeerRead, silentIn } from './peer-read.js'
 import { QUORUM_LIMITS, type QuorumLimits } from './quorum-limits.js'
 import { QuorumWrite } from './quorum-write.js'
 import { type HeldBlob, type Holding, Replication } from './replication.js'
@@ -129,7 +129,7 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
 
   /**
    * Ensures that a majority holds a blob that was uploaded before, and sends it to the voters that lack it.
-   * @throws BLOB_MISSING if no node has it; UNREACHABLE if it is not here and some peers do not reply; NO_QUORUM
+   * @throws BLOB_MISSING if a majority lacks it and no node in reach has it; UNREACHABLE if too few peers reply; NO_QUORUM
    */
   async ensure(digest: Digest): Promise<HeldBlob> {
     this.#scope.check()
@@ -138,7 +138,10 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
     try {
       await this.fetch(digest)
     } catch (error) {
-      if (!hasReason(error, 'BLOB_NOT_FOUND')) throw error
+      // An upload ends on a majority, which shares a node with every other one. So a node that is down need not be waited for.
+      const silent = silentIn(error)
+      const isLacking = silent !== undefined && isMajority(halves, (voter) => !silent.includes(voter))
+      if (!isLacking && !hasReason(error, 'BLOB_NOT_FOUND')) throw error
       throw blobMissing(digest)
     }
     const leaseEndMs = this.#service.leaseEndMs()
