@@ -139,6 +139,23 @@ test('a build gets a token for cargo, and ends it', async () => {
   for (const secret of [token, body.slice(10, 60)]) expect(log.lines.join('\n')).not.toContain(secret)
 })
 
+test("a build gets a token as PyPI's clients do, and ends it", async () => {
+  const url = `${gateway.publicUrl}/_/oidc`
+  const post = (path: string, token: string) =>
+    fetch(`${url}/${path}`, { method: 'POST', body: JSON.stringify({ token }) })
+  const { audience } = await (await fetch(`${url}/audience`)).json()
+  const identityToken = await issuer.token(audience)
+  const { token, expires } = await (await post('mint-token', identityToken)).json()
+  expect(expires * 1000 - Date.now()).toBeLessThanOrEqual(15 * 60_000)
+  const list = () => fetch(`${gateway.publicUrl}/pypi/simple/`, { headers: { authorization: token } })
+  expect((await list()).status).toBe(200)
+  expect(await (await post('mint-token', identityToken)).json()).toMatchObject({
+    errors: [{ code: 'NOT_ALLOWED', description: expect.stringContaining('already') }],
+  })
+  expect((await post('burn-token', token)).status).toBe(200)
+  expect((await list()).statusText).toContain('revoked')
+})
+
 test('a token for another registry, or from a repository that has only the name, publishes nothing', async () => {
   const folder = await packageFolder('acme/web@1.1.0')
   const publish = async (token: string) =>
