@@ -47,7 +47,7 @@ export async function* sdistEntries(chunks: AsyncIterable<Uint8Array>): AsyncGen
     { isLenient: true },
   )) {
     const all = segmentsOf(entry.path)
-    if (entry.kind !== 'file' || entry.isLink || seen.has(all.join('/'))) continue
+    if (entry.kind !== 'file' || entry.target !== undefined || seen.has(all.join('/'))) continue
     seen.add(all.join('/'))
     if (all.length > 1) top ??= all[0]
     yield { ...entry, segments: all.length > 1 && all[0] === top ? all.slice(1) : all }

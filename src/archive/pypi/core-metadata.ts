@@ -59,7 +59,8 @@ export function readCoreMetadata(bytes: Uint8Array, path: string): CoreMetadata 
   const markdown =
     isStated(long.trim()) &&
     markdownOf(startOfText(long, LIMITS.readmeBytesMax), all('description-content-type')[0])
-  const readme = markdown ? fitReadme(Buffer.from(markdown)).bytes : undefined
+  const whole = markdown ? Buffer.from(markdown) : undefined
+  const readme = whole && whole.length > LIMITS.readmeBytesMax ? fitReadme(whole).bytes : whole
   const classifiers = all('classifier')
   const texts = {
     description: all('summary', LIMITS.descriptionBytesMax)[0],
@@ -119,7 +120,7 @@ function unfolded(value: string): string {
 /** Returns a text without line breaks and control characters, cut to the limit. */
 function oneLine(value: string, bytesMax: number = LIMITS.textBytesMax): string {
   const text = startOfText(value, bytesMax)
-    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .replace(/[\s\p{Cc}]{2,}|[^\S ]|\p{Cc}/gu, ' ')
     .trim()
   if (text.length * 3 <= bytesMax) return text
   return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(bytesMax)).read)

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib'
+import { Zip, ZipDeflate } from 'fflate'
 import { describe, expect, test } from 'vitest'
 import {
   type Distribution,
@@ -43,6 +44,20 @@ function patched(bytes: Buffer, at: number, value: Buffer, where: 'local' | 'bot
   value.copy(bytes, at)
   if (where === 'both') value.copy(bytes, bytes.indexOf('PK\x01\x02') + at + 2)
   return bytes
+}
+
+/** Returns a wheel of a writer that cannot seek. @param extra extra fields of its first entry, which is then named `a` */
+function streamed(extra: Record<number, Uint8Array> = {}): Buffer {
+  const chunks: Uint8Array[] = []
+  const writer = new Zip((_, chunk) => chunks.push(chunk))
+  const isRenamed = Object.keys(extra).length > 0
+  for (const [at, [path, content]] of info().entries()) {
+    const entry = at === 0 && isRenamed ? Object.assign(new ZipDeflate('a'), { extra }) : new ZipDeflate(path)
+    writer.add(entry)
+    entry.push(Buffer.from(content), true)
+  }
+  writer.end()
+  return Buffer.concat(chunks)
 }
 
 describe('names of files', () => {
@@ -204,6 +219,7 @@ describe('archives', () => {
         ['demo-1.0/x.egg-info/PKG-INFO', ''],
       ),
     ],
+    ['sizes that follow the data', WHEEL, streamed()],
     ['zeros behind the gzip', SDIST, Buffer.concat([tar(), Buffer.alloc(99)])],
     [
       'an old zip',
@@ -271,6 +287,11 @@ describe('archives', () => {
     ['disagrees with the directory', WHEEL, () => patched(zip(), 30, Buffer.from('x'), 'local')],
     ['local header that disagrees', WHEEL, () => patched(zip(), 18, longs(1), 'local')],
     ['the directory does not list', WHEEL, () => patched(zip(), 18, longs(1))],
+    [
+      'entry "demo-1.0.dist-info/METADATA" has a local',
+      WHEEL,
+      () => streamed({ 0x7075: Buffer.from('\x01....demo-1.0.dist-info/METADATA') }),
+    ],
     ['overlaps', WHEEL, overlapping],
     ['data before', WHEEL, () => Buffer.concat([zip(), zip()])],
     ['data after', WHEEL, () => Buffer.concat([zip(), Buffer.from('x')])],

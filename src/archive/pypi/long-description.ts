@@ -39,8 +39,8 @@ function fromRst(given: readonly string[]): string[] {
   const lines = given.map((line) => line.trimEnd())
   const targets = new Map<string, string>()
   for (const line of lines) {
-    const [, name, url] = TARGET.exec(line) ?? []
-    if (name && url) targets.set(name.toLowerCase(), url)
+    const found = TARGET.exec(line)
+    if (found) targets.set((found[1] as string).toLowerCase(), found[2] as string)
   }
   const [out, levels]: [string[], string[]] = [[], []]
   let at = 0
@@ -57,7 +57,8 @@ function fromRst(given: readonly string[]): string[] {
     if (block.length > 0) out.push('', fenced(block, language).join('\n'), '')
   }
   while (at < lines.length) {
-    const [line, next = ''] = [lines[at] as string, lines[at + 1]]
+    const line = lines[at] as string
+    const next = lines[at + 1] ?? ''
     const text = line.trim()
     const isInside = (other: string) => other === '' || indentOf(other) > indentOf(line)
     if (text.startsWith('>>> ') || TABLE.test(text)) {
@@ -91,7 +92,7 @@ function fromRst(given: readonly string[]): string[] {
       addCode(take(isInside))
     } else {
       // The text of a link often goes on in the next line.
-      const isOpen = line.length < 300 && line.split('`').length % 2 === 0 && next.includes('`')
+      const isOpen = next.includes('`') && line.length < 300 && line.split('`').length % 2 === 0
       if (isOpen) lines[at] = `${line} ${next.trim()}`
       else out.push(inline(line.replace(/^( *)#\. /, '$11. '), targets))
     }
@@ -103,6 +104,7 @@ const INLINE =
   /``(.{1,300}?)``|(?::[\w:]{1,30}:)?`([^`]{1,300})`(_{0,2})|\|[\w-][\w .-]{0,40}(?<! )\|_{0,2}|\b([A-Za-z][\w.-]{0,40})_\b/g
 
 function inline(line: string, targets: ReadonlyMap<string, string>): string {
+  if (!/[`|]|_\b/.test(line)) return line
   return line
     .replaceAll('`\\ ', '`')
     .replace(INLINE, (all, literal?: string, text?: string, link?: string, word?: string) => {
