@@ -23,6 +23,7 @@ import { licenseOf } from './license.js'
 import { markdownOf } from './long-description.js'
 
 const [WHEEL, SDIST] = ['demo-1.0-py3-none-any.whl', 'demo-1.0.tar.gz']
+const UNICODE_PATH = 0x7075
 const HEAD = 'Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n'
 const info = (metadata = HEAD, folder = 'demo-1.0.dist-info'): Entries => [
   [`${folder}/METADATA`, metadata],
@@ -290,7 +291,7 @@ describe('archives', () => {
     [
       'entry "demo-1.0.dist-info/METADATA" has a local',
       WHEEL,
-      () => streamed({ 0x7075: Buffer.from('\x01....demo-1.0.dist-info/METADATA') }),
+      () => streamed({ [UNICODE_PATH]: Buffer.from('\x01....demo-1.0.dist-info/METADATA') }),
     ],
     ['overlaps', WHEEL, overlapping],
     ['data before', WHEEL, () => Buffer.concat([zip(), zip()])],
