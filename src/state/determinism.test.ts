@@ -74,7 +74,7 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
     expect([...reasons].sort()).toEqual(
       [
         ...['undefined', 'registered', 'changed', 'ownersChanged', 'LAST_OWNER', 'counted', 'ticked'],
-        ...['quotaSet', 'QUOTA_EXCEEDED', 'packageChanged'],
+        ...['quotaSet', 'QUOTA_EXCEEDED', 'packageChanged', 'INVALID_NAME'],
         ...['NAME_TAKEN', 'NOT_OWNER', 'VERSION_EXISTS', 'BLOB_MISSING', 'LEASE_EXPIRED', 'LIMIT_EXCEEDED'],
         ...[
           'REQUEST_ID_REUSED',
@@ -122,12 +122,12 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
       await using view = StateView.open(store)
       const held = new Map<string, { bytes: number; versions: number }>()
       for await (const { ref, versions } of view.records())
-        for (const { version } of versions)
-          for (const scope of namespacesOf(ref).map(formatQuotaScope)) {
-            const { bytes, versions } = held.get(scope) ?? { bytes: 0, versions: 0 }
-            const sizeBytes = totalBytes(view.contents({ ...ref, version }))
-            held.set(scope, { bytes: bytes + sizeBytes, versions: versions + 1 })
-          }
+        for (const { version } of versions) {
+          const scope = formatQuotaScope(namespacesOf(ref).at(-1))
+          const { bytes, versions } = held.get(scope) ?? { bytes: 0, versions: 0 }
+          const sizeBytes = totalBytes(view.contents({ ...ref, version }))
+          held.set(scope, { bytes: bytes + sizeBytes, versions: versions + 1 })
+        }
       for (const { scope, bytes, versions } of await view.quotas.list(undefined, 10)) {
         expect({ bytes, versions }).toEqual(held.get(formatQuotaScope(scope)) ?? { bytes: 0, versions: 0 })
         held.delete(formatQuotaScope(scope))

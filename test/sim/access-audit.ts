@@ -104,7 +104,8 @@ async function packageEvents(view: StateView): Promise<Event[]> {
         // Only takedowns unpublish here, and they are among the changes of access.
         if (!('id' in record) || record.kind === 'unpublished') continue
         const { id, kind } = record
-        const keyId = kind === 'published' ? view.version(id)?.signatures[0]?.keyId : view.audit(index)?.keyId
+        const signed = kind === 'published' ? view.version(id) : view.fileAt(id, index)
+        const keyId = (signed?.signatures[0] ?? view.audit(index))?.keyId
         const ref = packageKey(id)
         const judge = (rules: Rulebook) => {
           if (keyId === undefined || !rules.mayPublish(keyId, ref))

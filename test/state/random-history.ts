@@ -91,7 +91,7 @@ const registers = fc
   )
 const files = fc
   .record({
-    id: fc.constantFrom('pypi:a-web@1.0', 'pypi:a-web@1.0.0', 'pypi:a-web@1.0+cpu'),
+    id: fc.constantFrom('pypi:a-web@1.0', 'pypi:a-web@1.0.0', 'pypi:a-web@1.0+cpu', 'pypi:a-web@2rc1'),
     name: fc.constantFrom('a.whl', 'A.whl', 'a.tar.gz'),
     content: fc.constantFrom('a', 'a', 'file'),
     by: who,

@@ -1,12 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { access, changes, realKey } from '../../../test/state/access.js'
-import { NOON_MS, raise, register, sha256 } from '../../../test/state/history.js'
+import { NOON_MS, raise, register, requestId, sha256 } from '../../../test/state/history.js'
 import { packageChange, unpublish } from '../../../test/state/package-change.js'
 import { addFile } from '../../../test/state/release-file.js'
 import { Replica } from '../../../test/state/replica.js'
 import { downloadsOf, setRule } from '../../../test/state/retention.js'
 import type { AccessChange } from '../../access/access-change.js'
-import type { Command } from '../../model/command.js'
 import { clusterVersionOf, decodeCommand, encodeCommand } from '../../model/command-codec.js'
 import { LIMITS } from '../../model/limit.js'
 import type { NodeId } from '../../model/node-id.js'
@@ -196,7 +195,7 @@ describe('a release with files', () => {
       await replica.apply(addFile(idOf('2'), '2c'), NOON_MS + 20 * DAY_MS)
       await replica.apply({ ...downloadsOf(1, []), digests: [sha256('3b')] })
       const ids = majors.map((major) => parsePackageId(idOf(major)))
-      await replica.apply({ type: 'purge', requestId: '00'.repeat(16), seenIndex: 1, ids } as Command)
+      await replica.apply({ type: 'purge', requestId: requestId(0), seenIndex: 1, ids })
       expect(majors.filter((major) => held(`${major}a`, `${major}b`).every((is) => !is))).toEqual(purged)
     },
   )
