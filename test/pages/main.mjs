@@ -54,7 +54,9 @@ function runScript(page, blocks) {
       ...knownHeaders,
       PATH: `${join(root, 'bin')}${delimiter}${process.env.PATH}`,
       GGEN_MARKET_HOME: join(work, 'home'),
-      // `setup` writes tokens into the files of npm and cargo.
+      // `setup` writes tokens into the files of npm, cargo and uv.
+      NETRC: join(work, 'netrc'),
+      UV_CACHE_DIR: join(work, 'uv'),
       NPM_CONFIG_USERCONFIG: join(work, 'npmrc'),
       CARGO_HOME: join(work, 'cargo'),
       WORK: work,
