@@ -21,7 +21,7 @@ export function fits(pattern: NamePattern, name: string): boolean {
 
 /** As {@link fits}, for the package of an upstream. A pattern such as `pypi:acme-*` stands only for names of that format. */
 export function covers(pattern: NamePattern, { protocol, name }: Named): boolean {
-  return matches(formOf(protocol, pattern), formOf(protocol, name))
+  return pattern === '*' || matches(formOf(protocol, pattern), formOf(protocol, name))
 }
 
 /** As {@link covers}, for a pattern that allows something: it must not admit another package with a similar name. */

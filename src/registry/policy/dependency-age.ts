@@ -2,6 +2,7 @@ import { isReserved, isUpstreamPackageName, upstreamFor } from '../../access/ups
 import { counted } from '../../model/count.js'
 import { quoted } from '../../model/quoted.js'
 import { parseRequirement, requirementMatcher } from '../../model/requirement.js'
+import { releaseOf } from '../../model/upstream-package.js'
 import { splitVersion, type Version } from '../../model/version.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
@@ -52,7 +53,10 @@ export async function findYoung(
       continue
     }
     const kept = await view.upstreams.versions(wanted)
-    const offered = kept.filter(({ withdrawn }) => !withdrawn)
+    const offered = released(
+      wanted,
+      kept.filter(({ withdrawn }) => !withdrawn),
+    )
     if (hasOldEnough(offered, wanted, days, nowMs)) continue
     const upstream = upstreamFor(upstreams, wanted.protocol, wanted.name)
     if (upstream !== undefined) questions.push({ wanted, upstream })
@@ -72,7 +76,7 @@ export async function askForAges(
   const ask = async ({ wanted, upstream }: UpstreamQuestion) => {
     const heard = await upstreamDocuments.find(upstream, wanted.name)
     if (heard.kind === 'away') throw heard.error
-    const offered = heard.kind === 'document' ? heard.versions : []
+    const offered = heard.kind === 'document' ? released(wanted, heard.versions) : []
     if (!hasOldEnough(offered, wanted, days, nowMs)) young.push(tooYoung(wanted, days))
   }
   for (let at = 0; at < questions.length; at += QUESTIONS_MAX)
@@ -94,6 +98,11 @@ function hasOldEnough(
       splitVersion(version) !== undefined &&
       fits(version as Version),
   )
+}
+
+/** An upstream may list files in place of versions. */
+function released<T extends { readonly version: string }>(of: WantedPackage, offered: readonly T[]): T[] {
+  return offered.map((each) => ({ ...each, version: releaseOf({ ...of, version: each.version }) }))
 }
 
 export function notHere({ name }: WantedPackage): string {

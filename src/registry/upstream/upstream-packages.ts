@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { isReserved, isUpstreamPackageName, upstreamFor } from '../../access/upstream-names.js'
+import { covers, isReserved, isUpstreamPackageName, upstreamFor } from '../../access/upstream-names.js'
 import { FORMATS } from '../../format/format.js'
 import type { PackageAdvisory } from '../../model/advisory.js'
 import type { Digest } from '../../model/content-hash.js'
@@ -137,9 +137,13 @@ export class UpstreamPackages {
     })
     if (outcome.kind === 'absent' && shown.length === 0) throw packageMissing(of, settings)
     const withdrawn = kept.filter(isGone).map(({ version }) => version)
-    const licenseOf = knownLicenses(of, known)
+    const hasLicenseRule = settings.rules.some(({ demand }) => demand.kind === 'licenses')
+    const licenseOf = knownLicenses(of, hasLicenseRule ? known : [])
     const unavailable = new Set(failure === undefined ? [] : evicted.map(({ version }) => version))
-    const hidden = [...offered.values()].filter(isListed).flatMap((each) => {
+    // Each install asks, and a package may have ten thousand files.
+    const mayHide =
+      settings.rules.length + settings.malware.length + asked.takenDown.length + unavailable.size > 0
+    const hidden = (mayHide ? [...offered.values()] : []).filter(isListed).flatMap((each) => {
       const found = licenseOf(each.version)
       const licensed = { ...each, license: each.license ?? found?.license }
       const { refusedBy, malware } = this.#evaluateOffer(settings, of, licensed, found !== undefined)
@@ -284,8 +288,9 @@ export class UpstreamPackages {
     versions: readonly (StoredVersion | OfferedVersion)[],
   ): Promise<PackageSettings> {
     const { spellingIn } = UPSTREAM_ADAPTERS[protocol]
+    if (spellingIn === undefined) return settings
     const spellings = new Set(
-      versions.map((each) => ('manifest' in each ? spellingIn?.(each.manifest) : each.spelling) ?? name),
+      versions.map((each) => ('manifest' in each ? spellingIn(each.manifest) : each.spelling) ?? name),
     )
     spellings.delete(name)
     if (spellings.size === 0) return settings
@@ -313,7 +318,11 @@ export class UpstreamPackages {
     const refusal = 'version' in of ? view.takedowns.refusal({ ...of, version: releaseOf(of) }) : undefined
     if (refusal !== undefined) throw refusal
     const takenDown = 'version' in of ? [] : await view.takedowns.upstreamVersions(of)
-    return { settings: { ...settings, malware: malwareOf(view, of), takenDown }, kept: await read(view) }
+    const rules = settings.rules.filter(({ packages }) => covers(packages, of))
+    return {
+      settings: { ...settings, rules, malware: malwareOf(view, of), takenDown },
+      kept: await read(view),
+    }
   }
 
   /** Reads a version that another node may have fetched a moment ago. */
@@ -389,8 +398,14 @@ function malwareOf(view: StateView, { protocol, name }: UpstreamPackageId): Pack
   return view.advisories.of({ ecosystem: FORMATS[protocol].osvEcosystem, name }).filter(isMalware)
 }
 
+const versionMaps = new WeakMap<object, ReadonlyMap<string, OfferedVersion>>()
+
 function versionsOf(outcome: UpstreamResponse): ReadonlyMap<string, OfferedVersion> {
-  return new Map(outcome.kind === 'document' ? outcome.versions.map((each) => [each.version, each]) : [])
+  if (outcome.kind !== 'document') return new Map()
+  const { versions } = outcome
+  const map = versionMaps.get(versions) ?? new Map(versions.map((each) => [each.version, each]))
+  versionMaps.set(versions, map)
+  return map
 }
 
 function staleBecause(outcome: UpstreamResponse): Error | undefined {
