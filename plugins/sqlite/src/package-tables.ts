@@ -45,9 +45,9 @@ export class PackageTables {
     this.#setVersion = database.prepare(
       'REPLACE INTO versions VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
     )
-    // The version in the table may have build metadata, after a plus.
+    // The version in the table may have build metadata, after a plus. But 1.0+cpu of pypi:demo is a version of its own.
     this.#removeVersion = database.prepare(
-      "DELETE FROM versions WHERE package = :package AND (version = :version OR version GLOB :version || '+*')",
+      "DELETE FROM versions WHERE package = :package AND (version = :version OR instr(package, ':') = 0 AND version GLOB :version || '+*')",
     )
   }
 

@@ -11,8 +11,10 @@ import { LIMITS } from '../../model/limit.js'
 import type { NodeId } from '../../model/node-id.js'
 import { type Namespace, parsePackageId } from '../../model/package-id.js'
 import type { ReleaseFile } from '../../model/release-file.js'
+import { keys } from '../key-layout.js'
 import { DAY_MS } from '../statistics/download-days.js'
 import { checkFile } from './files.js'
+import { changedRows } from './package-rows.js'
 
 const ID = 'pypi:acme-web@1.0'
 const id = parsePackageId(ID)
@@ -135,6 +137,16 @@ describe('adding a file', () => {
 })
 
 describe('a release with files', () => {
+  test('has a row with the sum of their sizes, under its version as it is spelled', async () => {
+    const { replica, add } = await opened()
+    for (const name of ['a.whl', 'b.whl']) await add(name)
+    await using snapshot = replica.store.snapshot()
+    expect(changedRows(snapshot, [keys.files(id, id.version)])).toMatchObject([
+      { table: 'packages' },
+      { version: '1.0', row: { version: '1.0', sizeBytes: 10, sha256: undefined } },
+    ])
+  })
+
   test('loses all of them when it is unpublished, and gains none afterwards', async () => {
     const { replica, add, held } = await opened()
     for (const name of ['a.whl', 'b.whl']) await add(name)

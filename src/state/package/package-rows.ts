@@ -1,4 +1,5 @@
 import type { Digest } from '../../model/content-hash.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import {
   type Namespace,
   type PackageId,
@@ -51,7 +52,7 @@ export type RowChange =
   | {
       readonly table: 'versions'
       readonly package: PackageKey
-      /** Without build metadata. */
+      /** Without build metadata. For a name with a format, such as `pypi:demo`, exactly that of the row. */
       readonly version: string
       readonly row: VersionRow | undefined
     }
@@ -99,7 +100,8 @@ export function changedRows(
       ? {
           table: 'versions',
           package: packageKey(subject),
-          version: subject.version,
+          version:
+            (hasFiles(subject) && readShownVersion(reader, subject)?.metadata.id.version) || subject.version,
           row: versionRow(reader, trust, subject),
         }
       : { table: 'packages', package: packageKey(subject), row: packageRow(reader, trust, subject) },
