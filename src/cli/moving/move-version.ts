@@ -7,6 +7,7 @@ import { pipeline } from 'node:stream/promises'
 import { inspectArchive, readmeOf } from '../../archive/inspect.js'
 import { toMetadata } from '../../archive/manifest.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { ARCHIVE_MANAGERS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { formatPackageId, packageKey } from '../../model/package-id.js'
@@ -36,7 +37,10 @@ export async function moveVersion(
   if (version.hash === undefined) throw noHash(version.archiveUrl)
   await withArchive(server, version, LIMITS.blobBytesMax, async (path) => {
     const read = () => createReadStream(path, { highWaterMark: LIMITS.chunkBytesMin })
-    const report = await inspectArchive(read(), undefined, { manager, foreign: 'keep' })
+    const report = await inspectArchive(read(), undefined, {
+      manager: ARCHIVE_MANAGERS.find((each) => each === manager),
+      foreign: 'keep',
+    })
     const { id } = report.manifest.metadata
     const isNamed =
       packageKey(id) === packageKey(ref) && versionIdentity(id.version) === versionIdentity(version.version)
