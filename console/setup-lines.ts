@@ -76,6 +76,8 @@ export function setupLines(url: string, roles: readonly ShownRole[]): Record<str
       `bun ${last('publish', 'add')}${writing.length > 0 ? ` --registry=${registry}` : ''}`,
     ],
     cargo: [...login, 'ggen-market setup cargo', `cargo ${last('publish', 'add')} --registry ggen-market`],
+    pip: [...login, 'ggen-market setup pip', 'pip install NAME'],
+    uv: [...login, 'ggen-market setup uv', `uv ${last('publish --index ggen-market', 'add')}`],
     'ggen-market': [...login, `ggen-market ${last('publish', 'add')}`],
   }
 }

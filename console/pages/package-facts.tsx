@@ -94,7 +94,7 @@ export function Facts({
       <dl>
         {(content ?? files) !== undefined && (
           <>
-            <dt>{files ? 'Download' : 'Archive'}</dt>
+            <dt>{files ? 'Files' : 'Archive'}</dt>
             <dd class="number">
               <ArchiveLink of={shown} verb="Download" />
               {npm !== undefined && `, ${formatBytes(npm.unpackedBytes)} unpacked`}

@@ -58,7 +58,7 @@ const STEPS: Readonly<Record<PackageManager, Record<CiService, (url: string) => 
     gitlab: (url) => `
   image: ghcr.io/astral-sh/uv:debian
   id_tokens:
-    GGEN_MARKET_ID_TOKEN:
+    ${url.toUpperCase().replace(/[^A-Z0-9]/g, '_')}_ID_TOKEN:
       aud: ${url}
   script:
     - uv build
