@@ -21,7 +21,7 @@ function storedKey(key: PackageKey): PackageKey {
 
 function indexDocument(document: SearchDocument): SearchDocument {
   if (prefixOf(document.key) === undefined) return document
-  const dependencies = document.dependencies?.flatMap((each) => [each, nameOf(indexKey(each))])
+  const dependencies = document.dependencies?.flatMap((each) => [each, nameOf(indexKey(each)) as PackageKey])
   return { ...document, key: indexKey(document.key), dependencies }
 }
 
