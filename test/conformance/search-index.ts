@@ -128,6 +128,14 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
       expect(await ask({ namespaces: ['none', 'pay'], exceptions: ['pay/tax-table'] })).toEqual(without)
     })
 
+    test('a prefix hides its keys, but for exceptions inside it', async () => {
+      const keys = ['a', 'a-b', 'a-c', 'a-web-b', 'a-web-x-b', 'a-web-x-c', 'ab']
+      await hold(...keys.map((key) => upsert(key)))
+      const hidden = { namespaces: ['a-*', 'a-web-x-*'], exceptions: ['a-c', 'a-web-*', 'a-web-x-c'] }
+      const { hits } = await index.search({ text: '', limit: 9, hidden })
+      expect(hits.map(({ key }) => key).sort()).toEqual(['a', 'a-c', 'a-web-b', 'a-web-x-c', 'ab'])
+    })
+
     describe('matching', () => {
       test('a package is found by its name, a part of it, its joined form, and words of its topics and description', async () => {
         await hold(

@@ -178,9 +178,33 @@ fn windows_of(documents: &[DocId]) -> Vec<Places> {
     windows
 }
 
+/// The documents whose keys begin with `start`, but for the packages and longer prefixes among the exceptions.
+fn hidden_under(
+    segment: &SegmentReader,
+    fields: &Fields,
+    start: &str,
+    exceptions: &str,
+) -> tantivy::Result<Vec<DocId>> {
+    let inside: Vec<&str> = exceptions.split_terminator(' ').filter(|each| each.starts_with(start)).collect();
+    let index = segment.inverted_index(fields.exact_key)?;
+    let mut terms = index.terms().range().ge(start).lt(format!("{start}{}", char::MAX)).into_stream()?;
+    let mut found = Vec::new();
+    while terms.advance() {
+        let key = String::from_utf8_lossy(terms.key()).into_owned();
+        if !inside.iter().any(|each| each.strip_suffix('*').map_or(key == *each, |longer| key.starts_with(longer))) {
+            found.append(&mut documents_with(segment, &Term::from_field_text(fields.exact_key, &key))?);
+        }
+    }
+    Ok(found)
+}
+
 fn hidden_documents(segment: &SegmentReader, fields: &Fields, hidden: &Hidden) -> tantivy::Result<Vec<DocId>> {
     let mut found = Vec::new();
     for namespace in hidden.namespaces.split_terminator(' ') {
+        if let Some(start) = namespace.strip_suffix('*') {
+            found.append(&mut hidden_under(segment, fields, start, &hidden.exceptions)?);
+            continue;
+        }
         let mut documents = documents_with(segment, &Term::from_field_text(fields.namespace, namespace))?;
         for key in hidden.exceptions.split_terminator(' ').filter(|key| split_key(key).0 == Some(namespace)) {
             let excepted = documents_with(segment, &Term::from_field_text(fields.exact_key, &fold_name(key)))?;
