@@ -1,6 +1,8 @@
 import { Client, credentials, Metadata, type MethodDefinition } from '@grpc/grpc-js'
 import { type ApiMethod, methodOfPath } from '../../src/access/method-access.js'
 import { SERVICES } from '../../src/client/transport/endpoint.js'
+import { CLUSTER_VERSION } from '../../src/model/command.js'
+import { NAMES_HEADER } from '../../src/model/names-header.js'
 import type { ClusterId } from '../../src/model/node-id.js'
 import { serviceDefinition } from '../../src/rpc/services.js'
 import { authorizationText } from '../../src/trust/authorization.js'
@@ -21,6 +23,7 @@ export class RawCaller implements Disposable {
 
   constructor(address: string, clusterId: ClusterId, signer: Signer | undefined) {
     this.#client = new Client(address, credentials.createInsecure())
+    this.#metadata.set(NAMES_HEADER, String(CLUSTER_VERSION))
     if (signer === undefined) return
     const statement = signStatement(signer, 'proof', {
       action: 'identify',

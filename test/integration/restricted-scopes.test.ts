@@ -22,6 +22,7 @@ import { runCommand } from './command-line.js'
 import { collect, packageFixture } from './package-fixture.js'
 import { RawCaller } from './restricted-calls.js'
 import { eventually, TestCluster } from './test-cluster.js'
+import { addDistribution, sdistOf, wheelOf } from './wheel-fixture.js'
 
 const sha256 = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest('hex') as Digest
 const hashOf = (digest: Digest) => ({ contentHash: contentHashToMessage(sha256Hash(digest)) })
@@ -41,7 +42,19 @@ const SECRET = described('payroll/zebracanary@1.1.0', {
   dependencies: [needs('acme/web'), needs('acme/kit'), needs('tapirdependency')],
   readmeSha256: sha256(README),
 })
+const ZEBRA = {
+  name: 'Payroll.ZebraWheel',
+  version: '1.0',
+  summary: 'narwhaltext for the web',
+  readme: 'okapireadme too',
+  requires: ['web', 'tapirdependency'],
+}
+const [WHEEL, SDIST] = [wheelOf(ZEBRA), sdistOf(ZEBRA)]
+const wheel = parsePackageId('pypi:payroll-zebrawheel@1.0')
+/** The inner one is restricted too. */
+const [PREFIX, INNER] = ['pypi:payroll-*', 'pypi:payroll-zebra-*']
 const CANARIES = [
+  ...['zebrawheel', sha256(WHEEL.bytes), sha256(SDIST.bytes)],
   ...['payroll', 'zebracanary', 'narwhaltext', 'okapireadme', 'quokkaword', 'ibexauthor', 'tapirdependency'],
   ...[ARCHIVE.content.sha256, sha256(README)],
 ]
@@ -60,9 +73,19 @@ type Write = (client: MarketplaceClient, signer: Signer) => Promise<unknown>
 type Case = readonly object[] | Write | { readonly varies: readonly object[] } | string
 
 const ANY = [{}]
-const BY_ID = [{ id }, { id: { ...id, version: '9.0.0' } }, { id: ref }]
-const BY_REF = [{ ref }, { ref: { namespace: 'acme', name: 'web' } }]
-const BY_HASH = [hashOf(ARCHIVE.content.sha256), hashOf(sha256(README)), hashOf(WEB.content.sha256)]
+const BY_ID = [{ id }, { id: { ...id, version: '9.0.0' } }, { id: ref }, { id: wheel }]
+const BY_REF = [
+  { ref },
+  { ref: { namespace: 'acme', name: 'web' } },
+  { ref: { name: wheel.name } },
+  { ref: { name: 'pypi:web' } },
+]
+const BY_HASH = [
+  hashOf(ARCHIVE.content.sha256),
+  hashOf(sha256(README)),
+  hashOf(WEB.content.sha256),
+  ...[WHEEL, SDIST].map(({ bytes }) => hashOf(sha256(bytes))),
+]
 const TEXTS = [
   '',
   'web',
@@ -74,6 +97,8 @@ const TEXTS = [
   'narwhal text',
   'web narwhaltext',
   'payroll/',
+  'pypi:pay',
+  'Payroll.ZebraWheel',
 ]
 const UPSTREAM = [{ protocol: 'npm', name: '@payroll/zebracanary', version: '1.0.0' }]
 const NO_STATE = 'reads no package and no role'
@@ -96,7 +121,12 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
     { roots: [{ ref }] },
     { roots: [{ ref: parsePackageRef('acme/app') }], locked: [id] },
   ],
-  ListOwners: [{ scope: ref }, { scope: { namespace: 'payroll' } }],
+  ListOwners: [
+    { scope: ref },
+    { scope: { namespace: 'payroll' } },
+    { scope: { name: wheel.name } },
+    { scope: { namespace: PREFIX } },
+  ],
   ListPackages: [{}, { pageSize: 1 }, { pageSize: 3 }, { namespace: 'payroll' }],
   ListByAuthor: [{ author: 'Ibexauthor' }],
   ...{ ListRecent: [{}, { pageSize: 1 }], ListTrending: ANY, ListChanges: ANY },
@@ -112,8 +142,13 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ...{ PopularSearches: { varies: ANY }, SearchStats: ANY },
   FindAdvisories: [{ ecosystem: 'npm', packages: [{ name: '@payroll/zebracanary' }] }],
   CompareAdvisories: ANY,
-  ListQuotas: [{}, { pageSize: 1 }, { namespace: 'payroll' }],
-  ...{ ListAccounts: [{}, { name: 'mia' }], ListTeams: ANY, ListInvitations: ANY, GetAccessSettings: ANY },
+  ListQuotas: [{}, { pageSize: 1 }, ...['payroll', PREFIX, 'pypi:*'].map((namespace) => ({ namespace }))],
+  ...{
+    ListAccounts: [{}, { name: 'mia' }, { scope: PREFIX }, { scope: 'pypi:*' }],
+    ListTeams: ANY,
+    ListInvitations: ANY,
+    GetAccessSettings: ANY,
+  },
   ListAccessChanges: [{}, { pageSize: 2 }],
   PreviewRevocation: [ada, member].map(({ keyId }) => ({ keyId, compromisedSinceMs: 1 })),
   IsRevoked: [{ keyId: member.keyId }],
@@ -123,11 +158,15 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ...{ FindUpstreamPackage: UPSTREAM, FetchUpstreamVersion: UPSTREAM, GetUpstreamAttestations: UPSTREAM },
   ...{
     ListPolicies: ANY,
-    PreviewPurge: [{ namespace: 'payroll' }, { namespace: 'payroll', purgePrereleasesDays: 1 }],
+    PreviewPurge: [
+      { namespace: 'pypi:*', purgePrereleasesDays: 1 },
+      { namespace: 'payroll' },
+      { namespace: 'payroll', purgePrereleasesDays: 1 },
+    ],
   },
   CheckVersion: [{ metadata: metadataToMessage(OTHER) }],
   ...{ ListPlugins: ANY, TryPlugin: [{ package: id }] },
-  ProveVersions: [{ ids: [id] }],
+  ProveVersions: [{ ids: [id] }, { ids: [wheel] }],
   ...{ ListWebhooks: ANY, PingWebhook: [{ name: 'hook' }] },
   ChangeAccess: (client, signer) =>
     client.access.change(signer, changes.grant('rob', 'reader', 'payroll/zebracanary')),
@@ -140,6 +179,7 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   TransferOwnership: (client, signer) => client.transferOwnership(ref, reader.publicKey, signer),
   Register: async (client, signer) => [
     await outcome(client.register({ metadata: OTHER, signers: [signer] })),
+    await outcome(addDistribution(client, signer, WHEEL)),
     await outcome(client.register({ metadata: THIEF, signers: [signer] })),
     await outcome(
       client.register(
@@ -208,7 +248,7 @@ async function askAll(
     if (typeof found !== 'function')
       for (const request of 'varies' in found ? found.varies : found)
         keep(request, await raw.call(method, request))
-    else if (withWrites) keep([id, ...BY_HASH], await outcome(found(client, signer ?? signerOf('stranger'))))
+    else if (withWrites) keep([id, wheel, ...BY_HASH], await outcome(found(client, signer ?? signerOf('stranger'))))
   }
   return answers
 }
@@ -270,6 +310,8 @@ beforeAll(async () => {
     await change(changes.grant(name, 'publisher', 'acme/'))
   }
   await change(changes.grant('rob', 'reader'))
+  await change(changes.grant('rob', 'publisher', 'pypi:*'))
+  await addDistribution(clientOf(reader), reader, wheelOf({ name: 'web', version: '1.0' }))
   await change({ action: 'createTeam', name: 'finance' })
   await change({ action: 'addTeamMember', team: 'finance', name: 'mia' })
   await mia.access.change(member, changes.token('mia', 'token of mia', 'acme/', Date.now() + 3_600_000))
@@ -319,6 +361,13 @@ test('while its scope is open, a package shows in the answers, which warms the c
   await mia.publish({ metadata: ARCHIVE.metadata, signers: [member] }, ARCHIVE.content)
   await mia.register({ metadata: SECRET, readme: README, signers: [member] })
   await mia.addOwner(ref, member.publicKey, member)
+  await change(changes.grant('finance', 'owner', PREFIX))
+  await change(changes.grant('mia', 'publisher', wheel.name))
+  await mia.access.change(member, changes.token('mia', 'token for wheels', PREFIX, Date.now() + 3_600_000))
+  await change({ action: 'setQuota', namespace: 'pypi:Payroll_*', quota: { versionsMax: 50 } })
+  await change({ action: 'setPolicy', namespace: PREFIX, purgePrereleasesDays: 5 })
+  await addDistribution(mia, member, WHEEL)
+  await addDistribution(mia, member, wheelOf({ ...ZEBRA, name: 'payroll-zebra-inner' }))
   await importAdvisories(['@payroll/zebracanary'])
   for (const answers of await askOutsiders(false)) expect(leaking(answers).length).toBeGreaterThan(20)
   await eventually(
@@ -329,7 +378,13 @@ test('while its scope is open, a package shows in the answers, which warms the c
 }, 240_000)
 
 test('once it is restricted, outsiders get the answers from before the package, without a canary', async () => {
-  await restrict('payroll')
+  for (const each of ['payroll', PREFIX, INNER]) await restrict(each)
+  // A file of an old release arrives after the nodes have indexed the hidden content.
+  for (const node of nodes) {
+    using raw = new RawCaller(node, clusterId, reader)
+    await raw.call('Exists', { ...BY_HASH[0], minIndex: (await admin.access.whoAmI()).index })
+  }
+  await addDistribution(mia, member, SDIST)
   const stable = (answers?: Map<string, string>) =>
     Object.fromEntries(
       [...(answers ?? [])].filter(
@@ -364,6 +419,20 @@ test('a role for one package shows only that package', async () => {
   const { hits } = await eve.search({ query: 'payroll', consistency: 'linearizable' })
   expect(hits.map((hit) => hit.id.name)).toEqual(['Tax_Table'])
   await expect(eve.get(id)).rejects.toMatchObject({ reason: 'PACKAGE_NOT_FOUND' })
+})
+
+test('a role for a prefix finds and proves its packages, but not those of a restricted prefix inside', async () => {
+  const found = async (client: MarketplaceClient) =>
+    (await client.search({ query: 'narwhaltext', consistency: 'linearizable' })).hits.flatMap(({ id }) =>
+      id.namespace ? [] : id.name,
+    )
+  await change(changes.grant('eve', 'reader', INNER))
+  expect(await found(mia)).toEqual([wheel.name])
+  expect(await found(clientOf(signerOf('eve')))).toEqual(['pypi:payroll-zebra-inner'])
+  const web = parsePackageId('pypi:web@1.0')
+  expect((await mia.getVerified(web)).keyIds).toEqual([reader.keyId])
+  for (const each of [web, wheel])
+    expect(await mia.access.trustChain(each)).toMatchObject({ ownerKeyIds: [] })
 })
 
 test('a reader proves open packages, and verifies the hashes of the log', async () => {

@@ -1,5 +1,6 @@
 // The client and the command line of the release, against nodes of this build. Each block is a place where they are strict, as listed in
 // docs/design/compatibility.md.
+
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import fc from 'fast-check'
@@ -29,6 +30,7 @@ import { type Ran, runCommand } from '../integration/command-line.js'
 import { compileCommand } from '../integration/compiled-command.js'
 import { collect, newSigner, packageFixture } from '../integration/package-fixture.js'
 import { eventually, TestCluster } from '../integration/test-cluster.js'
+import { addDistribution, sdistOf, wheelOf } from '../integration/wheel-fixture.js'
 import { MemoryKeyValueStore } from '../state/memory-key-value-store.js'
 import { newestHistory } from '../state/newest-history.js'
 import { RELEASE, released, runReleased } from './released-build.js'
@@ -115,6 +117,12 @@ test('names that it would refuse never reach its listings, searches, Watch and L
   // Whichever of these this build accepts.
   for (const id of ['plain/names@1.0', 'plain/names@1!2.0.post1', 'plain/deep/names@1.0.0'])
     await publish(present, id).catch((error: unknown) => expect(error).toBeInstanceOf(MarketplaceError))
+  const python = { name: 'names', version: '1!2.0.post1', summary: 'names' }
+  for (const file of [wheelOf(python), sdistOf(python)]) await addDistribution(present, signer, file)
+  const id = parsePackageId('pypi:names@1!2.0.post1')
+  await present.deprecate(id, 'old', signer)
+  await present.addOwner({ name: id.name }, newSigner().publicKey, signer)
+  await collect(present.download({ sha256: (await present.get(id)).files?.[0]?.sha256 as never, id }))
   const { index } = await register('plain/names@1.0.0')
   const listings = async (client: MarketplaceClient) => [
     await client.registry.listPackages(),
@@ -137,6 +145,17 @@ test('names that it would refuse never reach its listings, searches, Watch and L
   for (const answer of answers) expect(JSON.stringify(answer)).toContain('"plain"')
   for (const answer of await listings(present))
     for (const namespace of namespaces) expect(JSON.stringify(answer)).toContain(`"${namespace}"`)
+  expect(JSON.stringify(await watched(index, present))).toContain('fileAdded')
+  await eventually(
+    'the download is counted',
+    async () => JSON.stringify(await present.registry.listTrending()).includes('pypi:') || undefined,
+  )
+  answers.push(await old.registry.listTrending(), await old.registry.getStats())
+  for await (const event of old.watch({ from: 'existing' })) {
+    answers.push(event)
+    if (event.type !== 'existing' || event.complete) break
+  }
+  expect(JSON.stringify(answers)).not.toContain('pypi:')
 })
 
 test('a package that it can read has no dependency whose name it refuses', async () => {
@@ -180,6 +199,11 @@ test('Watch shows it every kind of change as one that it knows', async () => {
           },
           signer,
         ),
+    ],
+    // It gets no change of such a package.
+    fileAdded: [
+      'published',
+      () => addDistribution(present, signer, wheelOf({ name: 'kinds', version: '1' })),
     ],
     unpublished: ['unpublished', () => present.changePackage({ action: 'unpublish', id }, signer)],
   }
@@ -343,18 +367,33 @@ test('its command line claims a registry, makes it private, and manages it', asy
     ['upstream', 'add', 'pypi', `http://${cluster.endpoints[0]}/simple`, '--pypi', '--private-network'],
     ['upstream', 'reserve', 'pypi:acme-*'],
     ['upstream', 'rule', 'old', '--pypi', '--packages', 'pypi:six', '--versions', '<1,!=0.9.*', '--block'],
+    ['access', 'grant', 'ada', 'publisher', 'pypi:Acme_*'],
+    ['access', 'grant', 'ada', 'owner', 'pypi:Names'],
+    ['token', 'create', 'wheels', '--scope', 'pypi:acme-*'],
+    ['cluster', 'quota', 'pypi:acme-*', '--versions', '5'],
+    ['policy', 'set', 'pypi:*', '--licenses', 'MIT'],
+    ['access', 'backups', 'confirm', '--yes'],
+    ['access', 'restrict', 'pypi:acme-*'],
+    ['owner', 'list', 'pypi:NAMES'],
   ])
     await done(runCommand(args, place()))
   expect(await oldCommand('upstream', 'list')).toMatchObject({
     upstreams: [{ protocol: 'pypi' }],
     rules: [{ name: 'old' }],
   })
+  await oldCommand(
+    'publish',
+    await folderWith('later', { 'package.toml': '[package]\nname = "later"\nversion = "1.0.0"\n' }),
+  )
+  await oldCommand('add', 'later')
   await oldCommand('token', 'create', 'ci')
   expect(await oldCommand('whoami')).toMatchObject({ account: 'ada' })
   await oldCommand('yank', 'inner/kit@1.0.0')
   for (const args of [
     ['access', 'list'],
     ['access', 'log'],
+    ['access', 'audit'],
+    ['token', 'list'],
     ['cluster', 'status'],
     ['cluster', 'quota'],
     ['policy', 'list'],

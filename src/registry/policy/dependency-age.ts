@@ -1,5 +1,6 @@
 import { isReserved, isUpstreamPackageName, upstreamFor } from '../../access/upstream-names.js'
 import { counted } from '../../model/count.js'
+import { matchesSpecifier } from '../../model/pep440-specifier.js'
 import { quoted } from '../../model/quoted.js'
 import { parseRequirement, requirementMatcher } from '../../model/requirement.js'
 import { releaseOf } from '../../model/upstream-package.js'
@@ -13,6 +14,17 @@ import type { WantedPackage } from '../upstream/wanted-packages.js'
 const DAY_MS = 86_400_000
 /** Packages that upstream registries are asked about at once. */
 const QUESTIONS_MAX = 16
+
+function semverMatcher(requirement: string): (version: string) => boolean {
+  const fits = requirementMatcher(parseRequirement(requirement))
+  return (version) => splitVersion(version) !== undefined && fits(version as Version)
+}
+
+const MATCHERS: Readonly<Record<WantedPackage['protocol'], typeof semverMatcher>> = {
+  npm: semverMatcher,
+  cargo: semverMatcher,
+  pypi: (requirement) => (version) => matchesSpecifier(requirement === '*' ? '' : requirement, version),
+}
 
 /** A package that only an upstream registry can have. */
 export interface UpstreamQuestion {
@@ -87,16 +99,13 @@ export async function askForAges(
 /** A version whose time nobody knows may be from today. */
 function hasOldEnough(
   offered: readonly { readonly version: string; readonly publishedAtMs?: number | undefined }[],
-  { requirement = '*' }: WantedPackage,
+  { protocol, requirement = '*' }: WantedPackage,
   days: number,
   nowMs: number,
 ): boolean {
-  const fits = requirementMatcher(parseRequirement(requirement))
+  const fits = MATCHERS[protocol](requirement)
   return offered.some(
-    ({ version, publishedAtMs = nowMs }) =>
-      nowMs - publishedAtMs >= days * DAY_MS &&
-      splitVersion(version) !== undefined &&
-      fits(version as Version),
+    ({ version, publishedAtMs = nowMs }) => nowMs - publishedAtMs >= days * DAY_MS && fits(version),
   )
 }
 

@@ -1,8 +1,11 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { type DistributionOptions, wheelOf } from '../../../test/integration/wheel-fixture.js'
 import {
+  anna,
   archiveOf,
   inChunks,
   metadataOf,
+  sha256,
   signedPublish,
   signedVersion,
 } from '../../../test/registry/signed-package.js'
@@ -11,8 +14,12 @@ import { access, changes } from '../../../test/state/access.js'
 import type { PolicyChange } from '../../access/policy-change.js'
 import { toNameRule } from '../../access/publish-rules.js'
 import { toNamePattern, toUpstreamName } from '../../access/upstream.js'
+import { inspectDistribution } from '../../archive/pypi/distribution.js'
+import { fileInMemory } from '../../archive/stored-file.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { parsePackageRef, toNamespace } from '../../model/package-id.js'
+import { toNamespaceOrPrefix } from '../../model/prefix-scope.js'
+import { fileForm } from '../../trust/signed-form.js'
 import { publish } from '../publish/publish.js'
 import { register } from '../publish/register.js'
 import { registerMany } from '../publish/register-many.js'
@@ -244,4 +251,32 @@ test('a check evaluates a version that exists, and publishes nothing', async () 
   const licensed = metadataOf('acme/new@1.0.0', { license: 'MIT' })
   expect(await checkVersion(context, licensed, {})).toEqual({ index: state.applied.appliedIndex })
   expect(state.proposed).toHaveLength(length)
+})
+
+async function added(options: DistributionOptions, context = registry.context) {
+  const { name, bytes: content } = wheelOf(options)
+  const { metadata } = await inspectDistribution(name, fileInMemory(content))
+  const version = signedVersion(metadata)
+  const head = { name, sha256: sha256(content), sizeBytes: content.length }
+  const signatures = [anna.sign(fileForm(metadata.id, head))]
+  return register(context, { ...version, file: { ...head, content, signatures } })
+}
+
+test('the rules of all its prefixes see each file of a Python package', async () => {
+  await setRules({ namespace: undefined, required: ['readme'] })
+  await setRules({ namespace: toNamespaceOrPrefix('pypi:*'), names: [toNameRule('acme-*', '')] })
+  await setRules({
+    namespace: toNamespaceOrPrefix('pypi:acme-*'),
+    licenses: ['MIT'],
+    minDependencyAgeDays: 3,
+  })
+  const kit = { name: 'acme-kit', version: '1!1.0.post1', license: 'MIT' }
+  await added(kit)
+  await expect(added({ ...kit, name: 'other' })).rejects.toThrow('does not fit acme-*')
+  await expect(added({ ...kit, tag: 'py2-none-any', license: 'GPL-3.0' })).rejects.toThrow('its license is')
+  const app = (rest: string) => ({ ...kit, name: 'acme-app', requires: [`Acme.Kit${rest}`] })
+  await expect(added(app(''))).rejects.toThrow('is 3 days old')
+  await expect(added(app('<1!1'), later(4))).rejects.toThrow('that fits <1!1')
+  await expect(added(app(' @ https://example.com/a.whl'), later(4))).rejects.toThrow('from an address')
+  await added(app('[fast]>=1!1; python_version > "3"'), later(4))
 })
