@@ -8,6 +8,7 @@ import { bodyOf, crateOf } from './crate-fixture.js'
 import { publishBody } from './gateway-fixture.js'
 import { collect } from './package-fixture.js'
 import type { TestToken } from './private-registry.js'
+import { wheelOf } from './wheel-fixture.js'
 
 /**
  * What each route has to do with a restricted package. A gRPC method stands for its Connect routes. A route that is not here fails
@@ -19,6 +20,7 @@ const CASES = {
     GET /npm/:name, GET /npm/:name/:version, GET /npm/:name/-/:file, GET /npm/-/package/:name/dist-tags, GET /npm/-/v1/search,
     GET /npm/-/package/:name/visibility, GET /npm/-/package/:name/collaborators, GET /npm/-/org/:scope/package,
     GET /cargo/index/*, GET /cargo/api/v1/crates/:name/:version/download, GET /cargo/api/v1/crates, GET /cargo/api/v1/crates/:name/owners,
+    GET /pypi/simple/, GET /pypi/simple/:name/, GET /pypi/files/:name/:file,
     GET /api/v1/packages, GET /api/v1/packages/:namespace/:name, GET /api/v1/packages/:namespace/:name/versions,
     GET /api/v1/packages/:namespace/:name/quality, GET /api/v1/packages/:namespace/:name/dependents,
     GET /api/v1/packages/:namespace/:name/owners, GET /api/v1/packages/:namespace/:name/stats,
@@ -39,7 +41,7 @@ const CASES = {
     GET /npm/-/user/:name/package, GET /npm/-/org/:scope/team, GET /npm/-/org/:scope/user, GET /npm/-/team/:scope/:team/user,
     GET /npm/-/team/:scope/:team/package,
     GET /manual, GET /manual/*, GET /cargo/me, GET /cargo/index/config.json, GET /api/openapi.json, GET /api/v1/packages/:name, GET /api/v1/trending,
-    GET /pypi/simple, GET /pypi/simple/:name, GET /pypi/_/oidc/audience, GET /pypi/simple/, GET /pypi/simple/:name/, GET /pypi/files/:name/:file,
+    GET /pypi/simple, GET /pypi/simple/:name, GET /pypi/_/oidc/audience,
     GET /cli.tgz, GET /sign-in/start, GET /sign-in/callback, GET /packages/:name, GET /accounts, GET /accounts/:name, GET /writes,
     GET /webhooks, GET /account, GET /assets/:file, GET /login/key, GET /login/npm/:pageId, GET /login/cargo, GET /login/browser,
     GET /packages/:namespace/:name/settings, GET /namespaces/:namespace/settings,
@@ -102,7 +104,39 @@ export const SECRET = { namespace: 'payroll', name: NAME, index: `wo/mb/${NAME}`
 export const OPEN = { namespace: 'acme', name: 'web', index: '3/w/web' }
 export const TEAM = toAccountName('accounting')
 export const [archive, crate] = [await archiveOf('1.0.0'), await crateOf(NAME, '1.0.0')]
-export const CANARIES = [NAME, DESCRIPTION, README, DEPENDENCY, AUTHOR, SEARCH, hash('sha256', archive)]
+/** A Python package in a restricted prefix, as REST and the web UI name it. */
+export const PYTHON = { ...SECRET, namespace: '_', name: `pypi:payroll-${NAME}` }
+export const wheel = wheelOf({
+  name: `payroll-${NAME}`,
+  version: '1.0.0',
+  summary: `${DESCRIPTION} web`,
+  readme: README,
+  requires: [DEPENDENCY],
+})
+export const CANARIES = [
+  NAME,
+  DESCRIPTION,
+  README,
+  DEPENDENCY,
+  AUTHOR,
+  SEARCH,
+  ...[archive, wheel.bytes].map((each) => hash('sha256', each)),
+]
+
+/** The form that uploads the wheel. */
+export async function wheelForm() {
+  const form = new FormData()
+  const fields = {
+    ':action': 'file_upload',
+    name: `payroll-${NAME}`,
+    version: '1.0.0',
+    sha256_digest: hash('sha256', wheel.bytes),
+  }
+  for (const [field, value] of Object.entries(fields)) form.set(field, value)
+  form.set('content', new Blob([Buffer.from(wheel.bytes)]), wheel.name)
+  const encoded = new Response(form)
+  return { type: encoded.headers.get('content-type') ?? '', body: Buffer.from(await encoded.arrayBuffer()) }
+}
 
 export async function archiveOf(version: string): Promise<Buffer> {
   const dependencies = { '@acme/web': '^1.0.0' }
@@ -217,6 +251,8 @@ export async function requestOf(
     },
     '*': route.startsWith('/log/') ? 'entries/000.p/3' : route.startsWith('/packages/') ? 'README.md' : index,
   }
+  if (route.startsWith('/pypi/')) Object.assign(params, { name: `payroll-${NAME}`, file: wheel.name })
+  if (route === '/pypi/' && method === 'POST') return { path: route, ...(await wheelForm()) }
   const path = route.replace(/:(\w+)|\*/g, (all, param = all) => params[param] ?? 'none')
   const named = `namespace: "${namespace}", name: "${name}"`
   const graph = `{ search(q: "web") { total hits { package { details { name } } } } version(${named}) { readme package { name } } }`

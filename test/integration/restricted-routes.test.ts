@@ -26,16 +26,19 @@ import {
   NAME,
   npmBody,
   OPEN,
+  PYTHON,
   ROWS,
   type Row,
   requestOf,
   SEARCH,
   SECRET,
   TEAM,
+  wheel,
+  wheelForm,
 } from './restricted-cases.js'
 import { eventually } from './test-cluster.js'
 
-const SCOPES = ['payroll/', 'crates/'].map((text) => parseAccessScope(text))
+const SCOPES = ['payroll/', 'crates/', 'pypi:payroll-*'].map((text) => parseAccessScope(text))
 
 let registry: PrivateRegistry
 let upstream: OddUpstream
@@ -46,9 +49,14 @@ let member: TestToken
 let outsider: TestToken
 const redis = new Map<string, Buffer>()
 
-async function put(path: string, body: string | Buffer): Promise<void> {
-  const headers = { authorization: member.text, 'content-type': 'application/json' }
-  const answer = await fetch(`${sites[0]?.url}${path}`, { method: 'PUT', headers, body: body as BodyInit })
+async function put(
+  path: string,
+  body: string | Buffer,
+  method = 'PUT',
+  type = 'application/json',
+): Promise<void> {
+  const headers = { authorization: member.text, 'content-type': type }
+  const answer = await fetch(`${sites[0]?.url}${path}`, { method, headers, body: body as BodyInit })
   if (!answer.ok) throw new Error(await answer.text())
 }
 
@@ -163,6 +171,7 @@ async function askAll(token: string | undefined, rows: readonly Row[] = ROWS) {
       const isArchive = /download$|\/:file$/i.test(row.route)
       if (/depend/i.test(row.route) || /:part|Similar|Together|graphql/.test(row.route))
         await note(' of the open package', OPEN)
+      if (/\/:namespace\/:name(\/owners)?$/.test(row.route)) await note(' of Python', PYTHON)
       if (row.method !== 'GET' || row.kind !== 'shows' || !row.rule.consistency) continue
       await note(' HEAD', SECRET, { method: 'HEAD' })
       await note(' if-none-match', SECRET, { headers: { 'if-none-match': '*' } })
@@ -222,6 +231,8 @@ test('in a guarded registry with warm caches, every route answers an outsider as
   absent = before[0]
   await put(`/npm/@payroll%2f${NAME}`, await npmBody('1.0.0', archive))
   await put('/cargo/api/v1/crates/new', bodyOf({ name: NAME, vers: '1.0.0' }, crate))
+  const form = await wheelForm()
+  await put('/pypi/', form.body, 'POST', form.type)
   await catchUp()
   for (const { url } of sites) {
     const headers = { authorization: member.text }
@@ -253,6 +264,21 @@ test('a member sees a new version at once, although an outsider has asked for th
   }
 })
 
+test('a reader of a prefix gets nothing that was cached for a restricted prefix inside it', async () => {
+  const [name, scope] = [toAccountName(outsider.account), parseAccessScope('pypi:*')]
+  await registry.change({ action: 'grantRole', name, role: 'reader', scope })
+  await registry.change({ action: 'restrictScope', scope })
+  await catchUp()
+  const statuses = []
+  for (const path of [`simple/payroll-${NAME}/`, `files/payroll-${NAME}/${wheel.name}.metadata`])
+    for (const { text } of [member, outsider])
+      statuses.push(
+        (await fetch(`${sites[0]?.url}/pypi/${path}`, { headers: { authorization: text } })).status,
+      )
+  await registry.change({ action: 'unrestrictScope', scope })
+  expect(statuses).toEqual([200, 404, 200, 404])
+})
+
 test('neither the upstream nor the shared cache has heard of the package, and both are in use', async () => {
   for (const { url } of sites) {
     expect((await fetch(`${url}/npm/left/-/left-1.0.0.tgz`)).status).toBe(200)
@@ -264,7 +290,7 @@ test('neither the upstream nor the shared cache has heard of the package, and bo
   expect(upstream.asked.filter((path) => path.includes(NAME) || /payroll|le\/ft/.test(path))).toEqual([])
   expect([...redis.keys()].join()).toContain('acme/web')
   expect([...redis.keys()].join()).not.toMatch(
-    new RegExp([NAME, hash('sha256', archive), hash('sha256', crate)].join('|')),
+    new RegExp([NAME, hash('sha256', archive), hash('sha256', crate), hash('sha256', wheel.bytes)].join('|')),
   )
 })
 

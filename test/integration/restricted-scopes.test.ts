@@ -312,6 +312,7 @@ beforeAll(async () => {
   await change(changes.grant('rob', 'reader'))
   await change(changes.grant('rob', 'publisher', 'pypi:*'))
   await addDistribution(clientOf(reader), reader, wheelOf({ name: 'web', version: '1.0' }))
+  await change(changes.grant('rob', 'reader', 'pypi:*'))
   await change({ action: 'createTeam', name: 'finance' })
   await change({ action: 'addTeamMember', team: 'finance', name: 'mia' })
   await mia.access.change(member, changes.token('mia', 'token of mia', 'acme/', Date.now() + 3_600_000))
