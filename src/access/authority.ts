@@ -88,6 +88,11 @@ export function isRestricted(book: Pick<AccessReader, 'settings'>, scope: Access
   return restrictionOf(book, scope) !== undefined
 }
 
+/** The scopes whose retention rules hold for a package. Owners of a shorter prefix must not purge what they cannot read. */
+export function retentionScopesOf(book: Pick<AccessReader, 'settings'>, ref: PackageRef) {
+  return namespacesOf(ref).filter((namespace) => reaches(book, { namespace }, ref))
+}
+
 /** Of restricted prefixes within each other, the longest one decides. */
 function restrictionOf({ settings }: Pick<AccessReader, 'settings'>, scope: AccessScope) {
   const restricted = settings?.restricted

@@ -6,13 +6,13 @@ import { holderOf, isHiddenFrom } from '../../src/access/authority.js'
 import { visibilityOf } from '../../src/access/people/visibility.js'
 import { CLUSTER_VERSION, type Command } from '../../src/model/command.js'
 import type { Digest } from '../../src/model/content-hash.js'
-import { parsePackageRef } from '../../src/model/package-id.js'
+import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
 import { namespacesOf } from '../../src/model/prefix-scope.js'
 import { parseQuotaScope } from '../../src/model/quota-scope.js'
 import { matchesWrite } from '../../src/model/write-filter.js'
 import type { StateView } from '../../src/state/state-view.js'
 import { access, changes, realKey, signerOf } from './access.js'
-import { raise, register, sha256 } from './history.js'
+import { NOON_MS, raise, register, requestId, sha256 } from './history.js'
 import { Replica } from './replica.js'
 
 let request = 0
@@ -159,4 +159,20 @@ test('a rule for a prefix can ask for a second signer', async () => {
   await change({ action: 'setPolicy', namespace: 'pypi:acme-*', signersMin: 2 })
   expect(await outcome(upload('pypi:acme-web-ui@1.0', 'ada'))).toBe('SECOND_SIGNATURE_MISSING')
   expect(await outcome(upload('pypi:acme@1.0', 'ada'))).toBe('ok')
+})
+
+test('a retention rule does not reach into a restricted prefix', async () => {
+  const { replica, outcome, change, restrict } = await registry()
+  const names = ['pypi:acme-a', 'pypi:other-a']
+  for (const name of names)
+    for (const version of ['1.0a1', '1.0']) await outcome(upload(`${name}@${version}`, 'ada'))
+  await change({ action: 'setPolicy', namespace: 'pypi:*', purgePrereleasesDays: 1 })
+  await restrict('pypi:acme-*')
+  const ids = names.map((name) => parsePackageId(`${name}@1.0a1`))
+  await replica.apply(
+    { type: 'purge', requestId: requestId(++request), seenIndex: replica.log.entries.length, ids },
+    NOON_MS + 9 * 86_400_000,
+  )
+  await using view = replica.view()
+  expect(ids.map((id) => view.version(id)?.unpublished?.purged)).toEqual([undefined, true])
 })

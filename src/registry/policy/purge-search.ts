@@ -1,6 +1,6 @@
+import { retentionScopesOf } from '../../access/authority.js'
 import type { RetentionRule } from '../../access/policy-retention.js'
 import { foldedKey, type PackageId, type PackageRef } from '../../model/package-id.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
 import type { QuotaScope } from '../../model/quota-scope.js'
 import { totalBytes } from '../../model/release-file.js'
 import type { Version } from '../../model/version.js'
@@ -46,10 +46,11 @@ export async function* outdatedPackages(
   search: PurgeSearch,
   onKept?: (reasons: readonly KeptReason[]) => void,
 ): AsyncGenerator<{ readonly ref: PackageRef; readonly versions: readonly PurgeableVersion[] }> {
+  const { book } = view.accessFacts()
   for (let after: PackageRef | undefined; ; ) {
     // The packages without a namespace are stored under an empty one. So are those of prefixes, which its rules do not cover.
     const batch = await view.listPackages({ namespace: scope ?? '', after, limit: BATCH })
-    for (const record of batch.filter(({ ref }) => namespacesOf(ref).includes(scope))) {
+    for (const record of batch.filter(({ ref }) => retentionScopesOf(book, ref).includes(scope))) {
       const versions = await outdatedVersions(view, record, search, onKept)
       if (versions.length > 0) yield { ref: record.ref, versions }
     }

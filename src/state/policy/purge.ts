@@ -1,9 +1,9 @@
+import { retentionScopesOf } from '../../access/authority.js'
 import { defined } from '../../model/assert.js'
 import type { PurgeCommand } from '../../model/command.js'
 import { decodePackageId } from '../../model/metadata-codec.js'
 import { versionsOf } from '../../model/name-prefix.js'
 import { foldedKey, formatPackageId, type PackageId } from '../../model/package-id.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
 import { keepWrite } from '../access/write-record.js'
 import type { ApplyContext } from '../apply-context.js'
 import { appendChanges } from '../change-feed.js'
@@ -53,7 +53,9 @@ function purge(context: ApplyContext, id: PackageId): boolean {
   const listing = record?.versions.find(({ version }) => versionsOf(id).identity(version) === identity)
   if (record === undefined || listing === undefined || listing.unpublished) return false
   const facts = retentionFacts(writer, counters.logTimeMs)
-  const rules = namespacesOf(id).flatMap((scope) => retentionRulesOf(readPolicy(writer, scope)))
+  const rules = retentionScopesOf({ settings: context.access }, id).flatMap((scope) =>
+    retentionRulesOf(readPolicy(writer, scope)),
+  )
   const rule = rules.find(
     (each) => !isSuspended(writer, each) && keptBy(each, record, facts)(listing) === undefined,
   )
