@@ -47,7 +47,7 @@ const ZEBRA = {
   version: '1.0',
   summary: 'narwhaltext for the web',
   readme: 'okapireadme too',
-  requires: ['web', 'tapirdependency'],
+  requires: ['flask', 'tapirdependency'],
 }
 const [WHEEL, SDIST] = [wheelOf(ZEBRA), sdistOf(ZEBRA)]
 const wheel = parsePackageId('pypi:payroll-zebrawheel@1.0')
@@ -78,7 +78,7 @@ const BY_REF = [
   { ref },
   { ref: { namespace: 'acme', name: 'web' } },
   { ref: { name: wheel.name } },
-  { ref: { name: 'pypi:web' } },
+  { ref: { name: 'pypi:flask' } },
 ]
 const BY_HASH = [
   hashOf(ARCHIVE.content.sha256),
@@ -248,7 +248,8 @@ async function askAll(
     if (typeof found !== 'function')
       for (const request of 'varies' in found ? found.varies : found)
         keep(request, await raw.call(method, request))
-    else if (withWrites) keep([id, wheel, ...BY_HASH], await outcome(found(client, signer ?? signerOf('stranger'))))
+    else if (withWrites)
+      keep([id, wheel, ...BY_HASH], await outcome(found(client, signer ?? signerOf('stranger'))))
   }
   return answers
 }
@@ -311,7 +312,7 @@ beforeAll(async () => {
   }
   await change(changes.grant('rob', 'reader'))
   await change(changes.grant('rob', 'publisher', 'pypi:*'))
-  await addDistribution(clientOf(reader), reader, wheelOf({ name: 'web', version: '1.0' }))
+  await addDistribution(clientOf(reader), reader, wheelOf({ name: 'flask', version: '1.0' }))
   await change(changes.grant('rob', 'reader', 'pypi:*'))
   await change({ action: 'createTeam', name: 'finance' })
   await change({ action: 'addTeamMember', team: 'finance', name: 'mia' })
@@ -430,9 +431,9 @@ test('a role for a prefix finds and proves its packages, but not those of a rest
   await change(changes.grant('eve', 'reader', INNER))
   expect(await found(mia)).toEqual([wheel.name])
   expect(await found(clientOf(signerOf('eve')))).toEqual(['pypi:payroll-zebra-inner'])
-  const web = parsePackageId('pypi:web@1.0')
-  expect((await mia.getVerified(web)).keyIds).toEqual([reader.keyId])
-  for (const each of [web, wheel])
+  const open = parsePackageId('pypi:flask@1.0')
+  expect((await mia.getVerified(open)).keyIds).toEqual([reader.keyId])
+  for (const each of [open, wheel])
     expect(await mia.access.trustChain(each)).toMatchObject({ ownerKeyIds: [] })
 })
 
