@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -12,7 +11,7 @@ import { createServiceClient } from '../src/rpc/services.js'
 import { type Bed, BLOB_MIB } from './bed.js'
 import { type Figure, median, ratioFigure, valueFigure } from './figure.js'
 import { load, rounds, timed } from './load.js'
-import { type NodeCluster, registryOf, rootFile } from './nodes.js'
+import { type NodeCluster, peakMibOf, registryOf, rootFile } from './nodes.js'
 import { NpmClient, npmArchive } from './npm-client.js'
 import { MIB } from './size.js'
 import { startVerdaccio } from './verdaccio.js'
@@ -125,7 +124,6 @@ export async function largePublishes(bed: Bed): Promise<Figure[]> {
     let failed = 0
     const fail = (error: unknown) => console.error(`${++failed}. failure: ${error}`)
     const ms = await timed(() => Promise.all(bodies.map((each) => client.send(...each).catch(fail))))
-    const peakKib = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${front.pid}/status`, 'utf8'))?.[1])
     return [
       valueFigure(
         `failures of ${AT_ONCE.count} npm publishes of ${AT_ONCE.bytes / 1e6} MB`,
@@ -133,7 +131,7 @@ export async function largePublishes(bed: Bed): Promise<Figure[]> {
         'publishes',
         1,
       ),
-      valueFigure('peak memory of the gateway', peakKib / 1024, 'MiB', 250),
+      valueFigure('peak memory of the gateway', peakMibOf(front.pid), 'MiB', 250),
       valueFigure('time for all', ms / 1_000, 's'),
     ]
   } finally {

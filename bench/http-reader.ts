@@ -14,6 +14,8 @@ export class HttpReader {
   #expected: number | undefined
   #head = Buffer.alloc(0)
   #isHeadOver = false
+  /** The server has said that it closes the connection after this answer. */
+  #isLast = false
   #path = ''
   #done: ((bytes: number) => void) | undefined
   #failed: ((error: Error) => void) | undefined
@@ -26,9 +28,9 @@ export class HttpReader {
     this.#socket.on('close', () => this.#failed?.(new Error('the server closed the connection')))
   }
 
-  /** Servers close connections that are idle for some seconds. */
+  /** Servers close connections that are idle for some seconds, and some after each answer. */
   get isClosed(): boolean {
-    return this.#socket.destroyed
+    return this.#socket.destroyed || this.#isLast
   }
 
   /** Returns the number of bytes, headers included. */
@@ -66,6 +68,7 @@ export class HttpReader {
     const head = this.#head.toString('latin1', 0, end)
     if (!head.startsWith('HTTP/1.1 200'))
       return this.#failed?.(new Error(`${this.#path} of ${this.origin.host}: ${head.split('\r\n', 1)[0]}`))
+    this.#isLast = /\r\nconnection: *close/i.test(head)
     const length = /\r\ncontent-length: *(\d+)/i.exec(head)?.[1]
     if (length !== undefined) this.#expected = end + HEAD_END.length + Number(length)
   }

@@ -65,21 +65,26 @@ export function registryOf(node: NodeProcess): Registry {
 
 /** Resident memory of a node, MiB. */
 export function residentMib(node: NodeProcess): number {
-  return memoryMib(node, 'VmRSS')
+  return memoryMib(node.child?.pid, 'VmRSS')
 }
 
 /** The most that it has been. */
 export function peakMib(node: NodeProcess): number {
-  return memoryMib(node, 'VmHWM')
+  return peakMibOf(node.child?.pid)
+}
+
+/** The same for any process. */
+export function peakMibOf(pid: number | undefined): number {
+  return memoryMib(pid, 'VmHWM')
 }
 
 /** The same without mapped files, whose pages the system takes back when it needs them. */
 export function allocatedMib(node: NodeProcess): number {
-  return memoryMib(node, 'RssAnon')
+  return memoryMib(node.child?.pid, 'RssAnon')
 }
 
-function memoryMib(node: NodeProcess, field: string): number {
-  const status = readFileSync(`/proc/${node.child?.pid}/status`, 'utf8')
+function memoryMib(pid: number | undefined, field: string): number {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8')
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(status)?.[1]) / 1_024
 }
 

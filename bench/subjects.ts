@@ -15,6 +15,7 @@ import { importing } from './import.js'
 import { manyPackages } from './many-packages.js'
 import { pages } from './pages.js'
 import { plugins } from './plugins.js'
+import { python } from './python.js'
 import { register } from './register.js'
 import type { SubjectText } from './report.js'
 import { resolve } from './resolve.js'
@@ -109,6 +110,13 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'machine do that with the processor time of one. A small package is put in place in one step, and the gateway answers the same question again from ' +
       'memory. For a new search, a node reads each package that it shows.',
     measure: gateway,
+  },
+  python: {
+    title: 'Python, beside devpi-server and pypiserver',
+    about:
+      'One node and its gateway. Each ratio is to the fastest other. pypiserver has its directory cache and four workers of gunicorn. devpi-server runs alone, and behind nginx with the ' +
+      'settings of `devpi-gen-config`: nginx then sends the files by itself. Neither opens a wheel that it is given. The large wheel goes to three nodes and back, once.',
+    measure: python,
   },
   publishes: {
     title: 'Large publishes at once',

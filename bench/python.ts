@@ -1,0 +1,206 @@
+import { execFile } from 'node:child_process'
+import { createHash, hash, randomBytes } from 'node:crypto'
+import { createReadStream } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { Agent, request } from 'node:http'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { formatToken } from '../src/trust/token-text.js'
+import { type DistributionOptions, wheelOf } from '../test/integration/wheel-fixture.js'
+import type { Bed } from './bed.js'
+import { type Figure, median, ratioFigure, valueFigure } from './figure.js'
+import { startGateway } from './gateway.js'
+import { load, rounds, timed } from './load.js'
+import { makeCluster, peakMib, peakMibOf } from './nodes.js'
+import { NpmClient } from './npm-client.js'
+import { basicAuthorization, type PythonIndex, startDevpi, startPypiserver } from './python-peers.js'
+import { pythonPrograms } from './python-tools.js'
+
+/** `QUICK=1` in the environment only shows that it runs. */
+const SIZES = process.env.QUICK
+  ? { forMs: 100, manyFiles: 20, largeMib: 32 }
+  : { forMs: 2_000, manyFiles: 1_000, largeMib: 2_048 }
+const WHEEL_BYTES = 50_000
+const FILES_PER_RELEASE = 10
+const IN_FLIGHT = 64
+const PEAK_MIB_MAX = 400
+/** As pip sends it. */
+const ACCEPT =
+  'application/vnd.pypi.simple.v1+json, application/vnd.pypi.simple.v1+html; q=0.1, text/html; q=0.01'
+const TOKEN = formatToken(randomBytes(32))
+const agent = new Agent({ keepAlive: true, maxSockets: IN_FLIGHT })
+
+/** The requests of pip and twine to one node, beside those to devpi-server and pypiserver. Needs python3 and nginx. */
+export async function python(bed: Bed): Promise<Figure[]> {
+  const cluster = await makeCluster({}, 1)
+  await cluster.start()
+  const front = await startGateway(cluster)
+  const ours = {
+    simple: `${front.address}/pypi/simple`,
+    upload: `${front.address}/pypi/`,
+    login: `__token__:${TOKEN}`,
+    stop: async () => {
+      front.stop()
+      await cluster.close()
+    },
+  }
+  const pypiserver = await startPypiserver(join(bed.folder, 'pypiserver'))
+  const { alone, behindNginx } = await startDevpi(join(bed.folder, 'devpi'))
+  const peers = { pypiserver, 'devpi-server': alone, 'devpi-server behind nginx': behindNginx }
+  const figures = await besidePeers(bed, ours, peers, [ours, pypiserver, alone]).finally(() =>
+    Promise.all([ours, ...Object.values(peers)].map((index) => index.stop())),
+  )
+  return [...figures, ...(await largeWheel(bed))]
+}
+
+/** @param stores one index for each place where files are kept */
+async function besidePeers(
+  bed: Bed,
+  ours: PythonIndex,
+  peers: Readonly<Record<string, PythonIndex>>,
+  stores: readonly PythonIndex[],
+): Promise<Figure[]> {
+  type Call = () => Promise<unknown>
+  const compare = async (
+    name: string,
+    atLeast: number,
+    callOf: (index: PythonIndex) => Call | Promise<Call>,
+  ) => {
+    const calls = await Promise.all([ours, ...Object.values(peers)].map(callOf))
+    const results = await rounds(bed.rounds, async () => {
+      const rates: number[] = []
+      for (const call of calls)
+        rates.push((await load({ inFlight: IN_FLIGHT, forMs: SIZES.forMs }, call)).perSecond)
+      return rates
+    })
+    const column = (at: number) => results.map((rates) => rates[at] ?? Number.NaN)
+    const [fastest, ...others] = Object.keys(peers)
+      .map((peer, at) => ({ name: peer, values: column(at + 1), value: median(column(at + 1)) }))
+      .sort((a, b) => b.value - a.value)
+    const goal = { kind: 'ratio at least', of: atLeast } as const
+    return {
+      ...ratioFigure(name, 'requests/s', column(0), fastest ?? { name: '', values: [] }, goal),
+      others: others.map(({ name, value }) => ({ name, value })),
+    }
+  }
+  const page = (project: string) => (index: PythonIndex) => reading(`${index.simple}/${project}/`, ACCEPT)
+  const sized = (name: string) => ({ name, version: '1.0', files: { 'data.bin': randomBytes(WHEEL_BYTES) } })
+
+  // In this order, because each file in its folder slows all answers of pypiserver.
+  for (const index of stores) await upload(index, sized('small'))
+  const figures = [
+    await compare(`project page, ${IN_FLIGHT} in flight`, 5, page('small')),
+    await compare('wheel of 50 KB', 2, async (index) =>
+      reading(await wheelLink(index.simple, 'small'), '*/*'),
+    ),
+  ]
+  for (const index of stores)
+    await load({ inFlight: 4, forMs: Number.POSITIVE_INFINITY, callsMax: SIZES.manyFiles }, (n) => {
+      const version = `1.${Math.floor(n / FILES_PER_RELEASE)}`
+      return upload(index, { name: 'many', version, tag: `py3${n % FILES_PER_RELEASE}-none-any` })
+    })
+  let made = 0
+  return [
+    ...figures,
+    await compare(`project page with ${SIZES.manyFiles.toLocaleString('en-US')} files`, 5, page('many')),
+    await compare('upload of a wheel of 50 KB', 1, (index) => () => upload(index, sized(`bench-n${made++}`))),
+  ]
+}
+
+function reading(address: string, accept: string): () => Promise<number> {
+  const { origin, pathname } = new URL(address)
+  const client = new NpmClient(origin)
+  return () => client.get(pathname, accept)
+}
+
+async function wheelLink(simple: string, project: string): Promise<string> {
+  const page = await fetch(`${simple}/${project}/`, { headers: { accept: 'text/html' } })
+  const link = /href="([^"#]+\.whl)/.exec(await page.text())?.[1]
+  if (link === undefined) throw new Error(`${page.url} has no wheel`)
+  return new URL(link, page.url).href
+}
+
+/** Makes a wheel, and sends it as twine does. */
+function upload(index: PythonIndex, options: DistributionOptions): Promise<void> {
+  const { name, bytes } = wheelOf(options)
+  const fields = {
+    ...{ ':action': 'file_upload', protocol_version: '1', metadata_version: '2.4' },
+    ...{ name: options.name, version: options.version, filetype: 'bdist_wheel', pyversion: 'py3' },
+    sha256_digest: hash('sha256', bytes, 'hex'),
+  }
+  const boundary = fields.sha256_digest
+  const part = (field: string) => `--${boundary}\r\nContent-Disposition: form-data; name="${field}"`
+  const body = Buffer.concat([
+    ...Object.entries(fields).map(([field, value]) => Buffer.from(`${part(field)}\r\n\r\n${value}\r\n`)),
+    Buffer.from(`${part('content')}; filename="${name}"\r\nContent-Type: application/octet-stream\r\n\r\n`),
+    bytes,
+    Buffer.from(`\r\n--${boundary}--\r\n`),
+  ])
+  const headers = {
+    'content-type': `multipart/form-data; boundary=${boundary}`,
+    authorization: basicAuthorization(index.login),
+  }
+  return new Promise((resolve, reject) => {
+    const call = request(index.upload, { method: 'POST', agent, headers }, (answer) => {
+      answer.resume().on('error', reject)
+      answer.on('end', () => {
+        if (answer.statusCode === 200) resolve()
+        else
+          reject(
+            new Error(`upload of ${name} to ${index.upload}: ${answer.statusCode} ${answer.statusMessage}`),
+          )
+      })
+    })
+    call.on('error', reject).end(body)
+  })
+}
+
+const ADD_DATA = `
+import os, sys, zipfile
+chunk = os.urandom(2 ** 20)
+with zipfile.ZipFile(sys.argv[1], "a") as wheel, wheel.open("large/data.bin", "w", force_zip64=True) as data:
+    for _ in range(int(sys.argv[2])): data.write(chunk)
+`
+
+/** uv publishes one large wheel to three nodes, and it is downloaded again. */
+async function largeWheel(bed: Bed): Promise<Figure[]> {
+  const { largeMib } = SIZES
+  const run = (name: string, ...args: string[]) =>
+    promisify(execFile)(join(pythonPrograms('clients'), name), args)
+  const { name, bytes } = wheelOf({ name: 'large', version: '1.0' })
+  const path = join(bed.folder, name)
+  await writeFile(path, bytes)
+  await run('python', '-c', ADD_DATA, path, String(largeMib))
+  const expected = await sha256Of(createReadStream(path))
+  const cluster = await bed.cluster()
+  const front = await startGateway(cluster)
+  try {
+    const to = ['--trusted-publishing', 'never', '--publish-url', `${front.address}/pypi/`, '--token', TOKEN]
+    const uploadMs = await timed(() => run('uv', '--no-config', '--no-cache', 'publish', ...to, path))
+    const downloadMs = await timed(async () => {
+      const { body } = await fetch(await wheelLink(`${front.address}/pypi/simple`, 'large'))
+      if ((await sha256Of(body as unknown as AsyncIterable<Uint8Array>)) !== expected)
+        throw new Error('the large wheel came back with other bytes')
+    })
+    return [
+      valueFigure(
+        `uv publish of ${largeMib.toLocaleString('en-US')} MiB`,
+        largeMib / (uploadMs / 1_000),
+        'MiB/s',
+      ),
+      valueFigure('its download', largeMib / (downloadMs / 1_000), 'MiB/s'),
+      valueFigure('peak memory of the gateway', peakMibOf(front.pid), 'MiB', PEAK_MIB_MAX),
+      ...cluster.nodes.map((node) =>
+        valueFigure(`peak memory of ${node.id}`, peakMib(node), 'MiB', PEAK_MIB_MAX),
+      ),
+    ]
+  } finally {
+    front.stop()
+  }
+}
+
+async function sha256Of(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+  const digest = createHash('sha256')
+  for await (const chunk of chunks) digest.update(chunk)
+  return digest.digest('hex')
+}
