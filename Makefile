@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help build native cluster stop demo examples test test-unit fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help build native cluster stop demo examples test test-unit fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients python upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -133,6 +133,9 @@ rolling-tls: build ## from each release (one: FROM=c377fdf) to this build, while
 
 clients: build ## npm, pnpm, bun, yarn and cargo through the gateway of each node, then while the leader is killed every 20 s; [QUICK=1]: through one
 	@node test/clients/main.mjs $(if $(QUICK),--quick)
+
+python: build .build/.stamp ## pip, uv, twine, poetry and pdm while the leader is killed every 20 s; real distributions as from pypiserver; [QUICK=1]: under a minute; needs python3
+	@node test/python/main.mjs $(if $(QUICK),--quick)
 
 first-hour: release ## from the packages of the release, without Rust: start, publish, and three machines by invitation; needs root and nginx
 	@node test/first-hour/main.mjs

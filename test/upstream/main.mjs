@@ -3,18 +3,20 @@
 //   node test/upstream/main.mjs               all projects
 //   node test/upstream/main.mjs addons large  some of them: own, or a folder of projects/
 //   node test/upstream/main.mjs --times       measures installs instead
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { startVerdaccio } from '../../.build/bench/verdaccio.js'
+import { check, exitWithVerdict } from './checks.mjs'
 import { startCluster } from './claimed-cluster.mjs'
 import { tryCrates } from './crates.mjs'
 import { installDifferences, viewDifferences } from './differences.mjs'
 import { startFlakyUpstream } from './flaky-upstream.mjs'
 import { MANAGERS, Project } from './installs.mjs'
+import { runWithLoopbackOnly } from './loopback-only.mjs'
 import { lockedPackages, seedStorage } from './seed.mjs'
 import { timeInstalls } from './times.mjs'
 
@@ -22,7 +24,6 @@ import { timeInstalls } from './times.mjs'
 const PARALLEL = 2
 /** On a busy machine, a node needs longer than the default for the largest archives. */
 const IMPORT_CALL_SECONDS = '300'
-const SHOWN_LINES_MAX = 30
 const root = fileURLToPath(new URL('../..', import.meta.url))
 // `--tools` is for the second start of this program, inside the network namespace.
 const { values: options, positionals } = parseArgs({
@@ -48,30 +49,16 @@ const apps = projects.flatMap((project) =>
   Object.keys(MANAGERS).map((manager) => ({ title: `${project}, ${manager}`, app: appOf(project, manager) })),
 )
 const viewer = appOf(projects[0], 'npm', 'view')
-let failures = 0
 
 if (options.times) await timeInstalls(appOf('own', 'npm ci'), verdaccio.address)
 else await compareAll()
-console.log(failures === 0 ? 'all passed' : `${failures} failed`)
-process.exit(failures === 0 ? 0 : 1)
+exitWithVerdict()
 
-/** Installs the tools, and runs the test in a network with only loopback, so that no client can pass by asking a public registry. */
+/** Installs the tools, and runs the test in a network with only loopback. */
 async function runIsolated() {
   const tools = execFileSync(join(root, 'test/clients/tools'), { encoding: 'utf8' }).trim()
   await (await startVerdaccio()).stop()
-  const isolate = [
-    'unshare',
-    '--net',
-    ...(process.getuid() === 0 ? [] : ['--map-root-user']),
-    'sh',
-    '-c',
-    'ip link set lo up && exec "$@"',
-    'sh',
-  ]
-  const [program, ...args] = [...isolate, process.execPath, ...process.argv.slice(1), '--tools', tools]
-  const { status, error } = spawnSync(program, args, { stdio: 'inherit' })
-  if (error !== undefined) console.error(`this test needs Linux with unshare and ip: ${error.message}`)
-  return status ?? 1
+  return runWithLoopbackOnly('--tools', tools)
 }
 
 async function compareAll() {
@@ -163,14 +150,6 @@ async function askForReserved(registry) {
   if (!requests.includes('semver')) problems.push('verdaccio wrote no log')
   if (/acme/i.test(requests)) problems.push('a reserved name reached the upstream')
   return problems
-}
-
-/** Prints the problems that `find` returns or throws. The test goes on, so that one run shows all of them. */
-async function check(title, find) {
-  const problems = await (async () => find())().catch(({ message }) => [message])
-  if (problems.length > 0) failures++
-  console.log(`  ${problems.length === 0 ? 'ok' : `FAILED (${problems.length})`}  ${title}`)
-  for (const problem of problems.slice(0, SHOWN_LINES_MAX)) console.log(`      ${problem}`)
 }
 
 async function inParallel(items, work) {

@@ -1,0 +1,205 @@
+// The five tools publish and install through one address, while the leader is killed in the middle of uploads.
+import { randomBytes, randomInt } from 'node:crypto'
+import { once } from 'node:events'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { pythonPrograms } from '../../.build/bench/python-tools.js'
+import { sdistOf, wheelOf } from '../../.build/test/integration/wheel-fixture.js'
+import { startBalancer } from './balancer.mjs'
+import { indexOf, missingAt } from './registry.mjs'
+
+const KILL_EVERY_MS = 20_000
+/** A kill comes at most this long after an upload has begun. */
+const INTO_UPLOAD_MS_MAX = 40
+const VERSIONS_PER_PROJECT = 3
+const DATA_BYTES = 300_000
+const SYSTEMS = ['manylinux2014_x86_64', 'manylinux2014_aarch64', 'macosx_11_0_arm64', 'win_amd64']
+/** Every other release depends on it. */
+const SHARED = 'twelve-wheels'
+
+const PUBLISH = {
+  twine: (user, { paths }) => user.run('twine', 'upload', '-r', 'ggen-market', ...paths),
+  uv: (user, { paths }) => user.run('uv', 'publish', ...paths),
+  poetry: (user, { folder }) => user.run('poetry', 'publish', '-r', 'ggen-market', '--dist-dir', folder),
+  pdm: (user, { folder }) => user.run('pdm', 'publish', '--no-build', '--dest', folder),
+}
+/** Each installs into the `.venv` of the project. */
+const INSTALL = {
+  pip: (user, pin) => user.run('pip', 'install', '--prefix', '.venv', pin),
+  uv: (user, pin) => user.run('uv', 'add', pin),
+  poetry: (user, pin) => user.run('poetry', 'add', pin),
+  pdm: (user, pin) => user.run('pdm', 'add', '--no-self', pin),
+}
+/** Who publishes, and who installs that at once. */
+const PAIRS = [
+  ['twine', 'pip'],
+  ['uv', 'uv'],
+  ['poetry', 'poetry'],
+  ['pdm', 'pdm'],
+]
+
+/** Uploads twelve wheels of one release to three nodes at once. @returns the problems */
+export async function uploadAtOnce({ gateways, token, newUser }) {
+  const tags = ['cp311-abi3', 'cp310-cp310', 'pp310-pypy310_pp73'].flatMap((abi) =>
+    SYSTEMS.map((system) => `${abi}-${system}`),
+  )
+  const wheels = tags
+    .with(0, 'py3-none-any')
+    .map((tag) => ({ ...wheelOf({ name: SHARED, version: '1.0', tag }), project: SHARED }))
+  const user = newUser('at-once')
+  await Promise.all(
+    user.write('dist', wheels).map((path, at) => {
+      const url = `${gateways[at % gateways.length]}/pypi/`
+      return user.run('uv', 'publish', '--publish-url', url, '--token', token, path)
+    }),
+  )
+  return (await Promise.all(gateways.map((gateway) => missingAt(gateway, token, wheels)))).flat()
+}
+
+/**
+ * Needs the release of {@link uploadAtOnce}. A command may fail only if a node was down while it ran. It is then printed, and repeated.
+ * @returns the releases whose upload was acknowledged
+ */
+export async function workDuringKills(registry, kills) {
+  const balancer = await startBalancer(registry.gateways)
+  const broken = []
+  balancer.events.on('broken', (method) => broken.push(method))
+  const users = await Promise.all(PAIRS.map((pair) => prepare(registry, balancer.address, pair)))
+  const outage = { isOver: false, lastMs: 0 }
+  const [releases, counts] = [[], new Map()]
+  const attempt = async (title, command) => {
+    const count = counts.get(title) ?? counts.set(title, { passed: 0, failed: 0 }).get(title)
+    for (;;) {
+      const beganMs = performance.now()
+      try {
+        await command()
+        return count.passed++
+      } catch (error) {
+        if (outage.lastMs < beganMs) throw error
+        count.failed++
+        console.log(`    while a node was down, ${error.message.replaceAll('\n', '\n      ')}`)
+        await outage.ended
+      }
+    }
+  }
+  const work = async ([publisher, installer], at) => {
+    const user = users[at]
+    for (let round = 0; round === 0 || !outage.isOver; round++) {
+      const release = releaseOf(publisher, round)
+      const folder = `dist-${round}`
+      const paths = user.write(folder, release.files)
+      // poetry publishes the files of the project that it stands in, and no project can depend on itself.
+      if (publisher === 'poetry') nameProject(user, release.name, release.version)
+      await attempt(`${publisher} publishes`, () => PUBLISH[publisher](user, { folder, paths }))
+      releases.push(release)
+      if (publisher === 'poetry') nameProject(user, 'app', '0')
+      await attempt(`${installer} installs`, () => INSTALL[installer](user, release.pin))
+      const [problem] = notInstalled(user.packages, [release])
+      if (problem !== undefined) throw new Error(`${installer}: ${problem}`)
+    }
+  }
+  const stop = new AbortController()
+  const working = PAIRS.map(work)
+  const killing = killLeaders(registry.cluster, balancer, outage, kills, stop.signal)
+  try {
+    await Promise.all([killing, ...working])
+  } finally {
+    stop.abort()
+    await Promise.allSettled([killing, ...working])
+  }
+  for (const [title, { passed, failed }] of counts)
+    console.log(`    ${title}: ${passed} passed, ${failed} failed`)
+  const uploads = broken.filter((method) => method === 'POST').length
+  console.log(`    ${uploads} uploads and ${broken.length - uploads} reads were answered with 502 or 503`)
+  return releases
+}
+
+/** Downloads each file from a gateway, and installs each release from it. @returns the problems */
+export async function installFrom({ token, newUser }, gateway, releases) {
+  const user = newUser(`at-${new URL(gateway).port}`)
+  const index = indexOf(gateway, token)
+  const problems = await missingAt(
+    gateway,
+    token,
+    releases.flatMap(({ files }) => files),
+  )
+  for (const version of new Set(releases.map((each) => each.version))) {
+    const own = releases.filter((each) => each.version === version)
+    await user.run(
+      'uv',
+      'pip',
+      'install',
+      '--default-index',
+      index,
+      '--target',
+      version,
+      ...own.map(({ pin }) => pin),
+    )
+    problems.push(...notInstalled(join(user.project, version), own))
+  }
+  return problems
+}
+
+/** Keeps in `outage` when a node was last down, when it has `ended`, and whether the last one `isOver`. */
+async function killLeaders(cluster, balancer, outage, kills, signal) {
+  try {
+    for (let killed = 0, dueMs = 0; killed < kills; killed++) {
+      await pause(Math.max(0, dueMs - performance.now()), undefined, { signal })
+      const leader = await cluster.leader()
+      await once(balancer.events, 'upload', { signal })
+      await pause(randomInt(INTO_UPLOAD_MS_MAX))
+      dueMs = performance.now() + KILL_EVERY_MS
+      outage.lastMs = Number.POSITIVE_INFINITY
+      console.log(`    kill -9 of the leader, ${leader.id}`)
+      outage.ended = cluster.kill(leader).then(() => {
+        cluster.launch(leader)
+        return cluster.ready(leader)
+      })
+      await outage.ended
+      outage.lastMs = performance.now()
+    }
+  } finally {
+    outage.isOver = true
+  }
+}
+
+/** Returns a user whose tools are set up, with the folder of its installed `packages`. */
+async function prepare({ newUser, setUp, token }, url, pair) {
+  const user = newUser(pair[0])
+  const project = '[project]\nname = "app"\nversion = "0"\nrequires-python = ">=3.10,<4"\ndependencies = []\n'
+  writeFileSync(join(user.project, 'pyproject.toml'), project)
+  await user.run('uv', 'venv', '--python', join(pythonPrograms('clients'), 'python'))
+  for (const tool of new Set(pair))
+    if (tool !== 'pdm') await setUp(user, tool, url)
+    else
+      Object.assign(user.env, {
+        ...{ PDM_PYPI_URL: `${url}/pypi/simple/`, PDM_PUBLISH_REPO: `${url}/pypi/` },
+        ...{ PDM_PYPI_USERNAME: '__token__', PDM_PUBLISH_USERNAME: '__token__' },
+        ...{ PDM_PYPI_PASSWORD: token, PDM_PUBLISH_PASSWORD: token },
+      })
+  const packages = await user.run('.venv/bin/python', '-c', 'import site; print(site.getsitepackages()[0])')
+  return Object.assign(user, { packages: packages.trim() })
+}
+
+function nameProject({ project }, name, version) {
+  const path = join(project, 'pyproject.toml')
+  const named = `[project]\nname = "${name}"\nversion = "${version}"\n`
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/^\[project\]\n.*\n.*\n/, named))
+}
+
+function releaseOf(tool, round) {
+  const name = `from-${tool}-n${Math.floor(round / VERSIONS_PER_PROJECT)}`
+  const version = `1.${round % VERSIONS_PER_PROJECT}`
+  const [path, data] = [`${name.replaceAll('-', '_')}/data.bin`, randomBytes(DATA_BYTES)]
+  const options = { name, version, requires: [SHARED], requiresPython: '>=3.8', files: { [path]: data } }
+  const files = [wheelOf(options), sdistOf(options)].map((file) => ({ ...file, project: name }))
+  return { name, version, pin: `${name}==${version}`, path, data, files }
+}
+
+function notInstalled(folder, releases) {
+  const read = (path) => (existsSync(join(folder, path)) ? readFileSync(join(folder, path)) : undefined)
+  const wrong = releases.filter(({ path, data }) => !read(path)?.equals(data)).map(({ pin }) => pin)
+  if (read('twelve_wheels/__init__.py') === undefined) wrong.push(SHARED)
+  return wrong.map((pin) => `${pin} is not installed as it was uploaded`)
+}
