@@ -83,24 +83,35 @@ async function ask({ key, method, route, rule }: Row, token: string | undefined,
   return { key, isRefused, isPublic, status: answer.status, text }
 }
 
+/** Several at a time, because a refusal mostly waits for the leader. */
+async function forEachRow(rows: readonly Row[], visit: (row: Row) => Promise<unknown>): Promise<void> {
+  const left = rows.values()
+  const next = async () => {
+    for (const row of left) await visit(row)
+  }
+  await Promise.all(Array.from({ length: 6 }, next))
+}
+
 /** The routes at which a token is not treated as `isAllowed` says, alone and among allowed callers. */
 async function wrongFor(
   token: string | undefined,
   isAllowed: (row: Row) => boolean | undefined,
 ): Promise<string[]> {
   const wrong: string[] = []
-  for (const row of GUARDED) {
-    const expected = isAllowed(row)
-    if (expected === undefined || (expected && row.key === ENDS_TOKEN)) continue
-    const others = row.rule.role === 'reader' && !expected ? [reader.text, publisher.text] : []
-    const answers = [await ask(row, token)]
-    if (others.length > 0)
-      answers.push(...(await Promise.all([...others, token].map((each) => ask(row, each)))).slice(-1))
-    if (row.method === 'GET' && row.route !== '/graphql') answers.push(await ask(row, token, 'HEAD'))
-    for (const { isRefused, isPublic, status, text } of answers)
-      if (isRefused === expected || status === 500 || (isPublic && (token !== undefined || isRefused)))
-        wrong.push(`${row.key}: ${status} ${isPublic ? 'public ' : ''}${text.slice(0, 120)}`)
+  const rows = GUARDED.filter((row) => isAllowed(row) === false || (isAllowed(row) && row.key !== ENDS_TOKEN))
+  const check = (row: Row, { isRefused, isPublic, status, text }: Awaited<ReturnType<typeof ask>>) => {
+    if (isRefused === isAllowed(row) || status === 500 || (isPublic && (token !== undefined || isRefused)))
+      wrong.push(`${row.key}: ${status} ${isPublic ? 'public ' : ''}${text.slice(0, 120)}`)
   }
+  await forEachRow(rows, async (row) => {
+    check(row, await ask(row, token))
+    if (row.method === 'GET' && row.route !== '/graphql') check(row, await ask(row, token, 'HEAD'))
+  })
+  await forEachRow(rows, async (row) => {
+    if (row.rule.role !== 'reader' || isAllowed(row)) return
+    const answers = await Promise.all([ask(row, reader.text), ask(row, publisher.text), ask(row, token)])
+    check(row, answers[2])
+  })
   return wrong
 }
 
@@ -155,7 +166,7 @@ test.each([
   ['loses its account', ({ account }: TestToken) => registry.change(changes.end(account))],
 ])('a token that %s at another node is refused everywhere, whatever is cached', async (_, takeAway) => {
   const token = await registry.token('publisher')
-  for (const row of READS) await ask(row, token.text)
+  await forEachRow(READS, (row) => ask(row, token.text))
   await takeAway(token)
   expect(await wrongFor(token.text, having())).toEqual([])
 })

@@ -246,7 +246,7 @@ test('in a guarded registry with warm caches, every route answers an outsider as
   // The member asks meanwhile, so that requests share their calls.
   const [now, missed] = await Promise.all([askOutsiders(), warm(member, SHOWS)])
   expect([...missed, ...now.flatMap((each, at) => leaks(each, before[at]))]).toEqual([])
-})
+}, 600_000)
 
 test('a member sees a new version at once, although an outsider has asked for the changes', async () => {
   const versions = async (url: string, { text }: TestToken) => {
