@@ -20,11 +20,14 @@ export function pypiCommands(name: string, at: string, url: string): Record<stri
 /** Returns, for each tool, the commands that point it at the registry. The first one sets the index. */
 export function pypiSetupLines(url: string, token: string | undefined): Record<string, string[]> {
   const [index, upload] = [indexUrl(url), `${url}/pypi/`]
+  const { hostname } = new URL(url)
   const ifToken = (...lines: string[]) => (token === undefined ? [] : lines)
   const table = `[[tool.uv.index]]\nname = "${INDEX}"\nurl = "${index}"\npublish-url = "${upload}"\ndefault = true`
   return {
     pip: [
-      `pip config set global.index-url ${token === undefined ? index : index.replace('//', `//__token__:${token}@`)}`,
+      `pip config set global.index-url ${index}`,
+      // `--index-url` would replace an address that has the token.
+      ...ifToken(`(umask 077; echo machine ${hostname} login __token__ password ${token} >> ~/.netrc)`),
     ],
     uv: [
       `cat >> pyproject.toml <<'END'\n\n${table}\nEND`,
