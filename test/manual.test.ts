@@ -75,9 +75,9 @@ describe('the manual', () => {
   test('names only error reasons, and other words in capitals, that exist', () => {
     const known = new Set<string>([...Object.keys(STATUS_OF_REASON), ...Object.values(STATUS_OF_REASON)])
     const proto = readFileSync(join(root, 'proto/schema.json'), 'utf8')
-    // Variables have their own test, or belong to Node.js.
+    // Variables have their own test, or belong to Node.js or uv.
     const words = (page: Page) =>
-      codeIn(page).filter((code) => /^[A-Z]+(_[A-Z]+)+$/.test(code) && !/^(GGEN|NODE)_/.test(code))
+      codeIn(page).filter((code) => /^[A-Z]+(_[A-Z]+)+$/.test(code) && !/^(GGEN|NODE|UV)_/.test(code))
     const source = [
       ...filesIn('src', '.ts'),
       ...filesIn('deploy', '.mjs'),

@@ -1,7 +1,7 @@
-import { isPrefixScope } from '../../src/model/prefix-scope.js'
 import { ACCESS_MODES, type AccessMode } from '../../src/access/mode.js'
 import type { ShownAccount, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownAccessSettings } from '../../src/client/calls/people-calls.js'
+import { isPrefixScope } from '../../src/model/prefix-scope.js'
 import { AskedChange, Field, FoldedChange, NameField } from '../change-form.js'
 import { Day, Link } from '../parts.js'
 import { settingsPage } from '../settings/powers.js'
@@ -96,7 +96,10 @@ function RestrictedPart({
   const namespace = scope.replace(/\/$/, '')
   const readers = accounts.flatMap(({ name, roles, ended }) =>
     roles
-      .filter((role) => !ended && role.scope.startsWith(scope.replace(/\*$/, '')) && (role.untilMs ?? nowMs) >= nowMs)
+      .filter(
+        (role) =>
+          !ended && role.scope.startsWith(scope.replace(/\*$/, '')) && (role.untilMs ?? nowMs) >= nowMs,
+      )
       .map((role) => ({ ...role, name, members: accounts.filter(({ teams }) => teams.includes(name)) })),
   )
   return (
