@@ -45,6 +45,17 @@ test('JSON is read, and fields of the wrong type are left out', () => {
 })
 
 test.each([
+  ['2020-01-01T00:00:00.123456', '2020-01-01T00:00:00.123456Z'],
+  ['2020-01-01 00:00:00', '2020-01-01T00:00:00.000Z'],
+  ['2020-01-01T05:00:00+05:00', '2020-01-01T00:00:00.000Z'],
+  ['Wed, 01 Jan 2020 00:00:00 GMT', '2020-01-01T00:00:00.000Z'],
+  ['unknown', undefined],
+])('the upload time %s is read as %s', (written, time) => {
+  const page = JSON.stringify({ files: [{ url: 'a.whl', 'upload-time': written }] })
+  expect(readSimplePage(page, '', PAGE)).toMatchObject([{ uploadTime: time }])
+})
+
+test.each([
   ['{"error":1}', 'it lists no files'],
   ['{"meta":{"api-version":"2.0"},"files":[]}', 'version 2.0 of the API'],
   ['{', 'it is not JSON'],

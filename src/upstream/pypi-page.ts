@@ -8,7 +8,7 @@ export interface SimpleFile {
   readonly requiresPython: string | undefined
   /** The reason, which may be empty. Undefined if it is not yanked. */
   readonly yanked: string | undefined
-  /** ISO 8601, as the index writes it. */
+  /** In the form of PEP 700, such as `2025-01-01T00:00:00.123456Z`. */
   readonly uploadTime: string | undefined
   readonly size: number | undefined
   /** The hashes of its metadata file, which may be empty. Undefined if the index announces none. */
@@ -38,6 +38,14 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
         )
         .map((pair) => pair.map((each) => String(each).toLowerCase())),
     )
+  // uv refuses a whole page for one time in another form. A time without a zone is in UTC.
+  const timeOf = (value: unknown) => {
+    const zoned = (textOf(value) ?? '').replace(/[T ]\d\d:\d\d(:\d\d(\.\d+)?)?$/, '$&Z')
+    const ms = Date.parse(zoned)
+    if (!(ms > 0)) return undefined
+    const iso = new Date(ms).toISOString()
+    return zoned.replace(/(\.\d{1,6})?Z$/, '') === iso.slice(0, 19) ? zoned : iso
+  }
   const files: SimpleFile[] = []
   const add = (fields: Fields, base: string) => {
     if (typeof fields.url !== 'string' || !URL.canParse(fields.url, base)) return
@@ -50,14 +58,13 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
     const { yanked, size } = fields
     const metadata =
       fields['core-metadata'] ?? fields['dist-info-metadata'] ?? fields['data-dist-info-metadata']
-    const uploadTime = textOf(fields['upload-time'])
     files.push({
       name,
       url: href.split('#')[0] as string,
       hashes: { ...hashesOf(hash.slice(1)), ...hashesOf(fields.hashes) },
       requiresPython: textOf(fields['requires-python']),
       yanked: yanked === true ? '' : typeof yanked === 'string' ? yanked : undefined,
-      uploadTime: Date.parse(uploadTime ?? '') > 0 ? uploadTime : undefined,
+      uploadTime: timeOf(fields['upload-time']),
       size: Number.isSafeInteger(size) && Number(size) >= 0 ? Number(size) : undefined,
       coreMetadata: (metadata ?? false) === false || metadata === 'false' ? undefined : hashesOf(metadata),
     })
