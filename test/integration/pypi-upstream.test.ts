@@ -35,6 +35,7 @@ let gateway: Gateway
 
 /** What the index and its file server answer, by path. */
 const served = new Map<string, string | Uint8Array>()
+const failing = new Set<string>()
 const listed = new Map<string, object[]>()
 const asked: { path: string; authorization: string | undefined }[] = []
 let isDown = false
@@ -47,6 +48,7 @@ function answer({ url = '', headers }: IncomingMessage, response: ServerResponse
   const files = listed.get(path)
   const body = files ? JSON.stringify({ files }) : served.get(path)
   if (isDown) response.destroy()
+  else if (failing.has(path)) response.writeHead(500).end()
   else if (path === '/simple/moved/') response.writeHead(302, { location: '/other/place/moved/' }).end()
   else response.writeHead(body === undefined ? 404 : 200).end(body)
 }
@@ -145,6 +147,13 @@ test('a large wheel has HEAD and ranges, and the metadata that its index has los
   expect(head.headers.get('content-length')).toBe(String(bytes.length))
   const end = await get(`files/large/${file}`, { headers: { range: 'bytes=-22' } })
   expect([end.status, Buffer.from(await end.arrayBuffer())]).toEqual([206, bytes.subarray(-22)])
+})
+
+test('metadata for which the index answers 500 comes from the wheel', async () => {
+  const options = { name: 'faulty', version: '1' }
+  const file = offer(options)
+  failing.add(`/${file}.metadata`)
+  expect(await said(get(`files/faulty/${file}.metadata`))).toBe(`200 ${metadataOf(options)}`)
 })
 
 test('HTML after a redirect may have MD5 or no hash, and bytes with another hash are refused', async () => {

@@ -160,13 +160,13 @@ export class UpstreamPackages {
   async fetch(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
     const container = containerOf(id)
     if (container === undefined) return this.#fetch(id, minIndex)
-    // A metadata file that was announced must exist, also if the upstream is gone or has lost it.
+    // A metadata file that was announced must exist, also if the upstream is gone, has lost it or fails on it.
     const read = async (view: StateView) => [id, container].map((each) => view.upstreams.version(each))
     const [own, around] = (await this.#look(id, read, minIndex)).kept.map((each) => !each?.evicted && each)
     const copied = !own && around ? await this.#copyOut(container, minIndex, around.manifest) : undefined
     if (copied !== undefined) return copied
     return this.#fetch(id, minIndex).catch(async (error: unknown) => {
-      const isLost = error instanceof UpstreamFailure && error.kind === 'unusable'
+      const isLost = error instanceof UpstreamFailure && ['unusable', 'serverError'].includes(error.kind)
       return (isLost && (await this.#copyOut(container, minIndex))) || Promise.reject(error)
     })
   }
