@@ -171,6 +171,14 @@ test('HTML after a redirect may have MD5 or no hash, and bytes with another hash
   expect(await said(page('portal'))).toMatch(/^503.*a web page without files/s)
 })
 
+test('without SHA-256, a page passes on another strong hash, and no weak one', async () => {
+  const all = ['sha512', 'sha384', 'md5', 'sha1'].map((name) => ({ [name]: hash(name, '') }))
+  for (const [at, hashes] of all.entries()) offer({ name: 'hashed', version: `${at}` }, { hashes })
+  const { files } = (await (await page('hashed')).json()) as { files: { hashes: object }[] }
+  expect(files.map(({ hashes }) => hashes)).toEqual([...all.slice(0, 2), {}, {}])
+  expect(await said(get('simple/hashed/'))).toContain(`.whl#sha512=${hash('sha512', '')}"`)
+})
+
 test('reserved, restricted and published names are never asked for, in any spelling', async () => {
   expect(await command('upstream reserve Acme_* dotted.* pypi:Only.Here')).toMatchObject({ reserved: true })
   await client.access.change(ada, { action: 'restrictScope', scope: { namespace: 'pypi:secret-*' as never } })

@@ -18,7 +18,7 @@ test.each([
 test('a link has its hash and escaped attributes, and a yank without a reason is still marked', () => {
   const file = {
     name: 'a-1+x.whl',
-    sha256: 'ab',
+    hash: ['sha256', 'ab'] as const,
     requiresPython: '>=3,<4',
     coreMetadata: 'cd',
     yanked: '"é" &',

@@ -1,8 +1,8 @@
 /** A wheel or a source archive as a project page lists it, hosted or proxied. */
 export interface ListedFile {
   readonly name: string
-  /** Absent only if an upstream gives none. */
-  readonly sha256?: string | undefined
+  /** Absent only if an upstream gives no strong one. */
+  readonly hash?: readonly [algorithm: string, hex: string] | undefined
   readonly sizeBytes?: number | undefined
   /** Such as `2025-01-01T00:00:00Z`. */
   readonly uploadTime?: string | undefined
@@ -61,7 +61,7 @@ export function projectPage(type: PageType, { name, versions, files }: Project):
   const entries = files.map((file) => ({
     filename: file.name,
     url: urlOf(file),
-    hashes: { sha256: file.sha256 },
+    hashes: file.hash ? { [file.hash[0]]: file.hash[1] } : {},
     size: file.sizeBytes,
     'upload-time': file.uploadTime,
     'requires-python': file.requiresPython,
@@ -95,9 +95,9 @@ function isJson(type: PageType): boolean {
 }
 
 function fileLink(file: ListedFile, url: string): string {
-  const { sha256, coreMetadata, yanked } = file
+  const { hash, coreMetadata, yanked } = file
   const attributes = Object.entries({
-    href: sha256 === undefined ? url : `${url}#sha256=${sha256}`,
+    href: hash === undefined ? url : `${url}#${hash.join('=')}`,
     'data-requires-python': file.requiresPython,
     'data-core-metadata':
       typeof coreMetadata === 'string' ? `sha256=${coreMetadata}` : coreMetadata && 'true',
