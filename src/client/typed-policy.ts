@@ -1,6 +1,7 @@
 import satisfiesLicenses from 'spdx-satisfies'
 import type { PolicyChange } from '../access/policy-change.js'
 import { REQUIRABLE, type Requirable, toNameRule } from '../access/publish-rules.js'
+import { VAGUE_LICENSE } from '../archive/pypi/license.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { quietly } from '../model/quietly.js'
@@ -79,10 +80,10 @@ function parseSigners(text: string): number {
   })
 }
 
-/** @throws INVALID_ARGUMENT */
+/** Takes an SPDX identifier, or a family such as `BSD`: many packages say no more. @throws INVALID_ARGUMENT */
 export function checkedLicense(text: string): string {
   const license = text.trim()
-  if (quietly(() => satisfiesLicenses(license, [license]))) return license
+  if (VAGUE_LICENSE.test(license) || quietly(() => satisfiesLicenses(license, [license]))) return license
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: '--licenses',

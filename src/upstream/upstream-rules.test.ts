@@ -82,6 +82,12 @@ test('an allowed text that is no SPDX expression leaves the others as they are',
   expect(isLicensed('Company license', ['MIT', 'Company license'])).toBe(true)
 })
 
+test('an allowed family of licenses counts inside an expression, and stands for none of its members', () => {
+  expect(isLicensed('BSD AND MIT', ['MIT', 'BSD'])).toBe(true)
+  expect(isLicensed('BSD AND MIT', ['MIT', 'BSD-3-Clause'])).toBe(false)
+  expect(isLicensed('BSD-4-Clause', ['BSD'])).toBe(false)
+})
+
 test('a blocked range holds back pre-releases too, and an exception counts more', () => {
   const blocked = rule({ kind: 'block' }, { versions: '<1.2.3' })
   expect(refusing([blocked], '1.2.3')).toBeUndefined()

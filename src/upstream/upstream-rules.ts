@@ -88,7 +88,7 @@ export function isLicensed(license: string, allowed: readonly string[]): boolean
   // The library multiplies an expression out, and a long one would stop the node. So it gets one license at a time.
   let judged = license.replaceAll('/', ' OR ').replace(LICENSE, (one) => {
     const related = readable.filter((each) => familyOf(each) === familyOf(one))
-    const verdict = verdicts.get(one) ?? (isOneOf(one, related) ? 'yes' : 'no')
+    const verdict = verdicts.get(one) ?? (allowed.includes(one) || isOneOf(one, related) ? 'yes' : 'no')
     verdicts.set(one, verdict)
     return verdict
   })

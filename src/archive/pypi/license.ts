@@ -33,7 +33,7 @@ const FAMILIES: readonly (readonly [RegExp, string])[] = [
 ]
 
 /** Names that leave open which license of a family it is. */
-const VAGUE = /^(?:BSD|[AL]?GPL|[EMZ]PL|EUPL)$/
+export const VAGUE_LICENSE = /^(?:BSD|[AL]?GPL|[EMZ]PL|EUPL)$/
 const SPDX_ID = /^(?:[\w.]+-[\w.+-]+|MIT|ISC|0BSD|Zlib|Unlicense|HPND)$/
 
 function idOf(text: string): string | undefined {
@@ -67,7 +67,7 @@ export function licenseOf(field: string, classifiers: readonly string[]): string
   const [first = '', second] = field.split('\n', 2)
   const line = first.length > NAME_LENGTH_MAX ? '' : first.replace(/[\s\p{Cc}]+/gu, ' ').trim()
   const stated = idOf(line) ?? (isExpression(line) ? line : undefined)
-  if (stated !== undefined && !VAGUE.test(stated)) return stated
+  if (stated !== undefined && !VAGUE_LICENSE.test(stated)) return stated
   const classified = classifiers
     .filter((each) => each.startsWith('License :: ') && each !== 'License :: OSI Approved')
     .map((each) => (each.split('::').at(-1) as string).trim().slice(0, NAME_LENGTH_MAX))
