@@ -325,7 +325,9 @@ export class CommandContext {
         reason: 'KEY_NOT_FOUND',
         field: '--key',
         message: 'you have no signing key',
-        help: 'set GGEN_MARKET_KEY to a key that you have, or create one with `ggen-market keys generate`',
+        help:
+          'set GGEN_MARKET_KEY to a key that you have, or create one with `ggen-market keys generate`. ' +
+          'For packages that another tool published, pipe its token into `ggen-market login --token`',
       })
     }
     return this.#makeKey()

@@ -135,7 +135,9 @@ async function serveGateway(context: CommandContext, options: GatewayCommandOpti
   })
   // A node that preloads its gateway names the address itself.
   if (options.preload !== true)
-    context.output.note(`npm: ${gateway.publicUrl}/npm/  cargo: sparse+${gateway.publicUrl}/cargo/index/`)
+    context.output.note(
+      `npm: ${gateway.publicUrl}/npm/  cargo: sparse+${gateway.publicUrl}/cargo/index/  pip: ${gateway.publicUrl}/pypi/simple/`,
+    )
   let state: FromGateway = 'listening'
   const tellNode = () => process.connected && process.send?.(state, () => {})
   // Only a node starts this process with a channel. Without its node, no transfer can finish.

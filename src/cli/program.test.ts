@@ -333,6 +333,7 @@ describe('the command line', () => {
     const ran = await cli(['yank', 'x@1.0.0', '--json', '--endpoint', '127.0.0.1:1'])
     expect(ran.code).toBe(EXIT.notFound)
     expect(JSON.parse(ran.out).error.reason).toBe('KEY_NOT_FOUND')
+    expect(ran.out).toContain('ggen-market login --token')
     expect((await cli(['keys', 'list', '--json'])).out).toBe('{"keys":[],"trusted":[]}\n')
   })
 })
