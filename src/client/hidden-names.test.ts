@@ -11,6 +11,8 @@ it.each([
   ['@acme/web', {}, false],
   ['@acme/web', { isCached: true }, true],
   ['@acme/web', { isReserved: false }, true],
+  ['acme-web', { package: 'pypi:acme-web' }, false],
+  ['acme-web', { package: 'pypi:acme-web', isCached: true }, true],
   ['left-pad', {}, true],
   ['left-pad', { isOwn: true }, false],
   ['left-pad', { isOwn: true, isReserved: false }, true],

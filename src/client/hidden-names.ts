@@ -13,10 +13,11 @@ const NO_ANSWER = ['UNSUPPORTED', 'CALLER_UNKNOWN', 'KEY_REVOKED', 'NOT_ALLOWED'
 
 /**
  * Whether a package here hides one of an upstream, or would. No upstream is asked, since that would give secret names away. So only cached
- * versions make it certain. A reserved name counts as meant once it has a package, and a scoped one at once.
+ * versions make it certain. A reserved name counts as meant once it has a package, and at once if it has a scope or a format before it,
+ * since teams reserve those by pattern.
  */
-export function mayHide({ name, isOwn, isReserved, isCached }: SharedName): boolean {
-  return isOwn ? !isReserved : isCached || !isReserved || !name.startsWith('@')
+export function mayHide({ package: key, name, isOwn, isReserved, isCached }: SharedName): boolean {
+  return isOwn ? !isReserved : isCached || !isReserved || !(name.startsWith('@') || prefixOf(key))
 }
 
 /** Returns those of some packages that {@link mayHide} one of an upstream. */

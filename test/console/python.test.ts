@@ -157,10 +157,12 @@ test('REST, GraphQL and Connect have the files, and REST yanks one version', asy
     await textOf(`${api}/${part}`)
   expect((await get(`${api}/1.0/download`)).status).toBe(404)
 
-  const query = '{ package(name: "pypi:web") { latest { details { files { name } } } } }'
+  const fields = 'files { name path sha256 sizeBytes addedAt publisher requiresPython signatures { keyId } }'
+  const query = `{ package(name: "pypi:web") { latest { details { ${fields} } } } }`
   const name = 'web-1.0-py3-none-any.whl'
-  expect(await (await send('POST', '/graphql', { query })).json()).toEqual({
-    data: { package: { latest: { details: { files: [{ name }] } } } },
+  const listed = [{ name, path: `/pypi/files/web/${name}`, signatures: [{ keyId: expect.any(String) }] }]
+  expect(await (await send('POST', '/graphql', { query })).json()).toMatchObject({
+    data: { package: { latest: { details: { files: listed } } } },
   })
   const id = { name: 'pypi:web', version: '1.0' }
   const answer = await send('POST', '/ggen.marketplace.v1.RegistryService/Get', { id })

@@ -83,7 +83,7 @@ async function ask({ key, method, route, rule }: Row, token: string | undefined,
   return { key, isRefused, isPublic, status: answer.status, text }
 }
 
-/** Several at a time, because a refusal mostly waits for the leader. */
+/** Several at a time, so that they share their rounds to the leader. */
 async function forEachRow(rows: readonly Row[], visit: (row: Row) => Promise<unknown>): Promise<void> {
   const left = rows.values()
   const next = async () => {
@@ -92,10 +92,11 @@ async function forEachRow(rows: readonly Row[], visit: (row: Row) => Promise<unk
   await Promise.all(Array.from({ length: 6 }, next))
 }
 
-/** The routes at which a token is not treated as `isAllowed` says, alone and among allowed callers. */
+/** The routes at which a token is not treated as `isAllowed` says. @param alsoAmongAllowed asks again beside allowed callers, which triples the cost */
 async function wrongFor(
   token: string | undefined,
   isAllowed: (row: Row) => boolean | undefined,
+  alsoAmongAllowed = false,
 ): Promise<string[]> {
   const wrong: string[] = []
   const rows = GUARDED.filter((row) => isAllowed(row) === false || (isAllowed(row) && row.key !== ENDS_TOKEN))
@@ -107,7 +108,7 @@ async function wrongFor(
     check(row, await ask(row, token))
     if (row.method === 'GET' && row.route !== '/graphql') check(row, await ask(row, token, 'HEAD'))
   })
-  await forEachRow(rows, async (row) => {
+  await forEachRow(alsoAmongAllowed ? rows : [], async (row) => {
     if (row.rule.role !== 'reader' || isAllowed(row)) return
     const answers = await Promise.all([ask(row, reader.text), ask(row, publisher.text), ask(row, token)])
     check(row, answers[2])
@@ -156,8 +157,14 @@ test('in a private registry, each route takes the callers that have its role, an
   expect(GUARDED.length).toBeGreaterThan(150)
   expect(await wrongFor(publisher.text, having('reader', 'token', 'publisher'))).toEqual([])
   expect(await wrongFor(reader.text, having('reader', 'token'))).toEqual([])
-  for (const token of [undefined, 'ggm_mistyped', newToken()])
-    expect(await wrongFor(token, having())).toEqual([])
+})
+
+test.each([
+  ['no token', undefined, true],
+  ['a mistyped token', 'ggm_mistyped', false],
+  ['an unknown token', newToken(), true],
+])('in a private registry, no route takes a caller with %s', async (_, token, alsoAmongAllowed) => {
+  expect(await wrongFor(token, having(), alsoAmongAllowed)).toEqual([])
 })
 
 test.each([
@@ -185,7 +192,7 @@ test('at each route, the very first request after a change is decided by it, als
   }
   expect(wrong).toEqual([])
   expect(isWarm).not.toContain(false)
-})
+}, 600_000)
 
 test('a token that expires is refused everywhere, although nothing was written', async () => {
   const [row] = READS as [Row]

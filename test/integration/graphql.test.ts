@@ -184,7 +184,9 @@ test('every field of the schema can be read', async () => {
   })
   // They need a node that failed, and a popular package with almost the same name.
   const rare = ['PackageRef.namespace', 'PackageRef.name', 'PackageRef.package', 'Member.fault']
-  expect(all.filter((field) => !answered.has(field))).toEqual(rare)
+  // test/console/python.test.ts reads the files of a Python package.
+  const isOfFiles = (field: string) => /^ReleaseFile\.|\.files$/.test(field)
+  expect(all.filter((field) => !answered.has(field) && !isOfFiles(field))).toEqual(rare)
 })
 
 test('it speaks GraphQL over HTTP as the specification says', async () => {
