@@ -17,6 +17,7 @@ import { type Ran, runCommand } from '../integration/command-line.js'
 import { compileCommand } from '../integration/compiled-command.js'
 import { newSigner } from '../integration/package-fixture.js'
 import { eventually, TestCluster } from '../integration/test-cluster.js'
+import { wheelOf } from '../integration/wheel-fixture.js'
 import { TokenIssuer } from '../registry/token-issuer.js'
 import { invitationOf } from '../sim/invitations.js'
 import { changes } from '../state/access.js'
@@ -204,12 +205,19 @@ test("new changes wait for the upgrade, and a reader's token from before it stil
     )
     await done(old('bob', 'login'))
     tokens.set('nightly', (await done(old('bob', 'token create nightly'))).token)
+    const wheel = wheelOf({ name: 'demo', version: '1.0' })
+    const wheelPath = join(cluster.folder, wheel.name)
+    await writeFile(wheelPath, wheel.bytes)
     const outdated = { reason: 'MEMBERS_OUTDATED', help: expect.stringContaining('Upgrade or start node-1') }
     for (const line of [
       ...['invite cy', 'invite --list', 'team create web', 'team list', 'sso show', 'access restrict @acme'],
       ...['token create ci --service', 'token create ci --backup', 'access grant bob reader @acme'],
       ...['access backups', 'access backups deny bob', 'access backups confirm --yes'],
-      ...['access grant bob publisher pypi:acme-*', 'cluster quota pypi:* --versions 5'],
+      ...[
+        'access grant bob publisher pypi:acme-*',
+        'cluster quota pypi:* --versions 5',
+        `publish ${wheelPath}`,
+      ],
     ])
       expect.soft((await present('admin', line)).json.error, line).toMatchObject(outdated)
     await done(present('admin', 'doctor'))

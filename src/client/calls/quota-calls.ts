@@ -46,11 +46,7 @@ export class QuotaCalls {
       ...quota,
       requestId: requestIdToMessage(newRequestId(caller.random)),
     }
-    const answer = await caller.write('cluster', 'setQuota', request).catch(async (error: unknown) => {
-      throw isTooNew(error, { action: 'setQuota', namespace, quota })
-        ? await explainedByVersion(caller, error)
-        : error
-    })
+    const answer = await caller.write('cluster', 'setQuota', request).catch(this.#explain(namespace))
     const { changed, index, historyId } = answer
     return { changed, quota: quotaFromMessage(required(answer.quota, 'quota')), index, historyId }
   }
@@ -60,8 +56,18 @@ export class QuotaCalls {
     namespace: QuotaScope,
     demand?: ReadDemand,
   ): Promise<Reflected & { readonly quota: NamespaceQuota }> {
-    const { entries, index, historyId } = await this.#list(formatQuotaScope(namespace), demand)
+    const { entries, index, historyId } = await this.#list(formatQuotaScope(namespace), demand).catch(
+      this.#explain(namespace),
+    )
     return { quota: required(entries[0], 'quotas'), index, historyId }
+  }
+
+  /** A member of an earlier release calls a prefix an invalid name. */
+  #explain(namespace: QuotaScope): (error: unknown) => Promise<never> {
+    return async (error) => {
+      const isOutdated = isTooNew(error, { action: 'setQuota', namespace, quota: {} })
+      throw isOutdated ? await explainedByVersion(await this.cluster(), error) : error
+    }
   }
 
   /** Lists all namespaces that have packages or a quota, by name. The packages without a namespace come first. */

@@ -17,6 +17,7 @@ import type {
 } from '../../interface/registry.js'
 import type { WatchOptions } from '../../interface/watch.js'
 import type { RequestId } from '../../model/command.js'
+import { hasReason } from '../../model/error.js'
 import type { ClusterId, HistoryId } from '../../model/node-id.js'
 import { type OwnerScope, toOwnerScope } from '../../model/owner-scope.js'
 import type { PackageDemand } from '../../model/package-description.js'
@@ -48,6 +49,7 @@ import { readDemandToMessage, requestIdToMessage } from '../../wire/request-opti
 import { resolvedPackageFromMessage, resolveRequestToMessage } from '../../wire/resolution-message.js'
 import { statementToMessage } from '../../wire/statement-message.js'
 import { packageSummaryFromMessage, versionSummaryFromMessage } from '../../wire/summary-message.js'
+import { explainedByVersion } from '../calls/outdated-members.js'
 import { changeOwners } from '../calls/owner-calls.js'
 import { getPackage } from '../calls/package-calls.js'
 import { listToMessage, pageOf, reflected } from '../calls/paging.js'
@@ -79,7 +81,11 @@ export class ClusterRegistry implements Registry {
       'registry',
       'register',
       request,
-    )
+    ).catch(async (error: unknown) => {
+      // A member of an earlier release knows no names with a format.
+      const isTooNew = version.file !== undefined && hasReason(error, 'INVALID_NAME')
+      throw isTooNew ? await explainedByVersion(this.caller, error) : error
+    })
     return receiptFromMessage(answer)
   }
 
