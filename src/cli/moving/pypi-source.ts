@@ -79,7 +79,7 @@ export class PypiSource implements Source {
     const asked = `${this.server.base}${path}`
     const { text, contentType, url } = await this.server.document(asked, SIMPLE_ACCEPT)
     const { host } = new URL(url)
-    // pypiserver sends unknown names to PyPI. A stranger's package must not become one of this registry.
+    // pypiserver sends unknown names to PyPI. A public package must not become one of this registry.
     if (host !== new URL(asked).host)
       throw new SourceTrouble({
         reason: 'PACKAGE_NOT_FOUND',
