@@ -5,6 +5,20 @@ import { DecodeError, type Decoder, type Encoder } from './codec.js'
 const CLIENT_PROTOCOLS = [...new Set(['grpc', 'npm', 'cargo', 'http', ...PACKAGE_MANAGERS] as const)]
 export type ClientProtocol = (typeof CLIENT_PROTOCOLS)[number]
 
+/** The first cluster version whose members can all decode a protocol. */
+const SINCE_CLUSTER_VERSION: Readonly<Record<ClientProtocol, number>> = {
+  grpc: 0,
+  npm: 0,
+  cargo: 0,
+  http: 0,
+  pypi: 4,
+}
+
+/** Returns a protocol as a command may name it. An older member would stop at one that it does not know, so that counts as `http`. */
+export function protocolAt(clusterVersion: number, protocol: ClientProtocol): ClientProtocol {
+  return clusterVersion < SINCE_CLUSTER_VERSION[protocol] ? 'http' : protocol
+}
+
 /** Header in which a gateway names the protocol of its caller. */
 export const PROTOCOL_HEADER = 'ggen-door'
 

@@ -1,3 +1,4 @@
+import { protocolAt } from '../../model/client-protocol.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import type { DeduplicatedCommand } from '../../state/request-table.js'
 import type { CallOptions } from '../context.js'
@@ -12,8 +13,9 @@ export async function proposeFor(
   command: DeduplicatedCommand,
   { caller, deadlineMs }: CallOptions,
 ): ReturnType<ReplicatedState['propose']> {
-  const { protocol = 'grpc' } = caller ?? {}
-  const isNamed = protocol !== 'grpc' && state.applied.clusterVersion >= PROTOCOL_CLUSTER_VERSION
+  const { clusterVersion } = state.applied
+  const protocol = protocolAt(clusterVersion, caller?.protocol ?? 'grpc')
+  const isNamed = protocol !== 'grpc' && clusterVersion >= PROTOCOL_CLUSTER_VERSION
   const applied = await state.propose(isNamed ? { ...command, door: protocol } : command, { deadlineMs })
   const { result } = applied
   if (result.type !== 'refused' || result.reason !== 'NOT_OWNER') return applied

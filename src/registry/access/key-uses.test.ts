@@ -2,20 +2,21 @@ import { expect, test } from 'vitest'
 import { runFor } from '../../../test/sim/run-until.js'
 import { SimClock } from '../../../test/sim/sim-clock.js'
 import { access, changes, realKey } from '../../../test/state/access.js'
-import { NOON_MS, raise } from '../../../test/state/history.js'
+import { NOON_MS, quota, raise } from '../../../test/state/history.js'
 import { Replica } from '../../../test/state/replica.js'
 import type { Command } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { silentLogger } from '../../runtime/logger.js'
+import { proposeFor } from './caller-protocol.js'
 import { KeyUses } from './key-uses.js'
 
 const { keyId } = realKey('ada')
 const HOUR_MS = 3_600_000
 
 /** Two nodes of one cluster, and what they propose. */
-async function nodes() {
+async function nodes(clusterVersion = 3) {
   const replica = await Replica.open()
-  await replica.apply(raise(3))
+  await replica.apply(raise(clusterVersion))
   await replica.apply(access(changes.claim('ada'), 'ada'))
   const simulated = new SimClock()
   const sim = simulated.forNode()
@@ -27,6 +28,7 @@ async function nodes() {
     after: sim.after.bind(sim),
   }
   const state = {
+    applied: { clusterVersion },
     view: async () => replica.view(),
     propose: async (command: Command) => {
       const failure = failures.shift()
@@ -41,7 +43,7 @@ async function nodes() {
     await using view = replica.view()
     return view.access.keyUse(keyId)
   }
-  return { one: node(), other: node(), proposed, failures, use, simulated }
+  return { one: node(), other: node(), state, proposed, failures, use, simulated }
 }
 
 test('a busy key costs one small write an hour, even if it uses two nodes', async () => {
@@ -81,4 +83,19 @@ test('a use that could not be proposed is noted with the next one', async () => 
   one.note(keyId, 'http')
   await one[Symbol.asyncDispose]()
   expect(await use()).toMatchObject({ door: 'http' })
+})
+
+// A member of c377fdf stops at a protocol that it cannot decode.
+test.each([
+  [3, 'http'],
+  [4, 'pypi'],
+])('at cluster version %i, the log has a use and a write through /pypi/ as %s', async (version, door) => {
+  const { one, state, proposed } = await nodes(version)
+  one.note(keyId, 'pypi')
+  await one.flush()
+  await proposeFor(state as never, quota('acme', {}, 7), { caller: { protocol: 'pypi' } } as never)
+  expect(proposed).toMatchObject([
+    { type: 'keyUses', uses: [{ keyId, door }] },
+    { type: 'setQuota', door },
+  ])
 })

@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import type { ClientProtocol } from '../../model/client-protocol.js'
+import { type ClientProtocol, protocolAt } from '../../model/client-protocol.js'
 import type { KeyUsesCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -71,11 +71,12 @@ export class KeyUses implements AsyncDisposable {
     // Stale is enough: at worst, a use is noted twice.
     await using view = await this.context.state.view({ consistency: 'stale' })
     const hourMs = hourOf(Math.max(view.logTimeMs, this.context.clock.wallMs()))
+    const { clusterVersion } = this.context.state.applied
     return [...waiting]
-      .filter(([keyId, protocol]) => {
+      .map(([keyId, protocol]) => ({ keyId, door: protocolAt(clusterVersion, protocol) }))
+      .filter(({ keyId, door }) => {
         const known = view.access.keyUse(keyId)
-        return known?.hourMs !== hourMs || known.door !== protocol
+        return known?.hourMs !== hourMs || known.door !== door
       })
-      .map(([keyId, protocol]) => ({ keyId, door: protocol }))
   }
 }
