@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { pypiSetupLines } from './release/pypi-lines.js'
 import { setupLines, tokenLines } from './setup-lines.js'
 
 const URL = 'https://packages.example.org'
@@ -28,7 +29,9 @@ it('without a scope, the last command names the registry, so nothing goes to the
 
 it('the welcome page has lines for each tool of the start page', () => {
   const lines = setupLines(URL, [{ role: 'publisher', scope: 'acme/' }])
-  expect(Object.keys(lines)).toEqual(Object.keys(tokenLines(URL, [], true)))
+  // It has the lines of `setup`, which does not know pdm.
+  const { pdm: _, ...python } = pypiSetupLines(URL, undefined)
+  expect(Object.keys(lines).sort()).toEqual(Object.keys({ ...tokenLines(URL, [], true), ...python }).sort())
   expect(lines.bun?.slice(-2)).toEqual([
     'ggen-market setup bun --scope @acme',
     `bun publish --registry=${URL}/npm/`,

@@ -78,6 +78,8 @@ export function setupLines(url: string, roles: readonly ShownRole[]): Record<str
     cargo: [...login, 'ggen-market setup cargo', `cargo ${last('publish', 'add')} --registry ggen-market`],
     pip: [...login, 'ggen-market setup pip', 'pip install NAME'],
     uv: [...login, 'ggen-market setup uv', `uv ${last('publish --index ggen-market', 'add')}`],
+    poetry: [...login, 'ggen-market setup poetry', `poetry ${last('publish -r ggen-market', 'add')}`],
+    twine: [...login, 'ggen-market setup twine', 'twine upload -r ggen-market dist/*'],
     'ggen-market': [...login, `ggen-market ${last('publish', 'add')}`],
   }
 }

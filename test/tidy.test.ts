@@ -109,6 +109,7 @@ const WAITING_FILES = [
     'state/package/dependents.ts',
     'state/blob/shared-garbage.ts',
     'state/policy/policies.ts',
+    'state/policy/quota.ts',
     'state/takedown/takedowns.ts',
     'state/stored-blobs.ts',
     'state/stored-downloads.ts',

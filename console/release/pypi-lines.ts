@@ -30,7 +30,7 @@ export function pypiSetupLines(url: string, token: string | undefined): Record<s
       ...ifToken(`(umask 077; echo machine ${hostname} login __token__ password ${token} >> ~/.netrc)`),
     ],
     uv: [
-      `cat >> pyproject.toml <<'END'\n\n${table}\nEND`,
+      `grep -qsF ${index} pyproject.toml || cat >> pyproject.toml <<'END'\n\n${table}\nEND`,
       ...ifToken(`export UV_INDEX_GGEN_MARKET_USERNAME=__token__ UV_INDEX_GGEN_MARKET_PASSWORD=${token}`),
     ],
     poetry: [
