@@ -23,6 +23,7 @@ let client: MarketplaceClient
 beforeAll(async () => {
   site = await TakedownSite.start(await TestCluster.start(1))
   client = site.admin()
+  await eventually('the members sign the log', () => client.log.follow().catch(() => undefined))
 })
 
 afterAll(async () => {
