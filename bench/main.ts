@@ -36,16 +36,21 @@ const limit = setTimeout(() => {
 }, RUN_MS_MAX)
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130))
 
-/** Undefined if it fails. Its process has said why. */
+/** Prints each figure as it comes. Undefined if it fails. Its process has said why. */
 async function measure(name: string): Promise<(Figure | Chart)[] | undefined> {
   const given = [name, rounds, packages, values.alone].map(String)
   const child = fork(new URL('./subject-main.js', import.meta.url), given, { serialization: 'advanced' })
-  let found: (Figure | Chart)[] | undefined
-  child.once('message', (message: (Figure | Chart)[]) => {
-    found = message
+  const found: (Figure | Chart)[] = []
+  let isWhole = false
+  child.on('message', (message: Figure | Chart | 'end') => {
+    if (message === 'end') isWhole = true
+    else {
+      found.push(message)
+      if (!isChart(message)) say(`  ${formatFigure(message)}`)
+    }
   })
   await once(child, 'close')
-  return found
+  return isWhole ? found : undefined
 }
 
 const failed: string[] = []
@@ -65,7 +70,6 @@ for (const name of values.only) {
   }
   const figures = found.filter((each): each is Figure => !isChart(each))
   const charts = found.filter(isChart)
-  for (const figure of figures) say(`  ${formatFigure(figure)}`)
   for (const { title, lines } of charts)
     for (const line of lines)
       say(

@@ -45,7 +45,9 @@ export async function startDevpi(folder: string): Promise<{ alone: PythonIndex; 
   const state = ['--serverdir', join(folder, 'state')]
   const args = [...state, '--host', '127.0.0.1', '--port', own.replace(/.*:/, '')]
   run('devpi-init', ...state, '--no-root-pypi')
-  const stop = await serve(join(programs, 'devpi-server'), args, `http://${own}/+api`)
+  // Idle connections count towards its limit of 100. Above it, new ones wait for up to two minutes.
+  const limit = ['--connection-limit', '500']
+  const stop = await serve(join(programs, 'devpi-server'), [...args, ...limit], `http://${own}/+api`)
   // A token spares it a password hash for each upload.
   const { result } = await sendJson('POST', `http://${own}/+login`, { user: 'root', password: '' })
   const login = `root:${result.password}`

@@ -5,33 +5,39 @@ import { writeFile } from 'node:fs/promises'
 import { Agent, request } from 'node:http'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { toAccountName } from '../src/access/account-name.js'
+import { Ed25519Signer } from '../src/trust/signer.js'
 import { formatToken } from '../src/trust/token-text.js'
 import { type DistributionOptions, wheelOf } from '../test/integration/wheel-fixture.js'
 import type { Bed } from './bed.js'
 import { type Figure, median, ratioFigure, valueFigure } from './figure.js'
 import { startGateway } from './gateway.js'
 import { load, rounds, timed } from './load.js'
-import { makeCluster, peakMib, peakMibOf } from './nodes.js'
+import { claim, makeCluster, peakMib, peakMibOf } from './nodes.js'
 import { NpmClient } from './npm-client.js'
 import { basicAuthorization, type PythonIndex, startDevpi, startPypiserver } from './python-peers.js'
 import { pythonPrograms } from './python-tools.js'
+import { benchSigner } from './registration.js'
 
 /** `QUICK=1` in the environment only shows that it runs. */
 const SIZES = process.env.QUICK
   ? { forMs: 100, manyFiles: 20, largeMib: 32 }
-  : { forMs: 2_000, manyFiles: 1_000, largeMib: 2_048 }
+  : { forMs: 1_500, manyFiles: 1_000, largeMib: 2_048 }
 const WHEEL_BYTES = 50_000
 const FILES_PER_RELEASE = 10
 const IN_FLIGHT = 64
+/** Fewer, because the peers need many seconds for 64 pages with 1,000 files. */
+const WARM_UP_IN_FLIGHT = 8
 const PEAK_MIB_MAX = 400
 /** As pip sends it. */
 const ACCEPT =
   'application/vnd.pypi.simple.v1+json, application/vnd.pypi.simple.v1+html; q=0.1, text/html; q=0.01'
-const TOKEN = formatToken(randomBytes(32))
+const SEED = randomBytes(32)
+const TOKEN = formatToken(SEED)
 const agent = new Agent({ keepAlive: true, maxSockets: IN_FLIGHT })
 
 /** The requests of pip and twine to one node, beside those to devpi-server and pypiserver. Needs python3 and nginx. */
-export async function python(bed: Bed): Promise<Figure[]> {
+export async function* python(bed: Bed): AsyncIterable<Figure> {
   const cluster = await makeCluster({}, 1)
   await cluster.start()
   const front = await startGateway(cluster)
@@ -47,19 +53,21 @@ export async function python(bed: Bed): Promise<Figure[]> {
   const pypiserver = await startPypiserver(join(bed.folder, 'pypiserver'))
   const { alone, behindNginx } = await startDevpi(join(bed.folder, 'devpi'))
   const peers = { pypiserver, 'devpi-server': alone, 'devpi-server behind nginx': behindNginx }
-  const figures = await besidePeers(bed, ours, peers, [ours, pypiserver, alone]).finally(() =>
-    Promise.all([ours, ...Object.values(peers)].map((index) => index.stop())),
-  )
-  return [...figures, ...(await largeWheel(bed))]
+  try {
+    yield* besidePeers(bed, ours, peers, [ours, pypiserver, alone])
+  } finally {
+    await Promise.all([ours, ...Object.values(peers)].map((index) => index.stop()))
+  }
+  yield* await largeWheel(bed)
 }
 
 /** @param stores one index for each place where files are kept */
-async function besidePeers(
+async function* besidePeers(
   bed: Bed,
   ours: PythonIndex,
   peers: Readonly<Record<string, PythonIndex>>,
   stores: readonly PythonIndex[],
-): Promise<Figure[]> {
+): AsyncIterable<Figure> {
   type Call = () => Promise<unknown>
   const compare = async (
     name: string,
@@ -67,10 +75,10 @@ async function besidePeers(
     callOf: (index: PythonIndex) => Call | Promise<Call>,
   ) => {
     const calls = await Promise.all([ours, ...Object.values(peers)].map(callOf))
-    const results = await rounds(bed.rounds, async () => {
+    const results = await rounds(bed.rounds, async (round) => {
+      const spell = { inFlight: round < 0 ? WARM_UP_IN_FLIGHT : IN_FLIGHT, forMs: SIZES.forMs }
       const rates: number[] = []
-      for (const call of calls)
-        rates.push((await load({ inFlight: IN_FLIGHT, forMs: SIZES.forMs }, call)).perSecond)
+      for (const call of calls) rates.push((await load(spell, call)).perSecond)
       return rates
     })
     const column = (at: number) => results.map((rates) => rates[at] ?? Number.NaN)
@@ -88,23 +96,17 @@ async function besidePeers(
 
   // In this order, because each file in its folder slows all answers of pypiserver.
   for (const index of stores) await upload(index, sized('small'))
-  const figures = [
-    await compare(`project page, ${IN_FLIGHT} in flight`, 5, page('small')),
-    await compare('wheel of 50 KB', 2, async (index) =>
-      reading(await wheelLink(index.simple, 'small'), '*/*'),
-    ),
-  ]
-  for (const index of stores)
-    await load({ inFlight: 4, forMs: Number.POSITIVE_INFINITY, callsMax: SIZES.manyFiles }, (n) => {
+  yield compare(`project page, ${IN_FLIGHT} in flight`, 5, page('small'))
+  yield compare('wheel of 50 KB', 2, async (index) => reading(await wheelLink(index.simple, 'small'), '*/*'))
+  const fill = (index: PythonIndex) =>
+    load({ inFlight: 4, forMs: Number.POSITIVE_INFINITY, callsMax: SIZES.manyFiles }, (n) => {
       const version = `1.${Math.floor(n / FILES_PER_RELEASE)}`
       return upload(index, { name: 'many', version, tag: `py3${n % FILES_PER_RELEASE}-none-any` })
     })
+  await Promise.all(stores.map(fill))
+  yield compare(`project page with ${SIZES.manyFiles.toLocaleString('en-US')} files`, 5, page('many'))
   let made = 0
-  return [
-    ...figures,
-    await compare(`project page with ${SIZES.manyFiles.toLocaleString('en-US')} files`, 5, page('many')),
-    await compare('upload of a wheel of 50 KB', 1, (index) => () => upload(index, sized(`bench-n${made++}`))),
-  ]
+  yield compare('upload of a wheel of 50 KB', 1, (index) => () => upload(index, sized(`bench-n${made++}`)))
 }
 
 function reading(address: string, accept: string): () => Promise<number> {
@@ -173,6 +175,13 @@ async function largeWheel(bed: Bed): Promise<Figure[]> {
   await run('python', '-c', ADD_DATA, path, String(largeMib))
   const expected = await sha256Of(createReadStream(path))
   const cluster = await bed.cluster()
+  // Files above 1 GiB need the role publisher.
+  await using admin = await claim(await cluster.leader())
+  const { publicKey } = Ed25519Signer.fromSeed(SEED)
+  await admin.access.change(benchSigner, {
+    ...{ action: 'createToken', name: toAccountName('bench'), publicKey },
+    ...{ role: 'publisher', scope: {}, label: 'uv', untilMs: Date.now() + 3_600_000 },
+  })
   const front = await startGateway(cluster)
   try {
     const to = ['--trusted-publishing', 'never', '--publish-url', `${front.address}/pypi/`, '--token', TOKEN]

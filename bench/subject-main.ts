@@ -10,7 +10,8 @@ assert(subject !== undefined, 'main.ts has checked the name')
 for (const end of ['SIGINT', 'SIGTERM', 'disconnect']) process.once(end, () => process.exit(130))
 {
   await using bed = new Bed(Number(rounds), Number(packages), alone === 'true')
-  const found = await subject.measure(bed)
-  await new Promise((resolve) => process.send?.(found, resolve))
+  const send = (message: unknown) => new Promise((resolve) => process.send?.(message, resolve))
+  for await (const each of await subject.measure(bed)) await send(each)
+  await send('end')
 }
 process.exit(0)

@@ -28,7 +28,8 @@ import { watch } from './watch.js'
 import { indexing } from './write-cost.js'
 
 export interface Subject extends SubjectText {
-  measure(bed: Bed): Promise<(Figure | Chart)[]>
+  /** An iterable has each figure printed as it comes. */
+  measure(bed: Bed): Promise<(Figure | Chart)[]> | AsyncIterable<Figure | Chart>
 }
 
 /** What can be measured, by the names of `--only`, in the order of the report. */
