@@ -32,6 +32,8 @@ interface UpstreamAdapter {
   spellingIn?(manifest: string): string
   /** Whether a file needs no hash, or only MD5. Its first content then counts. */
   readonly takesWeakHashes?: true
+  /** Whether a registry may be a bucket of static files, which answers 403 for one that it lacks. */
+  readonly deniesMissing?: true
   readonly licenseIn: 'document' | 'archive'
   /** Whether the registries list keys at `/-/npm/v1/keys`. */
   readonly hasNpmKeys: boolean
@@ -87,6 +89,7 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
     sourceOf: ({ thread }, document, file) => thread.run('findPypiSource', document, file),
     hashIn: (file) => JSON.parse(file).hash,
     takesWeakHashes: true,
+    deniesMissing: true,
     licenseIn: 'archive',
     hasNpmKeys: false,
     // pip needs a list also for pinned versions.

@@ -134,6 +134,20 @@ test('404 is doubtful only as the answer to a token', async () => {
   expect(await find('b', {}, { ...UPSTREAM, token: 't' })).toEqual({ kind: 'absent', isDoubtful: true })
 })
 
+test('403 is a doubtful absence only from a Python index without a token, for a project that it never listed', async () => {
+  const index = { ...UPSTREAM, protocol: 'pypi' } as const
+  const { script, find } = scripted(
+    { body: '{"files":[{"filename":"known-1.0.tar.gz","url":"/k","hashes":{}}]}' },
+    { status: 403 },
+  )
+  await find('known', {}, index)
+  expect(await find('a', {}, index)).toEqual({ kind: 'absent', isDoubtful: true })
+  expect(await find('b', {}, { ...index, token: 't' })).toMatchObject({ kind: 'away' })
+  expect(await find('c')).toMatchObject({ kind: 'away' })
+  await script.pass(DOCUMENT_LIMITS.freshMs)
+  expect(await find('known', {}, index)).toMatchObject({ staleBecause: { reason: 'UPSTREAM_FAILED' } })
+})
+
 test.each([true, false])(
   'with auth-required: %s, that decides whether crates on another host get the token',
   async (required) => {

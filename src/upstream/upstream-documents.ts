@@ -55,7 +55,7 @@ export type UpstreamResponse =
     } & ReadDocument)
   | {
       readonly kind: 'absent'
-      /** Set if it only answers 404 to a token. Registries also do that for a private package if the token has expired. */
+      /** Set after a 403, or a 404 to a token. Registries also answer so for a private package if the token is missing or has expired. */
       readonly isDoubtful?: boolean
     }
   /** The upstream does not answer, or not usefully. */
@@ -188,7 +188,7 @@ export class UpstreamDocuments {
     before: Known | undefined,
     canUseStale: boolean,
   ): Promise<Omit<Known, 'askedMs'>> {
-    const { accept, pathOf, read } = UPSTREAM_ADAPTERS[upstream.protocol]
+    const { accept, pathOf, read, deniesMissing } = UPSTREAM_ADAPTERS[upstream.protocol]
     const headers = {
       accept,
       'accept-encoding': 'gzip, br',
@@ -202,6 +202,14 @@ export class UpstreamDocuments {
       // Cargo registries may also say so with 410 and 451.
       if (status === 404 || status === 410 || status === 451)
         return { outcome: { kind: 'absent', isDoubtful: status === 404 && upstream.token !== undefined } }
+      // With a token, or for a package that was there before, it is more likely a refusal.
+      if (
+        status === 403 &&
+        deniesMissing &&
+        upstream.token === undefined &&
+        before?.outcome.kind !== 'document'
+      )
+        return { outcome: { kind: 'absent', isDoubtful: true } }
       if (status !== 200) throw unexpectedStatus(upstream, name, status)
       const body = await readBody(upstream, response, DOCUMENT_LIMITS.bodyBytesMax)
       const encoding = String(headers['content-encoding'] ?? 'identity')

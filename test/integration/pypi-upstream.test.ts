@@ -48,6 +48,7 @@ function answer({ url = '', headers }: IncomingMessage, response: ServerResponse
   const files = listed.get(path)
   const body = files ? JSON.stringify({ files }) : served.get(path)
   if (isDown) response.destroy()
+  else if (path.includes('denied')) response.writeHead(403).end()
   else if (failing.has(path)) response.writeHead(500).end()
   else if (path === '/simple/moved/') response.writeHead(302, { location: '/other/place/moved/' }).end()
   else response.writeHead(body === undefined ? 404 : 200).end(body)
@@ -132,6 +133,10 @@ test('a page passes on what installers need with links to this registry, and met
   expect(await said(get(`files/demo/${file}.metadata`))).toBe(`200 ${metadataOf(options)}`)
   expect(asked.map(({ path }) => path)).not.toContain(`/${file}`)
   expect((await get('files/demo/other-1.0.tar.gz')).status).toBe(404)
+})
+
+test('a project that the index denies with 403, as a bucket does with missing ones, is not found', async () => {
+  expect((await page('denied')).status).toBe(404)
 })
 
 test('a large wheel has HEAD and ranges, and the metadata that its index has lost', async () => {

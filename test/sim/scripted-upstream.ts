@@ -6,7 +6,11 @@ import { silentLogger } from '../../src/runtime/logger.js'
 import { MemoryMetrics } from '../../src/runtime/memory-metrics.js'
 import type { OutboundDownload, OutboundStream } from '../../src/runtime/outbound/outbound.js'
 import { type ReachedUpstream, UpstreamClient } from '../../src/upstream/upstream-client.js'
-import { DOCUMENT_FUNCTIONS, type DocumentParts } from '../../src/upstream/upstream-documents.js'
+import {
+  DOCUMENT_FUNCTIONS,
+  DOCUMENT_LIBRARY,
+  type DocumentParts,
+} from '../../src/upstream/upstream-documents.js'
 import { SimClock } from './sim-clock.js'
 
 export const UPSTREAM: ReachedUpstream = {
@@ -49,7 +53,10 @@ export class ScriptedUpstream {
   /** Runs the functions of the side thread at once. */
   readonly thread = {
     run: async (name: keyof typeof DOCUMENT_FUNCTIONS, ...rest: unknown[]) =>
-      (DOCUMENT_FUNCTIONS[name] as (...all: unknown[]) => unknown)({ zlib }, ...rest),
+      (DOCUMENT_FUNCTIONS[name] as (...all: unknown[]) => unknown)(
+        { zlib, library: DOCUMENT_LIBRARY },
+        ...rest,
+      ),
   } as DocumentParts['thread']
 
   /** Sets the next replies. The last one repeats. */
