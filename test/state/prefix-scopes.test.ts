@@ -145,6 +145,10 @@ test('a quota of a prefix knows earlier uploads, and listings have no other pref
     outcomes.push(await outcome(upload(`pypi:${id}`, 'ada', name)))
   expect(outcomes).toEqual(['QUOTA_EXCEEDED', 'ok', 'QUOTA_EXCEEDED', 'ok'])
   for (const scope of ['pypi:acme-*', 'pypi:acme-web-*']) await restrict(scope)
+  await change({ action: 'setQuota', namespace: 'pypi:*', quota: { bytesMax: 55 } })
+  const refusal = await replica.apply(upload('pypi:other-a@3.0', 'ada'))
+  expect(refusal).toMatchObject({ reason: 'QUOTA_EXCEEDED', details: { limit: '55' } })
+  expect(JSON.stringify(refusal)).not.toContain('50')
   await using view = replica.view()
   const listed = async (who: string) =>
     (await seenBy(view, who).quotas.list(undefined, 9)).map(

@@ -157,14 +157,22 @@ function exceeded(
   },
 ): RefusedResult {
   const { unit, used, offered, limit } = figures
-  const kind = isPrefixScope(scope) ? 'prefix' : 'namespace'
-  const whose = scope === undefined ? 'the packages without a namespace' : `${kind} ${scope}`
+  // The use of a prefix includes that of longer ones, which may be restricted.
+  const showsUse = !isPrefixScope(scope)
+  const whose =
+    scope === undefined ? 'the packages without a namespace' : `${showsUse ? 'namespace' : 'prefix'} ${scope}`
+  const why = showsUse ? `${used} of ${limit} ${unit} are in use` : `too few of its ${limit} ${unit} are free`
   return refused({
     reason: 'QUOTA_EXCEEDED',
     field: 'metadata.id.namespace',
-    message: `this version exceeds the quota of ${whose}: ${used} of ${limit} ${unit} are in use, and it needs ${offered} more`,
+    message: `this version exceeds the quota of ${whose}: ${why}, and it needs ${offered} more`,
     help: `ask the operator of the cluster to raise it: ggen-market cluster quota ${formatQuotaScope(scope)} --${unit} N`,
-    details: { unit, used: String(used), offered: String(offered), limit: String(limit) },
+    details: {
+      unit,
+      ...(showsUse && { used: String(used) }),
+      offered: String(offered),
+      limit: String(limit),
+    },
   })
 }
 
