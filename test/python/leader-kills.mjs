@@ -22,7 +22,7 @@ const PUBLISH = {
   twine: (user, { paths }) => user.run('twine', 'upload', '-r', 'ggen-market', ...paths),
   uv: (user, { paths }) => user.run('uv', 'publish', ...paths),
   poetry: (user, { folder }) => user.run('poetry', 'publish', '-r', 'ggen-market', '--dist-dir', folder),
-  pdm: (user, { folder }) => user.run('pdm', 'publish', '--no-build', '--dest', folder),
+  pdm: (user, { folder }) => user.run('pdm', 'publish', '-r', 'ggen-market', '--no-build', '--dest', folder),
 }
 /** Each installs into the `.venv` of the project. */
 const INSTALL = {
@@ -165,19 +165,12 @@ async function killLeaders(cluster, balancer, outage, kills, signal) {
 }
 
 /** Returns a user whose tools are set up, with the folder of its installed `packages`. */
-async function prepare({ newUser, setUp, token }, url, pair) {
+async function prepare({ newUser, setUp }, url, pair) {
   const user = newUser(pair[0])
   const project = '[project]\nname = "app"\nversion = "0"\nrequires-python = ">=3.10,<4"\ndependencies = []\n'
   writeFileSync(join(user.project, 'pyproject.toml'), project)
   await user.run('uv', 'venv', '--python', join(pythonPrograms('clients'), 'python'))
-  for (const tool of new Set(pair))
-    if (tool !== 'pdm') await setUp(user, tool, url)
-    else
-      Object.assign(user.env, {
-        ...{ PDM_PYPI_URL: `${url}/pypi/simple/`, PDM_PUBLISH_REPO: `${url}/pypi/` },
-        ...{ PDM_PYPI_USERNAME: '__token__', PDM_PUBLISH_USERNAME: '__token__' },
-        ...{ PDM_PYPI_PASSWORD: token, PDM_PUBLISH_PASSWORD: token },
-      })
+  for (const tool of new Set(pair)) await setUp(user, tool, url)
   const packages = await user.run('.venv/bin/python', '-c', 'import site; print(site.getsitepackages()[0])')
   return Object.assign(user, { packages: packages.trim() })
 }

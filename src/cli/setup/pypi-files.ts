@@ -10,7 +10,7 @@ import type { FileFormat } from './settings-file.js'
 import { editToml, readToml } from './toml-text.js'
 import type { ToolFiles, ToolPlace } from './tool-files.js'
 
-/** Name of the registry in the settings of uv, poetry and twine. */
+/** Name of the registry in the settings of uv, poetry, pdm and twine. */
 const NAME = 'ggen-market'
 const USER = '__token__'
 
@@ -19,7 +19,13 @@ const NETRC: FileFormat = { edit: editNetrc, read: readNetrc }
 const TOML: FileFormat = { edit: editToml, read: readToml }
 
 /** Returns the files of each tool for Python. */
-export const PYPI_TOOLS = { pip: pipFiles, uv: uvFiles, poetry: poetryFiles, twine: twineFiles }
+export const PYPI_TOOLS = {
+  pip: pipFiles,
+  uv: uvFiles,
+  poetry: poetryFiles,
+  pdm: pdmFiles,
+  twine: twineFiles,
+}
 
 /** pip reads no file of a project. */
 function pipFiles(place: ToolPlace): ToolFiles {
@@ -77,13 +83,9 @@ function uvFiles(place: ToolPlace): ToolFiles {
 }
 
 function poetryFiles(place: ToolPlace): ToolFiles {
-  const { url, project, home, env, authority } = place
+  const { url, project, env, authority } = place
   const registry = `${url}/pypi/simple/`
-  const usual =
-    process.platform === 'darwin'
-      ? join(home, 'Library/Application Support/pypoetry')
-      : configFolder(place, 'pypoetry')
-  const folder = resolve(project, env.POETRY_CONFIG_DIR || usual)
+  const folder = resolve(project, env.POETRY_CONFIG_DIR || platformFolder(place, 'pypoetry'))
   const path = join(project, 'pyproject.toml')
   const listAt = ['tool', 'poetry', 'source'] as const
   // A primary source takes the place of PyPI.
@@ -105,6 +107,42 @@ function poetryFiles(place: ToolPlace): ToolFiles {
       ...mixed('poetry', path, others),
       ...aboutAuthority(place),
       `publish with \`poetry publish -r ${NAME}\`: without -r, poetry uploads to PyPI`,
+    ],
+  }
+}
+
+function pdmFiles(place: ToolPlace): ToolFiles {
+  const { url, project, env, authority } = place
+  const registry = `${url}/pypi/simple/`
+  const path = join(project, 'pyproject.toml')
+  const listAt = ['tool', 'pdm', 'source'] as const
+  // Only a source of this name takes the place of PyPI.
+  const source: FileSetting[] = [
+    { at: [...listAt, 'pypi', 'url'], value: registry, listAt },
+    // Otherwise pdm ignores an index without TLS.
+    { at: [...listAt, 'pypi', 'verify_ssl'], value: !isOpenUrl(url), listAt },
+  ]
+  const own = resolve(project, env.PDM_CONFIG_FILE || join(platformFolder(place, 'pdm'), 'config.toml'))
+  const settings: FileSetting[] = [{ at: ['repository', NAME, 'url'], value: `${url}/pypi/` }]
+  const stored = Object.entries(Object(readToml(readIfAny(own) ?? '', ['pypi'])))
+  const others = otherIndexes(readToml(readIfAny(path) ?? '', listAt), ({ name }) => name === 'pypi')
+  const trust = `for a private CA, pdm needs REQUESTS_CA_BUNDLE=${authority ?? 'FILE'}`
+  return {
+    registry,
+    project: [{ path, format: TOML, settings: source }],
+    user: [{ path: own, format: TOML, settings }],
+    // pdm would send a password in its settings to any source of the same name. But `pdm publish` reads no `.netrc`.
+    ...netrcToken(place),
+    tokenCopy: { path: own, format: TOML, at: ['repository', NAME, 'password'] },
+    notes: [
+      ...mixed('pdm', path, others),
+      ...mixed(
+        'pdm',
+        own,
+        stored.filter(([, each]) => isTable(each) && 'url' in each).map(([name]) => `the index ${name}`),
+      ),
+      ...(authority || place.mayNeedAuthority ? [trust] : []),
+      `publish with \`pdm publish -r ${NAME}\`: without -r, pdm uploads to PyPI`,
     ],
   }
 }
@@ -142,6 +180,13 @@ function netrcToken({ url, project, home, env }: ToolPlace): Pick<ToolFiles, 'to
 
 function configFolder({ home, env }: ToolPlace, tool: string): string {
   return join((process.platform !== 'darwin' && env.XDG_CONFIG_HOME) || join(home, '.config'), tool)
+}
+
+/** Where the library platformdirs puts the settings of a tool. */
+function platformFolder(place: ToolPlace, tool: string): string {
+  return process.platform === 'darwin'
+    ? join(place.home, 'Library/Application Support', tool)
+    : configFolder(place, tool)
 }
 
 /** @param isExplicit whether only the packages that name an index come from it */

@@ -304,6 +304,26 @@ describe('setup for Python', () => {
     expect(await read('uv.toml')).toBe(`publish-url = "${UPLOAD}"\n[pip]\nstrict = true\n\n[[index]]\n${own}`)
   })
 
+  it('gives pdm the registry in place of PyPI, and one token for installs and uploads', async () => {
+    const torch = '[[tool.pdm.source]]\nname = "torch"\nurl = "https://t.example"\n'
+    const old = '[[tool.pdm.source]]\nname = "pypi"\nurl = "http://r.example"\nverify_ssl = false\n'
+    await write('pyproject.toml', `${torch}\n${old}`)
+    await write('home/pdm.toml', '[pypi]\nverify_ssl = true\n\n[pypi.old]\nurl = "https://o.example"\n')
+    const pdm = (...args: string[]) => setup(['pdm', ...args], { env: { PDM_CONFIG_FILE: 'home/pdm.toml' } })
+    expect((await pdm('http://r.example', '--print')).out).toContain('verify_ssl = false')
+    const { err } = await pdm(INDEX, '--token', TOKEN)
+    expect(err.match(/also has the index \w+/g)).toEqual([
+      'also has the index torch',
+      'also has the index old',
+    ])
+    expect(await read('pyproject.toml')).toContain(`name = "pypi"\nurl = "${INDEX}"\nverify_ssl = true\n`)
+    expect(await read('home/.netrc')).toContain(TOKEN)
+    expect(await read('home/pdm.toml')).toContain(
+      `[repository.ggen-market]\npassword = "${TOKEN}"\nurl = "${UPLOAD}"\n`,
+    )
+    expect(await modeOf('home/pdm.toml')).toBe(0o600)
+  })
+
   it('adds to the list of twine', async () => {
     await write('home/.pypirc', '[distutils]\nindex-servers =\n    pypi\n\n[pypi]\nusername = me\n')
     await at('twine')

@@ -37,7 +37,7 @@ export const setupCommand: AddCommand = (parent, context) => {
     .command('setup')
     .summary('Point npm, cargo, pip, uv or another tool at a registry')
     .description(
-      'Point npm, pnpm, yarn, bun, cargo, pip, uv, poetry or twine at a registry, in this project.\n\n' +
+      'Point npm, pnpm, yarn, bun, cargo, pip, uv, poetry, pdm or twine at a registry, in this project.\n\n' +
         'The address goes into a file of the project, which you can commit. A token goes into your own file.\n\n' +
         'pip and twine have no such file, so they are set up for your user. With --ca, pip, poetry and twine trust that CA.\n\n' +
         'yarn1 is yarn 1. If the project has its lock file, yarn means the same.',
@@ -100,7 +100,7 @@ async function setup(
     if (!context.output.json) context.output.note(`${tool} uses ${files.registry} now, but has no new token`)
     throw error
   })
-  if (token.text !== undefined) all.push(...(await editAll([tokenFile(files, token.text)])))
+  if (token.text !== undefined) all.push(...(await editAll(tokenFiles(files, token.text))))
   // twine has the address and the token in one file.
   const edited = all.filter(
     ({ path, outcome }, at) =>
@@ -236,14 +236,17 @@ async function sharedToken(tool: Tool, place: ToolPlace): Promise<string | undef
   return tokenOf(tool, place)
 }
 
-function tokenFile({ token, beside }: ToolFiles, text: string): SettingsFile {
-  const { path, format, at } = token
-  return { path, format, settings: [{ at, value: text }, ...beside], isSecret: true }
+function tokenFiles({ token, tokenCopy, beside }: ToolFiles, text: string): SettingsFile[] {
+  const fileOf = ({ path, format, at }: ToolFiles['token'], more: ToolFiles['beside']): SettingsFile => ({
+    ...{ path, format, isSecret: true },
+    settings: [{ at, value: text }, ...more],
+  })
+  return [fileOf(token, beside), ...(tokenCopy === undefined ? [] : [fileOf(tokenCopy, [])])]
 }
 
 function print(context: CommandContext, tool: Tool, files: ToolFiles, token = 'TOKEN'): void {
   const byPath = new Map<string, SettingsFile>()
-  for (const file of [...files.project, ...files.user, tokenFile(files, token)])
+  for (const file of [...files.project, ...files.user, ...tokenFiles(files, token)])
     byPath.set(file.path, {
       ...file,
       settings: [...(byPath.get(file.path)?.settings ?? []), ...file.settings],

@@ -9,7 +9,19 @@ import type { FileFormat, SettingsFile } from './settings-file.js'
 import { editToml, readToml } from './toml-text.js'
 import { editYaml, readYaml } from './yaml-text.js'
 
-export const TOOLS = ['npm', 'pnpm', 'yarn', 'bun', 'cargo', 'yarn1', 'pip', 'uv', 'poetry', 'twine'] as const
+export const TOOLS = [
+  'npm',
+  'pnpm',
+  'yarn',
+  'bun',
+  'cargo',
+  'yarn1',
+  'pip',
+  'uv',
+  'poetry',
+  'pdm',
+  'twine',
+] as const
 export type Tool = (typeof TOOLS)[number]
 
 /** Name of the registry in `Cargo.toml`. */
@@ -48,6 +60,8 @@ export interface ToolFiles {
   readonly user: readonly SettingsFile[]
   /** The file of the user for the token, and the place of the token in it. */
   readonly token: Pick<SettingsFile, 'path' | 'format'> & { readonly at: FileSetting['at'] }
+  /** A second place for the token, if the tool installs with one and publishes with another. */
+  readonly tokenCopy?: ToolFiles['token']
   /** What the tool needs beside the token. */
   readonly beside: readonly FileSetting[]
   /** What the user has to know or do. */
@@ -78,7 +92,7 @@ export const SETUPS: Readonly<Record<PackageManager, FormatSetup>> = {
     files: cargoFiles,
   },
   pypi: {
-    tools: ['pip', 'uv', 'poetry', 'twine'],
+    tools: ['pip', 'uv', 'poetry', 'pdm', 'twine'],
     sharing: ['uv', 'poetry', 'twine'],
     manifest: 'pyproject.toml',
     isWorkspace: (text) => /^\s*\[tool\.uv\.workspace\]/m.test(text),
