@@ -91,6 +91,12 @@ export const METHOD_ACCESS = {
   CheckVersion: 'read',
   ListPlugins: 'read',
   TryPlugin: 'account',
+  GetManifest: 'read',
+  GetImageBlob: 'read',
+  ListRepositories: 'read',
+  ListImageTags: 'read',
+  ListManifests: 'read',
+  ListReferrers: 'read',
   // These are signed, and checked where they are applied. What is refused there tells which packages and accounts exist.
   ChangeAccess: 'read',
   ChangePackage: 'read',
@@ -116,6 +122,7 @@ export const METHOD_ACCESS = {
   RegisterMany: 'publish',
   Publish: 'publish',
   Upload: 'publish',
+  ChangeImage: 'publish',
 
   AddPeer: 'administer',
   PromotePeer: 'administer',

@@ -18,6 +18,8 @@ export const WEBHOOK_EVENTS = [
   'owners.changed',
   'tags.changed',
   'file.added',
+  'image.pushed',
+  'image.deleted',
 ] as const
 export type WebhookEvent = (typeof WEBHOOK_EVENTS)[number]
 

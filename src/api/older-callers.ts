@@ -41,7 +41,7 @@ function isInNewNamespace(value: unknown): boolean {
 }
 
 function hasFormat(name: unknown): boolean {
-  return typeof name === 'string' && prefixOf(name) !== undefined
+  return typeof name === 'string' && (prefixOf(name) !== undefined || /^([^/]*\/)?oci:/.test(name))
 }
 
 function isMessage(value: unknown): value is Readonly<Record<string, unknown>> {

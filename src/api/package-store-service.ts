@@ -2,6 +2,7 @@ import { Metadata } from '@grpc/grpc-js'
 import { sha256Hash } from '../model/content-hash.js'
 import type { Declared } from '../model/declared-blob.js'
 import { MarketplaceError } from '../model/error.js'
+import { toRepository } from '../model/image-name.js'
 import { compactBlobs, copyBlob, copyBlobToStore, deleteBlob } from '../registry/blob/upkeep.js'
 import type { CallOptions, RegistryContext } from '../registry/context.js'
 import {
@@ -166,6 +167,7 @@ async function* sendBlob(
     contentHash:
       request.contentHash === null ? undefined : contentHashFromMessage(request.contentHash, 'content_hash'),
     id: request.id === null ? undefined : packageQueryFromMessage(request.id, 'id'),
+    repository: request.repository === '' ? undefined : toRepository(request.repository),
     offset: toCount(request.offset, 'offset'),
     length: toCount(request.length, 'length'),
     withDistrusted: request.withDistrusted,

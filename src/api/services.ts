@@ -7,6 +7,7 @@ import type { ApiContext } from './call.js'
 import { streamLimits } from './call-limit.js'
 import { CallService, callServiceDefinition, type ServedService } from './call-service.js'
 import { type ClusterParts, clusterService } from './cluster-service.js'
+import { imageService } from './image-service.js'
 import { packageStoreService } from './package-store-service.js'
 import { policyService } from './policy-service.js'
 import { registryService } from './registry-service.js'
@@ -44,6 +45,7 @@ export function addServices(
     [serving('ggen.marketplace.v1.UpstreamService'), upstreamService(registry, api)],
     [serving('ggen.marketplace.v1.AdvisoryService'), advisoryService(registry, api)],
     [serving('ggen.marketplace.v1.PolicyService'), policyService(registry, api)],
+    [serving('ggen.marketplace.v1.ImageService'), imageService(registry, api)],
     [serving('ggen.marketplace.v1.TransparencyService'), transparencyService(registry, api)],
   ]
   for (const [definition, handlers] of services) server.addService(definition, handlers)

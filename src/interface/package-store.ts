@@ -1,4 +1,5 @@
 import type { Digest } from '../model/content-hash.js'
+import type { RepositoryRef } from '../model/image-name.js'
 import type { PackageId } from '../model/package-id.js'
 import type { ReadDemand } from '../model/read-demand.js'
 import type { ListOptions, Page } from './answer.js'
@@ -16,6 +17,8 @@ export interface StoredContent {
 }
 
 export interface StreamRequest {
+  /** For the blob of an image: the repository that has it. */
+  readonly repository?: RepositoryRef | undefined
   readonly sha256: Digest
   /** The version that is being downloaded. Its download is counted once, after the last byte is sent. */
   readonly id?: PackageId | undefined

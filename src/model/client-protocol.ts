@@ -1,8 +1,7 @@
-import { PACKAGE_MANAGERS } from '../format/format.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
 
-/** How callers reach a node (`door` in fields). One is stored as its position in this list, so new formats follow the first four. */
-const CLIENT_PROTOCOLS = [...new Set(['grpc', 'npm', 'cargo', 'http', ...PACKAGE_MANAGERS] as const)]
+/** How callers reach a node (`door` in fields). One is stored as its position in this list, so a new one goes last. */
+const CLIENT_PROTOCOLS = ['grpc', 'npm', 'cargo', 'http', 'pypi', 'oci'] as const
 export type ClientProtocol = (typeof CLIENT_PROTOCOLS)[number]
 
 /** The first cluster version whose members can all decode a protocol. */
@@ -12,6 +11,7 @@ const SINCE_CLUSTER_VERSION: Readonly<Record<ClientProtocol, number>> = {
   cargo: 0,
   http: 0,
   pypi: 4,
+  oci: 4,
 }
 
 /** Returns a protocol as a command may name it. An older member would stop at one that it does not know, so that counts as `http`. */

@@ -10,6 +10,7 @@ import {
 } from './command.js'
 import { decodeTail, encodeTail, tailClusterVersion } from './command-tail.js'
 import type { Digest } from './content-hash.js'
+import { decodeImageCommand, encodeImageCommand } from './image.js'
 import type { KeyId } from './metadata.js'
 import { decodePackageId, encodePackageId } from './metadata-codec.js'
 import type { NodeId } from './node-id.js'
@@ -56,6 +57,7 @@ const TYPE_CODE = {
   copied: 31,
   signers: 32,
   checkpointNote: 33,
+  imageChange: 35,
 } as const satisfies Record<Command['type'], number>
 
 /** A publish with parts that the first form cannot hold. The first form stays in use for all others. */
@@ -108,6 +110,7 @@ const SINCE_CLUSTER_VERSION = {
   copied: 3,
   signers: 3,
   checkpointNote: 3,
+  imageChange: 4,
 } as const satisfies Record<Command['type'], number>
 
 const SINCE_OF_CODE = new Map<number, number>([
@@ -200,6 +203,9 @@ export function encodeCommand(command: Command): Uint8Array {
       break
     case 'packageChange':
       encodeStatement(out, command.statement)
+      break
+    case 'imageChange':
+      encodeImageCommand(out, command)
       break
     case 'backfillTree':
       out.uint(command.fromIndex)
@@ -333,6 +339,8 @@ function decodeBody(input: Decoder, code: number, requestId: RequestId): Command
     }
     case TYPE_CODE.packageChange:
       return { type: 'packageChange', requestId, statement: decodeStatement(input) }
+    case TYPE_CODE.imageChange:
+      return decodeImageCommand(input, requestId)
     case TYPE_CODE.backfillTree:
       return { type: 'backfillTree', requestId, fromIndex: input.uint() }
     case TYPE_CODE.keyUses: {

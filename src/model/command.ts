@@ -1,5 +1,6 @@
 import type { ClientProtocol } from './client-protocol.js'
 import type { Digest } from './content-hash.js'
+import type { ManifestFacts } from './image.js'
 import type { ContentDigests, KeyId, PackageMetadata, Signature } from './metadata.js'
 import type { NodeId } from './node-id.js'
 import type { NpmSignature } from './npm-signature.js'
@@ -168,6 +169,16 @@ export interface PackageCommand extends CallersCommand {
   readonly statement: SignedStatement
 }
 
+/** A signed change to a repository of images (`trust/image-change.ts`), and what the node that took it knows of its blob. */
+export interface ImageCommand extends CallersCommand, Pick<RegisterCommand, 'holders' | 'leaseEndMs'> {
+  readonly type: 'imageChange'
+  readonly statement: SignedStatement
+  /** Of an uploaded blob or a manifest. Otherwise 0. */
+  readonly sizeBytes: number
+  /** Only for `putManifest`. */
+  readonly manifest?: ManifestFacts | undefined
+}
+
 /**
  * Adds the next portion of what is older than the transparency tree to it. The leader proposes it by itself until nothing is left.
  * Changes nothing if the state has come to another index by then.
@@ -289,6 +300,7 @@ export type Command =
   | QuotaCommand
   | AccessCommand
   | PackageCommand
+  | ImageCommand
   | BackfillTreeCommand
   | KeyUsesCommand
   | WebhookDeliveriesCommand

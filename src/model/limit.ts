@@ -26,6 +26,17 @@ export const LIMITS = {
   fileNameLengthMax: 255,
   /** Of a file that is sent in the request that adds it. A larger one is uploaded first. */
   inlineFileBytesMax: 1 * MIB,
+  /**
+   * Images: length of a repository's name; blobs and manifests that one manifest names; indexes inside each other; tags that one push sets.
+   * Apply uses these limits, so they may change only with a new cluster version.
+   */
+  repositoryLengthMax: 255,
+  manifestReferencesMax: 4_096,
+  manifestDepthMax: 8,
+  pushedTagsMax: 16,
+  /** How long a repository keeps a blob that no manifest names, in log time. Apply uses it too. */
+  unusedLinkMs: 24 * 60 * 60_000,
+  manifestBytesMax: 4 * MIB,
   /** Owners of one package or namespace. Apply uses this limit, so it may change only with a new cluster version. */
   ownersMax: 64,
   /**

@@ -1,6 +1,7 @@
 import { assert } from './assert.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
 import { MarketplaceError } from './error.js'
+import { repositoryNamed } from './image-name.js'
 import {
   type Namespace,
   type PackageName,
@@ -47,6 +48,8 @@ export function toOwnerScope(
   { namespace = '', name = '' }: { readonly namespace?: string; readonly name?: string },
   field: string,
 ): OwnerScope {
+  const repository = repositoryNamed(namespace, name, `${field}.name`)
+  if (repository !== undefined) return repository
   if (name !== '') {
     return {
       ...(namespace === '' ? {} : { namespace: toNamespace(namespace, `${field}.namespace`) }),

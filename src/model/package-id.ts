@@ -1,4 +1,5 @@
 import { MarketplaceError } from './error.js'
+import { isImageName, repositoryInScope } from './image-name.js'
 import { LIMITS } from './limit.js'
 import { normalPrefixedName, prefixOf, versionsOf } from './name-prefix.js'
 import { quoted } from './quoted.js'
@@ -109,11 +110,13 @@ function checkedName(text: string, field: string, rule: RegExp): PackageName {
 }
 
 /**
- * Reads `name`, `namespace/name` or npm's `@scope/name`.
+ * Reads `name`, `namespace/name`, npm's `@scope/name`, or a repository of images (`image-name.ts`).
  * @throws INVALID_NAME
  */
 export function parsePackageRef(text: string, field = 'name', rule: NamespaceRule = toNamespace): PackageRef {
   const plain = text.startsWith('@') ? text.slice(1) : text
+  const repository = rule === toFirstNamespace ? undefined : repositoryInScope(plain, field)
+  if (repository !== undefined) return repository
   const slash = plain.indexOf('/')
   // Cluster versions with the first rule for namespaces know no formats in names.
   if (slash < 0 && rule === toFirstNamespace && prefixOf(plain)) return { name: toPackageName(plain, field) }
@@ -158,11 +161,11 @@ export function formatPackageId(id: PackageId): string {
   return `${packageKey(id)}@${id.version}`
 }
 
-/** Returns the form in which names are compared: lower case, and `-` instead of `_`. */
+/** Returns the form in which names are compared: lower case, and `-` instead of `_`. For images, those two differ. */
 export function foldName(text: string): string {
   const lower = text.toLowerCase()
   // Every key of the state has a folded name, and few names have an underscore: the search costs a fifth of replacing.
-  return lower.includes('_') ? lower.replaceAll('_', '-') : lower
+  return lower.includes('_') && !isImageName(lower) ? lower.replaceAll('_', '-') : lower
 }
 
 /** Returns a text that is equal for all spellings of a package. Namespaces have one spelling: `a_b` and `a-b` are two. */

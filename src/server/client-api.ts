@@ -27,6 +27,7 @@ const SERVICES = [
   'UpstreamService',
   'AdvisoryService',
   'PolicyService',
+  'ImageService',
   'TransparencyService',
   'CallService',
 ].map((name) => `ggen.marketplace.v1.${name}`)

@@ -2,6 +2,7 @@ import { assertNever } from '../model/assert.js'
 import { applyAccess } from './access/apply-access.js'
 import type { ApplyContext } from './apply-context.js'
 import type { CommandResult } from './command-result.js'
+import { applyImageChange } from './image/apply-image.js'
 import { applyChange } from './package/change.js'
 import { applyOwnerChange } from './package/owner-change.js'
 import { applyPackageChange } from './package/package-change.js'
@@ -28,6 +29,8 @@ export function applyDeduplicated(context: ApplyContext, command: DeduplicatedCo
       return applyAccess(context, command)
     case 'packageChange':
       return applyPackageChange(context, command)
+    case 'imageChange':
+      return applyImageChange(context, command)
     default:
       return assertNever(command, 'command')
   }

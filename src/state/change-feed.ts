@@ -1,8 +1,10 @@
 import { DecodeError, type Decoder } from '../model/codec.js'
 import type { Digest } from '../model/content-hash.js'
+import type { ImageTag, RepositoryRef } from '../model/image-name.js'
 import { decodePackageId, encodePackageId } from '../model/metadata-codec.js'
 import { decodeOwnerScope, encodeOwnerScope, type OwnerScope } from '../model/owner-scope.js'
 import type { PackageId, PackageRef } from '../model/package-id.js'
+import { IMAGE_CHANGE_KINDS, isImageChangeKind, type RepositoryChange } from '../model/watched-change.js'
 import type { ApplyContext } from './apply-context.js'
 import { keys, ranges, TABLE } from './key-layout.js'
 import type { Counters } from './meta.js'
@@ -35,7 +37,7 @@ export interface TagsChange {
   readonly scope: PackageRef
 }
 
-export type ChangeRecord = VersionChange | OwnersChange | TagsChange
+export type ChangeRecord = VersionChange | OwnersChange | TagsChange | RepositoryChange
 
 /** All changes of one log index. Readers always get them together. */
 export interface ChangesAtIndex {
@@ -62,6 +64,7 @@ const KINDS: readonly ChangeRecord['kind'][] = [
   'unpublished',
   'timesChanged',
   'fileAdded',
+  ...IMAGE_CHANGE_KINDS,
 ]
 
 /**
@@ -80,6 +83,7 @@ export function appendChanges(
     out.byte(KINDS.indexOf(record.kind))
     if ('scope' in record) encodeOwnerScope(out, record.scope)
     else encodePackageId(out, record.id)
+    if ('digest' in record) out.hex(record.digest, 32).optional(record.tag, (tag) => out.text(tag))
   })
   writer.put(keys.change(counters.feedTail), out.view())
   counters.feedTail++
@@ -127,6 +131,10 @@ function decodeChanges(input: Decoder): ChangesAtIndex {
     records: input.list(() => {
       const kind = KINDS[input.byte()]
       if (kind === undefined) throw new DecodeError('change kind')
+      if (isImageChangeKind(kind)) {
+        const [scope, digest] = [decodeOwnerScope(input) as RepositoryRef, input.hex(32) as Digest]
+        return { kind, scope, digest, tag: input.optional(() => input.text() as ImageTag) }
+      }
       if (kind === 'ownersChanged') return { kind, scope: decodeOwnerScope(input) }
       if (kind !== 'tagsChanged' && kind !== 'timesChanged') return { kind, id: decodePackageId(input) }
       const scope = decodeOwnerScope(input)

@@ -1,7 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { bytesToHex } from '../model/codec.js'
-import { endOf, KeyBuilder, ranges, successor, TABLE } from './key-layout.js'
+import { KeyBuilder } from './key-builder.js'
+import { endOf, ranges, successor, TABLE } from './key-layout.js'
 import { nameOf } from './working-set.js'
 
 const SEED = 20_260_905

@@ -4,6 +4,7 @@ import type {
   AccessCommand,
   ChangeCommand,
   Command,
+  ImageCommand,
   OwnerCommand,
   PackageCommand,
   QuotaCommand,
@@ -29,6 +30,7 @@ export type DeduplicatedCommand =
   | QuotaCommand
   | AccessCommand
   | PackageCommand
+  | ImageCommand
 
 export function isDeduplicated(command: Command): command is DeduplicatedCommand {
   switch (command.type) {
@@ -93,6 +95,7 @@ export function requestFingerprint(command: DeduplicatedCommand): Uint8Array {
     }
     case 'access':
     case 'packageChange':
+    case 'imageChange':
       out.text(command.statement.text).bytes(command.statement.publicKey)
       break
     default:

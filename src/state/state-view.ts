@@ -15,6 +15,7 @@ import { StoredAccess } from './access/stored-access.js'
 import { StoredWebhooks } from './access/webhooks.js'
 import { type AuditRecord, readAudit } from './audit.js'
 import { StoredChanges } from './change-feed.js'
+import { StoredImages } from './image/stored-images.js'
 import { keys, ranges, successor, TABLE } from './key-layout.js'
 import type { KeyRange, KeyValueSnapshot, KeyValueStore } from './key-value-store.js'
 import { type AppliedMark, type Counters, readApplied, readConfiguration, readCounters } from './meta.js'
@@ -243,6 +244,10 @@ export class StateView implements AsyncDisposable {
 
   get blobs(): StoredBlobs {
     return new StoredBlobs(this.#reader, this.#ranges, this.logTimeMs)
+  }
+
+  get images(): StoredImages {
+    return new StoredImages(this.#reader, this.#ranges)
   }
 
   get changes(): StoredChanges {

@@ -26,6 +26,12 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.origin:
       case TABLE.downloads:
       case TABLE.namespaceUse:
+      case TABLE.repository:
+      case TABLE.manifest:
+      case TABLE.imageTag:
+      case TABLE.manifestTag:
+      case TABLE.blobLink:
+      case TABLE.referrer:
         return sees(key, 1)
       case TABLE.author:
         return sees(key, afterText(key, 1))

@@ -1,5 +1,6 @@
 import { type AccessScope, coversScope, formatAccessScope } from '../access/access-scope.js'
 import type { WebhookEvent, WebhookSettings } from '../access/webhook.js'
+import { formatDigest, repositoryName } from '../model/image-name.js'
 import type { HistoryId } from '../model/node-id.js'
 import { type PackageId, packageKey } from '../model/package-id.js'
 import type { ChangeRecord, ChangesAtIndex } from '../state/change-feed.js'
@@ -16,7 +17,7 @@ export interface WebhookMessage {
   readonly body: string
 }
 
-/** Nobody waits for the times at which versions were first published elsewhere. */
+/** Nobody waits for the times at which versions were first published elsewhere, or for a layer without its manifest. */
 const EVENT_OF: Readonly<Record<ChangeRecord['kind'], WebhookEvent | undefined>> = {
   published: 'version.published',
   yanked: 'version.yanked',
@@ -28,6 +29,11 @@ const EVENT_OF: Readonly<Record<ChangeRecord['kind'], WebhookEvent | undefined>>
   tagsChanged: 'tags.changed',
   timesChanged: undefined,
   fileAdded: 'file.added',
+  manifestPushed: 'image.pushed',
+  manifestDeleted: 'image.deleted',
+  tagDeleted: 'image.deleted',
+  blobLinked: undefined,
+  blobUnlinked: undefined,
 }
 
 /** Returns the name of the file that a version gained at a log index, if it gained one. */
@@ -80,6 +86,11 @@ export function scopeOf(record: ChangeRecord): AccessScope {
 
 function factsOf(record: ChangeRecord): Readonly<Record<string, string>> {
   if (record.kind === 'ownersChanged') return { scope: formatAccessScope(record.scope) }
+  if ('digest' in record) {
+    const { scope, digest, tag } = record
+    const named = { package: packageKey(scope), repository: repositoryName(scope) }
+    return { ...named, digest: formatDigest(digest), ...(tag && { tag }) }
+  }
   if ('scope' in record) return { package: packageKey(record.scope) }
   return { package: packageKey(record.id), version: record.id.version }
 }

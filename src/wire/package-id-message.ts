@@ -1,4 +1,5 @@
 import { type ContentHash, toDigest } from '../model/content-hash.js'
+import { repositoryNamed } from '../model/image-name.js'
 import {
   type PackageId,
   type PackageRef,
@@ -40,10 +41,12 @@ export function packageRefFromMessage(given: Received<'PackageRef'> | null, fiel
   const message = required(given, field)
   const namespace = textOrAbsent(message.namespace)
   if (namespace === undefined) return parsePackageRef(message.name, `${field}.name`)
-  return {
-    namespace: toNamespace(namespace, `${field}.namespace`),
-    name: toPackageName(message.name, `${field}.name`),
-  }
+  return (
+    repositoryNamed(namespace, message.name, `${field}.name`) ?? {
+      namespace: toNamespace(namespace, `${field}.namespace`),
+      name: toPackageName(message.name, `${field}.name`),
+    }
+  )
 }
 
 export function packageRefToMessage(ref: PackageRef): Sent<'PackageRef'> {

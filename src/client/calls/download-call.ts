@@ -3,6 +3,7 @@ import { type ClientReadableStream, Metadata } from '@grpc/grpc-js'
 import type { StreamRequest as DownloadRequest } from '../../interface/package-store.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
+import { repositoryName } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import type { Received } from '../../wire/message.js'
@@ -111,6 +112,7 @@ async function openDownload(
     {
       contentHash: contentHashToMessage({ algorithm: 'sha256', digest: request.sha256 }),
       id: request.id === undefined ? null : packageIdToMessage(request.id),
+      repository: request.repository === undefined ? '' : repositoryName(request.repository),
       offset,
       length: 0,
       withDistrusted: request.withDistrusted ?? false,

@@ -7,6 +7,7 @@ import { AccessCalls } from '../calls/access-calls.js'
 import { AdvisoryCalls } from '../calls/advisory-calls.js'
 import { openStateStream, type StateStream } from '../calls/backup-call.js'
 import { BlobCalls } from '../calls/blob-calls.js'
+import { ImageCalls } from '../calls/image-calls.js'
 import { LogCalls } from '../calls/log-calls.js'
 import { NamedCalls } from '../calls/named-call.js'
 import { PeopleCalls } from '../calls/people-calls.js'
@@ -62,6 +63,9 @@ export abstract class ClusterAdministration {
   readonly upstreams = new UpstreamCalls(() => this.cluster())
   /** Known vulnerabilities of packages. */
   readonly advisories = new AdvisoryCalls(() => this.cluster(), this.access)
+
+  /** Container images, Helm charts and other OCI artifacts. */
+  readonly images = new ImageCalls(() => this.cluster(), this.access)
 
   /** Rules of namespaces. */
   readonly policies = new PolicyCalls(() => this.cluster(), this.access)

@@ -33,6 +33,7 @@ export const SERVICES = {
   upstreams: 'ggen.marketplace.v1.UpstreamService',
   advisories: 'ggen.marketplace.v1.AdvisoryService',
   policies: 'ggen.marketplace.v1.PolicyService',
+  images: 'ggen.marketplace.v1.ImageService',
   transparency: 'ggen.marketplace.v1.TransparencyService',
 } as const
 

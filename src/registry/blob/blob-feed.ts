@@ -107,6 +107,7 @@ export class BlobFeed {
       for (const { index, records } of changes ?? []) {
         const digests: Digest[] = []
         for (const record of records) {
+          if ('digest' in record && view.blobs.isReferenced(record.digest)) digests.push(record.digest)
           if (record.kind !== 'published' && record.kind !== 'fileAdded') continue
           const version = view.version(record.id)
           const file = view.fileAt(record.id, index)

@@ -1,6 +1,7 @@
 import type { BlobInfo } from '../../blob/blob-store.js'
 import { type ContentHash, type Digest, sha256Hash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
+import type { RepositoryRef } from '../../model/image-name.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import type { PackageId } from '../../model/package-id.js'
 import { formatPackageId } from '../../model/package-id.js'
@@ -8,6 +9,7 @@ import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { BlobUsage, StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
+import { checkInRepository } from '../image/find-image.js'
 import type { ListDemand } from '../package/listing.js'
 import { findVersion, refuseGone } from '../package/lookup.js'
 import { type Page, type PlaceCodec, requestedPage } from '../page.js'
@@ -19,6 +21,8 @@ export interface DownloadDemand extends ReadDemand {
   readonly contentHash?: ContentHash | undefined
   /** The version whose content is downloaded. Its downloads are counted. */
   readonly id?: PackageQuery | undefined
+  /** The repository of images that must have the blob. */
+  readonly repository?: RepositoryRef | undefined
   readonly offset: number
   /** 0: up to the end. */
   readonly length: number
@@ -87,6 +91,10 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
   if (demand.id === undefined) {
     if (demand.contentHash === undefined) throw nothingNamed()
     const { digest } = demand.contentHash
+    if (demand.repository !== undefined) {
+      checkInRepository(view, demand.repository, digest)
+      return { index, digest, yanked: false }
+    }
     if (options.caller?.backsUp !== true && (await isHiddenBlob(context, view, digest, options)))
       throw context.isMirror && !demand.withDistrusted ? unreferenced(digest) : blobNotFound(digest)
     const refusal = demand.withDistrusted ? undefined : await context.distrustedContent.refusal(view, digest)

@@ -36,8 +36,12 @@ export class RestrictedContent {
         const contents = unfiltered.contents(id).map(({ sha256 }) => sha256)
         return [...contents, unfiltered.version(id)?.metadata.readmeSha256].filter((each) => each === digest)
       })
-      const references = (view.blobs.reference(digest)?.references ?? 0) - held.length
-      return { references, isHidden: references === 0 && hidden.length > 0 }
+      const inImages = [...view.images.namespacesOfBlob(digest)].filter(([name]) =>
+        visibility.hidden.has(name),
+      )
+      const hiddenCount = inImages.reduce((sum, [, count]) => sum + count, held.length)
+      const references = (view.blobs.reference(digest)?.references ?? 0) - hiddenCount
+      return { references, isHidden: references === 0 && hidden.length + inImages.length > 0 }
     }
   }
 

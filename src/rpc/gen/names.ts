@@ -33,6 +33,8 @@ import type { CargoFeature as ggen_marketplace_v1_CargoFeature, CargoFeature__Ou
 import type { CargoManifest as ggen_marketplace_v1_CargoManifest, CargoManifest__Output as ggen_marketplace_v1_CargoManifest__Output } from './ggen/marketplace/v1/CargoManifest.js'
 import type { ChangeAccessRequest as ggen_marketplace_v1_ChangeAccessRequest, ChangeAccessRequest__Output as ggen_marketplace_v1_ChangeAccessRequest__Output } from './ggen/marketplace/v1/ChangeAccessRequest.js'
 import type { ChangeAccessResponse as ggen_marketplace_v1_ChangeAccessResponse, ChangeAccessResponse__Output as ggen_marketplace_v1_ChangeAccessResponse__Output } from './ggen/marketplace/v1/ChangeAccessResponse.js'
+import type { ChangeImageRequest as ggen_marketplace_v1_ChangeImageRequest, ChangeImageRequest__Output as ggen_marketplace_v1_ChangeImageRequest__Output } from './ggen/marketplace/v1/ChangeImageRequest.js'
+import type { ChangeImageResponse as ggen_marketplace_v1_ChangeImageResponse, ChangeImageResponse__Output as ggen_marketplace_v1_ChangeImageResponse__Output } from './ggen/marketplace/v1/ChangeImageResponse.js'
 import type { ChangePackageRequest as ggen_marketplace_v1_ChangePackageRequest, ChangePackageRequest__Output as ggen_marketplace_v1_ChangePackageRequest__Output } from './ggen/marketplace/v1/ChangePackageRequest.js'
 import type { ChangePackageResponse as ggen_marketplace_v1_ChangePackageResponse, ChangePackageResponse__Output as ggen_marketplace_v1_ChangePackageResponse__Output } from './ggen/marketplace/v1/ChangePackageResponse.js'
 import type { CheckUpdatesRequest as ggen_marketplace_v1_CheckUpdatesRequest, CheckUpdatesRequest__Output as ggen_marketplace_v1_CheckUpdatesRequest__Output } from './ggen/marketplace/v1/CheckUpdatesRequest.js'
@@ -89,6 +91,10 @@ import type { GetAccessSettingsRequest as ggen_marketplace_v1_GetAccessSettingsR
 import type { GetAccessSettingsResponse as ggen_marketplace_v1_GetAccessSettingsResponse, GetAccessSettingsResponse__Output as ggen_marketplace_v1_GetAccessSettingsResponse__Output } from './ggen/marketplace/v1/GetAccessSettingsResponse.js'
 import type { GetCheckpointRequest as ggen_marketplace_v1_GetCheckpointRequest, GetCheckpointRequest__Output as ggen_marketplace_v1_GetCheckpointRequest__Output } from './ggen/marketplace/v1/GetCheckpointRequest.js'
 import type { GetCheckpointResponse as ggen_marketplace_v1_GetCheckpointResponse, GetCheckpointResponse__Output as ggen_marketplace_v1_GetCheckpointResponse__Output } from './ggen/marketplace/v1/GetCheckpointResponse.js'
+import type { GetImageBlobRequest as ggen_marketplace_v1_GetImageBlobRequest, GetImageBlobRequest__Output as ggen_marketplace_v1_GetImageBlobRequest__Output } from './ggen/marketplace/v1/GetImageBlobRequest.js'
+import type { GetImageBlobResponse as ggen_marketplace_v1_GetImageBlobResponse, GetImageBlobResponse__Output as ggen_marketplace_v1_GetImageBlobResponse__Output } from './ggen/marketplace/v1/GetImageBlobResponse.js'
+import type { GetManifestRequest as ggen_marketplace_v1_GetManifestRequest, GetManifestRequest__Output as ggen_marketplace_v1_GetManifestRequest__Output } from './ggen/marketplace/v1/GetManifestRequest.js'
+import type { GetManifestResponse as ggen_marketplace_v1_GetManifestResponse, GetManifestResponse__Output as ggen_marketplace_v1_GetManifestResponse__Output } from './ggen/marketplace/v1/GetManifestResponse.js'
 import type { GetMetadataRequest as ggen_marketplace_v1_GetMetadataRequest, GetMetadataRequest__Output as ggen_marketplace_v1_GetMetadataRequest__Output } from './ggen/marketplace/v1/GetMetadataRequest.js'
 import type { GetMetadataResponse as ggen_marketplace_v1_GetMetadataResponse, GetMetadataResponse__Output as ggen_marketplace_v1_GetMetadataResponse__Output } from './ggen/marketplace/v1/GetMetadataResponse.js'
 import type { GetPackageRequest as ggen_marketplace_v1_GetPackageRequest, GetPackageRequest__Output as ggen_marketplace_v1_GetPackageRequest__Output } from './ggen/marketplace/v1/GetPackageRequest.js'
@@ -116,6 +122,9 @@ import type { HealRequest as ggen_marketplace_v1_HealRequest, HealRequest__Outpu
 import type { HealResponse as ggen_marketplace_v1_HealResponse, HealResponse__Output as ggen_marketplace_v1_HealResponse__Output } from './ggen/marketplace/v1/HealResponse.js'
 import type { HiddenVersion as ggen_marketplace_v1_HiddenVersion, HiddenVersion__Output as ggen_marketplace_v1_HiddenVersion__Output } from './ggen/marketplace/v1/HiddenVersion.js'
 import type { Highlight as ggen_marketplace_v1_Highlight, Highlight__Output as ggen_marketplace_v1_Highlight__Output } from './ggen/marketplace/v1/Highlight.js'
+import type { ImageManifest as ggen_marketplace_v1_ImageManifest, ImageManifest__Output as ggen_marketplace_v1_ImageManifest__Output } from './ggen/marketplace/v1/ImageManifest.js'
+import type { ImageRepository as ggen_marketplace_v1_ImageRepository, ImageRepository__Output as ggen_marketplace_v1_ImageRepository__Output } from './ggen/marketplace/v1/ImageRepository.js'
+import type { ImageServiceClient as ggen_marketplace_v1_ImageServiceClient, ImageServiceDefinition as ggen_marketplace_v1_ImageServiceDefinition } from './ggen/marketplace/v1/ImageService.js'
 import type { InstalledPackage as ggen_marketplace_v1_InstalledPackage, InstalledPackage__Output as ggen_marketplace_v1_InstalledPackage__Output } from './ggen/marketplace/v1/InstalledPackage.js'
 import type { InstalledVersion as ggen_marketplace_v1_InstalledVersion, InstalledVersion__Output as ggen_marketplace_v1_InstalledVersion__Output } from './ggen/marketplace/v1/InstalledVersion.js'
 import type { Invitation as ggen_marketplace_v1_Invitation, Invitation__Output as ggen_marketplace_v1_Invitation__Output } from './ggen/marketplace/v1/Invitation.js'
@@ -137,12 +146,16 @@ import type { ListChangesRequest as ggen_marketplace_v1_ListChangesRequest, List
 import type { ListChangesResponse as ggen_marketplace_v1_ListChangesResponse, ListChangesResponse__Output as ggen_marketplace_v1_ListChangesResponse__Output } from './ggen/marketplace/v1/ListChangesResponse.js'
 import type { ListDependentsRequest as ggen_marketplace_v1_ListDependentsRequest, ListDependentsRequest__Output as ggen_marketplace_v1_ListDependentsRequest__Output } from './ggen/marketplace/v1/ListDependentsRequest.js'
 import type { ListDependentsResponse as ggen_marketplace_v1_ListDependentsResponse, ListDependentsResponse__Output as ggen_marketplace_v1_ListDependentsResponse__Output } from './ggen/marketplace/v1/ListDependentsResponse.js'
+import type { ListImageTagsRequest as ggen_marketplace_v1_ListImageTagsRequest, ListImageTagsRequest__Output as ggen_marketplace_v1_ListImageTagsRequest__Output } from './ggen/marketplace/v1/ListImageTagsRequest.js'
+import type { ListImageTagsResponse as ggen_marketplace_v1_ListImageTagsResponse, ListImageTagsResponse__Output as ggen_marketplace_v1_ListImageTagsResponse__Output } from './ggen/marketplace/v1/ListImageTagsResponse.js'
 import type { ListInvitationsRequest as ggen_marketplace_v1_ListInvitationsRequest, ListInvitationsRequest__Output as ggen_marketplace_v1_ListInvitationsRequest__Output } from './ggen/marketplace/v1/ListInvitationsRequest.js'
 import type { ListInvitationsResponse as ggen_marketplace_v1_ListInvitationsResponse, ListInvitationsResponse__Output as ggen_marketplace_v1_ListInvitationsResponse__Output } from './ggen/marketplace/v1/ListInvitationsResponse.js'
 import type { ListIssuersRequest as ggen_marketplace_v1_ListIssuersRequest, ListIssuersRequest__Output as ggen_marketplace_v1_ListIssuersRequest__Output } from './ggen/marketplace/v1/ListIssuersRequest.js'
 import type { ListIssuersResponse as ggen_marketplace_v1_ListIssuersResponse, ListIssuersResponse__Output as ggen_marketplace_v1_ListIssuersResponse__Output } from './ggen/marketplace/v1/ListIssuersResponse.js'
 import type { ListLeavesRequest as ggen_marketplace_v1_ListLeavesRequest, ListLeavesRequest__Output as ggen_marketplace_v1_ListLeavesRequest__Output } from './ggen/marketplace/v1/ListLeavesRequest.js'
 import type { ListLeavesResponse as ggen_marketplace_v1_ListLeavesResponse, ListLeavesResponse__Output as ggen_marketplace_v1_ListLeavesResponse__Output } from './ggen/marketplace/v1/ListLeavesResponse.js'
+import type { ListManifestsRequest as ggen_marketplace_v1_ListManifestsRequest, ListManifestsRequest__Output as ggen_marketplace_v1_ListManifestsRequest__Output } from './ggen/marketplace/v1/ListManifestsRequest.js'
+import type { ListManifestsResponse as ggen_marketplace_v1_ListManifestsResponse, ListManifestsResponse__Output as ggen_marketplace_v1_ListManifestsResponse__Output } from './ggen/marketplace/v1/ListManifestsResponse.js'
 import type { ListNpmKeysRequest as ggen_marketplace_v1_ListNpmKeysRequest, ListNpmKeysRequest__Output as ggen_marketplace_v1_ListNpmKeysRequest__Output } from './ggen/marketplace/v1/ListNpmKeysRequest.js'
 import type { ListNpmKeysResponse as ggen_marketplace_v1_ListNpmKeysResponse, ListNpmKeysResponse__Output as ggen_marketplace_v1_ListNpmKeysResponse__Output } from './ggen/marketplace/v1/ListNpmKeysResponse.js'
 import type { ListOwnersRequest as ggen_marketplace_v1_ListOwnersRequest, ListOwnersRequest__Output as ggen_marketplace_v1_ListOwnersRequest__Output } from './ggen/marketplace/v1/ListOwnersRequest.js'
@@ -157,6 +170,10 @@ import type { ListQuotasRequest as ggen_marketplace_v1_ListQuotasRequest, ListQu
 import type { ListQuotasResponse as ggen_marketplace_v1_ListQuotasResponse, ListQuotasResponse__Output as ggen_marketplace_v1_ListQuotasResponse__Output } from './ggen/marketplace/v1/ListQuotasResponse.js'
 import type { ListRecentRequest as ggen_marketplace_v1_ListRecentRequest, ListRecentRequest__Output as ggen_marketplace_v1_ListRecentRequest__Output } from './ggen/marketplace/v1/ListRecentRequest.js'
 import type { ListRecentResponse as ggen_marketplace_v1_ListRecentResponse, ListRecentResponse__Output as ggen_marketplace_v1_ListRecentResponse__Output } from './ggen/marketplace/v1/ListRecentResponse.js'
+import type { ListReferrersRequest as ggen_marketplace_v1_ListReferrersRequest, ListReferrersRequest__Output as ggen_marketplace_v1_ListReferrersRequest__Output } from './ggen/marketplace/v1/ListReferrersRequest.js'
+import type { ListReferrersResponse as ggen_marketplace_v1_ListReferrersResponse, ListReferrersResponse__Output as ggen_marketplace_v1_ListReferrersResponse__Output } from './ggen/marketplace/v1/ListReferrersResponse.js'
+import type { ListRepositoriesRequest as ggen_marketplace_v1_ListRepositoriesRequest, ListRepositoriesRequest__Output as ggen_marketplace_v1_ListRepositoriesRequest__Output } from './ggen/marketplace/v1/ListRepositoriesRequest.js'
+import type { ListRepositoriesResponse as ggen_marketplace_v1_ListRepositoriesResponse, ListRepositoriesResponse__Output as ggen_marketplace_v1_ListRepositoriesResponse__Output } from './ggen/marketplace/v1/ListRepositoriesResponse.js'
 import type { ListRequest as ggen_marketplace_v1_ListRequest, ListRequest__Output as ggen_marketplace_v1_ListRequest__Output } from './ggen/marketplace/v1/ListRequest.js'
 import type { ListResponse as ggen_marketplace_v1_ListResponse, ListResponse__Output as ggen_marketplace_v1_ListResponse__Output } from './ggen/marketplace/v1/ListResponse.js'
 import type { ListSignersRequest as ggen_marketplace_v1_ListSignersRequest, ListSignersRequest__Output as ggen_marketplace_v1_ListSignersRequest__Output } from './ggen/marketplace/v1/ListSignersRequest.js'
@@ -286,6 +303,7 @@ import type { SuggestRequest as ggen_marketplace_v1_SuggestRequest, SuggestReque
 import type { SuggestResponse as ggen_marketplace_v1_SuggestResponse, SuggestResponse__Output as ggen_marketplace_v1_SuggestResponse__Output } from './ggen/marketplace/v1/SuggestResponse.js'
 import type { Suggestion as ggen_marketplace_v1_Suggestion, Suggestion__Output as ggen_marketplace_v1_Suggestion__Output } from './ggen/marketplace/v1/Suggestion.js'
 import type { Tag as ggen_marketplace_v1_Tag, Tag__Output as ggen_marketplace_v1_Tag__Output } from './ggen/marketplace/v1/Tag.js'
+import type { TaggedImage as ggen_marketplace_v1_TaggedImage, TaggedImage__Output as ggen_marketplace_v1_TaggedImage__Output } from './ggen/marketplace/v1/TaggedImage.js'
 import type { TakedownTarget as ggen_marketplace_v1_TakedownTarget, TakedownTarget__Output as ggen_marketplace_v1_TakedownTarget__Output } from './ggen/marketplace/v1/TakedownTarget.js'
 import type { TakenDownCrate as ggen_marketplace_v1_TakenDownCrate, TakenDownCrate__Output as ggen_marketplace_v1_TakenDownCrate__Output } from './ggen/marketplace/v1/TakenDownCrate.js'
 import type { Team as ggen_marketplace_v1_Team, Team__Output as ggen_marketplace_v1_Team__Output } from './ggen/marketplace/v1/Team.js'
@@ -385,6 +403,7 @@ export interface ServiceDefinitions {
   'ggen.marketplace.v1.AdvisoryService': ggen_marketplace_v1_AdvisoryServiceDefinition
   'ggen.marketplace.v1.CallService': ggen_marketplace_v1_CallServiceDefinition
   'ggen.marketplace.v1.ClusterService': ggen_marketplace_v1_ClusterServiceDefinition
+  'ggen.marketplace.v1.ImageService': ggen_marketplace_v1_ImageServiceDefinition
   'ggen.marketplace.v1.PackageStoreService': ggen_marketplace_v1_PackageStoreServiceDefinition
   'ggen.marketplace.v1.PolicyService': ggen_marketplace_v1_PolicyServiceDefinition
   'ggen.marketplace.v1.RegistryService': ggen_marketplace_v1_RegistryServiceDefinition
@@ -403,6 +422,7 @@ export interface ServiceClients {
   'ggen.marketplace.v1.AdvisoryService': ggen_marketplace_v1_AdvisoryServiceClient
   'ggen.marketplace.v1.CallService': ggen_marketplace_v1_CallServiceClient
   'ggen.marketplace.v1.ClusterService': ggen_marketplace_v1_ClusterServiceClient
+  'ggen.marketplace.v1.ImageService': ggen_marketplace_v1_ImageServiceClient
   'ggen.marketplace.v1.PackageStoreService': ggen_marketplace_v1_PackageStoreServiceClient
   'ggen.marketplace.v1.PolicyService': ggen_marketplace_v1_PolicyServiceClient
   'ggen.marketplace.v1.RegistryService': ggen_marketplace_v1_RegistryServiceClient
@@ -449,6 +469,8 @@ export interface Messages {
   'ggen.marketplace.v1.CargoManifest': { input: ggen_marketplace_v1_CargoManifest; output: ggen_marketplace_v1_CargoManifest__Output }
   'ggen.marketplace.v1.ChangeAccessRequest': { input: ggen_marketplace_v1_ChangeAccessRequest; output: ggen_marketplace_v1_ChangeAccessRequest__Output }
   'ggen.marketplace.v1.ChangeAccessResponse': { input: ggen_marketplace_v1_ChangeAccessResponse; output: ggen_marketplace_v1_ChangeAccessResponse__Output }
+  'ggen.marketplace.v1.ChangeImageRequest': { input: ggen_marketplace_v1_ChangeImageRequest; output: ggen_marketplace_v1_ChangeImageRequest__Output }
+  'ggen.marketplace.v1.ChangeImageResponse': { input: ggen_marketplace_v1_ChangeImageResponse; output: ggen_marketplace_v1_ChangeImageResponse__Output }
   'ggen.marketplace.v1.ChangePackageRequest': { input: ggen_marketplace_v1_ChangePackageRequest; output: ggen_marketplace_v1_ChangePackageRequest__Output }
   'ggen.marketplace.v1.ChangePackageResponse': { input: ggen_marketplace_v1_ChangePackageResponse; output: ggen_marketplace_v1_ChangePackageResponse__Output }
   'ggen.marketplace.v1.CheckUpdatesRequest': { input: ggen_marketplace_v1_CheckUpdatesRequest; output: ggen_marketplace_v1_CheckUpdatesRequest__Output }
@@ -504,6 +526,10 @@ export interface Messages {
   'ggen.marketplace.v1.GetAccessSettingsResponse': { input: ggen_marketplace_v1_GetAccessSettingsResponse; output: ggen_marketplace_v1_GetAccessSettingsResponse__Output }
   'ggen.marketplace.v1.GetCheckpointRequest': { input: ggen_marketplace_v1_GetCheckpointRequest; output: ggen_marketplace_v1_GetCheckpointRequest__Output }
   'ggen.marketplace.v1.GetCheckpointResponse': { input: ggen_marketplace_v1_GetCheckpointResponse; output: ggen_marketplace_v1_GetCheckpointResponse__Output }
+  'ggen.marketplace.v1.GetImageBlobRequest': { input: ggen_marketplace_v1_GetImageBlobRequest; output: ggen_marketplace_v1_GetImageBlobRequest__Output }
+  'ggen.marketplace.v1.GetImageBlobResponse': { input: ggen_marketplace_v1_GetImageBlobResponse; output: ggen_marketplace_v1_GetImageBlobResponse__Output }
+  'ggen.marketplace.v1.GetManifestRequest': { input: ggen_marketplace_v1_GetManifestRequest; output: ggen_marketplace_v1_GetManifestRequest__Output }
+  'ggen.marketplace.v1.GetManifestResponse': { input: ggen_marketplace_v1_GetManifestResponse; output: ggen_marketplace_v1_GetManifestResponse__Output }
   'ggen.marketplace.v1.GetMetadataRequest': { input: ggen_marketplace_v1_GetMetadataRequest; output: ggen_marketplace_v1_GetMetadataRequest__Output }
   'ggen.marketplace.v1.GetMetadataResponse': { input: ggen_marketplace_v1_GetMetadataResponse; output: ggen_marketplace_v1_GetMetadataResponse__Output }
   'ggen.marketplace.v1.GetPackageRequest': { input: ggen_marketplace_v1_GetPackageRequest; output: ggen_marketplace_v1_GetPackageRequest__Output }
@@ -531,6 +557,8 @@ export interface Messages {
   'ggen.marketplace.v1.HealResponse': { input: ggen_marketplace_v1_HealResponse; output: ggen_marketplace_v1_HealResponse__Output }
   'ggen.marketplace.v1.HiddenVersion': { input: ggen_marketplace_v1_HiddenVersion; output: ggen_marketplace_v1_HiddenVersion__Output }
   'ggen.marketplace.v1.Highlight': { input: ggen_marketplace_v1_Highlight; output: ggen_marketplace_v1_Highlight__Output }
+  'ggen.marketplace.v1.ImageManifest': { input: ggen_marketplace_v1_ImageManifest; output: ggen_marketplace_v1_ImageManifest__Output }
+  'ggen.marketplace.v1.ImageRepository': { input: ggen_marketplace_v1_ImageRepository; output: ggen_marketplace_v1_ImageRepository__Output }
   'ggen.marketplace.v1.InstalledPackage': { input: ggen_marketplace_v1_InstalledPackage; output: ggen_marketplace_v1_InstalledPackage__Output }
   'ggen.marketplace.v1.InstalledVersion': { input: ggen_marketplace_v1_InstalledVersion; output: ggen_marketplace_v1_InstalledVersion__Output }
   'ggen.marketplace.v1.Invitation': { input: ggen_marketplace_v1_Invitation; output: ggen_marketplace_v1_Invitation__Output }
@@ -552,12 +580,16 @@ export interface Messages {
   'ggen.marketplace.v1.ListChangesResponse': { input: ggen_marketplace_v1_ListChangesResponse; output: ggen_marketplace_v1_ListChangesResponse__Output }
   'ggen.marketplace.v1.ListDependentsRequest': { input: ggen_marketplace_v1_ListDependentsRequest; output: ggen_marketplace_v1_ListDependentsRequest__Output }
   'ggen.marketplace.v1.ListDependentsResponse': { input: ggen_marketplace_v1_ListDependentsResponse; output: ggen_marketplace_v1_ListDependentsResponse__Output }
+  'ggen.marketplace.v1.ListImageTagsRequest': { input: ggen_marketplace_v1_ListImageTagsRequest; output: ggen_marketplace_v1_ListImageTagsRequest__Output }
+  'ggen.marketplace.v1.ListImageTagsResponse': { input: ggen_marketplace_v1_ListImageTagsResponse; output: ggen_marketplace_v1_ListImageTagsResponse__Output }
   'ggen.marketplace.v1.ListInvitationsRequest': { input: ggen_marketplace_v1_ListInvitationsRequest; output: ggen_marketplace_v1_ListInvitationsRequest__Output }
   'ggen.marketplace.v1.ListInvitationsResponse': { input: ggen_marketplace_v1_ListInvitationsResponse; output: ggen_marketplace_v1_ListInvitationsResponse__Output }
   'ggen.marketplace.v1.ListIssuersRequest': { input: ggen_marketplace_v1_ListIssuersRequest; output: ggen_marketplace_v1_ListIssuersRequest__Output }
   'ggen.marketplace.v1.ListIssuersResponse': { input: ggen_marketplace_v1_ListIssuersResponse; output: ggen_marketplace_v1_ListIssuersResponse__Output }
   'ggen.marketplace.v1.ListLeavesRequest': { input: ggen_marketplace_v1_ListLeavesRequest; output: ggen_marketplace_v1_ListLeavesRequest__Output }
   'ggen.marketplace.v1.ListLeavesResponse': { input: ggen_marketplace_v1_ListLeavesResponse; output: ggen_marketplace_v1_ListLeavesResponse__Output }
+  'ggen.marketplace.v1.ListManifestsRequest': { input: ggen_marketplace_v1_ListManifestsRequest; output: ggen_marketplace_v1_ListManifestsRequest__Output }
+  'ggen.marketplace.v1.ListManifestsResponse': { input: ggen_marketplace_v1_ListManifestsResponse; output: ggen_marketplace_v1_ListManifestsResponse__Output }
   'ggen.marketplace.v1.ListNpmKeysRequest': { input: ggen_marketplace_v1_ListNpmKeysRequest; output: ggen_marketplace_v1_ListNpmKeysRequest__Output }
   'ggen.marketplace.v1.ListNpmKeysResponse': { input: ggen_marketplace_v1_ListNpmKeysResponse; output: ggen_marketplace_v1_ListNpmKeysResponse__Output }
   'ggen.marketplace.v1.ListOwnersRequest': { input: ggen_marketplace_v1_ListOwnersRequest; output: ggen_marketplace_v1_ListOwnersRequest__Output }
@@ -572,6 +604,10 @@ export interface Messages {
   'ggen.marketplace.v1.ListQuotasResponse': { input: ggen_marketplace_v1_ListQuotasResponse; output: ggen_marketplace_v1_ListQuotasResponse__Output }
   'ggen.marketplace.v1.ListRecentRequest': { input: ggen_marketplace_v1_ListRecentRequest; output: ggen_marketplace_v1_ListRecentRequest__Output }
   'ggen.marketplace.v1.ListRecentResponse': { input: ggen_marketplace_v1_ListRecentResponse; output: ggen_marketplace_v1_ListRecentResponse__Output }
+  'ggen.marketplace.v1.ListReferrersRequest': { input: ggen_marketplace_v1_ListReferrersRequest; output: ggen_marketplace_v1_ListReferrersRequest__Output }
+  'ggen.marketplace.v1.ListReferrersResponse': { input: ggen_marketplace_v1_ListReferrersResponse; output: ggen_marketplace_v1_ListReferrersResponse__Output }
+  'ggen.marketplace.v1.ListRepositoriesRequest': { input: ggen_marketplace_v1_ListRepositoriesRequest; output: ggen_marketplace_v1_ListRepositoriesRequest__Output }
+  'ggen.marketplace.v1.ListRepositoriesResponse': { input: ggen_marketplace_v1_ListRepositoriesResponse; output: ggen_marketplace_v1_ListRepositoriesResponse__Output }
   'ggen.marketplace.v1.ListRequest': { input: ggen_marketplace_v1_ListRequest; output: ggen_marketplace_v1_ListRequest__Output }
   'ggen.marketplace.v1.ListResponse': { input: ggen_marketplace_v1_ListResponse; output: ggen_marketplace_v1_ListResponse__Output }
   'ggen.marketplace.v1.ListSignersRequest': { input: ggen_marketplace_v1_ListSignersRequest; output: ggen_marketplace_v1_ListSignersRequest__Output }
@@ -697,6 +733,7 @@ export interface Messages {
   'ggen.marketplace.v1.SuggestResponse': { input: ggen_marketplace_v1_SuggestResponse; output: ggen_marketplace_v1_SuggestResponse__Output }
   'ggen.marketplace.v1.Suggestion': { input: ggen_marketplace_v1_Suggestion; output: ggen_marketplace_v1_Suggestion__Output }
   'ggen.marketplace.v1.Tag': { input: ggen_marketplace_v1_Tag; output: ggen_marketplace_v1_Tag__Output }
+  'ggen.marketplace.v1.TaggedImage': { input: ggen_marketplace_v1_TaggedImage; output: ggen_marketplace_v1_TaggedImage__Output }
   'ggen.marketplace.v1.TakedownTarget': { input: ggen_marketplace_v1_TakedownTarget; output: ggen_marketplace_v1_TakedownTarget__Output }
   'ggen.marketplace.v1.TakenDownCrate': { input: ggen_marketplace_v1_TakenDownCrate; output: ggen_marketplace_v1_TakenDownCrate__Output }
   'ggen.marketplace.v1.Team': { input: ggen_marketplace_v1_Team; output: ggen_marketplace_v1_Team__Output }

@@ -7,6 +7,7 @@ import { isRetentionChange, RETENTION_CLUSTER_VERSION } from '../../access/polic
 import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
 import { isCacheChange } from '../../access/upstream-change.js'
 import { ARCHIVE_MANAGERS, PACKAGE_MANAGERS } from '../../format/format.js'
+import { IMAGES_CLUSTER_VERSION } from '../../model/image-name.js'
 import { PREFIXED_NAMES_CLUSTER_VERSION } from '../../model/name-prefix.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
@@ -26,6 +27,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
     ...(clusterVersion < ONE_TIME_CLUSTER_VERSION ? ['nodeKey', 'purpose=link', 'purpose=invitation'] : []),
     ...(clusterVersion < PEOPLE_CLUSTER_VERSION ? ['backup'] : []),
     ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added', ...LATER_PROTOCOLS] : []),
+    ...(clusterVersion < IMAGES_CLUSTER_VERSION ? ['events=image.pushed', 'events=image.deleted'] : []),
   ]
   return (action, given) => {
     if (clusterVersion >= firstVersionWith(action))

@@ -2,6 +2,7 @@ import { accessArguments } from '../../access/access-change.js'
 import { readSignedText } from '../../access/signed-change.js'
 import { unlessRefused } from '../../model/error.js'
 import type { ClusterId } from '../../model/node-id.js'
+import { imageChangeArguments, readImageChange } from '../../trust/image-change.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import type { DeduplicatedCommand } from '../request-table.js'
 import { accessReader, packageReader } from './change-readers.js'
@@ -14,7 +15,7 @@ export const DETAIL_LENGTH_MAX = 200
 
 /** The signed arguments that the audit log shows, in this order. Addresses of webhooks and upstreams, and settings of plugins, may hold secrets. */
 const SHOWN = `
-  file tag role mode kind team teams group label webhook events upstream rule plugin package packages versions alias issuer use subject claims allow
+  file tag tags digest role mode kind team teams group label webhook events upstream rule plugin package packages versions alias issuer use subject claims allow
   admins expiresDays keyId add promote remove bytesMax versionsMax sizeBytesMax unusedDaysMax signersMin purgePrereleasesDays licenses names
   required minDependencyAgeDays keepLast olderThanDays notDownloadedDays releases existing purpose backup until compromisedSince batchSha256 reason`
   .trim()
@@ -52,6 +53,10 @@ function argumentsOf(
     const { change } = readSignedText(command.statement.text, clusterId, packageReader(version))
     return 'tag' in change ? { tag: change.tag } : {}
   }
+  if (command.type === 'imageChange')
+    return imageChangeArguments(
+      readSignedText(command.statement.text, clusterId, readImageChange).change,
+    ) as object
   if (command.type !== 'access') return {}
   const { change } = readSignedText(command.statement.text, clusterId, accessReader(version))
   const { action } = change

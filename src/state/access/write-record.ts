@@ -72,6 +72,8 @@ export function recordWrite(
     aboutKeyId,
   } = subjectOf(command, configuration?.clusterId, context.clusterVersion)
   const isRefused = result.type === 'refused'
+  // The layers of images would push everything else out of the audit log.
+  if (action === 'linkBlob' && !isRefused) return
   keepWrite(writer, counters, {
     action,
     scope,

@@ -11,6 +11,7 @@ import type { ClusterId } from '../../model/node-id.js'
 import { formatOwnerScope } from '../../model/owner-scope.js'
 import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { formatQuotaScope } from '../../model/quota-scope.js'
+import { readImageChange } from '../../trust/image-change.js'
 import type { PackageChange } from '../../trust/package-change.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import type { DeduplicatedCommand } from '../request-table.js'
@@ -35,6 +36,7 @@ export function signerOf(command: DeduplicatedCommand): KeyId | undefined {
       return command.verifiedKeys[0]?.keyId
     case 'access':
     case 'packageChange':
+    case 'imageChange':
       return keyIdOf(command.statement.publicKey)
     case 'setQuota':
       return undefined
@@ -72,6 +74,11 @@ export function subjectOf(
       return readable(() =>
         ofPackage(readSignedText(command.statement.text, clusterId, packageReader(clusterVersion)).change),
       )
+    case 'imageChange':
+      return readable(() => {
+        const { action, ref } = readSignedText(command.statement.text, clusterId, readImageChange).change
+        return { action, scope: packageKey(ref) }
+      })
     default:
       return assertNever(command, 'command of a caller')
   }

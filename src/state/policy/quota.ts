@@ -73,21 +73,21 @@ export function checkQuota(
 
 /** Counts one more version of a package. */
 export function countVersion(writer: StateWriter, ref: PackageRef, sizeBytes: number): void {
-  count(writer, ref, sizeBytes, 1)
+  countUse(writer, ref, sizeBytes, 1)
 }
 
 /** Counts one more file of a version that is counted already. */
 export function countBytes(writer: StateWriter, ref: PackageRef, sizeBytes: number): void {
-  count(writer, ref, sizeBytes, 0)
+  countUse(writer, ref, sizeBytes, 0)
 }
 
 /** Counts the content of a version no longer. The version itself still counts: its record stays. */
 export function releaseBytes(writer: StateWriter, ref: PackageRef, sizeBytes: number): void {
-  count(writer, ref, -sizeBytes, 0)
+  countUse(writer, ref, -sizeBytes, 0)
 }
 
 /** Also prefixes without a quota count, so that one set later knows their use. */
-function count(writer: StateWriter, ref: PackageRef, bytes: number, versions: number): void {
+export function countUse(writer: StateWriter, ref: PackageRef, bytes: number, versions: number): void {
   for (const scope of namespacesOf(ref)) {
     const before = readUse(writer, scope)
     writeUse(writer, { ...before, bytes: before.bytes + bytes, versions: before.versions + versions })

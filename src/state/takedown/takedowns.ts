@@ -81,7 +81,7 @@ export function readLeasesVoidUntilMs(
 /** Refuses a new version if its number or its archive was taken down, or if nodes may have removed its readme. */
 export function checkNotTakenDown(
   { writer, counters }: Pick<ApplyContext, 'writer' | 'counters'>,
-  target: TakedownTarget,
+  target: TakedownTarget | undefined,
   digests: readonly Digest[],
   leaseEndMs: number,
 ): RefusedResult | undefined {
@@ -101,11 +101,11 @@ export function checkNotTakenDown(
 
 function publishRefusal(
   reader: StateReader,
-  target: TakedownTarget,
+  target: TakedownTarget | undefined,
   digests: readonly Digest[],
 ): RefusedResult | undefined {
-  const own = readTakedown(reader, target)
-  if (own !== undefined)
+  const own = target && readTakedown(reader, target)
+  if (target !== undefined && own !== undefined)
     return refused({
       reason: 'VERSION_EXISTS',
       field: 'metadata.id.version',
@@ -116,7 +116,10 @@ function publishRefusal(
   return archive && refused(archive)
 }
 
-function archiveRefusal(reader: StateReader, digest: Digest): (ErrorParts & { field: string }) | undefined {
+export function archiveRefusal(
+  reader: StateReader,
+  digest: Digest,
+): (ErrorParts & { field: string }) | undefined {
   const takedown = readBlobTakedown(reader, digest)
   if (takedown?.sha256 !== digest) return undefined
   return {

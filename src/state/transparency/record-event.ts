@@ -7,6 +7,7 @@ import type { PackageChange } from '../../trust/package-change.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { fileForm, signedFormSha256 } from '../../trust/signed-form.js'
 import { fileChangeText } from '../../trust/transparency/file-event.js'
+import { type ImageEvent, imageEventText } from '../../trust/transparency/image-event.js'
 import { proofOfSignature, type RegistryEvent } from '../../trust/transparency/registry-event.js'
 import type { ApplyContext } from '../apply-context.js'
 import { type AuditRecord, readAudit } from '../audit.js'
@@ -41,6 +42,17 @@ export function recordAddedFile(
     keyIds: signers.map(({ keyId }) => keyId),
     proofSha256: signedFormSha256(fileForm(id, file)),
   }))
+}
+
+/** @param signed the signature of the change, or of the rule that made it */
+export function recordImageEvent(
+  context: ApplyContext,
+  event: ImageEvent,
+  { keyId, proofSha256 }: Pick<SignedRule, 'keyId' | 'proofSha256'>,
+): void {
+  const { counters, index } = context
+  const recorded = { index, logTimeMs: counters.logTimeMs, keyIds: [keyId], proofSha256 }
+  record(context, () => ({ ...recorded, action: 'access', change: imageEventText(event) }))
 }
 
 /** Records the change of a version or of owners whose audit record was just written. */

@@ -11,6 +11,7 @@ export interface DownloadRequest {
   'offset'?: (number | string | Long);
   'length'?: (number | string | Long);
   'withDistrusted'?: (boolean);
+  'repository'?: (string);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -22,6 +23,7 @@ export interface DownloadRequest__Output {
   'offset': (number);
   'length': (number);
   'withDistrusted': (boolean);
+  'repository': (string);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

@@ -8,10 +8,14 @@ export interface WatchChange {
   'kind'?: (_ggen_marketplace_v1_ChangeKind);
   'id'?: (_ggen_marketplace_v1_PackageId | null);
   'scope'?: (_ggen_marketplace_v1_OwnerScope | null);
+  'digest'?: (string);
+  'tag'?: (string);
 }
 
 export interface WatchChange__Output {
   'kind': (_ggen_marketplace_v1_ChangeKind__Output);
   'id': (_ggen_marketplace_v1_PackageId__Output | null);
   'scope': (_ggen_marketplace_v1_OwnerScope__Output | null);
+  'digest': (string);
+  'tag': (string);
 }

@@ -1,0 +1,124 @@
+import type { ImageManifest, Repository } from '../model/image.js'
+import {
+  formatDigest,
+  repositoryName,
+  toImageDigest,
+  toManifestReference,
+  toRepository,
+} from '../model/image-name.js'
+import { toNamespace } from '../model/package-id.js'
+import type { RegistryContext } from '../registry/context.js'
+import { changeImage } from '../registry/image/change-image.js'
+import { getImageBlob, getManifest } from '../registry/image/find-image.js'
+import {
+  type ImageListDemand,
+  listManifests,
+  listReferrers,
+  listRepositories,
+  listTags,
+} from '../registry/image/list-images.js'
+import type { ImageServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/ImageService.js'
+import { type Received, required, type Sent, textOrAbsent, toCount } from '../wire/message.js'
+import { toBuffer } from '../wire/metadata-message.js'
+import { readDemandFromMessage, requestIdFromMessage } from '../wire/request-options.js'
+import { type ApiContext, unary } from './call.js'
+
+/** Implements ggen.marketplace.v1.ImageService. */
+export function imageService(registry: RegistryContext, api: ApiContext): ImageServiceHandlers {
+  const { historyId } = registry.state
+  return {
+    ChangeImage: unary(api, 'ChangeImage', async (request, options) => {
+      const change = {
+        statement: required(request.statement, 'statement'),
+        requestId: requestIdFromMessage(request.requestId),
+        manifest: request.manifest,
+        dryRunBytes: request.dryRun ? toCount(request.sizeBytes, 'size_bytes') : undefined,
+      }
+      return { ...(await changeImage(registry, change, options)), historyId }
+    }),
+    GetManifest: unary(api, 'GetManifest', async (request, options) => {
+      const { withContent, isPull } = request
+      const [ref, reference] = [toRepository(request.repository), toManifestReference(request.reference)]
+      const demand = { ...readDemandFromMessage(request), withContent, isPull }
+      const { index, manifest, content } = await getManifest(registry, ref, reference, demand, options)
+      return {
+        index,
+        historyId,
+        manifest: manifestToMessage(manifest),
+        ...(content && { content: toBuffer(content) }),
+      }
+    }),
+    GetImageBlob: unary(api, 'GetImageBlob', async (request, options) => {
+      const [ref, digest] = [toRepository(request.repository), toImageDigest(request.digest)]
+      const { index, link } = await getImageBlob(
+        registry,
+        ref,
+        digest,
+        readDemandFromMessage(request),
+        options,
+      )
+      return { index, historyId, sizeBytes: link.sizeBytes, isNamed: link.manifests > 0 }
+    }),
+    ListRepositories: unary(api, 'ListRepositories', async (request, options) => {
+      const namespace = request.namespace === '' ? undefined : toNamespace(request.namespace)
+      const demand = listDemand(request, toRepository)
+      const { entries, ...page } = await listRepositories(registry, namespace, demand, options)
+      return { ...page, historyId, repositories: entries.map(repositoryToMessage) }
+    }),
+    ListImageTags: unary(api, 'ListImageTags', async (request, options) => {
+      const [ref, demand] = [toRepository(request.repository), listDemand(request, (text) => text)]
+      const { entries, repository, ...page } = await listTags(registry, ref, demand, options)
+      const tags = entries.map(({ tag, digest, keyId, pushedAtMs }) => ({
+        ...{ tag, keyId, pushedAtMs },
+        digest: formatDigest(digest),
+      }))
+      return { ...page, historyId, tags, repository: repositoryToMessage(repository) }
+    }),
+    ListManifests: unary(api, 'ListManifests', async (request, options) => {
+      const [ref, demand] = [toRepository(request.repository), listDemand(request, toImageDigest)]
+      const { entries, ...page } = await listManifests(registry, ref, demand, options)
+      const manifests = entries.map((each) => ({ ...manifestToMessage(each), tags: [...each.tags] }))
+      return { ...page, historyId, manifests }
+    }),
+    ListReferrers: unary(api, 'ListReferrers', async (request, options) => {
+      const [ref, subject] = [toRepository(request.repository), toImageDigest(request.subject, 'subject')]
+      const demand = {
+        ...listDemand(request, toImageDigest),
+        artifactType: textOrAbsent(request.artifactType),
+      }
+      const { entries, ...page } = await listReferrers(registry, ref, subject, demand, options)
+      const manifests = entries.map((each) => ({
+        ...manifestToMessage(each),
+        annotations: JSON.stringify(each.annotations),
+      }))
+      return { ...page, historyId, manifests }
+    }),
+  }
+}
+
+function listDemand<Key>(
+  request: Omit<Received<'ListManifestsRequest'>, 'repository'>,
+  toKey: (text: string, field: string) => Key,
+): ImageListDemand<Key> {
+  return {
+    ...readDemandFromMessage(request),
+    after: request.after === '' ? undefined : toKey(request.after, 'after'),
+    limit: toCount(request.limit, 'limit'),
+  }
+}
+
+function repositoryToMessage(repository: Repository): Sent<'ImageRepository'> {
+  const { ref, manifests, tags, bytes, changedAtMs, lastTag = '' } = repository
+  return { repository: repositoryName(ref), manifests, tags, sizeBytes: bytes, changedAtMs, lastTag }
+}
+
+function manifestToMessage(manifest: ImageManifest): Sent<'ImageManifest'> {
+  const { mediaType, sizeBytes, totalBytes, artifactType = '', subject, parents, tagCount } = manifest
+  return {
+    ...{ mediaType, sizeBytes, totalBytes, artifactType, parents, tagCount },
+    digest: formatDigest(manifest.digest),
+    subject: subject === undefined ? '' : formatDigest(subject),
+    keyId: manifest.keyId,
+    pushedAtMs: manifest.pushedAtMs,
+  }
+}

@@ -1,0 +1,280 @@
+import type { Annotations } from '../../archive/oci/image-manifest.js'
+import type { Reflected } from '../../interface/answer.js'
+import type { Signer } from '../../interface/crypto-verifier.js'
+import type { Digest } from '../../model/content-hash.js'
+import {
+  EMPTY_DIGEST,
+  formatDigest,
+  formatReference,
+  type ImageTag,
+  type ManifestReference,
+  type RepositoryRef,
+  repositoryName,
+  toImageDigest,
+  toImageTag,
+  toRepository,
+} from '../../model/image-name.js'
+import { LIMITS } from '../../model/limit.js'
+import type { ClusterId } from '../../model/node-id.js'
+import type { ReadDemand } from '../../model/read-demand.js'
+import { newRequestId } from '../../model/request-id.js'
+import { type ImageChange, imageChangeArguments } from '../../trust/image-change.js'
+import { sha256Hex } from '../../trust/sha256.js'
+import { signStatement } from '../../trust/statement.js'
+import { type Received, required, type Sent, textOrAbsent } from '../../wire/message.js'
+import { toBuffer } from '../../wire/metadata-message.js'
+import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
+import { statementToMessage } from '../../wire/statement-message.js'
+import type { RpcClient } from '../transport/rpc-client.js'
+import type { AccessCalls } from './access-calls.js'
+import { downloadBlob } from './download-call.js'
+import { reflected } from './paging.js'
+import { uploadOnce } from './upload-call.js'
+
+export interface ShownRepository extends Omit<Received<'ImageRepository'>, 'repository' | 'lastTag'> {
+  readonly ref: RepositoryRef
+  /** The tag that was set last. It may be gone. */
+  readonly lastTag: string | undefined
+}
+
+/** The fields are explained in image_service.proto. */
+export interface ShownManifest
+  extends Omit<Received<'ImageManifest'>, 'digest' | 'artifactType' | 'subject' | 'annotations'> {
+  readonly digest: Digest
+  readonly artifactType: string | undefined
+  readonly subject: Digest | undefined
+  readonly annotations: Annotations
+}
+
+export interface ShownTag extends Omit<Received<'TaggedImage'>, 'tag' | 'digest'> {
+  readonly tag: ImageTag
+  readonly digest: Digest
+}
+
+export interface ImageListOptions<Key> extends ReadDemand {
+  /** The last entry of the page before. */
+  readonly after?: Key | undefined
+  /** Default and most: 1,000. */
+  readonly limit?: number | undefined
+}
+
+export interface ImagePage<Entry> extends Reflected {
+  readonly entries: readonly Entry[]
+  readonly hasMore: boolean
+}
+
+export type ImageReceipt = Reflected & { readonly changed: boolean }
+
+/** Container images, Helm charts and other OCI artifacts. Available as `client.images`. */
+export class ImageCalls {
+  #clusterId: ClusterId | undefined
+
+  constructor(
+    private readonly cluster: () => Promise<RpcClient>,
+    private readonly access: AccessCalls,
+  ) {}
+
+  /** Signs a change and makes it. Use {@link putManifest} for a manifest. @throws as ImageService.ChangeImage */
+  change(signer: Signer, change: ImageChange): Promise<ImageReceipt> {
+    return this.#send(signer, change, {})
+  }
+
+  /** Asks whether a key may push a blob of this size, and changes nothing. @throws NOT_ALLOWED, NOT_OWNER, QUOTA_EXCEEDED */
+  async checkPush(signer: Signer, ref: RepositoryRef, sizeBytes = 0): Promise<void> {
+    await this.#send(signer, { action: 'linkBlob', ref, digest: EMPTY_DIGEST }, { dryRun: true, sizeBytes })
+  }
+
+  /** Uploads a blob into a repository. Resolves once a majority has it. */
+  async pushBlob(
+    signer: Signer,
+    ref: RepositoryRef,
+    content: Uint8Array | AsyncIterable<Uint8Array>,
+  ): Promise<ImageReceipt & { readonly digest: Digest }> {
+    const digest = await this.#upload(content)
+    return { digest, ...(await this.change(signer, { action: 'linkBlob', ref, digest })) }
+  }
+
+  /** Adds a manifest whose blobs the repository has, and sets tags to it. */
+  async putManifest(
+    signer: Signer,
+    ref: RepositoryRef,
+    bytes: Uint8Array,
+    { mediaType, tags = [] }: { readonly mediaType: string; readonly tags?: readonly ImageTag[] },
+  ): Promise<ImageReceipt & { readonly digest: Digest }> {
+    const isInline = bytes.length <= LIMITS.inlineFileBytesMax
+    const digest = isInline ? (sha256Hex(bytes) as Digest) : await this.#upload(bytes)
+    const change = { action: 'putManifest', ref, digest, mediaType, tags } as const
+    return { digest, ...(await this.#send(signer, change, isInline ? { manifest: toBuffer(bytes) } : {})) }
+  }
+
+  /**
+   * Returns a manifest with its bytes.
+   * @param options.isPull lets it count as a pull for cleanup
+   * @throws VERSION_NOT_FOUND, PURGED
+   */
+  async getManifest(
+    ref: RepositoryRef,
+    reference: ManifestReference,
+    { isPull = false, ...demand }: ReadDemand & { readonly isPull?: boolean } = {},
+  ): Promise<Reflected & { readonly manifest: ShownManifest; readonly content: Uint8Array }> {
+    const caller = await this.cluster()
+    const request = { ...named(caller, ref, demand), reference: formatReference(reference) }
+    const answer = await caller.read('images', 'getManifest', { ...request, withContent: true, isPull })
+    const manifest = manifestFromMessage(required(answer.manifest, 'manifest'))
+    const chunks: Uint8Array[] = [answer.content]
+    if (answer.content.length === 0)
+      for await (const chunk of this.download(ref, manifest.digest, { demand })) chunks.push(chunk)
+    return { ...reflected(answer), manifest, content: Buffer.concat(chunks) }
+  }
+
+  /** Returns the size of a blob, and whether a manifest names it. @throws BLOB_NOT_FOUND, PURGED */
+  async getBlob(
+    ref: RepositoryRef,
+    digest: Digest,
+    demand: ReadDemand = {},
+  ): Promise<Reflected & { readonly sizeBytes: number; readonly isNamed: boolean }> {
+    const caller = await this.cluster()
+    const request = { ...named(caller, ref, demand), digest: formatDigest(digest) }
+    const answer = await caller.read('images', 'getImageBlob', request)
+    return { ...answer, ...reflected(answer) }
+  }
+
+  /** Streams a blob of a repository. From offset 0, its hash is verified. @throws BLOB_NOT_FOUND, PURGED */
+  async *download(
+    repository: RepositoryRef,
+    sha256: Digest,
+    options: { readonly offset?: number; readonly demand?: ReadDemand } = {},
+  ): AsyncGenerator<Uint8Array, void, undefined> {
+    if (sha256 === EMPTY_DIGEST) return
+    yield* downloadBlob(await this.cluster(), { ...options, sha256, repository }, () => {})
+  }
+
+  async listRepositories(
+    options: ImageListOptions<RepositoryRef> & { readonly namespace?: string | undefined } = {},
+  ): Promise<ImagePage<ShownRepository>> {
+    const { namespace = '', after, limit = 0 } = options
+    const caller = await this.cluster()
+    const answer = await caller.read('images', 'listRepositories', {
+      ...{ namespace, limit, after: after === undefined ? '' : repositoryName(after) },
+      ...readDemandToMessage(caller.session.demand(options)),
+    })
+    return pageOf(answer, answer.repositories.map(repositoryFromMessage))
+  }
+
+  /** @throws PACKAGE_NOT_FOUND */
+  async listTags(
+    ref: RepositoryRef,
+    options: ImageListOptions<string> = {},
+  ): Promise<ImagePage<ShownTag> & { readonly repository: ShownRepository }> {
+    const { after = '', limit = 0 } = options
+    const caller = await this.cluster()
+    const answer = await caller.read('images', 'listImageTags', {
+      ...named(caller, ref, options),
+      after,
+      limit,
+    })
+    const tags = answer.tags.map((each) => ({
+      ...each,
+      tag: toImageTag(each.tag),
+      digest: toImageDigest(each.digest),
+    }))
+    return {
+      ...pageOf(answer, tags),
+      repository: repositoryFromMessage(required(answer.repository, 'repository')),
+    }
+  }
+
+  /** @throws PACKAGE_NOT_FOUND */
+  async listManifests(
+    ref: RepositoryRef,
+    options: ImageListOptions<Digest> = {},
+  ): Promise<ImagePage<ShownManifest>> {
+    const caller = await this.cluster()
+    const answer = await caller.read('images', 'listManifests', afterDigest(caller, ref, options))
+    return pageOf(answer, answer.manifests.map(manifestFromMessage))
+  }
+
+  /** Lists the manifests that are about another one, such as its signatures. */
+  async listReferrers(
+    ref: RepositoryRef,
+    subject: Digest,
+    options: ImageListOptions<Digest> & { readonly artifactType?: string | undefined } = {},
+  ): Promise<ImagePage<ShownManifest>> {
+    const caller = await this.cluster()
+    const answer = await caller.read('images', 'listReferrers', {
+      ...afterDigest(caller, ref, options),
+      subject: formatDigest(subject),
+      artifactType: options.artifactType ?? '',
+    })
+    return pageOf(answer, answer.manifests.map(manifestFromMessage))
+  }
+
+  async #upload(content: Uint8Array | AsyncIterable<Uint8Array>): Promise<Digest> {
+    const caller = await this.cluster()
+    if (!(content instanceof Uint8Array)) return (await uploadOnce(caller, content, {})).sha256
+    if (content.length === 0) return EMPTY_DIGEST
+    const source = (async function* () {
+      yield content
+    })()
+    return (await uploadOnce(caller, source, { sizeBytes: content.length })).sha256
+  }
+
+  async #send(signer: Signer, change: ImageChange, rest: Sent<'ChangeImageRequest'>): Promise<ImageReceipt> {
+    const caller = await this.cluster()
+    this.#clusterId ??= (await this.access.whoAmI()).clusterId
+    const requestId = newRequestId(caller.random)
+    const statement = signStatement(signer, 'change', {
+      action: change.action,
+      arguments: imageChangeArguments(change),
+      clusterId: this.#clusterId,
+      requestId,
+      signedAtMs: Math.floor(caller.clock.wallMs()),
+    })
+    const request = {
+      ...rest,
+      statement: statementToMessage(statement),
+      requestId: requestIdToMessage(requestId),
+    }
+    const answer = await caller.write('images', 'changeImage', request).catch((error: unknown) => {
+      // A restored registry has another cluster id.
+      this.#clusterId = undefined
+      throw error
+    })
+    if (!rest.dryRun) caller.session.wrote(answer.historyId, answer.index)
+    return { changed: answer.changed, ...reflected(answer) }
+  }
+}
+
+function named({ session }: RpcClient, ref: RepositoryRef, demand: ReadDemand) {
+  return { repository: repositoryName(ref), ...readDemandToMessage(session.demand(demand)) }
+}
+
+function afterDigest(caller: RpcClient, ref: RepositoryRef, options: ImageListOptions<Digest>) {
+  const { after, limit = 0 } = options
+  return { ...named(caller, ref, options), limit, after: after === undefined ? '' : formatDigest(after) }
+}
+
+function pageOf<Entry>(
+  answer: Reflected & { readonly hasMore: boolean },
+  entries: Entry[],
+): ImagePage<Entry> {
+  return { ...reflected(answer), entries, hasMore: answer.hasMore }
+}
+
+function repositoryFromMessage({
+  repository,
+  lastTag,
+  ...rest
+}: Received<'ImageRepository'>): ShownRepository {
+  return { ...rest, ref: toRepository(repository), lastTag: textOrAbsent(lastTag) }
+}
+
+function manifestFromMessage(message: Received<'ImageManifest'>): ShownManifest {
+  return {
+    ...message,
+    digest: toImageDigest(message.digest),
+    artifactType: textOrAbsent(message.artifactType),
+    subject: message.subject === '' ? undefined : toImageDigest(message.subject),
+    annotations: JSON.parse(message.annotations || '{}'),
+  }
+}

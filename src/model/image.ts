@@ -1,0 +1,115 @@
+import type { Decoder, Encoder } from './codec.js'
+import type { ImageCommand } from './command.js'
+import type { Digest } from './content-hash.js'
+import type { ImageTag, RepositoryRef } from './image-name.js'
+import type { KeyId } from './metadata.js'
+import type { NodeId } from './node-id.js'
+import { decodeStatement, encodeStatement } from './register-codec.js'
+
+/** What a node reads from a manifest. Its bytes are a blob and never enter the log, so that a takedown can remove them. */
+export interface ManifestFacts {
+  /** Its `artifactType`, or else the media type of its config. */
+  readonly artifactType: string | undefined
+  /** The manifest that it is about, such as the image of a signature. That need not exist. */
+  readonly subject: Digest | undefined
+  /** Its config and layers, each once. */
+  readonly blobs: readonly Digest[]
+  /** The manifests of an index, each once. */
+  readonly manifests: readonly Digest[]
+}
+
+/** Who pushed something first, and when it was last in use by a push. Times are log times. */
+export interface Pushed {
+  readonly keyId: KeyId
+  readonly pushedIndex: number
+  readonly pushedAtMs: number
+  /** When it was last pushed. For a manifest, also when it last lost a tag or an index. Cleanup counts from here. */
+  readonly touchedAtMs: number
+}
+
+export interface ImageManifest extends ManifestFacts, Pushed {
+  readonly digest: Digest
+  readonly mediaType: string
+  readonly sizeBytes: number
+  /** With its blobs and manifests. What two of its manifests share counts for each. */
+  readonly totalBytes: number
+  /** Levels of manifests below it. */
+  readonly depth: number
+  /** Indexes of the repository that name it. */
+  readonly parents: number
+  readonly tagCount: number
+  /**
+   * When cleanup removed it. It is then absent for readers and holds no blobs. But an index that names it brings it back, because a running
+   * push may have seen it.
+   */
+  readonly expiredAtMs: number | undefined
+}
+
+export interface TaggedImage extends Pushed {
+  readonly tag: ImageTag
+  readonly digest: Digest
+}
+
+/** A blob in a repository. */
+export interface BlobLink {
+  readonly digest: Digest
+  readonly sizeBytes: number
+  /** Manifests of the repository that name it. */
+  readonly manifests: number
+  /** When it was last uploaded or mounted, or lost its last manifest. */
+  readonly touchedAtMs: number
+  /** Whether quotas count it: from its upload until it loses its last manifest. */
+  readonly isCounted: boolean
+}
+
+export interface Repository {
+  readonly ref: RepositoryRef
+  /** Without expired ones. A repository without any is absent for readers. */
+  readonly manifests: number
+  readonly tags: number
+  /** Links and expired manifests. The record is deleted with the last row. */
+  readonly otherRows: number
+  /** What quotas count. */
+  readonly bytes: number
+  readonly createdIndex: number
+  readonly changedIndex: number
+  readonly changedAtMs: number
+  /** The tag that was set last. It may be gone. */
+  readonly lastTag: ImageTag | undefined
+}
+
+export function encodeManifestFacts(out: Encoder, facts: ManifestFacts): Encoder {
+  const digest = (each: Digest) => out.hex(each, 32)
+  out.optional(facts.artifactType, (text) => out.text(text)).optional(facts.subject, digest)
+  return out.list(facts.blobs, digest).list(facts.manifests, digest)
+}
+
+/** @throws DecodeError */
+export function decodeManifestFacts(input: Decoder): ManifestFacts {
+  const digest = () => input.hex(32) as Digest
+  return {
+    artifactType: input.optional(() => input.text()),
+    subject: input.optional(digest),
+    blobs: input.list(digest),
+    manifests: input.list(digest),
+  }
+}
+
+export function encodeImageCommand(out: Encoder, command: ImageCommand): void {
+  encodeStatement(out, command.statement)
+  out.uint(command.sizeBytes).optional(command.manifest, (facts) => encodeManifestFacts(out, facts))
+  out.list(command.holders, (holder) => out.text(holder)).uint(command.leaseEndMs)
+}
+
+/** @throws DecodeError */
+export function decodeImageCommand(input: Decoder, requestId: ImageCommand['requestId']): ImageCommand {
+  return {
+    type: 'imageChange',
+    requestId,
+    statement: decodeStatement(input),
+    sizeBytes: input.uint(),
+    manifest: input.optional(() => decodeManifestFacts(input)),
+    holders: input.list(() => input.text() as NodeId),
+    leaseEndMs: input.uint(),
+  }
+}

@@ -1,0 +1,82 @@
+import type { Digest } from '../../model/content-hash.js'
+import type { BlobLink, ImageManifest } from '../../model/image.js'
+import type { ManifestReference, RepositoryRef } from '../../model/image-name.js'
+import { LIMITS } from '../../model/limit.js'
+import type { ReadDemand } from '../../model/read-demand.js'
+import { linkNotFound, manifestNotFound } from '../../state/image/image-refusals.js'
+import type { StateView } from '../../state/state-view.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { openView } from '../read-view.js'
+import { readWhole } from './manifest-bytes.js'
+
+export interface ManifestDemand extends ReadDemand {
+  /** Whether the answer has the bytes, if they are few enough. */
+  readonly withContent?: boolean | undefined
+  /** Whether it counts as a pull for cleanup. */
+  readonly isPull?: boolean | undefined
+}
+
+/** @throws VERSION_NOT_FOUND, also if there is no such repository; PURGED */
+export async function getManifest(
+  context: RegistryContext,
+  ref: RepositoryRef,
+  reference: ManifestReference,
+  demand: ManifestDemand,
+  options: CallOptions = {},
+): Promise<{ readonly index: number; readonly manifest: ImageManifest; readonly content?: Uint8Array }> {
+  await using view = await openView(context, demand, options)
+  const manifest = findManifest(view, ref, reference)
+  const { digest, sizeBytes } = manifest
+  if (demand.isPull && view.downloads.isUnrecorded(digest, context.clock.wallMs()))
+    context.downloads.use(digest)
+  const isInline = demand.withContent && sizeBytes <= LIMITS.inlineFileBytesMax
+  return {
+    index: view.appliedIndex,
+    manifest,
+    ...(isInline && { content: await readWhole(context, digest) }),
+  }
+}
+
+/** @throws VERSION_NOT_FOUND, PURGED */
+export function findManifest(
+  view: StateView,
+  ref: RepositoryRef,
+  reference: ManifestReference,
+): ImageManifest {
+  const rows = view.images.in(ref)
+  const digest = 'tag' in reference ? rows.tag(reference.tag)?.digest : reference.digest
+  const manifest = digest && rows.manifest(digest)
+  if (!manifest) throw manifestNotFound(ref, reference)
+  refuseTakenDown(view, manifest.digest)
+  return manifest
+}
+
+/** @throws BLOB_NOT_FOUND, PURGED */
+export async function getImageBlob(
+  context: RegistryContext,
+  ref: RepositoryRef,
+  digest: Digest,
+  demand: ReadDemand,
+  options: CallOptions = {},
+): Promise<{ readonly index: number; readonly link: BlobLink }> {
+  await using view = await openView(context, demand, options)
+  const link = view.images.in(ref).link(digest)
+  // A client that is told of a blob does not upload it, so at least half of its time must be left for the manifest. Log time may stand still.
+  const nowMs = Math.max(view.logTimeMs, context.clock.wallMs())
+  if (link === undefined || (link.manifests === 0 && nowMs - link.touchedAtMs > LIMITS.unusedLinkMs / 2))
+    throw linkNotFound(ref, digest)
+  refuseTakenDown(view, digest)
+  return { index: view.appliedIndex, link }
+}
+
+/** Checks that a repository has a blob or a manifest, before it is downloaded. @throws BLOB_NOT_FOUND, PURGED */
+export function checkInRepository(view: StateView, ref: RepositoryRef, digest: Digest): void {
+  const rows = view.images.in(ref)
+  if ((rows.link(digest) ?? rows.manifest(digest)) === undefined) throw linkNotFound(ref, digest)
+  refuseTakenDown(view, digest)
+}
+
+function refuseTakenDown(view: StateView, digest: Digest): void {
+  const refusal = view.takedowns.archiveRefusal(digest)
+  if (refusal !== undefined) throw refusal
+}

@@ -1,0 +1,127 @@
+import { type Annotations, parseManifest } from '../../archive/oci/image-manifest.js'
+import type { Digest } from '../../model/content-hash.js'
+import type { ImageManifest, Repository, TaggedImage } from '../../model/image.js'
+import type { ImageTag, RepositoryRef } from '../../model/image-name.js'
+import { LIMITS } from '../../model/limit.js'
+import type { Namespace } from '../../model/package-id.js'
+import type { ReadDemand } from '../../model/read-demand.js'
+import { repositoryNotFound } from '../../state/image/image-refusals.js'
+import { existing } from '../../state/image/image-rows.js'
+import type { StateView } from '../../state/state-view.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { openView } from '../read-view.js'
+import { readWhole } from './manifest-bytes.js'
+
+/** Tags that a listed manifest shows. */
+const SHOWN_TAGS_MAX = 16
+/** Annotations in one page of referrers. Those of a single manifest that has more are left out. */
+const ANNOTATION_BYTES_MAX = 1024 * 1024
+
+/** OCI's clients name the last entry that they have, so these listings have no page tokens. */
+export interface ImageListDemand<Key> extends ReadDemand {
+  readonly after?: Key | undefined
+  /** 0: the most. */
+  readonly limit: number
+}
+
+export interface ImagePage<Entry> {
+  readonly index: number
+  readonly entries: readonly Entry[]
+  readonly hasMore: boolean
+}
+
+export async function listRepositories(
+  context: RegistryContext,
+  namespace: Namespace | undefined,
+  demand: ImageListDemand<RepositoryRef>,
+  options: CallOptions = {},
+): Promise<ImagePage<Repository>> {
+  await using view = await openView(context, demand, options)
+  const read = (last: Repository | undefined, limit: number) =>
+    view.images.repositories(last?.ref ?? demand.after, limit, namespace)
+  return await pageOf(view, demand, read, ({ manifests }) => manifests > 0)
+}
+
+/** @throws PACKAGE_NOT_FOUND */
+export async function listTags(
+  context: RegistryContext,
+  ref: RepositoryRef,
+  demand: ImageListDemand<string>,
+  options: CallOptions = {},
+): Promise<ImagePage<TaggedImage> & { readonly repository: Repository }> {
+  await using view = await openView(context, demand, options)
+  const repository = findRepository(view, ref)
+  const read = (last: TaggedImage | undefined, limit: number) =>
+    view.images.tags(ref, last?.tag ?? demand.after, limit)
+  return { repository, ...(await pageOf(view, demand, read)) }
+}
+
+/** @throws PACKAGE_NOT_FOUND */
+export async function listManifests(
+  context: RegistryContext,
+  ref: RepositoryRef,
+  demand: ImageListDemand<Digest>,
+  options: CallOptions = {},
+): Promise<ImagePage<ImageManifest & { readonly tags: readonly ImageTag[] }>> {
+  await using view = await openView(context, demand, options)
+  findRepository(view, ref)
+  const read = (last: ImageManifest | undefined, limit: number) =>
+    view.images.manifests(ref, last?.digest ?? demand.after, limit)
+  const page = await pageOf(view, demand, read, ({ expiredAtMs }) => expiredAtMs === undefined)
+  const rows = view.images.in(ref)
+  return {
+    ...page,
+    entries: page.entries.map((each) => ({ ...each, tags: rows.tagsOf(each, SHOWN_TAGS_MAX) })),
+  }
+}
+
+/** Lists the manifests that have a subject. Neither that nor the repository need exist. */
+export async function listReferrers(
+  context: RegistryContext,
+  ref: RepositoryRef,
+  subject: Digest,
+  demand: ImageListDemand<Digest> & { readonly artifactType?: string | undefined },
+  options: CallOptions = {},
+): Promise<ImagePage<ImageManifest & { readonly annotations: Annotations }>> {
+  await using view = await openView(context, demand, options)
+  const rows = view.images.in(ref)
+  const read = async (last: ImageManifest | undefined, limit: number) => {
+    const digests = await view.images.referrers(ref, subject, last?.digest ?? demand.after, limit)
+    return digests.map((digest) => existing(rows.manifest(digest), `manifest ${digest}`))
+  }
+  const isWanted = ({ artifactType }: ImageManifest) => artifactType === (demand.artifactType ?? artifactType)
+  const page = await pageOf(view, demand, read, isWanted)
+  const entries = []
+  let bytes = 0
+  for (const manifest of page.entries) {
+    if (bytes > ANNOTATION_BYTES_MAX) break
+    const { annotations } = parseManifest(await readWhole(context, manifest.digest))
+    bytes += manifest.sizeBytes
+    const fits = Buffer.byteLength(JSON.stringify(annotations)) <= ANNOTATION_BYTES_MAX
+    entries.push({ ...manifest, annotations: fits ? annotations : {} })
+  }
+  return { ...page, entries, hasMore: page.hasMore || entries.length < page.entries.length }
+}
+
+/** @throws PACKAGE_NOT_FOUND */
+function findRepository(view: StateView, ref: RepositoryRef): Repository {
+  const repository = view.images.in(ref).repository()
+  if (repository === undefined || repository.manifests === 0) throw repositoryNotFound(ref)
+  return repository
+}
+
+async function pageOf<Row>(
+  view: StateView,
+  demand: { readonly limit: number },
+  read: (last: Row | undefined, limit: number) => Promise<readonly Row[]>,
+  isWanted: (row: Row) => boolean = () => true,
+): Promise<ImagePage<Row>> {
+  const size = Math.min(demand.limit || LIMITS.pageEntriesMax, LIMITS.pageEntriesMax)
+  const found: Row[] = []
+  for (let batch: readonly Row[] = []; found.length <= size; ) {
+    batch = await read(batch.at(-1), size + 1)
+    found.push(...batch.filter(isWanted))
+    if (batch.length <= size) break
+  }
+  return { index: view.appliedIndex, entries: found.slice(0, size), hasMore: found.length > size }
+}

@@ -1,0 +1,20 @@
+// Generated from proto/ggen/marketplace/v1/image_service.proto by `npm run proto`; do not edit.
+
+import type { SignedStatement as _ggen_marketplace_v1_SignedStatement, SignedStatement__Output as _ggen_marketplace_v1_SignedStatement__Output } from '../../../ggen/marketplace/v1/SignedStatement.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface ChangeImageRequest {
+  'statement'?: (_ggen_marketplace_v1_SignedStatement | null);
+  'manifest'?: (Buffer | Uint8Array | string);
+  'dryRun'?: (boolean);
+  'sizeBytes'?: (number | string | Long);
+  'requestId'?: (Buffer | Uint8Array | string);
+}
+
+export interface ChangeImageRequest__Output {
+  'statement': (_ggen_marketplace_v1_SignedStatement__Output | null);
+  'manifest': (Buffer);
+  'dryRun': (boolean);
+  'sizeBytes': (number);
+  'requestId': (Buffer);
+}

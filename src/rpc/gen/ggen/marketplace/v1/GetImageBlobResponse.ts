@@ -1,0 +1,17 @@
+// Generated from proto/ggen/marketplace/v1/image_service.proto by `npm run proto`; do not edit.
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface GetImageBlobResponse {
+  'index'?: (number | string | Long);
+  'historyId'?: (string);
+  'sizeBytes'?: (number | string | Long);
+  'isNamed'?: (boolean);
+}
+
+export interface GetImageBlobResponse__Output {
+  'index': (number);
+  'historyId': (string);
+  'sizeBytes': (number);
+  'isNamed': (boolean);
+}

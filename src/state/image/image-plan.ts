@@ -1,0 +1,167 @@
+import type { AccessContext } from '../../access/access-store.js'
+import { assertNever } from '../../model/assert.js'
+import type { ImageCommand, VerifiedKey } from '../../model/command.js'
+import type { Digest } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { ImageManifest } from '../../model/image.js'
+import { EMPTY_DIGEST } from '../../model/image-name.js'
+import { LIMITS } from '../../model/limit.js'
+import type { ImageChange } from '../../trust/image-change.js'
+import type { ImageEvent } from '../../trust/transparency/image-event.js'
+import { checkSigners, isHiddenFromSigners } from '../access/signer-check.js'
+import { type RefusedResult, refusalError } from '../command-result.js'
+import { readOwnership } from '../package/ownership.js'
+import { checkQuota } from '../policy/quota.js'
+import type { StateReader } from '../stored-value.js'
+import { archiveRefusal } from '../takedown/takedowns.js'
+import { linkNotFound, manifestNotFound, referenceMissing, stillNamed } from './image-refusals.js'
+import { RepositoryRows } from './image-rows.js'
+import type { NewManifest, RepositoryWriter } from './repository-writer.js'
+
+// The errors of this file are stored with their requests and hashed, so released texts never change.
+
+/** A change with all that its checks depend on. */
+export interface ImageRequest<Change = ImageChange> extends Pick<ImageCommand, 'sizeBytes' | 'manifest'> {
+  readonly change: Change
+  readonly signer: VerifiedKey
+}
+
+type RequestFor<Action> = ImageRequest<ImageChange & { readonly action: Action }>
+
+/** A change that has passed its checks. */
+export interface ImagePlan {
+  /** A blob that the repository gains from an upload, so a majority must hold it. */
+  readonly uploaded?: Digest | undefined
+  /** Its leaf in the transparency log, if it changes something. Blobs have none: the digest of their manifest covers them. */
+  readonly event?: ImageEvent
+  write(writer: RepositoryWriter): void
+}
+
+/**
+ * Checks a change by point reads, and writes nothing. Apply decides by it. A node asks it first, so that a refused push stores no bytes.
+ * @throws NOT_OWNER, NOT_ALLOWED, KEY_REVOKED, BLOB_NOT_FOUND, VERSION_NOT_FOUND, BLOB_MISSING, BLOB_REFERENCED, PURGED, LIMIT_EXCEEDED,
+ *   QUOTA_EXCEEDED
+ */
+export function planImageChange(reader: StateReader, facts: AccessContext, request: ImageRequest): ImagePlan {
+  const { change, signer } = request
+  const { ref } = change
+  refuse(checkSigners(reader, facts, ref, [signer], readOwnership(reader, ref)))
+  const rows = new RepositoryRows(reader, ref)
+  switch (change.action) {
+    case 'linkBlob':
+      return planLink(reader, facts, rows, { ...request, change })
+    case 'putManifest':
+      return planManifest(reader, rows, { ...request, change })
+    case 'unlinkBlob': {
+      const link = rows.link(change.digest)
+      if (link === undefined) throw linkNotFound(ref, change.digest)
+      if (link.manifests > 0) throw stillNamed(ref, change.digest, 'a manifest')
+      return { write: (writer) => writer.unlinkBlob(link) }
+    }
+    case 'deleteManifest': {
+      const manifest = rows.manifest(change.digest)
+      if (manifest === undefined) throw manifestNotFound(ref, change)
+      if (manifest.parents > 0) throw stillNamed(ref, change.digest, 'an index')
+      const event = { action: change.action, ref, digest: change.digest, tags: [] }
+      return { event, write: (writer) => writer.removeManifest(manifest, 'deleted') }
+    }
+    case 'deleteTag': {
+      const row = rows.tag(change.tag)
+      if (row === undefined) throw manifestNotFound(ref, change)
+      const event = { action: change.action, ref, digest: row.digest, tags: [row.tag] }
+      return { event, write: (writer) => writer.removeTag(row) }
+    }
+    default:
+      return assertNever(change, 'image change')
+  }
+}
+
+function planLink(
+  reader: StateReader,
+  facts: AccessContext,
+  rows: RepositoryRows,
+  { change: { ref, digest, from }, signer, ...request }: RequestFor<'linkBlob'>,
+): ImagePlan {
+  const source = from && new RepositoryRows(reader, from).link(digest)
+  if (from !== undefined && (source === undefined || isHiddenFromSigners(facts, from, [signer])))
+    throw linkNotFound(from, digest)
+  refuseTakenDown(reader, digest)
+  const own = rows.link(digest)
+  const { sizeBytes } = own ?? source ?? request
+  if (!own?.isCounted) refuse(checkQuota(reader, ref, sizeBytes, 0))
+  return {
+    uploaded: (own ?? source) === undefined && digest !== EMPTY_DIGEST ? digest : undefined,
+    write: (writer) => writer.linkBlob(digest, sizeBytes),
+  }
+}
+
+function planManifest(
+  reader: StateReader,
+  rows: RepositoryRows,
+  { change, signer: { keyId }, sizeBytes, manifest }: RequestFor<'putManifest'>,
+): ImagePlan {
+  const { action, ref, digest, mediaType, tags } = change
+  if (manifest === undefined) throw referenceMissing(ref, digest)
+  const stored = rows.storedManifest(digest)
+  const isHere = stored !== undefined && stored.expiredAtMs === undefined
+  const added = isHere ? [] : withExpired(reader, rows, { ...manifest, digest, mediaType, sizeBytes })
+  return {
+    uploaded: stored === undefined ? digest : undefined,
+    event: { action, ref, digest, tags },
+    write(writer) {
+      for (const each of added) writer.addManifest(each, 'keyId' in each ? each.keyId : keyId)
+      if (isHere) writer.touchManifest(digest)
+      for (const tag of tags) writer.setTag(tag, digest, keyId)
+    },
+  }
+}
+
+/** Checks a new manifest. Returns the expired ones that it brings back, children first, and then itself. */
+function withExpired(
+  reader: StateReader,
+  rows: RepositoryRows,
+  pushed: NewManifest,
+): readonly (NewManifest | ImageManifest)[] {
+  const added = new Map<Digest, NewManifest | ImageManifest>()
+  const uncounted = new Map<Digest, number>()
+  const add = (manifest: NewManifest | ImageManifest) => {
+    refuseTakenDown(reader, manifest.digest)
+    for (const digest of manifest.blobs) {
+      const link = rows.link(digest)
+      if (link === undefined) throw referenceMissing(rows.ref, digest)
+      refuseTakenDown(reader, digest)
+      if (!link.isCounted) uncounted.set(digest, link.sizeBytes)
+    }
+    for (const digest of manifest.manifests) {
+      const child = rows.storedManifest(digest)
+      if (child === undefined) throw referenceMissing(rows.ref, digest)
+      if (child.depth >= LIMITS.manifestDepthMax) throw tooDeep()
+      if (child.expiredAtMs !== undefined && !added.has(digest)) add(child)
+    }
+    added.set(manifest.digest, manifest)
+  }
+  add(pushed)
+  const all = [...added.values()]
+  const bytes = [...uncounted.values(), ...all.map(({ sizeBytes }) => sizeBytes)].reduce((a, b) => a + b)
+  refuse(checkQuota(reader, rows.ref, bytes))
+  return all
+}
+
+function refuseTakenDown(reader: StateReader, digest: Digest): void {
+  const parts = archiveRefusal(reader, digest)
+  if (parts !== undefined) throw new MarketplaceError(parts)
+}
+
+function refuse(refusal: RefusedResult | undefined): void {
+  if (refusal !== undefined) throw refusalError(refusal)
+}
+
+function tooDeep(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'LIMIT_EXCEEDED',
+    field: 'manifest',
+    message: `the index is nested in more than ${LIMITS.manifestDepthMax} levels`,
+    help: 'name the images in one index',
+    details: { limit: String(LIMITS.manifestDepthMax) },
+  })
+}
