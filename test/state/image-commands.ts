@@ -1,0 +1,59 @@
+// Commands for images in few words. A blob or manifest is named by a text: its digest is the hash of that, and its size the length.
+import { MANIFEST_TYPES } from '../../src/archive/oci/image-manifest.js'
+import type { ImageCommand } from '../../src/model/command.js'
+import { type ImageTag, toRepository } from '../../src/model/image-name.js'
+import { LIMITS } from '../../src/model/limit.js'
+import type { NodeId } from '../../src/model/node-id.js'
+import { type ImageChange, imageChangeArguments } from '../../src/trust/image-change.js'
+import { signStatement } from '../../src/trust/statement.js'
+import { signerOf } from './access.js'
+import { configuration, NOON_MS, requestId, sha256 } from './history.js'
+
+let lastRequest = 0x4600_0000
+
+export interface ManifestParts {
+  readonly blobs?: readonly string[]
+  readonly manifests?: readonly string[]
+  readonly subject?: string
+  readonly tags?: readonly string[]
+}
+
+export function imageCommands(repository: string, by = 'anna', nowMs = () => NOON_MS) {
+  const ref = toRepository(repository)
+  const signed = (change: ImageChange, rest: Partial<ImageCommand> = {}): ImageCommand => {
+    const id = requestId(++lastRequest)
+    const statement = signStatement(signerOf(by), 'change', {
+      ...{ action: change.action, arguments: imageChangeArguments(change) },
+      ...{ clusterId: configuration().clusterId, requestId: id, signedAtMs: nowMs() },
+    })
+    const held = { holders: ['node-1', 'node-2'] as NodeId[], leaseEndMs: nowMs() + LIMITS.blobLeaseMs }
+    return { type: 'imageChange', requestId: id, statement, sizeBytes: 0, ...held, ...rest }
+  }
+  return {
+    ref,
+    link: (blob: string) =>
+      signed({ action: 'linkBlob', ref, digest: sha256(blob) }, { sizeBytes: blob.length }),
+    mount: (blob: string, from: string) =>
+      signed({ action: 'linkBlob', ref, digest: sha256(blob), from: toRepository(from) }, { holders: [] }),
+    unlink: (blob: string) => signed({ action: 'unlinkBlob', ref, digest: sha256(blob) }),
+    put: (name: string, { blobs = [], manifests = [], subject, tags = [] }: ManifestParts = {}) =>
+      signed(
+        {
+          action: 'putManifest',
+          ref,
+          digest: sha256(name),
+          mediaType: MANIFEST_TYPES.image,
+          tags: tags as ImageTag[],
+        },
+        {
+          sizeBytes: name.length,
+          manifest: {
+            ...{ artifactType: undefined, subject: subject === undefined ? undefined : sha256(subject) },
+            ...{ blobs: blobs.map(sha256), manifests: manifests.map(sha256) },
+          },
+        },
+      ),
+    delete: (name: string) => signed({ action: 'deleteManifest', ref, digest: sha256(name) }),
+    untag: (tag: string) => signed({ action: 'deleteTag', ref, tag: tag as ImageTag }),
+  }
+}
