@@ -128,7 +128,7 @@ function keyOf(token: string, protocol: ClientProtocol): string {
 }
 
 /** Returns the token in the header; empty if there is none. */
-function tokenOf(authorization = ''): string {
+export function tokenOf(authorization = ''): string {
   if (!BASIC.test(authorization)) return authorization.replace(BEARER, '').trim()
   const text = Buffer.from(authorization.replace(BASIC, ''), 'base64').toString()
   const password = text.slice(text.indexOf(':') + 1)

@@ -34,6 +34,8 @@ export const GATEWAY_LIMITS = {
   uploadFormBytesMax: 16 * MIB,
   /** Fields of that form. Each classifier and each requirement is one. */
   uploadFormFieldsMax: 10_000,
+  /** Tags or repositories in one answer at `/v2/`. `Link` leads to the rest. */
+  listedNamesMax: 100_000,
   /** Between the heartbeats of a silent stream. Proxies end a connection after 30 to 60 idle seconds. */
   heartbeatMs: 10_000,
   /** How often a transfer is authorized again while it lasts. */

@@ -18,6 +18,7 @@ import type { Tracer } from '../runtime/tracer.js'
 import { ArchiveCache } from './cache/archive-cache.js'
 import { CachePurge } from './cache/cache-purge.js'
 import { ChangeFeed } from './cache/change-feed.js'
+import { ImageCache } from './cache/image-cache.js'
 import { LocalPackages } from './cache/local-packages.js'
 import { PackageCache } from './cache/package-cache.js'
 import { SharedDocuments } from './cache/shared-documents.js'
@@ -39,6 +40,8 @@ import { healthRoutes } from './health-routes.js'
 import { logRoutes } from './log-routes.js'
 import { LoginSessions } from './npm/login-sessions.js'
 import { npmRoutes, npmUrl } from './npm/npm-routes.js'
+import { ociRoutes } from './oci/oci-routes.js'
+import { ociUrl } from './oci/oci-url.js'
 import { type AskedName, PublicUrls } from './public-urls.js'
 import { pypiRoutes, pypiUrl } from './pypi/pypi-routes.js'
 import { refuse } from './refusal.js'
@@ -89,6 +92,7 @@ export interface GatewayParts {
   readonly changes: ChangeFeed
   readonly authorizer: Pick<Authorizer, 'current'>
   readonly packages: PackageCache
+  readonly images: ImageCache
   readonly upstreams: UpstreamCache
   readonly logger: Logger
   readonly clock: Clock
@@ -134,7 +138,7 @@ export class Gateway implements AsyncDisposable {
       ...(secure && { serverFactory: (handler) => secure.listenTo(handler) }),
       trustProxy: trustedProxies ?? false,
       genReqId: requestIds(),
-      rewriteUrl: ({ url = '/' }: IncomingMessage) => pypiUrl(npmUrl(originForm(url))),
+      rewriteUrl: ({ url = '/' }: IncomingMessage) => ociUrl(pypiUrl(npmUrl(originForm(url)))),
       // Such a request passes no hook, so nothing else would stop its body.
       frameworkErrors: (error, request, reply) => {
         if (request.raw.httpVersionMajor === 1) reply.header('connection', 'close')
@@ -182,6 +186,7 @@ export class Gateway implements AsyncDisposable {
       ...{ changes, authorizer, archives, purge, anonymous, logger, clock },
       url: (path, request) => `${publicUrls().of(request)}${path}`,
       packages: new PackageCache(changes, authorizer, GATEWAY_LIMITS.documentBytesMax, documents),
+      images: new ImageCache(changes),
       upstreams: new UpstreamCache(clock, GATEWAY_LIMITS.upstreamDocumentBytesMax, archives, changes),
       logins: new LoginSessions(clock, anonymous.client.access),
       connect: options.connect,
@@ -205,6 +210,7 @@ export class Gateway implements AsyncDisposable {
       ),
     )
     for (const id of PACKAGE_MANAGERS) app.register(ROUTES[id](parts), { prefix: `/${id}` })
+    app.register(ociRoutes(parts), { prefix: '/v2' })
     app.register(restRoutes(parts), { prefix: '/api' })
     app.register(signInRoutes(parts, options.clientSecrets), { prefix: '/sign-in' })
     app.register(logRoutes(parts), { prefix: '/log' })

@@ -4,6 +4,7 @@ import type { StoredFile } from '../archive/stored-file.js'
 import type { PackageAnswer } from '../interface/registry.js'
 import type { Digest } from '../model/content-hash.js'
 import { hasReason } from '../model/error.js'
+import type { RepositoryRef } from '../model/image-name.js'
 import { type PackageId, type PackageRef, withVersionText } from '../model/package-id.js'
 import { parseVersion, type Version, versionIdentity } from '../model/version.js'
 import { type ByteRange, rangeIn } from './byte-range.js'
@@ -83,6 +84,8 @@ export interface Archive {
   readonly sizeBytes: number
   /** The version whose downloads are counted. */
   readonly counted?: PackageId
+  /** Set for a blob of an image. A node sends it only through a repository that holds it. */
+  readonly repository?: RepositoryRef
   /** Whether a node without a majority may send it. */
   readonly stale?: boolean
   /** Set if its scope is restricted. Then it stays out of the shared cache. */
@@ -150,7 +153,7 @@ export function storedFileOf(
 async function bytesOf(
   { local, archives }: Pick<GatewayParts, 'local' | 'archives'>,
   { client }: GatewayCaller,
-  { sha256, sizeBytes, counted: id, stale = false, restricted, refetch }: Archive,
+  { sha256, sizeBytes, counted: id, repository, stale = false, restricted, refetch }: Archive,
   { from, to }: ByteRange,
 ): Promise<Buffer | Readable> {
   const kept = archives.get(sha256)?.subarray(from, to)
@@ -166,7 +169,10 @@ async function bytesOf(
   }
   // The hash says which bytes are right, so they can come from a node that has lost the majority.
   const demand = stale ? ({ consistency: 'stale' } as const) : undefined
-  const download = (offset: number) => client.download({ sha256, id: counted, offset, demand })
+  const download = (offset: number) =>
+    repository === undefined
+      ? client.download({ sha256, id: counted, offset, demand })
+      : client.images.download(repository, sha256, { offset, ...(demand && { demand }) })
   if (sizeBytes <= CACHED_BYTES_MAX) {
     const archive = await whole(orRefetched(download, 0, refetch))
     archives.put(sha256, archive, { restricted })

@@ -1,6 +1,6 @@
 import type { ChangesAnswer } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { Consistency } from '../../model/read-demand.js'
+import type { Consistency, ReadDemand } from '../../model/read-demand.js'
 import type { WatchedChange } from '../../model/watched-change.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { GatewayCaller } from '../callers.js'
@@ -41,6 +41,11 @@ export class ChangeFeed {
 
   get historyId(): string | undefined {
     return this.#historyId
+  }
+
+  /** Asks for a node that knows at least as much as the feed. */
+  get demand(): ReadDemand {
+    return { consistency: 'stale', minIndex: this.#index, historyId: this.#historyId }
   }
 
   /** Log index of the last known change to accounts, roles or the mode. */

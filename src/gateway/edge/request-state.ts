@@ -4,6 +4,8 @@ import type { ClientProtocol } from '../../model/client-protocol.js'
 import type { MarketplaceError } from '../../model/error.js'
 import type { Callers, GatewayCaller } from '../callers.js'
 import type { ProofOfRequest } from '../forwarded-proof.js'
+import { isAnonymousToken } from '../oci/oci-challenge.js'
+import { isOciUrl } from '../oci/oci-url.js'
 import { refuseOpenToken } from '../request-guard.js'
 import { sessionIn } from '../session-cookie.js'
 import type { Authorizer, Grant } from './authorizer.js'
@@ -33,7 +35,9 @@ export class RequestState {
     private readonly parts: StateParts,
     private readonly onNewToken: () => void,
   ) {
-    this.#authorization = request.headers.authorization ?? sessionIn(request)
+    const { authorization } = request.headers
+    const isAnonymous = isOciUrl(request.url) && isAnonymousToken(authorization)
+    this.#authorization = isAnonymous ? undefined : (authorization ?? sessionIn(request))
   }
 
   get hasCredential(): boolean {
@@ -103,5 +107,6 @@ export class RequestState {
 }
 
 function protocolOf({ url }: FastifyRequest): ClientProtocol {
+  if (isOciUrl(url)) return 'oci'
   return PACKAGE_MANAGERS.find((id) => url.startsWith(`/${id}/`)) ?? 'http'
 }

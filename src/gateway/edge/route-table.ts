@@ -38,6 +38,15 @@ export const BODIES = {
     ...{ ...PUBLISH, bytesMax: LIMITS.largeBlobBytesMax + GATEWAY_LIMITS.uploadFormBytesMax },
     tooLarge: { what: 'file', help: 'split the package' },
   },
+  /** A blob of an image, or a part of one. */
+  imageBlob: {
+    ...{ ...PUBLISH, bytesMax: LIMITS.largeBlobBytesMax },
+    tooLarge: { what: 'blob', help: 'split the layer' },
+  },
+  imageManifest: {
+    ...{ ...LARGE, ...MOVING, format: 'bytes', bytesMax: LIMITS.manifestBytesMax },
+    tooLarge: { what: 'manifest', help: 'put large annotations into a blob' },
+  },
   archive: { ...PUBLISH, bytesMax: LIMITS.blobBytesMax },
   /** The tree of a project with tens of thousands of packages. */
   audit: {
@@ -77,6 +86,8 @@ const AUDIT: RouteRule = { role: 'reader', body: BODIES.audit }
 const NPM_WRITE: RouteRule = { role: 'publisher', packageIn: ({ name = '' }) => parseNpmName(name) }
 const CRATE_WRITE: RouteRule = { role: 'publisher', packageIn: ({ name = '' }) => parseCrateName(name) }
 const API_WRITE: RouteRule = { role: 'publisher', packageIn: refIn }
+const IMAGE_WRITE: RouteRule = { role: 'publisher' }
+const BLOB_UPLOAD: RouteRule = { ...IMAGE_WRITE, body: BODIES.imageBlob }
 
 /** A `HEAD` has the row of its `GET`. */
 const ROWS: Readonly<Record<string, RouteRule>> = {
@@ -156,6 +167,24 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'POST /pypi/_/oidc/mint-token': { ...ANYONE, body: BODIES.bytes },
   // The token to end is in the body.
   'POST /pypi/_/oidc/burn-token': { ...ANYONE, body: BODIES.bytes },
+
+  // Their handlers also refuse a token that does not count.
+  'GET /v2/': READ,
+  'GET /v2/token': READ,
+  'POST /v2/token': ANYONE,
+  'GET /v2/_catalog': PACKAGE_READ,
+  'GET /v2/:name/tags/list': PACKAGE_READ,
+  'GET /v2/:name/referrers/:digest': PACKAGE_READ,
+  'GET /v2/:name/manifests/:reference': PACKAGE_READ,
+  'PUT /v2/:name/manifests/:reference': { ...IMAGE_WRITE, body: BODIES.imageManifest },
+  'DELETE /v2/:name/manifests/:reference': IMAGE_WRITE,
+  'GET /v2/:name/blobs/:digest': PACKAGE_READ,
+  'DELETE /v2/:name/blobs/:digest': IMAGE_WRITE,
+  'POST /v2/:name/blobs/uploads/': BLOB_UPLOAD,
+  'PATCH /v2/:name/blobs/uploads/:id': BLOB_UPLOAD,
+  'PUT /v2/:name/blobs/uploads/:id': BLOB_UPLOAD,
+  'GET /v2/:name/blobs/uploads/:id': IMAGE_WRITE,
+  'DELETE /v2/:name/blobs/uploads/:id': IMAGE_WRITE,
 
   'GET /api/openapi.json': ANYONE,
   'GET /api/v1/packages': API_READ,

@@ -1,0 +1,34 @@
+import type { FastifyRequest } from 'fastify'
+import type { Digest } from '../../model/content-hash.js'
+import type { ManifestReference, RepositoryRef } from '../../model/image-name.js'
+import type { GatewayParts } from '../gateway.js'
+import type { Archive } from '../package-file.js'
+
+/** A manifest as clients get it. */
+export interface FoundManifest {
+  readonly digest: Digest
+  readonly mediaType: string
+  readonly content: Uint8Array
+}
+
+/** Finds the manifest for a pull. @throws VERSION_NOT_FOUND, PURGED */
+export function findManifest(
+  parts: GatewayParts,
+  request: FastifyRequest,
+  ref: RepositoryRef,
+  reference: ManifestReference,
+): Promise<FoundManifest> {
+  return parts.images.manifest(parts.callerOf(request), ref, reference)
+}
+
+/** Finds a blob of a repository. @throws BLOB_NOT_FOUND, PURGED */
+export async function findBlob(
+  parts: GatewayParts,
+  request: FastifyRequest,
+  ref: RepositoryRef,
+  sha256: Digest,
+): Promise<Archive> {
+  const { sizeBytes } = await parts.images.blob(parts.callerOf(request), ref, sha256)
+  // The answer does not say whether the repository is restricted, so no blob enters the shared cache.
+  return { sha256, sizeBytes, repository: ref, stale: parts.changes.isStale, restricted: true }
+}

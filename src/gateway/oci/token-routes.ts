@@ -1,0 +1,48 @@
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { tokenMissing, tokenOf } from '../callers.js'
+import type { GatewayParts } from '../gateway.js'
+import { HttpError } from '../gateway-error.js'
+import { ANONYMOUS_TOKEN } from './oci-challenge.js'
+import { OciError } from './oci-refusal.js'
+
+/** When a client asks again. Every request is authorized by itself, so this limits nothing. */
+const EXPIRES_SECONDS = 3_600
+
+/** Docker's token authentication. The gateway signs with the key of its caller, so the bearer token is the registry token itself. */
+export function tokenRoutes(app: FastifyInstance, parts: GatewayParts): void {
+  app.get('/', { prefixTrailingSlash: 'slash' }, async (request) => {
+    // After a 200, docker and podman would never send their credentials.
+    if (request.headers.authorization === undefined) throw tokenMissing()
+    checkToken(request, parts)
+    return {}
+  })
+
+  app.get('/token', async (request) => {
+    // Never the cookie: scripts must not learn the token of a browser.
+    const token = tokenOf(request.headers.authorization) || ANONYMOUS_TOKEN
+    if (token !== ANONYMOUS_TOKEN) checkToken(request, parts)
+    return { token, access_token: token, expires_in: EXPIRES_SECONDS }
+  })
+
+  // containerd tries OAuth first. Every release of it falls back to GET after a 404.
+  app.post('/token', async () => {
+    throw new OciError(404, 'UNSUPPORTED', {
+      reason: 'UNSUPPORTED',
+      message: 'this registry has no OAuth grants',
+      help: 'use GET, with your token as the password of Basic',
+    })
+  })
+}
+
+/** Where everybody may read, the edge lets a token pass that does not count. A login must fail. @throws CALLER_UNKNOWN, KEY_REVOKED */
+function checkToken(request: FastifyRequest, parts: GatewayParts): void {
+  const { grant } = parts.stateOf(request)
+  const { keyId } = parts.callerOf(request)
+  if (grant?.refusal !== undefined) throw grant.refusal
+  if (keyId === undefined || grant?.mode === 'open' || grant?.account !== undefined) return
+  throw new HttpError(401, {
+    reason: 'CALLER_UNKNOWN',
+    message: `this registry does not know key ${keyId}`,
+    help: 'a token works only in the registry that made it: make one here with `ggen-market token create`',
+  })
+}
