@@ -1,10 +1,18 @@
 import { Encoder } from './codec.js'
 import { MarketplaceError } from './error.js'
+import { isImageName } from './image-name.js'
 import { LIMITS } from './limit.js'
 import type { Dependency, PackageMetadata } from './metadata.js'
 import { encodeMetadata } from './metadata-codec.js'
 import { prefixOf } from './name-prefix.js'
-import { foldName, formatPackageId, isNewNamespace, type PackageRef, packageKey } from './package-id.js'
+import {
+  foldName,
+  formatPackageId,
+  isNewNamespace,
+  type PackageRef,
+  packageKey,
+  refuseRepository,
+} from './package-id.js'
 import { quoted } from './quoted.js'
 import { parseRequirement } from './requirement.js'
 import type { SignedFile } from './signed-write.js'
@@ -24,6 +32,7 @@ const KIND = /^[a-z][a-z0-9-]{0,63}$/
  * @throws LIMIT_EXCEEDED, INVALID_ARGUMENT, INVALID_REQUIREMENT, SELF_DEPENDENCY
  */
 export function checkMetadata(metadata: PackageMetadata): void {
+  refuseRepository(metadata.id, 'metadata.id')
   if (!KIND.test(metadata.kind)) throw badKind(metadata.kind)
   checkText(metadata.description, 'description', LIMITS.descriptionBytesMax)
   for (const name of ['license', 'repository', 'homepage', 'language'] as const)
@@ -55,11 +64,12 @@ const scratch = new Encoder(16_384)
  * dependency whose namespace they refuse. npm's documents list such a dependency all the same.
  */
 export function mayDependOn(ref: PackageRef, dependency: PackageRef): boolean {
-  if (prefixOf(ref.name) !== prefixOf(dependency.name)) return false
+  if (prefixOf(ref.name) !== prefixOf(dependency.name) || isImageName(dependency.name)) return false
   return isNewNamespace(ref.namespace) || !isNewNamespace(dependency.namespace)
 }
 
 function checkDependency(metadata: PackageMetadata, dependency: Dependency, field: string): void {
+  refuseRepository(dependency, field)
   checkText(dependency.originalRequirement, `${field}.original_requirement`)
   if (dependency.requirement !== UNRESOLVABLE || dependency.originalRequirement === undefined)
     parseRequirement(dependency.requirement, { field: `${field}.requirement` })

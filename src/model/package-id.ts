@@ -1,5 +1,5 @@
 import { MarketplaceError } from './error.js'
-import { isImageName, repositoryInScope } from './image-name.js'
+import { isImageName, OCI_PREFIX, repositoryInScope, repositoryName } from './image-name.js'
 import { LIMITS } from './limit.js'
 import { normalPrefixedName, prefixOf, versionsOf } from './name-prefix.js'
 import { quoted } from './quoted.js'
@@ -136,9 +136,21 @@ export function parsePackageId(text: string, field = 'id', rule: NamespaceRule =
   return withVersionText(parsePackageRef(ref, field, rule), rest ?? '', field)
 }
 
-/** Reads a version by the rules of its package. @throws INVALID_VERSION */
+/** Reads a version by the rules of its package. @throws INVALID_VERSION; INVALID_NAME for a repository */
 export function withVersionText(ref: PackageRef, text: string, field = 'version'): PackageId {
+  refuseRepository(ref, field)
   return { ...ref, version: versionsOf(ref).parse(text, field) }
+}
+
+/** For places that take only a package. @throws INVALID_NAME */
+export function refuseRepository(ref: PackageRef, field: string): void {
+  if (!isImageName(ref.name)) return
+  throw new MarketplaceError({
+    reason: 'INVALID_NAME',
+    field,
+    message: `${OCI_PREFIX}${repositoryName(ref)} is a repository of images, not a package`,
+    help: 'push and pull it with a client for images, such as docker or helm',
+  })
 }
 
 /** Splits `name@rest` at the `@` before the version. An `@` at the start belongs to npm's scope. */

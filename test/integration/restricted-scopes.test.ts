@@ -11,6 +11,7 @@ import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { encodeAdvisory, encodeBatch } from '../../src/model/advisory-codec.js'
 import { type Digest, sha256Hash } from '../../src/model/content-hash.js'
 import type { MarketplaceError } from '../../src/model/error.js'
+import { toRepository } from '../../src/model/image-name.js'
 import type { PackageMetadata } from '../../src/model/metadata.js'
 import type { ClusterId } from '../../src/model/node-id.js'
 import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
@@ -19,6 +20,7 @@ import { metadataToMessage } from '../../src/wire/metadata-message.js'
 import { contentHashToMessage } from '../../src/wire/package-id-message.js'
 import { changes, signerOf } from '../state/access.js'
 import { runCommand } from './command-line.js'
+import { descriptorOf, imageOf, pushImage } from './image-fixture.js'
 import { collect, packageFixture } from './package-fixture.js'
 import { RawCaller } from './restricted-calls.js'
 import { eventually, TestCluster } from './test-cluster.js'
@@ -53,7 +55,12 @@ const [WHEEL, SDIST] = [wheelOf(ZEBRA), sdistOf(ZEBRA)]
 const wheel = parsePackageId('pypi:payroll-zebrawheel@1.0')
 /** The inner one is restricted too. */
 const [PREFIX, INNER] = ['pypi:payroll-*', 'pypi:payroll-zebra-*']
+const REPOSITORY = 'payroll/zebraimage'
+const IMAGE = imageOf(['okapilayer'])
+const SBOM = imageOf([], { subject: descriptorOf(IMAGE), annotations: { text: 'narwhaltext' } })
+const IMAGE_BLOBS = [IMAGE, SBOM, ...IMAGE.blobs]
 const CANARIES = [
+  ...['zebraimage', 'ibextag', 'okapilayer', ...IMAGE_BLOBS.map(({ sha256 }) => sha256)],
   ...['zebrawheel', sha256(WHEEL.bytes), sha256(SDIST.bytes)],
   ...['payroll', 'zebracanary', 'narwhaltext', 'okapireadme', 'quokkaword', 'ibexauthor', 'tapirdependency'],
   ...[ARCHIVE.content.sha256, sha256(README)],
@@ -85,7 +92,9 @@ const BY_HASH = [
   hashOf(sha256(README)),
   hashOf(WEB.content.sha256),
   ...[WHEEL, SDIST].map(({ bytes }) => hashOf(sha256(bytes))),
+  ...IMAGE_BLOBS.map(({ sha256 }) => hashOf(sha256)),
 ]
+const inRepository = (...requests: object[]) => requests.map((each) => ({ repository: REPOSITORY, ...each }))
 const TEXTS = [
   '',
   'web',
@@ -126,13 +135,14 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
     { scope: { namespace: 'payroll' } },
     { scope: { name: wheel.name } },
     { scope: { namespace: PREFIX } },
+    { scope: toRepository(REPOSITORY) },
   ],
   ListPackages: [{}, { pageSize: 1 }, { pageSize: 3 }, { namespace: 'payroll' }],
   ListByAuthor: [{ author: 'Ibexauthor' }],
   ...{ ListRecent: [{}, { pageSize: 1 }], ListTrending: ANY, ListChanges: ANY },
   CheckUpdates: [{ installed: [{ id }] }],
   Watch: [{ progressMs: 100 }, { progressMs: 100, includeExisting: true }],
-  Download: [...BY_ID, ...BY_HASH, { ...BY_HASH[0], withDistrusted: true }],
+  Download: [...BY_ID, ...BY_HASH, ...inRepository(...BY_HASH), { ...BY_HASH[0], withDistrusted: true }],
   ...{ Exists: BY_HASH, GetMetadata: BY_HASH, VerifyIntegrity: [...BY_HASH, {}] },
   ...{ List: [{}, { pageSize: 1 }], Stats: ANY },
   Search: [...TEXTS, 'author:ibexauthor'].map((query) => ({ query })),
@@ -168,6 +178,22 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ...{ ListPlugins: ANY, TryPlugin: [{ package: id }] },
   ProveVersions: [{ ids: [id] }, { ids: [wheel] }],
   ...{ ListWebhooks: ANY, PingWebhook: [{ name: 'hook' }] },
+  GetManifest: inRepository({ reference: 'ibextag', withContent: true }, { reference: IMAGE.digest }),
+  GetImageBlob: inRepository(...IMAGE.blobs.map(({ digest }) => ({ digest }))),
+  ListRepositories: [{}, { limit: 1 }, { namespace: 'payroll' }],
+  ...{ ListImageTags: inRepository({}), ListManifests: inRepository({}) },
+  ListReferrers: inRepository({ subject: IMAGE.digest }),
+  ChangeImage: async ({ images }, signer) => {
+    const [from, ref] = [toRepository(REPOSITORY), toRepository('acme/thief')]
+    const digest = IMAGE.blobs[1]?.sha256 as Digest
+    const answers = [
+      await outcome(images.change(signer, { action: 'linkBlob', ref, digest, from })),
+      await outcome(images.change(signer, { action: 'linkBlob', ref, digest })),
+      await outcome(images.change(signer, { action: 'deleteManifest', ref: from, digest: IMAGE.sha256 })),
+      await outcome(images.putManifest(signer, from, IMAGE.bytes, IMAGE)),
+    ]
+    return JSON.stringify(answers).replaceAll('zebraimage', 'NAME')
+  },
   ChangeAccess: (client, signer) =>
     client.access.change(signer, changes.grant('rob', 'reader', 'payroll/zebracanary')),
   ChangePackage: (client, signer) => client.changePackage({ action: 'unpublish', id }, signer),
@@ -370,6 +396,9 @@ test('while its scope is open, a package shows in the answers, which warms the c
   await change({ action: 'setPolicy', namespace: PREFIX, purgePrereleasesDays: 5 })
   await addDistribution(mia, member, WHEEL)
   await addDistribution(mia, member, wheelOf({ ...ZEBRA, name: 'payroll-zebra-inner' }))
+  await change(changes.grant('mia', 'publisher', `oci:${REPOSITORY}`))
+  await pushImage(mia, member, REPOSITORY, IMAGE, 'ibextag')
+  await pushImage(mia, member, REPOSITORY, SBOM)
   await importAdvisories(['@payroll/zebracanary'])
   for (const answers of await askOutsiders(false)) expect(leaking(answers).length).toBeGreaterThan(20)
   await eventually(
@@ -403,7 +432,7 @@ test('a member sees it at each node, and its searches do not become popular', as
   for (const node of nodes) {
     const methods = leaking(await askAll(node, member, false)).map((asked) => asked.split(' ')[0])
     const expected =
-      'Get GetPackage ListPackages ListDependents Watch Download List Search Suggest Autocorrect Facets FindAdvisories ListAccounts ListTeams ListInvitations ListAccessChanges ListPolicies ListQuotas'
+      'Get GetPackage ListPackages ListDependents Watch Download List Search Suggest Autocorrect Facets FindAdvisories ListAccounts ListTeams ListInvitations ListAccessChanges ListPolicies ListQuotas GetManifest ListRepositories ListImageTags ListManifests ListReferrers'
     expect(methods).toEqual(expect.arrayContaining(expected.split(' ')))
     using raw = new RawCaller(node, clusterId, member)
     for (const query of ['zebracanary', 'kit'])
@@ -421,6 +450,28 @@ test('a role for one package shows only that package', async () => {
   const { hits } = await eve.search({ query: 'payroll', consistency: 'linearizable' })
   expect(hits.map((hit) => hit.id.name)).toEqual(['Tax_Table'])
   await expect(eve.get(id)).rejects.toMatchObject({ reason: 'PACKAGE_NOT_FOUND' })
+})
+
+test('a role for one repository shows only that repository, and its blobs cannot be mounted from another', async () => {
+  const [own, other] = [toRepository('payroll/tax_table'), toRepository(REPOSITORY)]
+  const image = imageOf(['taxes'])
+  await pushImage(mia, member, 'payroll/tax_table', image, '1')
+  await change(changes.grant('eve', 'publisher', 'payroll/oci:tax_table'))
+  const eve = signerOf('eve')
+  const { images } = clientOf(eve)
+  const { entries } = await images.listRepositories({ consistency: 'linearizable' })
+  expect(entries.map(({ ref }) => ref)).toEqual([own])
+  await pushImage(clientOf(eve), eve, 'payroll/tax_table', imageOf(['taxes', 'more']), '2')
+  expect(String(await collect(images.download(own, image.blobs[1]?.sha256 as Digest)))).toBe('taxes')
+  const digest = IMAGE.blobs[1]?.sha256 as Digest
+  for (const attempt of [
+    () => collect(images.download(other, digest)),
+    () => images.change(eve, { action: 'linkBlob', ref: own, digest, from: other }),
+    () => images.change(eve, { action: 'linkBlob', ref: own, digest }),
+  ])
+    await expect(attempt()).rejects.toMatchObject({
+      reason: expect.stringMatching(/^BLOB_(NOT_FOUND|MISSING)$/),
+    })
 })
 
 test('a role for a prefix finds and proves its packages, but not those of a restricted prefix inside', async () => {

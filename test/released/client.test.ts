@@ -11,6 +11,7 @@ import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import type * as library from '../../src/index.js'
 import { CLUSTER_VERSION } from '../../src/model/command.js'
 import { MarketplaceError } from '../../src/model/error.js'
+import { toRepository } from '../../src/model/image-name.js'
 import * as limits from '../../src/model/limit.js'
 import {
   formatPackageId,
@@ -20,7 +21,7 @@ import {
   toNamespace,
 } from '../../src/model/package-id.js'
 import { toTagName } from '../../src/model/tag-name.js'
-import type { WatchedKind } from '../../src/model/watched-change.js'
+import type { RepositoryChange, WatchedKind } from '../../src/model/watched-change.js'
 import { StateMachine } from '../../src/state/state-machine.js'
 import { StateView } from '../../src/state/state-view.js'
 import * as events from '../../src/trust/transparency/registry-event.js'
@@ -28,6 +29,7 @@ import { releaseOf } from '../chaos/builds.mjs'
 import { ProcessCluster } from '../chaos/process-cluster.mjs'
 import { type Ran, runCommand } from '../integration/command-line.js'
 import { compileCommand } from '../integration/compiled-command.js'
+import { imageOf, pushImage } from '../integration/image-fixture.js'
 import { collect, newSigner, packageFixture } from '../integration/package-fixture.js'
 import { eventually, TestCluster } from '../integration/test-cluster.js'
 import { addDistribution, sdistOf, wheelOf } from '../integration/wheel-fixture.js'
@@ -123,6 +125,10 @@ test('names that it would refuse never reach its listings, searches, Watch and L
   await present.deprecate(id, 'old', signer)
   await present.addOwner({ name: id.name }, newSigner().publicKey, signer)
   await collect(present.download({ sha256: (await present.get(id)).files?.[0]?.sha256 as never, id }))
+  for (const name of ['plain/names', 'names', 'plain/deep/names']) {
+    await pushImage(present, signer, name, imageOf(['names']), 'names')
+    await present.addOwner(toRepository(name), newSigner().publicKey, signer)
+  }
   const { index } = await register('plain/names@1.0.0')
   const listings = async (client: MarketplaceClient) => [
     await client.registry.listPackages(),
@@ -155,7 +161,8 @@ test('names that it would refuse never reach its listings, searches, Watch and L
     answers.push(event)
     if (event.type !== 'existing' || event.complete) break
   }
-  expect(JSON.stringify(answers)).not.toContain('pypi:')
+  expect(JSON.stringify(await watched(index, present))).toContain('manifestPushed')
+  expect(JSON.stringify(answers)).not.toMatch(/pypi:|oci:/)
 })
 
 test('a package that it can read has no dependency whose name it refuses', async () => {
@@ -173,8 +180,11 @@ test('a package that it can read has no dependency whose name it refuses', async
 test('Watch shows it every kind of change as one that it knows', async () => {
   const id = parsePackageId('kinds/all@1.0.0')
   const ref = parsePackageRef('kinds/all')
-  /** A new kind needs a row, with the released kind that stands for it. */
-  const changes: Record<WatchedKind, readonly [seen: string, change: () => Promise<{ index: number }>]> = {
+  /** A new kind needs a row, with the released kind that stands for it. It gets no change of an image. */
+  const changes: Record<
+    Exclude<WatchedKind, RepositoryChange['kind']>,
+    readonly [seen: string, change: () => Promise<{ index: number }>]
+  > = {
     published: ['published', () => publish(present, formatPackageId(id))],
     yanked: ['yanked', () => present.yank(id, 'why', signer)],
     unyanked: ['unyanked', () => present.unyank(id, signer)],
@@ -375,6 +385,10 @@ test('its command line claims a registry, makes it private, and manages it', asy
     ['access', 'backups', 'confirm', '--yes'],
     ['access', 'restrict', 'pypi:acme-*'],
     ['owner', 'list', 'pypi:NAMES'],
+    ['access', 'grant', 'ada', 'publisher', 'oci:plain/deep/names'],
+    ['access', 'grant', 'ada', 'owner', 'plain/oci:names'],
+    ['token', 'create', 'images', '--scope', 'oci:plain/names'],
+    ['owner', 'list', 'oci:plain/names'],
   ])
     await done(runCommand(args, place()))
   expect(await oldCommand('upstream', 'list')).toMatchObject({

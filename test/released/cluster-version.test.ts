@@ -7,6 +7,7 @@ import { toAccountName } from '../../src/access/account-name.js'
 import { bytesToHex } from '../../src/model/codec.js'
 import { CLUSTER_VERSION } from '../../src/model/command.js'
 import * as codec from '../../src/model/command-codec.js'
+import { toRepository } from '../../src/model/image-name.js'
 import { toNamespace } from '../../src/model/package-id.js'
 import type { Entry } from '../../src/raft/entry.js'
 import * as machines from '../../src/state/state-machine.js'
@@ -88,7 +89,7 @@ test('namespaces with . or _ are refused as the release refuses them, and accept
   expect(await written(machines, entries)).toEqual(await written(releasedMachines, entries))
 })
 
-test('a Python package and the event file.added are refused as the release refuses them', async () => {
+test('a Python package and the newer events are refused as the release refuses them', async () => {
   const log = new Log().configuration().command(raise(RELEASED_VERSION))
   log.command(
     access(changes.claim('anna'), 'anna'),
@@ -96,7 +97,7 @@ test('a Python package and the event file.added are refused as the release refus
   )
   log.command(packageChange(unpublish('pypi:demo@1.0'), 'anna'))
   const hook = { action: 'setWebhook', webhook: 'hook', url: 'https://example.com', scope: {} }
-  for (const event of ['file.added', 'other'])
+  for (const event of ['file.added', 'image.pushed', 'image.deleted', 'other'])
     log.command(access({ ...hook, events: [event], secretSha256: '00'.repeat(32) } as never, 'anna'))
   expect(await written(machines, log.entries)).toEqual(await written(releasedMachines, log.entries))
 })
@@ -114,6 +115,7 @@ test('prefixes and names with a format are refused in every scope as the release
     'pypi:acme',
     'pypi:acme-*/',
     '@pypi:acme',
+    ...['oci:web', 'oci:acme/web', 'acme/oci:web', 'acme/oci:tools/web', 'oci:acme/'],
   ] as never[]
   for (const namespace of texts)
     log.command({ type: 'setQuota', requestId: requestId(++request), namespace, quota: { versionsMax: 5 } })
@@ -164,6 +166,32 @@ test('Python upstreams, their rules and their patterns are refused as the releas
   expect(await refusals(CLUSTER_VERSION)).toHaveLength(2)
   const entries = logAt(RELEASED_VERSION)
   expect(await written(machines, entries)).toEqual(await written(releasedMachines, entries))
+})
+
+test('owners, tags and takedowns of a repository are refused as the release refuses them', async () => {
+  const log = new Log().configuration().command(raise(RELEASED_VERSION))
+  let request = 0
+  for (const ref of ['web', 'acme/tools/web'].map((each) => toRepository(each))) {
+    const [verifiedKey, owner] = [realKey('anna'), realKey('bob')]
+    log.command({
+      type: 'addOwner',
+      requestId: requestId(++request),
+      scope: ref,
+      owner,
+      verifiedKey,
+      signedAtMs: 0,
+      signature: new Uint8Array(64),
+    })
+    log.command(
+      packageChange({ action: 'removeTag', ref, tag: 'next' as never }, 'anna', { request: ++request }),
+    )
+  }
+  log.command(access(changes.claim('anna'), 'anna', { request: ++request }))
+  const target = { ...toRepository('acme/web'), version: '1.0.0' }
+  log.command(
+    access({ action: 'takedown', target, reason: 'secret' } as never, 'anna', { request: ++request }),
+  )
+  expect(await written(machines, log.entries)).toEqual(await written(releasedMachines, log.entries))
 })
 
 test('random logs, with their refusals, give the keys and values that the release writes', async () => {

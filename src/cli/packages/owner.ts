@@ -2,6 +2,7 @@ import { formatAccessScope } from '../../access/access-scope.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { bytesToHex } from '../../model/codec.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
+import { isImageName } from '../../model/image-name.js'
 import type { KeyId } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import type { OwnerScope } from '../../model/owner-scope.js'
@@ -156,7 +157,7 @@ async function change(
 /** Explains a scope that was not found. A single word means a package. A namespace can have packages and no owner, if roles published them. */
 function toldOfScope({ namespace, name }: OwnerScope, error: unknown): never {
   if (!hasReason(error, 'PACKAGE_NOT_FOUND')) throw error
-  if (name !== undefined && (namespace !== undefined || hasFiles({ name }))) throw error
+  if (name !== undefined && (namespace !== undefined || hasFiles({ name }) || isImageName(name))) throw error
   const told =
     name === undefined
       ? {

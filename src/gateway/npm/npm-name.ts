@@ -1,6 +1,6 @@
 import { MarketplaceError } from '../../model/error.js'
 import { prefixOf } from '../../model/name-prefix.js'
-import { type PackageRef, parsePackageRef } from '../../model/package-id.js'
+import { type PackageRef, parsePackageRef, refuseRepository } from '../../model/package-id.js'
 import { badRequest } from '../gateway-error.js'
 
 /** Reads `name` or `@scope/name`. @throws INVALID_NAME */
@@ -13,7 +13,9 @@ export function parseNpmName(text: string): PackageRef {
         : 'npm names are `name` and `@scope/name`',
     )
   try {
-    return parsePackageRef(text)
+    const ref = parsePackageRef(text)
+    refuseRepository(ref, 'name')
+    return ref
   } catch (error) {
     if (!(error instanceof MarketplaceError)) throw error
     throw badRequest(error.message, error.help, error.field)

@@ -104,7 +104,7 @@ export async function listReferrers(
 }
 
 /** @throws PACKAGE_NOT_FOUND */
-function findRepository(view: StateView, ref: RepositoryRef): Repository {
+export function findRepository(view: StateView, ref: RepositoryRef): Repository {
   const repository = view.images.in(ref).repository()
   if (repository === undefined || repository.manifests === 0) throw repositoryNotFound(ref)
   return repository

@@ -2,6 +2,7 @@ import type { OwnersAnswer, OwnersReceipt } from '../../interface/registry.js'
 import { assert } from '../../model/assert.js'
 import type { OwnerCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
+import { isRepository } from '../../model/image-name.js'
 import type { OwnerScope } from '../../model/owner-scope.js'
 import { isPrefixScope } from '../../model/prefix-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
@@ -14,6 +15,7 @@ import { Names } from '../access/names.js'
 import { changeRefusal } from '../access/signing-time.js'
 import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
+import { findRepository } from '../image/list-images.js'
 import { openView } from '../read-view.js'
 import { checkTime, requireRequestId } from './change.js'
 import { requirePackage } from './lookup.js'
@@ -81,7 +83,9 @@ export async function listOwners(
   const ownership =
     scope.name === undefined
       ? view.owners.ofNamespace(scope.namespace)
-      : (view.owners.of(requirePackage(view, scope).ref) ?? { keyIds: [], scope })
+      : (view.owners.of(
+          (isRepository(scope) ? findRepository(view, scope) : requirePackage(view, scope)).ref,
+        ) ?? { keyIds: [], scope })
   const names = new Names(view)
   const roleOwners = view.visibility.sees(scope) ? await names.roleOwnersOf(context, scope) : []
   if (ownership === undefined && roleOwners.every((each) => each.scope === '*')) throw nobody(scope)

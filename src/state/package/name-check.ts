@@ -1,4 +1,5 @@
 import { MarketplaceError } from '../../model/error.js'
+import { IMAGES_CLUSTER_VERSION, repositoryNamed } from '../../model/image-name.js'
 import { hasFiles, PREFIXED_NAMES_CLUSTER_VERSION, versionsOf } from '../../model/name-prefix.js'
 import type { OwnerScope } from '../../model/owner-scope.js'
 import {
@@ -28,7 +29,15 @@ export function checkPackageId(context: ApplyContext, id: PackageId): RefusedRes
 
 /** Refuses a scope whose names do not parse. */
 export function checkScopeNames(context: ApplyContext, scope: OwnerScope): RefusedResult | undefined {
-  return refusalOf(() => checkNames(context, scope, 'ref'))
+  return refusalOf(() => {
+    const { namespace, name = '' } = scope
+    const repository =
+      context.clusterVersion < IMAGES_CLUSTER_VERSION
+        ? undefined
+        : repositoryNamed(namespace, name, 'ref.name')
+    if (repository === undefined) checkNames(context, scope, 'ref')
+    else checkNormal(name, repository.name, 'ref.name')
+  })
 }
 
 function checkNames({ clusterVersion }: ApplyContext, { namespace, name }: OwnerScope, field: string): void {

@@ -1,6 +1,7 @@
 import { governs, holderOf } from '../../access/authority.js'
 import { assert, assertNever } from '../../model/assert.js'
 import type { OwnerCommand, VerifiedKey } from '../../model/command.js'
+import { isImageName, type RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
 import { formatOwnerScope, type OwnerScope } from '../../model/owner-scope.js'
@@ -14,6 +15,7 @@ import { type ApplyContext, accessFacts } from '../apply-context.js'
 import { writeAudit } from '../audit.js'
 import { appendChanges } from '../change-feed.js'
 import { type CommandResult, type RefusedResult, refusalOf, refused } from '../command-result.js'
+import { RepositoryRows } from '../image/image-rows.js'
 import type { StateReader } from '../stored-value.js'
 import { recordSignedChange } from '../transparency/record-event.js'
 import { checkAge } from './change.js'
@@ -115,6 +117,10 @@ function findOwners(
   if (scope.name === undefined) {
     const before = readOwners(writer, scope) ?? (access === undefined ? undefined : nobody)
     return before && { scope, before }
+  }
+  if (isImageName(scope.name)) {
+    const found = new RepositoryRows(writer, scope as RepositoryRef).repository()
+    return found && { scope, before: readOwnership(writer, scope) ?? nobody }
   }
   const record = readPackage(writer, scope)
   if (record === undefined) return undefined
