@@ -123,6 +123,9 @@ export const METHOD_ACCESS = {
   Publish: 'publish',
   Upload: 'publish',
   ChangeImage: 'publish',
+  AppendBlobUpload: 'publish',
+  GetBlobUpload: 'publish',
+  CancelBlobUpload: 'publish',
 
   AddPeer: 'administer',
   PromotePeer: 'administer',

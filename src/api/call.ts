@@ -187,7 +187,7 @@ async function admittedCaller(
   method: ApiMethod,
   call: IncomingCall,
 ): Promise<Principal> {
-  const isUpload = method === 'Publish' || method === 'Upload'
+  const isUpload = method === 'Publish' || method === 'Upload' || method === 'AppendBlobUpload'
   const credentials = new CallCredentials(call, clock.wallMs(), isUpload)
   let decidedIndex = callers.changedIndex
   const admitted = callers.admit(method, credentials)

@@ -1,3 +1,6 @@
+import { Metadata } from '@grpc/grpc-js'
+import type { UploadState } from '../model/blob-upload.js'
+import { MarketplaceError } from '../model/error.js'
 import type { ImageManifest, Repository } from '../model/image.js'
 import {
   formatDigest,
@@ -17,14 +20,21 @@ import {
   listRepositories,
   listTags,
 } from '../registry/image/list-images.js'
+import { appendUpload, cancelUpload, type SignedUpload, uploadStatus } from '../registry/image/upload-blob.js'
 import type { ImageServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/ImageService.js'
 import { type Received, required, type Sent, textOrAbsent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { readDemandFromMessage, requestIdFromMessage } from '../wire/request-options.js'
-import { type ApiContext, unary } from './call.js'
+import { type ApiContext, clientStream, unary } from './call.js'
+import type { StreamLimits } from './call-limit.js'
+import { openUpload } from './upload.js'
 
 /** Implements ggen.marketplace.v1.ImageService. */
-export function imageService(registry: RegistryContext, api: ApiContext): ImageServiceHandlers {
+export function imageService(
+  registry: RegistryContext,
+  api: ApiContext,
+  limits: StreamLimits,
+): ImageServiceHandlers {
   const { historyId } = registry.state
   return {
     ChangeImage: unary(api, 'ChangeImage', async (request, options) => {
@@ -33,8 +43,29 @@ export function imageService(registry: RegistryContext, api: ApiContext): ImageS
         requestId: requestIdFromMessage(request.requestId),
         manifest: request.manifest,
         dryRunBytes: request.dryRun ? toCount(request.sizeBytes, 'size_bytes') : undefined,
+        upload: request.upload ? uploadFromMessage(request.upload) : undefined,
       }
       return { ...(await changeImage(registry, change, options)), historyId }
+    }),
+    AppendBlobUpload: clientStream(
+      api,
+      'AppendBlobUpload',
+      async (call, options): Promise<Sent<'BlobUpload'>> => {
+        const { header, chunks } = await openUpload<Received<'BlobUploadRequest'>, object>(call, api.clock)
+        async function* source() {
+          // Like 100 Continue: the client can read its source only once, and waits for this.
+          call.sendMetadata(new Metadata())
+          if ((yield* chunks) === undefined) throw noTrailer()
+        }
+        const lengthBytes = toCount(header.lengthBytes, 'length_bytes') || undefined
+        return appendUpload(registry, { ...signedUpload(header), lengthBytes }, source(), options)
+      },
+      limits.uploads,
+    ),
+    GetBlobUpload: unary(api, 'GetBlobUpload', (request) => uploadStatus(registry, signedUpload(request))),
+    CancelBlobUpload: unary(api, 'CancelBlobUpload', async (request) => {
+      await cancelUpload(registry, signedUpload(request))
+      return {}
     }),
     GetManifest: unary(api, 'GetManifest', async (request, options) => {
       const { withContent, isPull } = request
@@ -94,6 +125,26 @@ export function imageService(registry: RegistryContext, api: ApiContext): ImageS
       return { ...page, historyId, manifests }
     }),
   }
+}
+
+function signedUpload({ statement, upload }: Received<'BlobUploadRequest'>): SignedUpload {
+  return {
+    statement: required(statement, 'statement'),
+    upload: uploadFromMessage(required(upload, 'upload')),
+  }
+}
+
+function uploadFromMessage({ id, place, sizeBytes }: Received<'BlobUpload'>): UploadState {
+  return { id, place, sizeBytes: toCount(sizeBytes, 'upload.size_bytes') }
+}
+
+function noTrailer(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'UPLOAD_INCOMPLETE',
+    field: 'trailer',
+    message: 'the stream ended without a trailer, so it may have been cut',
+    help: 'ask for the status of the upload, and send what follows, with a trailer',
+  })
 }
 
 function listDemand<Key>(

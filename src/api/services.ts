@@ -45,7 +45,7 @@ export function addServices(
     [serving('ggen.marketplace.v1.UpstreamService'), upstreamService(registry, api)],
     [serving('ggen.marketplace.v1.AdvisoryService'), advisoryService(registry, api)],
     [serving('ggen.marketplace.v1.PolicyService'), policyService(registry, api)],
-    [serving('ggen.marketplace.v1.ImageService'), imageService(registry, api)],
+    [serving('ggen.marketplace.v1.ImageService'), imageService(registry, api, limits)],
     [serving('ggen.marketplace.v1.TransparencyService'), transparencyService(registry, api)],
   ]
   for (const [definition, handlers] of services) server.addService(definition, handlers)

@@ -161,7 +161,10 @@ export async function openNodeCore(options: NodeCoreOptions, closers: Closers): 
   const isMirror = options.mirror !== undefined
   const unwanted = (digest: Digest) => repair.unwanted(digest)
   const context = makeRegistryContext(
-    { isMirror, state, blobs, garbage, unwanted, search, solver, stores, signForNpm, log, logger, metrics },
+    {
+      ...{ isMirror, state, blobs, garbage, unwanted, transport },
+      ...{ search, solver, stores, signForNpm, log, logger, metrics },
+    },
     closers,
   )
   return {

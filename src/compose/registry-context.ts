@@ -3,6 +3,8 @@ import { CopyFolders } from '../blob/copy-folders.js'
 import { GarbageCollector } from '../blob/garbage-collector.js'
 import type { KeptBlobStore } from '../blob/kept-blob-store.js'
 import { QuorumBlobStore, type QuorumBlobStoreOptions } from '../blob/quorum-blob-store.js'
+import { UploadRelay } from '../blob/upload-relay.js'
+import { UploadSessions } from '../blob/upload-sessions.js'
 import { votersBut } from '../blob/voter-sets.js'
 import { bytesToHex } from '../model/codec.js'
 import type { Digest } from '../model/content-hash.js'
@@ -28,6 +30,7 @@ import { TakedownSweeper, type TakedownSweeperParts } from '../registry/takedown
 import { VersionUses } from '../registry/upstream/version-uses.js'
 import { ChangeHub } from '../registry/watch/change-hub.js'
 import type { DependencySolver } from '../resolver/solver.js'
+import { noPeers } from '../rpc/no-peers.js'
 import type { PeerTransport } from '../rpc/peer-transport.js'
 import type { Closers } from '../runtime/closers.js'
 import type { FileSystem } from '../runtime/file-system.js'
@@ -67,6 +70,8 @@ export interface ContextParts
   readonly garbage: RegistryContext['garbage'] & { readonly collect: TakedownSweeperParts['remove'] }
   /** Called with each blob that was taken down, so that nothing goes on fetching it. */
   readonly unwanted?: (digest: Digest) => void
+  /** Absent if there are no other members. */
+  readonly transport?: PeerTransport
   readonly search: SearchIndex
   readonly solver: DependencySolver
   /** Folders that packages can be copied to, by name; default: none. */
@@ -148,9 +153,17 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   const plugins = closers.use('plugins', new PluginHost({ logger }))
   const pinnedPlugins = new PinnedPlugins({ state, blobs, plugins, logger })
   closers.add('list of plugins', async () => pinnedPlugins[Symbol.dispose]())
+  const self = state.nodeId
+  const blobUploads = new UploadRelay({
+    self,
+    own: closers.use('uploads', new UploadSessions({ self, blobs, clock })),
+    transport: sources.transport ?? noPeers,
+    peers: () => votersBut(state.voterSets(), self),
+  })
   return {
     state,
     blobs,
+    blobUploads,
     verifier: new NativeVerifier(loadNativeModule),
     search,
     searchFeed,

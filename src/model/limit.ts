@@ -37,6 +37,11 @@ export const LIMITS = {
   /** How long a repository keeps a blob that no manifest names, in log time. Apply uses it too. */
   unusedLinkMs: 24 * 60 * 60_000,
   manifestBytesMax: 4 * MIB,
+  /** Unfinished uploads of image blobs on one node, and those of one key. Beyond that, the one that has been idle longest ends. */
+  blobUploadsMax: 128,
+  blobUploadsPerKeyMax: 64,
+  /** Such an upload ends if no request adds to it for this long. */
+  blobUploadIdleMs: 10 * 60_000,
   /** Owners of one package or namespace. Apply uses this limit, so it may change only with a new cluster version. */
   ownersMax: 64,
   /**

@@ -4,6 +4,7 @@ import type { BlobInfo, BlobRange, BlobStore, OpenedBlob } from '../blob/blob-st
 import type { CopyFolders } from '../blob/copy-folders.js'
 import type { GarbageCollector } from '../blob/garbage-collector.js'
 import type { HeldBlob } from '../blob/replication.js'
+import type { BlobUploads } from '../blob/upload-sessions.js'
 import type { ClientProtocol } from '../model/client-protocol.js'
 import type { Digest } from '../model/content-hash.js'
 import type { NodeId } from '../model/node-id.js'
@@ -93,6 +94,8 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly takedowns: TakedownSweeper
   /** Uploads that no package refers to yet. */
   readonly uploads: WaitingUploads
+  /** Uploads of image blobs that take several calls. */
+  readonly blobUploads: BlobUploads
   /** The folders in this node's settings that blobs can be copied to. */
   readonly stores: Pick<CopyFolders, 'copy'>
   readonly downloads: DownloadTally

@@ -1,4 +1,5 @@
 import { FETCH_PROCEDURE, INFO_PROCEDURE } from '../blob/blob-message.js'
+import { UPLOAD_PROCEDURES } from '../blob/upload-relay.js'
 import type { NodeCore } from '../compose/node-core.js'
 import { reachableAddress } from '../config/advertised-address.js'
 import type { NodeId } from '../model/node-id.js'
@@ -15,8 +16,13 @@ import { nodeRandom } from '../runtime/node-random.js'
 import type { ServerFolder } from './folder.js'
 import type { StartupContext } from './startup.js'
 
-/** These hand out data. Anybody can claim to be of a later configuration, which is enough to connect. */
-const FOR_MEMBERS: ReadonlySet<string> = new Set([PULL, FETCH_PROCEDURE, INFO_PROCEDURE])
+/** These hand out data, or act for a key. Anybody can claim to be of a later configuration, which is enough to connect. */
+const FOR_MEMBERS: ReadonlySet<string> = new Set([
+  PULL,
+  FETCH_PROCEDURE,
+  INFO_PROCEDURE,
+  ...Object.values(UPLOAD_PROCEDURES),
+])
 
 /** What this node knows about others. */
 export interface KnownNodes {

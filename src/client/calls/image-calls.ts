@@ -1,6 +1,7 @@
 import type { Annotations } from '../../archive/oci/image-manifest.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
+import { UNKNOWN_DIGEST, type UploadState } from '../../model/blob-upload.js'
 import type { Digest } from '../../model/content-hash.js'
 import {
   EMPTY_DIGEST,
@@ -25,10 +26,13 @@ import { type Received, required, type Sent, textOrAbsent } from '../../wire/mes
 import { toBuffer } from '../../wire/metadata-message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { statementToMessage } from '../../wire/statement-message.js'
+import { SERVICES } from '../transport/endpoint.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
+import { appendUpload } from './append-call.js'
 import { downloadBlob } from './download-call.js'
 import { reflected } from './paging.js'
+import { RESENT_BYTES_PER_MS } from './publish-call.js'
 import { uploadOnce } from './upload-call.js'
 
 export interface ShownRepository extends Omit<Received<'ImageRepository'>, 'repository' | 'lastTag'> {
@@ -81,7 +85,7 @@ export class ImageCalls {
 
   /** Asks whether a key may push a blob of this size, and changes nothing. @throws NOT_ALLOWED, NOT_OWNER, QUOTA_EXCEEDED */
   async checkPush(signer: Signer, ref: RepositoryRef, sizeBytes = 0): Promise<void> {
-    await this.#send(signer, { action: 'linkBlob', ref, digest: EMPTY_DIGEST }, { dryRun: true, sizeBytes })
+    await this.#send(signer, { action: 'linkBlob', ref, digest: UNKNOWN_DIGEST }, { dryRun: true, sizeBytes })
   }
 
   /** Uploads a blob into a repository. Resolves once a majority has it. */
@@ -92,6 +96,51 @@ export class ImageCalls {
   ): Promise<ImageReceipt & { readonly digest: Digest }> {
     const digest = await this.#upload(content)
     return { digest, ...(await this.change(signer, { action: 'linkBlob', ref, digest })) }
+  }
+
+  /**
+   * Adds bytes to an upload that takes several calls. Begin with a random id, no place and no bytes. The source is read only once a node has
+   * checked right and quota.
+   * @param known what is known beforehand: the size of the source, and the digest of the blob if the source is its rest
+   * @throws as ImageService.AppendBlobUpload, and the error of the source
+   */
+  async appendUpload(
+    signer: Signer,
+    ref: RepositoryRef,
+    upload: UploadState,
+    source: AsyncIterable<Uint8Array>,
+    known: { readonly lengthBytes?: number | undefined; readonly digest?: Digest | undefined } = {},
+  ): Promise<UploadState> {
+    const { lengthBytes = 0, digest = UNKNOWN_DIGEST } = known
+    return this.#signed(signer, { action: 'linkBlob', ref, digest }, (caller, { statement }) =>
+      appendUpload(caller, { statement, upload, lengthBytes }, source),
+    )
+  }
+
+  /** Returns the newest state of an upload. @throws BLOB_NOT_FOUND */
+  getUpload(signer: Signer, ref: RepositoryRef, upload: UploadState): Promise<UploadState> {
+    return this.#signed(
+      signer,
+      { action: 'linkBlob', ref, digest: UNKNOWN_DIGEST },
+      (caller, { statement }) => caller.read('images', 'getBlobUpload', { statement, upload }),
+    )
+  }
+
+  /** @throws BLOB_NOT_FOUND */
+  async cancelUpload(signer: Signer, ref: RepositoryRef, upload: UploadState): Promise<void> {
+    await this.#signed(signer, { action: 'linkBlob', ref, digest: UNKNOWN_DIGEST }, (caller, { statement }) =>
+      caller.read('images', 'cancelBlobUpload', { statement, upload }),
+    )
+  }
+
+  /** Adds the blob of an upload to its repository. Resolves once a majority has it. @throws HASH_MISMATCH, and as {@link appendUpload} */
+  finishUpload(
+    signer: Signer,
+    ref: RepositoryRef,
+    upload: UploadState,
+    digest: Digest,
+  ): Promise<ImageReceipt> {
+    return this.#send(signer, { action: 'linkBlob', ref, digest }, { upload })
   }
 
   /** Adds a manifest whose blobs the repository has, and sets tags to it. */
@@ -219,7 +268,26 @@ export class ImageCalls {
     return (await uploadOnce(caller, source, { sizeBytes: content.length })).sha256
   }
 
-  async #send(signer: Signer, change: ImageChange, rest: Sent<'ChangeImageRequest'>): Promise<ImageReceipt> {
+  #send(signer: Signer, change: ImageChange, rest: Sent<'ChangeImageRequest'>): Promise<ImageReceipt> {
+    return this.#signed(signer, change, async (caller, signed) => {
+      const answer = await caller.unary<Received<'ChangeImageResponse'>>(
+        'write',
+        (endpoint, ...more) => endpoint.client(SERVICES.images).changeImage({ ...rest, ...signed }, ...more),
+        Number(rest.upload?.sizeBytes ?? 0) / RESENT_BYTES_PER_MS,
+      )
+      if (!rest.dryRun) caller.session.wrote(answer.historyId, answer.index)
+      return { changed: answer.changed, ...reflected(answer) }
+    })
+  }
+
+  async #signed<T>(
+    signer: Signer,
+    change: ImageChange,
+    call: (
+      caller: RpcClient,
+      signed: { statement: Sent<'SignedStatement'>; requestId: Buffer },
+    ) => Promise<T>,
+  ): Promise<T> {
     const caller = await this.cluster()
     this.#clusterId ??= (await this.access.whoAmI()).clusterId
     const requestId = newRequestId(caller.random)
@@ -230,18 +298,12 @@ export class ImageCalls {
       requestId,
       signedAtMs: Math.floor(caller.clock.wallMs()),
     })
-    const request = {
-      ...rest,
-      statement: statementToMessage(statement),
-      requestId: requestIdToMessage(requestId),
-    }
-    const answer = await caller.write('images', 'changeImage', request).catch((error: unknown) => {
+    const signed = { statement: statementToMessage(statement), requestId: requestIdToMessage(requestId) }
+    return call(caller, signed).catch((error: unknown) => {
       // A restored registry has another cluster id.
       this.#clusterId = undefined
       throw error
     })
-    if (!rest.dryRun) caller.session.wrote(answer.historyId, answer.index)
-    return { changed: answer.changed, ...reflected(answer) }
   }
 }
 

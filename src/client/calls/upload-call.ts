@@ -28,7 +28,7 @@ export interface UploadReceipt extends StoredContent, Reflected {
 /** So much of a source is kept in memory for another attempt. */
 export const REPLAY_BYTES_MAX = 1024 * 1024
 /** Longest wait for the node to accept the header. A proxy may hold its response headers back. */
-const CONTINUE_MS = 5_000
+export const CONTINUE_MS = 5_000
 
 /** Hashes a source that can be read only once, and repeats its start. */
 class ReplayedSource {

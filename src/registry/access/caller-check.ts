@@ -87,6 +87,9 @@ const FAILURES = { perSecond: 0.5, burst: 20 } as const
 /** Methods that everybody may call, but that answer more to those who are known. */
 const TELLING_APART: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['WhoAmI', 'Status'])
 
+/** Methods that take larger blobs from a publisher. */
+const UPLOADING: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['Upload', 'AppendBlobUpload'])
+
 /** Callers whose verdicts are cached. */
 const KNOWN_MAX = 10_000
 
@@ -140,7 +143,7 @@ export class CallerCheck {
     if (this.#hasBackupKey(method, credentials)) return this.#admitBackupKey(method, credentials)
     if (access === undefined || isOpenFor(need, access.mode)) {
       if (this.parts.isReplaying?.()) throw replaying()
-      return method === 'Upload' && access !== undefined ? this.#publisher(credentials) : undefined
+      return UPLOADING.has(method) && access !== undefined ? this.#publisher(credentials) : undefined
     }
     // Whoever claims the registry has no role yet, but knows the secret of a node.
     if (method === 'ChangeAccess' && isClaimable(access)) return undefined

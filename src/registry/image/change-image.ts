@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto'
-import { readSignedText } from '../../access/signed-change.js'
 import {
   checkManifestSize,
   MANIFEST_TYPES,
@@ -7,6 +6,7 @@ import {
   parseManifest,
 } from '../../archive/oci/image-manifest.js'
 import { assert } from '../../model/assert.js'
+import type { UploadState } from '../../model/blob-upload.js'
 import type { RequestId, SignedStatement } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -14,21 +14,15 @@ import type { ManifestFacts } from '../../model/image.js'
 import { EMPTY_DIGEST, formatDigest } from '../../model/image-name.js'
 import { once } from '../../runtime/streams.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
-import { refusalError, refusalOf } from '../../state/command-result.js'
-import type { ImageRequest } from '../../state/image/image-plan.js'
 import type { RepositoryRows } from '../../state/image/image-rows.js'
-import type { StateView } from '../../state/state-view.js'
-import { type ImageChange, readImageChange } from '../../trust/image-change.js'
-import { keyIdOf } from '../../trust/public-key.js'
-import { verifyStatement } from '../../trust/statement.js'
-import { checkStatementSize } from '../access/access.js'
+import type { ImageChange } from '../../trust/image-change.js'
 import { proposeFor } from '../access/caller-protocol.js'
-import { Names } from '../access/names.js'
 import { changeRefusal } from '../access/signing-time.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { requireRequestId } from '../package/change.js'
 import { ensureBlob } from '../publish/uploaded-blob.js'
 import { readWhole } from './manifest-bytes.js'
+import { checkChange, finishUpload, readSignedChange, type SignedRequest } from './upload-blob.js'
 
 /** A proposal is refused if the members changed and too few of the current ones hold the blob. One change of members has two steps. */
 const TRIES_MAX = 3
@@ -40,6 +34,8 @@ export interface SignedImageChange {
   readonly manifest: Uint8Array
   /** Only checks the change, as if its blob had this size. */
   readonly dryRunBytes?: number | undefined
+  /** The upload that `linkBlob` finishes. */
+  readonly upload?: UploadState | undefined
 }
 
 /**
@@ -48,27 +44,24 @@ export interface SignedImageChange {
  */
 export async function changeImage(
   context: RegistryContext,
-  { statement, manifest, dryRunBytes, ...given }: SignedImageChange,
+  { statement, manifest, dryRunBytes, upload, ...given }: SignedImageChange,
   options: CallOptions = {},
 ): Promise<{ readonly index: number; readonly changed: boolean }> {
   const { state } = context
   const requestId = requireRequestId(given.requestId)
-  checkStatementSize(statement)
   // The members verify it again. This only keeps what cannot be valid out of the log.
-  verifyStatement('change', statement, context.verifier)
-  const { change, signedAtMs } = readSignedText(statement.text, state.clusterId, readImageChange)
-  const signer = { keyId: keyIdOf(statement.publicKey), publicKey: statement.publicKey }
+  const { change, signer, signedAtMs } = readSignedChange(context, statement)
   if (dryRunBytes !== undefined) {
     await using view = await state.view({ deadlineMs: options.deadlineMs })
-    check(view, { change, signer, sizeBytes: dryRunBytes })
+    checkChange(view, { change, signer, sizeBytes: dryRunBytes })
     return { index: view.appliedIndex, changed: false }
   }
-  const { blob, facts } = await storeBlob(context, { change, signer }, manifest, options)
+  const { blob, facts } = upload
+    ? { blob: await finishUpload(context, { change, signer }, upload, options) }
+    : await storeBlob(context, { change, signer }, manifest, options)
   const command = { type: 'imageChange', requestId, statement, manifest: facts } as const
   for (let tries = 1; ; tries++) {
-    // Without holders, the blob is copied to a majority of the current members.
-    const copies =
-      blob && (await context.blobs.findCommonHolders([tries > 1 ? { ...blob, holders: [] } : blob]))
+    const copies = blob && (tries > 1 ? await context.blobs.ensure(blob.digest) : blob)
     const held = { holders: copies?.holders ?? [], leaseEndMs: copies?.leaseEndMs ?? 0 }
     const { result } = await proposeFor(
       state,
@@ -86,7 +79,7 @@ export async function changeImage(
 /** Makes sure that a majority holds the blob that a change brings. A manifest is checked before it is stored. */
 async function storeBlob(
   context: RegistryContext,
-  { change, signer }: Pick<ImageRequest, 'change' | 'signer'>,
+  { change, signer }: SignedRequest,
   given: Uint8Array,
   options: CallOptions,
 ): Promise<{ readonly blob?: ReplicatedBlob; readonly facts?: ManifestFacts }> {
@@ -104,17 +97,12 @@ async function storeBlob(
     // The blobs may have come through another node a moment ago.
     await using view = await context.state.view({ deadlineMs: options.deadlineMs })
     facts = factsOf(view.visibleTo(options.caller?.visibility).images.in(change.ref), change, bytes)
-    check(view, { change, signer, sizeBytes: bytes.length, manifest: facts })
+    checkChange(view, { change, signer, sizeBytes: bytes.length, manifest: facts })
   }
   return {
     facts,
     blob: before ?? (await context.blobs.write(once(bytes), { digest, sizeBytes: bytes.length })),
   }
-}
-
-function check(view: StateView, request: ImageRequest): void {
-  const refusal = refusalOf(() => view.images.plan(view.accessFacts(), request))
-  if (refusal !== undefined) throw refusalError(new Names(view).inRefusal(refusal))
 }
 
 /** @throws ARCHIVE_INVALID, LIMIT_EXCEEDED, SIZE_MISMATCH */

@@ -26,7 +26,7 @@ export async function upload(
   { caller }: CallOptions = {},
 ): Promise<Uploaded> {
   const { digest, sizeBytes } = header
-  if (sizeBytes !== undefined) checkSize(context, caller, sizeBytes)
+  if (sizeBytes !== undefined) checkUploadSize(context, caller, sizeBytes)
   await context.uploads.check(caller, sizeBytes ?? 0)
   using arriving = context.uploads.arrive(caller)
   let trailer: Declared = {}
@@ -36,7 +36,7 @@ export async function upload(
   }
   async function* counted(all: AsyncIterable<Uint8Array>) {
     for await (const chunk of all) {
-      checkSize(context, caller, arriving.bytes + chunk.length)
+      checkUploadSize(context, caller, arriving.bytes + chunk.length)
       await context.uploads.check(caller, chunk.length)
       arriving.bytes += chunk.length
       yield chunk
@@ -63,7 +63,11 @@ async function refuseTakenDown({ state }: RegistryContext, digest: Digest | unde
 }
 
 /** A call from within this process has no caller, and counts as a publisher's. @throws LIMIT_EXCEEDED */
-function checkSize({ state }: RegistryContext, caller: Principal | undefined, sizeBytes: number): void {
+export function checkUploadSize(
+  { state }: RegistryContext,
+  caller: Principal | undefined,
+  sizeBytes: number,
+): void {
   const refuse = (bytesMax: number, help: string) => {
     if (sizeBytes <= bytesMax) return
     throw new MarketplaceError({
@@ -75,7 +79,10 @@ function checkSize({ state }: RegistryContext, caller: Principal | undefined, si
     })
   }
   if (caller !== undefined && !caller.known?.publishes)
-    refuse(LIMITS.blobBytesMax, 'split it, or log in with a key that has the role publisher')
+    refuse(
+      LIMITS.blobBytesMax,
+      'a larger one needs a key with the role publisher: log in with one, or split it',
+    )
   if (state.applied.clusterVersion < LARGE_BLOBS_CLUSTER_VERSION)
     refuse(LIMITS.blobBytesMax, 'split it, or upgrade all members of the cluster')
   refuse(LIMITS.largeBlobBytesMax, 'split it into smaller blobs')

@@ -13,12 +13,16 @@ import type { AdvisedPackage as ggen_marketplace_v1_AdvisedPackage, AdvisedPacka
 import type { Advisory as ggen_marketplace_v1_Advisory, Advisory__Output as ggen_marketplace_v1_Advisory__Output } from './ggen/marketplace/v1/Advisory.js'
 import type { AdvisoryForm as ggen_marketplace_v1_AdvisoryForm, AdvisoryForm__Output as ggen_marketplace_v1_AdvisoryForm__Output } from './ggen/marketplace/v1/AdvisoryForm.js'
 import type { AdvisoryServiceClient as ggen_marketplace_v1_AdvisoryServiceClient, AdvisoryServiceDefinition as ggen_marketplace_v1_AdvisoryServiceDefinition } from './ggen/marketplace/v1/AdvisoryService.js'
+import type { AppendBlobUploadRequest as ggen_marketplace_v1_AppendBlobUploadRequest, AppendBlobUploadRequest__Output as ggen_marketplace_v1_AppendBlobUploadRequest__Output } from './ggen/marketplace/v1/AppendBlobUploadRequest.js'
+import type { AppendBlobUploadTrailer as ggen_marketplace_v1_AppendBlobUploadTrailer, AppendBlobUploadTrailer__Output as ggen_marketplace_v1_AppendBlobUploadTrailer__Output } from './ggen/marketplace/v1/AppendBlobUploadTrailer.js'
 import type { AutocorrectRequest as ggen_marketplace_v1_AutocorrectRequest, AutocorrectRequest__Output as ggen_marketplace_v1_AutocorrectRequest__Output } from './ggen/marketplace/v1/AutocorrectRequest.js'
 import type { AutocorrectResponse as ggen_marketplace_v1_AutocorrectResponse, AutocorrectResponse__Output as ggen_marketplace_v1_AutocorrectResponse__Output } from './ggen/marketplace/v1/AutocorrectResponse.js'
 import type { BackupHeader as ggen_marketplace_v1_BackupHeader, BackupHeader__Output as ggen_marketplace_v1_BackupHeader__Output } from './ggen/marketplace/v1/BackupHeader.js'
 import type { BackupRequest as ggen_marketplace_v1_BackupRequest, BackupRequest__Output as ggen_marketplace_v1_BackupRequest__Output } from './ggen/marketplace/v1/BackupRequest.js'
 import type { BackupResponse as ggen_marketplace_v1_BackupResponse, BackupResponse__Output as ggen_marketplace_v1_BackupResponse__Output } from './ggen/marketplace/v1/BackupResponse.js'
 import type { Blob as ggen_marketplace_v1_Blob, Blob__Output as ggen_marketplace_v1_Blob__Output } from './ggen/marketplace/v1/Blob.js'
+import type { BlobUpload as ggen_marketplace_v1_BlobUpload, BlobUpload__Output as ggen_marketplace_v1_BlobUpload__Output } from './ggen/marketplace/v1/BlobUpload.js'
+import type { BlobUploadRequest as ggen_marketplace_v1_BlobUploadRequest, BlobUploadRequest__Output as ggen_marketplace_v1_BlobUploadRequest__Output } from './ggen/marketplace/v1/BlobUploadRequest.js'
 import type { CacheLimitUsage as ggen_marketplace_v1_CacheLimitUsage, CacheLimitUsage__Output as ggen_marketplace_v1_CacheLimitUsage__Output } from './ggen/marketplace/v1/CacheLimitUsage.js'
 import type { CachedAmount as ggen_marketplace_v1_CachedAmount, CachedAmount__Output as ggen_marketplace_v1_CachedAmount__Output } from './ggen/marketplace/v1/CachedAmount.js'
 import type { CachedPackage as ggen_marketplace_v1_CachedPackage, CachedPackage__Output as ggen_marketplace_v1_CachedPackage__Output } from './ggen/marketplace/v1/CachedPackage.js'
@@ -28,6 +32,7 @@ import type { CallFailure as ggen_marketplace_v1_CallFailure, CallFailure__Outpu
 import type { CallServiceClient as ggen_marketplace_v1_CallServiceClient, CallServiceDefinition as ggen_marketplace_v1_CallServiceDefinition } from './ggen/marketplace/v1/CallService.js'
 import type { CallsRequest as ggen_marketplace_v1_CallsRequest, CallsRequest__Output as ggen_marketplace_v1_CallsRequest__Output } from './ggen/marketplace/v1/CallsRequest.js'
 import type { CallsResponse as ggen_marketplace_v1_CallsResponse, CallsResponse__Output as ggen_marketplace_v1_CallsResponse__Output } from './ggen/marketplace/v1/CallsResponse.js'
+import type { CancelBlobUploadResponse as ggen_marketplace_v1_CancelBlobUploadResponse, CancelBlobUploadResponse__Output as ggen_marketplace_v1_CancelBlobUploadResponse__Output } from './ggen/marketplace/v1/CancelBlobUploadResponse.js'
 import type { CargoDependency as ggen_marketplace_v1_CargoDependency, CargoDependency__Output as ggen_marketplace_v1_CargoDependency__Output } from './ggen/marketplace/v1/CargoDependency.js'
 import type { CargoFeature as ggen_marketplace_v1_CargoFeature, CargoFeature__Output as ggen_marketplace_v1_CargoFeature__Output } from './ggen/marketplace/v1/CargoFeature.js'
 import type { CargoManifest as ggen_marketplace_v1_CargoManifest, CargoManifest__Output as ggen_marketplace_v1_CargoManifest__Output } from './ggen/marketplace/v1/CargoManifest.js'
@@ -450,12 +455,16 @@ export interface Messages {
   'ggen.marketplace.v1.AdvisedPackage': { input: ggen_marketplace_v1_AdvisedPackage; output: ggen_marketplace_v1_AdvisedPackage__Output }
   'ggen.marketplace.v1.Advisory': { input: ggen_marketplace_v1_Advisory; output: ggen_marketplace_v1_Advisory__Output }
   'ggen.marketplace.v1.AdvisoryForm': { input: ggen_marketplace_v1_AdvisoryForm; output: ggen_marketplace_v1_AdvisoryForm__Output }
+  'ggen.marketplace.v1.AppendBlobUploadRequest': { input: ggen_marketplace_v1_AppendBlobUploadRequest; output: ggen_marketplace_v1_AppendBlobUploadRequest__Output }
+  'ggen.marketplace.v1.AppendBlobUploadTrailer': { input: ggen_marketplace_v1_AppendBlobUploadTrailer; output: ggen_marketplace_v1_AppendBlobUploadTrailer__Output }
   'ggen.marketplace.v1.AutocorrectRequest': { input: ggen_marketplace_v1_AutocorrectRequest; output: ggen_marketplace_v1_AutocorrectRequest__Output }
   'ggen.marketplace.v1.AutocorrectResponse': { input: ggen_marketplace_v1_AutocorrectResponse; output: ggen_marketplace_v1_AutocorrectResponse__Output }
   'ggen.marketplace.v1.BackupHeader': { input: ggen_marketplace_v1_BackupHeader; output: ggen_marketplace_v1_BackupHeader__Output }
   'ggen.marketplace.v1.BackupRequest': { input: ggen_marketplace_v1_BackupRequest; output: ggen_marketplace_v1_BackupRequest__Output }
   'ggen.marketplace.v1.BackupResponse': { input: ggen_marketplace_v1_BackupResponse; output: ggen_marketplace_v1_BackupResponse__Output }
   'ggen.marketplace.v1.Blob': { input: ggen_marketplace_v1_Blob; output: ggen_marketplace_v1_Blob__Output }
+  'ggen.marketplace.v1.BlobUpload': { input: ggen_marketplace_v1_BlobUpload; output: ggen_marketplace_v1_BlobUpload__Output }
+  'ggen.marketplace.v1.BlobUploadRequest': { input: ggen_marketplace_v1_BlobUploadRequest; output: ggen_marketplace_v1_BlobUploadRequest__Output }
   'ggen.marketplace.v1.CacheLimitUsage': { input: ggen_marketplace_v1_CacheLimitUsage; output: ggen_marketplace_v1_CacheLimitUsage__Output }
   'ggen.marketplace.v1.CachedAmount': { input: ggen_marketplace_v1_CachedAmount; output: ggen_marketplace_v1_CachedAmount__Output }
   'ggen.marketplace.v1.CachedPackage': { input: ggen_marketplace_v1_CachedPackage; output: ggen_marketplace_v1_CachedPackage__Output }
@@ -464,6 +473,7 @@ export interface Messages {
   'ggen.marketplace.v1.CallFailure': { input: ggen_marketplace_v1_CallFailure; output: ggen_marketplace_v1_CallFailure__Output }
   'ggen.marketplace.v1.CallsRequest': { input: ggen_marketplace_v1_CallsRequest; output: ggen_marketplace_v1_CallsRequest__Output }
   'ggen.marketplace.v1.CallsResponse': { input: ggen_marketplace_v1_CallsResponse; output: ggen_marketplace_v1_CallsResponse__Output }
+  'ggen.marketplace.v1.CancelBlobUploadResponse': { input: ggen_marketplace_v1_CancelBlobUploadResponse; output: ggen_marketplace_v1_CancelBlobUploadResponse__Output }
   'ggen.marketplace.v1.CargoDependency': { input: ggen_marketplace_v1_CargoDependency; output: ggen_marketplace_v1_CargoDependency__Output }
   'ggen.marketplace.v1.CargoFeature': { input: ggen_marketplace_v1_CargoFeature; output: ggen_marketplace_v1_CargoFeature__Output }
   'ggen.marketplace.v1.CargoManifest': { input: ggen_marketplace_v1_CargoManifest; output: ggen_marketplace_v1_CargoManifest__Output }

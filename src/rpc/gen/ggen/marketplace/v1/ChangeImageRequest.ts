@@ -1,6 +1,7 @@
 // Generated from proto/ggen/marketplace/v1/image_service.proto by `npm run proto`; do not edit.
 
 import type { SignedStatement as _ggen_marketplace_v1_SignedStatement, SignedStatement__Output as _ggen_marketplace_v1_SignedStatement__Output } from '../../../ggen/marketplace/v1/SignedStatement.js';
+import type { BlobUpload as _ggen_marketplace_v1_BlobUpload, BlobUpload__Output as _ggen_marketplace_v1_BlobUpload__Output } from '../../../ggen/marketplace/v1/BlobUpload.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ChangeImageRequest {
@@ -8,6 +9,7 @@ export interface ChangeImageRequest {
   'manifest'?: (Buffer | Uint8Array | string);
   'dryRun'?: (boolean);
   'sizeBytes'?: (number | string | Long);
+  'upload'?: (_ggen_marketplace_v1_BlobUpload | null);
   'requestId'?: (Buffer | Uint8Array | string);
 }
 
@@ -16,5 +18,6 @@ export interface ChangeImageRequest__Output {
   'manifest': (Buffer);
   'dryRun': (boolean);
   'sizeBytes': (number);
+  'upload': (_ggen_marketplace_v1_BlobUpload__Output | null);
   'requestId': (Buffer);
 }

@@ -2,6 +2,10 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { AppendBlobUploadRequest as _ggen_marketplace_v1_AppendBlobUploadRequest, AppendBlobUploadRequest__Output as _ggen_marketplace_v1_AppendBlobUploadRequest__Output } from '../../../ggen/marketplace/v1/AppendBlobUploadRequest.js';
+import type { BlobUpload as _ggen_marketplace_v1_BlobUpload, BlobUpload__Output as _ggen_marketplace_v1_BlobUpload__Output } from '../../../ggen/marketplace/v1/BlobUpload.js';
+import type { BlobUploadRequest as _ggen_marketplace_v1_BlobUploadRequest, BlobUploadRequest__Output as _ggen_marketplace_v1_BlobUploadRequest__Output } from '../../../ggen/marketplace/v1/BlobUploadRequest.js';
+import type { CancelBlobUploadResponse as _ggen_marketplace_v1_CancelBlobUploadResponse, CancelBlobUploadResponse__Output as _ggen_marketplace_v1_CancelBlobUploadResponse__Output } from '../../../ggen/marketplace/v1/CancelBlobUploadResponse.js';
 import type { ChangeImageRequest as _ggen_marketplace_v1_ChangeImageRequest, ChangeImageRequest__Output as _ggen_marketplace_v1_ChangeImageRequest__Output } from '../../../ggen/marketplace/v1/ChangeImageRequest.js';
 import type { ChangeImageResponse as _ggen_marketplace_v1_ChangeImageResponse, ChangeImageResponse__Output as _ggen_marketplace_v1_ChangeImageResponse__Output } from '../../../ggen/marketplace/v1/ChangeImageResponse.js';
 import type { GetImageBlobRequest as _ggen_marketplace_v1_GetImageBlobRequest, GetImageBlobRequest__Output as _ggen_marketplace_v1_GetImageBlobRequest__Output } from '../../../ggen/marketplace/v1/GetImageBlobRequest.js';
@@ -18,6 +22,24 @@ import type { ListRepositoriesRequest as _ggen_marketplace_v1_ListRepositoriesRe
 import type { ListRepositoriesResponse as _ggen_marketplace_v1_ListRepositoriesResponse, ListRepositoriesResponse__Output as _ggen_marketplace_v1_ListRepositoriesResponse__Output } from '../../../ggen/marketplace/v1/ListRepositoriesResponse.js';
 
 export interface ImageServiceClient extends grpc.Client {
+  AppendBlobUpload(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientWritableStream<_ggen_marketplace_v1_AppendBlobUploadRequest>;
+  AppendBlobUpload(metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientWritableStream<_ggen_marketplace_v1_AppendBlobUploadRequest>;
+  AppendBlobUpload(options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientWritableStream<_ggen_marketplace_v1_AppendBlobUploadRequest>;
+  AppendBlobUpload(callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientWritableStream<_ggen_marketplace_v1_AppendBlobUploadRequest>;
+  appendBlobUpload(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientWritableStream<_ggen_marketplace_v1_AppendBlobUploadRequest>;
+  appendBlobUpload(metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientWritableStream<_ggen_marketplace_v1_AppendBlobUploadRequest>;
+  appendBlobUpload(options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientWritableStream<_ggen_marketplace_v1_AppendBlobUploadRequest>;
+  appendBlobUpload(callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientWritableStream<_ggen_marketplace_v1_AppendBlobUploadRequest>;
+  
+  CancelBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_CancelBlobUploadResponse__Output>): grpc.ClientUnaryCall;
+  CancelBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_CancelBlobUploadResponse__Output>): grpc.ClientUnaryCall;
+  CancelBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_CancelBlobUploadResponse__Output>): grpc.ClientUnaryCall;
+  CancelBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_CancelBlobUploadResponse__Output>): grpc.ClientUnaryCall;
+  cancelBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_CancelBlobUploadResponse__Output>): grpc.ClientUnaryCall;
+  cancelBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_CancelBlobUploadResponse__Output>): grpc.ClientUnaryCall;
+  cancelBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_CancelBlobUploadResponse__Output>): grpc.ClientUnaryCall;
+  cancelBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_CancelBlobUploadResponse__Output>): grpc.ClientUnaryCall;
+  
   ChangeImage(argument: _ggen_marketplace_v1_ChangeImageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ChangeImageResponse__Output>): grpc.ClientUnaryCall;
   ChangeImage(argument: _ggen_marketplace_v1_ChangeImageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ChangeImageResponse__Output>): grpc.ClientUnaryCall;
   ChangeImage(argument: _ggen_marketplace_v1_ChangeImageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ChangeImageResponse__Output>): grpc.ClientUnaryCall;
@@ -26,6 +48,15 @@ export interface ImageServiceClient extends grpc.Client {
   changeImage(argument: _ggen_marketplace_v1_ChangeImageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ChangeImageResponse__Output>): grpc.ClientUnaryCall;
   changeImage(argument: _ggen_marketplace_v1_ChangeImageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ChangeImageResponse__Output>): grpc.ClientUnaryCall;
   changeImage(argument: _ggen_marketplace_v1_ChangeImageRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ChangeImageResponse__Output>): grpc.ClientUnaryCall;
+  
+  GetBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientUnaryCall;
+  GetBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientUnaryCall;
+  GetBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientUnaryCall;
+  GetBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientUnaryCall;
+  getBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientUnaryCall;
+  getBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientUnaryCall;
+  getBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientUnaryCall;
+  getBlobUpload(argument: _ggen_marketplace_v1_BlobUploadRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientUnaryCall;
   
   GetImageBlob(argument: _ggen_marketplace_v1_GetImageBlobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetImageBlobResponse__Output>): grpc.ClientUnaryCall;
   GetImageBlob(argument: _ggen_marketplace_v1_GetImageBlobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetImageBlobResponse__Output>): grpc.ClientUnaryCall;
@@ -84,7 +115,13 @@ export interface ImageServiceClient extends grpc.Client {
 }
 
 export interface ImageServiceHandlers extends grpc.UntypedServiceImplementation {
+  AppendBlobUpload: grpc.handleClientStreamingCall<_ggen_marketplace_v1_AppendBlobUploadRequest__Output, _ggen_marketplace_v1_BlobUpload>;
+  
+  CancelBlobUpload: grpc.handleUnaryCall<_ggen_marketplace_v1_BlobUploadRequest__Output, _ggen_marketplace_v1_CancelBlobUploadResponse>;
+  
   ChangeImage: grpc.handleUnaryCall<_ggen_marketplace_v1_ChangeImageRequest__Output, _ggen_marketplace_v1_ChangeImageResponse>;
+  
+  GetBlobUpload: grpc.handleUnaryCall<_ggen_marketplace_v1_BlobUploadRequest__Output, _ggen_marketplace_v1_BlobUpload>;
   
   GetImageBlob: grpc.handleUnaryCall<_ggen_marketplace_v1_GetImageBlobRequest__Output, _ggen_marketplace_v1_GetImageBlobResponse>;
   
@@ -101,7 +138,10 @@ export interface ImageServiceHandlers extends grpc.UntypedServiceImplementation 
 }
 
 export interface ImageServiceDefinition extends grpc.ServiceDefinition {
+  AppendBlobUpload: MethodDefinition<_ggen_marketplace_v1_AppendBlobUploadRequest, _ggen_marketplace_v1_BlobUpload, _ggen_marketplace_v1_AppendBlobUploadRequest__Output, _ggen_marketplace_v1_BlobUpload__Output>
+  CancelBlobUpload: MethodDefinition<_ggen_marketplace_v1_BlobUploadRequest, _ggen_marketplace_v1_CancelBlobUploadResponse, _ggen_marketplace_v1_BlobUploadRequest__Output, _ggen_marketplace_v1_CancelBlobUploadResponse__Output>
   ChangeImage: MethodDefinition<_ggen_marketplace_v1_ChangeImageRequest, _ggen_marketplace_v1_ChangeImageResponse, _ggen_marketplace_v1_ChangeImageRequest__Output, _ggen_marketplace_v1_ChangeImageResponse__Output>
+  GetBlobUpload: MethodDefinition<_ggen_marketplace_v1_BlobUploadRequest, _ggen_marketplace_v1_BlobUpload, _ggen_marketplace_v1_BlobUploadRequest__Output, _ggen_marketplace_v1_BlobUpload__Output>
   GetImageBlob: MethodDefinition<_ggen_marketplace_v1_GetImageBlobRequest, _ggen_marketplace_v1_GetImageBlobResponse, _ggen_marketplace_v1_GetImageBlobRequest__Output, _ggen_marketplace_v1_GetImageBlobResponse__Output>
   GetManifest: MethodDefinition<_ggen_marketplace_v1_GetManifestRequest, _ggen_marketplace_v1_GetManifestResponse, _ggen_marketplace_v1_GetManifestRequest__Output, _ggen_marketplace_v1_GetManifestResponse__Output>
   ListImageTags: MethodDefinition<_ggen_marketplace_v1_ListImageTagsRequest, _ggen_marketplace_v1_ListImageTagsResponse, _ggen_marketplace_v1_ListImageTagsRequest__Output, _ggen_marketplace_v1_ListImageTagsResponse__Output>

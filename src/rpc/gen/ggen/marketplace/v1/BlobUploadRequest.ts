@@ -1,0 +1,17 @@
+// Generated from proto/ggen/marketplace/v1/image_service.proto by `npm run proto`; do not edit.
+
+import type { SignedStatement as _ggen_marketplace_v1_SignedStatement, SignedStatement__Output as _ggen_marketplace_v1_SignedStatement__Output } from '../../../ggen/marketplace/v1/SignedStatement.js';
+import type { BlobUpload as _ggen_marketplace_v1_BlobUpload, BlobUpload__Output as _ggen_marketplace_v1_BlobUpload__Output } from '../../../ggen/marketplace/v1/BlobUpload.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface BlobUploadRequest {
+  'statement'?: (_ggen_marketplace_v1_SignedStatement | null);
+  'upload'?: (_ggen_marketplace_v1_BlobUpload | null);
+  'lengthBytes'?: (number | string | Long);
+}
+
+export interface BlobUploadRequest__Output {
+  'statement': (_ggen_marketplace_v1_SignedStatement__Output | null);
+  'upload': (_ggen_marketplace_v1_BlobUpload__Output | null);
+  'lengthBytes': (number);
+}
