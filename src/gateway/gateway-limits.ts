@@ -24,6 +24,9 @@ export const GATEWAY_LIMITS = {
   uploadStartBytes: 128 * KIB,
   /** What such an upload counts as in a memory budget. So one account gets 24 of the 32 uploads that a node runs at once. */
   uploadCostBytes: 10 * MIB,
+  /** Requests with bytes of an image blob that one account sends at once. More wait. Each counts as so much in a memory budget. */
+  blobUploadsPerAccountMax: 20,
+  blobUploadCostBytes: 4 * MIB,
   /** An archive up to this size is also written to a temporary file, so that it can be sent to another node. */
   spoolBytesMax: 128 * MIB,
   /** npm's JSON without the archive. `npm deprecate` sends all versions of a package. */

@@ -51,7 +51,7 @@ let requests = 0
 
 /** Sends a request that would give something away, and changes nothing. */
 async function ask({ key, method, route, rule }: Row, token: string | undefined, as = method) {
-  const takesStream = /\/(Publish|Upload|RegisterMany|Restore)$/.test(route)
+  const takesStream = /\/(Publish|Upload|AppendBlobUpload|RegisterMany|Restore)$/.test(route)
   const isStream =
     takesStream || /\/(Watch|GetPackage|Download|Backup|Verify|VerifyIntegrity|Rebuild)$/.test(route)
   const query = '{ search(q: "web") { total } }'
