@@ -194,6 +194,15 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
     ]
     return JSON.stringify(answers).replaceAll('zebraimage', 'NAME')
   },
+  AppendBlobUpload: async ({ images }, signer) => {
+    const upload = { id: 'a'.repeat(16), place: '', sizeBytes: 0 }
+    const answer = await outcome(
+      images.appendUpload(signer, toRepository(REPOSITORY), upload, once(IMAGE.bytes)),
+    )
+    return JSON.stringify(answer).replaceAll('zebraimage', 'NAME')
+  },
+  GetBlobUpload: 'knows only the uploads of the key that signs, and reads no state',
+  CancelBlobUpload: 'knows only the uploads of the key that signs, and reads no state',
   ChangeAccess: (client, signer) =>
     client.access.change(signer, changes.grant('rob', 'reader', 'payroll/zebracanary')),
   ChangePackage: (client, signer) => client.changePackage({ action: 'unpublish', id }, signer),
