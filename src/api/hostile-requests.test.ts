@@ -97,6 +97,10 @@ const kinds: Record<string, (client: Client, fail: (error: ServiceError | null) 
       .makeServerStreamRequest('/ggen.marketplace.v1.RegistryService/Watch', asIs, asIs, CUT)
       .on('error', fail)
       .resume(),
+  'ImageService/AppendBlobUpload': (client, fail) =>
+    client
+      .makeClientStreamRequest('/ggen.marketplace.v1.ImageService/AppendBlobUpload', asIs, asIs, fail)
+      .end(CUT),
   'PackageStoreService/Upload': (client, fail) =>
     client
       .makeClientStreamRequest('/ggen.marketplace.v1.PackageStoreService/Upload', asIs, asIs, fail)
