@@ -1,6 +1,5 @@
 import { MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
-import type { Tool } from './tool-files.js'
 
 /** How long to ask the cluster which crates it has. */
 const UPSTREAMS_MS = 5_000
@@ -8,7 +7,7 @@ const UPSTREAMS_MS = 5_000
 /** Whether the crates of crates.io come through the configured cluster. Without an answer, cargo goes on to ask crates.io. */
 export async function replacesCratesIo(
   context: CommandContext,
-  tool: Tool,
+  tool: string,
   flag?: boolean,
 ): Promise<boolean> {
   if (tool !== 'cargo') return false

@@ -14,7 +14,7 @@ const URL_OF_GATEWAY_COMMAND = 'http://localhost:7700'
 const LOOK_MS = 500
 
 /** Returns the address for a `setup` without one: the configured URL, else the gateway on this machine. @throws INVALID_ARGUMENT */
-export async function defaultUrl(context: CommandContext, tool: Tool): Promise<string> {
+export async function defaultUrl(context: CommandContext, tool: string): Promise<string> {
   const endpoints = context.hasCluster ? context.endpoints() : []
   const url = endpoints.find(isUrl)
   if (url === undefined) return endpoints.some(isLoopback) ? localUrl(context) : URL_DEFAULT

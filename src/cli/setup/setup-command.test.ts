@@ -332,3 +332,111 @@ describe('setup for Python', () => {
     )
   })
 })
+
+describe('setup for images', () => {
+  const AUTH = { auth: btoa(`__token__:${TOKEN}`) }
+  const CONFIG = 'home/.docker/config.json'
+  const json = async (path: string) => JSON.parse(await read(path))
+  const at = (tool: string, env = {}) => setup([tool, 'https://r.example/v2/', '--token', TOKEN], { env })
+  async function write(path: string, text: string, mode = 0o644) {
+    await mkdir(join(folder, path, '..'), { recursive: true })
+    await writeFile(join(folder, path), text, { mode })
+  }
+  /** A credential helper that keeps one login in a file beside itself. */
+  async function withHelper(script = 'case $1 in store) cat >"$0.kept" ;; get) cat "$0.kept" ;; esac') {
+    await write('bin/docker-credential-safe', `#!/bin/sh\n${script}`, 0o755)
+    return { PATH: `${join(folder, 'bin')}:/usr/bin:/bin` }
+  }
+
+  it.each([
+    ['docker', {}, CONFIG],
+    ['docker', { DOCKER_CONFIG: 'd' }, 'd/config.json'],
+    ['podman', {}, 'home/.config/containers/auth.json'],
+    ['podman', { DOCKER_CONFIG: 'd' }, 'd/config.json'],
+    ['podman', { REGISTRY_AUTH_FILE: 'a.json', DOCKER_CONFIG: 'd' }, 'a.json'],
+    ['helm', { XDG_CONFIG_HOME: 'x' }, 'x/helm/registry/config.json'],
+    ['helm', { HELM_CONFIG_HOME: 'h' }, 'h/registry/config.json'],
+    ['helm', { HELM_REGISTRY_CONFIG: 'a.json', HELM_CONFIG_HOME: 'h' }, 'a.json'],
+  ])(
+    'logs %s with %j in at %s, with mode 600, and changes nothing the second time',
+    async (tool, env, path) => {
+      expect(await at(tool, env)).toMatchObject({ code: EXIT.ok, err: '' })
+      expect([await json(path), await modeOf(path)]).toEqual([{ auths: { 'r.example': AUTH } }, 0o600])
+      expect((await at(tool, env)).out).toContain(`unchanged ${join(folder, path)}`)
+    },
+  )
+
+  it('keeps the other logins and settings, and replaces the whole login of this registry', async () => {
+    const other = { 'b.example': { auth: 'eDp5' } }
+    const file = (own: object) =>
+      `${JSON.stringify({ psFormat: 'x', auths: { 'r.example': own, ...other }, credHelpers: { c: 'd' } }, undefined, 2)}\n`
+    await write(CONFIG, file({ identitytoken: 'old' }))
+    await at('docker')
+    expect(await read(CONFIG)).toBe(file(AUTH))
+  })
+
+  it.each(['{"auths": ', '[]', '{"auths": []}'])('leaves the file %s alone', async (text) => {
+    await write(CONFIG, text)
+    expect((await at('docker')).err).toContain('cannot be changed safely')
+    expect(await read(CONFIG)).toBe(text)
+  })
+
+  it.each([
+    ['docker', { credsStore: 'safe' }, true],
+    ['docker', { credsStore: 'missing', credHelpers: { 'r.example': 'safe' } }, true],
+    ['docker', { credsStore: 'safe', credHelpers: { 'r.example': '' } }, false],
+    ['podman', { credHelpers: { 'r.example': 'safe' } }, true],
+    ['podman', { credsStore: 'safe' }, false],
+  ])('gives the token of %s with %j to the credential helper: %s', async (tool, settings, isForHelper) => {
+    const env = { ...(await withHelper()), DOCKER_CONFIG: 'home/.docker' }
+    await write(CONFIG, JSON.stringify(settings))
+    await at(tool, env)
+    expect(await json(CONFIG)).toEqual({ ...settings, auths: { 'r.example': isForHelper ? {} : AUTH } })
+    expect(await json('bin/docker-credential-safe.kept').catch(() => undefined)).toEqual(
+      isForHelper ? { ServerURL: 'r.example', Username: '__token__', Secret: TOKEN } : undefined,
+    )
+    expect((await at(tool, env)).out).toContain('unchanged')
+  })
+
+  it('never falls back on the file if the credential helper fails or is missing', async () => {
+    await write(CONFIG, '{"credsStore":"safe"}')
+    for (const [env, why] of [
+      [{}, 'ENOENT'],
+      [await withHelper('echo locked; cat; exit 1'), 'locked'],
+    ] as const) {
+      const { code, err } = await at('docker', env)
+      expect([code === EXIT.ok, err.includes(TOKEN), err]).toEqual([
+        false,
+        false,
+        expect.stringContaining(why),
+      ])
+    }
+    expect(await read(CONFIG)).toBe('{"credsStore":"safe"}')
+  })
+
+  it.each([
+    [['docker', 'http://r.example:7701'], '"insecure-registries": ["r.example:7701"]'],
+    [['docker', 'http://r.example:7701'], 'no token was written'],
+    [['podman', 'http://localhost:7701'], '--tls-verify=false'],
+    [['helm', 'http://localhost:7701'], '--plain-http'],
+    [['docker', 'https://r.example', '--ca', 'ca.pem'], 'ca.pem to /etc/docker/certs.d/r.example/ca.crt'],
+    [['helm', 'https://r.example/sub'], 'must also pass on https://r.example/v2/'],
+    [['docker', '--scope', 'acme'], 'docker has no scopes'],
+  ])('%j says %s', async (args, text) => {
+    expect((await setup(args, { env: { GGEN_MARKET_TOKEN: TOKEN } })).err).toContain(text)
+  })
+
+  it('warns of a login that podman prefers', async () => {
+    await write('run/containers/auth.json', '{"auths":{"r.example":{"auth":"eDp5"}}}')
+    expect((await at('podman', { XDG_RUNTIME_DIR: join(folder, 'run') })).err).toContain(
+      'podman logout r.example',
+    )
+  })
+
+  it('prints the command for a login, with a port where the host could be an account at Docker Hub', async () => {
+    expect((await setup(['docker', 'https://registry', '--print'])).out).toBe(
+      'echo TOKEN | docker login registry:443 --username __token__ --password-stdin\n',
+    )
+    await expect(read(CONFIG)).rejects.toThrow('ENOENT')
+  })
+})

@@ -11,6 +11,15 @@ import { EXIT, ToldInResult } from '../exit-code.js'
 import { home } from '../user-folder.js'
 import { replacesCratesIo } from './cargo-source-replacement.js'
 import { authorityFor, defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
+import { readImageLogin, writeImageLogin } from './image-login.js'
+import {
+  IMAGE_TOOLS,
+  type ImageTool,
+  imageLogin,
+  imageNotes,
+  isImageTool,
+  loginCommand,
+} from './image-tools.js'
 import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
 import {
@@ -31,18 +40,21 @@ interface SetupOptions {
   readonly allCrates?: boolean
 }
 
+const FOR_TOKEN = 'for TOKEN, use what `ggen-market token create --role publisher` prints'
+
 /** `ggen-market setup` */
 export const setupCommand: AddCommand = (parent, context) => {
   parent
     .command('setup')
-    .summary('Point npm, cargo, pip, uv or another tool at a registry')
+    .summary('Point npm, cargo, pip, docker or another tool at a registry')
     .description(
       'Point npm, pnpm, yarn, bun, cargo, pip, uv, poetry, pdm or twine at a registry, in this project.\n\n' +
         'The address goes into a file of the project, which you can commit. A token goes into your own file.\n\n' +
         'pip and twine have no such file, so they are set up for your user. With --ca, pip, poetry and twine trust that CA.\n\n' +
+        'docker, podman and helm are logged in for your user, through their credential helper if they have one.\n\n' +
         'yarn1 is yarn 1. If the project has its lock file, yarn means the same.',
     )
-    .addArgument(new Argument('<tool>', 'Tool to set up').choices(TOOLS))
+    .addArgument(new Argument('<tool>', 'Tool to set up').choices([...TOOLS, ...IMAGE_TOOLS]))
     .argument('[url]', `Address of the registry (default: that of \`login\`, else ${URL_DEFAULT})`)
     .option('--scope <scope>', 'Use the registry for one scope of npm only, such as @acme')
     .option('--token <token>', 'Use this token (default: a new one, which can publish for 90 days)')
@@ -58,10 +70,13 @@ export const setupCommand: AddCommand = (parent, context) => {
         'setup pnpm https://packages.example.org --scope @acme',
         'setup cargo --print',
         'setup uv',
+        'setup docker',
       ),
     )
-    .action((tool: Tool, url: string | undefined, options: SetupOptions, command) =>
-      setup(context(command), tool, url, options),
+    .action((tool: Tool | ImageTool, url: string | undefined, options: SetupOptions, command) =>
+      isImageTool(tool)
+        ? logIn(context(command), tool, url, options)
+        : setup(context(command), tool, url, options),
     )
 }
 
@@ -141,6 +156,48 @@ async function setup(
   if (refused.length > 0) throw new ToldInResult(EXIT.conflict)
 }
 
+async function logIn(
+  configured: CommandContext,
+  tool: ImageTool,
+  given: string | undefined,
+  options: SetupOptions,
+): Promise<void> {
+  const { env, workFolder } = configured.shell
+  const url = gatewayUrl(given ?? (await defaultUrl(configured, tool)))
+  if (options.scope !== undefined) npmScope(options.scope, tool)
+  if (options.token !== undefined) signerOfToken(options.token, '--token')
+  const context = await registryAt(configured, url, given !== undefined, options)
+  const { output } = context
+  const place = {
+    url,
+    scope: undefined,
+    project: workFolder,
+    home: home(),
+    env,
+    ...authorityFor(configured, url),
+  }
+  const login = imageLogin(tool, place)
+  const { host: registry, path, helper } = login
+  const notes: (string | undefined)[] = imageNotes(tool, place)
+  if (options.print) {
+    const command = `echo ${options.token?.trim() ?? 'TOKEN'} | ${loginCommand(tool, url)}`
+    output.result({ tool, registry, command }, [command])
+    if (options.token === undefined) notes.push(FOR_TOKEN)
+  } else {
+    const { text, origin, hint } = await tokenFor(context, tool, place, options.token)
+    const outcome = text === undefined ? undefined : await writeImageLogin(login, text)
+    const files = outcome === undefined ? [] : [{ path, outcome, helper }]
+    output.result({ tool, registry, files, hasToken: text !== undefined }, [
+      `${tool} is ${text === undefined ? 'not ' : ''}logged in to ${registry}`,
+      ...files.map(
+        () => `  ${outcome} ${helper ?? path}${outcome === 'changed' && origin ? `: ${origin}` : ''}`,
+      ),
+    ])
+    notes.push(hint)
+  }
+  for (const note of notes) if (note !== undefined && !output.json) output.note(note)
+}
+
 /**
  * Returns the context for questions to the registry: at the URL itself, unless the user works with the client addresses of its nodes. If the
  * token is to come from there, a wrong URL fails here, before any file is changed.
@@ -179,7 +236,7 @@ async function editAll(files: readonly SettingsFile[]) {
 
 async function tokenFor(
   context: CommandContext,
-  tool: Tool,
+  tool: Tool | ImageTool,
   place: ToolPlace,
   given: string | undefined,
 ): Promise<ToolToken> {
@@ -195,8 +252,11 @@ async function tokenFor(
     })
   }
   const known = await tokenOf(tool, place)
-  const { sharing = [] } = SETUPS[formatOfTool(tool)]
-  const others = await Promise.all([...sharing, ...NAMING_ADDRESS].map((each) => sharedToken(each, place)))
+  const sharing = isImageTool(tool) ? [] : (SETUPS[formatOfTool(tool)].sharing ?? [])
+  const others = [
+    ...(await Promise.all([...sharing, ...NAMING_ADDRESS].map((each) => sharedToken(each, place)))),
+    ...IMAGE_TOOLS.map((each) => (each === tool ? undefined : sharedLogin(each, place, isImageTool(tool)))),
+  ]
   const token: ToolToken =
     given === undefined
       ? await findToolToken(
@@ -223,7 +283,8 @@ async function keepKey(context: CommandContext, token: string | undefined): Prom
 const NAMING_ADDRESS = ['npm', 'yarn'] as const
 
 /** Returns the token that a tool uses for the registry. */
-function tokenOf(tool: Tool, place: ToolPlace): Promise<string | undefined> {
+async function tokenOf(tool: Tool | ImageTool, place: ToolPlace): Promise<string | undefined> {
+  if (isImageTool(tool)) return readImageLogin(imageLogin(tool, place))
   const { token } = toolFiles(tool, place)
   return readSetting(token, token.at)
 }
@@ -234,6 +295,12 @@ async function sharedToken(tool: Tool, place: ToolPlace): Promise<string | undef
     for (const { at, value } of file.settings)
       if (String(value).startsWith(place.url) && (await readSetting(file, at)) !== value) return undefined
   return tokenOf(tool, place)
+}
+
+/** @param mayAsk whether to ask a credential helper, which can prompt the user */
+function sharedLogin(tool: ImageTool, place: ToolPlace, mayAsk: boolean): string | undefined {
+  const login = imageLogin(tool, place)
+  return login.helper === undefined || mayAsk ? readImageLogin(login) : undefined
 }
 
 function tokenFiles({ token, tokenCopy, beside }: ToolFiles, text: string): SettingsFile[] {
@@ -256,15 +323,14 @@ function print(context: CommandContext, tool: Tool, files: ToolFiles, token = 'T
     { tool, registry: files.registry, files: all },
     all.flatMap(({ path, lines }, at) => [...(at === 0 ? [] : ['']), `# ${path}`, ...lines]),
   )
-  if (token === 'TOKEN' && !context.output.json)
-    context.output.note('for TOKEN, use what `ggen-market token create --role publisher` prints')
+  if (token === 'TOKEN' && !context.output.json) context.output.note(FOR_TOKEN)
 }
 
 /** Returns the address without a slash at the end. @throws INVALID_ARGUMENT */
 function gatewayUrl(given: string): string {
   try {
     const url = readPublicUrl(given.replace(/^sparse\+/, ''))
-    return url.replace(/\/(npm|cargo|cargo\/index|pypi|pypi\/simple)$/, '')
+    return url.replace(/\/(npm|cargo|cargo\/index|pypi|pypi\/simple|v2)$/, '')
   } catch (error) {
     if (!(error instanceof Refusal)) throw error
     const meant = `http://${given}`
@@ -278,9 +344,9 @@ function gatewayUrl(given: string): string {
 }
 
 /** Returns a scope with its `@`. @throws INVALID_ARGUMENT */
-function npmScope(given: string, tool: Tool): string {
+function npmScope(given: string, tool: Tool | ImageTool): string {
   const [, name] = /^@?([a-z0-9][a-z0-9._-]*)$/.exec(bareNamespace(given)) ?? []
-  const { hasScopes } = FORMATS[formatOfTool(tool)]
+  const hasScopes = !isImageTool(tool) && FORMATS[formatOfTool(tool)].hasScopes
   if (name !== undefined && hasScopes) return `@${name}`
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',

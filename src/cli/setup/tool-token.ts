@@ -10,7 +10,6 @@ import { formatToken } from '../../trust/token-text.js'
 import { formatDay } from '../access/format-role.js'
 import { createToken } from '../access/new-token.js'
 import { type CommandContext, signerOfToken } from '../command-context.js'
-import type { Tool } from './tool-files.js'
 
 const TOKEN_MS = 90 * 24 * 3_600_000
 /** A token that ends sooner is replaced. */
@@ -35,7 +34,7 @@ export interface ToolToken {
  */
 export async function findToolToken(
   context: CommandContext,
-  tool: Tool,
+  tool: string,
   known: string | undefined,
   others: readonly string[],
 ): Promise<ToolToken> {
