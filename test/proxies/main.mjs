@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { Developer } from './developer.mjs'
 import { FAULTS, failDuringWork, loseMajority, partitionOne } from './faults.mjs'
+import { carryImage } from './images.mjs'
 import { isolate, Network } from './network.mjs'
 import { publishPackages } from './packages.mjs'
 import { makeCertificate, PROXIES, ReverseProxy } from './proxy.mjs'
@@ -61,6 +62,8 @@ async function main() {
   const sizeBytes = (values.quick ? 4 : 150) * 2 ** 20
   const streams = () => Promise.all(developers.map((developer) => carryStreams(developer, sizeBytes)))
   steps.push(['a watch, and ggen-market publish, add and cluster backup', streams])
+  const images = () => Promise.all(developers.map((developer) => carryImage(developer, sizeBytes)))
+  steps.push(['a push and a pull of an image', images])
   const withoutMajority = async () => {
     await loseMajority(nodes, developers)
     await Promise.all(proxies.map((proxy) => stripSubPath(network, folder, proxy)))

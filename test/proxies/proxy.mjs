@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
 import { join } from 'node:path'
+import { pipeline, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { until } from './condition.mjs'
 import { hideFolder } from './network.mjs'
@@ -63,7 +64,9 @@ export class ReverseProxy {
     const options = { ...to, method, path, headers: { host: NAME, ...headers }, timeout: 120_000 }
     return new Promise((resolve, reject) => {
       const sent = request(options, resolve).on('error', reject)
-      sent.once('timeout', () => sent.destroy(new Error(`${this.name} is silent about ${path}`))).end(body)
+      sent.once('timeout', () => sent.destroy(new Error(`${this.name} is silent about ${path}`)))
+      if (body instanceof Readable) pipeline(body, sent, (error) => error && reject(error))
+      else sent.end(body)
     })
   }
 

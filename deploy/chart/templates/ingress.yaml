@@ -10,10 +10,13 @@ metadata:
   name: {{ $name }}
   labels:
     {{- include "ggen-market.labels" $ | nindent 4 }}
-  {{- with .annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
+  {{- /* ingress-nginx would refuse bodies above 1 MiB, and keep each layer of an image on its disk. Other controllers ignore these. */}}
+  {{- $annotations := dict }}
+  {{- range $key, $value := dict "proxy-body-size" "0" "proxy-request-buffering" "off" "proxy-read-timeout" "600" "proxy-send-timeout" "600" }}
+  {{- $_ := set $annotations (print "nginx.ingress.kubernetes.io/" $key) $value }}
   {{- end }}
+  annotations:
+    {{- toYaml (mergeOverwrite $annotations (.annotations | default dict)) | nindent 4 }}
 spec:
   {{- with .class }}
   ingressClassName: {{ . }}
