@@ -90,7 +90,7 @@ async function sendJson(method: string, url: string, body: object, login?: strin
   return (await answer.json()) as { result: { password?: string } }
 }
 
-async function freeAddress(): Promise<string> {
+export async function freeAddress(): Promise<string> {
   const { freePorts } = (await import(rootFile('test/chaos/node-facts.mjs'))) as {
     freePorts(count: number): Promise<number[]>
   }
@@ -98,7 +98,11 @@ async function freeAddress(): Promise<string> {
 }
 
 /** Starts a server, and waits until `health` answers. @returns what stops it */
-async function serve(program: string, args: readonly string[], health: string): Promise<() => Promise<void>> {
+export async function serve(
+  program: string,
+  args: readonly string[],
+  health: string,
+): Promise<() => Promise<void>> {
   const child = spawn(program, args, QUIET)
   await once(child, 'spawn')
   const ended = once(child, 'exit')

@@ -11,6 +11,7 @@ import { floors } from './floors.js'
 import { gateway, largePublishes } from './gateway.js'
 import { get } from './get.js'
 import { growthOfClients, growthOfMembers, growthOfPackages, growthOfSizes, latency } from './growth.js'
+import { images } from './images.js'
 import { importing } from './import.js'
 import { manyPackages } from './many-packages.js'
 import { pages } from './pages.js'
@@ -118,6 +119,13 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'One node and its gateway. Each ratio is to the fastest other. pypiserver has its directory cache and four workers of gunicorn. devpi-server runs alone, and behind nginx with the ' +
       'settings of `devpi-gen-config`: nginx then sends the files by itself. Neither opens a wheel that it is given. The large wheel goes to three nodes and back, once.',
     measure: python,
+  },
+  images: {
+    title: 'Images, beside docker-registry',
+    about:
+      "One node and its gateway, with a publisher's token. Debian's docker-registry has its cache of blob descriptors, no login and no log of requests. A layer is pushed as docker does it. " +
+      'The large layer goes to three nodes and back, once.',
+    measure: images,
   },
   publishes: {
     title: 'Large publishes at once',

@@ -1,0 +1,251 @@
+import { createHash, randomBytes } from 'node:crypto'
+import { writeFileSync } from 'node:fs'
+import { Agent, type IncomingMessage, request } from 'node:http'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { toAccountName } from '../src/access/account-name.js'
+import type { MarketplaceClient } from '../src/client/marketplace-client.js'
+import { toImageTag, toRepository } from '../src/model/image-name.js'
+import { LIMITS } from '../src/model/limit.js'
+import { Ed25519Signer } from '../src/trust/signer.js'
+import { formatToken } from '../src/trust/token-text.js'
+import { imageOf, pushImage } from '../test/integration/image-fixture.js'
+import type { Bed } from './bed.js'
+import { type Figure, ratioFigure, valueFigure } from './figure.js'
+import { startGateway } from './gateway.js'
+import { load, rounds, timed } from './load.js'
+import { claim, makeCluster, type NodeCluster, peakMib, peakMibOf } from './nodes.js'
+import { NpmClient } from './npm-client.js'
+import { basicAuthorization, freeAddress, serve } from './python-peers.js'
+import { benchSigner } from './registration.js'
+import { MIB } from './size.js'
+
+/** `QUICK=1` in the environment only shows that it runs. */
+const SIZES = process.env.QUICK
+  ? { forMs: 100, layerMib: 8, manyTags: 160, largeMib: 32 }
+  : { forMs: 1_500, layerMib: 256, manyTags: 50_000, largeMib: 4_096 }
+const IN_FLIGHT = 64
+const FEW_TAGS = 10
+/** "As fast", but for the noise between two rounds. */
+const SAME_SPEED = 0.9
+const PEAK_MIB_MAX = 400
+const PEER = 'docker-registry'
+const REPOSITORY = 'acme/web'
+const IMAGE = imageOf(['layer'])
+const SEED = randomBytes(32)
+const NOISE = randomBytes(MIB)
+const agent = new Agent({ keepAlive: true })
+
+interface OciRegistry {
+  readonly address: string
+  /** What its realm gave. */
+  readonly token?: string
+}
+
+/** Bytes that are made while they are sent. */
+interface Layer {
+  readonly digest: string
+  readonly sizeBytes: number
+  readonly chunks: readonly Buffer[]
+}
+
+/** The requests of docker to one node, beside those to Debian's docker-registry. Then one large layer through three nodes. */
+export async function* images(bed: Bed): AsyncIterable<Figure> {
+  const cluster = await makeCluster({}, 1)
+  await cluster.start()
+  try {
+    await using ours = await claimed(cluster)
+    await using theirs = await startPeer(bed.folder)
+    yield* besidePeer(bed, ours, theirs)
+    yield await manyTags(bed, ours, ours.admin)
+  } finally {
+    await cluster.close()
+  }
+  yield* largeLayer(await bed.cluster())
+}
+
+async function* besidePeer(bed: Bed, ours: OciRegistry, theirs: OciRegistry): AsyncIterable<Figure> {
+  const both = [ours, theirs]
+  for (const registry of both) {
+    for (const { digest, bytes } of IMAGE.blobs)
+      await push(registry, { digest, sizeBytes: bytes.length, chunks: [bytes] })
+    const typed = { 'content-type': IMAGE.mediaType }
+    await send(registry, 'PUT', `/v2/${REPOSITORY}/manifests/t0`, [IMAGE.bytes], typed)
+  }
+  const readers = both.map((registry) => manifestReader(registry, REPOSITORY, 1))
+  yield await compare(bed, `manifest by tag, ${IN_FLIGHT} in flight`, 'requests/s', PEER, 2, () => readers)
+
+  const { layerMib } = SIZES
+  const rate = (work: () => Promise<unknown>) => async () => layerMib / ((await timed(work)) / 1_000)
+  let layer: Layer
+  yield await compare(bed, `push of a layer of ${layerMib} MiB`, 'MiB/s', PEER, 0.8, () => {
+    layer = newLayer(layerMib)
+    return both.map((registry) => rate(() => push(registry, layer)))
+  })
+  yield await compare(bed, 'its pull', 'MiB/s', PEER, 0.8, () =>
+    both.map((registry) => rate(() => pull(registry, layer))),
+  )
+}
+
+/** @param next returns what measures our rate and the other one, for one round */
+async function compare(
+  bed: Bed,
+  name: string,
+  unit: string,
+  other: string,
+  atLeast: number,
+  next: () => readonly (() => Promise<number>)[],
+): Promise<Figure> {
+  const results = await rounds(bed.rounds, async () => {
+    const rates: number[] = []
+    for (const measure of next()) rates.push(await measure())
+    return rates
+  })
+  const column = (at: number) => results.map((rates) => rates[at] ?? Number.NaN)
+  return ratioFigure(
+    name,
+    unit,
+    column(0),
+    { name: other, values: column(1) },
+    { kind: 'ratio at least', of: atLeast },
+  )
+}
+
+async function manyTags(bed: Bed, ours: OciRegistry, admin: MarketplaceClient): Promise<Figure> {
+  const { pushedTagsMax } = LIMITS
+  const fill = async (repository: string, count: number) => {
+    await pushImage(admin, benchSigner, repository, IMAGE)
+    await load(
+      { inFlight: 32, forMs: Number.POSITIVE_INFINITY, callsMax: Math.ceil(count / pushedTagsMax) },
+      (n) => {
+        const first = n * pushedTagsMax
+        const tags = Array.from({ length: Math.min(pushedTagsMax, count - first) }, (_, at) =>
+          toImageTag(`t${first + at}`),
+        )
+        return admin.images.putManifest(benchSigner, toRepository(repository), IMAGE.bytes, {
+          mediaType: IMAGE.mediaType,
+          tags,
+        })
+      },
+    )
+    return manifestReader(ours, repository, count)
+  }
+  const readers = [await fill('acme/many', SIZES.manyTags), await fill('acme/few', FEW_TAGS)]
+  const name = `manifest by any of ${SIZES.manyTags.toLocaleString('en-US')} tags`
+  return compare(bed, name, 'requests/s', `of ${FEW_TAGS} tags`, SAME_SPEED, () => readers)
+}
+
+/** Returns what measures the rate of manifests. It goes through all tags, out of their order. */
+function manifestReader(
+  { address, token }: OciRegistry,
+  repository: string,
+  tags: number,
+): () => Promise<number> {
+  const client = new NpmClient(`${address}/v2/${repository}`, token)
+  let asked = 0
+  const read = () => client.get(`/manifests/t${(asked++ * 7_919) % tags}`, IMAGE.mediaType)
+  return async () => (await load({ inFlight: IN_FLIGHT, forMs: SIZES.forMs }, read)).perSecond
+}
+
+async function* largeLayer(cluster: NodeCluster): AsyncIterable<Figure> {
+  const { largeMib } = SIZES
+  const layer = newLayer(largeMib)
+  await using ours = await claimed(cluster)
+  const rate = async (work: () => Promise<unknown>) => largeMib / ((await timed(work)) / 1_000)
+  yield valueFigure(
+    `push of ${largeMib.toLocaleString('en-US')} MiB to three nodes`,
+    await rate(() => push(ours, layer)),
+    'MiB/s',
+  )
+  yield valueFigure('its pull, hashed by the client', await rate(() => pull(ours, layer, true)), 'MiB/s')
+  yield valueFigure('peak memory of the gateway', peakMibOf(ours.pid), 'MiB', PEAK_MIB_MAX)
+  for (const node of cluster.nodes)
+    yield valueFigure(`peak memory of ${node.id}`, peakMib(node), 'MiB', PEAK_MIB_MAX)
+}
+
+/** Claims the cluster, and logs in at a new gateway as a publisher. Layers above 1 GiB need that role. */
+async function claimed(cluster: NodeCluster) {
+  const admin = await claim(await cluster.leader())
+  await admin.access.change(benchSigner, {
+    ...{
+      action: 'createToken',
+      name: toAccountName('bench'),
+      publicKey: Ed25519Signer.fromSeed(SEED).publicKey,
+    },
+    ...{ role: 'publisher', scope: {}, label: 'docker', untilMs: Date.now() + 3_600_000 },
+  })
+  const { address, pid, stop } = await startGateway(cluster)
+  const scopes = [REPOSITORY, 'acme/many', 'acme/few'].map((each) => `scope=repository:${each}:pull,push`)
+  const headers = { authorization: basicAuthorization(`__token__:${formatToken(SEED)}`) }
+  const granted = await fetch(`${address}/v2/token?${scopes.join('&')}`, { headers })
+  const { token } = (await granted.json()) as { token: string }
+  return {
+    ...{ address, token, pid, admin },
+    async [Symbol.asyncDispose]() {
+      stop()
+      await admin[Symbol.asyncDispose]()
+    },
+  }
+}
+
+/** With the storage settings of Debian's package, but without a login and a log of requests. */
+async function startPeer(folder: string): Promise<OciRegistry & AsyncDisposable> {
+  const host = await freeAddress()
+  const settings = {
+    version: '0.1',
+    log: { level: 'error', accesslog: { disabled: true } },
+    storage: { cache: { blobdescriptor: 'inmemory' }, filesystem: { rootdirectory: join(folder, PEER) } },
+    http: { addr: host, secret: 'bench' },
+  }
+  const file = join(folder, 'registry.yml')
+  writeFileSync(file, JSON.stringify(settings))
+  const address = `http://${host}`
+  return { address, [Symbol.asyncDispose]: await serve(PEER, ['serve', file], `${address}/v2/`) }
+}
+
+function newLayer(mib: number): Layer {
+  const chunks = [randomBytes(MIB), ...Array.from({ length: mib - 1 }, () => NOISE)]
+  const sha256 = chunks.reduce((digest, chunk) => digest.update(chunk), createHash('sha256'))
+  return { digest: `sha256:${sha256.digest('hex')}`, sizeBytes: mib * MIB, chunks }
+}
+
+/** As docker does: one PATCH without a length, and an empty PUT. */
+async function push(registry: OciRegistry, { digest, chunks }: Layer): Promise<void> {
+  const begun = await send(registry, 'POST', `/v2/${REPOSITORY}/blobs/uploads/`)
+  const { location = '' } = (await send(registry, 'PATCH', begun.headers.location ?? '', chunks)).headers
+  await send(registry, 'PUT', `${location}${location.includes('?') ? '&' : '?'}digest=${digest}`)
+}
+
+async function pull(registry: OciRegistry, { digest, sizeBytes }: Layer, isHashed = false): Promise<void> {
+  const sha256 = createHash('sha256')
+  let receivedBytes = 0
+  await send(registry, 'GET', `/v2/${REPOSITORY}/blobs/${digest}`, [], {}, (chunk) => {
+    receivedBytes += chunk.length
+    if (isHashed) sha256.update(chunk)
+  })
+  if (receivedBytes !== sizeBytes || (isHashed && `sha256:${sha256.digest('hex')}` !== digest))
+    throw new Error(`the layer came back from ${registry.address} with other bytes`)
+}
+
+/** Resolves at the end of the answer. */
+function send(
+  { address, token }: OciRegistry,
+  method: string,
+  path: string,
+  body: readonly Buffer[] = [],
+  more: Readonly<Record<string, string>> = {},
+  receive: (chunk: Buffer) => void = () => {},
+): Promise<IncomingMessage> {
+  const headers = { ...more, ...(token && { authorization: `Bearer ${token}` }) }
+  return new Promise((resolve, reject) => {
+    const call = request(new URL(path, address), { method, headers, agent }, (answer) => {
+      const { statusCode = 500 } = answer
+      if (statusCode >= 300) reject(new Error(`${method} ${path} at ${address}: ${statusCode}`))
+      answer
+        .on('data', receive)
+        .on('error', reject)
+        .on('end', () => resolve(answer))
+    })
+    pipeline(body, call.on('error', reject)).catch(reject)
+  })
+}
