@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help build native cluster stop demo examples test test-unit fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients python upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help build native cluster stop demo examples test test-unit fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients python images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -136,6 +136,9 @@ clients: build ## npm, pnpm, bun, yarn and cargo through the gateway of each nod
 
 python: build .build/.stamp ## pip, uv, twine, poetry and pdm while the leader is killed every 20 s; real distributions as from pypiserver; [QUICK=1]: under a minute; needs python3
 	@node test/python/main.mjs $(if $(QUICK),--quick)
+
+images: build .build/.stamp ## the OCI conformance suite; docker, podman, skopeo, crane, oras and helm while the leader is killed every 20 s; [QUICK=1]: one kill; [PARTS=page]; needs root, Go and those
+	@node test/images/main.mjs $(if $(QUICK),--quick) $(PARTS)
 
 first-hour: release ## from the packages of the release, without Rust: start, publish, and three machines by invitation; needs root and nginx
 	@node test/first-hour/main.mjs

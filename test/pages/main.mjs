@@ -17,6 +17,8 @@ import { fileURLToPath } from 'node:url'
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const LOCAL_CLUSTER = join(root, '.cluster')
 const PAGE_MS_MAX = 10 * 60_000
+/** Its script needs docker and more, so it runs only if it is named. `make images` does that. */
+const ON_REQUEST = 'docs/images.md'
 
 /** The fenced blocks of a page, with the line each begins in. */
 function blocksOf(page) {
@@ -54,7 +56,9 @@ function runScript(page, blocks) {
       ...knownHeaders,
       PATH: `${join(root, 'bin')}${delimiter}${process.env.PATH}`,
       GGEN_MARKET_HOME: join(work, 'home'),
-      // `setup` writes tokens into the files of npm, cargo and uv.
+      // `setup` writes tokens into the files of npm, cargo, uv, docker and helm.
+      DOCKER_CONFIG: join(work, 'docker'),
+      HELM_CONFIG_HOME: join(work, 'helm'),
       NETRC: join(work, 'netrc'),
       UV_CACHE_DIR: join(work, 'uv'),
       NPM_CONFIG_USERCONFIG: join(work, 'npmrc'),
@@ -146,6 +150,8 @@ if (existsSync(LOCAL_CLUSTER)) {
 const named = process.argv.slice(2)
 const pages = named.length > 0 ? named : ['README.md', ...pagesIn('docs')]
 const blocks = pages.flatMap(blocksOf)
+for (const block of blocks)
+  if (block.page === ON_REQUEST && block.language === 'sh' && named.length === 0) block.language = 'console'
 const wrong = compile(blocks.filter(({ language }) => language === 'ts'))
 for (const block of blocks) if (block.language === 'console') wrong.push(...checkShown(block))
 const [part, parts] = (process.env.PART || '1/1').split('/').map(Number)

@@ -1,17 +1,21 @@
-// One address for all nodes, like HAProxy in deploy/proxies: after an error or a 503 it tries the next node, but it never sends a POST twice.
+// One address for all nodes, like HAProxy in deploy/proxies: after an error or a 503 it tries the next node, but it sends only reads twice.
 import { EventEmitter, once } from 'node:events'
 import { createServer, request } from 'node:http'
 import { pipeline } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 
-/** @returns its `address`, and its `events`: `upload` when one is passed on, and `broken` when a client gets a 502 or a 503 */
-export async function startBalancer(gateways) {
+/**
+ * Sends each request to the next gateway.
+ * @returns its `address`, and its `events`: `upload` when one is passed on, and `broken` when a client gets a 502 or a 503
+ */
+export async function startBalancer(gateways, isUpload) {
   const events = new EventEmitter()
   let turn = 0
   const pass = async (asked, answer) => {
     const body = await buffer(asked)
     const { url: path, method, headers } = asked
-    if (method === 'POST' && path.startsWith('/pypi')) events.emit('upload')
+    const isRead = method === 'GET' || method === 'HEAD'
+    if (isUpload(asked)) events.emit('upload')
     const first = turn++
     for (let tried = 1; ; tried++) {
       const call = request(gateways[(first + tried) % gateways.length], {
@@ -23,7 +27,7 @@ export async function startBalancer(gateways) {
       // An error after the head of the answer also ends its body.
       call.on('error', () => {}).end(body)
       const [got, error] = await once(call, 'response').catch((error) => [undefined, error])
-      const isLast = tried === gateways.length || (method === 'POST' && error?.code !== 'ECONNREFUSED')
+      const isLast = tried === gateways.length || (!isRead && error?.code !== 'ECONNREFUSED')
       if (isLast && (got?.statusCode ?? 503) === 503) events.emit('broken', method)
       if (got !== undefined && (got.statusCode !== 503 || isLast))
         return pipeline(got, answer.writeHead(got.statusCode, got.statusMessage, got.headers), () => {})

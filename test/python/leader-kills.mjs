@@ -1,17 +1,13 @@
 // The five tools publish and install through one address, while the leader is killed in the middle of uploads.
-import { randomBytes, randomInt } from 'node:crypto'
-import { once } from 'node:events'
+import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
 import { pythonPrograms } from '../../.build/bench/python-tools.js'
 import { sdistOf, wheelOf } from '../../.build/test/integration/wheel-fixture.js'
 import { startBalancer } from './balancer.mjs'
+import { duringKills } from './outages.mjs'
 import { indexOf, missingAt } from './registry.mjs'
 
-const KILL_EVERY_MS = 20_000
-/** A kill comes at most this long after an upload has begun. */
-const INTO_UPLOAD_MS_MAX = 40
 const VERSIONS_PER_PROJECT = 3
 const DATA_BYTES = 300_000
 const SYSTEMS = ['manylinux2014_x86_64', 'manylinux2014_aarch64', 'macosx_11_0_arm64', 'win_amd64']
@@ -58,60 +54,31 @@ export async function uploadAtOnce({ gateways, token, newUser }) {
 }
 
 /**
- * Needs the release of {@link uploadAtOnce}. A command may fail only if a node was down while it ran. It is then printed, and repeated.
+ * Needs the release of {@link uploadAtOnce}.
  * @returns the releases whose upload was acknowledged
  */
 export async function workDuringKills(registry, kills) {
-  const balancer = await startBalancer(registry.gateways)
-  const broken = []
-  balancer.events.on('broken', (method) => broken.push(method))
+  const balancer = await startBalancer(
+    registry.gateways,
+    ({ method, url }) => method === 'POST' && url.startsWith('/pypi'),
+  )
   const users = await Promise.all(PAIRS.map((pair) => prepare(registry, balancer.address, pair)))
-  const outage = { isOver: false, lastMs: 0 }
-  const [releases, counts] = [[], new Map()]
-  const attempt = async (title, command) => {
-    const count = counts.get(title) ?? counts.set(title, { passed: 0, failed: 0 }).get(title)
-    for (;;) {
-      const beganMs = performance.now()
-      try {
-        await command()
-        return count.passed++
-      } catch (error) {
-        if (outage.lastMs < beganMs) throw error
-        count.failed++
-        console.log(`    while a node was down, ${error.message.replaceAll('\n', '\n      ')}`)
-        await outage.ended
-      }
-    }
-  }
-  const work = async ([publisher, installer], at) => {
+  const releases = []
+  const workers = PAIRS.map(([publisher, installer], at) => async (round, attempt) => {
     const user = users[at]
-    for (let round = 0; round === 0 || !outage.isOver; round++) {
-      const release = releaseOf(publisher, round)
-      const folder = `dist-${round}`
-      const paths = user.write(folder, release.files)
-      // poetry publishes the files of the project that it stands in, and no project can depend on itself.
-      if (publisher === 'poetry') nameProject(user, release.name, release.version)
-      await attempt(`${publisher} publishes`, () => PUBLISH[publisher](user, { folder, paths }))
-      releases.push(release)
-      if (publisher === 'poetry') nameProject(user, 'app', '0')
-      await attempt(`${installer} installs`, () => INSTALL[installer](user, release.pin))
-      const [problem] = notInstalled(user.packages, [release])
-      if (problem !== undefined) throw new Error(`${installer}: ${problem}`)
-    }
-  }
-  const stop = new AbortController()
-  const working = PAIRS.map(work)
-  const killing = killLeaders(registry.cluster, balancer, outage, kills, stop.signal)
-  try {
-    await Promise.all([killing, ...working])
-  } finally {
-    stop.abort()
-    await Promise.allSettled([killing, ...working])
-  }
-  for (const [title, { passed, failed }] of counts)
-    console.log(`    ${title}: ${passed} passed, ${failed} failed`)
-  const uploads = broken.filter((method) => method === 'POST').length
-  console.log(`    ${uploads} uploads and ${broken.length - uploads} reads were answered with 502 or 503`)
+    const release = releaseOf(publisher, round)
+    const folder = `dist-${round}`
+    const paths = user.write(folder, release.files)
+    // poetry publishes the files of the project that it stands in, and no project can depend on itself.
+    if (publisher === 'poetry') nameProject(user, release.name, release.version)
+    await attempt(`${publisher} publishes`, () => PUBLISH[publisher](user, { folder, paths }))
+    releases.push(release)
+    if (publisher === 'poetry') nameProject(user, 'app', '0')
+    await attempt(`${installer} installs`, () => INSTALL[installer](user, release.pin))
+    const [problem] = notInstalled(user.packages, [release])
+    if (problem !== undefined) throw new Error(`${installer}: ${problem}`)
+  })
+  await duringKills(registry.cluster, balancer, kills, workers)
   return releases
 }
 
@@ -139,29 +106,6 @@ export async function installFrom({ token, newUser }, gateway, releases) {
     problems.push(...notInstalled(join(user.project, version), own))
   }
   return problems
-}
-
-/** Keeps in `outage` when a node was last down, when it has `ended`, and whether the last one `isOver`. */
-async function killLeaders(cluster, balancer, outage, kills, signal) {
-  try {
-    for (let killed = 0, dueMs = 0; killed < kills; killed++) {
-      await pause(Math.max(0, dueMs - performance.now()), undefined, { signal })
-      const leader = await cluster.leader()
-      await once(balancer.events, 'upload', { signal })
-      await pause(randomInt(INTO_UPLOAD_MS_MAX))
-      dueMs = performance.now() + KILL_EVERY_MS
-      outage.lastMs = Number.POSITIVE_INFINITY
-      console.log(`    kill -9 of the leader, ${leader.id}`)
-      outage.ended = cluster.kill(leader).then(() => {
-        cluster.launch(leader)
-        return cluster.ready(leader)
-      })
-      await outage.ended
-      outage.lastMs = performance.now()
-    }
-  } finally {
-    outage.isOver = true
-  }
 }
 
 /** Returns a user whose tools are set up, with the folder of its installed `packages`. */

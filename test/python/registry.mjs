@@ -3,14 +3,17 @@ import { basicAuthorization } from '../../.build/bench/python-peers.js'
 import { runMarket, startCluster } from '../upstream/claimed-cluster.mjs'
 import { User } from './user.mjs'
 
-/** Starts a private registry. `setUp(user, tool, url)` runs `ggen-market setup` as its admin, in the project of a user. */
-export async function startRegistry(count) {
+/**
+ * Starts a private registry. `setUp(user, tool, url)` runs `ggen-market setup` as its admin, in the project of a user.
+ * @param userEnv as for {@link User}
+ */
+export async function startRegistry(count, userEnv = undefined) {
   const front = await startCluster(count)
   await front.market('access', 'mode', 'private')
-  const token = (await front.market('token', 'create', 'python', '--role', 'publisher')).trim()
+  const token = (await front.market('token', 'create', 'test', '--role', 'publisher')).trim()
   const { status } = await fetch(`${front.gateways[0]}/pypi/simple/six/`)
   if (status !== 401) throw new Error(`a private registry answers an anonymous caller with ${status}`)
-  const newUser = (name) => new User(join(front.cluster.folder, 'users', name))
+  const newUser = (name) => new User(join(front.cluster.folder, 'users', name), userEnv)
   const setUp = (user, tool, url) => {
     const { GGEN_MARKET_HOME, GGEN_MARKET_ENDPOINTS } = front.env
     const env = { ...user.env, GGEN_MARKET_HOME, GGEN_MARKET_ENDPOINTS }

@@ -6,19 +6,13 @@ import { pythonPrograms } from '../../.build/bench/python-tools.js'
 
 const COMMAND_MS_MAX = 300_000
 
-/** A new user of the Python tools, with a home folder and a project, and none of this machine's settings. */
+/** A new user of some tools, with a home folder and a project, and none of this machine's settings. */
 export class User {
-  constructor(home) {
+  /** @param env the folder of the tools in `PATH`, and their variables */
+  constructor(home, env = pythonEnvironment()) {
     this.project = join(home, 'project')
     mkdirSync(this.project, { recursive: true })
-    this.env = {
-      HOME: home,
-      PATH: `${pythonPrograms('clients')}:/usr/bin:/bin`,
-      LANG: 'C.UTF-8',
-      COLUMNS: '200',
-    }
-    // Both would ask PyPI for a newer version of themselves.
-    Object.assign(this.env, { PIP_DISABLE_PIP_VERSION_CHECK: '1', PDM_CHECK_UPDATE: 'false' })
+    this.env = { HOME: home, LANG: 'C.UTF-8', COLUMNS: '200', ...env }
   }
 
   /** Runs a program in the project. @returns what it prints */
@@ -45,4 +39,10 @@ export class User {
       return path
     })
   }
+}
+
+function pythonEnvironment() {
+  // Both would ask PyPI for a newer version of themselves.
+  const quiet = { PIP_DISABLE_PIP_VERSION_CHECK: '1', PDM_CHECK_UPDATE: 'false' }
+  return { PATH: `${pythonPrograms('clients')}:/usr/bin:/bin`, ...quiet }
 }
