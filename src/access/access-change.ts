@@ -36,7 +36,7 @@ import {
   retentionArguments,
 } from './policy-retention.js'
 import { ROLES, type Role } from './role.js'
-import { readTakedownChange, type TakedownChange, targetArguments } from './takedown-change.js'
+import { readTakedownChange, type TakedownChange, takedownArguments } from './takedown-change.js'
 import {
   isUpstreamChange,
   readUpstreamChange,
@@ -180,7 +180,7 @@ export function accessArguments(change: AccessChange): SignedArguments {
   if (isPeopleChange(change)) return peopleChangeArguments(change)
   switch (change.action) {
     case 'takedown':
-      return { ...targetArguments(change.target), reason: change.reason }
+      return takedownArguments(change)
     case 'claimRegistry':
     case 'endAccount':
       return { name: change.name }

@@ -139,6 +139,7 @@ export const METHOD_ACCESS = {
   ListWrites: 'administer',
   PreviewDeletion: 'administer',
   PreviewTakedown: 'administer',
+  PreviewImageTakedown: 'administer',
   Delete: 'administer',
   CopyTo: 'administer',
   Compact: 'administer',

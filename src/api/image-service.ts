@@ -21,6 +21,7 @@ import {
   listTags,
 } from '../registry/image/list-images.js'
 import { appendUpload, cancelUpload, type SignedUpload, uploadStatus } from '../registry/image/upload-blob.js'
+import { previewImageTakedown } from '../registry/takedown/image-takedown-preview.js'
 import type { ImageServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/ImageService.js'
 import { type Received, required, type Sent, textOrAbsent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
@@ -77,6 +78,16 @@ export function imageService(
         historyId,
         manifest: manifestToMessage(manifest),
         ...(content && { content: toBuffer(content) }),
+      }
+    }),
+    PreviewImageTakedown: unary(api, 'PreviewImageTakedown', async (request, options) => {
+      const [ref, reference] = [toRepository(request.repository), toManifestReference(request.reference)]
+      const found = await previewImageTakedown(registry, ref, reference, options)
+      return {
+        ...{ ...found, historyId, digest: formatDigest(found.digest) },
+        ...{ manifests: found.manifests.map(formatDigest), blobs: found.blobs.map(formatDigest) },
+        kept: found.kept.map((each) => ({ ...each, digest: formatDigest(each.digest) })),
+        unusedBlobs: found.unusedBlobs.map(formatDigest),
       }
     }),
     GetImageBlob: unary(api, 'GetImageBlob', async (request, options) => {

@@ -155,6 +155,8 @@ export function trustService(
         versionCount: found.versionCount,
         files: found.files.map(namedFileToMessage),
         fileCount: found.fileCount,
+        images: [...found.images],
+        imageCount: found.imageCount,
         accounts: [...found.accounts],
         keys: found.keys.map(keyToMessage),
         roles: found.roles.map(({ account, ...role }) => ({ account, role: roleToMessage(role) })),

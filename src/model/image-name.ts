@@ -121,6 +121,23 @@ export function formatImage(ref: PackageRef, reference: ManifestReference): stri
   return `${repositoryName(ref)}${'tag' in reference ? ':' : '@'}${formatReference(reference)}`
 }
 
+/** Reads what {@link formatImage} writes, or a repository alone. It may be written as a scope. @throws INVALID_NAME, INVALID_VERSION, INVALID_ARGUMENT */
+export function parseImage(text: string): {
+  readonly ref: RepositoryRef
+  readonly reference?: ManifestReference
+} {
+  const [, name = '', tag, digest] =
+    /^([^:@]*)(?::([^@]*))?(?:@(.*))?$/s.exec(text.replace(/^@?([^/]*\/)?oci:/, '$1')) ?? []
+  const ref = toRepository(name)
+  if (digest !== undefined) return { ref, reference: { digest: toImageDigest(digest) } }
+  return tag === undefined ? { ref } : { ref, reference: { tag: toImageTag(tag) } }
+}
+
+/** Whether a typed text begins with a repository, as in `oci:acme/web:1.0`. */
+export function namesImage(text: string): boolean {
+  return /^([^/]*\/)?oci:/.test(text)
+}
+
 /** RFC 6838 §4.2. */
 const MEDIA_TYPE = /^[A-Za-z0-9][\w!#$&^.+-]{0,126}\/[A-Za-z0-9][\w!#$&^.+-]{0,126}$/
 

@@ -68,6 +68,7 @@ export const TABLE = {
   blobLink: 0x3a,
   referrer: 0x3b,
   blobNamespaces: 0x3c,
+  blobRepository: 0x41,
 } as const
 
 export type Table = (typeof TABLE)[keyof typeof TABLE]

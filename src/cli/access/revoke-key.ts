@@ -50,13 +50,16 @@ export async function revokeKey(context: CommandContext, id: string, options: Re
 async function formatPreview(preview: RevocationPreview): Promise<string[]> {
   // Other commands for keys do not need it, nor the client that it comes with.
   const { identityLine } = await import('./format-identity.js')
-  const { versions, versionCount, files, fileCount, accounts, keys, roles, identities } = preview
+  const { versions, versionCount, files, fileCount, images, imageCount, accounts, keys, roles, identities } =
+    preview
   const hidden = versionCount - Math.min(versions.length, VERSIONS_SHOWN)
   const lines = [
     ...versions.slice(0, VERSIONS_SHOWN).map((id) => `  version ${formatPackageId(id)}`),
     ...(hidden > 0 ? [`  and ${counted(hidden, 'more version')}`] : []),
     ...files.slice(0, VERSIONS_SHOWN).map(({ id, name }) => `  file ${name} of ${formatPackageId(id)}`),
     ...(fileCount > VERSIONS_SHOWN ? [`  and ${counted(fileCount - VERSIONS_SHOWN, 'more file')}`] : []),
+    ...images.slice(0, VERSIONS_SHOWN).map((image) => `  image ${image}`),
+    ...(imageCount > VERSIONS_SHOWN ? [`  and ${counted(imageCount - VERSIONS_SHOWN, 'more image')}`] : []),
     ...accounts.map((name) => `  account ${name}`),
     ...keys.map(({ keyId, token }) =>
       token ? `  token ${keyId} ${token.label}`.trimEnd() : `  key ${keyId}`,
@@ -68,12 +71,13 @@ async function formatPreview(preview: RevocationPreview): Promise<string[]> {
 }
 
 function jsonOf(preview: RevocationPreview) {
-  const { versions, versionCount, fileCount, accounts, keys, roles, identities } = preview
+  const { versions, versionCount, fileCount, images, imageCount, accounts, keys, roles, identities } = preview
   const files = preview.files.map((file) => ({ ...file, id: formatPackageId(file.id) }))
   return {
     versions: versions.map(formatPackageId),
     versionCount,
     ...(fileCount > 0 && { files, fileCount }),
+    ...(imageCount > 0 && { images, imageCount }),
     accounts,
     keys,
     roles,

@@ -1,16 +1,20 @@
 import { Option } from 'commander'
-import { formatTarget, isOfUpstream, type TakedownTarget } from '../../access/takedown-change.js'
+import {
+  formatTarget,
+  isOfUpstream,
+  type TakedownChange,
+  type TakedownTarget,
+} from '../../access/takedown-change.js'
 import type { TakedownPreview } from '../../client/calls/takedown-calls.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
+import { namesImage, OCI_PREFIX } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { splitAtVersion } from '../../model/package-id.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { parseExactId } from './package-argument.js'
-
-/** Entries of a list that are printed. `--json` has up to 1000. */
-const SHOWN_MAX = 20
+import { imageLines, listLines, previewImages } from './takedown-image.js'
 
 interface TakedownOptions {
   readonly reason?: string
@@ -24,9 +28,12 @@ export const takedownCommand: AddCommand = (parent, context) => {
   parent
     .command('takedown')
     .description(
-      'Remove the archive or files and the readme of a version from all nodes for good, whatever depends on it. Only admins can. It also works for versions of upstreams.',
+      'Remove the archive or files and the readme of a version from all nodes for good, whatever depends on it. Only admins can. It also works for versions of upstreams, and for images.',
     )
-    .argument('<id...>', 'NAME@VERSION, NAMESPACE/NAME@VERSION, crates/NAME@VERSION or pypi:NAME@VERSION')
+    .argument(
+      '<id...>',
+      'NAME@VERSION, NAMESPACE/NAME@VERSION, crates/NAME@VERSION, pypi:NAME@VERSION, oci:REPOSITORY:TAG or oci:REPOSITORY@DIGEST',
+    )
     .option('--reason <text>', 'Shown to everybody who asks for the version. Do not put the secret into it')
     .option('--upstream', "Mean the upstream's version, even if it is not cached")
     .option('--preview', 'Show what would happen, and change nothing')
@@ -35,29 +42,40 @@ export const takedownCommand: AddCommand = (parent, context) => {
     .action((ids, options, command) => takedown(context(command), ids, options))
 }
 
-async function takedown(context: CommandContext, ids: string[], options: TakedownOptions): Promise<void> {
+async function takedown(context: CommandContext, texts: string[], options: TakedownOptions): Promise<void> {
+  const ids = texts.filter((text) => !namesImage(text))
   // Names of upstreams follow other rules, so only a missing version is refused here.
   for (const id of ids) if (splitAtVersion(id).rest === undefined) parseExactId(id)
   const reason = options.preview === true ? '' : reasonOf(options)
-  const previews = await context.withCluster(async ({ access }) => {
+  const { previews, images } = await context.withCluster(async (client) => {
+    const { access } = client
     const found = new Map<string, TakedownPreview>()
     for (const id of ids) {
       const preview = await access.previewTakedown(id, options)
       found.set(labelOf(preview.target), preview)
     }
     const others = (targets: readonly TakedownTarget[]) => targets.filter((each) => !found.has(labelOf(each)))
-    return [...found.values()].map((each) => ({
+    const previews = [...found.values()].map((each) => ({
       ...each,
       // It may have the secret, which must not get into the log of a script.
       description: options.yes === true ? undefined : each.description,
       dependents: each.dependents.filter(({ version }) => !found.has(version)),
       ...{ sameArchive: others(each.sameArchive), sameReadme: others(each.sameReadme) },
     }))
+    return { previews, images: await previewImages(client, texts.filter(namesImage)) }
   })
-  const lines = previews.flatMap(previewLines)
-  if (options.preview === true) return context.output.result({ versions: previews.map(jsonOf) }, lines)
+  const all = [
+    ...previews.map((each) => ({ ...each, json: jsonOf(each) })),
+    ...images.map(({ target, ...rest }) => ({
+      target,
+      reason: rest.reason,
+      json: { id: formatTarget(target), ...rest },
+    })),
+  ]
+  const lines = [...previews.flatMap(previewLines), ...images.flatMap(imageLines)]
+  if (options.preview === true) return context.output.result({ versions: all.map(({ json }) => json) }, lines)
   if (!context.output.json) for (const line of lines) context.output.note(line)
-  const names = previews.flatMap((each) => (each.reason === undefined ? labelOf(each.target) : [])).join(', ')
+  const names = all.flatMap((each) => (each.reason === undefined ? labelOf(each.target) : [])).join(', ')
   const asks = options.yes !== true && names !== ''
   if (asks && (await context.confirm(`Take down ${names}? This cannot be undone.`)) !== true)
     throw new MarketplaceError({
@@ -66,14 +84,14 @@ async function takedown(context: CommandContext, ids: string[], options: Takedow
       help: 'use --yes to take it down without a question',
     })
   const versions = []
-  for (const preview of previews) {
+  for (const preview of all) {
     const change = { action: 'takedown', target: preview.target, reason } as const
     const { changed, index } = await context.changeAccess(change)
-    versions.push({ ...jsonOf(preview), reason: preview.reason ?? reason, changed, index })
+    versions.push({ ...preview.json, reason: preview.reason ?? reason, changed, index })
   }
   context.output.result({ versions }, [
     ...versions.map(({ id, changed }) => (changed ? `took down ${id}` : `${id} was taken down before`)),
-    ...(previews.some(({ sha256, files }) => sha256 !== undefined || files.length > 0)
+    ...(images.length > 0 || previews.some(({ sha256, files }) => sha256 !== undefined || files.length > 0)
       ? [
           'metadata stays, and so do copies in backups and in the caches of clients. If it had a secret, replace the secret',
         ]
@@ -96,7 +114,7 @@ function reasonOf(options: TakedownOptions): string {
   })
 }
 
-function labelOf(target: TakedownTarget): string {
+function labelOf(target: TakedownChange['target']): string {
   return `${formatTarget(target)}${isOfUpstream(target) ? ' (upstream)' : ''}`
 }
 
@@ -113,11 +131,6 @@ function jsonOf({ target, files, sameArchive, sameReadme, ...rest }: TakedownPre
 
 function previewLines(preview: TakedownPreview): string[] {
   const { target, sha256, files, description, reason, dependents, sameArchive, sameReadme, partial } = preview
-  const list = (heading: string, entries: readonly string[]) => [
-    ...(entries.length === 0 ? [] : [`  ${heading}`]),
-    ...entries.slice(0, SHOWN_MAX).map((each) => `    ${each}`),
-    ...(entries.length > SHOWN_MAX ? [`    and ${counted(entries.length - SHOWN_MAX, 'more version')}`] : []),
-  ]
   const needing = dependents.map(({ version, requirement }) => `${version} (${requirement})`)
   const archive = sha256 === undefined ? 'no archive here' : `sha256 ${sha256}`
   return [
@@ -128,14 +141,19 @@ function previewLines(preview: TakedownPreview): string[] {
       : [`  its metadata stays, with the description ${JSON.stringify(description)}`]),
     ...(reason === undefined ? [] : [`  taken down before: ${reason}`]),
     ...(needing.length === 0 && !partial ? ['  no package of this registry depends on it'] : []),
-    ...list('these depend on it:', needing),
-    ...list(
+    ...listLines('these depend on it:', needing),
+    ...listLines(
       'these have the same archive, which stays unless you take them down too:',
       sameArchive.map(labelOf),
     ),
-    ...list(
+    ...listLines(
       'these have the same readme, which stays unless you take them down too:',
       sameReadme.map(labelOf),
+    ),
+    ...listLines(
+      'images have the same bytes, which stay unless you take them down too:',
+      preview.sameBlobs.map((each) => OCI_PREFIX + each),
+      'blob',
     ),
     ...(partial ? ['  there may be more: the registry is too large to list all'] : []),
   ]

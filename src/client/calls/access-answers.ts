@@ -177,6 +177,9 @@ export interface RevocationPreview extends Reflected {
   /** Files that nobody else signed, except the first one of each version. Newest first, at most 1000. */
   readonly files: readonly NamedFile[]
   readonly fileCount: number
+  /** Tags that were set and manifests that were pushed with it. At most 1000. */
+  readonly images: readonly string[]
+  readonly imageCount: number
   /** Names of the accounts that were added with the key, or with a key that was. */
   readonly accounts: readonly string[]
   /** Keys and tokens that were added in the same way. */

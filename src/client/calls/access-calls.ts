@@ -6,6 +6,7 @@ import type { WebhookSettings } from '../../access/webhook.js'
 import type { ListOptions, Page, Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
+import type { ManifestReference, RepositoryRef } from '../../model/image-name.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { ClusterId } from '../../model/node-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
@@ -50,7 +51,12 @@ import {
 import { explainedByVersion, isTooNew } from './outdated-members.js'
 import { listToMessage, pageOf, reflected } from './paging.js'
 import { signInChange } from './sign-in-change.js'
-import { previewTakedown, type TakedownPreview } from './takedown-calls.js'
+import {
+  type ImageTakedownPreview,
+  previewImageTakedown,
+  previewTakedown,
+  type TakedownPreview,
+} from './takedown-calls.js'
 
 const NO_BYTES = new Uint8Array(0)
 
@@ -121,6 +127,14 @@ export class AccessCalls {
     options: { readonly upstream?: boolean } = {},
   ): Promise<TakedownPreview> {
     return previewTakedown(await this.cluster(), version, options.upstream === true)
+  }
+
+  /** Does the same for a manifest or a blob. @throws VERSION_NOT_FOUND, MEMBERS_OUTDATED */
+  async previewImageTakedown(
+    ref: RepositoryRef,
+    reference: ManifestReference,
+  ): Promise<ImageTakedownPreview> {
+    return previewImageTakedown(await this.cluster(), ref, reference)
   }
 
   async #send(
@@ -340,6 +354,8 @@ export class AccessCalls {
       versionCount: answer.versionCount,
       files: answer.files.map(namedFileFromMessage),
       fileCount: answer.fileCount,
+      images: answer.images,
+      imageCount: answer.imageCount,
       accounts: answer.accounts,
       keys: answer.keys.map(keyFromMessage),
       roles: answer.roles.flatMap(({ account, role }) =>

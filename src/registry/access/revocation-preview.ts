@@ -1,6 +1,7 @@
 import type { AccessScope } from '../../access/access-scope.js'
 import type { AccountKey, GrantedRole } from '../../access/access-store.js'
 import { distrustedBy } from '../../access/distrust.js'
+import { formatImage } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { PackageId } from '../../model/package-id.js'
@@ -26,6 +27,9 @@ export interface RevocationPreview {
   /** Those that were added to a version after its first one. Newest first, and not more than a page has. */
   readonly files: readonly NamedFile[]
   readonly fileCount: number
+  /** Tags and manifests, and not more than a page has. */
+  readonly images: readonly string[]
+  readonly imageCount: number
   readonly accounts: readonly string[]
   /** Keys and tokens that were added with it, or with one that was. */
   readonly keys: readonly AccountKey[]
@@ -72,6 +76,17 @@ export async function previewRevocation(
     if (view.shownVersion(id)?.publishedIndex !== file.addedIndex)
       files.push({ id, name: file.name, sha256: file.sha256 })
   }
+  const images: string[] = []
+  let imageCount = 0
+  for await (const { ref, changedAtMs } of view.images.allRepositories()) {
+    await work.step()
+    for (const rows of changedAtMs < sinceMs ? [] : [view.images.allTags(ref), view.images.allManifests(ref)])
+      for await (const row of rows) {
+        await work.step()
+        if (!wasStolen(row.keyId, row.pushedAtMs) || view.distrusted.hasPush(row)) continue
+        if (imageCount++ < LIMITS.pageEntriesMax) images.push(formatImage(ref, row))
+      }
+  }
   const sees = (scope: AccessScope = {}) => view.visibility.sees(scope)
   const keys = [...found.keys.keys()].map((each) => book.key(each))
   return {
@@ -81,6 +96,8 @@ export async function previewRevocation(
     versionCount,
     files: files.slice(0, LIMITS.pageEntriesMax),
     fileCount: files.length,
+    images,
+    imageCount,
     accounts: [...found.accounts].filter((name) => book.account(name)?.endedIndex === undefined),
     keys: keys.filter(
       (key) =>

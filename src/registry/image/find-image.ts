@@ -1,4 +1,5 @@
 import type { Digest } from '../../model/content-hash.js'
+import type { MarketplaceError } from '../../model/error.js'
 import type { BlobLink, ImageManifest } from '../../model/image.js'
 import type { ManifestReference, RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
@@ -8,6 +9,7 @@ import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
 import { readWhole } from './manifest-bytes.js'
+import { manifestRefusal, takedownRefusal } from './refused-image.js'
 
 export interface ManifestDemand extends ReadDemand {
   /** Whether the answer has the bytes, if they are few enough. */
@@ -16,7 +18,7 @@ export interface ManifestDemand extends ReadDemand {
   readonly isPull?: boolean | undefined
 }
 
-/** @throws VERSION_NOT_FOUND, also if there is no such repository; PURGED */
+/** @throws VERSION_NOT_FOUND, also if there is no such repository; PURGED, VERSION_DISTRUSTED */
 export async function getManifest(
   context: RegistryContext,
   ref: RepositoryRef,
@@ -37,17 +39,18 @@ export async function getManifest(
   }
 }
 
-/** @throws VERSION_NOT_FOUND, PURGED */
+/** @throws VERSION_NOT_FOUND, PURGED, VERSION_DISTRUSTED */
 export function findManifest(
   view: StateView,
   ref: RepositoryRef,
   reference: ManifestReference,
 ): ImageManifest {
   const rows = view.images.in(ref)
-  const digest = 'tag' in reference ? rows.tag(reference.tag)?.digest : reference.digest
+  const tag = 'tag' in reference ? rows.tag(reference.tag) : undefined
+  const digest = 'tag' in reference ? tag?.digest : reference.digest
   const manifest = digest && rows.manifest(digest)
   if (!manifest) throw manifestNotFound(ref, reference)
-  refuseTakenDown(view, manifest.digest)
+  refuse(manifestRefusal(view, ref, manifest) ?? (tag && view.distrusted.pushRefusal(ref, reference, tag)))
   return manifest
 }
 
@@ -65,18 +68,21 @@ export async function getImageBlob(
   const nowMs = Math.max(view.logTimeMs, context.clock.wallMs())
   if (link === undefined || (link.manifests === 0 && nowMs - link.touchedAtMs > LIMITS.unusedLinkMs / 2))
     throw linkNotFound(ref, digest)
-  refuseTakenDown(view, digest)
+  refuse(takedownRefusal(view, ref, digest))
   return { index: view.appliedIndex, link }
 }
 
 /** Checks that a repository has a blob or a manifest, before it is downloaded. @throws BLOB_NOT_FOUND, PURGED */
 export function checkInRepository(view: StateView, ref: RepositoryRef, digest: Digest): void {
   const rows = view.images.in(ref)
-  if ((rows.link(digest) ?? rows.manifest(digest)) === undefined) throw linkNotFound(ref, digest)
-  refuseTakenDown(view, digest)
+  const link = rows.link(digest)
+  const manifest = link === undefined ? rows.manifest(digest) : undefined
+  if ((link ?? manifest) === undefined) throw linkNotFound(ref, digest)
+  refuse(manifest === undefined ? takedownRefusal(view, ref, digest) : manifestRefusal(view, ref, manifest))
+  // A push of an image that was taken down uploads its blobs before its manifest is refused.
+  if (link?.manifests === 0 && view.takedowns.ofBlob(digest) !== undefined) throw linkNotFound(ref, digest)
 }
 
-function refuseTakenDown(view: StateView, digest: Digest): void {
-  const refusal = view.takedowns.archiveRefusal(digest)
+function refuse(refusal: MarketplaceError | undefined): void {
   if (refusal !== undefined) throw refusal
 }

@@ -11,6 +11,7 @@ import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
 import { readWhole } from './manifest-bytes.js'
+import { isListed, manifestRefusal } from './refused-image.js'
 
 /** Tags that a listed manifest shows. */
 const SHOWN_TAGS_MAX = 16
@@ -53,7 +54,7 @@ export async function listTags(
   const repository = findRepository(view, ref)
   const read = (last: TaggedImage | undefined, limit: number) =>
     view.images.tags(ref, last?.tag ?? demand.after, limit)
-  return { repository, ...(await pageOf(view, demand, read)) }
+  return { repository, ...(await pageOf(view, demand, read, (tag) => isListed(view, ref, tag))) }
 }
 
 /** @throws PACKAGE_NOT_FOUND */
@@ -67,7 +68,12 @@ export async function listManifests(
   findRepository(view, ref)
   const read = (last: ImageManifest | undefined, limit: number) =>
     view.images.manifests(ref, last?.digest ?? demand.after, limit)
-  const page = await pageOf(view, demand, read, ({ expiredAtMs }) => expiredAtMs === undefined)
+  const page = await pageOf(
+    view,
+    demand,
+    read,
+    (each) => each.expiredAtMs === undefined && manifestRefusal(view, ref, each) === undefined,
+  )
   const rows = view.images.in(ref)
   return {
     ...page,
@@ -89,7 +95,9 @@ export async function listReferrers(
     const digests = await view.images.referrers(ref, subject, last?.digest ?? demand.after, limit)
     return digests.map((digest) => existing(rows.manifest(digest), `manifest ${digest}`))
   }
-  const isWanted = ({ artifactType }: ImageManifest) => artifactType === (demand.artifactType ?? artifactType)
+  const isWanted = (each: ImageManifest) =>
+    each.artifactType === (demand.artifactType ?? each.artifactType) &&
+    manifestRefusal(view, ref, each) === undefined
   const page = await pageOf(view, demand, read, isWanted)
   const entries = []
   let bytes = 0

@@ -3,6 +3,7 @@ import { isUpstreamPackageName } from '../../access/upstream-names.js'
 import { FORMATS, upstreamNameOf } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, undefinedOn, unlessRefused } from '../../model/error.js'
+import { formatImage } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import { normalPrefixedName, versionsOf } from '../../model/name-prefix.js'
@@ -42,6 +43,8 @@ export interface TakedownPreview {
   /** Other versions with the same file, which stays for them. */
   readonly sameArchive: TakedownTarget[]
   readonly sameReadme: TakedownTarget[]
+  /** Blobs of images with the same bytes, which stay too. */
+  readonly sameBlobs: string[]
   /** Whether the search for those ended at its time limit, or a list is cut. */
   readonly partial: boolean
 }
@@ -91,7 +94,12 @@ export async function previewTakedown(
     if (ref !== undefined) await findDependents(view, ref, target.version as Version, work, dependents)
     return true
   })().catch(undefinedOn('DEADLINE'))
-  const cuts = [dependents, sameArchive, sameReadme].flatMap((list: unknown[]) =>
+  const sameBlobs = [...archives, readme].flatMap((digest) =>
+    digest === undefined
+      ? []
+      : [...view.images.repositoriesWith(digest)].map((each) => formatImage(each, { digest })),
+  )
+  const cuts = [dependents, sameArchive, sameReadme, sameBlobs].flatMap((list: unknown[]) =>
     list.splice(LIMITS.pageEntriesMax),
   )
   return {
@@ -103,7 +111,7 @@ export async function previewTakedown(
       reason: takedown?.reason,
       description: own && descriptionOf(view, own),
     },
-    ...{ dependents, sameArchive, sameReadme, partial: isWhole !== true || cuts.length > 0 },
+    ...{ dependents, sameArchive, sameReadme, sameBlobs, partial: isWhole !== true || cuts.length > 0 },
   }
 }
 

@@ -138,6 +138,7 @@ import type { IsRevokedResponse as ggen_marketplace_v1_IsRevokedResponse, IsRevo
 import type { IsYankedRequest as ggen_marketplace_v1_IsYankedRequest, IsYankedRequest__Output as ggen_marketplace_v1_IsYankedRequest__Output } from './ggen/marketplace/v1/IsYankedRequest.js'
 import type { IsYankedResponse as ggen_marketplace_v1_IsYankedResponse, IsYankedResponse__Output as ggen_marketplace_v1_IsYankedResponse__Output } from './ggen/marketplace/v1/IsYankedResponse.js'
 import type { Issuer as ggen_marketplace_v1_Issuer, Issuer__Output as ggen_marketplace_v1_Issuer__Output } from './ggen/marketplace/v1/Issuer.js'
+import type { KeptDigest as ggen_marketplace_v1_KeptDigest, KeptDigest__Output as ggen_marketplace_v1_KeptDigest__Output } from './ggen/marketplace/v1/KeptDigest.js'
 import type { KeptVersion as ggen_marketplace_v1_KeptVersion, KeptVersion__Output as ggen_marketplace_v1_KeptVersion__Output } from './ggen/marketplace/v1/KeptVersion.js'
 import type { KeptVersions as ggen_marketplace_v1_KeptVersions, KeptVersions__Output as ggen_marketplace_v1_KeptVersions__Output } from './ggen/marketplace/v1/KeptVersions.js'
 import type { LeafProof as ggen_marketplace_v1_LeafProof, LeafProof__Output as ggen_marketplace_v1_LeafProof__Output } from './ggen/marketplace/v1/LeafProof.js'
@@ -234,6 +235,8 @@ import type { PopularSearchesRequest as ggen_marketplace_v1_PopularSearchesReque
 import type { PopularSearchesResponse as ggen_marketplace_v1_PopularSearchesResponse, PopularSearchesResponse__Output as ggen_marketplace_v1_PopularSearchesResponse__Output } from './ggen/marketplace/v1/PopularSearchesResponse.js'
 import type { PreviewDeletionRequest as ggen_marketplace_v1_PreviewDeletionRequest, PreviewDeletionRequest__Output as ggen_marketplace_v1_PreviewDeletionRequest__Output } from './ggen/marketplace/v1/PreviewDeletionRequest.js'
 import type { PreviewDeletionResponse as ggen_marketplace_v1_PreviewDeletionResponse, PreviewDeletionResponse__Output as ggen_marketplace_v1_PreviewDeletionResponse__Output } from './ggen/marketplace/v1/PreviewDeletionResponse.js'
+import type { PreviewImageTakedownRequest as ggen_marketplace_v1_PreviewImageTakedownRequest, PreviewImageTakedownRequest__Output as ggen_marketplace_v1_PreviewImageTakedownRequest__Output } from './ggen/marketplace/v1/PreviewImageTakedownRequest.js'
+import type { PreviewImageTakedownResponse as ggen_marketplace_v1_PreviewImageTakedownResponse, PreviewImageTakedownResponse__Output as ggen_marketplace_v1_PreviewImageTakedownResponse__Output } from './ggen/marketplace/v1/PreviewImageTakedownResponse.js'
 import type { PreviewPurgeRequest as ggen_marketplace_v1_PreviewPurgeRequest, PreviewPurgeRequest__Output as ggen_marketplace_v1_PreviewPurgeRequest__Output } from './ggen/marketplace/v1/PreviewPurgeRequest.js'
 import type { PreviewPurgeResponse as ggen_marketplace_v1_PreviewPurgeResponse, PreviewPurgeResponse__Output as ggen_marketplace_v1_PreviewPurgeResponse__Output } from './ggen/marketplace/v1/PreviewPurgeResponse.js'
 import type { PreviewRevocationRequest as ggen_marketplace_v1_PreviewRevocationRequest, PreviewRevocationRequest__Output as ggen_marketplace_v1_PreviewRevocationRequest__Output } from './ggen/marketplace/v1/PreviewRevocationRequest.js'
@@ -577,6 +580,7 @@ export interface Messages {
   'ggen.marketplace.v1.IsYankedRequest': { input: ggen_marketplace_v1_IsYankedRequest; output: ggen_marketplace_v1_IsYankedRequest__Output }
   'ggen.marketplace.v1.IsYankedResponse': { input: ggen_marketplace_v1_IsYankedResponse; output: ggen_marketplace_v1_IsYankedResponse__Output }
   'ggen.marketplace.v1.Issuer': { input: ggen_marketplace_v1_Issuer; output: ggen_marketplace_v1_Issuer__Output }
+  'ggen.marketplace.v1.KeptDigest': { input: ggen_marketplace_v1_KeptDigest; output: ggen_marketplace_v1_KeptDigest__Output }
   'ggen.marketplace.v1.KeptVersion': { input: ggen_marketplace_v1_KeptVersion; output: ggen_marketplace_v1_KeptVersion__Output }
   'ggen.marketplace.v1.KeptVersions': { input: ggen_marketplace_v1_KeptVersions; output: ggen_marketplace_v1_KeptVersions__Output }
   'ggen.marketplace.v1.LeafProof': { input: ggen_marketplace_v1_LeafProof; output: ggen_marketplace_v1_LeafProof__Output }
@@ -671,6 +675,8 @@ export interface Messages {
   'ggen.marketplace.v1.PopularSearchesResponse': { input: ggen_marketplace_v1_PopularSearchesResponse; output: ggen_marketplace_v1_PopularSearchesResponse__Output }
   'ggen.marketplace.v1.PreviewDeletionRequest': { input: ggen_marketplace_v1_PreviewDeletionRequest; output: ggen_marketplace_v1_PreviewDeletionRequest__Output }
   'ggen.marketplace.v1.PreviewDeletionResponse': { input: ggen_marketplace_v1_PreviewDeletionResponse; output: ggen_marketplace_v1_PreviewDeletionResponse__Output }
+  'ggen.marketplace.v1.PreviewImageTakedownRequest': { input: ggen_marketplace_v1_PreviewImageTakedownRequest; output: ggen_marketplace_v1_PreviewImageTakedownRequest__Output }
+  'ggen.marketplace.v1.PreviewImageTakedownResponse': { input: ggen_marketplace_v1_PreviewImageTakedownResponse; output: ggen_marketplace_v1_PreviewImageTakedownResponse__Output }
   'ggen.marketplace.v1.PreviewPurgeRequest': { input: ggen_marketplace_v1_PreviewPurgeRequest; output: ggen_marketplace_v1_PreviewPurgeRequest__Output }
   'ggen.marketplace.v1.PreviewPurgeResponse': { input: ggen_marketplace_v1_PreviewPurgeResponse; output: ggen_marketplace_v1_PreviewPurgeResponse__Output }
   'ggen.marketplace.v1.PreviewRevocationRequest': { input: ggen_marketplace_v1_PreviewRevocationRequest; output: ggen_marketplace_v1_PreviewRevocationRequest__Output }

@@ -3,7 +3,7 @@ import { formatAccessScope } from '../../access/access-scope.js'
 import { isRetentionChange } from '../../access/policy-retention.js'
 import { formatPolicyScope } from '../../access/policy-scope.js'
 import { readSignedText } from '../../access/signed-change.js'
-import { formatTarget } from '../../access/takedown-change.js'
+import { formatTarget, isImageTarget } from '../../access/takedown-change.js'
 import { assertNever } from '../../model/assert.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -100,7 +100,10 @@ function ofAccess(change: AccessChange): WriteSubject {
   if (action === 'setPolicy') return { action, scope: formatPolicyScope(change.namespace) }
   if (isRetentionChange(change)) return { action, scope: formatQuotaScope(change.namespace) }
   if (action === 'unhidePackage') return { action, scope: packageKey(change.ref) }
-  if (action === 'takedown') return { action, scope: formatTarget(change.target) }
+  if (action === 'takedown') {
+    const { target } = change
+    return { action, scope: isImageTarget(target) ? packageKey(target.ref) : formatTarget(target) }
+  }
   if (action === 'revokeKey') return { action, aboutKeyId: change.keyId }
   if ('team' in change) return { action, account: 'name' in change ? change.name : change.team }
   const scope = 'scope' in change ? formatAccessScope(change.scope) : undefined

@@ -6,6 +6,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { addBlobReference, removeBlobReference } from '../blob/blob-references.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader } from '../stored-value.js'
+import { addRepository, removeRepository } from './blob-repositories.js'
 
 /**
  * Returns how many references to a blob the images of each namespace have. So a request by hash alone learns nothing about restricted ones.
@@ -19,16 +20,20 @@ export function readBlobNamespaces(reader: StateReader, digest: Digest): Map<Nam
   )
 }
 
-/** Adds or removes the reference of a link or a manifest to its blob. */
+/** Adds or removes the reference of a link or a manifest to its blob. After a takedown there is none to remove. */
 export function countReference(
   { writer, access }: Pick<ApplyContext, 'writer' | 'access'>,
-  { namespace }: RepositoryRef,
+  ref: RepositoryRef,
   { digest, sizeBytes }: { readonly digest: Digest; readonly sizeBytes: number },
   step: 1 | -1,
 ): void {
   if (digest === EMPTY_DIGEST) return
-  if (step > 0) addBlobReference(writer, digest, sizeBytes)
-  else removeBlobReference(writer, digest)
+  if (step > 0) {
+    addRepository(writer, digest, ref)
+    addBlobReference(writer, digest, sizeBytes)
+  } else if (removeRepository(writer, digest, ref)) removeBlobReference(writer, digest)
+  else return
+  const { namespace } = ref
   if (namespace === undefined) return
   const all = readBlobNamespaces(writer, digest)
   const count = (all.get(namespace) ?? 0) + step

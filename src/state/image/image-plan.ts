@@ -102,15 +102,17 @@ function planManifest(
 ): ImagePlan {
   const { action, ref, digest, mediaType, tags } = change
   if (manifest === undefined) throw referenceMissing(ref, digest)
+  refuseTakenDown(reader, digest)
   const stored = rows.storedManifest(digest)
   const isHere = stored !== undefined && stored.expiredAtMs === undefined
+  if (isHere) for (const each of stored.blobs) refuseTakenDown(reader, each)
   const added = isHere ? [] : withExpired(reader, rows, { ...manifest, digest, mediaType, sizeBytes })
   return {
     uploaded: stored === undefined ? digest : undefined,
     event: { action, ref, digest, tags },
     write(writer) {
-      for (const each of added) writer.addManifest(each, 'keyId' in each ? each.keyId : keyId)
-      if (isHere) writer.touchManifest(digest)
+      for (const each of added) writer.addManifest(each, keyId)
+      if (isHere) writer.touchManifest(digest, keyId)
       for (const tag of tags) writer.setTag(tag, digest, keyId)
     },
   }
@@ -125,7 +127,6 @@ function withExpired(
   const added = new Map<Digest, NewManifest | ImageManifest>()
   const uncounted = new Map<Digest, number>()
   const add = (manifest: NewManifest | ImageManifest) => {
-    refuseTakenDown(reader, manifest.digest)
     for (const digest of manifest.blobs) {
       const link = rows.link(digest)
       if (link === undefined) throw referenceMissing(rows.ref, digest)
@@ -133,6 +134,7 @@ function withExpired(
       if (!link.isCounted) uncounted.set(digest, link.sizeBytes)
     }
     for (const digest of manifest.manifests) {
+      refuseTakenDown(reader, digest)
       const child = rows.storedManifest(digest)
       if (child === undefined) throw referenceMissing(rows.ref, digest)
       if (child.depth >= LIMITS.manifestDepthMax) throw tooDeep()

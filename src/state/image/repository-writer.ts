@@ -5,6 +5,7 @@ import { EMPTY_DIGEST, type ImageTag, type RepositoryRef } from '../../model/ima
 import type { KeyId } from '../../model/metadata.js'
 import type { RepositoryChange } from '../../model/watched-change.js'
 import type { ApplyContext } from '../apply-context.js'
+import { DistrustedVersions } from '../package/distrusted-versions.js'
 import { countUse } from '../policy/quota.js'
 import { bodyEncoder } from '../stored-value.js'
 import { countReference } from './blob-namespaces.js'
@@ -90,7 +91,8 @@ export class RepositoryWriter extends RepositoryRows {
     if (this.storedManifest(digest) === undefined) this.#refer(given)
     else this.#row.otherRows--
     const counts = { totalBytes, depth, parents: 0, tagCount: 0, expiredAtMs: undefined }
-    this.#writeManifest({ ...given, ...this.#pushedBy(keyId), ...counts })
+    // One that comes back keeps who pushed it, and when.
+    this.#writeManifest({ ...this.#pushedBy(keyId), ...given, ...counts, touchedAtMs: this.#nowMs })
     if (subject !== undefined)
       this.context.writer.put(imageKeys.referrer(this.ref, subject, digest), NO_BYTES)
     this.#row.manifests++
@@ -98,9 +100,11 @@ export class RepositoryWriter extends RepositoryRows {
     this.#note('manifestPushed', digest)
   }
 
-  /** Notes that a push has named a manifest again. */
-  touchManifest(digest: Digest): void {
-    this.#changeManifest(digest, () => ({ touchedAtMs: this.#nowMs }))
+  /** Notes that a push has named a manifest again. If a stolen key had pushed it, this push takes the place of that. */
+  touchManifest(digest: Digest, keyId: KeyId): void {
+    const heals = this.#isDistrusted(existing(this.manifest(digest), `manifest ${digest}`))
+    this.#changeManifest(digest, () => (heals ? this.#pushedBy(keyId) : { touchedAtMs: this.#nowMs }))
+    if (heals) this.#note('manifestPushed', digest)
   }
 
   /**
@@ -110,20 +114,12 @@ export class RepositoryWriter extends RepositoryRows {
   removeManifest(manifest: ImageManifest, how: 'deleted' | 'expired'): void {
     assert(manifest.parents === 0 && manifest.expiredAtMs === undefined, 'a removed manifest was unused')
     const { writer } = this.context
-    const { digest, subject } = manifest
-    const touchedAtMs = this.#nowMs
+    const { digest } = manifest
     for (const [position, tag] of this.tagsOf(manifest).entries()) {
       writer.delete(imageKeys.tag(this.ref, tag))
       writer.delete(imageKeys.manifestTag(this.ref, digest, position))
     }
-    for (const blob of manifest.blobs) {
-      const link = existing(this.link(blob), `blob ${blob}`)
-      const manifests = link.manifests - 1
-      this.#writeLink(link, manifests > 0 ? { manifests } : { manifests, touchedAtMs, isCounted: false })
-    }
-    for (const child of manifest.manifests)
-      this.#changeManifest(child, ({ parents }) => ({ parents: parents - 1, touchedAtMs }))
-    if (subject !== undefined) writer.delete(imageKeys.referrer(this.ref, subject, digest))
+    this.#release(manifest)
     this.#row.tags -= manifest.tagCount
     this.#row.manifests--
     this.#row.otherRows++
@@ -140,10 +136,27 @@ export class RepositoryWriter extends RepositoryRows {
     countReference(this.context, this.ref, manifest, -1)
   }
 
+  /** Gives up the bytes of a manifest or a blob. Its row and its tags stay, so that a pull is told why, and indexes keep what they name. */
+  takeDown(digest: Digest): void {
+    const [manifest, link] = [this.storedManifest(digest), this.link(digest)]
+    if (manifest?.expiredAtMs !== undefined) this.forgetManifest(manifest)
+    else if (manifest !== undefined) {
+      this.#release(manifest)
+      this.#writeManifest({ ...manifest, blobs: [], manifests: [], subject: undefined })
+      countReference(this.context, this.ref, manifest, -1)
+      this.#note('manifestDeleted', digest)
+    }
+    if (link === undefined) return
+    this.#writeLink(link, { isCounted: false })
+    countReference(this.context, this.ref, link, -1)
+    this.#note('blobUnlinked', digest)
+  }
+
   /** Sets a tag to a manifest that is here, or moves it there. */
   setTag(tag: ImageTag, digest: Digest, keyId: KeyId): void {
     const before = this.tag(tag)
-    if (before?.digest === digest) return this.#writeTag({ ...before, touchedAtMs: this.#nowMs })
+    if (before?.digest === digest && !this.#isDistrusted(before))
+      return this.#writeTag({ ...before, touchedAtMs: this.#nowMs })
     if (before !== undefined) this.#dropTag(before)
     const { tagCount } = this.#changeManifest(digest, (row) => ({ tagCount: row.tagCount + 1 }))
     this.#placeTag({ tag, digest, position: tagCount - 1, ...this.#pushedBy(keyId) })
@@ -171,6 +184,21 @@ export class RepositoryWriter extends RepositoryRows {
     const key = imageKeys.repository(this.ref)
     if (row.manifests + row.otherRows > 0) writer.put(key, encodeRepository(row))
     else writer.delete(key)
+  }
+
+  /** Lets go of all that a manifest names. */
+  #release(manifest: ImageManifest): void {
+    const { writer } = this.context
+    const { digest, subject } = manifest
+    const touchedAtMs = this.#nowMs
+    for (const blob of manifest.blobs) {
+      const link = existing(this.link(blob), `blob ${blob}`)
+      const manifests = link.manifests - 1
+      this.#writeLink(link, manifests > 0 ? { manifests } : { manifests, touchedAtMs, isCounted: false })
+    }
+    for (const child of manifest.manifests)
+      this.#changeManifest(child, ({ parents }) => ({ parents: parents - 1, touchedAtMs }))
+    if (subject !== undefined) writer.delete(imageKeys.referrer(this.ref, subject, digest))
   }
 
   /** The last tag of the manifest takes the position. */
@@ -219,6 +247,10 @@ export class RepositoryWriter extends RepositoryRows {
   #refer(blob: { readonly digest: Digest; readonly sizeBytes: number }): void {
     countReference(this.context, this.ref, blob, 1)
     if (blob.digest !== EMPTY_DIGEST) this.blobs.push(blob.digest)
+  }
+
+  #isDistrusted(row: Pushed): boolean {
+    return new DistrustedVersions(this.context.writer).hasPush(row)
   }
 
   #pushedBy(keyId: KeyId): Pushed {

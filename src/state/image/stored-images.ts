@@ -8,7 +8,9 @@ import { KeyBuilder } from '../key-builder.js'
 import { ranges, refKey, successor, TABLE } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
 import { decodeBody, type StateReader } from '../stored-value.js'
+import { type ImageTakedownPlan, planImageTakedown } from '../takedown/image-takedown.js'
 import { readBlobNamespaces } from './blob-namespaces.js'
+import { hasBytes, repositoriesWith } from './blob-repositories.js'
 import { imageKeys } from './image-keys.js'
 import { type ImagePlan, type ImageRequest, planImageChange } from './image-plan.js'
 import {
@@ -34,6 +36,20 @@ export class StoredImages {
   /** Returns what apply would do. Ask an unfiltered view. @throws as `planImageChange` */
   plan(facts: AccessContext, request: ImageRequest): ImagePlan {
     return planImageChange(this.reader, facts, request)
+  }
+
+  /** Ask an unfiltered view. */
+  planTakedown(digest: Digest): ImageTakedownPlan {
+    return planImageTakedown(this.reader, digest)
+  }
+
+  /** Also hidden ones. */
+  repositoriesWith(digest: Digest): Iterable<RepositoryRef> {
+    return repositoriesWith(this.reader, digest)
+  }
+
+  hasBytes(ref: RepositoryRef, digest: Digest): boolean {
+    return hasBytes(this.reader, ref, digest)
   }
 
   namespacesOfBlob(digest: Digest): ReadonlyMap<Namespace, number> {
@@ -79,6 +95,29 @@ export class StoredImages {
     const range = ranges.prefix(imageKeys.referrer(ref, subject))
     const from = after === undefined ? range.from : successor(imageKeys.referrer(ref, subject, after))
     return this.ranges.list({ ...range, from, limit }, (key) => bytesToHex(key.subarray(-32)) as Digest)
+  }
+
+  /** Without expired ones. */
+  async *allManifests(ref: RepositoryRef): AsyncIterable<ImageManifest> {
+    for await (const row of this.#all(refKey(TABLE.manifest, ref).finish(), decodeManifest))
+      if (row.expiredAtMs === undefined) yield row
+  }
+
+  allLinks(ref: RepositoryRef): AsyncIterable<BlobLink> {
+    return this.#all(refKey(TABLE.blobLink, ref).finish(), decodeLink)
+  }
+
+  allTags(ref: RepositoryRef): AsyncIterable<TagRow> {
+    return this.#all(refKey(TABLE.imageTag, ref).finish(), decodeTag)
+  }
+
+  allRepositories(): AsyncIterable<Repository> {
+    return this.#all(Uint8Array.of(TABLE.repository), decodeRepository)
+  }
+
+  async *#all<Row>(prefix: Uint8Array, decode: (input: Decoder) => Row): AsyncIterable<Row> {
+    for await (const [key, body] of this.ranges.pairs(ranges.prefix(prefix)))
+      yield decodeBody(key, body, decode)
   }
 
   #list<Row>(

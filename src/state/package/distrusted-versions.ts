@@ -1,4 +1,6 @@
 import { MarketplaceError } from '../../model/error.js'
+import type { Pushed } from '../../model/image.js'
+import { formatImage, type ManifestReference } from '../../model/image-name.js'
 import type { KeyId } from '../../model/metadata.js'
 import { formatPackageId, type PackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { ReleaseFile } from '../../model/release-file.js'
@@ -47,6 +49,18 @@ export class DistrustedVersions {
     return stolen && refused(id, stolen, true, file.name)
   }
 
+  /** Whether the key that pushed a manifest or a tag was distrusted then. */
+  hasPush(pushed: Pushed): boolean {
+    return this.#firstOfPush(pushed) !== undefined
+  }
+
+  /** Returns the error for whoever pulls a manifest or a tag; undefined if it is trusted. */
+  pushRefusal(ref: PackageRef, reference: ManifestReference, pushed: Pushed): MarketplaceError | undefined {
+    const stolen = this.#firstOfPush(pushed)
+    const instead = 'use another image, or have it pushed again with another key'
+    return stolen && distrusted(formatImage(ref, reference), stolen, instead)
+  }
+
   /** The package without these versions and their tags. No version may be left. */
   without(record: PackageRecord): PackageRecord {
     if (this.times === undefined) return record
@@ -86,6 +100,10 @@ export class DistrustedVersions {
     return times !== undefined && publishedAtMs >= times.fromMs && publishedAtMs <= times.throughMs
   }
 
+  #firstOfPush({ keyId, pushedAtMs }: Pushed): StolenKey | undefined {
+    return this.#firstOf({ publishedAtMs: pushedAtMs, signers: [keyId] })
+  }
+
   #firstOfFile({ addedAtMs, signatures }: ReleaseFile): StolenKey | undefined {
     if (!this.#isWithin(addedAtMs)) return undefined
     return this.#firstOf({ publishedAtMs: addedAtMs, signers: signatures.map(({ keyId }) => keyId) })
@@ -107,14 +125,18 @@ export class DistrustedVersions {
 
 function refused(
   id: PackageId,
-  { keyId, sinceMs }: StolenKey,
+  stolen: StolenKey,
   hasOther: boolean,
   what = formatPackageId(id),
 ): MarketplaceError {
-  const since = new Date(sinceMs).toISOString()
   const instead = hasOther
     ? `use another version: \`ggen-market info ${packageKey(id)} --versions\` lists them`
     : 'it has no other version, so use another package'
+  return distrusted(what, stolen, instead)
+}
+
+function distrusted(what: string, { keyId, sinceMs }: StolenKey, instead: string): MarketplaceError {
+  const since = new Date(sinceMs).toISOString()
   return new MarketplaceError({
     reason: 'VERSION_DISTRUSTED',
     field: 'version',

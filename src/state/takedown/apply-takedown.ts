@@ -1,4 +1,4 @@
-import { isOfUpstream, type TakedownChange } from '../../access/takedown-change.js'
+import { isImageTarget, isOfUpstream, type TakedownChange } from '../../access/takedown-change.js'
 import type { Digest } from '../../model/content-hash.js'
 import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import type { PackageId } from '../../model/package-id.js'
@@ -15,6 +15,7 @@ import { readVersion } from '../package/versions.js'
 import type { StateWriter } from '../stored-value.js'
 import { readCachedFiles } from '../upstream/cached-files.js'
 import { evictVersion, readCachedVersion } from '../upstream/cached-versions.js'
+import { takeImageDown } from './image-takedown.js'
 import {
   blockArchive,
   blockCachedFile,
@@ -35,6 +36,7 @@ interface Files {
  * @returns whether something changed
  */
 export function takeDown(context: ApplyContext, { target, reason }: TakedownChange): boolean {
+  if (isImageTarget(target)) return takeImageDown(context, target, reason)
   const { writer, index, counters } = context
   if (readTakedown(writer, target) !== undefined) return false
   const { sha256, readmeSha256 } = isOfUpstream(target)

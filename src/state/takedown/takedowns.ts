@@ -15,7 +15,7 @@ import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter }
 /** How long a lease lasts for a readme that was taken down, in log time. This may change only with a new cluster version. */
 export const README_LEASE_MS = 20_000
 
-/** It is stored for its version, for its archive or each of its files, and for its readme if no other version had that. */
+/** It is stored for its version, for its archive or each of its files, and for its readme if no other version had that. A manifest is like an archive, and its blobs are like readmes. */
 export interface Takedown {
   readonly index: number
   /** Log time. */

@@ -20,6 +20,8 @@ import type { ListReferrersRequest as _ggen_marketplace_v1_ListReferrersRequest,
 import type { ListReferrersResponse as _ggen_marketplace_v1_ListReferrersResponse, ListReferrersResponse__Output as _ggen_marketplace_v1_ListReferrersResponse__Output } from '../../../ggen/marketplace/v1/ListReferrersResponse.js';
 import type { ListRepositoriesRequest as _ggen_marketplace_v1_ListRepositoriesRequest, ListRepositoriesRequest__Output as _ggen_marketplace_v1_ListRepositoriesRequest__Output } from '../../../ggen/marketplace/v1/ListRepositoriesRequest.js';
 import type { ListRepositoriesResponse as _ggen_marketplace_v1_ListRepositoriesResponse, ListRepositoriesResponse__Output as _ggen_marketplace_v1_ListRepositoriesResponse__Output } from '../../../ggen/marketplace/v1/ListRepositoriesResponse.js';
+import type { PreviewImageTakedownRequest as _ggen_marketplace_v1_PreviewImageTakedownRequest, PreviewImageTakedownRequest__Output as _ggen_marketplace_v1_PreviewImageTakedownRequest__Output } from '../../../ggen/marketplace/v1/PreviewImageTakedownRequest.js';
+import type { PreviewImageTakedownResponse as _ggen_marketplace_v1_PreviewImageTakedownResponse, PreviewImageTakedownResponse__Output as _ggen_marketplace_v1_PreviewImageTakedownResponse__Output } from '../../../ggen/marketplace/v1/PreviewImageTakedownResponse.js';
 
 export interface ImageServiceClient extends grpc.Client {
   AppendBlobUpload(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_BlobUpload__Output>): grpc.ClientWritableStream<_ggen_marketplace_v1_AppendBlobUploadRequest>;
@@ -112,6 +114,15 @@ export interface ImageServiceClient extends grpc.Client {
   listRepositories(argument: _ggen_marketplace_v1_ListRepositoriesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListRepositoriesResponse__Output>): grpc.ClientUnaryCall;
   listRepositories(argument: _ggen_marketplace_v1_ListRepositoriesRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListRepositoriesResponse__Output>): grpc.ClientUnaryCall;
   
+  PreviewImageTakedown(argument: _ggen_marketplace_v1_PreviewImageTakedownRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewImageTakedownResponse__Output>): grpc.ClientUnaryCall;
+  PreviewImageTakedown(argument: _ggen_marketplace_v1_PreviewImageTakedownRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewImageTakedownResponse__Output>): grpc.ClientUnaryCall;
+  PreviewImageTakedown(argument: _ggen_marketplace_v1_PreviewImageTakedownRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewImageTakedownResponse__Output>): grpc.ClientUnaryCall;
+  PreviewImageTakedown(argument: _ggen_marketplace_v1_PreviewImageTakedownRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewImageTakedownResponse__Output>): grpc.ClientUnaryCall;
+  previewImageTakedown(argument: _ggen_marketplace_v1_PreviewImageTakedownRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewImageTakedownResponse__Output>): grpc.ClientUnaryCall;
+  previewImageTakedown(argument: _ggen_marketplace_v1_PreviewImageTakedownRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewImageTakedownResponse__Output>): grpc.ClientUnaryCall;
+  previewImageTakedown(argument: _ggen_marketplace_v1_PreviewImageTakedownRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewImageTakedownResponse__Output>): grpc.ClientUnaryCall;
+  previewImageTakedown(argument: _ggen_marketplace_v1_PreviewImageTakedownRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewImageTakedownResponse__Output>): grpc.ClientUnaryCall;
+  
 }
 
 export interface ImageServiceHandlers extends grpc.UntypedServiceImplementation {
@@ -135,6 +146,8 @@ export interface ImageServiceHandlers extends grpc.UntypedServiceImplementation 
   
   ListRepositories: grpc.handleUnaryCall<_ggen_marketplace_v1_ListRepositoriesRequest__Output, _ggen_marketplace_v1_ListRepositoriesResponse>;
   
+  PreviewImageTakedown: grpc.handleUnaryCall<_ggen_marketplace_v1_PreviewImageTakedownRequest__Output, _ggen_marketplace_v1_PreviewImageTakedownResponse>;
+  
 }
 
 export interface ImageServiceDefinition extends grpc.ServiceDefinition {
@@ -148,4 +161,5 @@ export interface ImageServiceDefinition extends grpc.ServiceDefinition {
   ListManifests: MethodDefinition<_ggen_marketplace_v1_ListManifestsRequest, _ggen_marketplace_v1_ListManifestsResponse, _ggen_marketplace_v1_ListManifestsRequest__Output, _ggen_marketplace_v1_ListManifestsResponse__Output>
   ListReferrers: MethodDefinition<_ggen_marketplace_v1_ListReferrersRequest, _ggen_marketplace_v1_ListReferrersResponse, _ggen_marketplace_v1_ListReferrersRequest__Output, _ggen_marketplace_v1_ListReferrersResponse__Output>
   ListRepositories: MethodDefinition<_ggen_marketplace_v1_ListRepositoriesRequest, _ggen_marketplace_v1_ListRepositoriesResponse, _ggen_marketplace_v1_ListRepositoriesRequest__Output, _ggen_marketplace_v1_ListRepositoriesResponse__Output>
+  PreviewImageTakedown: MethodDefinition<_ggen_marketplace_v1_PreviewImageTakedownRequest, _ggen_marketplace_v1_PreviewImageTakedownResponse, _ggen_marketplace_v1_PreviewImageTakedownRequest__Output, _ggen_marketplace_v1_PreviewImageTakedownResponse__Output>
 }

@@ -19,6 +19,8 @@ export interface PreviewRevocationResponse {
   'identities'?: (_ggen_marketplace_v1_AccountIdentity)[];
   'files'?: (_ggen_marketplace_v1_NamedFile)[];
   'fileCount'?: (number | string | Long);
+  'images'?: (string)[];
+  'imageCount'?: (number | string | Long);
 }
 
 export interface PreviewRevocationResponse__Output {
@@ -33,4 +35,6 @@ export interface PreviewRevocationResponse__Output {
   'identities': (_ggen_marketplace_v1_AccountIdentity__Output)[];
   'files': (_ggen_marketplace_v1_NamedFile__Output)[];
   'fileCount': (number);
+  'images': (string)[];
+  'imageCount': (number);
 }

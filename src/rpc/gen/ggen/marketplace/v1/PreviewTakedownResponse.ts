@@ -17,6 +17,7 @@ export interface PreviewTakedownResponse {
   'partial'?: (boolean);
   'description'?: (string);
   'files'?: (_ggen_marketplace_v1_NamedFile)[];
+  'sameBlobs'?: (string)[];
 }
 
 export interface PreviewTakedownResponse__Output {
@@ -31,4 +32,5 @@ export interface PreviewTakedownResponse__Output {
   'partial': (boolean);
   'description': (string);
   'files': (_ggen_marketplace_v1_NamedFile__Output)[];
+  'sameBlobs': (string)[];
 }

@@ -1,0 +1,46 @@
+import type { Digest } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { ImageManifest, TaggedImage } from '../../model/image.js'
+import { formatDigest, formatImage, type RepositoryRef } from '../../model/image-name.js'
+import type { StateView } from '../../state/state-view.js'
+
+// Rows that are stored, but that nobody gets: after a takedown, or because a stolen key pushed them.
+
+/** Returns why a manifest cannot be pulled: PURGED, also for one of its blobs, or VERSION_DISTRUSTED. */
+export function manifestRefusal(
+  view: StateView,
+  ref: RepositoryRef,
+  manifest: ImageManifest,
+): MarketplaceError | undefined {
+  for (const digest of [manifest.digest, ...manifest.blobs]) {
+    const refusal = takedownRefusal(view, ref, digest)
+    if (refusal !== undefined) return refusal
+  }
+  return view.distrusted.pushRefusal(ref, { digest: manifest.digest }, manifest)
+}
+
+/** Whether listings show a tag. To keep them fast, this does not look at the blobs of its manifest. */
+export function isListed(view: StateView, ref: RepositoryRef, tag: TaggedImage): boolean {
+  if (takedownRefusal(view, ref, tag.digest) !== undefined) return false
+  if (view.distrusted.times === undefined) return true
+  const rows = [tag, view.images.in(ref).manifest(tag.digest)]
+  return !rows.some((row) => row !== undefined && view.distrusted.hasPush(row))
+}
+
+/** For a digest that the repository has a row of. After the takedown of a package, images keep the same bytes. */
+export function takedownRefusal(
+  view: StateView,
+  ref: RepositoryRef,
+  digest: Digest,
+): MarketplaceError | undefined {
+  const takedown = view.takedowns.ofBlob(digest)
+  if (takedown?.sha256 !== digest || view.images.hasBytes(ref, digest)) return undefined
+  const takenDownAt = new Date(takedown.atMs).toISOString()
+  return new MarketplaceError({
+    reason: 'PURGED',
+    field: 'reference',
+    message: `${formatImage(ref, { digest })} was taken down by an admin at ${takenDownAt} (${takedown.reason})`,
+    help: 'use another image',
+    details: { takenDownAt, takedownReason: takedown.reason, digest: formatDigest(digest) },
+  })
+}
