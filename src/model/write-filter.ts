@@ -1,3 +1,4 @@
+import { namesImage } from './image-name.js'
 import { foldName, splitAtVersion } from './package-id.js'
 import { normalPattern } from './prefix-scope.js'
 import { canonicalScope } from './typed-namespace.js'
@@ -8,7 +9,7 @@ export interface WriteFilter {
   readonly account?: string | undefined
   /** The action or some of its words: `grantRole` and `grant role` are the same, and `role` also finds `withdrawRole`. */
   readonly action?: string | undefined
-  /** A namespace (`@acme`, `acme/`), a package or a version. */
+  /** A namespace (`@acme`, `acme/`), a package, a version or a repository. */
   readonly scope?: string | undefined
   readonly refused?: boolean | undefined
   /** At this time or later, in milliseconds since the epoch. */
@@ -43,6 +44,7 @@ export function matchesWrite(
   if (refused && write.outcome === 'ok') return false
   if (action && !` ${actionInWords(write.action)} `.includes(` ${actionInWords(action)} `)) return false
   if (!scope) return true
+  if (namesImage(scope)) return write.scope === scope.replace(/^@?oci:([^/]*\/)/, '$1oci:').replace(/^@/, '')
   const plain = (text: string) => foldName(text.replace(/^@/, ''))
   const pattern = normalPattern(scope)
   if (pattern?.endsWith('*')) return write.scope?.startsWith(pattern.slice(0, -1)) === true

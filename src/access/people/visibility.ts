@@ -53,7 +53,7 @@ export class Visibility {
   seesNamed(text: string): boolean {
     const withFormat = normalPattern(text.replace(/^@|[@/].*/g, ''))
     if (withFormat !== undefined) return this.sees({ name: withFormat } as AccessScope)
-    const [, namespace, name] = /^@?([^/]+)\/([^@]*)/.exec(text) ?? []
+    const [, namespace, name] = /^@?([^/]+)\/([^@]*)/.exec(text.replace(/^@?oci:([^/]*\/)/, '$1oci:')) ?? []
     return this.sees({ namespace: namespace?.toLowerCase(), name } as AccessScope)
   }
 }

@@ -29,7 +29,7 @@ export const addAuditCommand: AddCommand = (parent, context) => {
     .option('--limit <n>', `Number of entries, up to ${LIMITS.auditWritesMax}`, String(LIMIT_DEFAULT))
     .option('--account <name>', 'Only what this account wrote, and what others wrote about it')
     .option('--action <action>', 'Only this action, or those with this word, such as publish or role')
-    .option('--scope <scope>', 'Only this namespace (@acme), package or version')
+    .option('--scope <scope>', 'Only this namespace (@acme), package, version or repository (oci:acme/web)')
     .option('--refused', 'Only what was refused')
     .option('--since <time>', 'From this day or time on, in UTC')
     .option('--until <time>', 'Before this day or time')

@@ -6,6 +6,7 @@ import { LOCK_NAME, readLock } from '../../install/lock-file.js'
 import { checkPublisher, findTrustChain } from '../../install/publisher-check.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
+import { formatImage } from '../../model/image-name.js'
 import { formatOwnerScope } from '../../model/owner-scope.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
@@ -19,11 +20,13 @@ import {
   verifierKey,
 } from '../../trust/transparency/checkpoint.js'
 import { addedFileOf } from '../../trust/transparency/file-event.js'
+import { imageEventOf } from '../../trust/transparency/image-event.js'
 import type { RegistryEvent } from '../../trust/transparency/registry-event.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { followLog, logOf } from './followed-log.js'
 import { formatWitnesses, linesOf } from './format-witnesses.js'
+import { imageHistory } from './log-image.js'
 
 /** Pause between two questions for new entries. */
 const WATCH_MS = 2_000
@@ -57,6 +60,15 @@ export const logCommand: AddCommand = (parent, context) => {
     .argument('[namespace]', 'Default: everything')
     .addHelpText('after', example('log watch acme'))
     .action((namespace, _, command) => watch(context(command), namespace))
+  log
+    .command('image')
+    .summary('List and check the pushes of an image')
+    .description(
+      'List the pushes and deletions of a repository, a tag or a digest. For a tag or a digest, also check that a pull gives what the log says. Reads the whole log.',
+    )
+    .argument('<image>', 'REPOSITORY, REPOSITORY:TAG or REPOSITORY@DIGEST')
+    .addHelpText('after', example('log image acme/web:1.0'))
+    .action((text, _, command) => image(context(command), text))
   log
     .command('accept')
     .summary('Trust the log as it is now')
@@ -116,6 +128,16 @@ async function proveInstalled(
     versions.push({ id, signedFormSha256: signedFormSha256(publishForm(metadata, contentHash)) })
   }
   await followLog(context, client, (log, known) => log.prove(versions, known))
+}
+
+async function image(context: CommandContext, text: string): Promise<void> {
+  const { entries, digest, summary } = await context.withCluster((client) =>
+    imageHistory(client, text, () => newest(context, client)),
+  )
+  context.output.result(
+    { entries: entries.map(({ position, event }) => formatEntry(position, event)), digest },
+    [...entries.map(({ event }) => lineOf(event)), summary],
+  )
 }
 
 async function watch(context: CommandContext, name: string | undefined): Promise<void> {
@@ -182,10 +204,16 @@ function sizeOf({ note }: KnownLog): number {
 function placeOf(event: RegistryEvent): { readonly namespace?: string; readonly name?: string | undefined } {
   if ('id' in event) return event.id
   if ('package' in event) return event.package
-  return 'scope' in event ? event.scope : (addedFileOf(event)?.id ?? {})
+  return 'scope' in event ? event.scope : (addedFileOf(event)?.id ?? imageEventOf(event)?.ref ?? {})
+}
+
+function actionOf(event: RegistryEvent): string {
+  return imageEventOf(event)?.action ?? event.action
 }
 
 function subjectOf(event: RegistryEvent): string {
+  const image = imageEventOf(event)
+  if (image !== undefined) return [formatImage(image.ref, image), ...image.tags].join(' ')
   if ('id' in event) return formatPackageId(event.id)
   if ('package' in event) return packageKey(event.package)
   if ('scope' in event) return formatOwnerScope(event.scope)
@@ -193,13 +221,13 @@ function subjectOf(event: RegistryEvent): string {
 }
 
 function formatEntry(position: number, event: RegistryEvent) {
-  const { action, index, logTimeMs, keyIds } = event
+  const { index, logTimeMs, keyIds } = event
   const at = logTimeMs === undefined ? undefined : new Date(logTimeMs).toISOString()
-  return { position, index, at, action, subject: subjectOf(event), keyIds }
+  return { position, index, at, action: actionOf(event), subject: subjectOf(event), keyIds }
 }
 
 function lineOf(event: RegistryEvent): string {
   const time = event.logTimeMs === undefined ? '' : `${new Date(event.logTimeMs).toISOString()}  `
   const by = event.keyIds.length === 0 ? '' : `  by key ${event.keyIds.join(', ')}`
-  return `${time}${event.action}  ${subjectOf(event)}${by}`
+  return `${time}${actionOf(event)}  ${subjectOf(event)}${by}`
 }

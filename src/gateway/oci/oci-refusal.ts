@@ -77,7 +77,8 @@ export function answerTo(error: MarketplaceError, method: string, route: string)
   const status = httpStatusOf(error)
   const [isManifest, isUpload] = [route.includes('/manifests/'), route.includes('/uploads/')]
   if (route === TOKEN_PATH && status === 403 && isAccessRefusal(error)) return [401, 'UNAUTHORIZED']
-  if (reason === 'PURGED' && (method === 'GET' || method === 'HEAD'))
+  // A client that pushes asks first, and must learn that it is missing.
+  if ((reason === 'PURGED' || reason === 'VERSION_DISTRUSTED') && (method === 'GET' || method === 'HEAD'))
     return [404, isManifest ? 'MANIFEST_UNKNOWN' : 'BLOB_UNKNOWN']
   if (reason === 'BLOB_MISSING') return [400, isManifest ? 'MANIFEST_BLOB_UNKNOWN' : 'BLOB_UPLOAD_INVALID']
   const usual = BY_REASON[reason]

@@ -60,6 +60,15 @@ export async function registryUsage(
         })
     }
 
+  for await (const { ref } of view.images.allRepositories())
+    for (const rows of [view.images.allManifests(ref), view.images.allLinks(ref)])
+      for await (const row of rows) {
+        await work.step()
+        const content = { sha256: row.digest, sizeBytes: row.sizeBytes, isLaterFile: !('mediaType' in row) }
+        if (view.images.hasBytes(ref, row.digest))
+          add(namespaces, formatQuotaScope(ref.namespace), 'oci', content)
+      }
+
   const cached = await cacheEntries(view, nowMs)
   for (const each of cached) {
     await work.step()
