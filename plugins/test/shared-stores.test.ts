@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { freePorts } from '../../test/chaos/node-facts.mjs'
 import { Server } from '../postgres/test/server.mjs'
 import { credentials, startS3 } from '../s3/test/s3-server.mjs'
+import { addImage, expectImage, IMAGE } from './pushed-image.js'
 
 // Three nodes without disks of their own: PostgreSQL orders the writes, and a bucket has the packages.
 
@@ -104,6 +105,15 @@ test('what one node publishes, the others find, install and show', async () => {
     ['-/npm/v1/keys', '@tour%2fhello'].map(async (path) => (await fetch(`${registry}${path}`)).json()),
   )
   expect(keys.map(({ keyid }) => keyid)).toContain(versions['1.0.0'].dist.signatures[0].keyid)
+})
+
+test('an image that one node takes, the others serve', async () => {
+  await using first = new MarketplaceBuilder().withCluster([nodes[0].client]).build()
+  await using second = new MarketplaceBuilder().withCluster([nodes[1].client]).build()
+  await addImage(first)
+  await expectImage(second)
+  const answer = await fetch(`http://${nodes[2].gateway}/v2/images/web/manifests/v1`)
+  expect(await answer.text()).toBe(String(IMAGE.bytes))
 })
 
 test('nothing acknowledged is lost while nodes and PostgreSQL are killed under load', async () => {

@@ -1,7 +1,7 @@
 import { translateCaretRequirement } from '../archive/cargo/caret-requirement.js'
 import { MarketplaceError } from '../model/error.js'
 import { PYPI_PREFIX, prefixOf } from '../model/name-prefix.js'
-import { type PackageRef, splitAtVersion } from '../model/package-id.js'
+import { type PackageRef, refuseRepository, splitAtVersion } from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'
 import { requirementHint } from '../model/requirement-hint.js'
 import { parseTypedPackage } from '../model/typed-namespace.js'
@@ -21,6 +21,7 @@ export function parseWanted(text: string): WantedPackage {
   if (prefixOf(text) === PYPI_PREFIX) throw forPython(text)
   const { ref: name, rest } = splitAtVersion(text)
   const ref = parseTypedPackage(name, 'NAME')
+  refuseRepository(ref, 'NAME')
   if (rest === undefined) return { ref, requirement: undefined }
   const requirement = translateCaretRequirement(rest)
   if (requirement !== undefined) return { ref, requirement }

@@ -8,7 +8,7 @@ import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { toRepository } from '../../src/model/image-name.js'
 import { runReleased } from '../released/released-build.js'
-import { signerOf } from '../state/access.js'
+import { changes, signerOf } from '../state/access.js'
 import { runCommand } from './command-line.js'
 import { type Artifact, blobOf, descriptorOf, imageOf, indexOf, pushImage } from './image-fixture.js'
 import { collect, newSigner } from './package-fixture.js'
@@ -116,7 +116,7 @@ test('bytes that a package and an image share stay until both are taken down', a
 test('what a stolen key pushed is refused until another key pushes it', async () => {
   const thief = signerOf('thief')
   const [good, bad] = [imageOf(['good']), imageOf(['bad'])]
-  await site.must(`access add bob ${Buffer.from(thief.publicKey).toString('hex')}`)
+  await site.change(changes.add('bob', 'thief'))
   await site.must('access grant bob publisher oci:acme/stolen')
   await push('acme/stolen', good, 'v1')
   await pushImage(client, thief, 'acme/stolen', bad, 'v2')
@@ -161,7 +161,7 @@ test('a webhook of a repository is told of its pushes and takedowns', async () =
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   await site.must(
-    `webhook add deploy ${url} --scope oci:acme/hooked --events image.pushed,image.deleted --private-network`,
+    `webhook add deploy ${url} --scope oci:acme/hooked --events image.pushed,image.deleted --private`,
   )
   const image = imageOf(['hooked'])
   await push('acme/unhooked', image, 'v1')
@@ -235,7 +235,10 @@ test('a restored backup has the images, and the access log repeats later takedow
   await using restored = await TestCluster.make(1)
   const { dataFolder, listen, clusterToken } = restored.node(0).config
   const member = `--node-id node-1 --data ${dataFolder} --member node-1=${listen.peer},${listen.client}`
-  await site.must(`cluster restore ${folder}/old ${member} --cluster-token ${clusterToken}`)
+  await site.must([
+    ...`cluster restore ${folder}/old ${member} --cluster-token`.split(' '),
+    String(clusterToken),
+  ])
   await restored.startNode(0)
   await restored.ready(0)
   expect(await countIn(join(dataFolder, 'blobs'), bytesOf(gone, 'saved secret'))).toBe(2)

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect } from 'vitest'
+import type { AccessChange } from '../../src/access/access-change.js'
 import { toAccountName } from '../../src/access/account-name.js'
 import { packTarGz } from '../../src/archive/tar-writer.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
@@ -40,6 +41,11 @@ export class TakedownSite implements AsyncDisposable {
       .withCluster(this.cluster.endpoints.slice(0, 1))
       .withIdentity(this.#ada)
       .build()
+  }
+
+  async change(change: AccessChange): Promise<void> {
+    await using admin = this.admin()
+    await admin.access.change(this.#ada, change)
   }
 
   /** Makes a key of the admin for commands in a folder, and returns its id. */

@@ -27,7 +27,7 @@ export function imageEventOf(event: RegistryEvent | undefined): ImageEvent | und
   return {
     action,
     ref: parsePackageRef(key) as RepositoryRef,
-    digest,
-    tags: tags ? tags.split(' ') : [],
+    digest: digest as Digest,
+    tags: (tags ? tags.split(' ') : []) as readonly ImageTag[],
   } as ImageEvent
 }
