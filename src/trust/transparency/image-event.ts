@@ -28,6 +28,6 @@ export function imageEventOf(event: RegistryEvent | undefined): ImageEvent | und
     action,
     ref: parsePackageRef(key) as RepositoryRef,
     digest: digest as Digest,
-    tags: (tags ? tags.split(' ') : []) as readonly ImageTag[],
+    tags: (tags ? tags.split(' ') : []) as ImageTag[],
   } as ImageEvent
 }
