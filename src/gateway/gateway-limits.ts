@@ -14,6 +14,8 @@ export const GATEWAY_LIMITS = {
   documentBytesMax: 256 * MIB,
   /** Documents about packages of upstream registries, compressed. */
   upstreamDocumentBytesMax: 128 * MIB,
+  /** Manifests of images, and the sizes of their blobs. */
+  imageCacheBytesMax: 32 * MIB,
   /** Small packages that were asked for lately. */
   archiveBytesMax: 64 * MIB,
   /** Largest body of a caller who may not read the registry. */

@@ -40,8 +40,9 @@ import { healthRoutes } from './health-routes.js'
 import { logRoutes } from './log-routes.js'
 import { LoginSessions } from './npm/login-sessions.js'
 import { npmRoutes, npmUrl } from './npm/npm-routes.js'
+import { refuseOci } from './oci/oci-refusal.js'
 import { ociRoutes } from './oci/oci-routes.js'
-import { ociUrl } from './oci/oci-url.js'
+import { isOciUrl, ociUrl } from './oci/oci-url.js'
 import { type AskedName, PublicUrls } from './public-urls.js'
 import { pypiRoutes, pypiUrl } from './pypi/pypi-routes.js'
 import { refuse } from './refusal.js'
@@ -143,7 +144,8 @@ export class Gateway implements AsyncDisposable {
       frameworkErrors: (error, request, reply) => {
         if (request.raw.httpVersionMajor === 1) reply.header('connection', 'close')
         setCacheControl(reply, false)
-        refuse(error, request, reply, logger)
+        if (isOciUrl(request.url)) refuseOci(error, request, reply, parts)
+        else refuse(error, request, reply, logger)
       },
       connectionTimeout: GATEWAY_LIMITS.silenceMs,
       keepAliveTimeout: GATEWAY_LIMITS.keepAliveMs,
@@ -186,7 +188,7 @@ export class Gateway implements AsyncDisposable {
       ...{ changes, authorizer, archives, purge, anonymous, logger, clock },
       url: (path, request) => `${publicUrls().of(request)}${path}`,
       packages: new PackageCache(changes, authorizer, GATEWAY_LIMITS.documentBytesMax, documents),
-      images: new ImageCache(changes),
+      images: new ImageCache(changes, authorizer, GATEWAY_LIMITS.imageCacheBytesMax),
       upstreams: new UpstreamCache(clock, GATEWAY_LIMITS.upstreamDocumentBytesMax, archives, changes),
       logins: new LoginSessions(clock, anonymous.client.access),
       connect: options.connect,

@@ -64,3 +64,27 @@ export async function pushImage(
   await Promise.all(blobs.map((each) => client.images.pushBlob(signer, ref, each.bytes)))
   await client.images.putManifest(signer, ref, bytes, { mediaType, tags: tags.map((tag) => toImageTag(tag)) })
 }
+
+/** Does the same at a gateway, with one request for each blob. */
+export async function pushOverHttp(
+  url: string,
+  token: string,
+  repository: string,
+  { bytes, digest, mediaType, blobs, manifests }: Artifact,
+  reference = digest,
+): Promise<void> {
+  const send = async (method: string, path: string, body: Buffer, type = 'application/octet-stream') => {
+    const headers = { authorization: `Bearer ${token}`, 'content-type': type }
+    const answer = await fetch(`${url}/v2/${repository}/${path}`, { method, headers, body: body as BodyInit })
+    if (answer.status !== 201) throw new Error(`${answer.status} ${await answer.text()}`)
+  }
+  for (const each of manifests) await pushOverHttp(url, token, repository, each)
+  await Promise.all(blobs.map((each) => send('POST', `blobs/uploads/?digest=${each.digest}`, each.bytes)))
+  await send('PUT', `manifests/${reference}`, bytes, mediaType)
+}
+
+/** An image that is about its own layer, so that one digest finds both a blob and a referrer. */
+export function sampleImage(content: string): Artifact & { readonly layer: Artifact } {
+  const layer = blobOf(content)
+  return { ...imageOf([content], { subject: descriptorOf(layer) }), layer }
+}

@@ -159,6 +159,7 @@ export class Edge {
       reply.header('set-cookie', sessionCookies(undefined, request, new URL(publicUrls().of(request))))
       state.grant = await this.#authorize(request, state)
     }
+    if (rule.followsChallenge && state.grant.account !== undefined) this.#throttle.charge(request.ip, -1)
     if (isKnown) return
     connections.trust(request.socket)
     const { account, mode } = state.grant

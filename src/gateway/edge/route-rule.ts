@@ -55,6 +55,8 @@ export interface RouteRule {
   readonly isHealthCheck?: boolean
   /** Whether the handler also runs for a caller who was refused, and refuses each part of its answer by itself. */
   readonly refusesInParts?: boolean
+  /** Whether clients come here after a 401 to a request without credentials. If they have an account, the throttle forgets that request. */
+  readonly followsChallenge?: boolean
   /** Returns the package that the path names. */
   readonly packageIn?: (params: Readonly<Record<string, string>>) => PackageRef
 }

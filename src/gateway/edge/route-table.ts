@@ -170,7 +170,7 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
 
   // Their handlers also refuse a token that does not count.
   'GET /v2/': READ,
-  'GET /v2/token': READ,
+  'GET /v2/token': { ...READ, followsChallenge: true },
   'POST /v2/token': ANYONE,
   'GET /v2/_catalog': PACKAGE_READ,
   'GET /v2/:name/tags/list': PACKAGE_READ,

@@ -66,7 +66,7 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
 }
 
 /** Reads pages until it has as many names as the client wants, and sets `Link` if there are more. */
-async function listNames(
+export async function listNames(
   { n, last }: ListRoute['Querystring'],
   reply: FastifyReply,
   path: string,

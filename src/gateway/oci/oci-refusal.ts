@@ -64,6 +64,7 @@ export function refuseOci(
   const [status, code] = answerTo(known, request.method, request.routeOptions.url ?? '')
   setStatus(reply, status, known)
   if (status === 401) reply.header('www-authenticate', challengeOf(request, parts))
+  if (status === 405) reply.header('allow', 'GET, HEAD')
   return reply
     .removeHeader('docker-content-digest')
     .type('application/json')
@@ -76,7 +77,8 @@ export function answerTo(error: MarketplaceError, method: string, route: string)
   const { reason, field } = error
   const status = httpStatusOf(error)
   const [isManifest, isUpload] = [route.includes('/manifests/'), route.includes('/uploads/')]
-  if (route === TOKEN_PATH && status === 403 && isAccessRefusal(error)) return [401, 'UNAUTHORIZED']
+  if (route === TOKEN_PATH && isAccessRefusal(error) && !(error instanceof HttpError))
+    return [401, 'UNAUTHORIZED']
   // A client that pushes asks first, and must learn that it is missing.
   if ((reason === 'PURGED' || reason === 'VERSION_DISTRUSTED') && (method === 'GET' || method === 'HEAD'))
     return [404, isManifest ? 'MANIFEST_UNKNOWN' : 'BLOB_UNKNOWN']
