@@ -2,7 +2,8 @@ import { expect, test } from 'vitest'
 import { ConsoleSite } from '../console/console-site.js'
 import { bodyOf, crateOf } from '../integration/crate-fixture.js'
 import { LogLines, publishBody } from '../integration/gateway-fixture.js'
-import { PrivateRegistry, publishSamples } from '../integration/private-registry.js'
+import { imageOf } from '../integration/image-fixture.js'
+import { PrivateRegistry, publishSamples, pushSampleImage } from '../integration/private-registry.js'
 import { SeededRandom } from '../sim/seeded-random.js'
 import { changes } from '../state/access.js'
 import { OddRequests, sendOdd } from './odd-http.js'
@@ -24,12 +25,14 @@ test(`no odd request gives 500 or an uncaught error (FUZZ_SEED=${SEED})`, {
   })
   const token = await registry.token('publisher')
   await publishSamples(site.url, token)
+  await pushSampleImage(site.url, token)
   const { body, archive } = await publishBody('@acme/web', '1.0.0')
   const bodies = [
     ...[
       JSON.stringify(body),
       '{"query":"query ($n: Int) { packages(limit: $n) { nextCursor } }","variables":{"n":1}}',
       archive,
+      imageOf([]).bytes,
     ],
     bodyOf({ name: 'web', vers: '1.0.0', deps: [{ name: 'a' }] }, await crateOf('web', '1.0.0')),
   ].map((each) => Buffer.from(each))

@@ -1,6 +1,7 @@
 import { connect } from 'node:net'
 import { brotliCompressSync, gzipSync } from 'node:zlib'
 import { routeTable } from '../../src/gateway/edge/route-table.js'
+import { EMPTY_DIGEST, formatDigest } from '../../src/model/image-name.js'
 import { pathOf } from '../integration/private-registry.js'
 import type { SeededRandom } from '../sim/seeded-random.js'
 
@@ -19,6 +20,7 @@ const METHODS = [
   'PROPFIND',
   'get',
 ]
+const EMPTY_BLOB = formatDigest(EMPTY_DIGEST)
 const TEXTS = [
   ...[
     '',
@@ -67,6 +69,7 @@ const TEXTS = [
     'json',
     'proto',
   ],
+  ...['sha256:', `sha256:${'0'.repeat(64)}`, EMPTY_BLOB, 'blobs/uploads', 'anonymous'],
 ]
 const RAW_PARTS = ['%', '%zz', '%00', '%ff', '%c0%af', '%2e%2e', '%252f', '%ed%a0%80', ';x', '\xff', '#']
 const NAMES = [
@@ -128,6 +131,8 @@ const NAMES = [
     'toString',
   ],
 ]
+/** Of the routes at `/v2/`. */
+const IMAGE_PARAMETERS = ['digest', 'mount', 'from', 'tag', 'n', 'last', 'artifactType', 'ns', 'scope']
 const TYPES = [
   ...[
     'application/json',
@@ -148,6 +153,7 @@ const HEADERS: Readonly<Record<string, readonly string[]>> = {
   ],
   'accept-encoding': ['gzip', 'gzip;q=0', '*'],
   range: ['bytes=0-0', 'bytes=-0', 'bytes=5-1', 'bytes=99999999999999999999-', 'bytes=0-1,3-4'],
+  'content-range': ['0-0', '5-1', 'bytes 0-1/2', '0-99999999999999999999'],
   cookie: ['ggen_market_token=%', 'ggen_sign_in=bnVsbA', '=;;'],
   expect: ['100-continue', 'other'],
   origin: ['null', 'http://localhost'],
@@ -186,7 +192,8 @@ export class OddRequests {
     const [ownMethod = '', route = ''] = key.split(' ')
     const method = this.#often(8) ? ownMethod : this.#pick(METHODS)
     const path = pathOf(route, (value) => (this.#often(6) ? value : this.#part()))
-    const query = this.#some(3, () => `${this.#pick(NAMES)}=${this.#part()}`).join('&')
+    const names = route.startsWith('/v2/') ? IMAGE_PARAMETERS : NAMES
+    const query = this.#some(3, () => `${this.#pick(names)}=${this.#part()}`).join('&')
     const headers = [`host: ${this.#often(40) ? 'localhost' : this.#headerText()}`, 'connection: close']
     // From many addresses, so that the throttle delays none.
     headers.push(`x-forwarded-for: 127.${[0, 0, 0].map(() => this.random.below(256)).join('.')}`)

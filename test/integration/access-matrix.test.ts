@@ -6,7 +6,13 @@ import { nodeClock } from '../../src/runtime/node-clock.js'
 import { ConsoleSite } from '../console/console-site.js'
 import { changes } from '../state/access.js'
 import { newToken, startGateway } from './gateway-fixture.js'
-import { PrivateRegistry, pathOf, publishSamples, type TestToken } from './private-registry.js'
+import {
+  PrivateRegistry,
+  pathOf,
+  publishSamples,
+  pushSampleImage,
+  type TestToken,
+} from './private-registry.js'
 import { eventually } from './test-cluster.js'
 
 const ROWS = [...routeTable()].map(([key, rule]) => {
@@ -19,6 +25,8 @@ const GUARDED = ROWS.filter(({ rule }) => rule.role !== 'anyone')
 const ENDS_TOKEN = 'DELETE /cargo/api/v1/trusted_publishing/tokens'
 /** It refuses every token, and names the command that does this. */
 const ONLY_ADVISES = 'DELETE /npm/-/team/:scope/:team'
+/** They challenge a client without credentials in a guarded registry too. */
+const CHALLENGES = ['GET /v2/', 'GET /v2/_catalog']
 /** Their handlers ask for more than a reader. */
 const ADMIN_PAGES = /^GET \/admin/
 const SETTINGS_PAGES = /^GET .*\/settings$/
@@ -41,6 +49,7 @@ beforeAll(async () => {
   site = await ConsoleSite.start(endpoints.slice(lagging), { trustedProxies: '127.0.0.1' })
   ;[publisher, reader] = [await registry.token('publisher'), await registry.token('reader')]
   await publishSamples(site.url, publisher)
+  await pushSampleImage(site.url, publisher)
 })
 afterAll(async () => {
   await site?.[Symbol.asyncDispose]()
@@ -167,6 +176,12 @@ test.each([
   expect(await wrongFor(token, having(), alsoAmongAllowed)).toEqual([])
 })
 
+test('in a private registry, no route of images takes the anonymous token', async () => {
+  expect(await wrongFor('anonymous', ({ route }) => (route.startsWith('/v2/') ? false : undefined))).toEqual(
+    [],
+  )
+})
+
 test.each([
   ['is revoked', (token: TestToken) => registry.revoke(token)],
   ['loses its role', ({ account }: TestToken) => registry.change(changes.withdraw(account))],
@@ -208,7 +223,8 @@ test('a token that expires is refused everywhere, although nothing was written',
 
 test('in a guarded registry everybody reads, until it is private again', async () => {
   await registry.change(changes.mode('guarded'))
-  expect(await wrongFor(undefined, having('reader'))).toEqual([])
+  const isOpen = (row: Row) => !CHALLENGES.includes(row.key) && having('reader')(row)
+  expect(await wrongFor(undefined, isOpen)).toEqual([])
   expect(await wrongFor(newToken(), ({ rule }) => (rule.role === 'publisher' ? false : undefined))).toEqual(
     [],
   )

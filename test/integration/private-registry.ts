@@ -11,6 +11,7 @@ import { formatToken } from '../../src/trust/token-text.js'
 import { changes } from '../state/access.js'
 import { bodyOf, crateOf } from './crate-fixture.js'
 import { publishBody } from './gateway-fixture.js'
+import { pushOverHttp, sampleImage } from './image-fixture.js'
 import { newSigner } from './package-fixture.js'
 import { TestCluster } from './test-cluster.js'
 
@@ -84,9 +85,17 @@ export async function publishSamples(url: string, { text }: TestToken): Promise<
   await put('/cargo/api/v1/crates/new', bodyOf({ name: 'web', vers: '1.0.0' }, await crateOf('web', '1.0.0')))
 }
 
+const IMAGE = sampleImage('the layer of web')
+
+/** Pushes the image `web:1.0.0`, which {@link pathOf} names. */
+export function pushSampleImage(url: string, { text }: TestToken): Promise<void> {
+  return pushOverHttp(url, text, 'web', IMAGE, '1.0.0')
+}
+
 const SAMPLES: Readonly<Record<string, string>> = {
   ...{ name: 'web', namespace: 'acme', scope: 'acme', version: '1.0.0', file: 'web-1.0.0.tgz' },
   ...{ spec: 'web@1.0.0', part: 'versions', tag: 'next', user: 'org.couchdb.user:ada', '*': '3/w/web' },
+  ...{ reference: '1.0.0', digest: IMAGE.layer.digest },
 }
 
 /** Returns a path of a route that names the sample packages. @param vary may replace the value of a parameter */

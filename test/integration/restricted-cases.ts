@@ -6,6 +6,7 @@ import { routeTable } from '../../src/gateway/edge/route-table.js'
 import { findMethodType } from '../../src/rpc/services.js'
 import { bodyOf, crateOf } from './crate-fixture.js'
 import { publishBody } from './gateway-fixture.js'
+import { sampleImage } from './image-fixture.js'
 import { collect } from './package-fixture.js'
 import type { TestToken } from './private-registry.js'
 import { wheelOf } from './wheel-fixture.js'
@@ -21,6 +22,8 @@ const CASES = {
     GET /npm/-/package/:name/visibility, GET /npm/-/package/:name/collaborators, GET /npm/-/org/:scope/package,
     GET /cargo/index/*, GET /cargo/api/v1/crates/:name/:version/download, GET /cargo/api/v1/crates, GET /cargo/api/v1/crates/:name/owners,
     GET /pypi/simple/, GET /pypi/simple/:name/, GET /pypi/files/:name/:file,
+    GET /v2/_catalog, GET /v2/:name/tags/list, GET /v2/:name/referrers/:digest, GET /v2/:name/manifests/:reference, GET /v2/:name/blobs/:digest,
+    GetManifest, GetImageBlob, ListRepositories, ListImageTags, ListManifests, ListReferrers,
     GET /api/v1/packages, GET /api/v1/packages/:namespace/:name, GET /api/v1/packages/:namespace/:name/versions,
     GET /api/v1/packages/:namespace/:name/quality, GET /api/v1/packages/:namespace/:name/dependents,
     GET /api/v1/packages/:namespace/:name/owners, GET /api/v1/packages/:namespace/:name/stats,
@@ -42,6 +45,7 @@ const CASES = {
     GET /npm/-/team/:scope/:team/package,
     GET /manual, GET /manual/*, GET /cargo/me, GET /cargo/index/config.json, GET /api/openapi.json, GET /api/v1/packages/:name, GET /api/v1/trending,
     GET /pypi/simple, GET /pypi/simple/:name, GET /pypi/_/oidc/audience,
+    GET /v2/, GET /v2/token, POST /v2/token,
     GET /cli.tgz, GET /sign-in/start, GET /sign-in/callback, GET /packages/:name, GET /accounts, GET /accounts/:name, GET /writes,
     GET /webhooks, GET /account, GET /assets/:file, GET /login/key, GET /login/npm/:pageId, GET /login/cargo, GET /login/browser,
     GET /packages/:namespace/:name/settings, GET /namespaces/:namespace/settings,
@@ -70,6 +74,9 @@ const CASES = {
     DELETE /cargo/api/v1/trusted_publishing/tokens, PUT /api/v1/packages/:namespace/:name/:version,
     PUT /api/v1/packages/:namespace/:name/:version/yank, DELETE /api/v1/packages/:namespace/:name/:version/yank,
     POST /pypi/, POST /pypi/_/oidc/mint-token, POST /pypi/_/oidc/burn-token,
+    PUT /v2/:name/manifests/:reference, DELETE /v2/:name/manifests/:reference, DELETE /v2/:name/blobs/:digest, POST /v2/:name/blobs/uploads/,
+    PATCH /v2/:name/blobs/uploads/:id, PUT /v2/:name/blobs/uploads/:id, GET /v2/:name/blobs/uploads/:id, DELETE /v2/:name/blobs/uploads/:id,
+    ChangeImage,
     POST /account, POST /account/sign-out,
     Heal, Restore, AddPeer, PromotePeer, RemovePeer, TransferLeadership, Snapshot, SetQuota, Upload, Delete, CopyTo, Compact, Register,
     RegisterMany, Publish, ChangePackage, UpdateMetadata, Yank, Unyank, AddOwner, RemoveOwner, TransferOwnership, RecordDownload, Rebuild, Optimize,
@@ -113,6 +120,7 @@ export const wheel = wheelOf({
   readme: README,
   requires: [DEPENDENCY],
 })
+export const image = sampleImage(`the layer of ${README}`)
 export const CANARIES = [
   NAME,
   DESCRIPTION,
@@ -120,7 +128,7 @@ export const CANARIES = [
   DEPENDENCY,
   AUTHOR,
   SEARCH,
-  ...[archive, wheel.bytes].map((each) => hash('sha256', each)),
+  ...[archive, wheel.bytes, image.bytes, image.layer.bytes].map((each) => hash('sha256', each)),
 ]
 
 /** The form that uploads the wheel. */
@@ -216,6 +224,10 @@ export async function requestOf(
         ecosystem: 'npm',
         metadata: { id },
       },
+      ...(service?.endsWith('.ImageService') && {
+        ...{ repository: `${namespace}/${name}`, reference: version, withContent: true },
+        ...{ digest: image.layer.digest, subject: image.layer.digest },
+      }),
       ...(call.includes('Upstream') && { name: npmName, version, packages: [`${namespace}/${name}`] }),
       ...(type?.fields.id?.type === 'string' && { id: 'none' }),
       ...(type?.fields.scope?.type === 'string' && { scope: `${namespace}/` }),
@@ -252,6 +264,8 @@ export async function requestOf(
     '*': route.startsWith('/log/') ? 'entries/000.p/3' : route.startsWith('/packages/') ? 'README.md' : index,
   }
   if (route.startsWith('/pypi/')) Object.assign(params, { name: `payroll-${NAME}`, file: wheel.name })
+  if (route.startsWith('/v2/'))
+    Object.assign(params, { name: `${namespace}/${name}`, reference: version, digest: image.layer.digest })
   if (route === '/pypi/' && method === 'POST') return { path: route, ...(await wheelForm()) }
   const path = route.replace(/:(\w+)|\*/g, (all, param = all) => params[param] ?? 'none')
   const named = `namespace: "${namespace}", name: "${name}"`
@@ -266,6 +280,10 @@ export async function requestOf(
     '/packages/:namespace/:name/:version/changes': { from: version, file: 'README.md' },
   }
   if (method === 'GET') return { path: `${path}?${new URLSearchParams(queries[route])}` }
+  if (route.includes('/manifests/') && method === 'PUT')
+    return { path, body: image.bytes, type: image.mediaType }
+  if (route.endsWith('/blobs/uploads/'))
+    return { path: `${path}?mount=${image.layer.digest}&from=${namespace}/${name}` }
   if (route === '/graphql') return { path, body: JSON.stringify({ query: graph }) }
   if (route.startsWith('/npm/:name') && method === 'PUT')
     return { path, body: await npmBody(version, archive) }

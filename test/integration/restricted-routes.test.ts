@@ -14,6 +14,7 @@ import { formatToken } from '../../src/trust/token-text.js'
 import { ConsoleSite } from '../console/console-site.js'
 import { changes } from '../state/access.js'
 import { bodyOf } from './crate-fixture.js'
+import { pushOverHttp } from './image-fixture.js'
 import { OddUpstream } from './odd-upstream.js'
 import { newSigner } from './package-fixture.js'
 import { PrivateRegistry, publishSamples, type TestToken } from './private-registry.js'
@@ -22,6 +23,7 @@ import {
   archiveOf,
   CANARIES,
   crate,
+  image,
   KINDS,
   NAME,
   npmBody,
@@ -168,7 +170,7 @@ async function askAll(token: string | undefined, rows: readonly Row[] = ROWS) {
         })
       }
       await note('')
-      const isArchive = /download$|\/:file$/i.test(row.route)
+      const isArchive = /download$|\/:file$|blobs\/:digest$/i.test(row.route)
       if (/depend/i.test(row.route) || /:part|Similar|Together|graphql/.test(row.route))
         await note(' of the open package', OPEN)
       if (/\/:namespace\/:name(\/owners)?$/.test(row.route)) await note(' of Python', PYTHON)
@@ -233,6 +235,7 @@ test('in a guarded registry with warm caches, every route answers an outsider as
   await put('/cargo/api/v1/crates/new', bodyOf({ name: NAME, vers: '1.0.0' }, crate))
   const form = await wheelForm()
   await put('/pypi/', form.body, 'POST', form.type)
+  await pushOverHttp(sites[0]?.url ?? '', member.text, `payroll/${NAME}`, image, '1.0.0')
   await catchUp()
   for (const { url } of sites) {
     const headers = { authorization: member.text }
@@ -290,7 +293,15 @@ test('neither the upstream nor the shared cache has heard of the package, and bo
   expect(upstream.asked.filter((path) => path.includes(NAME) || /payroll|le\/ft/.test(path))).toEqual([])
   expect([...redis.keys()].join()).toContain('acme/web')
   expect([...redis.keys()].join()).not.toMatch(
-    new RegExp([NAME, hash('sha256', archive), hash('sha256', crate), hash('sha256', wheel.bytes)].join('|')),
+    new RegExp(
+      [
+        NAME,
+        image.layer.sha256,
+        hash('sha256', archive),
+        hash('sha256', crate),
+        hash('sha256', wheel.bytes),
+      ].join('|'),
+    ),
   )
 })
 
