@@ -401,6 +401,7 @@ function readFields(action: string, fields: JsonFields): AccessChange {
     case 'setPolicy':
       return readPolicyChange(fields)
     case 'setRetentionRule':
+    case 'setCleanupRule':
     case 'removeRetentionRule':
       return readRetentionChange(action as RetentionChange['action'], fields)
     case 'setPlugin':

@@ -129,6 +129,7 @@ export function distrustedBy(
         break
       case 'setPolicy':
       case 'setRetentionRule':
+      case 'setCleanupRule':
         policies.add(change.namespace)
         break
       case 'createTeam':

@@ -83,6 +83,7 @@ export const METHOD_ACCESS = {
   GetUpstreamAttestations: 'read',
   ListPolicies: 'read',
   PreviewPurge: 'read',
+  PreviewCleanup: 'read',
   GetCheckpoint: 'read',
   ProveVersions: 'read',
   ListSigners: 'read',

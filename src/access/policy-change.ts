@@ -1,9 +1,10 @@
 import { LIMITS } from '../model/limit.js'
 import type { AccessScope } from './access-scope.js'
+import { checkPatterns } from './image-rules.js'
 import type { JsonFields } from './json-fields.js'
 import type { RetentionChange } from './policy-retention.js'
 import { EVERYWHERE, formatPolicyScope, type PolicyScope, parsePolicyScope } from './policy-scope.js'
-import { type PublishRuleChange, publishRuleArguments, readPublishRules } from './publish-rules.js'
+import { listOf, type PublishRuleChange, publishRuleArguments, readPublishRules } from './publish-rules.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -18,6 +19,8 @@ export interface PolicyChange extends PublishRuleChange {
   readonly purgePrereleasesDays?: number | undefined
   /** How many people must sign a version: 1 or 2. Only an admin may change it. */
   readonly signersMin?: number | undefined
+  /** Tags of images that cannot be moved or deleted, as `TAG` or `REPOSITORY:TAG` with `*`. One that begins with `!` excludes. */
+  readonly immutableTags?: readonly string[] | undefined
 }
 
 /** Whether a change of rules needs an admin, whoever owns its scope. */
@@ -37,6 +40,7 @@ export function policyChangeArguments(change: PolicyChange) {
     namespace: formatPolicyScope(namespace),
     purgePrereleasesDays,
     signersMin,
+    immutableTags: change.immutableTags?.join(','),
     ...publishRuleArguments(change),
   }
 }
@@ -46,7 +50,10 @@ export function readPolicyChange(fields: JsonFields): PolicyChange {
   const namespace = parsePolicyScope(fields.text('namespace'), 'arguments.namespace', fields.namespaceRule)
   const purgePrereleasesDays = fields.optionalCount('purgePrereleasesDays')
   const signersMin = fields.optionalCount('signersMin')
-  const rules = readPublishRules(fields)
+  const published = readPublishRules(fields)
+  const immutableTags = listOf(fields, 'immutableTags')
+  checkPatterns('immutableTags', immutableTags ?? [], 'arguments.immutableTags')
+  const rules = { ...published, ...(immutableTags && { immutableTags }) }
   if (purgePrereleasesDays === undefined && signersMin === undefined && Object.keys(rules).length === 0)
     throw fields.refused('signersMin', 'or another rule must be given')
   if (purgePrereleasesDays !== undefined && purgePrereleasesDays > LIMITS.purgeDaysMax)

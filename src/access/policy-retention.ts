@@ -1,7 +1,9 @@
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
+import { isPrefixScope } from '../model/prefix-scope.js'
 import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../model/quota-scope.js'
 import { quoted } from '../model/quoted.js'
+import { type CleanupRule, cleanupArguments, readCleanupConditions } from './image-rules.js'
 import type { JsonFields } from './json-fields.js'
 import { listOf } from './publish-rules.js'
 import { toUpstreamName } from './upstream.js'
@@ -35,13 +37,14 @@ export interface RetentionRule extends RetentionConditions {
   readonly rule: string
 }
 
-/** Adds, replaces or removes a named retention rule. */
+/** Adds, replaces or removes a named rule: a retention rule for packages, or a cleanup rule for images. One action removes either. */
 export type RetentionChange = { readonly namespace: QuotaScope } & (
   | ({ readonly action: 'setRetentionRule' } & RetentionRule)
+  | ({ readonly action: 'setCleanupRule' } & CleanupRule)
   | { readonly action: 'removeRetentionRule'; readonly rule: string }
 )
 
-export const RETENTION_ACTIONS = ['setRetentionRule', 'removeRetentionRule'] as const
+export const RETENTION_ACTIONS = ['setRetentionRule', 'setCleanupRule', 'removeRetentionRule'] as const
 
 export function isRetentionChange(change: { readonly action: string }): change is RetentionChange {
   return RETENTION_ACTIONS.some((action) => action === change.action)
@@ -50,6 +53,7 @@ export function isRetentionChange(change: { readonly action: string }): change i
 export function retentionArguments(change: RetentionChange) {
   const named = { namespace: formatQuotaScope(change.namespace), rule: change.rule }
   if (change.action === 'removeRetentionRule') return named
+  if (change.action === 'setCleanupRule') return { ...named, ...cleanupArguments(change) }
   return {
     ...named,
     keepLast: change.keepLast || undefined,
@@ -66,6 +70,10 @@ export function readRetentionChange(action: RetentionChange['action'], fields: J
   const namespace = parseQuotaScope(fields.text('namespace'), 'arguments.namespace', fields.namespaceRule)
   const rule = toUpstreamName(fields.text('rule'), 'arguments.rule')
   if (action === 'removeRetentionRule') return { action, namespace, rule }
+  if (action === 'setCleanupRule') {
+    if (namespace && isPrefixScope(namespace)) throw fields.refused('namespace', 'has no images')
+    return { action, namespace, rule, ...readCleanupConditions(fields) }
+  }
   const conditions = {
     keepLast: fields.optionalCount('keepLast') ?? 0,
     olderThanDays: fields.optionalCount('olderThanDays') ?? 0,

@@ -1,7 +1,9 @@
+import { checkCleanupConditions } from '../access/image-rules.js'
 import { checkConditions, type RetentionRule } from '../access/policy-retention.js'
 import { formatPolicyScope } from '../access/policy-scope.js'
 import { parseQuotaScope } from '../model/quota-scope.js'
 import type { RegistryContext } from '../registry/context.js'
+import { previewCleanup } from '../registry/image/cleanup-preview.js'
 import { checkVersion } from '../registry/policy/evaluate-policies.js'
 import { listPolicies, prereleaseRule, previewPurge } from '../registry/policy/policies.js'
 import type { PolicyServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/PolicyService.js'
@@ -18,7 +20,7 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
   return {
     ListPolicies: unary(api, 'ListPolicies', async (request, options) => {
       const { index, policies } = await listPolicies(registry, readDemandFromMessage(request), options)
-      const shown = policies.map(({ scope, purge, signersMin, publish, retention }) => ({
+      const shown = policies.map(({ scope, purge, signersMin, publish, retention, ...ofImages }) => ({
         namespace: formatPolicyScope(scope),
         purgePrereleasesDays: purge?.days ?? 0,
         signersMin,
@@ -27,12 +29,18 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
         required: [...publish.required],
         minDependencyAgeDays: publish.minDependencyAgeDays,
         retentionRules: retention.map(ruleToMessage),
+        cleanupRules: ofImages.cleanup.map((rule) => ({
+          ...rule,
+          repositories: [...rule.repositories],
+          tags: [...rule.tags],
+        })),
+        immutableTags: [...ofImages.immutableTags],
       }))
       return { index, historyId, policies: shown }
     }),
     PreviewPurge: unary(api, 'PreviewPurge', async (request, options) => {
       const { rule, ruleName, purgePrereleasesDays } = request
-      if (rule) checkConditions(rule, (name) => `rule.${name.replace(/[A-Z]/g, '_$&').toLowerCase()}`)
+      if (rule) checkConditions(rule, fieldOfRule)
       const { versions, rules, ...found } = await previewPurge(
         registry,
         parseQuotaScope(request.namespace),
@@ -43,6 +51,15 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
       const shown = versions.map(({ id, ...rest }) => ({ id: packageIdToMessage(id), ...rest }))
       return { ...found, historyId, versions: shown, rules: rules.map(ruleToMessage) }
     }),
+    PreviewCleanup: unary(api, 'PreviewCleanup', async (request, options) => {
+      const { rule, ruleName } = request
+      if (rule) checkCleanupConditions(rule, fieldOfRule)
+      const [scope, demand] = [parseQuotaScope(request.namespace), readDemandFromMessage(request)]
+      return {
+        ...(await previewCleanup(registry, scope, rule ?? (ruleName || undefined), demand, options)),
+        historyId,
+      }
+    }),
     CheckVersion: unary(api, 'CheckVersion', async (request, options) => {
       const metadata = metadataFromMessage(required(request.metadata, 'metadata'))
       const { index } = await checkVersion(registry, metadata, readDemandFromMessage(request), options)
@@ -50,6 +67,10 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
     }),
     ...pluginMethods(registry, api),
   }
+}
+
+function fieldOfRule(name: string): string {
+  return `rule.${name.replace(/[A-Z]/g, '_$&').toLowerCase()}`
 }
 
 function ruleToMessage(rule: RetentionRule) {

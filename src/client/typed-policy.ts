@@ -1,4 +1,5 @@
 import satisfiesLicenses from 'spdx-satisfies'
+import { checkPatterns } from '../access/image-rules.js'
 import type { PolicyChange } from '../access/policy-change.js'
 import { REQUIRABLE, type Requirable, toNameRule } from '../access/publish-rules.js'
 import { VAGUE_LICENSE } from '../archive/pypi/license.js'
@@ -18,13 +19,17 @@ export interface PolicyOptions {
   readonly require?: string
   readonly minDependencyAge?: string
   readonly signers?: string
+  readonly immutableTags?: string
   readonly purgePrereleases?: string
 }
 
 /** Returns the rules that the options name. @throws INVALID_ARGUMENT, INVALID_NAME */
 export function newPolicyOf(options: PolicyOptions): Omit<PolicyChange, 'action' | 'namespace'> {
   const { licenses, names, require: required, minDependencyAge, signers, purgePrereleases } = options
+  const immutableTags = options.immutableTags === undefined ? undefined : listOf(options.immutableTags)
+  checkPatterns('immutableTags', immutableTags ?? [], '--immutable-tags')
   return {
+    ...(immutableTags && { immutableTags }),
     licenses: licenses === undefined ? undefined : listOf(licenses).map(checkedLicense),
     names: names === undefined ? undefined : listOf(names).map((name) => toNameRule(name, '--names')),
     required: required === undefined ? undefined : listOf(required).map(checkedField),

@@ -40,6 +40,21 @@ const KEPT = new Map([
 /** @throws INVALID_ARGUMENT */
 export function conditionsOf(options: ConditionOptions): RetentionConditions {
   const { keepLast, olderThan, notDownloadedFor, packages, versions, releases = false } = options
+  const days = (text: string | undefined, flag: string) =>
+    text === undefined ? 0 : parseDays(text, flag, LIMITS.purgeDaysMax)
+  const list = (text: string | undefined) => text?.split(',').map((entry) => entry.trim()) ?? []
+  const conditions = {
+    keepLast: parseKeepLast(keepLast),
+    olderThanDays: days(olderThan, FLAGS.olderThanDays),
+    notDownloadedDays: days(notDownloadedFor, FLAGS.notDownloadedDays),
+    ...{ packages: list(packages), versions: list(versions), releases },
+  }
+  checkConditions(conditions, (name) => FLAGS[name])
+  return conditions
+}
+
+/** @throws INVALID_ARGUMENT */
+export function parseKeepLast(keepLast: string | undefined): number {
   if (keepLast !== undefined && !/^[1-9]\d{0,8}$/.test(keepLast))
     throw new MarketplaceError({
       reason: 'INVALID_ARGUMENT',
@@ -47,17 +62,7 @@ export function conditionsOf(options: ConditionOptions): RetentionConditions {
       message: `${quoted(keepLast)} is not a number from 1`,
       help: 'write for example --keep-last 5',
     })
-  const days = (text: string | undefined, flag: string) =>
-    text === undefined ? 0 : parseDays(text, flag, LIMITS.purgeDaysMax)
-  const list = (text: string | undefined) => text?.split(',').map((entry) => entry.trim()) ?? []
-  const conditions = {
-    keepLast: Number(keepLast ?? 0),
-    olderThanDays: days(olderThan, FLAGS.olderThanDays),
-    notDownloadedDays: days(notDownloadedFor, FLAGS.notDownloadedDays),
-    ...{ packages: list(packages), versions: list(versions), releases },
-  }
-  checkConditions(conditions, (name) => FLAGS[name])
-  return conditions
+  return Number(keepLast ?? 0)
 }
 
 /** Such as `pre-releases older than 30 days, beyond the last 5`. */

@@ -10,7 +10,12 @@ import {
 } from './command.js'
 import { decodeTail, encodeTail, tailClusterVersion } from './command-tail.js'
 import type { Digest } from './content-hash.js'
-import { decodeImageCommand, encodeImageCommand } from './image.js'
+import {
+  decodeCleanupCommand,
+  decodeImageCommand,
+  encodeCleanupCommand,
+  encodeImageCommand,
+} from './image.js'
 import type { KeyId } from './metadata.js'
 import { decodePackageId, encodePackageId } from './metadata-codec.js'
 import type { NodeId } from './node-id.js'
@@ -58,6 +63,7 @@ const TYPE_CODE = {
   signers: 32,
   checkpointNote: 33,
   imageChange: 35,
+  cleanup: 36,
 } as const satisfies Record<Command['type'], number>
 
 /** A publish with parts that the first form cannot hold. The first form stays in use for all others. */
@@ -111,6 +117,7 @@ const SINCE_CLUSTER_VERSION = {
   signers: 3,
   checkpointNote: 3,
   imageChange: 4,
+  cleanup: 4,
 } as const satisfies Record<Command['type'], number>
 
 const SINCE_OF_CODE = new Map<number, number>([
@@ -206,6 +213,9 @@ export function encodeCommand(command: Command): Uint8Array {
       break
     case 'imageChange':
       encodeImageCommand(out, command)
+      break
+    case 'cleanup':
+      encodeCleanupCommand(out, command)
       break
     case 'backfillTree':
       out.uint(command.fromIndex)
@@ -341,6 +351,8 @@ function decodeBody(input: Decoder, code: number, requestId: RequestId): Command
       return { type: 'packageChange', requestId, statement: decodeStatement(input) }
     case TYPE_CODE.imageChange:
       return decodeImageCommand(input, requestId)
+    case TYPE_CODE.cleanup:
+      return decodeCleanupCommand(input, requestId)
     case TYPE_CODE.backfillTree:
       return { type: 'backfillTree', requestId, fromIndex: input.uint() }
     case TYPE_CODE.keyUses: {

@@ -1,6 +1,7 @@
 import type { ClientProtocol } from './client-protocol.js'
 import type { Digest } from './content-hash.js'
-import type { ManifestFacts } from './image.js'
+import type { ImageRemoval, ManifestFacts } from './image.js'
+import type { ImageTag, RepositoryRef } from './image-name.js'
 import type { ContentDigests, KeyId, PackageMetadata, Signature } from './metadata.js'
 import type { NodeId } from './node-id.js'
 import type { NpmSignature } from './npm-signature.js'
@@ -179,6 +180,21 @@ export interface ImageCommand extends CallersCommand, Pick<RegisterCommand, 'hol
   readonly manifest?: ManifestFacts | undefined
 }
 
+/** Cleans up a repository of images. The leader proposes it by itself. Apply leaves out all that must stay, so a repeated command changes nothing. */
+export interface CleanupCommand {
+  readonly type: 'cleanup'
+  readonly requestId: RequestId
+  readonly ref: RepositoryRef
+  /** The cleanup rule of its namespace that `removals` are for. */
+  readonly rule: string
+  /** The tags that fill `keepLast`. Apply cannot list them. */
+  readonly lastTags: readonly ImageTag[]
+  readonly removals: readonly ImageRemoval[]
+  /** Expired manifests and unused blobs whose time is over. They need no rule. */
+  readonly expired: readonly Digest[]
+  readonly links: readonly Digest[]
+}
+
 /**
  * Adds the next portion of what is older than the transparency tree to it. The leader proposes it by itself until nothing is left.
  * Changes nothing if the state has come to another index by then.
@@ -301,6 +317,7 @@ export type Command =
   | AccessCommand
   | PackageCommand
   | ImageCommand
+  | CleanupCommand
   | BackfillTreeCommand
   | KeyUsesCommand
   | WebhookDeliveriesCommand

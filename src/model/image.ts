@@ -1,9 +1,10 @@
 import type { Decoder, Encoder } from './codec.js'
-import type { ImageCommand } from './command.js'
+import type { CleanupCommand, ImageCommand } from './command.js'
 import type { Digest } from './content-hash.js'
 import type { ImageTag, RepositoryRef } from './image-name.js'
 import type { KeyId } from './metadata.js'
 import type { NodeId } from './node-id.js'
+import { decodeOwnerScope, encodeOwnerScope } from './owner-scope.js'
 import { decodeStatement, encodeStatement } from './register-codec.js'
 
 /** What a node reads from a manifest. Its bytes are a blob and never enter the log, so that a takedown can remove them. */
@@ -43,6 +44,18 @@ export interface ImageManifest extends ManifestFacts, Pushed {
    * push may have seen it.
    */
   readonly expiredAtMs: number | undefined
+  /** The rule that removed it, and the log index. That rule goes on to its manifests and referrers. */
+  readonly expiredBy?: { readonly rule: string; readonly index: number } | undefined
+  /** Log index of its last push, if that had no tag, and no tag or index has named it since. The push may still be running. */
+  readonly untaggedIndex?: number | undefined
+}
+
+/** A tag that a cleanup rule removes, or a manifest without one. */
+export interface ImageRemoval {
+  readonly digest: Digest
+  readonly tag?: ImageTag | undefined
+  /** The expired index or subject that it goes with. Absent: the conditions of the rule hold for it. */
+  readonly follows?: Digest | undefined
 }
 
 export interface TaggedImage extends Pushed {
@@ -111,5 +124,34 @@ export function decodeImageCommand(input: Decoder, requestId: ImageCommand['requ
     manifest: input.optional(() => decodeManifestFacts(input)),
     holders: input.list(() => input.text() as NodeId),
     leaseEndMs: input.uint(),
+  }
+}
+
+export function encodeCleanupCommand(out: Encoder, command: CleanupCommand): void {
+  const [digest, text] = [(each: Digest) => out.hex(each, 32), (each: string) => out.text(each)]
+  encodeOwnerScope(out, command.ref)
+  out.text(command.rule).list(command.lastTags, text)
+  out.list(command.removals, (each) =>
+    digest(each.digest).optional(each.tag, text).optional(each.follows, digest),
+  )
+  out.list(command.expired, digest).list(command.links, digest)
+}
+
+/** @throws DecodeError */
+export function decodeCleanupCommand(input: Decoder, requestId: CleanupCommand['requestId']): CleanupCommand {
+  const [digest, tag] = [() => input.hex(32) as Digest, () => input.text() as ImageTag]
+  return {
+    type: 'cleanup',
+    requestId,
+    ref: decodeOwnerScope(input) as RepositoryRef,
+    rule: input.text(),
+    lastTags: input.list(tag),
+    removals: input.list(() => ({
+      digest: digest(),
+      tag: input.optional(tag),
+      follows: input.optional(digest),
+    })),
+    expired: input.list(digest),
+    links: input.list(digest),
   }
 }

@@ -36,6 +36,15 @@ export const LIMITS = {
   pushedTagsMax: 16,
   /** How long a repository keeps a blob that no manifest names, in log time. Apply uses it too. */
   unusedLinkMs: 24 * 60 * 60_000,
+  /** Cleanup of images. Apply uses these limits too. How long a manifest without a tag may wait for its index, in log time. */
+  untaggedManifestMs: 60 * 60_000,
+  /** The largest `keepLast`. */
+  keptTagsMax: 1_000,
+  /** Manifests of one image whose last pulls are read. A larger image stays. */
+  pulledManifestsMax: 256,
+  /** Removals of each kind in one log entry, and the rows after which it removes no further manifest. */
+  cleanupRemovalsMax: 100,
+  cleanupRowsMax: 4_096,
   manifestBytesMax: 4 * MIB,
   /** Unfinished uploads of image blobs on one node, and those of one key. Beyond that, the one that has been idle longest ends. */
   blobUploadsMax: 128,

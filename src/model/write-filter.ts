@@ -19,7 +19,7 @@ export interface WriteFilter {
 }
 
 /** Their entries name a namespace without its slash. */
-const OF_NAMESPACE = ['setQuota', 'setPolicy', 'setRetentionRule', 'removeRetentionRule']
+const OF_NAMESPACE = ['setQuota', 'setPolicy', 'setRetentionRule', 'setCleanupRule', 'removeRetentionRule']
 
 /** Actions whose signed names differ from the words of commands and pages. */
 const WORDS = new Map([

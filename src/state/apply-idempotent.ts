@@ -1,6 +1,7 @@
 import { assertNever } from '../model/assert.js'
 import type {
   CheckpointNoteCommand,
+  CleanupCommand,
   CollectCommand,
   CopiedCommand,
   DownloadsCommand,
@@ -16,6 +17,7 @@ import type { ApplyContext } from './apply-context.js'
 import { applyCopied } from './blob/blob-references.js'
 import { applyCollect } from './blob/shared-garbage.js'
 import type { CommandResult } from './command-result.js'
+import { applyCleanup } from './image/apply-cleanup.js'
 import { applyPurge } from './policy/purge.js'
 import { applyDownloads } from './statistics/downloads.js'
 import { applyCheckpointNote, applySigners } from './transparency/log-signers.js'
@@ -28,6 +30,7 @@ type IdempotentCommand =
   | WebhookDeliveriesCommand
   | UpstreamCommand
   | PurgeCommand
+  | CleanupCommand
   | CollectCommand
   | CopiedCommand
   | SignersCommand
@@ -48,6 +51,8 @@ export function applyIdempotent(context: ApplyContext, command: IdempotentComman
       return applyUpstream(context, command)
     case 'purge':
       return applyPurge(context, command)
+    case 'cleanup':
+      return applyCleanup(context, command)
     case 'collect':
       return applyCollect(context, command)
     case 'copied':

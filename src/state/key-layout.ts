@@ -108,7 +108,7 @@ const UPSTREAM = {
 const ADVISORY = { package: 1, id: 2, import: 3 } as const
 
 /** Second byte of the keys in the table about what evaluates publishes; never reused. */
-const JUDGE = { rulesIndex: 1, plugins: 2 } as const
+const JUDGE = { rulesIndex: 1, plugins: 2, cleanupIndex: 3 } as const
 
 /** Second byte of the keys in the takedown table; never reused. */
 const TAKEDOWN = { version: 1, upstream: 2, blob: 3 } as const
@@ -323,6 +323,7 @@ export const keys = {
       .text(scope ?? '')
       .finish(),
   /** Log index of the newest change to what evaluates publishes. */
+  cleanupIndex: () => builder.of(TABLE.judge).byte(JUDGE.cleanupIndex).finish(),
   rulesIndex: () => builder.of(TABLE.judge).byte(JUDGE.rulesIndex).finish(),
   /** The plugins that all nodes run. */
   plugins: () => builder.of(TABLE.judge).byte(JUDGE.plugins).finish(),

@@ -44,6 +44,7 @@ export function isDeduplicated(command: Command): command is DeduplicatedCommand
     case 'webhookDeliveries':
     case 'upstream':
     case 'purge':
+    case 'cleanup':
     case 'collect':
     case 'copied':
     case 'signers':

@@ -50,7 +50,7 @@ const CASES = {
     GET /webhooks, GET /account, GET /assets/:file, GET /login/key, GET /login/npm/:pageId, GET /login/cargo, GET /login/browser,
     GET /packages/:namespace/:name/settings, GET /namespaces/:namespace/settings,
     GET /admin, GET /admin/tokens, GET /admin/sso, GET /admin/scopes, GET /admin/storage, GET /admin/takedown,
-    FindAdvisories, CompareAdvisories, ListQuotas, List, Stats, SearchStats, VerifyIntegrity, ListPolicies, PreviewPurge, CheckVersion, ListPlugins,
+    FindAdvisories, CompareAdvisories, ListQuotas, List, Stats, SearchStats, VerifyIntegrity, ListPolicies, PreviewPurge, PreviewCleanup, CheckVersion, ListPlugins,
     TryPlugin, ListNpmKeys, ListTrending, ListUsedTogether, ListSigners, ListLeaves, ProveVersions, WhoAmI, FindLogin, ListIssuers, FindIdentities,
     ListAccounts, ListTeams, ListInvitations, GetAccessSettings, ListAccessChanges, ListWrites, IsRevoked, PreviewRevocation, ListUpstreams, GetUpstreamCache,
     DescribeUpstreamPackage, ListUpstreamPackages, GET /upstream, GET /admin/upstreams, GET /admin/upstreams/cache,

@@ -169,6 +169,7 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ...{ FindUpstreamPackage: UPSTREAM, FetchUpstreamVersion: UPSTREAM, GetUpstreamAttestations: UPSTREAM },
   ...{
     ListPolicies: ANY,
+    PreviewCleanup: [{ namespace: 'payroll' }, { namespace: 'payroll', rule: { keepLast: 1 } }],
     PreviewPurge: [
       { namespace: 'pypi:*', purgePrereleasesDays: 1 },
       { namespace: 'payroll' },

@@ -6,6 +6,7 @@ import { toNamespace } from '../../src/model/package-id.js'
 import type { SharedCache } from '../../src/runtime/shared-cache.js'
 import { type RunOptions, runCommand } from './command-line.js'
 import { LogLines, startGateway } from './gateway-fixture.js'
+import { imageOf, pushImage } from './image-fixture.js'
 import { collect, newSigner, type PackageFixture, packageFixture } from './package-fixture.js'
 import { eventually, TestCluster } from './test-cluster.js'
 
@@ -133,4 +134,24 @@ test('a download counts as use wherever it is served, but a backup does not', as
   await collect(mirror.download(named('mirror')))
   await collect(mirror.download({ sha256: named('mirror-hash').sha256 }))
   await expect.poll(unused, { timeout: 30_000 }).toEqual(['backup', 'head'])
+})
+
+test('a cleanup rule shows what would go, removes it, and is in the audit log', async () => {
+  const text = async (line: string) => (await cli(line, { json: false })).out
+  const signer = newSigner()
+  for (const tag of ['v1', 'pr-1', 'pr-2']) await pushImage(member, signer, 'pics/web', imageOf([tag]), tag)
+  expect(await text('set pics --immutable-tags v*')).toContain('pics: immutable tags: v*')
+  expect(await text('cleanup pics --keep-last 1 --dry-run')).toMatch(
+    /^pics\/web:pr-1\n1 stays: among the last tags\n1 stays: immutable\n1 tag and 1 manifest would be removed now/,
+  )
+  expect((await cli('cleanup pics old --keep-last 1')).json).toMatchObject({ error: { reason: 'CANCELLED' } })
+  expect(await cli('cleanup pics old --keep-last 1 --yes')).toMatchObject({ code: 0 })
+  expect(await text('list')).toContain('pics, rule old: removes image tags beyond the last 1')
+  await eventually(
+    'cleanup',
+    async () => (await member.policies.previewCleanup(toNamespace('pics'))).tagCount === 0 || undefined,
+  )
+  const { out } = await runCommand(['access', 'audit'], { ...place(), json: false })
+  expect(out).toMatch(/rule:old.*tag=pr-1/)
+  expect(await text('remove pics')).toBe('pics: no rules\n')
 })

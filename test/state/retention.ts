@@ -1,3 +1,4 @@
+import { type CleanupConditions, NO_CLEANUP } from '../../src/access/image-rules.js'
 import { NO_CONDITIONS, type RetentionConditions } from '../../src/access/policy-retention.js'
 import type { Command, DownloadsCommand } from '../../src/model/command.js'
 import type { NodeId } from '../../src/model/node-id.js'
@@ -11,6 +12,15 @@ export const setRule = (rule: string, conditions: Partial<RetentionConditions>, 
     namespace: toNamespace(namespace),
     rule,
     ...NO_CONDITIONS,
+    ...conditions,
+  }) as const
+
+export const setCleanup = (rule: string, conditions: Partial<CleanupConditions>, namespace = 'acme') =>
+  ({
+    action: 'setCleanupRule',
+    namespace: toNamespace(namespace),
+    rule,
+    ...NO_CLEANUP,
     ...conditions,
   }) as const
 

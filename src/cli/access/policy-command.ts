@@ -1,13 +1,14 @@
 import { EVERYWHERE, formatPolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
 import { toUpstreamName } from '../../access/upstream.js'
 import type { NamespacePolicy, NewPolicy } from '../../client/calls/policy-calls.js'
-import { newPolicyOf, type PolicyOptions } from '../../client/typed-policy.js'
+import { newPolicyOf, OFF, type PolicyOptions } from '../../client/typed-policy.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { QuotaScope } from '../../model/quota-scope.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { addCleanupCommand, cleanupLine } from './policy-cleanup.js'
 import { withPolicyOptions } from './policy-options.js'
 import { addRetentionCommands, NAMESPACE, oneNamespace, ruleLine } from './policy-retention.js'
 import { addPolicyTestCommand } from './policy-test.js'
@@ -27,6 +28,10 @@ export const policyCommand: AddCommand = (parent, context) => {
     )
     .argument('<namespace>', SCOPE)
   withPolicyOptions(setCommand)
+    .option(
+      '--immutable-tags <list>',
+      `Tags of images that cannot be moved or deleted: 'v*,web:stable', or ${OFF}`,
+    )
     .addOption(keyOption())
     .addHelpText(
       'after',
@@ -44,11 +49,12 @@ export const policyCommand: AddCommand = (parent, context) => {
     .addHelpText('after', example('policy list'))
     .action((_, command) => list(context(command)))
   addRetentionCommands(policy, context)
+  addCleanupCommand(policy, context)
   policy
     .command('remove')
-    .description('Remove the rules of a namespace, or one retention rule')
+    .description('Remove the rules of a namespace, or one retention or cleanup rule')
     .argument('<namespace>', SCOPE)
-    .argument('[rule]', 'Name of the retention rule (default: all rules)')
+    .argument('[rule]', 'Name of the retention or cleanup rule (default: all rules)')
     .addOption(keyOption())
     .addHelpText('after', example('policy remove acme nightly', 'policy remove acme'))
     .action((namespace, rule, options, command) =>
@@ -70,10 +76,12 @@ async function remove(context: CommandContext, name: string, { key }: KeyOption)
   const namespace = parsePolicyScope(bareNamespace(name), 'NAMESPACE')
   const { policies } = await context.withCluster((client) => client.policies.list())
   // Only an admin may change the signers, and an owner need not do so if one person is enough.
-  const { signersMin, retentionRules } = policyOf(policies, namespace)
+  const { signersMin, retentionRules, cleanupRules, immutableTags } = policyOf(policies, namespace)
   const none = { licenses: [], names: [], required: [], minDependencyAgeDays: 0, purgePrereleasesDays: 0 }
   const change = { namespace, ...none, signersMin: signersMin === 1 ? undefined : 1 }
-  await send(context, change, key, retentionRules)
+  // Older clusters do not know the field.
+  const ofImages = immutableTags.length > 0 && { immutableTags: [] }
+  await send(context, { ...change, ...ofImages }, key, [...retentionRules, ...cleanupRules])
 }
 
 async function removeOne(
@@ -100,12 +108,12 @@ async function removeOne(
   ])
 }
 
-/** @param removed retention rules to remove too */
+/** @param removed named rules to remove too */
 async function send(
   context: CommandContext,
   change: NewPolicy,
   key: string | undefined,
-  removed: NamespacePolicy['retentionRules'] = [],
+  removed: readonly { readonly rule: string }[] = [],
 ): Promise<void> {
   const { signer } = await context.signingKey(key, { make: false })
   const { changed, index, policy } = await context.withCluster(async ({ policies }) => {
@@ -138,6 +146,7 @@ function policyOf(
     found ?? {
       ...{ namespace, purgePrereleasesDays: 0, signersMin: 1 },
       ...{ licenses: [], names: [], required: [], minDependencyAgeDays: 0, retentionRules: [] },
+      ...{ cleanupRules: [], immutableTags: [] },
     }
   )
 }
@@ -152,8 +161,12 @@ function lines(policy: NamespacePolicy): readonly string[] {
     names.length > 0 && `names of new packages: ${names.join(', ')}`,
     required.length > 0 && `required: ${required.join(', ')}`,
     ageDays > 0 && `dependencies are at least ${counted(ageDays, 'day')} old`,
+    policy.immutableTags.length > 0 && `immutable tags: ${policy.immutableTags.join(', ')}`,
   ].filter((rule) => rule !== false)
-  const named = policy.retentionRules.map((rule) => ruleLine(namespace as QuotaScope, rule))
+  const named = [
+    ...policy.retentionRules.map((rule) => ruleLine(namespace as QuotaScope, rule)),
+    ...policy.cleanupRules.map((rule) => cleanupLine(namespace as QuotaScope, rule)),
+  ]
   if (rules.length === 0 && named.length > 0) return named
   return [`${formatPolicyScope(namespace)}: ${rules.join('; ') || 'no rules'}`, ...named]
 }

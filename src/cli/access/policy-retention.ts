@@ -21,6 +21,7 @@ import { type AddCommand, example, type KeyOption, keyOption } from '../add-comm
 import type { CommandContext } from '../command-context.js'
 
 export const NAMESPACE = 'Namespace, or / for packages without one'
+export const SUSPENDED = '; suspended after a restore, until an admin runs `ggen-market access restored`'
 
 /** `ggen-market policy retention` and `ggen-market policy preview` */
 export const addRetentionCommands: AddCommand = (policy, context) => {
@@ -117,9 +118,7 @@ export function ruleLine(
   namespace: QuotaScope,
   rule: RetentionRule & { readonly suspended?: boolean },
 ): string {
-  const note = rule.suspended
-    ? '; suspended after a restore, until an admin runs `ggen-market access restored`'
-    : ''
+  const note = rule.suspended ? SUSPENDED : ''
   return `${formatQuotaScope(namespace)}, rule ${rule.rule}: purges ${purgedInWords(rule)}${note}`
 }
 

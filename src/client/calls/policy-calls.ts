@@ -1,3 +1,4 @@
+import { type CleanupRule, NO_CLEANUP } from '../../access/image-rules.js'
 import type { PolicyChange } from '../../access/policy-change.js'
 import { NO_CONDITIONS, type RetentionRule } from '../../access/policy-retention.js'
 import { type PolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
@@ -34,6 +35,25 @@ export interface NamespacePolicy {
   readonly minDependencyAgeDays: number
   /** By name. A suspended one purges nothing until an admin confirms the tokens of a restored registry. */
   readonly retentionRules: readonly (RetentionRule & { readonly suspended: boolean })[]
+  /** The same for images. */
+  readonly cleanupRules: readonly (CleanupRule & { readonly suspended: boolean })[]
+  /** Tags of images that cannot be moved or deleted, such as `v*`. */
+  readonly immutableTags: readonly string[]
+}
+
+/** A cleanup rule for images with its name, and at least one condition. */
+export type NewCleanupRule = Partial<CleanupRule> & Pick<CleanupRule, 'rule'>
+
+/** What cleanup rules would remove. */
+export interface CleanupPreview extends Reflected {
+  /** At most 1,000, by repository. `tag` is empty for a manifest without one. */
+  readonly removals: readonly Readonly<Record<'repository' | 'tag' | 'digest' | 'rule', string>>[]
+  /** Of all that would go, listed or not. */
+  readonly tagCount: number
+  readonly manifestCount: number
+  readonly sizeBytes: number
+  /** Why the others stay. `KeptImages` in policy_service.proto lists the reasons. */
+  readonly kept: readonly { readonly reason: string; readonly count: number }[]
 }
 
 /** A retention rule with its name, and at least one condition. */
@@ -88,7 +108,34 @@ export class PolicyCalls {
     return this.access.change(signer, { ...NO_CONDITIONS, ...rule, action: 'setRetentionRule', namespace })
   }
 
-  /** @throws NOT_ALLOWED, INVALID_NAME, MEMBERS_OUTDATED */
+  /**
+   * Adds or replaces a cleanup rule for images. Call {@link previewCleanup} first. Owners may set one.
+   * @throws NOT_ALLOWED, INVALID_ARGUMENT, INVALID_NAME, NAME_TAKEN, LIMIT_EXCEEDED, MEMBERS_OUTDATED
+   */
+  setCleanupRule(signer: Signer, namespace: QuotaScope, rule: NewCleanupRule) {
+    return this.access.change(signer, { ...NO_CLEANUP, ...rule, action: 'setCleanupRule', namespace })
+  }
+
+  /**
+   * Returns what cleanup would remove. Changes nothing.
+   * @param wanted a rule, as if it were the only one; or the name of a rule that is set. Absent: all that are set
+   * @throws INVALID_ARGUMENT, DEADLINE
+   */
+  async previewCleanup(
+    namespace: QuotaScope,
+    wanted: NewCleanupRule | string = '',
+    demand: ReadDemand = {},
+  ): Promise<CleanupPreview> {
+    const rule = typeof wanted === 'object' ? { ...NO_CLEANUP, ...wanted } : undefined
+    return (await this.cluster()).read('policies', 'previewCleanup', {
+      namespace: formatQuotaScope(namespace),
+      ruleName: typeof wanted === 'string' ? wanted : '',
+      ...(rule && { rule: { ...rule, repositories: [...rule.repositories], tags: [...rule.tags] } }),
+      ...readDemandToMessage(demand),
+    })
+  }
+
+  /** Removes a retention rule or a cleanup rule. @throws NOT_ALLOWED, INVALID_NAME, MEMBERS_OUTDATED */
   removeRetentionRule(signer: Signer, namespace: QuotaScope, rule: string) {
     return this.access.change(signer, { action: 'removeRetentionRule', namespace, rule })
   }

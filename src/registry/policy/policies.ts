@@ -1,3 +1,4 @@
+import { cleanupRuleOf } from '../../access/image-rules.js'
 import { NO_CONDITIONS, type RetentionRule } from '../../access/policy-retention.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -21,6 +22,10 @@ export async function listPolicies(
     ...policy,
     retention: policy.retention.map((rule) => ({
       ...ruleOf(rule),
+      suspended: view.policies.isSuspended(rule),
+    })),
+    cleanup: policy.cleanup.map((rule) => ({
+      ...cleanupRuleOf(rule),
       suspended: view.policies.isSuspended(rule),
     })),
   }))

@@ -46,6 +46,7 @@ import type { CheckUpdatesRequest as ggen_marketplace_v1_CheckUpdatesRequest, Ch
 import type { CheckUpdatesResponse as ggen_marketplace_v1_CheckUpdatesResponse, CheckUpdatesResponse__Output as ggen_marketplace_v1_CheckUpdatesResponse__Output } from './ggen/marketplace/v1/CheckUpdatesResponse.js'
 import type { CheckVersionRequest as ggen_marketplace_v1_CheckVersionRequest, CheckVersionRequest__Output as ggen_marketplace_v1_CheckVersionRequest__Output } from './ggen/marketplace/v1/CheckVersionRequest.js'
 import type { CheckVersionResponse as ggen_marketplace_v1_CheckVersionResponse, CheckVersionResponse__Output as ggen_marketplace_v1_CheckVersionResponse__Output } from './ggen/marketplace/v1/CheckVersionResponse.js'
+import type { CleanupRule as ggen_marketplace_v1_CleanupRule, CleanupRule__Output as ggen_marketplace_v1_CleanupRule__Output } from './ggen/marketplace/v1/CleanupRule.js'
 import type { ClientConnections as ggen_marketplace_v1_ClientConnections, ClientConnections__Output as ggen_marketplace_v1_ClientConnections__Output } from './ggen/marketplace/v1/ClientConnections.js'
 import type { ClusterMember as ggen_marketplace_v1_ClusterMember, ClusterMember__Output as ggen_marketplace_v1_ClusterMember__Output } from './ggen/marketplace/v1/ClusterMember.js'
 import type { ClusterServiceClient as ggen_marketplace_v1_ClusterServiceClient, ClusterServiceDefinition as ggen_marketplace_v1_ClusterServiceDefinition } from './ggen/marketplace/v1/ClusterService.js'
@@ -139,6 +140,7 @@ import type { IsYankedRequest as ggen_marketplace_v1_IsYankedRequest, IsYankedRe
 import type { IsYankedResponse as ggen_marketplace_v1_IsYankedResponse, IsYankedResponse__Output as ggen_marketplace_v1_IsYankedResponse__Output } from './ggen/marketplace/v1/IsYankedResponse.js'
 import type { Issuer as ggen_marketplace_v1_Issuer, Issuer__Output as ggen_marketplace_v1_Issuer__Output } from './ggen/marketplace/v1/Issuer.js'
 import type { KeptDigest as ggen_marketplace_v1_KeptDigest, KeptDigest__Output as ggen_marketplace_v1_KeptDigest__Output } from './ggen/marketplace/v1/KeptDigest.js'
+import type { KeptImages as ggen_marketplace_v1_KeptImages, KeptImages__Output as ggen_marketplace_v1_KeptImages__Output } from './ggen/marketplace/v1/KeptImages.js'
 import type { KeptVersion as ggen_marketplace_v1_KeptVersion, KeptVersion__Output as ggen_marketplace_v1_KeptVersion__Output } from './ggen/marketplace/v1/KeptVersion.js'
 import type { KeptVersions as ggen_marketplace_v1_KeptVersions, KeptVersions__Output as ggen_marketplace_v1_KeptVersions__Output } from './ggen/marketplace/v1/KeptVersions.js'
 import type { LeafProof as ggen_marketplace_v1_LeafProof, LeafProof__Output as ggen_marketplace_v1_LeafProof__Output } from './ggen/marketplace/v1/LeafProof.js'
@@ -233,6 +235,8 @@ import type { PolicyServiceClient as ggen_marketplace_v1_PolicyServiceClient, Po
 import type { PopularSearch as ggen_marketplace_v1_PopularSearch, PopularSearch__Output as ggen_marketplace_v1_PopularSearch__Output } from './ggen/marketplace/v1/PopularSearch.js'
 import type { PopularSearchesRequest as ggen_marketplace_v1_PopularSearchesRequest, PopularSearchesRequest__Output as ggen_marketplace_v1_PopularSearchesRequest__Output } from './ggen/marketplace/v1/PopularSearchesRequest.js'
 import type { PopularSearchesResponse as ggen_marketplace_v1_PopularSearchesResponse, PopularSearchesResponse__Output as ggen_marketplace_v1_PopularSearchesResponse__Output } from './ggen/marketplace/v1/PopularSearchesResponse.js'
+import type { PreviewCleanupRequest as ggen_marketplace_v1_PreviewCleanupRequest, PreviewCleanupRequest__Output as ggen_marketplace_v1_PreviewCleanupRequest__Output } from './ggen/marketplace/v1/PreviewCleanupRequest.js'
+import type { PreviewCleanupResponse as ggen_marketplace_v1_PreviewCleanupResponse, PreviewCleanupResponse__Output as ggen_marketplace_v1_PreviewCleanupResponse__Output } from './ggen/marketplace/v1/PreviewCleanupResponse.js'
 import type { PreviewDeletionRequest as ggen_marketplace_v1_PreviewDeletionRequest, PreviewDeletionRequest__Output as ggen_marketplace_v1_PreviewDeletionRequest__Output } from './ggen/marketplace/v1/PreviewDeletionRequest.js'
 import type { PreviewDeletionResponse as ggen_marketplace_v1_PreviewDeletionResponse, PreviewDeletionResponse__Output as ggen_marketplace_v1_PreviewDeletionResponse__Output } from './ggen/marketplace/v1/PreviewDeletionResponse.js'
 import type { PreviewImageTakedownRequest as ggen_marketplace_v1_PreviewImageTakedownRequest, PreviewImageTakedownRequest__Output as ggen_marketplace_v1_PreviewImageTakedownRequest__Output } from './ggen/marketplace/v1/PreviewImageTakedownRequest.js'
@@ -264,6 +268,7 @@ import type { RegisterRequest as ggen_marketplace_v1_RegisterRequest, RegisterRe
 import type { RegisterResponse as ggen_marketplace_v1_RegisterResponse, RegisterResponse__Output as ggen_marketplace_v1_RegisterResponse__Output } from './ggen/marketplace/v1/RegisterResponse.js'
 import type { RegistryServiceClient as ggen_marketplace_v1_RegistryServiceClient, RegistryServiceDefinition as ggen_marketplace_v1_RegistryServiceDefinition } from './ggen/marketplace/v1/RegistryService.js'
 import type { ReleaseFile as ggen_marketplace_v1_ReleaseFile, ReleaseFile__Output as ggen_marketplace_v1_ReleaseFile__Output } from './ggen/marketplace/v1/ReleaseFile.js'
+import type { RemovableImage as ggen_marketplace_v1_RemovableImage, RemovableImage__Output as ggen_marketplace_v1_RemovableImage__Output } from './ggen/marketplace/v1/RemovableImage.js'
 import type { RemoveOwnerRequest as ggen_marketplace_v1_RemoveOwnerRequest, RemoveOwnerRequest__Output as ggen_marketplace_v1_RemoveOwnerRequest__Output } from './ggen/marketplace/v1/RemoveOwnerRequest.js'
 import type { RemoveOwnerResponse as ggen_marketplace_v1_RemoveOwnerResponse, RemoveOwnerResponse__Output as ggen_marketplace_v1_RemoveOwnerResponse__Output } from './ggen/marketplace/v1/RemoveOwnerResponse.js'
 import type { RemovePeerRequest as ggen_marketplace_v1_RemovePeerRequest, RemovePeerRequest__Output as ggen_marketplace_v1_RemovePeerRequest__Output } from './ggen/marketplace/v1/RemovePeerRequest.js'
@@ -490,6 +495,7 @@ export interface Messages {
   'ggen.marketplace.v1.CheckUpdatesResponse': { input: ggen_marketplace_v1_CheckUpdatesResponse; output: ggen_marketplace_v1_CheckUpdatesResponse__Output }
   'ggen.marketplace.v1.CheckVersionRequest': { input: ggen_marketplace_v1_CheckVersionRequest; output: ggen_marketplace_v1_CheckVersionRequest__Output }
   'ggen.marketplace.v1.CheckVersionResponse': { input: ggen_marketplace_v1_CheckVersionResponse; output: ggen_marketplace_v1_CheckVersionResponse__Output }
+  'ggen.marketplace.v1.CleanupRule': { input: ggen_marketplace_v1_CleanupRule; output: ggen_marketplace_v1_CleanupRule__Output }
   'ggen.marketplace.v1.ClientConnections': { input: ggen_marketplace_v1_ClientConnections; output: ggen_marketplace_v1_ClientConnections__Output }
   'ggen.marketplace.v1.ClusterMember': { input: ggen_marketplace_v1_ClusterMember; output: ggen_marketplace_v1_ClusterMember__Output }
   'ggen.marketplace.v1.CompactRequest': { input: ggen_marketplace_v1_CompactRequest; output: ggen_marketplace_v1_CompactRequest__Output }
@@ -581,6 +587,7 @@ export interface Messages {
   'ggen.marketplace.v1.IsYankedResponse': { input: ggen_marketplace_v1_IsYankedResponse; output: ggen_marketplace_v1_IsYankedResponse__Output }
   'ggen.marketplace.v1.Issuer': { input: ggen_marketplace_v1_Issuer; output: ggen_marketplace_v1_Issuer__Output }
   'ggen.marketplace.v1.KeptDigest': { input: ggen_marketplace_v1_KeptDigest; output: ggen_marketplace_v1_KeptDigest__Output }
+  'ggen.marketplace.v1.KeptImages': { input: ggen_marketplace_v1_KeptImages; output: ggen_marketplace_v1_KeptImages__Output }
   'ggen.marketplace.v1.KeptVersion': { input: ggen_marketplace_v1_KeptVersion; output: ggen_marketplace_v1_KeptVersion__Output }
   'ggen.marketplace.v1.KeptVersions': { input: ggen_marketplace_v1_KeptVersions; output: ggen_marketplace_v1_KeptVersions__Output }
   'ggen.marketplace.v1.LeafProof': { input: ggen_marketplace_v1_LeafProof; output: ggen_marketplace_v1_LeafProof__Output }
@@ -673,6 +680,8 @@ export interface Messages {
   'ggen.marketplace.v1.PopularSearch': { input: ggen_marketplace_v1_PopularSearch; output: ggen_marketplace_v1_PopularSearch__Output }
   'ggen.marketplace.v1.PopularSearchesRequest': { input: ggen_marketplace_v1_PopularSearchesRequest; output: ggen_marketplace_v1_PopularSearchesRequest__Output }
   'ggen.marketplace.v1.PopularSearchesResponse': { input: ggen_marketplace_v1_PopularSearchesResponse; output: ggen_marketplace_v1_PopularSearchesResponse__Output }
+  'ggen.marketplace.v1.PreviewCleanupRequest': { input: ggen_marketplace_v1_PreviewCleanupRequest; output: ggen_marketplace_v1_PreviewCleanupRequest__Output }
+  'ggen.marketplace.v1.PreviewCleanupResponse': { input: ggen_marketplace_v1_PreviewCleanupResponse; output: ggen_marketplace_v1_PreviewCleanupResponse__Output }
   'ggen.marketplace.v1.PreviewDeletionRequest': { input: ggen_marketplace_v1_PreviewDeletionRequest; output: ggen_marketplace_v1_PreviewDeletionRequest__Output }
   'ggen.marketplace.v1.PreviewDeletionResponse': { input: ggen_marketplace_v1_PreviewDeletionResponse; output: ggen_marketplace_v1_PreviewDeletionResponse__Output }
   'ggen.marketplace.v1.PreviewImageTakedownRequest': { input: ggen_marketplace_v1_PreviewImageTakedownRequest; output: ggen_marketplace_v1_PreviewImageTakedownRequest__Output }
@@ -703,6 +712,7 @@ export interface Messages {
   'ggen.marketplace.v1.RegisterRequest': { input: ggen_marketplace_v1_RegisterRequest; output: ggen_marketplace_v1_RegisterRequest__Output }
   'ggen.marketplace.v1.RegisterResponse': { input: ggen_marketplace_v1_RegisterResponse; output: ggen_marketplace_v1_RegisterResponse__Output }
   'ggen.marketplace.v1.ReleaseFile': { input: ggen_marketplace_v1_ReleaseFile; output: ggen_marketplace_v1_ReleaseFile__Output }
+  'ggen.marketplace.v1.RemovableImage': { input: ggen_marketplace_v1_RemovableImage; output: ggen_marketplace_v1_RemovableImage__Output }
   'ggen.marketplace.v1.RemoveOwnerRequest': { input: ggen_marketplace_v1_RemoveOwnerRequest; output: ggen_marketplace_v1_RemoveOwnerRequest__Output }
   'ggen.marketplace.v1.RemoveOwnerResponse': { input: ggen_marketplace_v1_RemoveOwnerResponse; output: ggen_marketplace_v1_RemoveOwnerResponse__Output }
   'ggen.marketplace.v1.RemovePeerRequest': { input: ggen_marketplace_v1_RemovePeerRequest; output: ggen_marketplace_v1_RemovePeerRequest__Output }

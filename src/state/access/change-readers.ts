@@ -27,7 +27,9 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
     ...(clusterVersion < ONE_TIME_CLUSTER_VERSION ? ['nodeKey', 'purpose=link', 'purpose=invitation'] : []),
     ...(clusterVersion < PEOPLE_CLUSTER_VERSION ? ['backup'] : []),
     ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added', ...LATER_PROTOCOLS] : []),
-    ...(clusterVersion < IMAGES_CLUSTER_VERSION ? ['events=image.pushed', 'events=image.deleted'] : []),
+    ...(clusterVersion < IMAGES_CLUSTER_VERSION
+      ? ['events=image.pushed', 'events=image.deleted', 'immutableTags']
+      : []),
   ]
   return (action, given) => {
     if (clusterVersion >= firstVersionWith(action))

@@ -4,7 +4,7 @@ import type { ImageCommand, VerifiedKey } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { ImageManifest } from '../../model/image.js'
-import { EMPTY_DIGEST } from '../../model/image-name.js'
+import { EMPTY_DIGEST, type ImageTag, type RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { ImageChange } from '../../trust/image-change.js'
 import type { ImageEvent } from '../../trust/transparency/image-event.js'
@@ -14,9 +14,16 @@ import { readOwnership } from '../package/ownership.js'
 import { checkQuota } from '../policy/quota.js'
 import type { StateReader } from '../stored-value.js'
 import { archiveRefusal } from '../takedown/takedowns.js'
-import { linkNotFound, manifestNotFound, referenceMissing, stillNamed } from './image-refusals.js'
+import {
+  linkNotFound,
+  manifestNotFound,
+  referenceMissing,
+  stillNamed,
+  tagImmutable,
+} from './image-refusals.js'
 import { RepositoryRows } from './image-rows.js'
 import type { NewManifest, RepositoryWriter } from './repository-writer.js'
+import { immutableIn } from './tag-patterns.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -40,7 +47,7 @@ export interface ImagePlan {
 /**
  * Checks a change by point reads, and writes nothing. Apply decides by it. A node asks it first, so that a refused push stores no bytes.
  * @throws NOT_OWNER, NOT_ALLOWED, KEY_REVOKED, BLOB_NOT_FOUND, VERSION_NOT_FOUND, BLOB_MISSING, BLOB_REFERENCED, PURGED, LIMIT_EXCEEDED,
- *   QUOTA_EXCEEDED
+ *   QUOTA_EXCEEDED, VERSION_EXISTS
  */
 export function planImageChange(reader: StateReader, facts: AccessContext, request: ImageRequest): ImagePlan {
   const { change, signer } = request
@@ -62,12 +69,14 @@ export function planImageChange(reader: StateReader, facts: AccessContext, reque
       const manifest = rows.manifest(change.digest)
       if (manifest === undefined) throw manifestNotFound(ref, change)
       if (manifest.parents > 0) throw stillNamed(ref, change.digest, 'an index')
+      refuseImmutable(reader, ref, rows.tagsOf(manifest))
       const event = { action: change.action, ref, digest: change.digest, tags: [] }
       return { event, write: (writer) => writer.removeManifest(manifest, 'deleted') }
     }
     case 'deleteTag': {
       const row = rows.tag(change.tag)
       if (row === undefined) throw manifestNotFound(ref, change)
+      refuseImmutable(reader, ref, [row.tag])
       const event = { action: change.action, ref, digest: row.digest, tags: [row.tag] }
       return { event, write: (writer) => writer.removeTag(row) }
     }
@@ -103,6 +112,8 @@ function planManifest(
   const { action, ref, digest, mediaType, tags } = change
   if (manifest === undefined) throw referenceMissing(ref, digest)
   refuseTakenDown(reader, digest)
+  const moved = tags.filter((tag) => (rows.tag(tag)?.digest ?? digest) !== digest)
+  refuseImmutable(reader, ref, moved)
   const stored = rows.storedManifest(digest)
   const isHere = stored !== undefined && stored.expiredAtMs === undefined
   if (isHere) for (const each of stored.blobs) refuseTakenDown(reader, each)
@@ -147,6 +158,11 @@ function withExpired(
   const bytes = [...uncounted.values(), ...all.map(({ sizeBytes }) => sizeBytes)].reduce((a, b) => a + b)
   refuse(checkQuota(reader, rows.ref, bytes))
   return all
+}
+
+function refuseImmutable(reader: StateReader, ref: RepositoryRef, tags: readonly ImageTag[]): void {
+  const tag = tags.length === 0 ? undefined : tags.find(immutableIn(reader, ref))
+  if (tag !== undefined) throw tagImmutable(ref, tag)
 }
 
 function refuseTakenDown(reader: StateReader, digest: Digest): void {

@@ -3,6 +3,7 @@ import { MarketplaceError } from '../../model/error.js'
 import {
   formatDigest,
   formatImage,
+  type ImageTag,
   type ManifestReference,
   type RepositoryRef,
   repositoryName,
@@ -54,5 +55,14 @@ export function stillNamed(ref: RepositoryRef, digest: Digest, users: 'a manifes
     field: 'digest',
     message: `${users} of the repository names ${formatImage(ref, { digest })}`,
     help: 'delete that first',
+  })
+}
+
+export function tagImmutable(ref: RepositoryRef, tag: ImageTag): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'VERSION_EXISTS',
+    field: 'tag',
+    message: `the tag ${formatImage(ref, { tag })} is immutable, so it cannot be moved or deleted`,
+    help: 'push another tag. `ggen-market policy list` shows the rule',
   })
 }

@@ -18,6 +18,8 @@ import { imageKeys } from './image-keys.js'
 export interface TagRow extends TaggedImage {
   /** Its number among the tags of its manifest. */
   readonly position: number
+  /** Log index of its last push. It orders tags, because log time can stand still. */
+  readonly touchedIndex: number
 }
 
 /** Reads the rows of one repository, by point reads. */
@@ -89,7 +91,9 @@ export function decodeRepository(input: Decoder): Repository {
 export function encodeManifest(row: ImageManifest): Uint8Array {
   const out = bodyEncoder().hex(row.digest, 32).text(row.mediaType).uint(row.sizeBytes).uint(row.totalBytes)
   encodePushed(encodeManifestFacts(out, row), row).uint(row.depth).uint(row.parents).uint(row.tagCount)
-  return out.optional(row.expiredAtMs, (ms) => out.uint(ms)).view()
+  out.optional(row.expiredAtMs, (ms) => out.uint(ms))
+  out.optional(row.expiredBy, ({ rule, index }) => out.text(rule).uint(index))
+  return out.optional(row.untaggedIndex, (index) => out.uint(index)).view()
 }
 
 export function decodeManifest(input: Decoder): ImageManifest {
@@ -100,17 +104,22 @@ export function decodeManifest(input: Decoder): ImageManifest {
     ...decodePushed(input),
     ...{ depth: input.uint(), parents: input.uint(), tagCount: input.uint() },
     expiredAtMs: input.optional(() => input.uint()),
+    expiredBy: input.optional(() => ({ rule: input.text(), index: input.uint() })),
+    untaggedIndex: input.optional(() => input.uint()),
   }
 }
 
 export function encodeTag(row: TagRow): Uint8Array {
-  return encodePushed(bodyEncoder().text(row.tag).hex(row.digest, 32).uint(row.position), row).view()
+  return encodePushed(bodyEncoder().text(row.tag).hex(row.digest, 32).uint(row.position), row)
+    .uint(row.touchedIndex)
+    .view()
 }
 
 export function decodeTag(input: Decoder): TagRow {
   return {
     ...{ tag: input.text() as ImageTag, digest: input.hex(32) as Digest, position: input.uint() },
     ...decodePushed(input),
+    touchedIndex: input.uint(),
   }
 }
 

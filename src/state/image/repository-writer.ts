@@ -84,15 +84,19 @@ export class RepositoryWriter extends RepositoryRows {
       totalBytes += link.sizeBytes
     }
     for (const each of given.manifests) {
-      const child = this.#changeManifest(each, ({ parents }) => ({ parents: parents + 1 }))
+      const child = this.#changeManifest(each, ({ parents }) => ({
+        parents: parents + 1,
+        untaggedIndex: undefined,
+      }))
       totalBytes = Math.min(totalBytes + child.totalBytes, Number.MAX_SAFE_INTEGER)
       depth = Math.max(depth, child.depth + 1)
     }
     if (this.storedManifest(digest) === undefined) this.#refer(given)
     else this.#row.otherRows--
     const counts = { totalBytes, depth, parents: 0, tagCount: 0, expiredAtMs: undefined }
+    const fresh = { touchedAtMs: this.#nowMs, expiredBy: undefined, untaggedIndex: this.context.index }
     // One that comes back keeps who pushed it, and when.
-    this.#writeManifest({ ...this.#pushedBy(keyId), ...given, ...counts, touchedAtMs: this.#nowMs })
+    this.#writeManifest({ ...this.#pushedBy(keyId), ...given, ...counts, ...fresh })
     if (subject !== undefined)
       this.context.writer.put(imageKeys.referrer(this.ref, subject, digest), NO_BYTES)
     this.#row.manifests++
@@ -103,7 +107,12 @@ export class RepositoryWriter extends RepositoryRows {
   /** Notes that a push has named a manifest again. If a stolen key had pushed it, this push takes the place of that. */
   touchManifest(digest: Digest, keyId: KeyId): void {
     const heals = this.#isDistrusted(existing(this.manifest(digest), `manifest ${digest}`))
-    this.#changeManifest(digest, () => (heals ? this.#pushedBy(keyId) : { touchedAtMs: this.#nowMs }))
+    const touched = heals ? this.#pushedBy(keyId) : { touchedAtMs: this.#nowMs }
+    const { manifests } = this.#changeManifest(digest, () => ({
+      ...touched,
+      untaggedIndex: this.context.index,
+    }))
+    for (const child of manifests) this.#markNamed(child)
     if (heals) this.#note('manifestPushed', digest)
   }
 
@@ -155,11 +164,13 @@ export class RepositoryWriter extends RepositoryRows {
   /** Sets a tag to a manifest that is here, or moves it there. */
   setTag(tag: ImageTag, digest: Digest, keyId: KeyId): void {
     const before = this.tag(tag)
+    const touchedIndex = this.context.index
+    this.#markNamed(digest)
     if (before?.digest === digest && !this.#isDistrusted(before))
-      return this.#writeTag({ ...before, touchedAtMs: this.#nowMs })
+      return this.#writeTag({ ...before, touchedAtMs: this.#nowMs, touchedIndex })
     if (before !== undefined) this.#dropTag(before)
     const { tagCount } = this.#changeManifest(digest, (row) => ({ tagCount: row.tagCount + 1 }))
-    this.#placeTag({ tag, digest, position: tagCount - 1, ...this.#pushedBy(keyId) })
+    this.#placeTag({ tag, digest, position: tagCount - 1, touchedIndex, ...this.#pushedBy(keyId) })
     this.#row.tags++
     this.#row.lastTag = tag
     // A push with tags has no change without one.
@@ -238,6 +249,11 @@ export class RepositoryWriter extends RepositoryRows {
     const after = { ...before, ...change(before) }
     this.#writeManifest(after)
     return after
+  }
+
+  #markNamed(digest: Digest): void {
+    const row = existing(this.manifest(digest), `manifest ${digest}`)
+    if (row.untaggedIndex !== undefined) this.#writeManifest({ ...row, untaggedIndex: undefined })
   }
 
   #writeManifest(row: ImageManifest): void {

@@ -11,6 +11,7 @@ import { decodeBody, type StateReader } from '../stored-value.js'
 import { type ImageTakedownPlan, planImageTakedown } from '../takedown/image-takedown.js'
 import { readBlobNamespaces } from './blob-namespaces.js'
 import { hasBytes, repositoriesWith } from './blob-repositories.js'
+import { type CleanupFacts, cleanupFacts } from './cleanup-rule.js'
 import { imageKeys } from './image-keys.js'
 import { type ImagePlan, type ImageRequest, planImageChange } from './image-plan.js'
 import {
@@ -50,6 +51,10 @@ export class StoredImages {
 
   hasBytes(ref: RepositoryRef, digest: Digest): boolean {
     return hasBytes(this.reader, ref, digest)
+  }
+
+  cleanupFacts(ref: RepositoryRef, nowMs: number): CleanupFacts {
+    return cleanupFacts(this.reader, ref, nowMs)
   }
 
   namespacesOfBlob(digest: Digest): ReadonlyMap<Namespace, number> {

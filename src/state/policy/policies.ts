@@ -1,3 +1,4 @@
+import { type CleanupRule, cleanupRuleOf } from '../../access/image-rules.js'
 import type { PolicyChange } from '../../access/policy-change.js'
 import { NO_CONDITIONS, type RetentionChange, type RetentionRule } from '../../access/policy-retention.js'
 import { EVERYWHERE, type PolicyScope } from '../../access/policy-scope.js'
@@ -20,6 +21,7 @@ import { proofOfSignature } from '../../trust/transparency/registry-event.js'
 import { readAccessSettings } from '../access/state-access-store.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys, ranges, TABLE } from '../key-layout.js'
+import { encodeNumber, readNumber } from '../meta.js'
 import type { RangeReader } from '../range-reader.js'
 import { recordLastDownloads } from '../statistics/last-downloads.js'
 import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter } from '../stored-value.js'
@@ -40,6 +42,9 @@ export interface SignedRule extends RetentionRule, Omit<PurgeRule, 'days'> {
   readonly setIndex?: number
 }
 
+/** A cleanup rule for images, and who signed it. */
+export type SignedCleanupRule = CleanupRule & Required<Omit<SignedRule, keyof RetentionRule>>
+
 /** The rules of a namespace. */
 export interface Policy {
   readonly scope: PolicyScope
@@ -47,6 +52,9 @@ export interface Policy {
   readonly purge?: PurgeRule | undefined
   /** The named ones, by name. */
   readonly retention: readonly Required<SignedRule>[]
+  /** For images, by name. No retention rule has the same name. */
+  readonly cleanup: readonly SignedCleanupRule[]
+  readonly immutableTags: readonly string[]
   /** How many people must sign a version. */
   readonly signersMin: number
   /** What new versions must be like. */
@@ -59,7 +67,7 @@ export function readPolicy(reader: StateReader, scope: PolicyScope): Policy {
       scope,
       signersMin: 1,
       publish: NO_PUBLISH_RULES,
-      retention: [],
+      ...{ retention: [], cleanup: [], immutableTags: [] },
     }
   )
 }
@@ -77,15 +85,18 @@ export function changePolicy(
   const sameDays = days === (before.purge?.days ?? 0)
   const publish = changedRules(before.publish, change)
   const sameRules = JSON.stringify(publish) === JSON.stringify(before.publish)
-  if (sameDays && sameRules && signers === before.signersMin) return false
+  const { immutableTags = before.immutableTags } = change
+  const sameTags = immutableTags.join() === before.immutableTags.join()
+  if (sameDays && sameRules && sameTags && signers === before.signersMin) return false
   const rule = { days, keyId: keyIdOf(publicKey), proofSha256: proofOfSignature(signature) }
   const purge = sameDays ? before.purge : days === 0 ? undefined : rule
-  writePolicy(writer, { ...before, purge, signersMin: signers, publish })
+  writePolicy(writer, { ...before, purge, signersMin: signers, publish, immutableTags })
+  if (!sameTags) writer.put(keys.cleanupIndex(), encodeNumber(index))
   if (!sameRules) noteRuleChange(writer, index)
   return true
 }
 
-/** Returns whether something changed. @throws LIMIT_EXCEEDED */
+/** Returns whether something changed. @throws LIMIT_EXCEEDED, NAME_TAKEN */
 export function changeRetention(
   context: ApplyContext,
   change: RetentionChange,
@@ -93,19 +104,28 @@ export function changeRetention(
 ): boolean {
   const { writer, index } = context
   const before = readPolicy(writer, change.namespace)
-  const old = before.retention.find(({ rule }) => rule === change.rule)
+  const isNamed = ({ rule }: { readonly rule: string }) => rule === change.rule
+  const [old, oldCleanup] = [before.retention.find(isNamed), before.cleanup.find(isNamed)]
   const retention = before.retention.filter((each) => each !== old)
+  const cleanup = before.cleanup.filter((each) => each !== oldCleanup)
+  const signed = { keyId: keyIdOf(publicKey), proofSha256: proofOfSignature(signature), setIndex: index }
+  const stands = <Rule>(set: (Rule & typeof signed) | undefined, given: Rule, of: (rule: Rule) => Rule) =>
+    set !== undefined && JSON.stringify(of(set)) === JSON.stringify(of(given)) && !isSuspended(writer, set)
   if (change.action === 'setRetentionRule') {
-    const isSame = old !== undefined && JSON.stringify(ruleOf(old)) === JSON.stringify(ruleOf(change))
-    if (isSame && !isSuspended(writer, old)) return false
-    if (retention.length >= LIMITS.retentionRulesMax) throw tooMany(change.namespace)
-    const signed = { keyId: keyIdOf(publicKey), proofSha256: proofOfSignature(signature), setIndex: index }
+    if (oldCleanup !== undefined) throw otherKind(change, 'images')
+    if (stands<RetentionRule>(old, change, ruleOf)) return false
     retention.push({ ...ruleOf(change), ...signed })
-    retention.sort((a, b) => (a.rule < b.rule ? -1 : 1))
-    // Also in a registry from which nobody downloads, the days count from now on.
-    recordLastDownloads(context)
-  } else if (old === undefined) return false
-  writePolicy(writer, { ...before, retention })
+  } else if (change.action === 'setCleanupRule') {
+    if (old !== undefined) throw otherKind(change, 'packages')
+    if (stands<CleanupRule>(oldCleanup, change, cleanupRuleOf)) return false
+    cleanup.push({ ...cleanupRuleOf(change), ...signed })
+  } else if (old === undefined && oldCleanup === undefined) return false
+  if (retention.length + cleanup.length > LIMITS.retentionRulesMax) throw tooMany(change.namespace)
+  for (const rules of [retention, cleanup]) rules.sort((a, b) => (a.rule < b.rule ? -1 : 1))
+  // Also in a registry from which nobody downloads, the days count from now on.
+  if (change.action !== 'removeRetentionRule') recordLastDownloads(context)
+  if (change.action === 'setCleanupRule') writer.put(keys.cleanupIndex(), encodeNumber(index))
+  writePolicy(writer, { ...before, retention, cleanup })
   return true
 }
 
@@ -123,8 +143,18 @@ export function retentionRulesOf({ purge, retention }: Policy): readonly SignedR
 }
 
 /** After a restore, named rules wait for an admin: they may have been removed since, or be the reason for the restore. */
-export function isSuspended(reader: StateReader, { setIndex }: SignedRule): boolean {
+export function isSuspended(reader: StateReader, { setIndex }: Pick<SignedRule, 'setIndex'>): boolean {
   return setIndex !== undefined && setIndex <= (readAccessSettings(reader)?.restoredIndex ?? 0)
+}
+
+function otherKind({ namespace, rule }: RetentionChange, of: 'packages' | 'images'): MarketplaceError {
+  const name = formatQuotaScope(namespace)
+  return new MarketplaceError({
+    reason: 'NAME_TAKEN',
+    field: 'arguments.rule',
+    message: `the rule ${rule} of ${name} is for ${of}`,
+    help: `use another name, or remove it first: ggen-market policy remove ${name} ${rule}`,
+  })
 }
 
 function tooMany(scope: QuotaScope): MarketplaceError {
@@ -157,22 +187,32 @@ export function removeDistrustedRule(
   const before = readPolicy(writer, scope)
   const purge = before.purge && stolen.has(before.purge.keyId) ? undefined : before.purge
   const retention = before.retention.filter(({ keyId }) => !stolen.has(keyId))
-  if (purge !== before.purge || retention.length < before.retention.length)
-    writePolicy(writer, { ...before, purge, retention })
+  const cleanup = before.cleanup.filter(({ keyId }) => !stolen.has(keyId))
+  if (purge !== before.purge || retention.length + cleanup.length < namedCount(before))
+    writePolicy(writer, { ...before, purge, retention, cleanup })
 }
 
-function writePolicy(writer: StateWriter, { scope, purge, signersMin, publish, retention }: Policy): void {
+function namedCount({ retention, cleanup }: Policy): number {
+  return retention.length + cleanup.length
+}
+
+function writePolicy(writer: StateWriter, policy: Policy): void {
+  const { scope, purge, signersMin, publish, retention, cleanup, immutableTags } = policy
+  const forImages = cleanup.length + immutableTags.length > 0
   const { licenses, names, required, minDependencyAgeDays } = publish
   const hasRules =
     licenses.length + names.length + required.length + minDependencyAgeDays + retention.length > 0
-  if (purge === undefined && signersMin === 1 && !hasRules) return writer.delete(keys.policy(scope))
+  if (purge === undefined && signersMin === 1 && !hasRules && !forImages)
+    return writer.delete(keys.policy(scope))
   const out = bodyEncoder()
   out.optional(scope, (namespace) => out.text(namespace)).uint(signersMin)
   out.optional(purge, ({ days, keyId, proofSha256 }) => out.uint(days).hex(keyId, 8).hex(proofSha256, 32))
   for (const list of [licenses, names, required]) out.list(list, (entry) => out.text(entry))
   out.uint(minDependencyAgeDays)
   // Without named rules, a policy keeps the form of cluster version 3.
-  if (retention.length > 0) out.list(retention, (rule) => encodeRule(out, rule))
+  if (retention.length > 0 || forImages) out.list(retention, (rule) => encodeRule(out, rule))
+  if (forImages)
+    out.list(cleanup, (rule) => encodeCleanupRule(out, rule)).list(immutableTags, (tag) => out.text(tag))
   writer.put(keys.policy(scope), out.view())
 }
 
@@ -197,6 +237,27 @@ function decodeRule(input: Decoder): Required<SignedRule> {
   }
 }
 
+function encodeCleanupRule(out: Encoder, rule: SignedCleanupRule): void {
+  out.text(rule.rule).uint(rule.keepLast).uint(rule.olderThanDays).uint(rule.notPulledDays)
+  for (const list of [rule.repositories, rule.tags]) out.list(list, (pattern) => out.text(pattern))
+  out.bool(rule.untagged).hex(rule.keyId, 8).hex(rule.proofSha256, 32).uint(rule.setIndex)
+}
+
+function decodeCleanupRule(input: Decoder): SignedCleanupRule {
+  return {
+    ...{
+      rule: input.text(),
+      keepLast: input.uint(),
+      olderThanDays: input.uint(),
+      notPulledDays: input.uint(),
+    },
+    repositories: input.list(() => input.text()),
+    tags: input.list(() => input.text()),
+    untagged: input.bool(),
+    ...{ keyId: input.hex(8) as KeyId, proofSha256: input.hex(32) as Digest, setIndex: input.uint() },
+  }
+}
+
 function decodePolicy(input: Decoder): Policy {
   return {
     scope: input.optional(() => input.text() as NonNullable<PolicyScope>),
@@ -213,6 +274,8 @@ function decodePolicy(input: Decoder): Policy {
       minDependencyAgeDays: input.uint(),
     },
     retention: input.remaining === 0 ? [] : input.list(() => decodeRule(input)),
+    cleanup: input.remaining === 0 ? [] : input.list(() => decodeCleanupRule(input)),
+    immutableTags: input.remaining === 0 ? [] : input.list(() => input.text()),
   }
 }
 
@@ -231,6 +294,11 @@ export class StoredPolicies {
     return readRulesIndex(this.reader)
   }
 
+  /** Log index of the newest change that may let cleanup remove more images; 0 if there was none. */
+  get cleanupIndex(): number {
+    return readNumber(this.reader, keys.cleanupIndex()) ?? 0
+  }
+
   /** The plugins that all nodes run. */
   get plugins(): readonly StoredPlugin[] {
     return readPlugins(this.reader)
@@ -240,7 +308,7 @@ export class StoredPolicies {
     return readPolicy(this.reader, scope)
   }
 
-  isSuspended(rule: SignedRule): boolean {
+  isSuspended(rule: Pick<SignedRule, 'setIndex'>): boolean {
     return isSuspended(this.reader, rule)
   }
 

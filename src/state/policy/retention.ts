@@ -85,7 +85,7 @@ function fitsAny(patterns: readonly string[], text: string): boolean {
 }
 
 /** Without a regular expression, whose time would grow with the power of the number of stars. */
-function fitsPattern(pattern: string, text: string): boolean {
+export function fitsPattern(pattern: string, text: string): boolean {
   const [first = '', ...inner] = pattern.split('*')
   const last = inner.pop()
   if (last === undefined) return text === first

@@ -30,7 +30,7 @@ export function recordLastDownloads(
 /** Whether a download of this blob on this day would change the state. */
 export function isUnrecorded(reader: StateReader, digest: Digest, day: number): boolean {
   return (
-    (readNumber(reader, keys.lastDownload(digest)) ?? -1) < day &&
+    (readLastDownloadDay(reader, digest) ?? -1) < day &&
     (readNumber(reader, keys.clusterVersion()) ?? 0) >= RETENTION_CLUSTER_VERSION &&
     reader.get(keys.blob(digest)) !== undefined
   )
@@ -41,17 +41,19 @@ export function retentionFacts(reader: StateReader, nowMs: number): RetentionFac
     nowMs,
     recordedSinceDay: readRecordedSinceDay(reader),
     lastDownloadDay(id) {
-      const days = readContents(reader, id).flatMap(
-        ({ sha256 }) => readNumber(reader, keys.lastDownload(sha256)) ?? [],
-      )
+      const days = readContents(reader, id).flatMap(({ sha256 }) => readLastDownloadDay(reader, sha256) ?? [])
       return days.length === 0 ? undefined : Math.max(...days)
     },
     lastFileAtMs: (id) => readFiles(reader, id).at(-1)?.addedAtMs,
   }
 }
 
+export function readLastDownloadDay(reader: StateReader, digest: Digest): number | undefined {
+  return readNumber(reader, keys.lastDownload(digest))
+}
+
 /** A restore begins another history. What was downloaded after its backup is unknown. */
-function readRecordedSinceDay(reader: StateReader): number | undefined {
+export function readRecordedSinceDay(reader: StateReader): number | undefined {
   const found = readBody(reader, keys.downloadsRecorded(), (input) => ({
     historyId: input.text(),
     day: input.uint(),

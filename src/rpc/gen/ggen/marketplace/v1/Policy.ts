@@ -1,6 +1,7 @@
 // Generated from proto/ggen/marketplace/v1/policy_service.proto by `npm run proto`; do not edit.
 
 import type { RetentionRule as _ggen_marketplace_v1_RetentionRule, RetentionRule__Output as _ggen_marketplace_v1_RetentionRule__Output } from '../../../ggen/marketplace/v1/RetentionRule.js';
+import type { CleanupRule as _ggen_marketplace_v1_CleanupRule, CleanupRule__Output as _ggen_marketplace_v1_CleanupRule__Output } from '../../../ggen/marketplace/v1/CleanupRule.js';
 
 export interface Policy {
   'namespace'?: (string);
@@ -11,6 +12,8 @@ export interface Policy {
   'required'?: (string)[];
   'minDependencyAgeDays'?: (number);
   'retentionRules'?: (_ggen_marketplace_v1_RetentionRule)[];
+  'cleanupRules'?: (_ggen_marketplace_v1_CleanupRule)[];
+  'immutableTags'?: (string)[];
 }
 
 export interface Policy__Output {
@@ -22,4 +25,6 @@ export interface Policy__Output {
   'required': (string)[];
   'minDependencyAgeDays': (number);
   'retentionRules': (_ggen_marketplace_v1_RetentionRule__Output)[];
+  'cleanupRules': (_ggen_marketplace_v1_CleanupRule__Output)[];
+  'immutableTags': (string)[];
 }
