@@ -95,6 +95,7 @@ export async function openBackendCore(options: BackendOptions, closers: Closers)
     {
       ...{ state, blobs, garbage, search, solver: solver(), logger, metrics },
       signForNpm: options.signForNpm,
+      sharesStores: presence !== undefined,
     },
     closers,
   )

@@ -66,7 +66,7 @@ export interface BlobParts {
 /** What differs between a node, a registry in a folder, one in memory and one in a shared store. */
 export interface ContextParts
   extends Pick<BlobParts, 'state' | 'logger' | 'metrics'>,
-    Pick<RegistryContext, 'blobs' | 'signForNpm' | 'log' | 'isMirror'> {
+    Pick<RegistryContext, 'blobs' | 'signForNpm' | 'log' | 'isMirror' | 'sharesStores'> {
   readonly garbage: RegistryContext['garbage'] & { readonly collect: TakedownSweeperParts['remove'] }
   /** Called with each blob that was taken down, so that nothing goes on fetching it. */
   readonly unwanted?: (digest: Digest) => void
@@ -189,6 +189,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     signForNpm: sources.signForNpm,
     log: sources.log,
     isMirror: sources.isMirror,
+    sharesStores: sources.sharesStores,
     outbound,
     upstreamClient,
     upstreamDocuments: new UpstreamDocuments({ client: upstreamClient, clock, thread }),

@@ -49,6 +49,8 @@ export const LIMITS = {
   /** Unfinished uploads of image blobs on one node, and those of one key. Beyond that, the one that has been idle longest ends. */
   blobUploadsMax: 128,
   blobUploadsPerKeyMax: 64,
+  /** Requests with bytes for one such upload, at nodes on shared stores. */
+  blobUploadPartsMax: 4_096,
   /** Such an upload ends if no request adds to it for this long. */
   blobUploadIdleMs: 10 * 60_000,
   /** Owners of one package or namespace. Apply uses this limit, so it may change only with a new cluster version. */

@@ -96,6 +96,8 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly uploads: WaitingUploads
   /** Uploads of image blobs that take several calls. */
   readonly blobUploads: BlobUploads
+  /** Whether other nodes use the same stores, and cannot be called. */
+  readonly sharesStores?: boolean | undefined
   /** The folders in this node's settings that blobs can be copied to. */
   readonly stores: Pick<CopyFolders, 'copy'>
   readonly downloads: DownloadTally

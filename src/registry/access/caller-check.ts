@@ -88,7 +88,7 @@ const FAILURES = { perSecond: 0.5, burst: 20 } as const
 const TELLING_APART: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['WhoAmI', 'Status'])
 
 /** Methods that take larger blobs from a publisher. */
-const UPLOADING: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['Upload', 'AppendBlobUpload'])
+const UPLOADING: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['Upload', 'AppendBlobUpload', 'ChangeImage'])
 
 /** Callers whose verdicts are cached. */
 const KNOWN_MAX = 10_000

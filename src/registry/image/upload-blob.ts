@@ -1,5 +1,5 @@
 import { readSignedText } from '../../access/signed-change.js'
-import type { OwnedUpload } from '../../blob/upload-sessions.js'
+import type { BlobUploads, OwnedUpload } from '../../blob/upload-sessions.js'
 import { checkUploadState, isOutOfOrder, UNKNOWN_DIGEST, type UploadState } from '../../model/blob-upload.js'
 import type { SignedStatement } from '../../model/command.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
@@ -16,6 +16,7 @@ import { Names } from '../access/names.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { exactly } from '../publish/publish.js'
 import { checkUploadSize } from '../publish/upload.js'
+import { StoredUploads } from './stored-uploads.js'
 
 /** Bytes between two checks of the quota, while a blob of unknown size arrives. */
 const CHECK_EVERY_BYTES = 4 * 1024 * 1024
@@ -77,19 +78,19 @@ export async function appendUpload(
   }
   const declared = digest === UNKNOWN_DIGEST ? {} : { digest, ...(lengthBytes && { sizeBytes: lengthBytes }) }
   const keyBytesMax = LIMITS.waitingBytesMax + (caller?.known?.publishes ? LIMITS.largeBlobBytesMax : 0)
-  return context.blobUploads
+  return uploadsOf(context, options)
     .append(upload, checked(), { declared, keyBytesMax })
     .catch((error: unknown) => endIfRefused(context, upload, error))
 }
 
 /** @throws BLOB_NOT_FOUND */
 export async function uploadStatus(context: RegistryContext, signed: SignedUpload): Promise<UploadState> {
-  return context.blobUploads.status(readUpload(context, signed).upload)
+  return uploadsOf(context).status(readUpload(context, signed).upload)
 }
 
 /** @throws BLOB_NOT_FOUND */
 export async function cancelUpload(context: RegistryContext, signed: SignedUpload): Promise<void> {
-  await context.blobUploads.cancel(readUpload(context, signed).upload)
+  await uploadsOf(context).cancel(readUpload(context, signed).upload)
 }
 
 /**
@@ -104,13 +105,18 @@ export async function finishUpload(
   options: CallOptions,
 ): Promise<ReplicatedBlob> {
   const { upload, digest } = ownedBy(request, state)
+  checkUploadSize(context, options.caller, upload.sizeBytes)
   await checkBlob(context, request, upload.sizeBytes, options).catch((error: unknown) =>
     endIfRefused(context, upload, error),
   )
-  const blob = await context.blobUploads.finish(upload, digest)
+  const blob = await uploadsOf(context, options).finish(upload, digest)
   // It counts until it is linked.
   context.uploads.add(options.caller, [blob])
   return blob
+}
+
+function uploadsOf(context: RegistryContext, options: CallOptions = {}): BlobUploads {
+  return context.sharesStores ? new StoredUploads(context, options) : context.blobUploads
 }
 
 async function checkBlob(
@@ -132,7 +138,9 @@ async function endIfRefused(context: RegistryContext, upload: OwnedUpload, error
     ...(['NOT_ALLOWED', 'NOT_OWNER', 'KEY_REVOKED'] as const),
   )
   if (isRefusal && !isOutOfOrder(error) && upload.place !== '')
-    await context.blobUploads.cancel(upload).catch(() => {})
+    await uploadsOf(context)
+      .cancel(upload)
+      .catch(() => {})
   throw error
 }
 
