@@ -13,7 +13,7 @@ export interface LayoutProps {
   /** Text in the search field. */
   readonly query?: string | undefined
   /** Which entry of the menu the page belongs to. */
-  readonly place?: 'packages' | 'admin' | 'cluster' | 'manual' | 'account' | undefined
+  readonly place?: 'packages' | 'images' | 'admin' | 'cluster' | 'manual' | 'account' | undefined
   /** The registry for which the reader can sign on this page. Absent: the page changes nothing. */
   readonly signsFor?: ClusterId | undefined
   /** The start page has a search field of its own. */
@@ -57,6 +57,9 @@ export function Layout({ title, query, place, signsFor, isStart = false, childre
           <nav aria-label="Registry">
             <Link to="/packages" current={place === 'packages'}>
               Packages
+            </Link>
+            <Link to="/images" current={place === 'images'}>
+              Images
             </Link>
             {rights.isAdmin && (
               <Link to="/admin" current={place === 'admin'}>

@@ -3,6 +3,7 @@ import type { FormatId } from '../src/format/format.js'
 import { formatAge } from '../src/model/age.js'
 import { formatCount } from '../src/model/count.js'
 import type { MarketplaceError } from '../src/model/error.js'
+import type { ImageKind } from '../src/model/image.js'
 import type { PackageId, PackageRef } from '../src/model/package-id.js'
 import type { TextPart } from '../src/model/search-hit.js'
 import { type PackagePart, packagePage, shownName, useSite } from './site.js'
@@ -51,7 +52,7 @@ export function PackageLink({
 }
 
 /** Says which tools a package is for. */
-export function FormatLabel({ of }: { readonly of: FormatId | undefined }) {
+export function FormatLabel({ of }: { readonly of: FormatId | ImageKind | undefined }) {
   return of === undefined ? null : <span class="format">{of}</span>
 }
 
@@ -158,15 +159,18 @@ export function NextPage({
   to,
   cursor,
   query = {},
+  label = 'Pages',
 }: {
   readonly to: string
   readonly cursor: string | undefined
   readonly query?: Readonly<Record<string, string>>
+  /** Tells the lists of one page apart. */
+  readonly label?: string
 }) {
   const { path } = useSite()
   if (cursor === undefined) return null
   return (
-    <nav class="pages" aria-label="Pages">
+    <nav class="pages" aria-label={label}>
       <a href={path(`${to}?${new URLSearchParams({ ...query, cursor })}`)} rel="next">
         Next page
       </a>

@@ -18,11 +18,13 @@ import { ifThere } from './pages/package-data.js'
 import { ProblemPage } from './pages/problem.js'
 import { readSearch, SearchPage } from './pages/search.js'
 import { readStart, StartPage } from './pages/start.js'
+import { Readmes } from './readmes.js'
 import { rightsOf } from './rights.js'
 import { accountRoutes } from './routes/account-routes.js'
 import { adminRoutes } from './routes/admin-routes.js'
 import { auditRoutes } from './routes/audit-routes.js'
 import { fileRoutes } from './routes/file-routes.js'
+import { imageRoutes } from './routes/image-routes.js'
 import { loginRoutes } from './routes/login-routes.js'
 import { manualRoutes } from './routes/manual-routes.js'
 import { meantPage } from './routes/meant-page.js'
@@ -40,6 +42,7 @@ const ROUTES = [
   // Packages
   packageRoutes,
   fileRoutes,
+  imageRoutes,
   // Upstreams
   upstreamRoutes,
   // Accounts
@@ -113,7 +116,10 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
     const files = new VersionFiles(join(folder, 'worker.mjs'))
     parts.purge.add(() => files.clear())
     app.addHook('onClose', () => files[Symbol.asyncDispose]())
-    for (const routes of ROUTES) routes(app, { gateway: parts, folder, files, path, show })
+    const readmes = new Readmes(join(folder, 'worker.mjs'))
+    parts.purge.add(() => readmes.clear())
+    app.addHook('onClose', () => readmes[Symbol.asyncDispose]())
+    for (const routes of ROUTES) routes(app, { gateway: parts, folder, files, readmes, path, show })
 
     app.get('/', (request, reply) =>
       show(request, reply, async ({ client }) => <StartPage {...(await readStart(client))} />),

@@ -1,6 +1,7 @@
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
 import { FORMATS, type FormatId } from '../src/format/format.js'
+import { formatImage, type ManifestReference, repositoryName } from '../src/model/image-name.js'
 import type { PackageId, PackageRef } from '../src/model/package-id.js'
 import type { SearchFacet } from '../src/model/search-facet.js'
 import type { Rights } from './rights.js'
@@ -62,6 +63,11 @@ export function plainPackagePath(url: string): string | undefined {
   const [, first, rest] = /^\/packages\/([^/?]+)(.*)$/.exec(url) ?? []
   const plain = first?.replace(/^(@|%40)/, '').replace(/%2f/i, '/')
   return plain === first ? undefined : `/packages/${plain}${rest}`
+}
+
+/** Returns the path of a repository of images, or of a manifest. It ends as the name that clients pull. */
+export function imagePage(ref: PackageRef, reference?: ManifestReference): string {
+  return `/images/${reference === undefined ? repositoryName(ref) : formatImage(ref, reference)}`
 }
 
 export function namespacePage(namespace: string): string {

@@ -3,6 +3,7 @@ import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { notFound } from '../../src/gateway/gateway-error.js'
 import { ownerNamesOf } from '../../src/model/package-description.js'
 import { toNamespace } from '../../src/model/package-id.js'
+import { Repositories, readRepositories } from '../images/repositories-page.js'
 import { Layout } from '../layout.js'
 import { NextPage } from '../parts.js'
 import { SettingsLink } from '../settings/settings-parts.js'
@@ -11,21 +12,27 @@ import { ifThere } from './package-data.js'
 import { PackageLines } from './package-lines.js'
 import { Who } from './who.js'
 
-/** Reads the packages of a namespace, and who owns it. @throws PACKAGE_NOT_FOUND if it has none */
+/** Reads the packages and images of a namespace, and who owns it. @throws PACKAGE_NOT_FOUND if it has none */
 export async function readNamespace({ client }: GatewayCaller, name: string, cursor: string | undefined) {
   const namespace = toNamespace(name)
-  const [page, owners] = await Promise.all([
+  const [page, owners, images] = await Promise.all([
     readNewest((consistency) =>
       client.registry.listPackages(namespace, { pageToken: cursor, pageSize: 100, consistency }),
     ),
     ifThere(readNewest((consistency) => client.listOwners({ namespace }, { consistency }))),
+    cursor === undefined ? readRepositories(client, name) : undefined,
   ])
-  if (page.entries.length === 0 && cursor === undefined)
+  if (page.entries.length === 0 && images?.repositories.length === 0)
     throw notFound(`the namespace ${name} has no packages`, 'check the name')
-  return { namespace, page, owners: owners === undefined ? [] : ownerNamesOf(owners) }
+  return { namespace, page, images, owners: owners === undefined ? [] : ownerNamesOf(owners) }
 }
 
-export function NamespacePage({ namespace, page, owners }: Awaited<ReturnType<typeof readNamespace>>) {
+export function NamespacePage({
+  namespace,
+  page,
+  images,
+  owners,
+}: Awaited<ReturnType<typeof readNamespace>>) {
   return (
     <Layout title={namespace} place="packages">
       <h1 class="top-title">
@@ -37,6 +44,12 @@ export function NamespacePage({ namespace, page, owners }: Awaited<ReturnType<ty
         <section>
           <PackageLines packages={page.entries} />
           <NextPage to={namespacePage(namespace)} cursor={page.nextPageToken} />
+          {images !== undefined && images.repositories.length > 0 && (
+            <div class={page.entries.length > 0 ? 'wide' : undefined}>
+              <h2>Images and charts</h2>
+              <Repositories {...images} />
+            </div>
+          )}
         </section>
         {owners.length > 0 && (
           <aside aria-label="Owners">

@@ -1,9 +1,12 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
+import { allHits, type RepositoryHit } from '../../src/client/search-hits.js'
+import { counted } from '../../src/model/count.js'
+import { repositoryName } from '../../src/model/image-name.js'
 import type { SearchFacet } from '../../src/model/search-facet.js'
 import type { TextPart } from '../../src/model/search-hit.js'
 import { Layout } from '../layout.js'
 import { Age, Count, Flags, FormatLabel, Link, Matched } from '../parts.js'
-import { facetText, packagePage, searchPage, shownName, useSite, withoutVersion } from '../site.js'
+import { facetText, imagePage, packagePage, searchPage, shownName, useSite, withoutVersion } from '../site.js'
 import { CachedHits, readCachedHits } from '../upstream/cached-list.js'
 
 const FACETS = {
@@ -18,12 +21,12 @@ const HITS_SHOWN = 20
 
 /** Reads a page of hits, with the counts of what one could narrow the search to. */
 export async function readSearch(client: MarketplaceClient, query: string, cursor: string | undefined) {
-  const [found, counted, cached] = await Promise.all([
-    client.search({ query, pageSize: HITS_SHOWN, pageToken: cursor, highlight: true }),
-    client.facets({ query, facets: Object.keys(FACETS) as (keyof typeof FACETS)[] }),
+  const [found, { facets }, cached] = await Promise.all([
+    client.search({ query, pageSize: HITS_SHOWN, pageToken: cursor, highlight: true, images: true }),
+    client.facets({ query, images: true, facets: Object.keys(FACETS) as (keyof typeof FACETS)[] }),
     cursor === undefined ? readCachedHits(client, query) : [],
   ])
-  return { query, found, cached, facets: counted.facets, isFirst: cursor === undefined }
+  return { query, found, cached, facets, isFirst: cursor === undefined }
 }
 
 export function SearchPage({
@@ -34,7 +37,7 @@ export function SearchPage({
   isFirst,
 }: Awaited<ReturnType<typeof readSearch>>) {
   const { path } = useSite()
-  const { hits, total, read, relaxed, nextPageToken } = found
+  const { repositories, total, read, relaxed, nextPageToken } = found
   return (
     <Layout title={query === '' ? 'All packages' : query} query={query}>
       <div id="live" class="beside" aria-busy="false">
@@ -43,7 +46,7 @@ export function SearchPage({
             {total === 0 ? (
               `No package ${cached.length === 0 ? 'found' : 'of this registry'}`
             ) : (
-              <Count of={total} one="package" />
+              <Count of={total} one={repositories === undefined ? 'package' : 'result'} />
             )}
             {query !== '' && total > 0 && <span class="soft"> for {query}</span>}
           </h1>
@@ -58,7 +61,9 @@ export function SearchPage({
           )}
           {total === 0 && cached.length === 0 && <NothingFound />}
           <ol class="hits">
-            {hits.map(({ summary, highlight }) => {
+            {allHits(found).map((hit) => {
+              if ('repository' in hit) return <RepositoryHitLines hit={hit} />
+              const { summary, highlight } = hit
               const { id, description, license, kind, publishedAtMs, yanked, deprecated, format } = summary
               const name = shownName(id, format)
               return (
@@ -114,6 +119,25 @@ export function SearchPage({
   )
 }
 
+function RepositoryHitLines({ hit: { repository, highlight } }: { readonly hit: RepositoryHit }) {
+  const { ref, details, shownTag, tags, changedAtMs } = repository
+  return (
+    <li>
+      <h2>
+        <Link to={imagePage(ref)} class="name">
+          {highlight === undefined ? repositoryName(ref) : <Matched parts={highlight.name} />}
+        </Link>{' '}
+        <FormatLabel of={details.kind} /> <span class="version">{shownTag}</span>
+      </h2>
+      <p>{highlight === undefined ? details.description : <Matched parts={highlight.description} />}</p>
+      <p class="soft">
+        {[counted(tags, 'tag'), details.platforms.join(', '), details.license].filter(Boolean).join(' · ')} ·{' '}
+        <Age atMs={changedAtMs} />
+      </p>
+    </li>
+  )
+}
+
 /** Turns the parts of `namespace/name` into those of a name that begins otherwise: `@acme/web`, or `serde` for a crate. */
 export function respelled(parts: readonly TextPart[], name: string): TextPart[] {
   let extra = parts.reduce((sum, { text }) => sum + text.length, 0) - name.length
@@ -130,7 +154,7 @@ function NothingFound() {
     <div class="notice">
       <p>Try fewer words, or the beginning of a word. You can also look for a property:</p>
       <ul>
-        {['kind:tool', 'license:MIT', 'keyword:cli', 'author:"Jane Doe"'].map((text) => (
+        {['kind:tool', 'license:MIT', 'keyword:cli', 'oci:*', 'author:"Jane Doe"'].map((text) => (
           <li>
             <Link to={searchPage(text)}>
               <code>{text}</code>

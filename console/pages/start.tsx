@@ -1,6 +1,7 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { FORMATS } from '../../src/format/format.js'
 import type { PackageSummary, VersionSummary } from '../../src/model/summary.js'
+import { RepositoryLines } from '../images/image-parts.js'
 import { Layout, SearchField } from '../layout.js'
 import { Age, Count, FormatLabel, Link, PackageLink } from '../parts.js'
 import { namespacesOf, npmScopes } from '../setup-lines.js'
@@ -16,13 +17,14 @@ const TITLES = { namespaces: 'Namespaces', kinds: 'Kinds', keywords: 'Keywords' 
 export async function readStart(client: MarketplaceClient) {
   // The edge has let the node catch up. So these reads need no second question to the leader, and work without a majority.
   const demand = { consistency: 'stale', pageSize: SHOWN } as const
-  const [stats, recent, trending, { facets }, me, upstreams] = await Promise.all([
+  const [stats, recent, trending, { facets }, me, upstreams, images] = await Promise.all([
     client.stats(undefined, { consistency: 'stale' }),
     client.registry.listRecent(demand),
     client.trending(demand),
     client.facets({ query: '', facets: Object.keys(TITLES) as (keyof typeof TITLES)[] }),
     client.access.whoAmI(),
     ifThere(client.upstreams.list({ consistency: 'stale' })),
+    ifThere(client.images.describeRepositories({ consistency: 'stale', limit: SHOWN })),
   ])
   const own = npmScopes(namespacesOf(me.roles))
   const largest = facets.find(({ facet }) => facet === 'namespaces')?.values.map(({ value }) => value) ?? []
@@ -30,7 +32,15 @@ export async function readStart(client: MarketplaceClient) {
   const hasUpstream = upstreams?.upstreams.some(({ protocol }) => FORMATS[protocol].hasScopes) === true
   const scopes = hasUpstream ? [] : own.length > 0 ? own : npmScopes(largest).slice(0, SCOPES_SHOWN)
   const offered = recent.entries.filter(({ yanked }) => !yanked)
-  return { me, scopes, stats, recent: offered, trending: trending.entries, facets }
+  return {
+    me,
+    scopes,
+    stats,
+    recent: offered,
+    trending: trending.entries,
+    facets,
+    images: images?.entries ?? [],
+  }
 }
 
 export function StartPage({
@@ -40,6 +50,7 @@ export function StartPage({
   recent,
   trending,
   facets,
+  images,
 }: Awaited<ReturnType<typeof readStart>>) {
   const { url } = useSite()
   return (
@@ -52,7 +63,7 @@ export function StartPage({
             <Count of={stats.packages} one="package" /> · <Count of={stats.versions} one="version" /> ·{' '}
             <Count of={stats.downloads} one="download" />
           </p>
-          {stats.packages === 0 && <FirstSteps me={me} />}
+          {stats.packages + images.length === 0 && <FirstSteps me={me} />}
         </section>
         <StartSetup me={me} scopes={scopes} />
       </div>
@@ -97,6 +108,14 @@ export function StartPage({
             </dl>
           </section>
         </div>
+      )}
+      {images.length > 0 && (
+        <section class="wide">
+          <h2>
+            <Link to="/images">Images and charts</Link>
+          </h2>
+          <RepositoryLines repositories={images} />
+        </section>
       )}
       <footer class="soft">
         This registry is at <code>{url}</code>. Programs use the HTTP API in{' '}

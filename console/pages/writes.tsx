@@ -1,11 +1,13 @@
 import type { ShownWrite, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { Page } from '../../src/interface/answer.js'
+import { unlessRefused } from '../../src/model/error.js'
+import { repositoryInScope, repositoryName } from '../../src/model/image-name.js'
 import { actionInWords } from '../../src/model/write-filter.js'
 import { AdminFrame } from '../admin/admin-frame.js'
 import { Checkbox, Field } from '../change-form.js'
 import { Age, Link, NextPage } from '../parts.js'
 import { type Signed, SignedPart } from '../signed-part.js'
-import { useSite } from '../site.js'
+import { imagePage, useSite } from '../site.js'
 import { Table } from '../table.js'
 
 /** The filters in the address of the page. */
@@ -45,6 +47,17 @@ export function WritesPage({
   )
 }
 
+/** A repository of images has the name that its clients know. */
+function Scope({ of: scope }: { readonly of: string }) {
+  const ref = unlessRefused(() => repositoryInScope(scope, 'scope'))
+  return <strong>{ref === undefined ? scope : <Link to={imagePage(ref)}>{repositoryName(ref)}</Link>}</strong>
+}
+
+/** Leaves out the seconds of a time, and the end of a digest. */
+function shortened(value: string): string {
+  return value.replace(/:\d\d\.\d{3}Z$/, 'Z').replace(/^(sha256:[0-9a-f]{12})[0-9a-f]{52}$/, '$1…')
+}
+
 export function Writes({ page, query }: { readonly page: Page<ShownWrite>; readonly query: Query }) {
   const cursor = page.nextPageToken
   return (
@@ -61,14 +74,13 @@ export function Writes({ page, query }: { readonly page: Page<ShownWrite>; reado
           <>
             {actionInWords(action)} {about !== undefined && <strong>{about}</strong>}{' '}
             {about && scope && scope !== '*' && 'in '}
-            {scope === '*' ? 'everywhere' : scope && <strong>{scope}</strong>}{' '}
+            {scope === '*' ? 'everywhere' : scope && <Scope of={scope} />}{' '}
             <span class="below">
               {details.map((detail) => {
                 const [name = '', ...value] = detail.split('=')
                 return (
                   <>
-                    <span class="soft">{actionInWords(name)}</span>{' '}
-                    {value.join('=').replace(/:\d\d\.\d{3}Z$/, 'Z')}{' '}
+                    <span class="soft">{actionInWords(name)}</span> {shortened(value.join('='))}{' '}
                   </>
                 )
               })}

@@ -1,4 +1,3 @@
-import { join } from 'node:path'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
@@ -14,7 +13,6 @@ import { readFacts } from '../pages/package-facts.js'
 import { PackagesPage, readPackages } from '../pages/packages.js'
 import { readTrust, TrustPage } from '../pages/trust.js'
 import { readVersions, VersionsPage } from '../pages/versions.js'
-import { Readmes } from '../readmes.js'
 import { PACKAGE_PARTS, type PackagePart, plainPackagePath } from '../site.js'
 import { upstreamPageOr } from '../upstream/upstream-pages.js'
 import type { PageParts } from './page-parts.js'
@@ -32,11 +30,10 @@ interface Asked {
 type TabPage = (caller: GatewayCaller, data: PackageData, query: Asked['Querystring']) => Promise<VNode>
 
 /** The pages of packages and namespaces. */
-export function packageRoutes(app: FastifyInstance, { gateway, folder, files, path, show }: PageParts): void {
-  const readmes = new Readmes(join(folder, 'worker.mjs'))
-  gateway.purge.add(() => readmes.clear())
-  app.addHook('onClose', () => readmes[Symbol.asyncDispose]())
-
+export function packageRoutes(
+  app: FastifyInstance,
+  { gateway, files, readmes, path, show }: PageParts,
+): void {
   app.get<Asked>('/packages', (request, reply) =>
     show(request, reply, async (caller) => <PackagesPage {...(await readPackages(caller, request.query))} />),
   )

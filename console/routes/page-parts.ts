@@ -3,6 +3,7 @@ import type { VNode } from 'preact'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { GatewayParts } from '../../src/gateway/gateway.js'
 import type { VersionFiles } from '../files/version-files.js'
+import type { Readmes } from '../readmes.js'
 
 /** What a group of routes needs of the web UI. */
 export interface PageParts {
@@ -10,6 +11,7 @@ export interface PageParts {
   /** What `console/build.mjs` made. */
   readonly folder: string
   readonly files: VersionFiles
+  readonly readmes: Readmes
   /** Returns the path of a page for browsers. */
   path(path: string, request: FastifyRequest): string
   /** Shows a page to whoever asks for it. */

@@ -1,7 +1,7 @@
 import { Metadata } from '@grpc/grpc-js'
 import type { UploadState } from '../model/blob-upload.js'
 import { MarketplaceError } from '../model/error.js'
-import type { ImageManifest, Repository } from '../model/image.js'
+import type { ImageManifest, Repository, RepositorySummary } from '../model/image.js'
 import {
   formatDigest,
   repositoryName,
@@ -23,6 +23,7 @@ import {
 import { appendUpload, cancelUpload, type SignedUpload, uploadStatus } from '../registry/image/upload-blob.js'
 import { previewImageTakedown } from '../registry/takedown/image-takedown-preview.js'
 import type { ImageServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/ImageService.js'
+import { imageDetailsToMessage, repositorySummaryToMessage } from '../wire/image-message.js'
 import { type Received, required, type Sent, textOrAbsent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { readDemandFromMessage, requestIdFromMessage } from '../wire/request-options.js'
@@ -69,14 +70,17 @@ export function imageService(
       return {}
     }),
     GetManifest: unary(api, 'GetManifest', async (request, options) => {
-      const { withContent, isPull } = request
+      const { withContent, isPull, withDetails } = request
       const [ref, reference] = [toRepository(request.repository), toManifestReference(request.reference)]
-      const demand = { ...readDemandFromMessage(request), withContent, isPull }
-      const { index, manifest, content } = await getManifest(registry, ref, reference, demand, options)
+      const demand = { ...readDemandFromMessage(request), withContent, isPull, withDetails }
+      const { index, manifest, content, shown } = await getManifest(registry, ref, reference, demand, options)
       return {
         index,
         historyId,
-        manifest: manifestToMessage(manifest),
+        manifest: {
+          ...manifestToMessage(manifest),
+          ...(shown && { ...shown, details: imageDetailsToMessage(shown.details) }),
+        },
         ...(content && { content: toBuffer(content) }),
       }
     }),
@@ -110,8 +114,8 @@ export function imageService(
     ListImageTags: unary(api, 'ListImageTags', async (request, options) => {
       const [ref, demand] = [toRepository(request.repository), listDemand(request, (text) => text)]
       const { entries, repository, ...page } = await listTags(registry, ref, demand, options)
-      const tags = entries.map(({ tag, digest, keyId, pushedAtMs }) => ({
-        ...{ tag, keyId, pushedAtMs },
+      const tags = entries.map(({ tag, digest, keyId, pushedAtMs, account }) => ({
+        ...{ tag, keyId, pushedAtMs, account },
         digest: formatDigest(digest),
       }))
       return { ...page, historyId, tags, repository: repositoryToMessage(repository) }
@@ -159,17 +163,19 @@ function noTrailer(): MarketplaceError {
 }
 
 function listDemand<Key>(
-  request: Omit<Received<'ListManifestsRequest'>, 'repository'>,
+  request: Omit<Received<'ListManifestsRequest'>, 'repository'> & { readonly withDetails?: boolean },
   toKey: (text: string, field: string) => Key,
 ): ImageListDemand<Key> {
   return {
     ...readDemandFromMessage(request),
     after: request.after === '' ? undefined : toKey(request.after, 'after'),
     limit: toCount(request.limit, 'limit'),
+    withDetails: request.withDetails,
   }
 }
 
-function repositoryToMessage(repository: Repository): Sent<'ImageRepository'> {
+function repositoryToMessage(repository: Repository | RepositorySummary): Sent<'ImageRepository'> {
+  if ('details' in repository) return repositorySummaryToMessage(repository)
   const { ref, manifests, tags, bytes, changedAtMs, lastTag = '' } = repository
   return { repository: repositoryName(ref), manifests, tags, sizeBytes: bytes, changedAtMs, lastTag }
 }

@@ -1,8 +1,10 @@
+import type { Highlight } from '../model/search-hit.js'
 import type { RegistryContext } from '../registry/context.js'
 import { autocorrect, facets, similar, suggest } from '../registry/search/discovery.js'
 import { type FoundPackage, search, searchStats } from '../registry/search/search.js'
 import { optimizeSearch, popularSearches, rebuildSearch } from '../registry/search/search-upkeep.js'
 import type { SearchServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/SearchService.js'
+import { repositorySummaryToMessage } from '../wire/image-message.js'
 import { textOrAbsent } from '../wire/message.js'
 import { packageIdToMessage, packageRefFromMessage } from '../wire/package-id-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
@@ -21,13 +23,18 @@ export function searchService(
   return {
     Search: unary(api, 'Search', async (request, options) => {
       const filter = request.filter ?? undefined
-      const { query: text, explain, highlight, people } = request
-      const demand = { ...listDemand(request), text, filter, explain, highlight, people }
+      const { query: text, explain, highlight, people, images } = request
+      const demand = { ...listDemand(request), text, filter, explain, highlight, people, images }
       const page = await search(registry, demand, options)
       return {
         index: page.index,
         historyId,
         hits: page.hits.map(hitToMessage),
+        repositories: (page.repositories ?? []).map(({ repository, highlight, ...hit }) => ({
+          ...hit,
+          repository: repositorySummaryToMessage(repository),
+          highlight: highlight && highlightToMessage(highlight),
+        })),
         total: page.total,
         nextPageToken: page.nextPageToken,
         relaxed: page.relaxed,
@@ -47,9 +54,9 @@ export function searchService(
       return { index, historyId, text }
     }),
     Facets: unary(api, 'Facets', async (request, options) => {
-      const { query: text, facets: wanted, limit } = request
+      const { query: text, facets: wanted, limit, images } = request
       const filter = request.filter ?? undefined
-      const demand = { ...readDemandFromMessage(request), text, filter, facets: wanted, limit }
+      const demand = { ...readDemandFromMessage(request), text, filter, facets: wanted, limit, images }
       const counted = await facets(registry, demand, options)
       const messages = counted.facets.map(({ facet, values }) => ({ name: facet, values: [...values] }))
       return { ...counted, historyId, facets: messages }
@@ -90,6 +97,10 @@ function hitToMessage({ id, score, summary, scoreParts, highlight, people }: Fou
     summary: packageSummaryToMessage(summary),
     scoreParts,
     ...(people && { publisher: people.publisher, owners: [...people.owners] }),
-    highlight: highlight && { name: [...highlight.name], description: [...highlight.description] },
+    highlight: highlight && highlightToMessage(highlight),
   }
+}
+
+function highlightToMessage({ name, description }: Highlight) {
+  return { name: [...name], description: [...description] }
 }

@@ -15,6 +15,7 @@ import { MemoryState } from '../node/memory-state.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import { PluginHost } from '../plugin/plugin-host.js'
 import type { RegistryContext } from '../registry/context.js'
+import { ImageDescriber } from '../registry/image/image-describer.js'
 import { PinnedPlugins } from '../registry/policy/pinned-plugins.js'
 import { DistrustedContent } from '../registry/publish/distrusted-content.js'
 import { ManifestReader } from '../registry/publish/manifest-reader.js'
@@ -132,7 +133,9 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   const search = withPrefixedNames(sources.search)
   const clock = nodeClock
   const random = nodeRandom
-  const searchFeed = closers.use('search feed', new SearchFeed({ state, index: search, clock, logger }))
+  const describer = new ImageDescriber({ blobs, clock })
+  const searchFeed = new SearchFeed({ state, index: search, describer, clock, logger })
+  closers.use('search feed', searchFeed)
   const popularityFeed = new PopularityFeed({ state, index: search, clock, logger })
   closers.use('popularity feed', popularityFeed)
   const stores = new CopyFolders(sources.stores ?? new Map(), random)
@@ -167,6 +170,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     verifier: new NativeVerifier(loadNativeModule),
     search,
     searchFeed,
+    describer,
     popularityFeed,
     searches: new PopularSearches(clock),
     solver: sources.solver,

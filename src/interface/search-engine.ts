@@ -1,3 +1,4 @@
+import type { RepositorySummary } from '../model/image.js'
 import type { PackageId, PackageRef } from '../model/package-id.js'
 import type { ReadDemand } from '../model/read-demand.js'
 import type { FacetCounts, SearchFacet } from '../model/search-facet.js'
@@ -19,6 +20,18 @@ export interface SearchRequest extends ReadDemand {
   readonly highlight?: boolean | undefined
   /** Whether each hit names its publisher and its owners. Default false. */
   readonly people?: boolean | undefined
+  /** Whether repositories of images are found too. They count in `pageSize` and `total`. Default false. */
+  readonly images?: boolean | undefined
+}
+
+/** A repository of images that a search found. */
+export interface RepositoryHit {
+  readonly repository: RepositorySummary
+  /** Its place among all hits of the page, from 0. */
+  readonly position: number
+  readonly score: number
+  readonly scoreParts?: ScoreParts | undefined
+  readonly highlight?: Highlight | undefined
 }
 
 export interface SearchAnswer extends Reflected {
@@ -37,6 +50,8 @@ export interface SearchAnswer extends Reflected {
     /** Present if the request asks for it, and the node can do it. A key without an account has its id here. */
     readonly people?: { readonly publisher: string; readonly owners: readonly string[] } | undefined
   }[]
+  /** Absent if there are none. */
+  readonly repositories?: readonly RepositoryHit[] | undefined
   readonly total: number
   readonly relaxed: boolean
   /** The text with the words that were probably meant, if some hits were found by these. */

@@ -91,6 +91,28 @@ export interface Repository {
   readonly lastTag: ImageTag | undefined
 }
 
+export const IMAGE_KINDS = ['image', 'chart', 'artifact'] as const
+export type ImageKind = (typeof IMAGE_KINDS)[number]
+
+/** What a manifest and its config say about themselves. Whoever pushed them chose these texts. */
+export interface ImageDetails {
+  readonly kind: ImageKind
+  /** Such as `linux/arm64`. */
+  readonly platforms: readonly string[]
+  readonly description: string | undefined
+  readonly keywords: readonly string[]
+  readonly license: string | undefined
+}
+
+/** A repository as lists and searches show it. */
+export interface RepositorySummary extends Pick<Repository, 'ref' | 'manifests' | 'tags' | 'changedAtMs'> {
+  readonly sizeBytes: number
+  /** The tag that was set last, unless that is gone or a signature's. */
+  readonly shownTag: string | undefined
+  /** Of the manifest with that tag, or else of any. */
+  readonly details: ImageDetails
+}
+
 export function encodeManifestFacts(out: Encoder, facts: ManifestFacts): Encoder {
   const digest = (each: Digest) => out.hex(each, 32)
   out.optional(facts.artifactType, (text) => out.text(text)).optional(facts.subject, digest)

@@ -24,6 +24,10 @@ const OF_NAMESPACE = ['setQuota', 'setPolicy', 'setRetentionRule', 'setCleanupRu
 /** Actions whose signed names differ from the words of commands and pages. */
 const WORDS = new Map([
   ['addFile', 'publish file'],
+  ['putManifest', 'push image'],
+  ['deleteManifest', 'delete image'],
+  ['linkBlob', 'push blob'],
+  ['unlinkBlob', 'delete blob'],
   ['endAccount', 'delete account'],
   ['withdrawRole', 'revoke role'],
 ])

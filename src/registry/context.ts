@@ -22,6 +22,7 @@ import type { SignatureVerifier } from '../trust/public-key.js'
 import type { UpstreamClient } from '../upstream/upstream-client.js'
 import type { UpstreamDocuments } from '../upstream/upstream-documents.js'
 import type { KnownCaller } from './access/caller-check.js'
+import type { ImageDescriber } from './image/image-describer.js'
 import type { PinnedPlugins } from './policy/pinned-plugins.js'
 import type { DistrustedContent } from './publish/distrusted-content.js'
 import type { ManifestReader } from './publish/manifest-reader.js'
@@ -84,6 +85,7 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly verifier: SignatureVerifier
   readonly search: SearchIndex
   readonly searchFeed: Pick<SearchFeed, 'rebuild' | 'reach' | 'verify'>
+  readonly describer: ImageDescriber
   /** Counts the search texts of this node. */
   readonly searches: PopularSearches
   readonly solver: DependencySolver

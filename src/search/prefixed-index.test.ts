@@ -10,6 +10,7 @@ import { MemorySearchIndex } from './memory-index.js'
 import { openNativeIndex } from './native-index.js'
 import { withPrefixedNames } from './prefixed-index.js'
 import { parseQueryText } from './query-text.js'
+import type { HidingQuery } from './search-index.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'ggen-prefixed-'))
 const history = 'history-1' as HistoryId
@@ -64,4 +65,43 @@ it.each([
   ])
   await index.commit()
   expect(await keys('demo')).toEqual([])
+})
+
+it.each([
+  ['memory', async () => new MemorySearchIndex(nodeClock, history)],
+  ['native', () => openNativeIndex(join(folder, 'images'), history)],
+])('the %s index finds repositories of images only on request', async (_, open) => {
+  await using plain = await open()
+  const images = ['acme/oci:tools/web', 'acme/oci:web', 'oci:web', 'pay_roll/oci:a-b', 'pay_roll/oci:a_b']
+  await withPrefixedNames(plain).apply(
+    [...images, 'acme/web-kit'].map((key) => upsert(key)),
+    1,
+  )
+  await plain.commit()
+  // As after a restart.
+  const index = withPrefixedNames(plain)
+  const keys = async (typed: string, more: HidingQuery = { images: true }) => {
+    const { words: text, conditions } = parseQueryText(typed)
+    const { hits, total } = await index.search({ text, conditions, limit: 10, ...more })
+    expect(total).toBe(hits.length)
+    return hits.map(({ key }) => key)
+  }
+  expect(await keys('', {})).toEqual(['acme/web-kit'])
+  expect((await index.suggest({ text: 'we', limit: 1 })).keys).toEqual(['acme/web-kit'])
+  expect((await keys('oci:*')).sort()).toEqual(images)
+  expect(await keys('web -oci:*')).toEqual(['acme/web-kit'])
+  expect(await keys('tools')).toEqual(['acme/oci:tools/web'])
+  expect((await keys('oci:acme/web'))[0]).toBe('acme/oci:web')
+  expect((await keys('scope:acme')).sort()).toEqual([...images.slice(0, 2), 'acme/web-kit'])
+  expect(await keys('web -scope:acme')).toEqual(['oci:web'])
+  const { facets } = await index.facets({ text: '', facets: ['namespaces'], limit: 9, images: true })
+  expect(facets[0]?.values).toEqual([
+    { value: 'acme', count: 3 },
+    { value: 'pay_roll', count: 2 },
+  ])
+  const hidden = { namespaces: ['acme', 'pay_roll'], exceptions: ['pay_roll/oci:a_b'] }
+  expect((await keys('', { hidden, images: true })).sort()).toEqual(['oci:web', 'pay_roll/oci:a_b'])
+  expect(await keys('', { hidden })).toEqual([])
+  const { next: after } = await index.search({ text: '', limit: 2, images: true })
+  expect((await index.search({ text: '', limit: 9, images: true, after })).hits).toHaveLength(4)
 })

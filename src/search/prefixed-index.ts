@@ -1,25 +1,44 @@
+import { OCI_PREFIX } from '../model/image-name.js'
 import { normalPrefixedName, prefixOf } from '../model/name-prefix.js'
 import type { PackageKey } from '../model/package-id.js'
 import { quietly } from '../model/quietly.js'
 import { typedName } from '../model/typed-name.js'
-import { INDEX_NAMESPACES } from './index-namespaces.js'
+import {
+  imageIndexKey,
+  imageNamespace,
+  imageStoredKey,
+  withImageNamespaces,
+  withImagesCounted,
+} from './image-keys.js'
+import { IMAGE_MARK, INDEX_NAMESPACES } from './index-namespaces.js'
 import { nameOf } from './memory-texts.js'
-import type { HiddenPackages, HidingQuery, SearchDocument, SearchHit, SearchIndex } from './search-index.js'
+import type {
+  FacetQuery,
+  HiddenPackages,
+  HidingQuery,
+  SearchDocument,
+  SearchHit,
+  SearchIndex,
+} from './search-index.js'
 
 const PREFIXES = new Map([...INDEX_NAMESPACES].map(([prefix, namespace]) => [namespace, prefix]))
 
 /** `pypi:requests` becomes `:/requests`. */
 function indexKey(key: string): PackageKey {
   const prefix = prefixOf(key)
-  return (prefix ? `${INDEX_NAMESPACES.get(prefix)}/${key.slice(prefix.length)}` : key) as PackageKey
+  return (
+    prefix ? `${INDEX_NAMESPACES.get(prefix)}/${key.slice(prefix.length)}` : (imageIndexKey(key) ?? key)
+  ) as PackageKey
 }
 
 function storedKey(key: PackageKey): PackageKey {
   const prefix = PREFIXES.get(key.slice(0, key.indexOf('/')))
-  return prefix ? ((prefix + nameOf(key)) as PackageKey) : key
+  return prefix ? ((prefix + nameOf(key)) as PackageKey) : (imageStoredKey(key) ?? key)
 }
 
 function indexDocument(document: SearchDocument): SearchDocument {
+  const image = imageIndexKey(document.key)
+  if (image !== undefined) return { ...document, key: image, dependencies: [IMAGE_MARK as PackageKey] }
   if (prefixOf(document.key) === undefined) return document
   const dependencies = document.dependencies?.flatMap((each) => [each, nameOf(indexKey(each)) as PackageKey])
   return { ...document, key: indexKey(document.key), dependencies }
@@ -38,24 +57,52 @@ function respelled(text: string): PackageKey[] {
   return names.flatMap((name) => (name === undefined ? [] : indexKey(name)))
 }
 
-const HIDDEN = new WeakMap<HiddenPackages, HiddenPackages>()
+const NOTHING: HiddenPackages = { namespaces: [], exceptions: [] }
+const HIDDEN = new WeakMap<HiddenPackages, Record<'withImages' | 'withoutImages', HiddenPackages>>()
 
-/** Names what a query hides by keys of the index. The same lists give the same object, which the index caches by. */
-function hiding<Query extends HidingQuery>(query: Query): Query {
-  const { hidden } = query
-  if (hidden === undefined) return query
-  if (!HIDDEN.has(hidden))
-    HIDDEN.set(hidden, {
-      namespaces: hidden.namespaces.map(indexKey),
-      exceptions: hidden.exceptions.map(indexKey),
-    })
-  return { ...query, hidden: HIDDEN.get(hidden) }
+/** Names what is hidden by keys of the index. The same lists give the same objects, which the index caches by. */
+function inIndex(hidden: HiddenPackages) {
+  const known = HIDDEN.get(hidden)
+  if (known !== undefined) return known
+  const [namespaces, exceptions] = [hidden.namespaces.map(indexKey), hidden.exceptions.map(indexKey)]
+  const ofImages = hidden.namespaces.filter((each) => prefixOf(each) === undefined).map(imageNamespace)
+  const both = {
+    withImages: { namespaces: [...namespaces, ...ofImages], exceptions },
+    withoutImages: {
+      namespaces: [...namespaces, `${IMAGE_MARK}*`],
+      exceptions: exceptions.filter((each) => !each.startsWith(IMAGE_MARK)),
+    },
+  }
+  HIDDEN.set(hidden, both)
+  return both
 }
 
-/** Makes an index find names such as `pypi:requests` by what follows the prefix, in any spelling. */
+/** Makes an index find names such as `pypi:requests` by what follows the prefix, in any spelling, and repositories of images on request. */
 export function withPrefixedNames(index: SearchIndex): SearchIndex {
-  const first = async (text: string, { hidden }: HidingQuery) =>
-    (await index.suggest(hiding({ text, limit: 1, hidden }))).keys[0]
+  /** Whether the index has or had an image. Hiding takes time, which a registry without images need not spend. */
+  let hasImages: boolean | undefined
+  const hiding = async <Query extends HidingQuery>({ images, ...query }: Query): Promise<Query> => {
+    if (hasImages === undefined) {
+      const { keys } = await index.suggest({ text: IMAGE_MARK, limit: 1 })
+      hasImages ||= keys.length > 0
+    }
+    if (query.hidden === undefined && (images || !hasImages)) return query as Query
+    const { withImages, withoutImages } = inIndex(query.hidden ?? NOTHING)
+    return { ...query, hidden: images ? withImages : withoutImages } as Query
+  }
+  const indexed = (document: SearchDocument) => {
+    const result = indexDocument(document)
+    if (result.key.startsWith(IMAGE_MARK)) hasImages = true
+    return result
+  }
+  const first = async (text: string, { hidden, images }: HidingQuery) =>
+    (await index.suggest(await hiding({ text, limit: 1, hidden, images }))).keys[0]
+  /** Returns the key of the repository that a text names, so that it comes first. A package with that name keeps its place. */
+  const meantImage = async (text: string, query: HidingQuery) => {
+    const key = hasImages && text.includes('/') ? imageIndexKey(OCI_PREFIX + text) : undefined
+    if (key === undefined || (await first(key, query)) !== key) return undefined
+    return (await first(text, query)) === text ? undefined : key
+  }
   /** Returns the name that a text means, unless a package has the text itself for its name. */
   const meant = async (text: string, query: HidingQuery) => {
     for (const key of respelled(text)) {
@@ -64,51 +111,61 @@ export function withPrefixedNames(index: SearchIndex): SearchIndex {
     }
     return text
   }
+  const searching = async <Query extends Omit<FacetQuery, 'facets' | 'limit'>>(
+    query: Query,
+  ): Promise<Query> => {
+    const asked = await hiding(query.images ? withImageNamespaces(query) : query)
+    const image = query.images ? await meantImage(query.text, query) : undefined
+    return { ...asked, text: image ?? (await meant(query.text, query)) }
+  }
   return {
     opened: index.opened,
     apply: (changes, appliedIndex) =>
       index.apply(
         changes.map((each) =>
           each.type === 'upsert'
-            ? { ...each, document: indexDocument(each.document) }
+            ? { ...each, document: indexed(each.document) }
             : { ...each, key: indexKey(each.key) },
         ),
         appliedIndex,
       ),
     rebuild(documents, ...rest) {
       async function* all() {
-        for await (const each of documents) yield indexDocument(each)
+        for await (const each of documents) yield indexed(each)
       }
       return index.rebuild(all(), ...rest)
     },
     async search(query) {
       const after = query.after && { ...query.after, key: indexKey(query.after.key) }
-      const found = await index.search({ ...hiding(query), text: await meant(query.text, query), after })
+      const found = await index.search({ ...(await searching(query)), after })
       return { ...found, hits: found.hits.map(storedHit), ...(found.next && { next: storedHit(found.next) }) }
     },
     async suggest(query) {
       const prefix = prefixOf(query.text) ?? ''
       // With a letter after it, the beginning of a name is a name.
       const others = respelled(`${query.text.slice(prefix.length)}x`).map((key) => key.slice(0, -1))
-      const found = await index.suggest({ ...hiding(query), text: indexKey(query.text) })
+      const found = await index.suggest({ ...(await hiding(query)), text: indexKey(query.text) })
       const keys = new Set(found.keys)
       for (const text of others)
-        for (const key of (await index.suggest({ ...hiding(query), text })).keys) keys.add(key)
+        for (const key of (await index.suggest({ ...(await hiding(query)), text })).keys) keys.add(key)
       return { ...found, keys: [...keys].slice(0, query.limit).map(storedKey) }
     },
     async facets(query) {
-      const found = await index.facets({ ...hiding(query), text: await meant(query.text, query) })
+      const found = await index.facets(await searching(query))
       const facets = found.facets.map(({ facet, values }) => ({
         facet,
-        values: facet === 'namespaces' ? values.filter(({ value }) => !PREFIXES.has(value)) : values,
+        values:
+          facet === 'namespaces'
+            ? withImagesCounted(values.filter(({ value }) => !PREFIXES.has(value)))
+            : values,
       }))
       return { ...found, facets }
     },
     async similar(query) {
-      const found = await index.similar({ ...hiding(query), document: indexDocument(query.document) })
+      const found = await index.similar({ ...(await hiding(query)), document: indexDocument(query.document) })
       return { ...found, hits: found.hits.map(storedHit) }
     },
-    correct: (query) => index.correct(hiding(query)),
+    correct: async (query) => index.correct(await hiding(query)),
     commit: () => index.commit(),
     waitFor: (minIndex, waitMs) => index.waitFor(minIndex, waitMs),
     setPopularity: (packages) => index.setPopularity(packages),

@@ -1,7 +1,8 @@
+import { isImageName, OCI_PREFIX } from '../model/image-name.js'
 import { prefixOf } from '../model/name-prefix.js'
 import { SEARCH_FACETS, type SearchFacet } from '../model/search-facet.js'
 import { bareNamespace } from '../model/typed-namespace.js'
-import { INDEX_NAMESPACES } from './index-namespaces.js'
+import { IMAGE_MARK, INDEX_NAMESPACES } from './index-namespaces.js'
 import type { PackageTraits, SearchConditions } from './search-conditions.js'
 import { SEARCH_LIMITS } from './search-index.js'
 import { queryText } from './words.js'
@@ -11,7 +12,7 @@ import { queryText } from './words.js'
  * - `name:web`, `author:"Jane Doe"`, `deps:zlib` and the facets (`kind:`, `keyword:`, `license:` …, also in the plural) are
  *   qualifiers. Several values, by a comma or by another qualifier of the same name, are alternatives.
  * - `-word`, `-"two words"` and `-kind:tool` exclude.
- * - `pypi:web` is the word `web` and the qualifier `pypi:*`, which means the packages of that format.
+ * - `pypi:web` is the word `web` and the qualifier `pypi:*`, which means the packages of that format. `oci:` does the same for images.
  * - All other text stays as it is, also `https://…`, `std::vec` and a qualifier without a value.
  */
 export interface QueryText {
@@ -58,10 +59,11 @@ export function parseQueryText(typed: string): QueryText {
   for (const [piece] of closeQuotes(text).matchAll(PIECE)) {
     const bare = piece.replace(EXCLUSION, '')
     const isExclusion = bare !== piece
-    const prefix = prefixOf(bare)
+    const prefix = isImageName(bare) ? OCI_PREFIX : prefixOf(bare)
     const name = bare.slice(prefix?.length).replace(/\*$/, '')
     if (prefix !== undefined && !(isExclusion && name !== '')) {
-      ;(isExclusion ? excluded : required).take(`scope:"${INDEX_NAMESPACES.get(prefix)}"`)
+      const trait = prefix === OCI_PREFIX ? `deps:"${IMAGE_MARK}"` : `scope:"${INDEX_NAMESPACES.get(prefix)}"`
+      ;(isExclusion ? excluded : required).take(trait)
       qualifiers.push(`${isExclusion ? '-' : ''}${prefix}*`)
       if (name !== '') words.push(name)
       continue

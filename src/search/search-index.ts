@@ -59,6 +59,8 @@ export interface HiddenPackages {
 export interface HidingQuery {
   /** Default: none. */
   readonly hidden?: HiddenPackages | undefined
+  /** Without it, repositories of images are hidden too. Only `withPrefixedNames` takes it. */
+  readonly images?: boolean | undefined
 }
 
 /** Position of the last hit that the caller has seen. Hits are ordered by descending score, then name, then key. */

@@ -32,7 +32,7 @@ const CASES = {
     GET /graphql, POST /graphql, GET /, GET /search, GET /namespaces/:namespace, GET /packages/:namespace/:name,
     GET /packages, GET /packages/:namespace/:name/:version, GET /packages/:namespace/:name/:version/:part,
     GET /packages/:namespace/:name/:version/files, GET /packages/:namespace/:name/:version/files/*,
-    GET /packages/:namespace/:name/:version/raw/*, GET /packages/:namespace/:name/:version/changes,
+    GET /packages/:namespace/:name/:version/raw/*, GET /packages/:namespace/:name/:version/changes, GET /images, GET /images/*,
     Get, GetPackage, ListChanges, ListVersions, ResolveVersion, ResolveDependencies, IsYanked, ListOwners, ListPackages, ListByAuthor,
     ListDependents, ListRecent, GetQuality, CheckUpdates, GetStats, Watch, Download, Exists, GetMetadata, Search, Suggest, Autocorrect, Facets,
     Similar, GetTrustChain`,
@@ -266,6 +266,7 @@ export async function requestOf(
   if (route.startsWith('/pypi/')) Object.assign(params, { name: `payroll-${NAME}`, file: wheel.name })
   if (route.startsWith('/v2/'))
     Object.assign(params, { name: `${namespace}/${name}`, reference: version, digest: image.layer.digest })
+  if (route === '/images/*') params['*'] = `${namespace}/${name}:${version}`
   if (route === '/pypi/' && method === 'POST') return { path: route, ...(await wheelForm()) }
   const path = route.replace(/:(\w+)|\*/g, (all, param = all) => params[param] ?? 'none')
   const named = `namespace: "${namespace}", name: "${name}"`
@@ -273,7 +274,7 @@ export async function requestOf(
   const queries: Record<string, Record<string, string>> = {
     '/graphql': { query: graph },
     '/api/v1/resolve': { package: `${namespace}/${name}` },
-    '/api/v1/search': { q: 'web', facets: 'namespaces' },
+    '/api/v1/search': { q: 'web', facets: 'namespaces', images: 'true' },
     '/npm/-/v1/search': { text: 'web' },
     '/cargo/api/v1/crates': { q: name },
     '/search': { q: 'web' },

@@ -110,6 +110,7 @@ const TEXTS = [
   'pypi:pay',
   'Payroll.ZebraWheel',
 ]
+const FOR_IMAGES = ['', 'zebraimagg', `oci:${REPOSITORY}`].map((query) => ({ query, images: true }))
 const UPSTREAM = [{ protocol: 'npm', name: '@payroll/zebracanary', version: '1.0.0' }]
 const NO_STATE = 'reads no package and no role'
 const OTHER = described('payroll/ZebraCanary@1.0.0')
@@ -146,8 +147,8 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   Download: [...BY_ID, ...BY_HASH, ...inRepository(...BY_HASH), { ...BY_HASH[0], withDistrusted: true }],
   ...{ Exists: BY_HASH, GetMetadata: BY_HASH, VerifyIntegrity: [...BY_HASH, {}] },
   ...{ List: [{}, { pageSize: 1 }], Stats: ANY },
-  Search: [...TEXTS, 'author:ibexauthor'].map((query) => ({ query })),
-  Facets: TEXTS.map((query) => ({ query })),
+  Search: [...[...TEXTS, 'author:ibexauthor'].map((query) => ({ query })), ...FOR_IMAGES],
+  Facets: [...TEXTS.map((query) => ({ query })), ...FOR_IMAGES],
   Suggest: [...TEXTS, 'z', 'pay'].map((text) => ({ text, limit: 1 })),
   Autocorrect: TEXTS.map((text) => ({ text })),
   ...{ PopularSearches: { varies: ANY }, SearchStats: ANY },
@@ -182,7 +183,7 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ...{ ListWebhooks: ANY, PingWebhook: [{ name: 'hook' }] },
   GetManifest: inRepository({ reference: 'ibextag', withContent: true }, { reference: IMAGE.digest }),
   GetImageBlob: inRepository(...IMAGE.blobs.map(({ digest }) => ({ digest }))),
-  ListRepositories: [{}, { limit: 1 }, { namespace: 'payroll' }],
+  ListRepositories: [{ withDetails: true }, { limit: 1 }, { namespace: 'payroll' }],
   ...{ ListImageTags: inRepository({}), ListManifests: inRepository({}) },
   ListReferrers: inRepository({ subject: IMAGE.digest }),
   ChangeImage: async ({ images }, signer) => {

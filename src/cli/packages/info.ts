@@ -1,4 +1,5 @@
 import { undefinedOn } from '../../model/error.js'
+import { namesImage } from '../../model/image-name.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import { packageKey } from '../../model/package-id.js'
@@ -31,7 +32,7 @@ export const infoCommand: AddCommand = (parent, context) => {
     .description('Show details of the latest version of a package, or of the version that you name')
     .argument(
       '<name>',
-      'NAME, NAMESPACE/NAME or pypi:NAME, optionally with @VERSION. Or a wheel or a source archive',
+      'NAME, NAMESPACE/NAME or pypi:NAME, optionally with @VERSION. Or a wheel, a source archive, or oci:REPOSITORY[:TAG]',
     )
     .option('--versions', 'List all versions instead')
     .addOption(staleOption())
@@ -43,12 +44,14 @@ export const infoCommand: AddCommand = (parent, context) => {
         'info zlib --versions',
         'info zlib --stale',
         'info pypi:requests',
+        'info oci:acme/web:1.0',
       ),
     )
     .action((name, options, command) => info(context(command), name, options))
 }
 
 async function info(context: CommandContext, name: string, options: InfoOptions): Promise<void> {
+  if (namesImage(name)) return (await import('./image-info.js')).imageInfo(context, name, options)
   const query = parseNameAndVersion(await releaseOfFile(context.shell, name))
   if (options.versions === true) {
     const { versions, index } = await context.withClient((client) =>

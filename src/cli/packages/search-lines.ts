@@ -1,5 +1,7 @@
 import type { SearchAnswer } from '../../client/marketplace-client.js'
+import { allHits, type RepositoryHit } from '../../client/search-hits.js'
 import { formatAge } from '../../model/age.js'
+import { OCI_PREFIX, repositoryName } from '../../model/image-name.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { startOfText } from '../../model/quoted.js'
 import type { ScoreParts, TextPart } from '../../model/search-hit.js'
@@ -19,10 +21,13 @@ const INDENT = '  '
 
 /** Returns the result for a file or a pipe: a line for each package. These lines stay as they are, because scripts read them. */
 export function pipedSearch({ answer, didYouMean }: ShownSearch): readonly string[] {
-  const lines = answer.hits.flatMap((hit) => [
-    [formatPackageId(hit.id), oneLine(hit.summary.description)].filter((text) => text !== '').join('  '),
-    ...scoreLines(hit),
-  ])
+  const lines = allHits(answer).flatMap((hit) => {
+    const [id, description] =
+      'id' in hit
+        ? [formatPackageId(hit.id), hit.summary.description]
+        : [imageId(hit), hit.repository.details.description]
+    return [[id, oneLine(description)].filter((text) => text !== '').join('  '), ...scoreLines(hit)]
+  })
   if (answer.relaxed) lines.unshift(RELAXED)
   if (didYouMean !== undefined) lines.push(`did you mean: ${packageKey(didYouMean)}`)
   return [...lines, footer(answer)]
@@ -34,15 +39,13 @@ export function terminalSearch(
   { columns, nowMs }: { readonly columns: number; readonly nowMs: number },
 ): readonly StyledLine[] {
   const lines: StyledLine[] = answer.relaxed ? [[{ text: RELAXED }]] : []
-  for (const hit of answer.hits) {
-    const { id, summary, highlight } = hit
-    const { description = '', publishedAtMs, deprecated } = summary
-    const facts = [
-      id.version,
-      formatAge(publishedAtMs, nowMs),
-      ...(deprecated === undefined ? [] : ['deprecated']),
-    ]
-    const name = highlight?.name ?? [{ text: packageKey(id), matched: false }]
+  for (const hit of allHits(answer)) {
+    const { highlight } = hit
+    const {
+      name,
+      facts,
+      description = '',
+    } = 'id' in hit ? packageHead(hit, nowMs) : repositoryHead(hit, nowMs)
     lines.push([...styled(name), { text: `  ${facts.join('  ')}` }])
     const text = description.trim()
     const matched = highlight === undefined ? [{ text, matched: false }] : trimmed(highlight.description)
@@ -57,7 +60,38 @@ export function terminalSearch(
 
 const RELAXED = 'no package matches all words; these match some:'
 
-function footer({ hits, total }: SearchAnswer): string {
+/** What a terminal shows of a hit. */
+interface Head {
+  readonly name: readonly TextPart[]
+  readonly facts: readonly string[]
+  readonly description: string | undefined
+}
+
+function packageHead({ id, summary, highlight }: Hit, nowMs: number): Head {
+  const { description, publishedAtMs, deprecated } = summary
+  const facts = [
+    id.version,
+    formatAge(publishedAtMs, nowMs),
+    ...(deprecated === undefined ? [] : ['deprecated']),
+  ]
+  return { name: highlight?.name ?? [{ text: packageKey(id), matched: false }], facts, description }
+}
+
+function repositoryHead({ repository, highlight }: RepositoryHit, nowMs: number): Head {
+  const { ref, shownTag = 'no tag', changedAtMs, details } = repository
+  const name = highlight?.name ?? [{ text: repositoryName(ref), matched: false }]
+  const facts = [shownTag, formatAge(changedAtMs, nowMs), details.kind]
+  return { name: [{ text: OCI_PREFIX, matched: false }, ...name], facts, description: details.description }
+}
+
+/** As `info` takes it: `oci:acme/web:1.0`. */
+export function imageId({ repository: { ref, shownTag } }: RepositoryHit): string {
+  return `${OCI_PREFIX}${repositoryName(ref)}${shownTag === undefined ? '' : `:${shownTag}`}`
+}
+
+function footer({ hits, repositories, total }: SearchAnswer): string {
+  if (repositories !== undefined)
+    return `${hits.length + repositories.length} of ${total} ${total === 1 ? 'result' : 'results'}`
   return `${hits.length} of ${total} ${total === 1 ? 'package' : 'packages'}`
 }
 
@@ -71,7 +105,7 @@ function trimmed([first, ...rest]: readonly TextPart[]): readonly TextPart[] {
 }
 
 /** Returns the parts of a score, if the search asked for them. */
-function scoreLines({ score, scoreParts }: Hit): readonly string[] {
+function scoreLines({ score, scoreParts }: Hit | RepositoryHit): readonly string[] {
   if (scoreParts === undefined) return []
   const parts: readonly (keyof ScoreParts)[] = ['relevance', 'popularity', 'quality', 'recency']
   const exact = Math.round(score - parts.reduce((sum, part) => sum + scoreParts[part], 0))

@@ -8,7 +8,7 @@ import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { numberOption } from '../number-option.js'
 import { formatId } from './format-version.js'
-import { pipedSearch, terminalSearch } from './search-lines.js'
+import { imageId, pipedSearch, terminalSearch } from './search-lines.js'
 
 interface SearchOptions extends StaleOption {
   readonly kind?: string[]
@@ -37,7 +37,7 @@ export const searchCommand: AddCommand = (parent, context) => {
   parent
     .command('search')
     .description(
-      'Search for packages by words. The last word may be incomplete. `name:`, `author:`, `deps:` and `license:` narrow, `-` excludes.',
+      'Search for packages, images and charts by words. The last word may be incomplete. `name:`, `author:`, `deps:` and `license:` narrow, `-` excludes.',
     )
     // `-word` is an exclusion.
     .allowUnknownOption()
@@ -55,6 +55,7 @@ export const searchCommand: AddCommand = (parent, context) => {
       example(
         'search web framework',
         'search json license:MIT -parser',
+        'search oci:web',
         'search --kind validator --capability json-schema --json',
       ),
     )
@@ -80,6 +81,7 @@ async function search(
     },
     pageSize: numberOption(options.limit, '--limit', LIMIT_MAX, LIMIT_DEFAULT),
     explain: options.explain,
+    images: true,
     highlight: terminal?.isBold,
     ...readDemand(options),
     ...(options.pageToken !== undefined && { pageToken: options.pageToken }),
@@ -99,6 +101,17 @@ async function search(
         score,
         ...(scoreParts !== undefined && { scoreParts }),
       })),
+      ...(answer.repositories && {
+        repositories: answer.repositories.map((hit) => ({
+          ...{
+            id: imageId(hit),
+            kind: hit.repository.details.kind,
+            position: hit.position,
+            score: hit.score,
+          },
+          ...(hit.scoreParts !== undefined && { scoreParts: hit.scoreParts }),
+        })),
+      }),
       total,
       index,
       ...(stateIndex > index && { stateIndex }),

@@ -3,6 +3,7 @@ import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { UNKNOWN_DIGEST, type UploadState } from '../../model/blob-upload.js'
 import type { Digest } from '../../model/content-hash.js'
+import type { ImageDetails, RepositorySummary } from '../../model/image.js'
 import {
   EMPTY_DIGEST,
   formatDigest,
@@ -22,6 +23,7 @@ import { newRequestId } from '../../model/request-id.js'
 import { type ImageChange, imageChangeArguments } from '../../trust/image-change.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import { signStatement } from '../../trust/statement.js'
+import { imageDetailsFromMessage, repositorySummaryFromMessage } from '../../wire/image-message.js'
 import { type Received, required, type Sent, textOrAbsent } from '../../wire/message.js'
 import { toBuffer } from '../../wire/metadata-message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
@@ -35,7 +37,8 @@ import { reflected } from './paging.js'
 import { RESENT_BYTES_PER_MS } from './publish-call.js'
 import { uploadOnce } from './upload-call.js'
 
-export interface ShownRepository extends Omit<Received<'ImageRepository'>, 'repository' | 'lastTag'> {
+export interface ShownRepository
+  extends Omit<Received<'ImageRepository'>, 'repository' | 'lastTag' | 'shownTag' | 'details'> {
   readonly ref: RepositoryRef
   /** The tag that was set last. It may be gone. */
   readonly lastTag: string | undefined
@@ -43,11 +46,15 @@ export interface ShownRepository extends Omit<Received<'ImageRepository'>, 'repo
 
 /** The fields are explained in image_service.proto. */
 export interface ShownManifest
-  extends Omit<Received<'ImageManifest'>, 'digest' | 'artifactType' | 'subject' | 'annotations'> {
+  extends Omit<Received<'ImageManifest'>, 'digest' | 'artifactType' | 'subject' | 'annotations' | 'details'> {
   readonly digest: Digest
   readonly artifactType: string | undefined
   readonly subject: Digest | undefined
   readonly annotations: Annotations
+}
+
+export interface DescribedManifest extends ShownManifest {
+  readonly details: ImageDetails
 }
 
 export interface ShownTag extends Omit<Received<'TaggedImage'>, 'tag' | 'digest'> {
@@ -222,13 +229,8 @@ export class ImageCalls {
       after,
       limit,
     })
-    const tags = answer.tags.map((each) => ({
-      ...each,
-      tag: toImageTag(each.tag),
-      digest: toImageDigest(each.digest),
-    }))
     return {
-      ...pageOf(answer, tags),
+      ...pageOf(answer, answer.tags.map(tagFromMessage)),
       repository: repositoryFromMessage(required(answer.repository, 'repository')),
     }
   }
@@ -256,6 +258,50 @@ export class ImageCalls {
       artifactType: options.artifactType ?? '',
     })
     return pageOf(answer, answer.manifests.map(manifestFromMessage))
+  }
+
+  /** Returns a manifest for people: with its details, its pusher and up to 16 tags. @throws VERSION_NOT_FOUND, PURGED */
+  async describeManifest(
+    ref: RepositoryRef,
+    reference: ManifestReference,
+    demand: ReadDemand = {},
+  ): Promise<Reflected & DescribedManifest> {
+    const caller = await this.cluster()
+    const request = {
+      ...named(caller, ref, demand),
+      reference: formatReference(reference),
+      withDetails: true,
+    }
+    const answer = await caller.read('images', 'getManifest', request)
+    const manifest = required(answer.manifest, 'manifest')
+    const details = imageDetailsFromMessage(required(manifest.details, 'manifest.details'))
+    return { ...reflected(answer), ...manifestFromMessage(manifest), details }
+  }
+
+  /** Does the same as {@link listRepositories}, for people. */
+  async describeRepositories(
+    options: ImageListOptions<RepositoryRef> & { readonly namespace?: string | undefined } = {},
+  ): Promise<ImagePage<RepositorySummary>> {
+    const { namespace = '', after, limit = 0 } = options
+    const caller = await this.cluster()
+    const answer = await caller.read('images', 'listRepositories', {
+      ...{ namespace, limit, after: after === undefined ? '' : repositoryName(after), withDetails: true },
+      ...readDemandToMessage(caller.session.demand(options)),
+    })
+    return pageOf(answer, answer.repositories.map(repositorySummaryFromMessage))
+  }
+
+  /** Does the same as {@link listTags}, with the account that set each. @throws PACKAGE_NOT_FOUND */
+  async describeTags(
+    ref: RepositoryRef,
+    options: ImageListOptions<string> = {},
+  ): Promise<ImagePage<ShownTag> & { readonly repository: RepositorySummary }> {
+    const { after = '', limit = 0 } = options
+    const caller = await this.cluster()
+    const request = { ...named(caller, ref, options), after, limit, withDetails: true }
+    const answer = await caller.read('images', 'listImageTags', request)
+    const repository = repositorySummaryFromMessage(required(answer.repository, 'repository'))
+    return { ...pageOf(answer, answer.tags.map(tagFromMessage)), repository }
   }
 
   async #upload(content: Uint8Array | AsyncIterable<Uint8Array>): Promise<Digest> {
@@ -326,12 +372,18 @@ function pageOf<Entry>(
 function repositoryFromMessage({
   repository,
   lastTag,
+  shownTag: _tag,
+  details: _details,
   ...rest
 }: Received<'ImageRepository'>): ShownRepository {
   return { ...rest, ref: toRepository(repository), lastTag: textOrAbsent(lastTag) }
 }
 
-function manifestFromMessage(message: Received<'ImageManifest'>): ShownManifest {
+function tagFromMessage(message: Received<'TaggedImage'>): ShownTag {
+  return { ...message, tag: toImageTag(message.tag), digest: toImageDigest(message.digest) }
+}
+
+function manifestFromMessage({ details: _, ...message }: Received<'ImageManifest'>): ShownManifest {
   return {
     ...message,
     digest: toImageDigest(message.digest),

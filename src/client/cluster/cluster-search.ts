@@ -3,6 +3,7 @@ import type {
   FacetsAnswer,
   FacetsRequest,
   RebuildReport,
+  RepositoryHit,
   SearchAnswer,
   SearchEngine,
   SearchRequest,
@@ -13,6 +14,7 @@ import { MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { SEARCH_FACETS, type SearchFacet } from '../../model/search-facet.js'
+import { repositorySummaryFromMessage } from '../../wire/image-message.js'
 import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { packageIdFromMessage, packageRefToMessage } from '../../wire/package-id-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
@@ -31,13 +33,17 @@ export class ClusterSearch implements SearchEngine {
     explain,
     highlight,
     people,
+    images,
     ...options
   }: SearchRequest): Promise<SearchAnswer> {
-    const narrowed = { query, filter: filterToMessage(filter), explain, highlight, people }
+    const narrowed = { query, filter: filterToMessage(filter), explain, highlight, people, images }
     const request = { ...narrowed, ...listToMessage(options) }
     const answer = await this.caller.read('search', 'search', request)
     return {
       hits: answer.hits.map(hitFromMessage),
+      ...(answer.repositories.length > 0 && {
+        repositories: answer.repositories.map(repositoryHitFromMessage),
+      }),
       total: answer.total,
       relaxed: answer.relaxed,
       read: textOrAbsent(answer.read),
@@ -68,9 +74,10 @@ export class ClusterSearch implements SearchEngine {
     filter = {},
     facets = [],
     limit = 0,
+    images,
     ...demand
   }: FacetsRequest): Promise<FacetsAnswer> {
-    const what = { query, filter: filterToMessage(filter), facets: [...facets], limit }
+    const what = { query, filter: filterToMessage(filter), facets: [...facets], limit, images }
     const request = { ...what, ...readDemandToMessage(demand) }
     const answer = await this.caller.read('search', 'facets', request)
     const counts = answer.facets.map(({ name, values }) => ({ facet: facetFromMessage(name), values }))
@@ -131,6 +138,14 @@ function hitFromMessage(hit: Received<'SearchHit'>): SearchAnswer['hits'][number
     ...(hit.scoreParts && { scoreParts: hit.scoreParts }),
     ...(hit.publisher !== '' && { people: { publisher: hit.publisher, owners: hit.owners } }),
     ...(hit.highlight && { highlight: hit.highlight }),
+  }
+}
+
+function repositoryHitFromMessage(hit: Received<'RepositoryHit'>): RepositoryHit {
+  return {
+    repository: repositorySummaryFromMessage(required(hit.repository, 'hit.repository')),
+    ...{ position: hit.position, score: hit.score },
+    ...{ scoreParts: hit.scoreParts ?? undefined, highlight: hit.highlight ?? undefined },
   }
 }
 

@@ -232,6 +232,8 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'GET /packages/:namespace/:name/:version/files/*': PACKAGE_PAGE,
   'GET /packages/:namespace/:name/:version/raw/*': PACKAGE_PAGE,
   'GET /packages/:namespace/:name/:version/changes': PACKAGE_PAGE,
+  'GET /images': PAGE,
+  'GET /images/*': PAGE,
   'GET /upstream': PAGE,
   'GET /accounts': PAGE,
   'GET /accounts/:name': PAGE,

@@ -1,3 +1,5 @@
+import { IMAGE_KINDS } from '../../model/image.js'
+import { repositoryName } from '../../model/image-name.js'
 import { parsePackageId, parsePackageRef, splitAtVersion } from '../../model/package-id.js'
 import type { ResolvedDependency } from '../../model/resolution.js'
 import { SEARCH_FACETS } from '../../model/search-facet.js'
@@ -6,6 +8,7 @@ import { versionPageShape } from './package-routes.js'
 import {
   formatId,
   formatPackageSummary,
+  formatTime,
   formatVersionSummary,
   idShape,
   packageSummaryShape,
@@ -14,7 +17,7 @@ import {
 import { formatPage, listOptions, nextCursor, PAGE_PARAMETERS, pageShape } from './page.js'
 import { choices, whole, word, words, yesNo } from './parameter.js'
 import { type Route, reading } from './route.js'
-import { choice, count, decimal, flag, list, object, optional, text, type ValueOf } from './schema.js'
+import { choice, count, decimal, flag, list, object, optional, text, time, type ValueOf } from './schema.js'
 import { formatStats, statsShape } from './statistics-shape.js'
 
 const partsShape = list(
@@ -29,6 +32,17 @@ const hitShape = object('Hit', 'A package that a search found.', {
   package: packageSummaryShape,
   score: decimal('The higher the better. Compare it within one answer only.'),
   highlight: optional(object('Highlight', 'What matched.', { name: partsShape, description: partsShape })),
+})
+
+const repositoryHitShape = object('RepositoryHit', 'A repository of images that a search found.', {
+  repository: text('As its clients write it, without the host.'),
+  kind: choice('What it holds.', IMAGE_KINDS),
+  tag: optional(text('The tag that was set last.')),
+  description: optional(text('From the manifest with that tag.')),
+  platforms: list('Of that manifest.', text('Such as `linux/arm64`.')),
+  changedAt: time('When a manifest or a tag last changed.'),
+  position: count('Its place among all hits of the page, from 0.'),
+  score: decimal('As for a package.'),
 })
 
 const facetShape = object('Facet', 'How many hits have each value.', {
@@ -56,19 +70,23 @@ export const registryRoutes: readonly Route[] = [
       ...PAGE_PARAMETERS,
       facets: choices('Properties whose values to count.', SEARCH_FACETS),
       highlight: yesNo('Whether each hit says what matched.'),
+      images: yesNo(
+        'Whether to find repositories of images too. They count in the size of a page and in `total`.',
+      ),
     },
     answer: object('SearchResult', 'A page of hits.', {
       hits: list('The best first.', hitShape),
+      repositories: optional(list('The best first. Absent if there are none.', repositoryHitShape)),
       total: count('Packages that the search finds.'),
       relaxed: flag('Whether no package has all words, so that these have some.'),
       read: optional(text('The text as it was understood, if a word was probably misspelt.')),
       facets: optional(list('In the order of the request.', facetShape)),
       nextCursor,
     }),
-    async read({ caller: { client }, query: { q = '', facets, highlight, ...page }, demand }) {
+    async read({ caller: { client }, query: { q = '', facets, highlight, images, ...page }, demand }) {
       const [found, counted] = await Promise.all([
-        client.search({ ...listOptions(page, demand), query: q, highlight }),
-        facets.length === 0 ? undefined : client.facets({ ...demand, query: q, facets }),
+        client.search({ ...listOptions(page, demand), query: q, highlight, images }),
+        facets.length === 0 ? undefined : client.facets({ ...demand, query: q, facets, images }),
       ])
       const hits = found.hits.map(({ score, summary, highlight: matched }) => ({
         package: formatPackageSummary(summary),
@@ -76,7 +94,22 @@ export const registryRoutes: readonly Route[] = [
         highlight: matched && { name: matched.name.map(part), description: matched.description.map(part) },
       }))
       const { index, historyId, total, relaxed, read, nextPageToken } = found
-      const body = { hits, total, relaxed, read, facets: counted?.facets, nextCursor: nextPageToken }
+      const repositories = found.repositories?.map(
+        ({ repository: { ref, details, shownTag, changedAtMs }, position, score }) => ({
+          ...{ repository: repositoryName(ref), kind: details.kind, tag: shownTag },
+          ...{ description: details.description, platforms: details.platforms },
+          ...{ changedAt: formatTime(changedAtMs), position, score },
+        }),
+      )
+      const body = {
+        hits,
+        repositories,
+        total,
+        relaxed,
+        read,
+        facets: counted?.facets,
+        nextCursor: nextPageToken,
+      }
       return { index, historyId, body }
     },
   }),

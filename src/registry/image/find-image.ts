@@ -1,13 +1,15 @@
 import type { Digest } from '../../model/content-hash.js'
 import type { MarketplaceError } from '../../model/error.js'
-import type { BlobLink, ImageManifest } from '../../model/image.js'
+import type { BlobLink, ImageDetails, ImageManifest } from '../../model/image.js'
 import type { ManifestReference, RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { linkNotFound, manifestNotFound } from '../../state/image/image-refusals.js'
 import type { StateView } from '../../state/state-view.js'
+import { Names } from '../access/names.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
+import { SHOWN_TAGS_MAX } from './list-images.js'
 import { readWhole } from './manifest-bytes.js'
 import { manifestRefusal, takedownRefusal } from './refused-image.js'
 
@@ -16,6 +18,19 @@ export interface ManifestDemand extends ReadDemand {
   readonly withContent?: boolean | undefined
   /** Whether it counts as a pull for cleanup. */
   readonly isPull?: boolean | undefined
+  /** Whether the answer also has what only people need. */
+  readonly withDetails?: boolean | undefined
+}
+
+export interface FoundManifest {
+  readonly index: number
+  readonly manifest: ImageManifest
+  readonly content?: Uint8Array
+  readonly shown?: {
+    readonly details: ImageDetails
+    readonly account: string | undefined
+    readonly tags: string[]
+  }
 }
 
 /** @throws VERSION_NOT_FOUND, also if there is no such repository; PURGED, VERSION_DISTRUSTED */
@@ -25,7 +40,7 @@ export async function getManifest(
   reference: ManifestReference,
   demand: ManifestDemand,
   options: CallOptions = {},
-): Promise<{ readonly index: number; readonly manifest: ImageManifest; readonly content?: Uint8Array }> {
+): Promise<FoundManifest> {
   await using view = await openView(context, demand, options)
   const manifest = findManifest(view, ref, reference)
   const { digest, sizeBytes } = manifest
@@ -35,6 +50,13 @@ export async function getManifest(
   return {
     index: view.appliedIndex,
     manifest,
+    ...(demand.withDetails && {
+      shown: {
+        details: await context.describer.details(view, ref, manifest),
+        account: new Names(view).accountOf(manifest.keyId),
+        tags: view.images.in(ref).tagsOf(manifest, SHOWN_TAGS_MAX),
+      },
+    }),
     ...(isInline && { content: await readWhole(context, digest) }),
   }
 }

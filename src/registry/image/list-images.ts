@@ -1,6 +1,6 @@
 import { type Annotations, parseManifest } from '../../archive/oci/image-manifest.js'
 import type { Digest } from '../../model/content-hash.js'
-import type { ImageManifest, Repository, TaggedImage } from '../../model/image.js'
+import type { ImageManifest, Repository, RepositorySummary, TaggedImage } from '../../model/image.js'
 import type { ImageTag, RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { Namespace } from '../../model/package-id.js'
@@ -8,13 +8,14 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import { repositoryNotFound } from '../../state/image/image-refusals.js'
 import { existing } from '../../state/image/image-rows.js'
 import type { StateView } from '../../state/state-view.js'
+import { Names } from '../access/names.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
 import { readWhole } from './manifest-bytes.js'
 import { isListed, manifestRefusal } from './refused-image.js'
 
 /** Tags that a listed manifest shows. */
-const SHOWN_TAGS_MAX = 16
+export const SHOWN_TAGS_MAX = 16
 /** Annotations in one page of referrers. Those of a single manifest that has more are left out. */
 const ANNOTATION_BYTES_MAX = 1024 * 1024
 
@@ -23,6 +24,8 @@ export interface ImageListDemand<Key> extends ReadDemand {
   readonly after?: Key | undefined
   /** 0: the most. */
   readonly limit: number
+  /** Whether the answer also has what only people need. */
+  readonly withDetails?: boolean | undefined
 }
 
 export interface ImagePage<Entry> {
@@ -36,11 +39,14 @@ export async function listRepositories(
   namespace: Namespace | undefined,
   demand: ImageListDemand<RepositoryRef>,
   options: CallOptions = {},
-): Promise<ImagePage<Repository>> {
+): Promise<ImagePage<Repository | RepositorySummary>> {
   await using view = await openView(context, demand, options)
   const read = (last: Repository | undefined, limit: number) =>
     view.images.repositories(last?.ref ?? demand.after, limit, namespace)
-  return await pageOf(view, demand, read, ({ manifests }) => manifests > 0)
+  const page = await pageOf(view, demand, read, ({ manifests }) => manifests > 0)
+  return demand.withDetails
+    ? { ...page, entries: await context.describer.summaries(view, page.entries) }
+    : page
 }
 
 /** @throws PACKAGE_NOT_FOUND */
@@ -49,12 +55,20 @@ export async function listTags(
   ref: RepositoryRef,
   demand: ImageListDemand<string>,
   options: CallOptions = {},
-): Promise<ImagePage<TaggedImage> & { readonly repository: Repository }> {
+): Promise<
+  ImagePage<TaggedImage & { readonly account?: string | undefined }> & {
+    readonly repository: Repository | RepositorySummary
+  }
+> {
   await using view = await openView(context, demand, options)
   const repository = findRepository(view, ref)
   const read = (last: TaggedImage | undefined, limit: number) =>
     view.images.tags(ref, last?.tag ?? demand.after, limit)
-  return { repository, ...(await pageOf(view, demand, read, (tag) => isListed(view, ref, tag))) }
+  const page = await pageOf(view, demand, read, (tag) => isListed(view, ref, tag))
+  if (!demand.withDetails) return { repository, ...page }
+  const names = new Names(view)
+  const entries = page.entries.map((each) => ({ ...each, account: names.accountOf(each.keyId) }))
+  return { ...page, entries, repository: await context.describer.summary(view, repository) }
 }
 
 /** @throws PACKAGE_NOT_FOUND */

@@ -11,8 +11,8 @@ import { listDemand, withoutEmptyToken } from './in-process-registry.js'
 export class InProcessSearch implements SearchEngine {
   constructor(private readonly context: RegistryContext) {}
 
-  async search({ query, filter, explain, highlight, ...options }: SearchRequest) {
-    const demand = { ...listDemand(options), text: query, filter, explain, highlight }
+  async search({ query, filter, explain, highlight, images, ...options }: SearchRequest) {
+    const demand = { ...listDemand(options), text: query, filter, explain, highlight, images }
     const page = await search(this.context, demand)
     return this.#reflected(withoutEmptyToken(page))
   }

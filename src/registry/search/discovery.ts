@@ -103,6 +103,7 @@ export async function autocorrect(
 export interface FacetsDemand extends ReadDemand {
   readonly text: string
   readonly filter?: SearchFilter | undefined
+  readonly images?: boolean | undefined
   /** Empty: all. */
   readonly facets: readonly string[]
   /** Most values per facet. 0: the default, 20. */
@@ -123,9 +124,9 @@ export async function facets(
   const wanted = demand.facets.length === 0 ? SEARCH_FACETS : [...new Set(demand.facets.map(toFacet))]
   const hidden = await catchUp(context, demand, options)
   const { words: text, conditions } = readCheckedText(demand.text)
-  const { filter } = demand
+  const { filter, images } = demand
   const { appliedIndex, ...counted } = await findMisspelledName(text, (words) =>
-    context.search.facets({ text: words, filter, conditions, facets: wanted, limit, hidden }),
+    context.search.facets({ text: words, filter, conditions, facets: wanted, limit, hidden, images }),
   )
   return { index: appliedIndex, facets: counted.facets, total: counted.total, relaxed: counted.relaxed }
 }

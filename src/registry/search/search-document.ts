@@ -1,3 +1,4 @@
+import type { RepositorySummary } from '../../model/image.js'
 import { packageKey } from '../../model/package-id.js'
 import type { SearchDocument } from '../../search/search-index.js'
 import { authorForms } from '../../state/package/authors.js'
@@ -25,6 +26,16 @@ export function searchDocument(document: PackageDocument): SearchDocument {
     publishedAtMs,
     quality: ownQuality(document.latest),
     yanked: false,
+  }
+}
+
+/** Does the same for a repository of images. Those have no popularity, and all the same quality. */
+export function repositoryDocument({ ref, details, changedAtMs }: RepositorySummary): SearchDocument {
+  const { kind, description, keywords, license } = details
+  return {
+    ...{ key: packageKey(ref), packageNumber: 0, kind, description, keywords, license },
+    ...{ categories: [], authors: [], capabilities: [], licenseForms: licenseForms(license ?? '') },
+    ...{ publishedAtMs: changedAtMs, quality: 0.5, yanked: false },
   }
 }
 

@@ -13,9 +13,9 @@ test('an index whose commit has failed is rebuilt, although nobody writes or wai
   const work = await mkdtemp(join(tmpdir(), 'ggen-search-feed-'))
   onTestFinished(() => rm(work, { recursive: true }))
   await using registry = await openTestRegistry()
-  const { state, clock, logger } = registry.context
+  const { state, describer, clock, logger } = registry.context
   await using index = await openNativeIndex(join(work, 'search'), state.historyId)
-  await using feed = new SearchFeed({ state, index, clock, logger })
+  await using feed = new SearchFeed({ state, index, describer, clock, logger })
   feed.start()
   await feed.reach(registry.state.applied.appliedIndex, 60_000)
   await rm(join(work, 'search'), { recursive: true, maxRetries: 5 })

@@ -1,14 +1,16 @@
 import { assert } from '../../model/assert.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
+import { isRepository, type RepositoryRef } from '../../model/image-name.js'
 import { type PackageKey, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { Flush, ReplicatedState } from '../../node/replicated-state.js'
 import { type Clock, pause, type Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
 import type { SearchChange, SearchDocument, SearchIndex } from '../../search/search-index.js'
-import type { ChangesAtIndex } from '../../state/change-feed.js'
+import type { ChangeRecord, ChangesAtIndex } from '../../state/change-feed.js'
 import type { StateView } from '../../state/state-view.js'
+import type { ImageDescriber } from '../image/image-describer.js'
 import { publishedSince } from '../policy/published-since.js'
-import { searchDocument } from './search-document.js'
+import { repositoryDocument, searchDocument } from './search-document.js'
 
 /** Most log indexes that one read of the change feed returns. */
 const FEED_INDEXES_MAX = 500
@@ -20,6 +22,8 @@ const FEED_INDEXES_MAX = 500
 const GATHER_MS = 100
 /** Most packages whose changes are remembered until the next update. */
 const NEWS_MAX = 4_096
+/** Repositories whose manifests are read at the same time. */
+const REPOSITORIES_MAX = 64
 /** Pause after a failed update before the next attempt. */
 const RETRY_MS = 1_000
 /** The index commits by itself, later. Until it has, the feed looks this often whether that failed. */
@@ -28,6 +32,7 @@ const COMMIT_CHECK_MS = 1_000
 export interface SearchFeedParts {
   readonly state: ReplicatedState
   readonly index: SearchIndex
+  readonly describer: ImageDescriber
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -221,10 +226,11 @@ export class SearchFeed implements AsyncDisposable {
     const { refs, through } = read
     await addDistrusted(refs, view, this.#position, through)
     assert(through > this.#position, 'each step advances the position in the feed')
-    await this.parts.index.apply(
-      [...refs].map(([key, ref]) => changeOf(view, key, ref)),
-      through,
-    )
+    const changes = [...refs].flatMap(([key, ref]) => (isRepository(ref) ? [] : changeOf(view, key, ref)))
+    const repositories = [...refs.values()].filter(isRepository)
+    while (repositories.length > 0)
+      changes.push(...(await repositoryChanges(this.parts, view, repositories.splice(0, REPOSITORIES_MAX))))
+    await this.parts.index.apply(changes, through)
     this.#position = through
     return through < view.appliedIndex
   }
@@ -251,7 +257,7 @@ export class SearchFeed implements AsyncDisposable {
       const tell = (documents: number) => {
         for (const { progress } of wanted) progress?.(documents)
       }
-      await this.parts.index.rebuild(allDocuments(view), view.appliedIndex, tell)
+      await this.parts.index.rebuild(allDocuments(this.parts, view), view.appliedIndex, tell)
       this.#position = view.appliedIndex
       this.#mustRebuild = false
     } catch (error) {
@@ -262,12 +268,20 @@ export class SearchFeed implements AsyncDisposable {
   }
 }
 
+const INDEXED_KINDS: readonly ChangeRecord['kind'][] = [
+  'timesChanged',
+  'manifestPushed',
+  'manifestDeleted',
+  'tagDeleted',
+]
+
 function addRefs(refs: PendingChanges['refs'], changes: readonly ChangesAtIndex[]): void {
   for (const { records } of changes) {
-    // Changes of owners and tags are skipped, because they are not in the search index.
+    // Changes of owners, tags of packages and layers of images are skipped, because they are not in the search index.
     for (const record of records) {
       if ('id' in record) refs.set(packageKey(record.id), record.id)
-      else if (record.kind === 'timesChanged') refs.set(packageKey(record.scope), record.scope)
+      else if (INDEXED_KINDS.includes(record.kind))
+        refs.set(packageKey(record.scope as PackageRef), record.scope as PackageRef)
     }
   }
 }
@@ -285,10 +299,29 @@ async function addDistrusted(
     if (view.distrusted.has(id, publishedAtMs)) refs.set(packageKey(id), id)
 }
 
-async function* allDocuments(view: StateView): AsyncIterable<SearchDocument> {
+async function* allDocuments(parts: SearchFeedParts, view: StateView): AsyncIterable<SearchDocument> {
   for await (const batch of view.documents()) {
     for (const document of batch) yield searchDocument(document)
   }
+  for (let refs: RepositoryRef[] = []; ; ) {
+    refs = (await view.images.repositories(refs.at(-1), REPOSITORIES_MAX)).map(({ ref }) => ref)
+    if (refs.length === 0) return
+    for (const change of await repositoryChanges(parts, view, refs))
+      if (change.type === 'upsert') yield change.document
+  }
+}
+
+function repositoryChanges(
+  { describer }: SearchFeedParts,
+  view: StateView,
+  refs: readonly RepositoryRef[],
+): Promise<SearchChange[]> {
+  const changeIn = async (ref: RepositoryRef): Promise<SearchChange> => {
+    const repository = view.images.in(ref).repository()
+    if (!repository?.manifests) return { type: 'remove', key: packageKey(ref) }
+    return { type: 'upsert', document: repositoryDocument(await describer.summary(view, repository)) }
+  }
+  return Promise.all(refs.map(changeIn))
 }
 
 function changeOf(view: StateView, key: PackageKey, ref: PackageRef): SearchChange {

@@ -1,16 +1,17 @@
 import { isRestricted } from '../../access/authority.js'
-import type { SearchAnswer } from '../../interface/search-engine.js'
+import type { RepositoryHit, SearchAnswer } from '../../interface/search-engine.js'
+import { isRepository, repositoryName } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { ownerNamesOf } from '../../model/package-description.js'
 import { type PackageKey, packageKey, parsePackageRef } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { SEARCH_FACETS } from '../../model/search-facet.js'
 import type { Highlight } from '../../model/search-hit.js'
-import type { PackageSummary } from '../../model/summary.js'
 import { highlightName, highlightText, soughtWords } from '../../search/highlight.js'
 import { type QueryText, withQualifiers } from '../../search/query-text.js'
 import type { HiddenPackages, SearchCursor, SearchFilter } from '../../search/search-index.js'
 import { latestOf } from '../../state/package/packages.js'
+import type { StateView } from '../../state/state-view.js'
 import { Names } from '../access/names.js'
 import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -31,6 +32,8 @@ export interface SearchDemand extends ReadDemand {
   readonly highlight?: boolean | undefined
   /** Whether each hit names its publisher and its owners. */
   readonly people?: boolean | undefined
+  /** Whether repositories of images are found too. */
+  readonly images?: boolean | undefined
 }
 
 export type FoundPackage = SearchAnswer['hits'][number]
@@ -55,9 +58,9 @@ export async function search(
   const hidden = await catchUp(context, demand, options)
   const query = readCheckedText(demand.text)
   const { words: text, conditions } = query
-  const { filter, explain } = demand
+  const { filter, explain, images } = demand
   const found = await findMisspelledName(text, (words) =>
-    context.search.search({ text: words, filter, conditions, limit: size, after, explain, hidden }),
+    context.search.search({ text: words, filter, conditions, limit: size, after, explain, hidden, images }),
   )
   const read = found.read === undefined ? undefined : withQualifiers(found.read, query)
   const { access: settings } = context.state.applied
@@ -70,6 +73,8 @@ export async function search(
   const highlight = demand.highlight === true ? highlighter(query, found.read) : undefined
   await using view = await openView(context, { consistency: 'stale', minIndex: found.appliedIndex }, options)
   const hits: FoundPackage[] = []
+  const repositories: RepositoryHit[] = []
+  const summaries = await summariesOf(context, view, images ? found.hits : [])
   const budget = new PageBudget()
   const names = demand.people === true ? new Names(view) : undefined
   let { next } = found
@@ -77,7 +82,7 @@ export async function search(
   for (const hit of found.hits) {
     const ref = parsePackageRef(hit.key)
     // Access may have changed since the search. One check for each hit costs less than one for each key that is read.
-    const record = view.visibility.sees(ref) ? view.unfiltered.package(ref) : undefined
+    const record = !isRepository(ref) && view.visibility.sees(ref) ? view.unfiltered.package(ref) : undefined
     if (record !== undefined && latestOf(record) !== undefined) {
       const summary = summarizePackage(view.unfiltered, record)
       const people = names && {
@@ -94,7 +99,24 @@ export async function search(
         summary,
         ...(people && { people }),
         ...(hit.parts && { scoreParts: hit.parts }),
-        ...(highlight && { highlight: highlight(summary) }),
+        ...(highlight && { highlight: highlight(packageKey(summary.id), summary.description) }),
+      })
+    }
+    const repository = summaries.get(hit.key)
+    if (repository !== undefined) {
+      const { description = '', keywords, platforms } = repository.details
+      if (!budget.takes([description, ...keywords, ...platforms])) {
+        next = before
+        break
+      }
+      repositories.push({
+        ...{
+          repository,
+          position: hits.length + repositories.length,
+          score: hit.score,
+          scoreParts: hit.parts,
+        },
+        highlight: highlight?.(repositoryName(ref), description),
       })
     }
     before = hit
@@ -103,6 +125,7 @@ export async function search(
     index: found.appliedIndex,
     stateIndex: view.appliedIndex,
     hits,
+    ...(repositories.length > 0 && { repositories }),
     total: found.total,
     nextPageToken: tokenAfter(next && { ...next, generation: found.generation }),
     relaxed: found.relaxed,
@@ -110,13 +133,23 @@ export async function search(
   }
 }
 
+/** Describes the hits that are repositories, and that the caller still sees. */
+async function summariesOf({ describer }: RegistryContext, view: StateView, hits: readonly SearchCursor[]) {
+  const found = hits.flatMap(({ key }) => {
+    const ref = parsePackageRef(key)
+    const repository = isRepository(ref) ? view.images.in(ref).repository() : undefined
+    return repository?.manifests ? repository : []
+  })
+  return new Map((await describer.summaries(view, found)).map((each) => [packageKey(each.ref), each]))
+}
+
 /** Returns a function that marks what a search matched in a package. */
 function highlighter({ words, conditions }: QueryText, read: string | undefined) {
   const anywhere = read === undefined ? [words] : [words, read]
   const inText = soughtWords(anywhere)
   const inName = soughtWords([...anywhere, ...(conditions?.required.nameWords ?? [])])
-  return ({ id, description = '' }: PackageSummary): Highlight => ({
-    name: highlightName(packageKey(id), inName),
+  return (name: string, description = ''): Highlight => ({
+    name: highlightName(name, inName),
     description: highlightText(description, inText),
   })
 }
@@ -140,7 +173,7 @@ export async function searchStats(
   const hidden = await catchUp(context, demand, options)
   const { appliedIndex, segments, pendingChanges, generation, rebuilding, ...all } = context.search.stats()
   const documents = hidden
-    ? (await context.search.search({ text: '', limit: 1, hidden })).total
+    ? (await context.search.search({ text: '', limit: 1, hidden, images: true })).total
     : all.documents
   return { index: appliedIndex, documents, segments, pendingChanges, generation, rebuilding }
 }

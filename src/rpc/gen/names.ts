@@ -128,6 +128,7 @@ import type { HealRequest as ggen_marketplace_v1_HealRequest, HealRequest__Outpu
 import type { HealResponse as ggen_marketplace_v1_HealResponse, HealResponse__Output as ggen_marketplace_v1_HealResponse__Output } from './ggen/marketplace/v1/HealResponse.js'
 import type { HiddenVersion as ggen_marketplace_v1_HiddenVersion, HiddenVersion__Output as ggen_marketplace_v1_HiddenVersion__Output } from './ggen/marketplace/v1/HiddenVersion.js'
 import type { Highlight as ggen_marketplace_v1_Highlight, Highlight__Output as ggen_marketplace_v1_Highlight__Output } from './ggen/marketplace/v1/Highlight.js'
+import type { ImageDetails as ggen_marketplace_v1_ImageDetails, ImageDetails__Output as ggen_marketplace_v1_ImageDetails__Output } from './ggen/marketplace/v1/ImageDetails.js'
 import type { ImageManifest as ggen_marketplace_v1_ImageManifest, ImageManifest__Output as ggen_marketplace_v1_ImageManifest__Output } from './ggen/marketplace/v1/ImageManifest.js'
 import type { ImageRepository as ggen_marketplace_v1_ImageRepository, ImageRepository__Output as ggen_marketplace_v1_ImageRepository__Output } from './ggen/marketplace/v1/ImageRepository.js'
 import type { ImageServiceClient as ggen_marketplace_v1_ImageServiceClient, ImageServiceDefinition as ggen_marketplace_v1_ImageServiceDefinition } from './ggen/marketplace/v1/ImageService.js'
@@ -275,6 +276,7 @@ import type { RemovePeerRequest as ggen_marketplace_v1_RemovePeerRequest, Remove
 import type { RemovePeerResponse as ggen_marketplace_v1_RemovePeerResponse, RemovePeerResponse__Output as ggen_marketplace_v1_RemovePeerResponse__Output } from './ggen/marketplace/v1/RemovePeerResponse.js'
 import type { ReplicationLagRequest as ggen_marketplace_v1_ReplicationLagRequest, ReplicationLagRequest__Output as ggen_marketplace_v1_ReplicationLagRequest__Output } from './ggen/marketplace/v1/ReplicationLagRequest.js'
 import type { ReplicationLagResponse as ggen_marketplace_v1_ReplicationLagResponse, ReplicationLagResponse__Output as ggen_marketplace_v1_ReplicationLagResponse__Output } from './ggen/marketplace/v1/ReplicationLagResponse.js'
+import type { RepositoryHit as ggen_marketplace_v1_RepositoryHit, RepositoryHit__Output as ggen_marketplace_v1_RepositoryHit__Output } from './ggen/marketplace/v1/RepositoryHit.js'
 import type { ResolveDependenciesRequest as ggen_marketplace_v1_ResolveDependenciesRequest, ResolveDependenciesRequest__Output as ggen_marketplace_v1_ResolveDependenciesRequest__Output } from './ggen/marketplace/v1/ResolveDependenciesRequest.js'
 import type { ResolveDependenciesResponse as ggen_marketplace_v1_ResolveDependenciesResponse, ResolveDependenciesResponse__Output as ggen_marketplace_v1_ResolveDependenciesResponse__Output } from './ggen/marketplace/v1/ResolveDependenciesResponse.js'
 import type { ResolveRoot as ggen_marketplace_v1_ResolveRoot, ResolveRoot__Output as ggen_marketplace_v1_ResolveRoot__Output } from './ggen/marketplace/v1/ResolveRoot.js'
@@ -576,6 +578,7 @@ export interface Messages {
   'ggen.marketplace.v1.HealResponse': { input: ggen_marketplace_v1_HealResponse; output: ggen_marketplace_v1_HealResponse__Output }
   'ggen.marketplace.v1.HiddenVersion': { input: ggen_marketplace_v1_HiddenVersion; output: ggen_marketplace_v1_HiddenVersion__Output }
   'ggen.marketplace.v1.Highlight': { input: ggen_marketplace_v1_Highlight; output: ggen_marketplace_v1_Highlight__Output }
+  'ggen.marketplace.v1.ImageDetails': { input: ggen_marketplace_v1_ImageDetails; output: ggen_marketplace_v1_ImageDetails__Output }
   'ggen.marketplace.v1.ImageManifest': { input: ggen_marketplace_v1_ImageManifest; output: ggen_marketplace_v1_ImageManifest__Output }
   'ggen.marketplace.v1.ImageRepository': { input: ggen_marketplace_v1_ImageRepository; output: ggen_marketplace_v1_ImageRepository__Output }
   'ggen.marketplace.v1.InstalledPackage': { input: ggen_marketplace_v1_InstalledPackage; output: ggen_marketplace_v1_InstalledPackage__Output }
@@ -719,6 +722,7 @@ export interface Messages {
   'ggen.marketplace.v1.RemovePeerResponse': { input: ggen_marketplace_v1_RemovePeerResponse; output: ggen_marketplace_v1_RemovePeerResponse__Output }
   'ggen.marketplace.v1.ReplicationLagRequest': { input: ggen_marketplace_v1_ReplicationLagRequest; output: ggen_marketplace_v1_ReplicationLagRequest__Output }
   'ggen.marketplace.v1.ReplicationLagResponse': { input: ggen_marketplace_v1_ReplicationLagResponse; output: ggen_marketplace_v1_ReplicationLagResponse__Output }
+  'ggen.marketplace.v1.RepositoryHit': { input: ggen_marketplace_v1_RepositoryHit; output: ggen_marketplace_v1_RepositoryHit__Output }
   'ggen.marketplace.v1.ResolveDependenciesRequest': { input: ggen_marketplace_v1_ResolveDependenciesRequest; output: ggen_marketplace_v1_ResolveDependenciesRequest__Output }
   'ggen.marketplace.v1.ResolveDependenciesResponse': { input: ggen_marketplace_v1_ResolveDependenciesResponse; output: ggen_marketplace_v1_ResolveDependenciesResponse__Output }
   'ggen.marketplace.v1.ResolveRoot': { input: ggen_marketplace_v1_ResolveRoot; output: ggen_marketplace_v1_ResolveRoot__Output }

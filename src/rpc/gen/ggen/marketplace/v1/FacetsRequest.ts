@@ -9,6 +9,7 @@ export interface FacetsRequest {
   'filter'?: (_ggen_marketplace_v1_SearchFilter | null);
   'facets'?: (string)[];
   'limit'?: (number);
+  'images'?: (boolean);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -19,6 +20,7 @@ export interface FacetsRequest__Output {
   'filter': (_ggen_marketplace_v1_SearchFilter__Output | null);
   'facets': (string)[];
   'limit': (number);
+  'images': (boolean);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

@@ -8,6 +8,7 @@ export interface GetManifestRequest {
   'reference'?: (string);
   'withContent'?: (boolean);
   'isPull'?: (boolean);
+  'withDetails'?: (boolean);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -18,6 +19,7 @@ export interface GetManifestRequest__Output {
   'reference': (string);
   'withContent': (boolean);
   'isPull': (boolean);
+  'withDetails': (boolean);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

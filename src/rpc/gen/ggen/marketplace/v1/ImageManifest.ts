@@ -1,5 +1,6 @@
 // Generated from proto/ggen/marketplace/v1/image_service.proto by `npm run proto`; do not edit.
 
+import type { ImageDetails as _ggen_marketplace_v1_ImageDetails, ImageDetails__Output as _ggen_marketplace_v1_ImageDetails__Output } from '../../../ggen/marketplace/v1/ImageDetails.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ImageManifest {
@@ -15,6 +16,8 @@ export interface ImageManifest {
   'pushedAtMs'?: (number | string | Long);
   'tags'?: (string)[];
   'annotations'?: (string);
+  'account'?: (string);
+  'details'?: (_ggen_marketplace_v1_ImageDetails | null);
 }
 
 export interface ImageManifest__Output {
@@ -30,4 +33,6 @@ export interface ImageManifest__Output {
   'pushedAtMs': (number);
   'tags': (string)[];
   'annotations': (string);
+  'account': (string);
+  'details': (_ggen_marketplace_v1_ImageDetails__Output | null);
 }

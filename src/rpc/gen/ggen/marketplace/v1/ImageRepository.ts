@@ -1,5 +1,6 @@
 // Generated from proto/ggen/marketplace/v1/image_service.proto by `npm run proto`; do not edit.
 
+import type { ImageDetails as _ggen_marketplace_v1_ImageDetails, ImageDetails__Output as _ggen_marketplace_v1_ImageDetails__Output } from '../../../ggen/marketplace/v1/ImageDetails.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ImageRepository {
@@ -9,6 +10,8 @@ export interface ImageRepository {
   'sizeBytes'?: (number | string | Long);
   'changedAtMs'?: (number | string | Long);
   'lastTag'?: (string);
+  'shownTag'?: (string);
+  'details'?: (_ggen_marketplace_v1_ImageDetails | null);
 }
 
 export interface ImageRepository__Output {
@@ -18,4 +21,6 @@ export interface ImageRepository__Output {
   'sizeBytes': (number);
   'changedAtMs': (number);
   'lastTag': (string);
+  'shownTag': (string);
+  'details': (_ggen_marketplace_v1_ImageDetails__Output | null);
 }

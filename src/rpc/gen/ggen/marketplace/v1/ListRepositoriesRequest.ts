@@ -7,6 +7,7 @@ export interface ListRepositoriesRequest {
   'namespace'?: (string);
   'after'?: (string);
   'limit'?: (number);
+  'withDetails'?: (boolean);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -16,6 +17,7 @@ export interface ListRepositoriesRequest__Output {
   'namespace': (string);
   'after': (string);
   'limit': (number);
+  'withDetails': (boolean);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

@@ -12,6 +12,7 @@ export interface SearchRequest {
   'explain'?: (boolean);
   'highlight'?: (boolean);
   'people'?: (boolean);
+  'images'?: (boolean);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -25,6 +26,7 @@ export interface SearchRequest__Output {
   'explain': (boolean);
   'highlight': (boolean);
   'people': (boolean);
+  'images': (boolean);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

@@ -1,6 +1,7 @@
 // Generated from proto/ggen/marketplace/v1/search_service.proto by `npm run proto`; do not edit.
 
 import type { SearchHit as _ggen_marketplace_v1_SearchHit, SearchHit__Output as _ggen_marketplace_v1_SearchHit__Output } from '../../../ggen/marketplace/v1/SearchHit.js';
+import type { RepositoryHit as _ggen_marketplace_v1_RepositoryHit, RepositoryHit__Output as _ggen_marketplace_v1_RepositoryHit__Output } from '../../../ggen/marketplace/v1/RepositoryHit.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface SearchResponse {
@@ -12,6 +13,7 @@ export interface SearchResponse {
   'relaxed'?: (boolean);
   'stateIndex'?: (number | string | Long);
   'read'?: (string);
+  'repositories'?: (_ggen_marketplace_v1_RepositoryHit)[];
 }
 
 export interface SearchResponse__Output {
@@ -23,4 +25,5 @@ export interface SearchResponse__Output {
   'relaxed': (boolean);
   'stateIndex': (number);
   'read': (string);
+  'repositories': (_ggen_marketplace_v1_RepositoryHit__Output)[];
 }

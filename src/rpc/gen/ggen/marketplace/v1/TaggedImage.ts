@@ -7,6 +7,7 @@ export interface TaggedImage {
   'digest'?: (string);
   'keyId'?: (string);
   'pushedAtMs'?: (number | string | Long);
+  'account'?: (string);
 }
 
 export interface TaggedImage__Output {
@@ -14,4 +15,5 @@ export interface TaggedImage__Output {
   'digest': (string);
   'keyId': (string);
   'pushedAtMs': (number);
+  'account': (string);
 }
