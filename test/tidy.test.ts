@@ -31,7 +31,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
   order: { code: ['node', 'raft', 'state', 'runtime', 'model'], types: ['blob'] },
   wire: { code: ['model'], types: ['rpc'] },
   webhooks: { code: ['access', 'model', 'runtime'], types: ['state', 'node'] },
-  upstream: { code: ['access', 'model'], types: ['runtime'] },
+  upstream: { code: ['access', 'model', 'archive/oci/image-manifest'], types: ['runtime'] },
   plugin: { code: ['model'], types: ['runtime'] },
   transparency: { code: ['state', 'trust', 'model', 'runtime'], types: ['node', 'rpc'] },
   registry: {
@@ -79,7 +79,12 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
       'compose/marketplace-builder',
       'compose/backend-migration',
       'advisory',
-      'upstream/pypi-page',
+      ...[
+        'upstream/pypi-page',
+        'upstream/oci-client',
+        'upstream/upstream-client',
+        'upstream/upstream-failure',
+      ],
       'model',
       'trust',
       'archive',

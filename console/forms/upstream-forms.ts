@@ -8,13 +8,18 @@ import {
   readUpstreamRule,
   upstreamTokenOf,
 } from '../../src/client/typed-upstream.js'
-import type { PackageManager } from '../../src/format/format.js'
 import { bytesToHex } from '../../src/model/codec.js'
 import { MarketplaceError } from '../../src/model/error.js'
+import type { UpstreamProtocol } from '../../src/model/upstream-package.js'
 import { command, type Form, flag, option, refuseTaken, type Typed } from './form.js'
 
 /** How `upstream add` is told the format. */
-const ADD_FLAGS: Record<PackageManager, readonly string[]> = { npm: [], cargo: ['--cargo'], pypi: ['--pypi'] }
+const ADD_FLAGS: Record<UpstreamProtocol, readonly string[]> = {
+  npm: [],
+  cargo: ['--cargo'],
+  pypi: ['--pypi'],
+  oci: ['--oci'],
+}
 
 /** Changes one name or prefix after the other. */
 function patternsForm(
@@ -53,7 +58,7 @@ export const UPSTREAM_FORMS = {
       [
         // A password in the address is refused, and must not be shown meanwhile.
         ...['upstream', 'add', name || 'NAME', url.replace(/\/\/[^/]*@/, '//') || 'URL'],
-        ...[...(ADD_FLAGS[protocol as PackageManager] ?? []), ...option('packages', packages)],
+        ...[...(ADD_FLAGS[protocol as UpstreamProtocol] ?? []), ...option('packages', packages)],
         ...[...flag('private-network', privateNetwork), ...option('archive-host', archiveHost)],
         ...[...option('user', user), ...option('token-file', token && tokenFile)],
       ],
@@ -65,7 +70,7 @@ export const UPSTREAM_FORMS = {
       refuseTaken(name, taken, 'an upstream')
       const settings = readUpstream(name, url, {
         ...{ ...(protocol && { [protocol]: true }), privateNetwork: privateNetwork !== undefined },
-        ...{ packages: packages || '*', archiveHost: archiveHost || undefined },
+        ...{ packages: packages || undefined, archiveHost: archiveHost || undefined },
       })
       const change = { action: 'setUpstream', ...settings } as const
       if (token === '' && !user) return signing.change(change)

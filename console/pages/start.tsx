@@ -29,7 +29,8 @@ export async function readStart(client: MarketplaceClient) {
   const own = npmScopes(namespacesOf(me.roles))
   const largest = facets.find(({ facet }) => facet === 'namespaces')?.values.map(({ value }) => value) ?? []
   // Without an upstream, a project that took all packages from here would miss the public ones.
-  const hasUpstream = upstreams?.upstreams.some(({ protocol }) => FORMATS[protocol].hasScopes) === true
+  const hasUpstream =
+    upstreams?.upstreams.some(({ protocol }) => protocol !== 'oci' && FORMATS[protocol].hasScopes) === true
   const scopes = hasUpstream ? [] : own.length > 0 ? own : npmScopes(largest).slice(0, SCOPES_SHOWN)
   const offered = recent.entries.filter(({ yanked }) => !yanked)
   return {

@@ -4,9 +4,10 @@ import { amountText, limitText, totalOf } from '../../src/client/upstream-text.j
 import { exactSize } from '../../src/model/byte-size.js'
 import { counted } from '../../src/model/count.js'
 import { formatBytes } from '../../src/model/size.js'
+import { isOfPackage } from '../../src/model/upstream-package.js'
 import { AdminFrame } from '../admin/admin-frame.js'
 import { AskedChange, Field, FoldedChange } from '../change-form.js'
-import { FormatLabel, Link, Prose, Refusal } from '../parts.js'
+import { Link, Prose, Refusal } from '../parts.js'
 import { useSite } from '../site.js'
 import { Table } from '../table.js'
 import { Patterns } from './admin-upstreams.js'
@@ -36,7 +37,7 @@ export function CachePage({
           empty="The cache is empty. Installs fill it."
           rows={usage.map(({ upstream = 'none any more', protocol, cached, pinned, withdrawn }) => [
             <>
-              <b>{upstream}</b> <FormatLabel of={protocol} />
+              <b>{upstream}</b> <span class="format">{protocol}</span>
             </>,
             ...[cached, pinned, withdrawn].map((each) =>
               each.versions === 0 ? undefined : amountText(each),
@@ -119,7 +120,11 @@ function Preview({
         rows={evictable
           .slice(0, EVICTABLE_SHOWN)
           .map((each) => [
-            <Link to={nativePage(each, each.version)}>{`${each.name}@${each.version}`}</Link>,
+            isOfPackage(each) ? (
+              <Link to={nativePage(each, each.version)}>{`${each.name}@${each.version}`}</Link>
+            ) : (
+              <span class="address">{`${each.name}/${each.version}`}</span>
+            ),
             formatBytes(each.sizeBytes),
             counted(each.unusedDays, 'day'),
           ])}

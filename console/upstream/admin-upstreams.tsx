@@ -7,11 +7,12 @@ import type {
 } from '../../src/client/calls/upstream-calls.js'
 import { ruleText } from '../../src/client/upstream-text.js'
 import { PACKAGE_MANAGERS } from '../../src/format/format.js'
+import { UPSTREAM_PROTOCOLS } from '../../src/model/upstream-package.js'
 import { AdminFrame } from '../admin/admin-frame.js'
 import { AskedChange, ChangeForm, Checkbox, Choice, Field, FoldedChange, takenIn } from '../change-form.js'
 import type { Typed } from '../forms/form.js'
 import type { FormName } from '../forms/forms.js'
-import { FormatLabel, Link, Prose } from '../parts.js'
+import { Link, Prose } from '../parts.js'
 import { Table } from '../table.js'
 import { UPSTREAM_FORMATS } from './upstream-formats.js'
 
@@ -134,7 +135,7 @@ function upstreamRow(upstream: ShownUpstream, trial: UpstreamTrial | undefined) 
   const { name, protocol, url, packages, hasToken } = upstream
   return [
     <>
-      <b>{name}</b> <FormatLabel of={protocol} /> {hasToken && <span class="flag plain">token</span>}
+      <b>{name}</b> <span class="format">{protocol}</span> {hasToken && <span class="flag plain">token</span>}
       <div class="soft address">{url}</div>
     </>,
     packages.includes('*') ? 'all names' : packages.join(', '),
@@ -180,7 +181,7 @@ function upstreamRow(upstream: ShownUpstream, trial: UpstreamTrial | undefined) 
 function UpstreamFields({ of }: { readonly of?: ShownUpstream }) {
   return (
     <>
-      <Choice label="Format" name="protocol" values={PACKAGE_MANAGERS} value={of?.protocol} />
+      <Choice label="Format" name="protocol" values={UPSTREAM_PROTOCOLS} value={of?.protocol} />
       <Field
         label="Address"
         name="url"
@@ -270,7 +271,7 @@ function RuleFields({ typed }: { readonly typed: Typed }) {
       <Choice
         label="Format"
         name="protocol"
-        values={[['', 'all'], ...PACKAGE_MANAGERS]}
+        values={[['', 'all'], ...UPSTREAM_PROTOCOLS]}
         value={typed.protocol}
       />
       <Field label="Packages" name="packages" value={typed.packages} placeholder="all, or @types/*" />

@@ -1,8 +1,8 @@
-import { PACKAGE_MANAGERS } from '../format/format.js'
 import { assertNever } from '../model/assert.js'
 import { bytesToHex } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
+import { UPSTREAM_PROTOCOLS } from '../model/upstream-package.js'
 import type { JsonFields } from './json-fields.js'
 import {
   type CacheLimit,
@@ -94,7 +94,7 @@ export function readUpstreamChange(action: UpstreamChange['action'], fields: Jso
       return {
         action,
         upstream: toUpstreamName(fields.text('upstream'), 'arguments.upstream'),
-        protocol: fields.oneOf('protocol', PACKAGE_MANAGERS),
+        protocol: fields.oneOf('protocol', UPSTREAM_PROTOCOLS),
         url: toUpstreamUrl(fields.text('url'), mayBePrivate, 'arguments.url'),
         packages: readPatterns(fields),
         mayBePrivate,
@@ -125,7 +125,7 @@ export function readUpstreamChange(action: UpstreamChange['action'], fields: Jso
         protocol:
           fields.optionalText('protocol') === undefined
             ? undefined
-            : fields.oneOf('protocol', PACKAGE_MANAGERS),
+            : fields.oneOf('protocol', UPSTREAM_PROTOCOLS),
         packages: toUpstreamPattern(fields.text('packages'), 'arguments.packages', fields.namespaceRule),
         versions: optionalShort(fields, 'versions'),
         demand: readDemand(fields),

@@ -1,16 +1,16 @@
-import { FORMATS } from '../format/format.js'
+import { FORMATS, type PackageManager } from '../format/format.js'
+import { OCI_PREFIX } from '../model/image-name.js'
 import { prefixOf } from '../model/name-prefix.js'
 import { foldName } from '../model/package-id.js'
-import type { UpstreamProtocol, UpstreamVersionId } from '../model/upstream-package.js'
+import { withoutLibrary } from '../model/upstream-image.js'
+import type { UpstreamNamed as Named, UpstreamProtocol } from '../model/upstream-package.js'
 import type { NamePattern, Upstream } from './upstream.js'
-
-type Named = Omit<UpstreamVersionId, 'version'>
 
 /** npm allows the most. */
 const NAME_LENGTH_MAX = 214
 
 /** Whether an upstream registry can have a package of this name. */
-export function isUpstreamPackageName(protocol: UpstreamProtocol, name: string): boolean {
+export function isUpstreamPackageName(protocol: PackageManager, name: string): boolean {
   return name.length <= NAME_LENGTH_MAX && FORMATS[protocol].upstreamNames.test(name)
 }
 
@@ -21,11 +21,15 @@ export function fits(pattern: NamePattern, name: string): boolean {
 
 /** As {@link fits}, for the package of an upstream. A pattern such as `pypi:acme-*` stands only for names of that format. */
 export function covers(pattern: NamePattern, { protocol, name }: Named): boolean {
-  return pattern === '*' || matches(formOf(protocol, pattern), formOf(protocol, name))
+  if (pattern === '*') return true
+  const isFor = (each: string) => matches(formOf(protocol, pattern), formOf(protocol, each))
+  return isFor(name) || (protocol === 'oci' && isFor(withoutLibrary(name)))
 }
 
 /** As {@link covers}, for a pattern that allows something: it must not admit another package with a similar name. */
 export function coversExactly(pattern: NamePattern, of: Named): boolean {
+  if (of.protocol === 'oci')
+    return [of.name, withoutLibrary(of.name)].some((name) => matches(bareImagePattern(pattern), name))
   return FORMATS[of.protocol].hasSimilarNames ? matches(pattern, of.name) : covers(pattern, of)
 }
 
@@ -35,11 +39,17 @@ export function patternFor({ protocol, name }: Named): string {
 }
 
 function prefixFor(protocol: UpstreamProtocol): string {
-  return prefixOf(FORMATS[protocol].qualifiedName('')) ?? ''
+  return protocol === 'oci' ? OCI_PREFIX : (prefixOf(FORMATS[protocol].qualifiedName('')) ?? '')
+}
+
+/** `oci:acme/*` and `@acme/*` both stand for the repositories `acme/*`. */
+export function bareImagePattern(pattern: string): string {
+  return pattern.replace(/^(oci:|@)/, '')
 }
 
 /** Returns the form in which the names and patterns of a format are compared. */
 function formOf(protocol: UpstreamProtocol, text: string): string {
+  if (protocol === 'oci') return foldName(bareImagePattern(text))
   const prefix = prefixFor(protocol)
   if (prefix === '') return foldName(text)
   return FORMATS[protocol].canonicalName(text.startsWith(prefix) ? text.slice(prefix.length) : text)
@@ -55,11 +65,11 @@ export function isReserved(reserved: readonly NamePattern[], of: Named): boolean
 }
 
 /** Returns the upstream that is asked for a name: only one ever is, the one whose pattern is longest. */
-export function upstreamFor<T extends Upstream>(
+export function upstreamFor<T extends Upstream, Protocol extends UpstreamProtocol>(
   upstreams: readonly T[],
-  protocol: UpstreamProtocol,
+  protocol: Protocol,
   name: string,
-): T | undefined {
+): (T & Upstream<Protocol>) | undefined {
   const lengthOf = ({ packages }: T) =>
     Math.max(
       -1,
@@ -70,5 +80,5 @@ export function upstreamFor<T extends Upstream>(
     if (each.protocol !== protocol || lengthOf(each) < 0) continue
     if (best === undefined || lengthOf(each) > lengthOf(best)) best = each
   }
-  return best
+  return best as (T & Upstream<Protocol>) | undefined
 }

@@ -13,9 +13,9 @@ export type UpstreamName = string & { readonly __brand: 'UpstreamName' }
 export type NamePattern = string & { readonly __brand: 'NamePattern' }
 
 /** A registry behind this one. */
-export interface Upstream {
+export interface Upstream<Protocol extends UpstreamProtocol = UpstreamProtocol> {
   readonly upstream: UpstreamName
-  readonly protocol: UpstreamProtocol
+  readonly protocol: Protocol
   /** Without a slash at the end. Of a cargo registry, the address of its index, without `sparse+`. */
   readonly url: string
   /** The names that are asked for there. */
@@ -40,7 +40,7 @@ export interface UpstreamRule {
   /** Absent: all. */
   readonly protocol?: UpstreamProtocol | undefined
   readonly packages: NamePattern
-  /** A requirement in npm's grammar, such as `<1.2.3`; for Python packages that of PEP 440. Absent: all versions. */
+  /** A requirement in npm's grammar, such as `<1.2.3`; for Python packages that of PEP 440; for images tags and digests. Absent: all versions. */
   readonly versions?: string | undefined
   readonly demand: UpstreamDemand
   /** Why the rule is there. Shown to people whom it stops. */
@@ -58,6 +58,7 @@ const NAME = /^[a-z0-9][a-z0-9-]*$/
 /** npm allows 214 characters. */
 const PATTERN_LENGTH_MAX = 214
 const PATTERN = /^(@[A-Za-z0-9._~-]+\/)?[A-Za-z0-9._~-]*\*?$/
+const IMAGE_PATTERN = /^oci:(?!$)[a-z0-9._/-]{0,255}\*?$/
 const URL_LENGTH_MAX = 1_024
 /** Printable ASCII without a user, a password or a query. The parser of URLs may differ between releases of Node. */
 const ADDRESS = /^https?:\/\/[^\s/?#@\\]+(\/[!-"$->@-~]*)?$/
@@ -87,8 +88,9 @@ export function toNamePattern(text: string, field = 'packages'): NamePattern {
   })
 }
 
-/** As {@link toNamePattern}, and also `pypi:acme-*`, unless the cluster version has the first rule for namespaces. @throws INVALID_NAME */
+/** As {@link toNamePattern}, and also `pypi:acme-*` and `oci:acme/*`, unless the cluster version has the first rule for namespaces. @throws INVALID_NAME */
 export function toUpstreamPattern(text: string, field: string, rule?: NamespaceRule): NamePattern {
+  if (rule !== toFirstNamespace && IMAGE_PATTERN.test(text)) return text as NamePattern
   const prefix = rule === toFirstNamespace || text.includes('@') ? '' : (prefixOf(text) ?? '')
   return (prefix + toNamePattern(text.slice(prefix.length), field)) as NamePattern
 }

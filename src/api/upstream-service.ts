@@ -1,20 +1,21 @@
 import type { CacheLimit, Upstream, UpstreamRule } from '../access/upstream.js'
-import { PACKAGE_MANAGERS } from '../format/format.js'
+import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { MarketplaceError } from '../model/error.js'
+import { formatDigest, toImageDigest, toManifestReference, toRepository } from '../model/image-name.js'
 import { LIMITS } from '../model/limit.js'
 import { quoted } from '../model/quoted.js'
-import type { UpstreamProtocol } from '../model/upstream-package.js'
-import type { RegistryContext } from '../registry/context.js'
+import type { CallOptions, RegistryContext } from '../registry/context.js'
 import { checkIndex, openView } from '../registry/read-view.js'
 import { cacheEntries, evictable, usageOf } from '../registry/upstream/cache-usage.js'
 import { CachedPackages } from '../registry/upstream/cached-packages.js'
 import { tryUpstream } from '../registry/upstream/try-upstream.js'
 import { readAttestations } from '../registry/upstream/upstream-attestations.js'
+import type { ImageQuestion } from '../registry/upstream/upstream-images.js'
 import { UpstreamKeys } from '../registry/upstream/upstream-keys.js'
 import { sharedNames } from '../registry/upstream/upstream-names.js'
 import { type FoundUpstreamPackage, UpstreamPackages } from '../registry/upstream/upstream-packages.js'
 import type { UpstreamServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
-import type { Received, Sent } from '../wire/message.js'
+import { type Received, type Sent, textOrAbsent, toCount } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { type ApiContext, unary } from './call.js'
@@ -29,6 +30,7 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
   const cached = new CachedPackages(registry)
   const keys = new UpstreamKeys(registry)
   return {
+    ...imageMethods(registry, api),
     ListUpstreams: unary(api, 'ListUpstreams', async (request, options) => {
       await using view = await openView(registry, readDemandFromMessage(request), options)
       const { upstreams, reserved, rules } = view.upstreams.settings
@@ -117,8 +119,54 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
   }
 }
 
+type ImageMethod = 'GetUpstreamManifest' | 'GetUpstreamBlob' | 'ListUpstreamTags' | 'ListUpstreamReferrers'
+
+function imageMethods(
+  { state: { historyId }, upstreamImages: images }: RegistryContext,
+  api: ApiContext,
+): Pick<UpstreamServiceHandlers, ImageMethod> {
+  return {
+    GetUpstreamManifest: unary(api, 'GetUpstreamManifest', async (request, options) => {
+      const reference = toManifestReference(request.reference)
+      const { name, digest, bytes, ...found } = await images.manifest(questionOf(request, options), reference)
+      return {
+        ...{ ...found, historyId, repository: name, digest: formatDigest(digest) },
+        ...(bytes.length <= LIMITS.inlineFileBytesMax && { content: toBuffer(bytes) }),
+      }
+    }),
+    GetUpstreamBlob: unary(api, 'GetUpstreamBlob', async (request, options) => {
+      const [question, digest] = [questionOf(request, options), toImageDigest(request.digest)]
+      const { index, name, sizeBytes, isCached } = await images.blob(
+        question,
+        digest,
+        request.willRead ? 'read' : 'size',
+      )
+      return { index, historyId, repository: name, sizeBytes, isCached }
+    }),
+    ListUpstreamTags: unary(api, 'ListUpstreamTags', async (request, options) => {
+      const size = Math.min(toCount(request.limit, 'limit') || LIMITS.pageEntriesMax, LIMITS.pageEntriesMax)
+      const { index, tags } = await images.tags(questionOf(request, options))
+      const rest = tags.filter((tag) => tag > request.after)
+      return { index, historyId, tags: rest.slice(0, size), hasMore: rest.length > size }
+    }),
+    ListUpstreamReferrers: unary(api, 'ListUpstreamReferrers', async (request, options) => {
+      const subject = toImageDigest(request.subject, 'subject')
+      const { index, referrers } = await images.referrers(questionOf(request, options), subject)
+      return { index, historyId, descriptors: referrers.map((each) => JSON.stringify(each)) }
+    }),
+  }
+}
+
+function questionOf(
+  request: Omit<Received<'ListUpstreamReferrersRequest'>, 'subject'>,
+  options: CallOptions,
+): ImageQuestion {
+  const [ref, host] = [toRepository(request.repository), textOrAbsent(request.host)]
+  return { ref, host, demand: readDemandFromMessage(request), options }
+}
+
 /** @throws INVALID_ARGUMENT */
-function protocolOf(text: string): UpstreamProtocol {
+function protocolOf(text: string): PackageManager {
   const found = PACKAGE_MANAGERS.find((each) => each === text)
   if (found !== undefined) return found
   throw new MarketplaceError({

@@ -10,29 +10,36 @@ import {
   type UpstreamDemand,
   type UpstreamRule,
 } from '../access/upstream.js'
+import { DOCKER_HUB_URL, isDockerHub } from '../access/upstream-image-names.js'
 import { FORMATS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { withoutCredentials } from '../model/address.js'
 import { parseByteSize } from '../model/byte-size.js'
 import { MarketplaceError } from '../model/error.js'
+import { isImageName, OCI_PREFIX } from '../model/image-name.js'
 import { prefixOf } from '../model/name-prefix.js'
 import { ruleSpecifiers } from '../model/pep440-specifier.js'
 import { normalPattern } from '../model/prefix-scope.js'
 import { quoted } from '../model/quoted.js'
 import { typedNamespace } from '../model/typed-namespace.js'
+import { UPSTREAM_PROTOCOLS, type UpstreamProtocol } from '../model/upstream-package.js'
 import { checkedLicense } from './typed-policy.js'
 
 /** Flags such as `--cargo`. */
 export type FormatFlags = Readonly<Partial<Record<PackageManager, boolean>>>
 
+/** The same, and `--oci`. */
+type ProtocolFlags = Readonly<Partial<Record<UpstreamProtocol, boolean>>>
+
 /** An upstream as people type it into a command or a form. */
-export interface UpstreamOptions extends FormatFlags {
-  readonly packages: string
+export interface UpstreamOptions extends ProtocolFlags {
+  /** Default: all names. For a registry of images other than Docker Hub, those that begin with its name. */
+  readonly packages?: string | undefined
   readonly privateNetwork?: boolean
   readonly archiveHost?: string | undefined
 }
 
 /** The same for a rule. */
-export interface RuleOptions extends FormatFlags {
+export interface RuleOptions extends ProtocolFlags {
   readonly packages: string
   readonly versions?: string | undefined
   readonly minAge?: string
@@ -45,11 +52,15 @@ export interface RuleOptions extends FormatFlags {
 /** @throws INVALID_NAME, INVALID_ARGUMENT, LIMIT_EXCEEDED */
 export function readUpstream(name: string, url: string, options: UpstreamOptions): Upstream {
   const mayBePrivate = options.privateNetwork === true
+  const protocol = flagged(options, UPSTREAM_PROTOCOLS) ?? formatIn({})
+  const address = addressIn(url)
+  const isHub = protocol === 'oci' && isDockerHub(address)
+  const { packages = protocol === 'oci' && !isHub ? `${name}/*` : '*' } = options
   return {
     upstream: toUpstreamName(name, 'NAME'),
-    protocol: formatIn(options),
-    url: toUpstreamUrl(addressIn(url), mayBePrivate, 'URL'),
-    packages: options.packages.split(',').map((each) => parsePatternArgument(each.trim(), '--packages')),
+    protocol,
+    url: isHub ? DOCKER_HUB_URL : toUpstreamUrl(address, mayBePrivate, 'URL'),
+    packages: packages.split(',').map((each) => patternOf(protocol, each.trim())),
     mayBePrivate,
     ...(options.archiveHost !== undefined && {
       archiveOrigins: toArchiveOrigins(options.archiveHost.split(',').map(originIn), '--archive-host'),
@@ -71,19 +82,28 @@ export function isUpstreamToken(token: string): boolean {
 
 /** @throws INVALID_NAME, INVALID_ARGUMENT, INVALID_REQUIREMENT */
 export function readUpstreamRule(name: string, options: RuleOptions): UpstreamRule {
-  const named = PACKAGE_MANAGERS.filter((id) => options[id] === true)
+  const named = UPSTREAM_PROTOCOLS.filter((id) => options[id] === true)
   // `--npm --cargo` has always meant all formats.
   const protocol =
-    named.length > 1 && named.every((id) => FORMATS[id].files === undefined)
+    named.length > 1 && named.every((id) => id !== 'oci' && FORMATS[id].files === undefined)
       ? undefined
-      : flaggedFormat(options)
+      : flagged(options, UPSTREAM_PROTOCOLS)
+  const { packages, versions } = options
+  const format = protocol ?? (isImageName(packages) ? 'oci' : managerOf({ name: packages }))
+  const demand = demandOf(options)
+  if (format === 'oci' && demand.kind !== 'block' && demand.kind !== 'allow')
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field: '--oci',
+      message: 'registries do not say when an image was published, or under which license',
+      help: 'use --block or --allow',
+    })
   return {
     rule: toUpstreamName(name, 'NAME'),
     protocol,
-    packages: parsePatternArgument(options.packages, '--packages'),
-    versions:
-      options.versions && checkedRange(options.versions, protocol ?? managerOf({ name: options.packages })),
-    demand: demandOf(options),
+    packages: patternOf(format, packages),
+    versions: versions && checkedRange(versions, format),
+    demand,
     comment: options.comment,
   }
 }
@@ -106,12 +126,19 @@ export function readCacheLimit({
 
 /** Reads names of an upstream that the user typed. Every spelling of a namespace becomes `@acme/*`. @throws INVALID_NAME */
 export function parsePatternArgument(text: string, field: string): NamePattern {
+  if (isImageName(text)) return toUpstreamPattern(text.replace(/\/$/, '/*'), field)
   const namespace = typedNamespace(text)
   // Patterns name crates without their namespace, so `crates/` would silently match none of them.
   const isScope =
     namespace !== undefined && (FORMATS[managerOf({ namespace })].hasScopes || text.startsWith('@'))
   const pattern = toUpstreamPattern(isScope ? `@${namespace}/*` : text, field)
   return (normalPattern(pattern) ?? pattern) as NamePattern
+}
+
+/** With `--oci`, `acme/*` stands for `oci:acme/*`. */
+function patternOf(protocol: UpstreamProtocol, text: string): NamePattern {
+  const isBare = protocol === 'oci' && !/^(\*$|@|oci:)/.test(text)
+  return parsePatternArgument(isBare ? OCI_PREFIX + text : text, '--packages')
 }
 
 /** Returns the address of an upstream as it is signed. @throws INVALID_ARGUMENT if it has a password, since signed texts are public */
@@ -134,7 +161,7 @@ export function originIn(given: string): string {
 
 /** Returns the format that a flag names, or else that of a name such as `pypi:requests`. Default: npm. @throws INVALID_ARGUMENT */
 export function formatIn(flags: FormatFlags, name = ''): PackageManager {
-  return flaggedFormat(flags) ?? managerOf({ name })
+  return flagged(flags, PACKAGE_MANAGERS) ?? managerOf({ name })
 }
 
 /** Returns the name in a text that may begin with its format. Other spellings of a Python name become the normal one. */
@@ -143,8 +170,8 @@ export function nativeNameIn(protocol: PackageManager, text: string): string {
   return files === undefined ? text : canonicalName(text.slice(prefixOf(text)?.length))
 }
 
-function flaggedFormat(flags: FormatFlags): PackageManager | undefined {
-  const [first, second] = PACKAGE_MANAGERS.filter((id) => flags[id] === true)
+function flagged<Id extends UpstreamProtocol>(flags: ProtocolFlags, ids: readonly Id[]): Id | undefined {
+  const [first, second] = ids.filter((id) => flags[id] === true)
   if (second === undefined) return first
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
@@ -178,17 +205,22 @@ const SEMVER_RANGE = {
   isRange: (text: string) => validRange(text, { includePrerelease: true, loose: true }) !== null,
   help: "use one such as '<1.2.3', or several versions such as '1.0.0 || 1.0.1'. For Python versions, add --pypi",
 }
-const RANGES: Readonly<Record<PackageManager, typeof SEMVER_RANGE>> = {
+const RANGES: Readonly<Record<UpstreamProtocol, typeof SEMVER_RANGE>> = {
   npm: SEMVER_RANGE,
   cargo: SEMVER_RANGE,
   pypi: {
     isRange: (text) => ruleSpecifiers(text) !== undefined,
     help: "use one such as '>=1.2,<2', or several versions such as '1.0 || 1.0.post1'",
   },
+  oci: {
+    isRange: (text) =>
+      text.split('||').every((each) => /^(\*|\w[\w.-]*\*?|sha256:[0-9a-f]{64})$/.test(each.trim())),
+    help: "use tags, their start with a star, or digests, such as 'latest || 1.2.* || sha256:…'",
+  },
 }
 
 /** A range that nobody can read would hold back everything. @throws INVALID_REQUIREMENT */
-function checkedRange(text: string, protocol: PackageManager): string {
+function checkedRange(text: string, protocol: UpstreamProtocol): string {
   const { isRange, help } = RANGES[protocol]
   if (isRange(text)) return text
   throw new MarketplaceError({

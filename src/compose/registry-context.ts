@@ -28,6 +28,7 @@ import { SearchFeed } from '../registry/search/search-feed.js'
 import { DownloadCounter } from '../registry/statistics/download-counter.js'
 import { UsualDependencies } from '../registry/statistics/usual-dependencies.js'
 import { TakedownSweeper, type TakedownSweeperParts } from '../registry/takedown/takedown-sweeper.js'
+import { UpstreamImages } from '../registry/upstream/upstream-images.js'
 import { VersionUses } from '../registry/upstream/version-uses.js'
 import { ChangeHub } from '../registry/watch/change-hub.js'
 import type { DependencySolver } from '../resolver/solver.js'
@@ -48,6 +49,7 @@ import type { SearchIndex } from '../search/search-index.js'
 import type { KeyValueStore } from '../state/key-value-store.js'
 import { LOCAL_NODE } from '../storage/registry-secret.js'
 import { NativeVerifier } from '../trust/native-verifier.js'
+import { OciClient } from '../upstream/oci-client.js'
 import { UpstreamClient } from '../upstream/upstream-client.js'
 import { DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY, UpstreamDocuments } from '../upstream/upstream-documents.js'
 
@@ -149,6 +151,8 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   closers.add('requests to other servers', () => outbound.close())
   const upstreamClient = new UpstreamClient({ outbound, clock, random, logger, metrics })
   closers.add('retries at upstream registries', () => upstreamClient.close())
+  const ociClient = new OciClient(upstreamClient, clock)
+  const upstreamUses = new VersionUses({ state, clock, random, logger })
   const thread = closers.use(
     'thread for large documents',
     new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY),
@@ -197,7 +201,19 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     outbound,
     upstreamClient,
     upstreamDocuments: new UpstreamDocuments({ client: upstreamClient, clock, thread }),
-    upstreamUses: new VersionUses({ state, clock, random, logger }),
+    upstreamUses,
+    ociClient,
+    upstreamImages: new UpstreamImages({
+      state,
+      blobs,
+      ociClient,
+      upstreamClient,
+      upstreamUses,
+      clock,
+      random,
+      logger,
+      isMirror: sources.isMirror,
+    }),
     plugins,
     pinnedPlugins,
     pluginTrials: new Semaphore(2, { clock, waitingMax: 16, what: 'plugin trial' }),

@@ -2,12 +2,13 @@ import { DecodeError, Decoder, Encoder } from './codec.js'
 import type { Command, DownloadsCommand, RegisterCommand, UpstreamCommand } from './command.js'
 import type { Digest } from './content-hash.js'
 import { decodeAddedFile, encodeAddedFile } from './release-file.js'
+import { decodeUpstreamTag, encodeUpstreamTag } from './upstream-image.js'
 import {
+  type CacheKey,
   decodePauses,
   decodeVersionId,
   encodePauses,
   encodeVersionId,
-  type UpstreamVersionId,
 } from './upstream-package.js'
 
 /** An optional field that follows the body of a command, as tag, length and bytes. */
@@ -37,7 +38,7 @@ const TAIL_FIELDS: readonly TailField[] = [
     types: ['upstream'],
     name: 'used' satisfies keyof UpstreamCommand,
     sinceClusterVersion: 4,
-    write: (out, ids: readonly UpstreamVersionId[]) => out.list(ids, (id) => encodeVersionId(out, id)),
+    write: (out, ids: readonly CacheKey[]) => out.list(ids, (id) => encodeVersionId(out, id)),
     read: (input) => input.list(() => decodeVersionId(input)),
   },
   {
@@ -72,6 +73,14 @@ const TAIL_FIELDS: readonly TailField[] = [
     sinceClusterVersion: 4,
     write: encodeAddedFile,
     read: decodeAddedFile,
+  },
+  {
+    tag: 7,
+    types: ['upstream'],
+    name: 'tagged' satisfies keyof UpstreamCommand,
+    sinceClusterVersion: 4,
+    write: encodeUpstreamTag,
+    read: decodeUpstreamTag,
   },
 ]
 

@@ -8,7 +8,8 @@ import type { NpmSignature } from './npm-signature.js'
 import type { OwnerScope } from './owner-scope.js'
 import type { Namespace, PackageId } from './package-id.js'
 import type { AddedFile } from './release-file.js'
-import type { CachedVersion, EvictionPause, UpstreamVersionId } from './upstream-package.js'
+import type { UpstreamTag } from './upstream-image.js'
+import type { CachedVersion, CacheKey, EvictionPause, UpstreamProtocol } from './upstream-package.js'
 import type { WebhookUpdate } from './webhook-delivery.js'
 
 /** 32 hex digits (16 bytes). The client makes one for each logical write and keeps it for retries. */
@@ -232,17 +233,21 @@ export interface UpstreamCommand {
   readonly type: 'upstream'
   readonly requestId: RequestId
   /** A version whose archive was fetched, compared with the hash that the upstream names, and stored on a majority. */
-  readonly kept?: (CachedVersion & Pick<RegisterCommand, 'holders' | 'leaseEndMs'>) | undefined
+  readonly kept?:
+    | (CachedVersion<UpstreamProtocol> & Pick<RegisterCommand, 'holders' | 'leaseEndMs'>)
+    | undefined
   /** Kept versions that the upstream no longer has, or has again. */
-  readonly withdrawn?: readonly (UpstreamVersionId & { readonly withdrawn: boolean })[] | undefined
+  readonly withdrawn?: readonly (CacheKey & { readonly withdrawn: boolean })[] | undefined
   /** Keys with which an upstream signs for npm: JSON texts. */
   readonly npmKeys?: readonly string[] | undefined
   /** Kept versions that were downloaded today. */
-  readonly used?: readonly UpstreamVersionId[] | undefined
+  readonly used?: readonly CacheKey[] | undefined
   /** Versions that the limit evicts, as of the state at `seenIndex`. Apply leaves out what has changed since. */
-  readonly evicted?: { readonly seenIndex: number; readonly ids: readonly UpstreamVersionId[] } | undefined
+  readonly evicted?: { readonly seenIndex: number; readonly ids: readonly CacheKey[] } | undefined
   /** All upstreams for which eviction is paused now. */
   readonly paused?: readonly EvictionPause[] | undefined
+  /** What an upstream has just said about a tag of an image. */
+  readonly tagged?: UpstreamTag | undefined
 }
 
 /**

@@ -1,11 +1,7 @@
+import type { PackageManager } from '../format/format.js'
 import type { Digest } from './content-hash.js'
 import { LATEST_TAG } from './tag-name.js'
-import {
-  type Amount,
-  type UpstreamProtocol,
-  type UpstreamVersionId,
-  upstreamVersionsOf,
-} from './upstream-package.js'
+import { type Amount, type UpstreamVersionId, upstreamVersionsOf } from './upstream-package.js'
 import { compareVersionParts, SEMVER, splitVersion, type Version } from './version.js'
 
 /** Why new projects do not get a version. Lock files still get one that is `withdrawn` or `yanked`. */
@@ -53,7 +49,7 @@ export interface UpstreamDescription {
 
 /** A package of an upstream that has a cached version. */
 export interface CachedPackage {
-  readonly protocol: UpstreamProtocol
+  readonly protocol: PackageManager
   readonly name: string
   /** Absent if no upstream is for the name any more. */
   readonly upstream: string | undefined

@@ -1,19 +1,32 @@
-import { FORMATS, PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
+import { FORMATS, type PackageManager } from '../format/format.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
 import type { Digest } from './content-hash.js'
 import { versionsOf } from './name-prefix.js'
 import type { Version, VersionScheme } from './version.js'
 
-/** The kind of an upstream registry. It is stored as its position in {@link PACKAGE_MANAGERS}. */
-export type UpstreamProtocol = PackageManager
+/** The kinds of upstream registries: all package managers, and images. Positions are stored, so a new one goes last. */
+export const UPSTREAM_PROTOCOLS = ['npm', 'cargo', 'pypi', 'oci'] as const
+export type UpstreamProtocol = (typeof UPSTREAM_PROTOCOLS)[number]
 
 /** Names a version of another registry. */
-export interface UpstreamVersionId {
-  readonly protocol: UpstreamProtocol
+export interface UpstreamVersionId<Protocol extends UpstreamProtocol = PackageManager> {
+  readonly protocol: Protocol
   /** As the upstream writes it, such as `@types/node`. The rules for names of this registry do not count. */
   readonly name: string
   /** If versions have several files, what is offered or cached is a file, and this is its name. See {@link releaseOf}. */
   readonly version: string
+}
+
+/** Names an entry of the cache: a version of a package, or a manifest or blob of an image (`upstream-image.ts`). */
+export type CacheKey = UpstreamVersionId<UpstreamProtocol>
+
+/** A package or a repository of an upstream. */
+export type UpstreamNamed = Omit<CacheKey, 'version'>
+
+export function isOfPackage<T extends { readonly protocol: UpstreamProtocol }>(
+  of: T,
+): of is T & { readonly protocol: PackageManager } {
+  return of.protocol !== 'oci'
 }
 
 /** Returns how the versions of an upstream's package are read and compared. */
@@ -38,10 +51,11 @@ export function containerOf({ protocol, name, version }: UpstreamVersionId): Ups
 }
 
 /** A version of another registry whose archive is cached here. */
-export interface CachedVersion extends UpstreamVersionId {
+export interface CachedVersion<Protocol extends UpstreamProtocol = PackageManager>
+  extends UpstreamVersionId<Protocol> {
   readonly sha256: Digest
   readonly sizeBytes: number
-  /** npm: its part of the document, as JSON, without `dist.tarball`. cargo: its line of the index. pypi: an `UpstreamFile`. */
+  /** npm: its part of the document, as JSON, without `dist.tarball`. cargo: its line of the index. pypi: an `UpstreamFile`. oci: `CachedManifestFacts`. */
   readonly manifest: string
   /** When the upstream published it, if it says so. */
   readonly publishedAtMs?: number | undefined
@@ -65,18 +79,18 @@ export function decodePauses(input: Decoder): EvictionPause[] {
   return input.list(() => ({ upstream: input.text(), failure: input.text() }))
 }
 
-export function encodeVersionId(out: Encoder, { protocol, name, version }: UpstreamVersionId): Encoder {
-  return out.byte(PACKAGE_MANAGERS.indexOf(protocol)).text(name).text(version)
+export function encodeVersionId(out: Encoder, { protocol, name, version }: CacheKey): Encoder {
+  return out.byte(UPSTREAM_PROTOCOLS.indexOf(protocol)).text(name).text(version)
 }
 
 /** @throws DecodeError */
-export function decodeVersionId(input: Decoder): UpstreamVersionId {
-  const protocol = PACKAGE_MANAGERS[input.byte()]
+export function decodeVersionId(input: Decoder): CacheKey {
+  const protocol = UPSTREAM_PROTOCOLS[input.byte()]
   if (protocol === undefined) throw new DecodeError('protocol of an upstream registry')
   return { protocol, name: input.text(), version: input.text() }
 }
 
-export function encodeCachedVersion(out: Encoder, kept: CachedVersion): Encoder {
+export function encodeCachedVersion(out: Encoder, kept: CachedVersion<UpstreamProtocol>): Encoder {
   encodeVersionId(out, kept).hex(kept.sha256, 32).uint(kept.sizeBytes).text(kept.manifest)
   return out
     .optional(kept.publishedAtMs, (ms) => out.uint(ms))
@@ -84,7 +98,7 @@ export function encodeCachedVersion(out: Encoder, kept: CachedVersion): Encoder 
 }
 
 /** @throws DecodeError */
-export function decodeCachedVersion(input: Decoder): CachedVersion {
+export function decodeCachedVersion(input: Decoder): CachedVersion<UpstreamProtocol> {
   return {
     ...decodeVersionId(input),
     sha256: input.hex(32) as Digest,

@@ -19,6 +19,7 @@ import type { Semaphore } from '../runtime/semaphore.js'
 import type { SearchIndex } from '../search/search-index.js'
 import type { TransparencyLog } from '../transparency/transparency-log.js'
 import type { SignatureVerifier } from '../trust/public-key.js'
+import type { OciClient } from '../upstream/oci-client.js'
 import type { UpstreamClient } from '../upstream/upstream-client.js'
 import type { UpstreamDocuments } from '../upstream/upstream-documents.js'
 import type { KnownCaller } from './access/caller-check.js'
@@ -33,6 +34,7 @@ import type { PopularSearches } from './search/popular-searches.js'
 import type { SearchFeed } from './search/search-feed.js'
 import type { UsualDependencies } from './statistics/usual-dependencies.js'
 import type { TakedownSweeper } from './takedown/takedown-sweeper.js'
+import type { UpstreamImages } from './upstream/upstream-images.js'
 import type { VersionUses } from './upstream/version-uses.js'
 import type { ChangeHub } from './watch/change-hub.js'
 
@@ -121,6 +123,8 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly upstreamClient: UpstreamClient
   readonly upstreamDocuments: UpstreamDocuments
   readonly upstreamUses: VersionUses
+  readonly ociClient: OciClient
+  readonly upstreamImages: UpstreamImages
   readonly plugins: PluginHost
   /** Keeps the plugins in the state among them. */
   readonly pinnedPlugins: PinnedPlugins

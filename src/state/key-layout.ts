@@ -8,7 +8,12 @@ import { versionsOf } from '../model/name-prefix.js'
 import type { NodeId } from '../model/node-id.js'
 import { foldName, type Namespace, type PackageName, type PackageRef } from '../model/package-id.js'
 import { isPrefixScope } from '../model/prefix-scope.js'
-import { releaseIdentity, type UpstreamVersionId } from '../model/upstream-package.js'
+import {
+  type CacheKey,
+  releaseIdentity,
+  type UpstreamNamed,
+  type UpstreamVersionId,
+} from '../model/upstream-package.js'
 import type { Version } from '../model/version.js'
 import { KeyBuilder } from './key-builder.js'
 import type { KeyRange } from './key-value-store.js'
@@ -103,6 +108,8 @@ const UPSTREAM = {
   usesSince: 7,
   pauses: 8,
   files: 9,
+  imageTag: 10,
+  imageNames: 11,
 } as const
 /** Second byte of the keys in the advisory table; never reused. */
 const ADVISORY = { package: 1, id: 2, import: 3 } as const
@@ -278,7 +285,7 @@ export const keys = {
   /** Registries behind this one, reserved names and rules. */
   upstreamSettings: () => builder.of(TABLE.upstream).byte(UPSTREAM.settings).finish(),
   /** A version of another registry that is kept here. */
-  upstreamVersion: ({ protocol, name, version }: UpstreamVersionId) =>
+  upstreamVersion: ({ protocol, name, version }: CacheKey) =>
     builder.of(TABLE.upstream).byte(UPSTREAM.version).text(protocol).text(name).text(version).finish(),
   /** The files of such a version that were ever kept. */
   upstreamFiles: (id: UpstreamVersionId) =>
@@ -289,6 +296,12 @@ export const keys = {
       .text(id.name)
       .text(releaseIdentity(id))
       .finish(),
+  /** The last known digest of a tag at an upstream. Without a tag, the start of all such keys of a repository. */
+  upstreamTag: (name: string, tag = '') =>
+    builder.of(TABLE.upstream).byte(UPSTREAM.imageTag).text(name).raw(Buffer.from(tag)).finish(),
+  /** The repositories for which a manifest or a blob was ever cached. */
+  upstreamImageNames: (digest: Digest) =>
+    builder.of(TABLE.upstream).byte(UPSTREAM.imageNames).raw(hexToBytes(digest)).finish(),
   upstreamNpmKeys: () => builder.of(TABLE.upstream).byte(UPSTREAM.npmKeys).finish(),
   /** Limit and pins of the cache; the day since which uses are recorded; upstreams for which eviction is paused. */
   upstreamCache: (record: 'cache' | 'usesSince' | 'pauses') =>
@@ -361,7 +374,7 @@ export const ranges = {
   identityAccounts: (issuer: string, claim: string): KeyRange =>
     ranges.prefix(builder.of(TABLE.access).byte(ACCESS.identity).text(issuer).text(claim).finish()),
   allUpstreamVersions: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.upstream, UPSTREAM.version)),
-  upstreamVersions: ({ protocol, name }: Omit<UpstreamVersionId, 'version'>): KeyRange =>
+  upstreamVersions: ({ protocol, name }: UpstreamNamed): KeyRange =>
     ranges.prefix(builder.of(TABLE.upstream).byte(UPSTREAM.version).text(protocol).text(name).finish()),
   upstreamTakedowns: ({ protocol, name }: Omit<UpstreamVersionId, 'version'>): KeyRange =>
     ranges.prefix(takedowns(TAKEDOWN.upstream).text(protocol).text(name).finish()),

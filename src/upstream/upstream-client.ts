@@ -1,14 +1,16 @@
 import type { Upstream } from '../access/upstream.js'
-import { FORMATS } from '../format/format.js'
+import { FORMATS, type PackageManager } from '../format/format.js'
 import { withSchemeOf } from '../model/archive-url.js'
 import { MarketplaceError } from '../model/error.js'
+import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { Outbound, OutboundStream } from '../runtime/outbound/outbound.js'
 import type { Random } from '../runtime/random.js'
 import type { Runtime } from '../runtime/runtime.js'
 import { UpstreamFailure } from './upstream-failure.js'
 
 /** An upstream registry with its secret. */
-export interface ReachedUpstream extends Upstream {
+export interface ReachedUpstream<Protocol extends UpstreamProtocol = PackageManager>
+  extends Upstream<Protocol> {
   readonly token?: string | undefined
 }
 
@@ -35,8 +37,10 @@ export const UPSTREAM_LIMITS = {
   downMs: 60_000,
 } as const
 
-/** A GET request to an upstream. */
+/** A request to an upstream. */
 export interface UpstreamRequest {
+  /** Default: GET. */
+  readonly method?: 'HEAD' | undefined
   readonly url: string
   readonly headers: Readonly<Record<string, string>>
   /** The upstream says that this address needs its token, even on another host. */
@@ -92,7 +96,7 @@ export class UpstreamClient {
    * @throws UPSTREAM_FAILED, and the errors of `read`
    */
   async get<T>(
-    upstream: ReachedUpstream,
+    upstream: ReachedUpstream<UpstreamProtocol>,
     request: UpstreamRequest,
     read: (response: UpstreamResponse) => Promise<T>,
   ): Promise<T> {
@@ -113,7 +117,7 @@ export class UpstreamClient {
   }
 
   async #retry<T>(
-    upstream: ReachedUpstream,
+    upstream: ReachedUpstream<UpstreamProtocol>,
     request: UpstreamRequest,
     read: (response: UpstreamResponse) => Promise<T>,
   ): Promise<T> {
@@ -149,7 +153,7 @@ export class UpstreamClient {
   }
 
   async #try<T>(
-    upstream: ReachedUpstream,
+    upstream: ReachedUpstream<UpstreamProtocol>,
     request: UpstreamRequest,
     read: (response: UpstreamResponse) => Promise<T>,
   ): Promise<T> {
@@ -168,7 +172,7 @@ export class UpstreamClient {
 
   /** Private addresses are allowed only at servers that an admin has named. A redirect never takes the token to another server. */
   async #follow(
-    upstream: ReachedUpstream,
+    upstream: ReachedUpstream<UpstreamProtocol>,
     request: UpstreamRequest,
   ): Promise<OutboundStream & UpstreamResponse> {
     const first = withSchemeOf(upstream.url, request.url)
@@ -182,6 +186,7 @@ export class UpstreamClient {
       const answer = await this.parts.outbound
         .open({
           url,
+          ...(request.method && { method: request.method }),
           headers: { ...request.headers, ...(getsToken && authorization(upstream)) },
           silenceMs: request.silenceMs ?? UPSTREAM_LIMITS.silenceMs,
           mayBePrivate: isOwn ? upstream.mayBePrivate : isNamed,
@@ -332,6 +337,10 @@ function originOf(url: string): string | undefined {
   return URL.canParse(url) ? new URL(url).origin : undefined
 }
 
-function authorization({ token, protocol }: ReachedUpstream): { readonly authorization?: string } {
-  return token === undefined ? {} : { authorization: FORMATS[protocol].authorization(token) }
+function authorization({ token, protocol }: ReachedUpstream<UpstreamProtocol>): {
+  readonly authorization?: string
+} {
+  if (token === undefined) return {}
+  // `OciClient` makes the whole header.
+  return { authorization: protocol === 'oci' ? token : FORMATS[protocol].authorization(token) }
 }

@@ -17,7 +17,11 @@ export type FailureKind =
 export class UpstreamFailure extends MarketplaceError {
   readonly kind: FailureKind
 
-  constructor({ upstream, url }: Upstream, why: string, more: FailureParts = {}) {
+  constructor(
+    { upstream, url }: Upstream,
+    readonly why: string,
+    more: FailureParts = {},
+  ) {
     const { kind = 'unusable', help = HELP, cause, waitMs } = more
     super({
       reason: 'UPSTREAM_FAILED',

@@ -1,4 +1,6 @@
 import { hasReason } from '../model/error.js'
+import { isOfPackage, type UpstreamProtocol } from '../model/upstream-package.js'
+import { probeOciRegistry } from './oci-client.js'
 import { UPSTREAM_ADAPTERS } from './upstream-adapter.js'
 import type { ReachedUpstream, UpstreamClient } from './upstream-client.js'
 
@@ -15,10 +17,12 @@ export interface ProbeResult {
 /** Tries the address and the token of an upstream, without naming a package. */
 export async function probeUpstream(
   client: Pick<UpstreamClient, 'get'>,
-  upstream: ReachedUpstream,
+  upstream: ReachedUpstream<UpstreamProtocol>,
 ): Promise<ProbeResult> {
   try {
-    const doubt = await UPSTREAM_ADAPTERS[upstream.protocol].probe(client, upstream, LIMITS)
+    const doubt = await (isOfPackage(upstream)
+      ? UPSTREAM_ADAPTERS[upstream.protocol].probe(client, upstream, LIMITS)
+      : probeOciRegistry(client, upstream, LIMITS))
     return { outcome: doubt === undefined ? 'works' : 'unknown', message: doubt ?? '' }
   } catch (error) {
     if (!hasReason(error, 'UPSTREAM_FAILED')) throw error

@@ -8,7 +8,7 @@ import {
 } from '../access/upstream.js'
 import { isReserved, upstreamFor } from '../access/upstream-names.js'
 import type { PackageAdvisory } from '../model/advisory.js'
-import { isLicensed, isMalware, verdictOn } from './upstream-rules.js'
+import { isLicensed, isMalware, ruleAgainstImage, verdictOn } from './upstream-rules.js'
 
 const NOW_MS = Date.parse('2026-06-10T00:00:00Z')
 
@@ -152,4 +152,20 @@ test('a pattern matches Python names in their normal form, and one with a format
   expect(reservedBy('pypi:acme.*', 'acmeweb')).toEqual([])
   for (const wrong of ['pypi:', 'pypi:@acme/*', 'npm:acme'])
     expect(() => reservedBy(wrong, 'a')).toThrow('stands for no packages')
+})
+
+test.each([
+  ['library/nginx', ['1.27', 'sha256:a'], undefined],
+  ['library/nginx', ['1.26', 'sha256:a'], 'all'],
+  ['library/nginx', ['sha256:a'], undefined],
+  ['library/nginx', ['sha256:bad'], 'bad'],
+  ['library/redis', ['sha256:a'], 'all'],
+])('of a list of allowed images, %s %j is blocked by %s', (name, references, expected) => {
+  const rules = [
+    { rule: 'all', packages: '*', demand: { kind: 'block' } },
+    { rule: 'bad', packages: '*', versions: 'old || sha256:bad', demand: { kind: 'block' } },
+    { rule: 'nginx', packages: 'oci:nginx', versions: '1.27*', demand: { kind: 'allow' } },
+    { rule: 'npm', protocol: 'npm', packages: '*', demand: { kind: 'allow' } },
+  ]
+  expect(ruleAgainstImage(rules as never, name, references)?.rule).toBe(expected)
 })

@@ -1,10 +1,10 @@
 import satisfiesLicenses from 'spdx-satisfies'
 import type { UpstreamRule } from '../access/upstream.js'
 import { covers, coversExactly } from '../access/upstream-names.js'
-import { FORMATS } from '../format/format.js'
+import { FORMATS, type PackageManager } from '../format/format.js'
 import { affects, type PackageAdvisory } from '../model/advisory.js'
 import { quietly } from '../model/quietly.js'
-import { releaseOf, type UpstreamProtocol } from '../model/upstream-package.js'
+import { releaseOf } from '../model/upstream-package.js'
 import type { OfferedVersion } from './npm-document.js'
 import { VERSION_RANGES } from './version-ranges.js'
 
@@ -31,7 +31,7 @@ export function isMalware({ id, aliases, cwes }: PackageAdvisory): boolean {
  */
 export function verdictOn(
   rules: readonly UpstreamRule[],
-  { protocol, name }: { readonly protocol: UpstreamProtocol; readonly name: string },
+  { protocol, name }: { readonly protocol: PackageManager; readonly name: string },
   offered: OfferedVersion,
   nowMs: number,
   advisories: readonly PackageAdvisory[] = [],
@@ -58,6 +58,36 @@ export function verdictOn(
   // Somebody had a reason to name this version.
   const refusedBy = refusing.find(({ demand }) => demand.kind === 'block') ?? refusing[0]
   return { isAllowed: false, ...(refusedBy && { refusedBy }) }
+}
+
+/**
+ * Returns the rule that blocks a pull of an image. Registries state no trustworthy age or license, so only `block` and `allow` count.
+ * @param references the tag and the digest, as far as they are known
+ */
+export function ruleAgainstImage(
+  rules: readonly UpstreamRule[],
+  name: string,
+  references: readonly string[],
+): UpstreamRule | undefined {
+  const of = { protocol: 'oci', name } as const
+  const own = rules.filter(({ protocol = of.protocol }) => protocol === of.protocol)
+  const isFor = (pattern: string, reference: string) =>
+    pattern.endsWith('*') ? reference.startsWith(pattern.slice(0, -1)) : reference === pattern
+  const applies = ({ versions }: UpstreamRule) =>
+    versions?.split('||').some((each) => references.some((reference) => isFor(each.trim(), reference))) ??
+    true
+  const allowing = own.filter(
+    ({ demand, packages }) => demand.kind === 'allow' && coversExactly(packages, of),
+  )
+  if (allowing.some(applies)) return undefined
+  // Clients fetch the parts of an allowed image by their digests.
+  const mayBePart = allowing.length > 0 && references.every((each) => each.includes(':'))
+  return own.find(
+    (rule) =>
+      rule.demand.kind === 'block' &&
+      covers(rule.packages, of) &&
+      (rule.versions === undefined || rule.versions === '*' ? !mayBePart : applies(rule)),
+  )
 }
 
 function meets({ demand }: UpstreamRule, { publishedAtMs, license }: OfferedVersion, nowMs: number): boolean {

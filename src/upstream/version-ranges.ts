@@ -1,8 +1,8 @@
 import semver from 'semver'
+import type { PackageManager } from '../format/format.js'
 import { PEP_440 } from '../model/pep440.js'
 import { matchesSpecifier, ruleSpecifiers } from '../model/pep440-specifier.js'
 import { quietly } from '../model/quietly.js'
-import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { Version } from '../model/version.js'
 
 /** How rules name versions. Pre-releases are not left out. */
@@ -30,7 +30,7 @@ const PEP_440_RANGES: VersionRanges = {
     PEP_440.identity(version as Version),
 }
 
-export const VERSION_RANGES: Readonly<Record<UpstreamProtocol, VersionRanges>> = {
+export const VERSION_RANGES: Readonly<Record<PackageManager, VersionRanges>> = {
   npm: SEMVER_RANGES,
   cargo: SEMVER_RANGES,
   pypi: PEP_440_RANGES,

@@ -14,6 +14,7 @@ import { conformance } from './conformance.mjs'
 import { isUpload, pullWithContainerd, workDuringKills } from './leader-kills.mjs'
 import { findPrograms, prepareMachine } from './programs.mjs'
 import { missingAt, untilCleaned } from './pushed.mjs'
+import { checkUpstream } from './upstream.mjs'
 
 const PARTS = ['conformance', 'kills', 'upstream', 'page']
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { quick: { type: 'boolean' } } })
@@ -41,6 +42,7 @@ try {
 } finally {
   await registry.cluster.close()
 }
+if (parts.includes('upstream')) await checkUpstream(machine)
 if (parts.includes('page'))
   await check('the commands of docs/images.md work', async () => {
     await machine.startDocker()

@@ -54,6 +54,7 @@ const CASES = {
     TryPlugin, ListNpmKeys, ListTrending, ListUsedTogether, ListSigners, ListLeaves, ProveVersions, WhoAmI, FindLogin, ListIssuers, FindIdentities,
     ListAccounts, ListTeams, ListInvitations, GetAccessSettings, ListAccessChanges, ListWrites, IsRevoked, PreviewRevocation, ListUpstreams, GetUpstreamCache,
     DescribeUpstreamPackage, ListUpstreamPackages, GET /upstream, GET /admin/upstreams, GET /admin/upstreams/cache,
+    GetUpstreamManifest, GetUpstreamBlob, ListUpstreamTags, ListUpstreamReferrers,
     FindUpstreamPackage, FetchUpstreamVersion, ListUpstreamKeys, GetUpstreamAttestations, ListWebhooks, Backup, PreviewDeletion, PreviewTakedown`,
   /** The answer changes with the log or with the requests before it. So it is only searched for canaries. */
   varies: `

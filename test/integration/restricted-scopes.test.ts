@@ -186,6 +186,9 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ListRepositories: [{ withDetails: true }, { limit: 1 }, { namespace: 'payroll' }],
   ...{ ListImageTags: inRepository({}), ListManifests: inRepository({}) },
   ListReferrers: inRepository({ subject: IMAGE.digest }),
+  ...{ GetUpstreamManifest: inRepository({ reference: 'ibextag' }), ListUpstreamTags: inRepository({}) },
+  GetUpstreamBlob: inRepository({ digest: IMAGE.digest }),
+  ListUpstreamReferrers: inRepository({ subject: IMAGE.digest }),
   ChangeImage: async ({ images }, signer) => {
     const [from, ref] = [toRepository(REPOSITORY), toRepository('acme/thief')]
     const digest = IMAGE.blobs[1]?.sha256 as Digest

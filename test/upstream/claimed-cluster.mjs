@@ -30,7 +30,7 @@ export async function runMarket(args, options) {
   return stdout
 }
 
-async function untilServing(gateway) {
+export async function untilServing(gateway) {
   for (const endMs = Date.now() + START_MS; Date.now() < endMs; await pause(100))
     if ((await fetch(`${gateway}/npm/-/ping`).catch(() => undefined))?.ok) return
   throw new Error(`no gateway answers at ${gateway}`)

@@ -33,13 +33,17 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .argument('<url>', 'Its address, such as https://registry.npmjs.org or https://index.crates.io')
     .option('--cargo', 'It has crates; the address is that of its sparse index')
     .option('--pypi', 'It has Python packages; the address is that of its simple index')
-    .option('--packages <list>', "Only these names, separated by commas, such as '@types/*'", '*')
+    .option('--oci', 'It has container images or Helm charts')
+    .option(
+      '--packages <list>',
+      "Only these names, separated by commas, such as '@types/*' (default: all; with --oci, 'NAME/*' except for Docker Hub)",
+    )
     .option('--private-network', 'The address may be in a private network, and use plain HTTP')
     .option('--token-file <file>', 'File with its token, or with a whole header such as `Basic …`')
     .option('--user <name>', 'Use Basic authentication with this name; --token-file has the password')
     .option(
       '--archive-host <list>',
-      'Other servers that have its archives, separated by commas; they may be private',
+      'Other servers that have its archives or give its tokens, separated by commas; they may be private',
     )
     .addHelpText(
       'after',
@@ -47,6 +51,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
         'upstream add npmjs https://registry.npmjs.org',
         'upstream add crates-io https://index.crates.io --cargo',
         'upstream add pypi https://pypi.org/simple --pypi',
+        'upstream add hub https://docker.io --oci',
       ),
     )
     .action((name, url, options, command) => add(context(command), name, url, options))
@@ -61,7 +66,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .argument('<name>', 'Its name, as `upstream list` shows it')
     .addHelpText('after', example('upstream remove npmjs'))
     .action((name, _, command) => remove(context(command), name))
-  const names = 'Names, such as acme-web, or prefixes with a star, such as @acme/* or pypi:acme-*'
+  const names = 'Names, such as acme-web, or prefixes with a star, such as @acme/*, pypi:acme-* or oci:acme/*'
   upstream
     .command('reserve')
     .description('Never ask upstreams for these names (against dependency confusion)')
@@ -100,14 +105,17 @@ async function add(context: CommandContext, name: string, given: string, options
       for (const each of await warningsAboutUpstream(client, settings.upstream))
         context.output.note(`warning: ${each}`)
     const trial = await client.upstreams.try(settings.upstream).catch(notTried)
-    const open = FORMATS[protocol].hasScopes ? await openNamespaces(client, settings.packages) : []
+    const open =
+      protocol !== 'oci' && FORMATS[protocol].hasScopes ? await openNamespaces(client, settings.packages) : []
     return { index, trial, open }
   })
   const { upstream, ...shown } = settings
   const only = shown.packages.some((each) => each === '*') ? '' : ` named ${shown.packages.join(', ')}`
   context.output.result(
     { name: upstream, ...shown, hasToken: token !== undefined, unreservedNamespaces: open, trial, index },
-    [`${protocol} packages${only} that this registry does not have come from ${shown.url}`],
+    [
+      `${protocol === 'oci' ? 'images' : `${protocol} packages`}${only} that this registry does not have come from ${shown.url}`,
+    ],
   )
   if (context.output.json) return
   if (trial.outcome !== 'works') context.output.note(`warning: the upstream is saved, but ${trial.message}`)

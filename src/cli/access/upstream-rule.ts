@@ -24,6 +24,7 @@ export const addUpstreamRuleCommand: AddCommand = (parent: Command, context) => 
     .option('--npm', 'Only packages of npm registries')
     .option('--cargo', 'Only crates')
     .option('--pypi', 'Only Python packages')
+    .option('--oci', 'Only images; --versions then takes tags and digests')
     .option('--remove', 'Remove the rule')
     .addHelpText(
       'after',

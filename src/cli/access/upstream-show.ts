@@ -3,19 +3,13 @@ import type { ShownUpstreamRule, UpstreamPackage } from '../../client/calls/upst
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { type FormatFlags, formatIn, nativeNameIn } from '../../client/typed-upstream.js'
 import { ruleLine } from '../../client/upstream-text.js'
-import { FORMATS } from '../../format/format.js'
+import { FORMATS, type PackageManager } from '../../format/format.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import { splitAtVersion } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { highestFirst } from '../../model/upstream-description.js'
-import {
-  containerOf,
-  EVICTED,
-  releaseOf,
-  type UpstreamProtocol,
-  type UpstreamVersionId,
-} from '../../model/upstream-package.js'
+import { containerOf, EVICTED, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 
@@ -76,7 +70,7 @@ async function show(context: CommandContext, text: string, options: FormatFlags)
 /** Whether this registry has a package of this name. Then no other registry may learn of it. */
 async function isOwn(
   { registry }: MarketplaceClient,
-  protocol: UpstreamProtocol,
+  protocol: PackageManager,
   name: string,
 ): Promise<boolean> {
   try {
@@ -100,7 +94,7 @@ function ownPackage(name: string): MarketplaceError {
 
 function statesOf(
   { document, hidden, kept, withdrawn }: UpstreamPackage,
-  protocol: UpstreamProtocol,
+  protocol: PackageManager,
 ): VersionState[] {
   const there = document === undefined ? [] : FORMATS[protocol].versionsIn(gunzipSync(document).toString())
   const rules = new Map(hidden.map(({ version, rule }) => [version, rule]))
@@ -183,7 +177,7 @@ function described(name: string, rules: readonly ShownUpstreamRule[]): string {
   return name === name.toLowerCase() ? `the rule ${name}` : `the malware advisory ${name}`
 }
 
-function unknownVersion(name: string, version: string, protocol: UpstreamProtocol): MarketplaceError {
+function unknownVersion(name: string, version: string, protocol: PackageManager): MarketplaceError {
   const flag = protocol === formatIn({}) ? '' : ` --${protocol}`
   return new MarketplaceError({
     reason: 'VERSION_NOT_FOUND',

@@ -13,14 +13,16 @@ import { type Difference, differenceLines } from './difference.js'
 import { type LeftBehind, leftBehindLine } from './left-behind.js'
 import { Maintainers, readRenamed } from './maintainers.js'
 import { comparePackage, movePackage } from './move-package.js'
+import { type ImageDifference, moveRepository } from './move-repository.js'
 import { type Refused, readable, type Source } from './source.js'
-import { openSource, type SourceOptions } from './source-address.js'
+import { openOciSource, openSource, type SourceOptions } from './source-address.js'
 
 interface ImportRegistryOptions extends SourceOptions {
   readonly key?: string
   readonly packages?: string
   readonly owner?: readonly string[]
   readonly check?: boolean
+  readonly oci?: boolean
   readonly concurrency?: string
 }
 
@@ -31,10 +33,11 @@ const SHOWN_MAX = 50
 export const importRegistryCommand: AddCommand = (parent, context) => {
   parent
     .command('registry')
-    .summary('Move packages in from another npm, cargo or Python registry')
+    .summary('Move packages or images in from another registry')
     .description(
       [
         'Move packages in from another npm, cargo or Python registry: archives, tags, times, deprecations, yanks and owners.',
+        'With --oci, it moves images and charts, with their tags and referrers.',
         '',
         'Archives keep their bytes, so lock files stay valid. Run it again to continue, or to fetch what is new.',
         'It adds what is missing here, and takes nothing away. At the end it compares both registries.',
@@ -52,9 +55,12 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     .addOption(
       new Option('--pypi', "The address is a Python index, as in pip's index-url").conflicts('cargo'),
     )
+    .addOption(
+      new Option('--oci', 'The address is a registry of images').conflicts(['cargo', 'pypi', 'owner']),
+    )
     .option(
       '--token-file <file>',
-      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc). With --pypi, also USER:PASSWORD',
+      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc). With --pypi or --oci, also USER:PASSWORD',
     )
     .option(
       '--owner <name=account>',
@@ -69,9 +75,12 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
         'import registry https://npm.example.org @acme/web --owner jane.doe=jane',
         'import registry sparse+https://crates.example.org/index/ --token-file token.txt',
         'import registry https://pypi.example.org/simple/ --pypi',
+        'import registry https://images.example.org acme/web --oci',
       )}\n\nThe exit code is 0 if everything that the other registry has is here.`,
     )
-    .action((url, names, options, command) => importRegistry(context(command), url, names, options))
+    .action((url, names, options, command) =>
+      (options.oci ? importImages : importRegistry)(context(command), url, names, command.optsWithGlobals()),
+    )
 }
 
 async function importRegistry(
@@ -84,7 +93,7 @@ async function importRegistry(
   const concurrency = concurrencyOf(options.concurrency)
   const renamed = readRenamed(options.owner ?? [])
   const source = await openSource(context.shell, url, options)
-  const names = await namesOf(context, source, named, options.packages)
+  const names = (await givenNames(context, named, options.packages)) ?? (await listedNames(context, source))
   const report = new Report()
   const { index, owners, hiding } = await context.withClient(async (client) => {
     const parts = { client, source, onRefused: (refused: Refused) => report.refuse(refused) }
@@ -113,12 +122,7 @@ async function importRegistry(
     })
     return { index: client.written.index, owners: maintainers, hiding }
   })
-  const refused = report.refused.map(({ error: { reason, message, help }, ...about }) => ({
-    ...about,
-    reason,
-    message,
-    help,
-  }))
+  const refused = report.refused.map(shownRefusal)
   const { published, differences, leftBehind } = report
   const missingOwners = owners?.missing ?? []
   output.result(
@@ -131,12 +135,7 @@ async function importRegistry(
       hides: hiding.map(({ name, upstream, isCached }) => ({ package: name, upstream, isCached })),
     },
     [
-      ...shortened(
-        refused.map(
-          ({ package: name, version, file, message, help }) =>
-            `refused ${file ?? (version === undefined ? name : `${name}@${version}`)}: ${message}; ${help}`,
-        ),
-      ),
+      ...shortened(report.refused.map(refusalLine)),
       ...shortened(differenceLines(report.told)),
       ...shortened(leftBehind.map(leftBehindLine)),
       ...missingOwners.map(
@@ -149,6 +148,62 @@ async function importRegistry(
   const [first] = report.refused
   if (first !== undefined) throw new ToldInResult(exitCodeOf(first.error))
   if (differences.some(({ there }) => there !== undefined)) throw new ToldInResult(EXIT.conflict)
+}
+
+async function importImages(
+  context: CommandContext,
+  url: string,
+  named: readonly string[],
+  options: ImportRegistryOptions,
+): Promise<void> {
+  const concurrency = concurrencyOf(options.concurrency)
+  const isCheck = options.check === true
+  using source = await openOciSource(context.shell, url, options)
+  const names = (await givenNames(context, named, options.packages)) ?? (await source.list())
+  const signer = isCheck ? undefined : (await context.signingKey(options.key, { make: true })).signer
+  const refused: Refused[] = []
+  const differences: ImageDifference[] = []
+  let published = 0
+  const index = await context.withClient(async (client) => {
+    const move = {
+      ...{ client, source, signer, slots: new Semaphore(concurrency), holders: new Map() },
+      onPublished: () => published++,
+      onRefused: (each: Refused) => refused.push(each),
+      onDifference: (each: ImageDifference) => differences.push(each),
+    }
+    await forEach(context, isCheck ? 'comparing' : 'importing', names, concurrency, (name) =>
+      moveRepository(move, name),
+    )
+    return client.written.index
+  })
+  const lineOf = ({ package: name, tag, there, here }: ImageDifference) =>
+    here === undefined
+      ? `${name}${tag === undefined ? `@${there}` : `:${tag}`} is missing here`
+      : `${name}:${tag} is ${there} there, and ${here} here`
+  context.output.result(
+    {
+      packages: names.length,
+      ...(!isCheck && { published, index }),
+      refused: refused.map(shownRefusal),
+      differences,
+    },
+    [
+      ...shortened(refused.map(refusalLine)),
+      ...shortened(differences.map(lineOf)),
+      `${names.length} ${names.length === 1 ? 'repository' : 'repositories'}: ${isCheck ? '' : `${counted(published, 'manifest')} pushed, `}${refused.length} refused, ${counted(differences.length, 'difference')}`,
+    ],
+  )
+  const [first] = refused
+  if (first !== undefined) throw new ToldInResult(exitCodeOf(first.error))
+  if (differences.length > 0) throw new ToldInResult(EXIT.conflict)
+}
+
+function shownRefusal({ error: { reason, message, help }, ...about }: Refused) {
+  return { ...about, reason, message, help }
+}
+
+function refusalLine({ package: name, version, file, error: { message, help } }: Refused): string {
+  return `refused ${file ?? (version === undefined ? name : `${name}@${version}`)}: ${message}; ${help}`
 }
 
 /** What came of an import. */
@@ -185,12 +240,12 @@ class Report {
   }
 }
 
-async function namesOf(
+/** Undefined if the user names none. */
+async function givenNames(
   context: CommandContext,
-  source: Source,
   named: readonly string[],
   file: string | undefined,
-): Promise<readonly string[]> {
+): Promise<readonly string[] | undefined> {
   const names = new Set(named)
   if (file !== undefined)
     for await (const lines of importedLines(context.shell, 'registry', file))
@@ -203,6 +258,10 @@ async function namesOf(
       message: `${file === '-' ? 'standard input' : file} names no package`,
       help: 'write one name a line',
     })
+  return undefined
+}
+
+async function listedNames(context: CommandContext, source: Source): Promise<readonly string[]> {
   const listed = await source.list()
   context.output.note(`${counted(listed.names.length, 'package')} in ${source.server.base}`)
   if (!listed.areOwn)

@@ -9,6 +9,7 @@ import type { Shell } from '../command-context.js'
 import { readNpmrc } from '../setup/npmrc.js'
 import { CargoSource } from './cargo-source.js'
 import { NpmSource } from './npm-source.js'
+import { OciSource } from './oci-source.js'
 import { PypiSource } from './pypi-source.js'
 import type { Source } from './source.js'
 import { SourceServer } from './source-server.js'
@@ -32,6 +33,15 @@ export async function openSource(shell: Shell, address: string, options: SourceO
   if (isCargo) return new CargoSource(new SourceServer(base, { authorization: token }))
   const authorization = token === undefined ? await npmrcAuthorization(shell, base) : NPM.authorization(token)
   return new NpmSource(new SourceServer(base, { authorization }))
+}
+
+/** As {@link openSource}, for a registry of images. */
+export async function openOciSource(
+  shell: Shell,
+  address: string,
+  options: SourceOptions,
+): Promise<OciSource> {
+  return new OciSource(baseOf(address), await givenToken(shell, options.tokenFile))
 }
 
 /** Takes `USER:PASSWORD` too. */

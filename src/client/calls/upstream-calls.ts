@@ -11,11 +11,11 @@ import type {
   UpstreamDescription,
 } from '../../model/upstream-description.js'
 import type {
+  CacheKey,
   CacheUsage,
   EvictionPause,
   SharedName,
   UpstreamProtocol,
-  UpstreamVersionId,
 } from '../../model/upstream-package.js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
@@ -63,7 +63,7 @@ export interface ShownUpstreamCache extends Reflected {
   readonly pauses: readonly EvictionPause[]
   readonly usage: readonly CacheUsage[]
   /** The first 1,000, the least recently used first. */
-  readonly evictable: readonly (UpstreamVersionId & {
+  readonly evictable: readonly (CacheKey & {
     readonly sizeBytes: number
     readonly unusedDays: number
   })[]
@@ -282,9 +282,13 @@ export class UpstreamCalls {
     return document
   }
 
-  /** Makes a call that may wait for a server outside. The node sets the limits for that. */
-  readonly #patient = byName(async (invoke) => {
-    const caller = await this.cluster()
+  readonly #patient = patientCalls(() => this.cluster())
+}
+
+/** Makes calls that may wait for a server outside. The node sets the limits for that. */
+export function patientCalls(cluster: () => Promise<RpcClient>) {
+  return byName(async (invoke) => {
+    const caller = await cluster()
     return caller.attempts('write', (endpoint) =>
       endpoint.unary((callback) => {
         const deadline = deadlineAfter(Date.now(), FETCH_MS)

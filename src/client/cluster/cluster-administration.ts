@@ -16,6 +16,7 @@ import { PolicyCalls } from '../calls/policy-calls.js'
 import { QuotaCalls } from '../calls/quota-calls.js'
 import { type BackupToRestore, type RestoreAnswer, sendBackup } from '../calls/restore-call.js'
 import { UpstreamCalls } from '../calls/upstream-calls.js'
+import { UpstreamImageCalls } from '../calls/upstream-image-calls.js'
 import { type Verification, verifyCluster } from '../calls/verify-call.js'
 import { WebhookCalls } from '../calls/webhook-calls.js'
 import { deadlineAfter } from '../transport/endpoint.js'
@@ -61,6 +62,9 @@ export abstract class ClusterAdministration {
 
   /** Packages of other registries that come through this one. */
   readonly upstreams = new UpstreamCalls(() => this.cluster())
+
+  /** Images of other registries that come through this one. */
+  readonly upstreamImages = new UpstreamImageCalls(() => this.cluster())
   /** Known vulnerabilities of packages. */
   readonly advisories = new AdvisoryCalls(() => this.cluster(), this.access)
 

@@ -3,12 +3,15 @@ import type { Digest } from '../../model/content-hash.js'
 import type { ManifestReference, RepositoryRef } from '../../model/image-name.js'
 import type { GatewayParts } from '../gateway.js'
 import type { Archive } from '../package-file.js'
+import { ownOrUpstream, upstreamBlob } from './upstream-lookup.js'
 
 /** A manifest as clients get it. */
 export interface FoundManifest {
   readonly digest: Digest
   readonly mediaType: string
   readonly content: Uint8Array
+  /** Whether its upstream failed, so the tag may have moved. */
+  readonly stale?: boolean
 }
 
 /** Finds the manifest for a pull. @throws VERSION_NOT_FOUND, PURGED */
@@ -18,11 +21,26 @@ export function findManifest(
   ref: RepositoryRef,
   reference: ManifestReference,
 ): Promise<FoundManifest> {
-  return parts.images.manifest(parts.callerOf(request), ref, reference)
+  return ownOrUpstream<FoundManifest>(parts, request, ref, {
+    own: () => parts.images.manifest(parts.callerOf(request), ref, reference),
+    upstream: (images, of) => images.manifest(of, reference),
+  })
 }
 
 /** Finds a blob of a repository. @throws BLOB_NOT_FOUND, PURGED */
-export async function findBlob(
+export function findBlob(
+  parts: GatewayParts,
+  request: FastifyRequest,
+  ref: RepositoryRef,
+  sha256: Digest,
+): Promise<Archive> {
+  return ownOrUpstream(parts, request, ref, {
+    own: () => findOwnBlob(parts, request, ref, sha256),
+    upstream: (images, of) => upstreamBlob(parts, request, images, of, sha256),
+  })
+}
+
+async function findOwnBlob(
   parts: GatewayParts,
   request: FastifyRequest,
   ref: RepositoryRef,

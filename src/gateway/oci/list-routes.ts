@@ -9,6 +9,7 @@ import { badRequest } from '../gateway-error.js'
 import { GATEWAY_LIMITS } from '../gateway-limits.js'
 import { challengeStranger } from './oci-challenge.js'
 import { pathIn, repositoryIn } from './oci-url.js'
+import { ownOrUpstream } from './upstream-lookup.js'
 
 interface ListRoute {
   Params: { name: string; digest: string }
@@ -26,10 +27,15 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get<ListRoute>('/:name/tags/list', async (request, reply) => {
     const ref = repositoryIn(request)
     const { images } = parts.callerOf(request).client
-    const tags = await listNames(request.query, reply, pathIn(ref, 'tags/list'), async (after, limit) => {
-      const { entries, hasMore } = await images.listTags(ref, { ...parts.changes.demand, after, limit })
-      return { entries: entries.map(({ tag }) => tag), hasMore }
-    })
+    const tags = await listNames(request.query, reply, pathIn(ref, 'tags/list'), (after, limit) =>
+      ownOrUpstream<Awaited<ReturnType<ReadNames>>>(parts, request, ref, {
+        async own() {
+          const { entries, hasMore } = await images.listTags(ref, { ...parts.changes.demand, after, limit })
+          return { entries: entries.map(({ tag }) => tag), hasMore }
+        },
+        upstream: (upstreamImages, of) => upstreamImages.tags(of, after, limit),
+      }),
+    )
     return { name: repositoryName(ref), tags }
   })
 
@@ -49,13 +55,29 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const { last, n } = request.query
     // A media type has no space, so that was a + which the client did not escape.
     const artifactType = request.query.artifactType?.replaceAll(' ', '+') || undefined
-    const { entries, hasMore } = await parts.callerOf(request).client.images.listReferrers(ref, subject, {
-      ...{ ...parts.changes.demand, artifactType },
-      after: last ? toImageDigest(last, 'last') : undefined,
-      limit: Math.min(countIn(n), LIMITS.pageEntriesMax),
+    const own = async () => {
+      const { entries, hasMore } = await parts.callerOf(request).client.images.listReferrers(ref, subject, {
+        ...{ ...parts.changes.demand, artifactType },
+        after: last ? toImageDigest(last, 'last') : undefined,
+        limit: Math.min(countIn(n), LIMITS.pageEntriesMax),
+      })
+      return { manifests: entries.map(descriptorOf), hasMore }
+    }
+    const { manifests, hasMore } = await ownOrUpstream<{
+      manifests: readonly { digest: string }[]
+      hasMore: boolean
+    }>(parts, request, ref, {
+      own,
+      isEmpty: ({ manifests }) => manifests.length === 0,
+      async upstream(images, of) {
+        const all = await images.referrers(of, subject)
+        return {
+          manifests: all.filter((each) => each.artifactType === (artifactType ?? each.artifactType)),
+          hasMore: false,
+        }
+      },
     })
-    if (entries.length === 0) challengeStranger(request, parts)
-    const manifests = entries.map(descriptorOf)
+    if (manifests.length === 0) challengeStranger(request, parts)
     const path = pathIn(ref, `referrers/${formatDigest(subject)}`)
     if (hasMore) setNext(reply, path, { n, artifactType, last: manifests.at(-1)?.digest })
     if (artifactType !== undefined) reply.header('oci-filters-applied', 'artifactType')

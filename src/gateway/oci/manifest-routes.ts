@@ -43,7 +43,7 @@ export function manifestRoutes(app: FastifyInstance, parts: GatewayParts): void 
     const digest = formatDigest(found.digest)
     const etag = `"${digest}"`
     reply.header('docker-content-digest', digest).header('etag', etag).header('cache-control', 'no-cache')
-    if (parts.changes.isStale) reply.header('warning', '110 - "Response is Stale"')
+    if (parts.changes.isStale || found.stale) reply.header('warning', '110 - "Response is Stale"')
     if (hasTag(request.headers['if-none-match'], etag)) return reply.code(304).send()
     // The pusher chose the type, and a browser must not run it as a page of this site.
     return reply.header('content-security-policy', 'sandbox').type(found.mediaType).send(found.content)

@@ -6,7 +6,7 @@ import { parseRequirement, requirementMatcher } from '../../model/requirement.js
 import { releaseOf } from '../../model/upstream-package.js'
 import { splitVersion, type Version } from '../../model/version.js'
 import type { StateView } from '../../state/state-view.js'
-import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
+import type { ReachedUpstream } from '../../upstream/upstream-client.js'
 import type { RegistryContext } from '../context.js'
 import { ownPackageNamed } from '../upstream/upstream-names.js'
 import type { WantedPackage } from '../upstream/wanted-packages.js'
@@ -29,7 +29,7 @@ const MATCHERS: Readonly<Record<WantedPackage['protocol'], typeof semverMatcher>
 /** A package that only an upstream registry can have. */
 export interface UpstreamQuestion {
   readonly wanted: WantedPackage
-  readonly upstream: StoredUpstream
+  readonly upstream: ReachedUpstream
 }
 
 export interface AgeFindings {

@@ -1,6 +1,6 @@
-import type { BlobInfo } from '../../blob/blob-store.js'
+import type { BlobInfo, BlobStore } from '../../blob/blob-store.js'
 import { type ContentHash, type Digest, sha256Hash } from '../../model/content-hash.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { RepositoryRef } from '../../model/image-name.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import type { PackageId } from '../../model/package-id.js'
@@ -54,13 +54,16 @@ export async function download(
   demand: DownloadDemand,
   options: CallOptions = {},
 ): Promise<Download> {
-  const target = await locate(context, demand, options)
-  const info = await context.blobs.info(target.digest)
+  const target: Target = await locate(context, demand, options).catch((error: unknown) =>
+    locateAtUpstream(context, demand, options, error),
+  )
+  const { blobs = context.blobs } = target
+  const info = await blobs.info(target.digest)
   if (info === undefined) throw blobNotFound(target.digest)
   const end = demand.length === 0 ? info.sizeBytes : demand.offset + demand.length
   if (demand.offset > info.sizeBytes || end > info.sizeBytes) throw outside(demand, info)
   const whole = demand.offset === 0 && end === info.sizeBytes
-  const { body } = await context.blobs.read(
+  const { body } = await blobs.read(
     target.digest,
     whole ? undefined : { offset: demand.offset, lengthBytes: end - demand.offset },
   )
@@ -78,6 +81,29 @@ export async function download(
       if (id !== undefined && sentLast) context.downloads.count(id)
     },
   }
+}
+
+interface Target extends Pick<Download, 'index' | 'yanked' | 'yankReason'> {
+  readonly digest: Digest
+  readonly id?: PackageId | undefined
+  /** Set if the blob is still being fetched. */
+  readonly blobs?: Pick<BlobStore, 'info' | 'read'> | undefined
+}
+
+/** @param absence why no repository of this registry serves it */
+async function locateAtUpstream(
+  context: RegistryContext,
+  demand: DownloadDemand,
+  options: CallOptions,
+  absence: unknown,
+): Promise<Target> {
+  const { repository: ref, contentHash } = demand
+  if (ref === undefined || contentHash === undefined || !hasReason(absence, 'BLOB_NOT_FOUND')) throw absence
+  const { digest } = contentHash
+  const { index, fetch } = await context.upstreamImages
+    .blob({ ref, demand, options }, digest, 'read')
+    .catch((error: unknown) => Promise.reject(hasReason(error, 'PACKAGE_NOT_FOUND') ? absence : error))
+  return { index, digest, yanked: false, blobs: fetch }
 }
 
 async function locate(context: RegistryContext, demand: DownloadDemand, options: CallOptions) {

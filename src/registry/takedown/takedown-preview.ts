@@ -180,10 +180,11 @@ async function* storedFiles(
     before = batch.at(-1)?.publishedIndex ?? 0
   }
   for await (const { protocol, name, version, sha256, evicted } of view.upstreams.allVersions())
-    yield {
-      target: { protocol, name, version: releaseOf({ protocol, name, version }) },
-      digests: evicted ? [] : [sha256],
-    }
+    if (protocol !== 'oci')
+      yield {
+        target: { protocol, name, version: releaseOf({ protocol, name, version }) },
+        digests: evicted ? [] : [sha256],
+      }
 }
 
 async function findDependents(

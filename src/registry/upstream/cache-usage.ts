@@ -1,14 +1,14 @@
 import type { CacheLimit } from '../../access/upstream.js'
 import { isReserved, upstreamFor } from '../../access/upstream-names.js'
-import type { Amount, CacheUsage, UpstreamVersionId } from '../../model/upstream-package.js'
+import type { Amount, CacheKey, CacheUsage, UpstreamNamed } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import { dayOf } from '../../state/statistics/download-days.js'
 import { isPinned } from '../../state/upstream/cache-settings.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
-import { ownPackageNamed } from './upstream-names.js'
+import { isOwnName } from './upstream-names.js'
 
 /** A cached version, without its manifest. */
-export interface CacheEntry extends UpstreamVersionId {
+export interface CacheEntry extends CacheKey {
   readonly sizeBytes: number
   readonly unusedDays: number
   readonly withdrawn: boolean
@@ -42,7 +42,7 @@ export async function cacheEntries(view: StateView, nowMs: number): Promise<Cach
   }
   return entries.sort((one, other) => one.usedIndex - other.usedIndex)
 
-  function about(of: Omit<UpstreamVersionId, 'version'>) {
+  function about(of: UpstreamNamed) {
     const upstream = mayAskFor(view, of, settings.reserved)
       ? upstreamFor(settings.upstreams, of.protocol, of.name)
       : undefined
@@ -53,12 +53,10 @@ export async function cacheEntries(view: StateView, nowMs: number): Promise<Cach
 /** Whether an upstream may learn of a name. */
 export function mayAskFor(
   view: StateView,
-  of: Omit<UpstreamVersionId, 'version'>,
+  of: UpstreamNamed,
   reserved = view.upstreams.settings.reserved,
 ): boolean {
-  return (
-    !isReserved(reserved, of) && !view.upstreams.isRestricted(of) && ownPackageNamed(view, of) === undefined
-  )
+  return !isReserved(reserved, of) && !view.upstreams.isRestricted(of) && !isOwnName(view, of)
 }
 
 /** Whether a version is beyond a limit while the cache holds so many bytes. If not, none that was used later is. */

@@ -1,7 +1,8 @@
 import { inspectArchive } from '../../archive/inspect.js'
 import { fileInMemory, type StoredFile } from '../../archive/stored-file.js'
+import type { PackageManager } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { CachedVersion, UpstreamProtocol } from '../../model/upstream-package.js'
+import type { CachedVersion } from '../../model/upstream-package.js'
 import type { RegistryContext } from '../context.js'
 import { PYPI_CONTENTS } from './pypi-contents.js'
 
@@ -17,7 +18,7 @@ export interface CachedContents {
   copyOut?(name: string, file: StoredFile, manifest?: string): Promise<Uint8Array | undefined>
 }
 
-export const CACHED_CONTENTS: Readonly<Record<UpstreamProtocol, CachedContents>> = {
+export const CACHED_CONTENTS: Readonly<Record<PackageManager, CachedContents>> = {
   npm: {},
   cargo: {
     async inspect(_, file) {

@@ -4,7 +4,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { foldName } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import { type CachedPackage, highestFirst } from '../../model/upstream-description.js'
-import { containerOf, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import { containerOf, isOfPackage, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
 import { ranges } from '../../state/key-layout.js'
 import type { StateView } from '../../state/state-view.js'
 import type { RegistryContext } from '../context.js'
@@ -43,7 +43,7 @@ export class CachedPackages {
     let [read, nextPageToken] = [0, '']
     for await (const { protocol, name } of names) {
       const of = { protocol, name }
-      if (!mayAskFor(view, of, reserved)) continue
+      if (!isOfPackage(of) || !mayAskFor(view, of, reserved)) continue
       if (packages.length === size || ++read > READ_PACKAGES_MAX)
         return query ? { packages } : { packages, nextPageToken }
       nextPageToken = `${protocol}:${name}`
@@ -71,7 +71,7 @@ export class CachedPackages {
       const begin = ranges.upstreamVersions({ protocol, name: query.toLowerCase() }).from.slice(0, -2)
       const countMax = found.length + PAGE_ENTRIES_MAX
       for await (const each of view.upstreams.packages(ranges.prefix(begin)))
-        if (found.push(each) === countMax) break
+        if (found.push({ ...each, protocol }) === countMax) break
     }
     await this.#refreshNames()
     const words = foldName(query).split(/\s+/, QUERY_WORDS_MAX)
@@ -88,7 +88,8 @@ export class CachedPackages {
     const read = async () => {
       await using view = await state.view({ consistency: 'stale' })
       const names = []
-      for await (const each of view.upstreams.packages()) names.push({ ...each, folded: foldName(each.name) })
+      for await (const each of view.upstreams.packages())
+        if (isOfPackage(each)) names.push({ ...each, folded: foldName(each.name) })
       this.#names = names.sort(byLength)
     }
     await new Promise<void>((resolve) => {

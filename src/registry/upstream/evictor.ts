@@ -1,12 +1,14 @@
+import { remoteName } from '../../access/upstream-image-names.js'
 import type { UpstreamCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { newRequestId } from '../../model/request-id.js'
-import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import { type CacheKey, isOfPackage } from '../../model/upstream-package.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import { pause, type Timer } from '../../runtime/clock.js'
 import type { Runtime } from '../../runtime/runtime.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
+import type { OciClient } from '../../upstream/oci-client.js'
 import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
 import type { UpstreamDocuments, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
@@ -28,6 +30,7 @@ export const EVICTION_LIMITS = {
 export interface EvictorParts extends Runtime {
   readonly state: Pick<ReplicatedState, 'propose' | 'status' | 'view'>
   readonly upstreamDocuments: Pick<UpstreamDocuments, 'find'>
+  readonly ociClient: Pick<OciClient, 'head'>
 }
 
 /** What a round works with. */
@@ -42,12 +45,15 @@ interface Round {
   batch: Batch
 }
 
+/** Whether the upstream still has an entry with the same hash. */
+type Confirmation = 'same' | 'other' | 'absent' | 'doubtful' | { readonly failure: unknown }
+
 interface Batch {
   readonly endMs: number
   /** By format and name. */
   readonly answers: Map<string, UpstreamResponse>
   readonly evicted: CacheEntry[]
-  readonly withdrawn: (UpstreamVersionId & { readonly withdrawn: boolean })[]
+  readonly withdrawn: (CacheKey & { readonly withdrawn: boolean })[]
 }
 
 /**
@@ -157,25 +163,20 @@ export class Evictor implements AsyncDisposable {
     if (!isOutage(failures.get(upstream.upstream))) {
       const manifest = await this.#manifestOf(round, entry)
       if (manifest === undefined) return false
-      const answer = batch.answers.get(`${protocol} ${name}`) ?? (await this.#ask(upstream, name))
+      const answer = await this.#unlessStopped(() => this.#ask(batch, upstream, entry, manifest))
       if (answer === undefined || !this.#leads) return false
-      batch.answers.set(`${protocol} ${name}`, answer)
-      const failure =
-        answer.kind === 'away' ? answer.error : answer.kind === 'document' ? answer.staleBecause : undefined
-      if (failure === undefined) {
+      if (typeof answer === 'string') {
         failures.delete(upstream.upstream)
-        if (answer.kind === 'absent' && answer.isDoubtful) return true
-        const offered =
-          answer.kind === 'document' ? answer.versions.find((each) => each.version === version) : undefined
-        if (entry.withdrawn !== (offered === undefined))
+        if (answer === 'doubtful') return true
+        if (entry.withdrawn !== (answer === 'absent'))
           batch.withdrawn.push({ protocol, name, version, withdrawn: !entry.withdrawn })
-        if (offered?.hash !== UPSTREAM_ADAPTERS[protocol].hashIn(manifest)) return true
+        if (answer !== 'same') return true
         batch.evicted.push(entry)
         round.expectedBytes -= sizeBytes
         return true
       }
-      failures.set(upstream.upstream, failure)
-      if (!isOutage(failure)) return true
+      failures.set(upstream.upstream, answer.failure)
+      if (!isOutage(answer.failure)) return true
     }
     if (!entry.withdrawn) round.expectedBytes -= sizeBytes
     return true
@@ -189,11 +190,34 @@ export class Evictor implements AsyncDisposable {
     return isCurrent ? view.upstreams.version(entry)?.manifest : undefined
   }
 
-  #ask(upstream: StoredUpstream, name: string): Promise<UpstreamResponse | undefined> {
+  async #ask(
+    batch: Batch,
+    upstream: StoredUpstream,
+    { name, version }: CacheEntry,
+    manifest: string,
+  ): Promise<Confirmation> {
+    if (!isOfPackage(upstream))
+      return this.parts.ociClient.head(upstream, remoteName(upstream, name), version).then(
+        (found) => (typeof found === 'string' ? found : 'same'),
+        (failure: unknown) => ({ failure }),
+      )
+    const key = `${upstream.protocol} ${name}`
+    const answer =
+      batch.answers.get(key) ?? (await this.parts.upstreamDocuments.find(upstream, name, { isNew: true }))
+    batch.answers.set(key, answer)
+    if (answer.kind === 'away') return { failure: answer.error }
+    if (answer.kind === 'absent') return answer.isDoubtful ? 'doubtful' : 'absent'
+    if (answer.staleBecause !== undefined) return { failure: answer.staleBecause }
+    const offered = answer.versions.find((each) => each.version === version)
+    if (offered === undefined) return 'absent'
+    return offered.hash === UPSTREAM_ADAPTERS[upstream.protocol].hashIn(manifest) ? 'same' : 'other'
+  }
+
+  #unlessStopped<T>(ask: () => Promise<T>): Promise<T | undefined> {
     return new Promise((resolve, reject) => {
       this.#interrupt = () => resolve(undefined)
       if (this.#stopped) resolve(undefined)
-      else this.parts.upstreamDocuments.find(upstream, name, { isNew: true }).then(resolve, reject)
+      else ask().then(resolve, reject)
     })
   }
 

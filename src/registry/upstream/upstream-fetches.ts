@@ -6,7 +6,7 @@ import type { Digest } from '../../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
 import { newRequestId } from '../../model/request-id.js'
-import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
+import type { CachedVersion, UpstreamProtocol, UpstreamVersionId } from '../../model/upstream-package.js'
 import { pause } from '../../runtime/clock.js'
 import { Semaphore } from '../../runtime/semaphore.js'
 import { once, startingWith } from '../../runtime/streams.js'
@@ -188,7 +188,7 @@ export class UpstreamFetches {
     const kept = await keptOf(sha256, sizeBytes)
     if (this.context.isMirror !== true) return { kept, stored: this.#store(kept, () => blobs.ensure(sha256)) }
     // A mirror serves only what its state refers to. The view makes it flush the reference.
-    await this.#propose(kept, await blobs.ensure(sha256))
+    await proposeCached(this.context, kept, await blobs.ensure(sha256))
     await using _ = await this.context.state.view()
     return { kept, stored: Promise.resolve() }
   }
@@ -202,7 +202,7 @@ export class UpstreamFetches {
       await this.#rest(endMs)
       const store = async () => {
         const beganMs = clock.monotonicMs()
-        await this.#propose(kept, await write())
+        await proposeCached(this.context, kept, await write())
         await pause(clock, STORE_PAUSE_RATIO * (clock.monotonicMs() - beganMs))
       }
       await this.#stores.run(store, STORE_WAIT_MS)
@@ -227,20 +227,23 @@ export class UpstreamFetches {
       await pause(clock, LOOK_MS)
     }
   }
+}
 
-  /** Repeats the proposal if the members change. */
-  async #propose(kept: CachedVersion, blob: ReplicatedBlob): Promise<void> {
-    const { state, blobs, random } = this.context
-    const requestId = newRequestId(random)
-    for (let tries = 1; ; tries++) {
-      const { holders, leaseEndMs } = await blobs.findCommonHolders([
-        tries === 1 ? blob : { ...blob, holders: [] },
-      ])
-      const command: UpstreamCommand = { type: 'upstream', requestId, kept: { ...kept, holders, leaseEndMs } }
-      const { result } = await state.propose(command)
-      if (result.type !== 'refused') return
-      if (!isAboutCopies(result) || tries === COPIES_TRIES_MAX) throw refusalError(result)
-    }
+/** Adds an archive that a majority holds to the cache. Repeats the proposal if the members change. */
+export async function proposeCached(
+  { state, blobs, random }: Pick<UpstreamContext, 'state' | 'blobs' | 'random'>,
+  kept: CachedVersion<UpstreamProtocol>,
+  blob: ReplicatedBlob,
+): Promise<void> {
+  const requestId = newRequestId(random)
+  for (let tries = 1; ; tries++) {
+    const { holders, leaseEndMs } = await blobs.findCommonHolders([
+      tries === 1 ? blob : { ...blob, holders: [] },
+    ])
+    const command: UpstreamCommand = { type: 'upstream', requestId, kept: { ...kept, holders, leaseEndMs } }
+    const { result } = await state.propose(command)
+    if (result.type !== 'refused') return
+    if (!isAboutCopies(result) || tries === COPIES_TRIES_MAX) throw refusalError(result)
   }
 }
 

@@ -1,4 +1,5 @@
 import { newRequestId } from '../../model/request-id.js'
+import { isOfPackage } from '../../model/upstream-package.js'
 import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
 import { type ReachedUpstream, readBody } from '../../upstream/upstream-client.js'
 import type { RegistryContext } from '../context.js'
@@ -30,7 +31,9 @@ export class UpstreamKeys {
     await tryCatchUp(this.context)
     await using view = await this.context.state.view({ consistency: 'stale' })
     const { settings, npmKeys: known } = view.upstreams
-    const asked = settings.upstreams.filter(({ protocol }) => UPSTREAM_ADAPTERS[protocol].hasNpmKeys)
+    const asked = settings.upstreams
+      .filter(isOfPackage)
+      .filter(({ protocol }) => UPSTREAM_ADAPTERS[protocol].hasNpmKeys)
     const found = await Promise.all(asked.map((upstream) => this.#ask(upstream)))
     const fresh = [...new Set(found.flat())].filter((key) => !known.includes(key))
     if (fresh.length > 0) {

@@ -1,9 +1,16 @@
 import { isReserved, upstreamFor } from '../../access/upstream-names.js'
 import { FORMATS, upstreamNameOf } from '../../format/format.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
+import { toRepository } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { parsePackageRef } from '../../model/package-id.js'
-import type { SharedName, UpstreamVersionId } from '../../model/upstream-package.js'
+import { withoutLibrary } from '../../model/upstream-image.js'
+import {
+  isOfPackage,
+  type SharedName,
+  type UpstreamNamed,
+  type UpstreamVersionId,
+} from '../../model/upstream-package.js'
 import type { PackageRecord } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
 
@@ -16,6 +23,15 @@ export function ownPackageNamed(
   const ref = unlessRefused(() => parsePackageRef(FORMATS[protocol].qualifiedName(name)))
   const own = ref && view.package(ref)
   return own === undefined || view.upstreams.isUnhidden(own.ref) ? undefined : own
+}
+
+/** Whether a package or a repository of this registry has the name, even a hidden one. */
+export function isOwnName(view: StateView, of: UpstreamNamed): boolean {
+  if (isOfPackage(of)) return ownPackageNamed(view, of) !== undefined
+  const { images } = view.unfiltered
+  return [of.name, withoutLibrary(of.name)].some(
+    (name) => images.in(toRepository(name)).repository() !== undefined,
+  )
 }
 
 /**

@@ -1,6 +1,6 @@
 import { MarketplaceError } from '../../model/error.js'
 import { newRequestId } from '../../model/request-id.js'
-import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import type { CacheKey, UpstreamProtocol } from '../../model/upstream-package.js'
 import type { Timer } from '../../runtime/clock.js'
 import { dayOf } from '../../state/statistics/download-days.js'
 import { EVICTION_CLUSTER_VERSION } from '../../state/upstream/cache-settings.js'
@@ -17,13 +17,13 @@ export const USE_LIMITS = {
 
 /** Proposes the first use of each cached version on a day, in batches. What still waits when the node crashes is lost. */
 export class VersionUses implements AsyncDisposable {
-  readonly #waiting = new Map<string, UpstreamVersionId>()
+  readonly #waiting = new Map<string, CacheKey>()
   #timer: Timer | undefined
   #stopped = false
 
   constructor(private readonly context: Pick<RegistryContext, 'state' | 'clock' | 'random' | 'logger'>) {}
 
-  note({ protocol, name, version, used }: StoredVersion): void {
+  note({ protocol, name, version, used }: StoredVersion<UpstreamProtocol>): void {
     const { state, clock } = this.context
     if (used !== undefined && used.day >= dayOf(clock.wallMs())) return
     if (state.applied.clusterVersion < EVICTION_CLUSTER_VERSION) return

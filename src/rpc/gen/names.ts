@@ -117,8 +117,12 @@ import type { GetTrustChainRequest as ggen_marketplace_v1_GetTrustChainRequest, 
 import type { GetTrustChainResponse as ggen_marketplace_v1_GetTrustChainResponse, GetTrustChainResponse__Output as ggen_marketplace_v1_GetTrustChainResponse__Output } from './ggen/marketplace/v1/GetTrustChainResponse.js'
 import type { GetUpstreamAttestationsRequest as ggen_marketplace_v1_GetUpstreamAttestationsRequest, GetUpstreamAttestationsRequest__Output as ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output } from './ggen/marketplace/v1/GetUpstreamAttestationsRequest.js'
 import type { GetUpstreamAttestationsResponse as ggen_marketplace_v1_GetUpstreamAttestationsResponse, GetUpstreamAttestationsResponse__Output as ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output } from './ggen/marketplace/v1/GetUpstreamAttestationsResponse.js'
+import type { GetUpstreamBlobRequest as ggen_marketplace_v1_GetUpstreamBlobRequest, GetUpstreamBlobRequest__Output as ggen_marketplace_v1_GetUpstreamBlobRequest__Output } from './ggen/marketplace/v1/GetUpstreamBlobRequest.js'
+import type { GetUpstreamBlobResponse as ggen_marketplace_v1_GetUpstreamBlobResponse, GetUpstreamBlobResponse__Output as ggen_marketplace_v1_GetUpstreamBlobResponse__Output } from './ggen/marketplace/v1/GetUpstreamBlobResponse.js'
 import type { GetUpstreamCacheRequest as ggen_marketplace_v1_GetUpstreamCacheRequest, GetUpstreamCacheRequest__Output as ggen_marketplace_v1_GetUpstreamCacheRequest__Output } from './ggen/marketplace/v1/GetUpstreamCacheRequest.js'
 import type { GetUpstreamCacheResponse as ggen_marketplace_v1_GetUpstreamCacheResponse, GetUpstreamCacheResponse__Output as ggen_marketplace_v1_GetUpstreamCacheResponse__Output } from './ggen/marketplace/v1/GetUpstreamCacheResponse.js'
+import type { GetUpstreamManifestRequest as ggen_marketplace_v1_GetUpstreamManifestRequest, GetUpstreamManifestRequest__Output as ggen_marketplace_v1_GetUpstreamManifestRequest__Output } from './ggen/marketplace/v1/GetUpstreamManifestRequest.js'
+import type { GetUpstreamManifestResponse as ggen_marketplace_v1_GetUpstreamManifestResponse, GetUpstreamManifestResponse__Output as ggen_marketplace_v1_GetUpstreamManifestResponse__Output } from './ggen/marketplace/v1/GetUpstreamManifestResponse.js'
 import type { GetUsageRequest as ggen_marketplace_v1_GetUsageRequest, GetUsageRequest__Output as ggen_marketplace_v1_GetUsageRequest__Output } from './ggen/marketplace/v1/GetUsageRequest.js'
 import type { GetUsageResponse as ggen_marketplace_v1_GetUsageResponse, GetUsageResponse__Output as ggen_marketplace_v1_GetUsageResponse__Output } from './ggen/marketplace/v1/GetUsageResponse.js'
 import type { GrantedRole as ggen_marketplace_v1_GrantedRole, GrantedRole__Output as ggen_marketplace_v1_GrantedRole__Output } from './ggen/marketplace/v1/GrantedRole.js'
@@ -195,6 +199,10 @@ import type { ListUpstreamKeysRequest as ggen_marketplace_v1_ListUpstreamKeysReq
 import type { ListUpstreamKeysResponse as ggen_marketplace_v1_ListUpstreamKeysResponse, ListUpstreamKeysResponse__Output as ggen_marketplace_v1_ListUpstreamKeysResponse__Output } from './ggen/marketplace/v1/ListUpstreamKeysResponse.js'
 import type { ListUpstreamPackagesRequest as ggen_marketplace_v1_ListUpstreamPackagesRequest, ListUpstreamPackagesRequest__Output as ggen_marketplace_v1_ListUpstreamPackagesRequest__Output } from './ggen/marketplace/v1/ListUpstreamPackagesRequest.js'
 import type { ListUpstreamPackagesResponse as ggen_marketplace_v1_ListUpstreamPackagesResponse, ListUpstreamPackagesResponse__Output as ggen_marketplace_v1_ListUpstreamPackagesResponse__Output } from './ggen/marketplace/v1/ListUpstreamPackagesResponse.js'
+import type { ListUpstreamReferrersRequest as ggen_marketplace_v1_ListUpstreamReferrersRequest, ListUpstreamReferrersRequest__Output as ggen_marketplace_v1_ListUpstreamReferrersRequest__Output } from './ggen/marketplace/v1/ListUpstreamReferrersRequest.js'
+import type { ListUpstreamReferrersResponse as ggen_marketplace_v1_ListUpstreamReferrersResponse, ListUpstreamReferrersResponse__Output as ggen_marketplace_v1_ListUpstreamReferrersResponse__Output } from './ggen/marketplace/v1/ListUpstreamReferrersResponse.js'
+import type { ListUpstreamTagsRequest as ggen_marketplace_v1_ListUpstreamTagsRequest, ListUpstreamTagsRequest__Output as ggen_marketplace_v1_ListUpstreamTagsRequest__Output } from './ggen/marketplace/v1/ListUpstreamTagsRequest.js'
+import type { ListUpstreamTagsResponse as ggen_marketplace_v1_ListUpstreamTagsResponse, ListUpstreamTagsResponse__Output as ggen_marketplace_v1_ListUpstreamTagsResponse__Output } from './ggen/marketplace/v1/ListUpstreamTagsResponse.js'
 import type { ListUpstreamsRequest as ggen_marketplace_v1_ListUpstreamsRequest, ListUpstreamsRequest__Output as ggen_marketplace_v1_ListUpstreamsRequest__Output } from './ggen/marketplace/v1/ListUpstreamsRequest.js'
 import type { ListUpstreamsResponse as ggen_marketplace_v1_ListUpstreamsResponse, ListUpstreamsResponse__Output as ggen_marketplace_v1_ListUpstreamsResponse__Output } from './ggen/marketplace/v1/ListUpstreamsResponse.js'
 import type { ListUsedTogetherRequest as ggen_marketplace_v1_ListUsedTogetherRequest, ListUsedTogetherRequest__Output as ggen_marketplace_v1_ListUsedTogetherRequest__Output } from './ggen/marketplace/v1/ListUsedTogetherRequest.js'
@@ -567,8 +575,12 @@ export interface Messages {
   'ggen.marketplace.v1.GetTrustChainResponse': { input: ggen_marketplace_v1_GetTrustChainResponse; output: ggen_marketplace_v1_GetTrustChainResponse__Output }
   'ggen.marketplace.v1.GetUpstreamAttestationsRequest': { input: ggen_marketplace_v1_GetUpstreamAttestationsRequest; output: ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output }
   'ggen.marketplace.v1.GetUpstreamAttestationsResponse': { input: ggen_marketplace_v1_GetUpstreamAttestationsResponse; output: ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output }
+  'ggen.marketplace.v1.GetUpstreamBlobRequest': { input: ggen_marketplace_v1_GetUpstreamBlobRequest; output: ggen_marketplace_v1_GetUpstreamBlobRequest__Output }
+  'ggen.marketplace.v1.GetUpstreamBlobResponse': { input: ggen_marketplace_v1_GetUpstreamBlobResponse; output: ggen_marketplace_v1_GetUpstreamBlobResponse__Output }
   'ggen.marketplace.v1.GetUpstreamCacheRequest': { input: ggen_marketplace_v1_GetUpstreamCacheRequest; output: ggen_marketplace_v1_GetUpstreamCacheRequest__Output }
   'ggen.marketplace.v1.GetUpstreamCacheResponse': { input: ggen_marketplace_v1_GetUpstreamCacheResponse; output: ggen_marketplace_v1_GetUpstreamCacheResponse__Output }
+  'ggen.marketplace.v1.GetUpstreamManifestRequest': { input: ggen_marketplace_v1_GetUpstreamManifestRequest; output: ggen_marketplace_v1_GetUpstreamManifestRequest__Output }
+  'ggen.marketplace.v1.GetUpstreamManifestResponse': { input: ggen_marketplace_v1_GetUpstreamManifestResponse; output: ggen_marketplace_v1_GetUpstreamManifestResponse__Output }
   'ggen.marketplace.v1.GetUsageRequest': { input: ggen_marketplace_v1_GetUsageRequest; output: ggen_marketplace_v1_GetUsageRequest__Output }
   'ggen.marketplace.v1.GetUsageResponse': { input: ggen_marketplace_v1_GetUsageResponse; output: ggen_marketplace_v1_GetUsageResponse__Output }
   'ggen.marketplace.v1.GrantedRole': { input: ggen_marketplace_v1_GrantedRole; output: ggen_marketplace_v1_GrantedRole__Output }
@@ -644,6 +656,10 @@ export interface Messages {
   'ggen.marketplace.v1.ListUpstreamKeysResponse': { input: ggen_marketplace_v1_ListUpstreamKeysResponse; output: ggen_marketplace_v1_ListUpstreamKeysResponse__Output }
   'ggen.marketplace.v1.ListUpstreamPackagesRequest': { input: ggen_marketplace_v1_ListUpstreamPackagesRequest; output: ggen_marketplace_v1_ListUpstreamPackagesRequest__Output }
   'ggen.marketplace.v1.ListUpstreamPackagesResponse': { input: ggen_marketplace_v1_ListUpstreamPackagesResponse; output: ggen_marketplace_v1_ListUpstreamPackagesResponse__Output }
+  'ggen.marketplace.v1.ListUpstreamReferrersRequest': { input: ggen_marketplace_v1_ListUpstreamReferrersRequest; output: ggen_marketplace_v1_ListUpstreamReferrersRequest__Output }
+  'ggen.marketplace.v1.ListUpstreamReferrersResponse': { input: ggen_marketplace_v1_ListUpstreamReferrersResponse; output: ggen_marketplace_v1_ListUpstreamReferrersResponse__Output }
+  'ggen.marketplace.v1.ListUpstreamTagsRequest': { input: ggen_marketplace_v1_ListUpstreamTagsRequest; output: ggen_marketplace_v1_ListUpstreamTagsRequest__Output }
+  'ggen.marketplace.v1.ListUpstreamTagsResponse': { input: ggen_marketplace_v1_ListUpstreamTagsResponse; output: ggen_marketplace_v1_ListUpstreamTagsResponse__Output }
   'ggen.marketplace.v1.ListUpstreamsRequest': { input: ggen_marketplace_v1_ListUpstreamsRequest; output: ggen_marketplace_v1_ListUpstreamsRequest__Output }
   'ggen.marketplace.v1.ListUpstreamsResponse': { input: ggen_marketplace_v1_ListUpstreamsResponse; output: ggen_marketplace_v1_ListUpstreamsResponse__Output }
   'ggen.marketplace.v1.ListUsedTogetherRequest': { input: ggen_marketplace_v1_ListUsedTogetherRequest; output: ggen_marketplace_v1_ListUsedTogetherRequest__Output }

@@ -79,8 +79,8 @@ export class NodeOutbound implements Outbound {
 
   async open(download: OutboundDownload): Promise<OutboundStream> {
     const url = checkedUrl(download)
-    const { headers, silenceMs } = download
-    const sent = requestWith(download.mayBePrivate ? this.#free : this.#guarded, url, { headers })
+    const { method = 'GET', headers, silenceMs } = download
+    const sent = requestWith(download.mayBePrivate ? this.#free : this.#guarded, url, { method, headers })
     const errorOf = (error: unknown) => (error instanceof MarketplaceError ? error : unreachable(url, error))
     let late: NodeJS.Timeout | undefined
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {

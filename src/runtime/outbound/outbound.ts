@@ -24,6 +24,8 @@ export interface OutboundAnswer {
 
 /** A download, which may be long. */
 export interface OutboundDownload extends Pick<OutboundRequest, 'url' | 'headers' | 'mayBePrivate'> {
+  /** Default: GET. */
+  readonly method?: 'HEAD' | undefined
   /** It ends if nothing arrives for this long. */
   readonly silenceMs: number
 }

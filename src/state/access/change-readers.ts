@@ -28,7 +28,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
     ...(clusterVersion < PEOPLE_CLUSTER_VERSION ? ['backup'] : []),
     ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added', ...LATER_PROTOCOLS] : []),
     ...(clusterVersion < IMAGES_CLUSTER_VERSION
-      ? ['events=image.pushed', 'events=image.deleted', 'immutableTags']
+      ? ['events=image.pushed', 'events=image.deleted', 'immutableTags', 'protocol=oci']
       : []),
   ]
   return (action, given) => {

@@ -14,6 +14,7 @@ import { readOwnership } from '../package/ownership.js'
 import { checkQuota } from '../policy/quota.js'
 import type { StateReader } from '../stored-value.js'
 import { archiveRefusal } from '../takedown/takedowns.js'
+import { checkNameIsOwn } from '../upstream/own-names.js'
 import {
   linkNotFound,
   manifestNotFound,
@@ -47,13 +48,15 @@ export interface ImagePlan {
 /**
  * Checks a change by point reads, and writes nothing. Apply decides by it. A node asks it first, so that a refused push stores no bytes.
  * @throws NOT_OWNER, NOT_ALLOWED, KEY_REVOKED, BLOB_NOT_FOUND, VERSION_NOT_FOUND, BLOB_MISSING, BLOB_REFERENCED, PURGED, LIMIT_EXCEEDED,
- *   QUOTA_EXCEEDED, VERSION_EXISTS
+ *   QUOTA_EXCEEDED, VERSION_EXISTS, NAME_NOT_RESERVED
  */
 export function planImageChange(reader: StateReader, facts: AccessContext, request: ImageRequest): ImagePlan {
   const { change, signer } = request
   const { ref } = change
   refuse(checkSigners(reader, facts, ref, [signer], readOwnership(reader, ref)))
   const rows = new RepositoryRows(reader, ref)
+  const isPush = change.action === 'linkBlob' || change.action === 'putManifest'
+  if (isPush && rows.repository() === undefined) refuse(checkNameIsOwn(reader, ref))
   switch (change.action) {
     case 'linkBlob':
       return planLink(reader, facts, rows, { ...request, change })

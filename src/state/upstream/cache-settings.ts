@@ -4,7 +4,7 @@ import type { CacheChange } from '../../access/upstream-change.js'
 import { covers } from '../../access/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
-import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import type { UpstreamNamed } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
 import { dayOf } from '../statistics/download-days.js'
@@ -28,7 +28,7 @@ export function hasLimit({ sizeBytesMax, unusedDaysMax }: CacheLimit): boolean {
   return sizeBytesMax !== undefined || unusedDaysMax !== undefined
 }
 
-export function isPinned(pins: readonly NamePattern[], of: Omit<UpstreamVersionId, 'version'>): boolean {
+export function isPinned(pins: readonly NamePattern[], of: UpstreamNamed): boolean {
   return pins.some((pattern) => covers(pattern, of))
 }
 

@@ -24,3 +24,16 @@ export function noteCachedFile(writer: StateWriter, file: CachedFile): void {
   out.list([...before, file], ({ version, sha256 }) => out.text(version).hex(sha256, 32))
   writer.put(keys.upstreamFiles(file), out.view())
 }
+
+/** Lists the repositories for which a manifest or a blob was ever cached. A takedown needs them all. */
+export function readCachedImageNames(reader: StateReader, digest: Digest): string[] {
+  return readBody(reader, keys.upstreamImageNames(digest), (input) => input.list(() => input.text())) ?? []
+}
+
+export function noteCachedImage(writer: StateWriter, name: string, digest: Digest): void {
+  const before = readCachedImageNames(writer, digest)
+  if (before.includes(name)) return
+  const out = bodyEncoder()
+  out.list([...before, name], (each) => out.text(each))
+  writer.put(keys.upstreamImageNames(digest), out.view())
+}

@@ -1,13 +1,18 @@
 import { upstreamFor } from '../../access/upstream-names.js'
-import { FORMATS } from '../../format/format.js'
+import { FORMATS, type PackageManager } from '../../format/format.js'
 import type { UpstreamCommand } from '../../model/command.js'
+import type { Digest } from '../../model/content-hash.js'
+import { cachedImageKey, type UpstreamTag } from '../../model/upstream-image.js'
 import {
   type CachedVersion,
+  type CacheKey,
   decodeCachedVersion,
   decodePauses,
   type EvictionPause,
   encodeCachedVersion,
   encodePauses,
+  isOfPackage,
+  type UpstreamProtocol,
   type UpstreamVersionId,
 } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
@@ -26,11 +31,12 @@ import {
   readCacheSettings,
   startUses,
 } from './cache-settings.js'
-import { noteCachedFile } from './cached-files.js'
+import { noteCachedFile, noteCachedImage, readCachedImageNames } from './cached-files.js'
 import { readUpstreamSettings } from './upstream-settings.js'
 
 /** A version of another registry that is cached here, as stored. */
-export interface StoredVersion extends CachedVersion {
+export interface StoredVersion<Protocol extends UpstreamProtocol = PackageManager>
+  extends CachedVersion<Protocol> {
   /** Whether the upstream no longer has it. */
   readonly withdrawn: boolean
   /** Set if its archive is gone. The hash stays, and a new fetch must have it. */
@@ -47,7 +53,7 @@ type Kept = NonNullable<UpstreamCommand['kept']>
  */
 export function applyUpstream(context: ApplyContext, command: UpstreamCommand): CommandResult {
   const { writer } = context
-  const { kept, withdrawn = [], npmKeys = [], used = [], evicted, paused } = command
+  const { kept, withdrawn = [], npmKeys = [], used = [], evicted, paused, tagged } = command
   for (const id of withdrawn) {
     const before = readCachedVersion(writer, id)
     if (before !== undefined && before.withdrawn !== id.withdrawn)
@@ -62,30 +68,33 @@ export function applyUpstream(context: ApplyContext, command: UpstreamCommand): 
   if (evicted !== undefined) evictByLimit(context, evicted)
   if (paused !== undefined)
     writer.put(keys.upstreamCache('pauses'), encodePauses(bodyEncoder(), paused).view())
+  if (tagged !== undefined) writeUpstreamTag(writer, tagged)
   return (kept && keep(context, kept)) ?? { type: 'ticked' }
 }
 
 function keep(context: ApplyContext, kept: Kept): CommandResult | undefined {
   const { writer, counters, index, changes } = context
-  const takedown = readTakedown(writer, kept)
-  if (takedown !== undefined) {
+  const version = isOfPackage(kept) ? kept : undefined
+  const takedown = version && readTakedown(writer, version)
+  if (version !== undefined && takedown !== undefined) {
     // It was fetched before its takedown, and has just been stored.
-    if (FORMATS[kept.protocol].files !== undefined) blockCachedFile(writer, kept.sha256, takedown)
-    else blockArchive(writer, kept, { ...takedown, sha256: takedown.sha256 ?? kept.sha256 })
-    noteCachedFile(writer, kept)
+    if (FORMATS[version.protocol].files !== undefined) blockCachedFile(writer, kept.sha256, takedown)
+    else blockArchive(writer, version, { ...takedown, sha256: takedown.sha256 ?? kept.sha256 })
+    noteCachedFile(writer, version)
     return undefined
   }
   const before = readCachedVersion(writer, kept)
   if (before !== undefined && before.sha256 !== kept.sha256) return otherContent(before, kept)
   if (before !== undefined && !before.evicted) return undefined
   const missing =
-    checkNotTakenDown(context, kept, [kept.sha256], kept.leaseEndMs) ??
+    checkNotTakenDown(context, version, [kept.sha256], kept.leaseEndMs) ??
     checkHolders(context, kept) ??
     checkNotCollected(context, [kept.sha256], kept.leaseEndMs)
   if (missing !== undefined) return missing
   const used = context.clusterVersion >= EVICTION_CLUSTER_VERSION ? useNow(context) : undefined
   writeCachedVersion(writer, { ...(before ?? kept), withdrawn: false, evicted: undefined, used })
-  noteCachedFile(writer, kept)
+  if (version !== undefined) noteCachedFile(writer, version)
+  else noteCachedImage(writer, kept.name, kept.sha256)
   addBlobReference(writer, kept.sha256, kept.sizeBytes)
   // Members that missed the upload fetch it at once.
   changes.push({ index, logTimeMs: counters.logTimeMs, records: [], blobs: [kept.sha256] })
@@ -120,25 +129,48 @@ function evictByLimit(
 }
 
 /** Drops the reference to the archive of a version, whatever the pins say, and keeps its hash. Does nothing if it has none. */
-export function evictVersion({ writer }: Pick<ApplyContext, 'writer'>, id: UpstreamVersionId): void {
+export function evictVersion({ writer }: Pick<ApplyContext, 'writer'>, id: CacheKey): void {
   const before = readCachedVersion(writer, id)
   if (before === undefined || before.evicted) return
   writeCachedVersion(writer, { ...before, evicted: true })
   removeBlobReference(writer, before.sha256)
 }
 
-export function readCachedVersion(reader: StateReader, id: UpstreamVersionId): StoredVersion | undefined {
-  return readBody(reader, keys.upstreamVersion(id), decodeStoredVersion)
+/** Does the same for a manifest or a blob, in all repositories. */
+export function evictImage(context: Pick<ApplyContext, 'writer'>, digest: Digest): void {
+  for (const name of readCachedImageNames(context.writer, digest))
+    for (const kind of ['manifests', 'blobs'] as const)
+      evictVersion(context, cachedImageKey(name, kind, digest))
 }
 
-export function decodeStoredVersion(input: Parameters<typeof decodeCachedVersion>[0]): StoredVersion {
+export function readCachedVersion<Protocol extends UpstreamProtocol>(
+  reader: StateReader,
+  id: UpstreamVersionId<Protocol>,
+): StoredVersion<Protocol> | undefined {
+  return readBody(reader, keys.upstreamVersion(id), decodeStoredVersion) as
+    | StoredVersion<Protocol>
+    | undefined
+}
+
+export function readUpstreamTag(reader: StateReader, name: string, tag: string): Digest | undefined {
+  return readBody(reader, keys.upstreamTag(name, tag), (input) => input.hex(32) as Digest)
+}
+
+function writeUpstreamTag(writer: StateWriter, { name, tag, digest }: UpstreamTag): void {
+  if (digest === undefined) writer.delete(keys.upstreamTag(name, tag))
+  else writer.put(keys.upstreamTag(name, tag), bodyEncoder().hex(digest, 32).view())
+}
+
+export function decodeStoredVersion(
+  input: Parameters<typeof decodeCachedVersion>[0],
+): StoredVersion<UpstreamProtocol> {
   const version = { ...decodeCachedVersion(input), withdrawn: input.bool() }
   if (input.remaining === 0) return version
   const evicted = input.bool() || undefined
   return { ...version, evicted, used: input.optional(() => ({ day: input.uint(), index: input.uint() })) }
 }
 
-function writeCachedVersion(writer: StateWriter, version: StoredVersion): void {
+function writeCachedVersion(writer: StateWriter, version: StoredVersion<UpstreamProtocol>): void {
   const { withdrawn, evicted = false, used } = version
   const out = encodeCachedVersion(bodyEncoder(), version).bool(withdrawn)
   // Without this tail, the bytes are those of cluster version 3.
@@ -161,7 +193,7 @@ function addNpmKeys(writer: StateWriter, npmKeys: readonly string[]): void {
   writer.put(keys.upstreamNpmKeys(), out.view())
 }
 
-function otherContent(before: StoredVersion, kept: Kept): CommandResult {
+function otherContent(before: CachedVersion<UpstreamProtocol>, kept: Kept): CommandResult {
   const { name, version, sha256 } = before
   return refused({
     reason: 'HASH_MISMATCH',

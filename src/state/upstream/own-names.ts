@@ -1,5 +1,6 @@
 import { isReserved, patternFor, upstreamFor } from '../../access/upstream-names.js'
 import { upstreamNameOf } from '../../format/format.js'
+import { isRepository, repositoryName } from '../../model/image-name.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { type RefusedResult, refused } from '../command-result.js'
 import type { StateReader } from '../stored-value.js'
@@ -8,13 +9,15 @@ import { readUpstreamSettings } from './upstream-settings.js'
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
 /**
- * Refuses a new package under a name that an upstream answers for. Otherwise whoever publishes here could replace a package that everybody
+ * Refuses a new package or repository under a name that an upstream answers for. Otherwise whoever publishes here could replace a package that everybody
  * installs from there. The caller checks that the package is new, or unhidden.
  */
 export function checkNameIsOwn(reader: StateReader, ref: PackageRef): RefusedResult | undefined {
   const { upstreams, reserved } = readUpstreamSettings(reader)
   if (upstreams.length === 0) return undefined
-  const { protocol, name } = upstreamNameOf(ref)
+  const { protocol, name } = isRepository(ref)
+    ? { protocol: 'oci' as const, name: repositoryName(ref) }
+    : upstreamNameOf(ref)
   const upstream = upstreamFor(upstreams, protocol, name)
   if (upstream === undefined || isReserved(reserved, { protocol, name })) return undefined
   return refused({

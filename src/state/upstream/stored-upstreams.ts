@@ -1,12 +1,18 @@
 import type { AccessScope } from '../../access/access-scope.js'
 import { isRestricted } from '../../access/authority.js'
 import { FORMATS } from '../../format/format.js'
+import type { Digest } from '../../model/content-hash.js'
 import type { IndexAlias } from '../../model/index-alias.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { normalPattern } from '../../model/prefix-scope.js'
-import type { EvictionPause, UpstreamVersionId } from '../../model/upstream-package.js'
+import type {
+  EvictionPause,
+  UpstreamNamed,
+  UpstreamProtocol,
+  UpstreamVersionId,
+} from '../../model/upstream-package.js'
 import { readAccessSettings } from '../access/state-access-store.js'
-import { ranges } from '../key-layout.js'
+import { keys, ranges } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
 import { decodeBody, type StateReader } from '../stored-value.js'
 import { type CacheSettings, readCacheSettings, readUsesSinceDay } from './cache-settings.js'
@@ -16,6 +22,7 @@ import {
   readCachedVersion,
   readNpmKeys,
   readPauses,
+  readUpstreamTag,
   type StoredVersion,
 } from './cached-versions.js'
 import { isUnhidden, readIndexAliases } from './moved-packages.js'
@@ -65,15 +72,29 @@ export class StoredUpstreams {
   }
 
   /** Whether a name is in a restricted scope. No upstream is asked for it. */
-  isRestricted({ protocol, name }: Omit<UpstreamVersionId, 'version'>): boolean {
-    const text = FORMATS[protocol].qualifiedName(name).toLowerCase()
+  isRestricted({ protocol, name }: UpstreamNamed): boolean {
+    const text = protocol === 'oci' ? name : FORMATS[protocol].qualifiedName(name).toLowerCase()
     const [, namespace] = /^@?([^/]+)\//.exec(text) ?? []
     const scope = { namespace, name: normalPattern(text) } as AccessScope
     return isRestricted({ settings: readAccessSettings(this.reader) }, scope)
   }
 
-  version(id: UpstreamVersionId): StoredVersion | undefined {
+  version<Protocol extends UpstreamProtocol>(
+    id: UpstreamVersionId<Protocol>,
+  ): StoredVersion<Protocol> | undefined {
     return readCachedVersion(this.reader, id)
+  }
+
+  /** The last known digest of a tag of an image. */
+  imageTag(name: string, tag: string): Digest | undefined {
+    return readUpstreamTag(this.reader, name, tag)
+  }
+
+  /** The tags of a repository that were pulled, in ASCII order. */
+  imageTags(name: string): Promise<string[]> {
+    const prefix = keys.upstreamTag(name)
+    const range = { ...ranges.prefix(prefix), limit: VERSIONS_MAX }
+    return this.ranges.list(range, (key) => String.fromCharCode(...key.subarray(prefix.length)))
   }
 
   /** The files that were ever cached of a version that has several. */
@@ -82,7 +103,7 @@ export class StoredUpstreams {
   }
 
   /** The versions of all packages, also evicted ones. */
-  async *allVersions(): AsyncIterable<StoredVersion> {
+  async *allVersions(): AsyncIterable<StoredVersion<UpstreamProtocol>> {
     for await (const [key, body] of this.ranges.pairs(ranges.allUpstreamVersions()))
       yield decodeBody(key, body, decodeStoredVersion)
   }
@@ -91,7 +112,7 @@ export class StoredUpstreams {
    * The packages that have or had a cached version, by format and name. It skips most versions of a package that has many.
    * @param range default: all of them
    */
-  async *packages(range = ranges.allUpstreamVersions()): AsyncIterable<Omit<UpstreamVersionId, 'version'>> {
+  async *packages(range = ranges.allUpstreamVersions()): AsyncIterable<UpstreamNamed> {
     for (let { from } = range; ; ) {
       const found = await this.ranges.list({ ...range, from, limit: KEYS_PER_SEEK }, upstreamPackageIn)
       yield* found.filter(
@@ -104,14 +125,20 @@ export class StoredUpstreams {
   }
 
   /** All kept versions of a package, also evicted ones, in the order of their texts. */
-  versions(of: Omit<UpstreamVersionId, 'version'>, limit = VERSIONS_MAX): Promise<StoredVersion[]> {
+  versions<Protocol extends UpstreamProtocol>(
+    of: Omit<UpstreamVersionId<Protocol>, 'version'>,
+    limit = VERSIONS_MAX,
+  ): Promise<StoredVersion<Protocol>[]> {
     const range = { ...ranges.upstreamVersions(of), limit }
-    return this.ranges.list(range, (key, body) => decodeBody(key, body, decodeStoredVersion))
+    return this.ranges.list(
+      range,
+      (key, body) => decodeBody(key, body, decodeStoredVersion) as StoredVersion<Protocol>,
+    )
   }
 }
 
 /** Reads the key of a version. Its texts are ASCII, so nothing in them is escaped. */
-function upstreamPackageIn(key: Uint8Array): Omit<UpstreamVersionId, 'version'> {
+function upstreamPackageIn(key: Uint8Array): UpstreamNamed {
   const [protocol, name] = String.fromCharCode(...key.subarray(2)).split('\x00\x01')
-  return { protocol, name } as UpstreamVersionId
+  return { protocol, name } as UpstreamNamed
 }

@@ -7,12 +7,11 @@ import {
   type UpstreamRule,
 } from '../../access/upstream.js'
 import { type CacheChange, isCacheChange, type UpstreamChange } from '../../access/upstream-change.js'
-import { PACKAGE_MANAGERS } from '../../format/format.js'
 import { assertNever } from '../../model/assert.js'
 import { bytesToHex, type Decoder, type Encoder } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
-import type { UpstreamProtocol } from '../../model/upstream-package.js'
+import { UPSTREAM_PROTOCOLS, type UpstreamProtocol } from '../../model/upstream-package.js'
 import type { ApplyContext } from '../apply-context.js'
 import { sha256 } from '../chain-hash.js'
 import { keys } from '../key-layout.js'
@@ -183,14 +182,14 @@ function writeSettings(writer: StateWriter, settings: UpstreamSettings): void {
 function encodeSettings({ upstreams, reserved, rules }: UpstreamSettings): Uint8Array {
   const out = bodyEncoder()
   out.list(upstreams, (each) => {
-    out.text(each.upstream).byte(PACKAGE_MANAGERS.indexOf(each.protocol)).text(each.url)
+    out.text(each.upstream).byte(UPSTREAM_PROTOCOLS.indexOf(each.protocol)).text(each.url)
     out.list(each.packages, (pattern) => out.text(pattern)).bool(each.mayBePrivate)
     out.optional(each.token, (token) => out.text(token)).uint(each.setIndex)
   })
   out.list(reserved, (pattern) => out.text(pattern))
   out.list(rules, (rule) => {
     out.text(rule.rule)
-    out.optional(rule.protocol, (protocol) => out.byte(PACKAGE_MANAGERS.indexOf(protocol)))
+    out.optional(rule.protocol, (protocol) => out.byte(UPSTREAM_PROTOCOLS.indexOf(protocol)))
     out.text(rule.packages).optional(rule.versions, (versions) => out.text(versions))
     encodeDemand(out, rule.demand)
     out.optional(rule.comment, (comment) => out.text(comment)).uint(rule.setIndex)
@@ -202,7 +201,7 @@ function encodeSettings({ upstreams, reserved, rules }: UpstreamSettings): Uint8
 }
 
 function decodeSettings(input: Decoder): UpstreamSettings {
-  const protocol = () => PACKAGE_MANAGERS[input.byte()] as UpstreamProtocol
+  const protocol = () => UPSTREAM_PROTOCOLS[input.byte()] as UpstreamProtocol
   const pattern = () => input.text() as NamePattern
   const settings = {
     upstreams: input.list(() => ({

@@ -10,12 +10,20 @@ import type { FindUpstreamPackageRequest as _ggen_marketplace_v1_FindUpstreamPac
 import type { FindUpstreamPackageResponse as _ggen_marketplace_v1_FindUpstreamPackageResponse, FindUpstreamPackageResponse__Output as _ggen_marketplace_v1_FindUpstreamPackageResponse__Output } from '../../../ggen/marketplace/v1/FindUpstreamPackageResponse.js';
 import type { GetUpstreamAttestationsRequest as _ggen_marketplace_v1_GetUpstreamAttestationsRequest, GetUpstreamAttestationsRequest__Output as _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamAttestationsRequest.js';
 import type { GetUpstreamAttestationsResponse as _ggen_marketplace_v1_GetUpstreamAttestationsResponse, GetUpstreamAttestationsResponse__Output as _ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamAttestationsResponse.js';
+import type { GetUpstreamBlobRequest as _ggen_marketplace_v1_GetUpstreamBlobRequest, GetUpstreamBlobRequest__Output as _ggen_marketplace_v1_GetUpstreamBlobRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamBlobRequest.js';
+import type { GetUpstreamBlobResponse as _ggen_marketplace_v1_GetUpstreamBlobResponse, GetUpstreamBlobResponse__Output as _ggen_marketplace_v1_GetUpstreamBlobResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamBlobResponse.js';
 import type { GetUpstreamCacheRequest as _ggen_marketplace_v1_GetUpstreamCacheRequest, GetUpstreamCacheRequest__Output as _ggen_marketplace_v1_GetUpstreamCacheRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamCacheRequest.js';
 import type { GetUpstreamCacheResponse as _ggen_marketplace_v1_GetUpstreamCacheResponse, GetUpstreamCacheResponse__Output as _ggen_marketplace_v1_GetUpstreamCacheResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamCacheResponse.js';
+import type { GetUpstreamManifestRequest as _ggen_marketplace_v1_GetUpstreamManifestRequest, GetUpstreamManifestRequest__Output as _ggen_marketplace_v1_GetUpstreamManifestRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamManifestRequest.js';
+import type { GetUpstreamManifestResponse as _ggen_marketplace_v1_GetUpstreamManifestResponse, GetUpstreamManifestResponse__Output as _ggen_marketplace_v1_GetUpstreamManifestResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamManifestResponse.js';
 import type { ListUpstreamKeysRequest as _ggen_marketplace_v1_ListUpstreamKeysRequest, ListUpstreamKeysRequest__Output as _ggen_marketplace_v1_ListUpstreamKeysRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamKeysRequest.js';
 import type { ListUpstreamKeysResponse as _ggen_marketplace_v1_ListUpstreamKeysResponse, ListUpstreamKeysResponse__Output as _ggen_marketplace_v1_ListUpstreamKeysResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamKeysResponse.js';
 import type { ListUpstreamPackagesRequest as _ggen_marketplace_v1_ListUpstreamPackagesRequest, ListUpstreamPackagesRequest__Output as _ggen_marketplace_v1_ListUpstreamPackagesRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamPackagesRequest.js';
 import type { ListUpstreamPackagesResponse as _ggen_marketplace_v1_ListUpstreamPackagesResponse, ListUpstreamPackagesResponse__Output as _ggen_marketplace_v1_ListUpstreamPackagesResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamPackagesResponse.js';
+import type { ListUpstreamReferrersRequest as _ggen_marketplace_v1_ListUpstreamReferrersRequest, ListUpstreamReferrersRequest__Output as _ggen_marketplace_v1_ListUpstreamReferrersRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamReferrersRequest.js';
+import type { ListUpstreamReferrersResponse as _ggen_marketplace_v1_ListUpstreamReferrersResponse, ListUpstreamReferrersResponse__Output as _ggen_marketplace_v1_ListUpstreamReferrersResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamReferrersResponse.js';
+import type { ListUpstreamTagsRequest as _ggen_marketplace_v1_ListUpstreamTagsRequest, ListUpstreamTagsRequest__Output as _ggen_marketplace_v1_ListUpstreamTagsRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamTagsRequest.js';
+import type { ListUpstreamTagsResponse as _ggen_marketplace_v1_ListUpstreamTagsResponse, ListUpstreamTagsResponse__Output as _ggen_marketplace_v1_ListUpstreamTagsResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamTagsResponse.js';
 import type { ListUpstreamsRequest as _ggen_marketplace_v1_ListUpstreamsRequest, ListUpstreamsRequest__Output as _ggen_marketplace_v1_ListUpstreamsRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamsRequest.js';
 import type { ListUpstreamsResponse as _ggen_marketplace_v1_ListUpstreamsResponse, ListUpstreamsResponse__Output as _ggen_marketplace_v1_ListUpstreamsResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamsResponse.js';
 import type { TryUpstreamRequest as _ggen_marketplace_v1_TryUpstreamRequest, TryUpstreamRequest__Output as _ggen_marketplace_v1_TryUpstreamRequest__Output } from '../../../ggen/marketplace/v1/TryUpstreamRequest.js';
@@ -58,6 +66,15 @@ export interface UpstreamServiceClient extends grpc.Client {
   getUpstreamAttestations(argument: _ggen_marketplace_v1_GetUpstreamAttestationsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>): grpc.ClientUnaryCall;
   getUpstreamAttestations(argument: _ggen_marketplace_v1_GetUpstreamAttestationsRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>): grpc.ClientUnaryCall;
   
+  GetUpstreamBlob(argument: _ggen_marketplace_v1_GetUpstreamBlobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamBlobResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamBlob(argument: _ggen_marketplace_v1_GetUpstreamBlobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamBlobResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamBlob(argument: _ggen_marketplace_v1_GetUpstreamBlobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamBlobResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamBlob(argument: _ggen_marketplace_v1_GetUpstreamBlobRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamBlobResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamBlob(argument: _ggen_marketplace_v1_GetUpstreamBlobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamBlobResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamBlob(argument: _ggen_marketplace_v1_GetUpstreamBlobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamBlobResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamBlob(argument: _ggen_marketplace_v1_GetUpstreamBlobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamBlobResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamBlob(argument: _ggen_marketplace_v1_GetUpstreamBlobRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamBlobResponse__Output>): grpc.ClientUnaryCall;
+  
   GetUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
   GetUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
   GetUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
@@ -66,6 +83,15 @@ export interface UpstreamServiceClient extends grpc.Client {
   getUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
   getUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
   getUpstreamCache(argument: _ggen_marketplace_v1_GetUpstreamCacheRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamCacheResponse__Output>): grpc.ClientUnaryCall;
+  
+  GetUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
+  GetUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
+  getUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
   
   ListUpstreamKeys(argument: _ggen_marketplace_v1_ListUpstreamKeysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamKeysResponse__Output>): grpc.ClientUnaryCall;
   ListUpstreamKeys(argument: _ggen_marketplace_v1_ListUpstreamKeysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamKeysResponse__Output>): grpc.ClientUnaryCall;
@@ -84,6 +110,24 @@ export interface UpstreamServiceClient extends grpc.Client {
   listUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
   listUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
   listUpstreamPackages(argument: _ggen_marketplace_v1_ListUpstreamPackagesRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>): grpc.ClientUnaryCall;
+  
+  ListUpstreamReferrers(argument: _ggen_marketplace_v1_ListUpstreamReferrersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>): grpc.ClientUnaryCall;
+  ListUpstreamReferrers(argument: _ggen_marketplace_v1_ListUpstreamReferrersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>): grpc.ClientUnaryCall;
+  ListUpstreamReferrers(argument: _ggen_marketplace_v1_ListUpstreamReferrersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>): grpc.ClientUnaryCall;
+  ListUpstreamReferrers(argument: _ggen_marketplace_v1_ListUpstreamReferrersRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamReferrers(argument: _ggen_marketplace_v1_ListUpstreamReferrersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamReferrers(argument: _ggen_marketplace_v1_ListUpstreamReferrersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamReferrers(argument: _ggen_marketplace_v1_ListUpstreamReferrersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamReferrers(argument: _ggen_marketplace_v1_ListUpstreamReferrersRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>): grpc.ClientUnaryCall;
+  
+  ListUpstreamTags(argument: _ggen_marketplace_v1_ListUpstreamTagsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamTagsResponse__Output>): grpc.ClientUnaryCall;
+  ListUpstreamTags(argument: _ggen_marketplace_v1_ListUpstreamTagsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamTagsResponse__Output>): grpc.ClientUnaryCall;
+  ListUpstreamTags(argument: _ggen_marketplace_v1_ListUpstreamTagsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamTagsResponse__Output>): grpc.ClientUnaryCall;
+  ListUpstreamTags(argument: _ggen_marketplace_v1_ListUpstreamTagsRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamTagsResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamTags(argument: _ggen_marketplace_v1_ListUpstreamTagsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamTagsResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamTags(argument: _ggen_marketplace_v1_ListUpstreamTagsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamTagsResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamTags(argument: _ggen_marketplace_v1_ListUpstreamTagsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamTagsResponse__Output>): grpc.ClientUnaryCall;
+  listUpstreamTags(argument: _ggen_marketplace_v1_ListUpstreamTagsRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamTagsResponse__Output>): grpc.ClientUnaryCall;
   
   ListUpstreams(argument: _ggen_marketplace_v1_ListUpstreamsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamsResponse__Output>): grpc.ClientUnaryCall;
   ListUpstreams(argument: _ggen_marketplace_v1_ListUpstreamsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamsResponse__Output>): grpc.ClientUnaryCall;
@@ -114,11 +158,19 @@ export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementati
   
   GetUpstreamAttestations: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse>;
   
+  GetUpstreamBlob: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamBlobRequest__Output, _ggen_marketplace_v1_GetUpstreamBlobResponse>;
+  
   GetUpstreamCache: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamCacheRequest__Output, _ggen_marketplace_v1_GetUpstreamCacheResponse>;
+  
+  GetUpstreamManifest: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamManifestRequest__Output, _ggen_marketplace_v1_GetUpstreamManifestResponse>;
   
   ListUpstreamKeys: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamKeysRequest__Output, _ggen_marketplace_v1_ListUpstreamKeysResponse>;
   
   ListUpstreamPackages: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamPackagesRequest__Output, _ggen_marketplace_v1_ListUpstreamPackagesResponse>;
+  
+  ListUpstreamReferrers: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamReferrersRequest__Output, _ggen_marketplace_v1_ListUpstreamReferrersResponse>;
+  
+  ListUpstreamTags: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamTagsRequest__Output, _ggen_marketplace_v1_ListUpstreamTagsResponse>;
   
   ListUpstreams: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamsRequest__Output, _ggen_marketplace_v1_ListUpstreamsResponse>;
   
@@ -131,9 +183,13 @@ export interface UpstreamServiceDefinition extends grpc.ServiceDefinition {
   FetchUpstreamVersion: MethodDefinition<_ggen_marketplace_v1_FetchUpstreamVersionRequest, _ggen_marketplace_v1_FetchUpstreamVersionResponse, _ggen_marketplace_v1_FetchUpstreamVersionRequest__Output, _ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>
   FindUpstreamPackage: MethodDefinition<_ggen_marketplace_v1_FindUpstreamPackageRequest, _ggen_marketplace_v1_FindUpstreamPackageResponse, _ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse__Output>
   GetUpstreamAttestations: MethodDefinition<_ggen_marketplace_v1_GetUpstreamAttestationsRequest, _ggen_marketplace_v1_GetUpstreamAttestationsResponse, _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>
+  GetUpstreamBlob: MethodDefinition<_ggen_marketplace_v1_GetUpstreamBlobRequest, _ggen_marketplace_v1_GetUpstreamBlobResponse, _ggen_marketplace_v1_GetUpstreamBlobRequest__Output, _ggen_marketplace_v1_GetUpstreamBlobResponse__Output>
   GetUpstreamCache: MethodDefinition<_ggen_marketplace_v1_GetUpstreamCacheRequest, _ggen_marketplace_v1_GetUpstreamCacheResponse, _ggen_marketplace_v1_GetUpstreamCacheRequest__Output, _ggen_marketplace_v1_GetUpstreamCacheResponse__Output>
+  GetUpstreamManifest: MethodDefinition<_ggen_marketplace_v1_GetUpstreamManifestRequest, _ggen_marketplace_v1_GetUpstreamManifestResponse, _ggen_marketplace_v1_GetUpstreamManifestRequest__Output, _ggen_marketplace_v1_GetUpstreamManifestResponse__Output>
   ListUpstreamKeys: MethodDefinition<_ggen_marketplace_v1_ListUpstreamKeysRequest, _ggen_marketplace_v1_ListUpstreamKeysResponse, _ggen_marketplace_v1_ListUpstreamKeysRequest__Output, _ggen_marketplace_v1_ListUpstreamKeysResponse__Output>
   ListUpstreamPackages: MethodDefinition<_ggen_marketplace_v1_ListUpstreamPackagesRequest, _ggen_marketplace_v1_ListUpstreamPackagesResponse, _ggen_marketplace_v1_ListUpstreamPackagesRequest__Output, _ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>
+  ListUpstreamReferrers: MethodDefinition<_ggen_marketplace_v1_ListUpstreamReferrersRequest, _ggen_marketplace_v1_ListUpstreamReferrersResponse, _ggen_marketplace_v1_ListUpstreamReferrersRequest__Output, _ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>
+  ListUpstreamTags: MethodDefinition<_ggen_marketplace_v1_ListUpstreamTagsRequest, _ggen_marketplace_v1_ListUpstreamTagsResponse, _ggen_marketplace_v1_ListUpstreamTagsRequest__Output, _ggen_marketplace_v1_ListUpstreamTagsResponse__Output>
   ListUpstreams: MethodDefinition<_ggen_marketplace_v1_ListUpstreamsRequest, _ggen_marketplace_v1_ListUpstreamsResponse, _ggen_marketplace_v1_ListUpstreamsRequest__Output, _ggen_marketplace_v1_ListUpstreamsResponse__Output>
   TryUpstream: MethodDefinition<_ggen_marketplace_v1_TryUpstreamRequest, _ggen_marketplace_v1_TryUpstreamResponse, _ggen_marketplace_v1_TryUpstreamRequest__Output, _ggen_marketplace_v1_TryUpstreamResponse__Output>
 }

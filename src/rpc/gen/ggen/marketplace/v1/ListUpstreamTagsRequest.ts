@@ -1,0 +1,24 @@
+// Generated from proto/ggen/marketplace/v1/upstream_service.proto by `npm run proto`; do not edit.
+
+import type { Consistency as _ggen_marketplace_v1_Consistency, Consistency__Output as _ggen_marketplace_v1_Consistency__Output } from '../../../ggen/marketplace/v1/Consistency.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface ListUpstreamTagsRequest {
+  'repository'?: (string);
+  'host'?: (string);
+  'after'?: (string);
+  'limit'?: (number);
+  'historyId'?: (string);
+  'minIndex'?: (number | string | Long);
+  'consistency'?: (_ggen_marketplace_v1_Consistency);
+}
+
+export interface ListUpstreamTagsRequest__Output {
+  'repository': (string);
+  'host': (string);
+  'after': (string);
+  'limit': (number);
+  'historyId': (string);
+  'minIndex': (number);
+  'consistency': (_ggen_marketplace_v1_Consistency__Output);
+}

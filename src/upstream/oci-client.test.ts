@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest'
+import { once } from '../runtime/streams.js'
+import { OCI_CLIENT_LIMITS, OciClient, type OciRegistry } from './oci-client.js'
+import type { UpstreamClient } from './upstream-client.js'
+
+type Answer = readonly [status: number, headers?: Record<string, string>, body?: string]
+
+const challenge = (text: string): Answer => [401, { 'www-authenticate': text }]
+
+function scripted(answer: (url: string, authorization: string | undefined) => Answer, more: object = {}) {
+  const registry = {
+    upstream: 'hub',
+    protocol: 'oci',
+    url: 'https://images.example.org',
+    ...more,
+  } as OciRegistry
+  const seen = { asked: [] as string[], nowMs: 0 }
+  const get: UpstreamClient['get'] = ({ token }, { url }, read) => {
+    seen.asked.push(`${decodeURIComponent(url)} ${token}`)
+    const [status, headers = {}, body = ''] = answer(url, token)
+    return read({ url, status, headers, body: once(Buffer.from(body)) })
+  }
+  const client = new OciClient({ get }, { monotonicMs: () => seen.nowMs })
+  return { seen, tags: () => client.tags(registry, 'web') }
+}
+
+test('requests share a token until shortly before it expires, and a path of the address begins their names', async () => {
+  const { seen, tags } = scripted(
+    (url, token) => {
+      if (url.includes('//auth')) return [200, {}, '{"access_token":"t","expires_in":100}']
+      return token
+        ? [200, {}, '{"tags":null}']
+        : challenge('Bearer service=hub,realm="https://auth.example.org/t"')
+    },
+    { url: 'https://images.example.org/v2/team' },
+  )
+  const tokens = () => seen.asked.filter((each) => each.includes('//auth'))
+  expect(await Promise.all([tags(), tags()])).toEqual([[], []])
+  seen.nowMs = 89_000
+  await tags()
+  expect(tokens()).toEqual([
+    'https://auth.example.org/t?service=hub&scope=repository:team/web:pull undefined',
+  ])
+  expect(seen.asked.at(-1)).toBe('https://images.example.org/v2/team/web/tags/list Bearer t')
+  seen.nowMs = 91_000
+  await tags()
+  expect(tokens()).toHaveLength(2)
+})
+
+test.each([
+  ['Basic realm="x"', 'ann:secret', `Basic ${btoa('ann:secret')}`],
+  ['Bearer realm="https://auth.example.org"', 'Bearer own', 'Bearer own'],
+])('the challenge %s gets %s directly', async (text, token, header) => {
+  const { tags } = scripted(
+    (_, sent) => (sent === header ? [200, {}, '{"tags":["b","a","../x"]}'] : challenge(text)),
+    { token },
+  )
+  expect(await tags()).toEqual(['a', 'b'])
+})
+
+test.each<[string, Answer]>([
+  ['does not encrypt', challenge('Bearer realm="http://auth.example.org"')],
+  ['does not say from where', challenge('Bearer service="x"')],
+  [`more than ${OCI_CLIENT_LIMITS.listPagesMax} pages`, [200, { link: '<?again>; rel="next"' }, '{}']],
+  [
+    `more than ${OCI_CLIENT_LIMITS.listBytesMax} bytes`,
+    [200, { link: '<?again>; rel="next"' }, '{}'.padEnd(1e6)],
+  ],
+  ['has no tags', [200, {}, '<html>']],
+])('a registry fails with "%s"', async (why, answer) => {
+  await expect(scripted(() => answer, { token: 'secret' }).tags()).rejects.toThrow(why)
+})
