@@ -262,6 +262,20 @@ test('a rule blocks a tag, also if it is cached, and a rule about age does not',
   expect((await run('upstream rule young --oci --min-age 3d')).code).not.toBe(0)
 })
 
+test('a takedown removes a cached manifest or layer from all repositories, and it is not fetched again', async () => {
+  const image = hub.offer('evil/web', imageOf(['malware']), '1')
+  for (const name of ['evil/copy', 'evil/later']) hub.offer(name, image, '1')
+  await Promise.all([pull('evil/web', image, '1'), pull('evil/copy', image, '1')])
+  const { digest, sha256 } = layerOf(image)
+  expect((await run(`takedown oci:evil/web:1 oci:evil/web@${digest} --reason malware --yes`)).code).toBe(0)
+  hub.asked.length = 0
+  for (const name of ['copy', 'later'])
+    for (const path of ['manifests/1', `blobs/${digest}`])
+      expect(await said(`evil/${name}/${path}`)).toMatch(/^404 .*taken down/)
+  expect(hub.count('registry GET')).toBe(0)
+  expect((await cached()).filter((each) => each.includes(sha256) || each.includes(image.sha256))).toEqual([])
+})
+
 test('an import moves tags, indexes and referrers, mounts shared blobs, and repeats only what is new', async () => {
   using source = await new ScriptedOci().start()
   const [amd, arm] = [imageOf(['base', 'amd']), imageOf(['base', 'arm', ''])]

@@ -1,3 +1,4 @@
+import { cachedImageName } from '../../access/upstream-image-names.js'
 import type { Digest } from '../../model/content-hash.js'
 import { undefinedOn } from '../../model/error.js'
 import type { ImageManifest } from '../../model/image.js'
@@ -6,6 +7,7 @@ import {
   type ManifestReference,
   type RepositoryRef,
   repositoryName,
+  toRepository,
 } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { manifestNotFound } from '../../state/image/image-refusals.js'
@@ -40,8 +42,12 @@ export async function previewImageTakedown(
   options: CallOptions = {},
 ): Promise<ImageTakedownPreview> {
   await using view = (await openView(context, {}, options)).unfiltered
-  const { images } = view
-  const digest = 'tag' in reference ? images.in(ref).tag(reference.tag)?.digest : reference.digest
+  const { images, upstreams } = view
+  const cachedName = cachedImageName(upstreams.settings.upstreams, repositoryName(ref)) ?? ''
+  const digest =
+    'tag' in reference
+      ? (images.in(ref).tag(reference.tag)?.digest ?? upstreams.imageTag(cachedName, reference.tag))
+      : reference.digest
   if (digest === undefined) throw manifestNotFound(ref, reference)
   const plan = images.planTakedown(digest)
   const holders = [...images.repositoriesWith(digest)]
@@ -82,17 +88,21 @@ export async function previewImageTakedown(
     return { digest: each, repositories }
   })
   const lists = {
-    places: holders.flatMap((each) => {
-      const manifest = images.in(each).manifest(digest)
-      return manifest === undefined ? [formatImage(each, { digest })] : namesOf(view, each, manifest)
-    }),
+    places: holders
+      .flatMap((each) => {
+        const manifest = images.in(each).manifest(digest)
+        return manifest === undefined ? [formatImage(each, { digest })] : namesOf(view, each, manifest)
+      })
+      .concat(upstreams.repositoriesWith(digest).map((name) => formatImage(toRepository(name), { digest }))),
     manifests: [...plan.blocked].slice(1),
-    blobs: plan.blobs.filter((each) => view.blobs.isReferenced(each)),
+    blobs: plan.blobs.filter(
+      (each) => view.blobs.isReferenced(each) && upstreams.repositoriesWith(each).length === 0,
+    ),
     ...{ kept, namedBy, referrers, unusedBlobs },
   }
   const cuts = Object.values(lists).flatMap((list: unknown[]) => list.splice(LIMITS.pageEntriesMax))
   const takedown = view.takedowns.ofBlob(digest)
-  const reason = takedown?.sha256 === digest && holders.length === 0 ? takedown.reason : undefined
+  const reason = takedown?.sha256 === digest && lists.places.length === 0 ? takedown.reason : undefined
   return { index: view.appliedIndex, digest, reason, ...lists, partial: isWhole !== true || cuts.length > 0 }
 }
 

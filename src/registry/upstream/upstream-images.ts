@@ -272,7 +272,7 @@ export class UpstreamImages {
     patience: Patience,
   ): Promise<TagCheck> {
     const { ociClient, state, random } = this.context
-    const { upstream, name, rules } = place
+    const { upstream, name } = place
     const remote = remoteName(upstream, name)
     const head = await ociClient.head(upstream, remote, `manifests/${tag}`, patience)
     const stated = isAbsence(head) ? head : head.digest
@@ -280,8 +280,7 @@ export class UpstreamImages {
     let found: TagCheck['found'] = 'absent'
     if (stated !== 'absent') {
       // Nothing is fetched for a pull that is refused.
-      if (stated !== undefined && ruleAgainstImage(rules, name, [tag, formatDigest(stated)]))
-        return { found: stated, before }
+      if (stated !== undefined && (await this.#isBarred(place, stated, tag))) return { found: stated, before }
       const manifest =
         stated === undefined
           ? await this.#store(name, await ociClient.manifest(upstream, remote, { tag }, patience))
@@ -295,6 +294,14 @@ export class UpstreamImages {
         state.propose({ type: 'upstream', requestId: newRequestId(random), tagged }),
       )
     return { found, before }
+  }
+
+  async #isBarred({ name, rules }: Place, digest: Digest, tag: ImageTag): Promise<boolean> {
+    await using view = await this.context.state.view({ consistency: 'stale' })
+    return (
+      (view.takedowns.archiveRefusal(digest) ??
+        ruleAgainstImage(rules, name, [tag, formatDigest(digest)])) !== undefined
+    )
   }
 
   async #manifestOf(

@@ -11,6 +11,7 @@ import { existing, RepositoryRows } from '../image/image-rows.js'
 import { RepositoryWriter } from '../image/repository-writer.js'
 import { keys } from '../key-layout.js'
 import type { StateReader } from '../stored-value.js'
+import { evictImage } from '../upstream/cached-versions.js'
 import { archiveRefusal, writeTakedown } from './takedowns.js'
 
 /** What the takedown of a digest does. */
@@ -87,8 +88,9 @@ export function takeImageDown(
   reason: string,
 ): boolean {
   const { writer, index, counters } = context
+  const wasCached = evictImage(context, target)
   if (archiveRefusal(writer, target) !== undefined && repositoriesWith(writer, target).next().done)
-    return false
+    return wasCached
   const { manifests, blocked, blobs } = planImageTakedown(writer, target)
   const writers = new Map<string, RepositoryWriter>()
   const rowsOf = (ref: RepositoryRef) => {
@@ -107,6 +109,7 @@ export function takeImageDown(
   const takedown = { index, atMs: counters.logTimeMs, reason }
   for (const digest of blocked) {
     for (const rows of allWith(digest)) rows.takeDown(digest)
+    evictImage(context, digest)
     writeTakedown(writer, keys.blobTakedown(digest), { ...takedown, sha256: digest })
   }
   for (const digest of blobs) {

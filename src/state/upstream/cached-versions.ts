@@ -136,11 +136,18 @@ export function evictVersion({ writer }: Pick<ApplyContext, 'writer'>, id: Cache
   removeBlobReference(writer, before.sha256)
 }
 
-/** Does the same for a manifest or a blob, in all repositories. */
-export function evictImage(context: Pick<ApplyContext, 'writer'>, digest: Digest): void {
-  for (const name of readCachedImageNames(context.writer, digest))
-    for (const kind of ['manifests', 'blobs'] as const)
-      evictVersion(context, cachedImageKey(name, kind, digest))
+/** Does the same for a manifest or a blob, in all repositories. @returns whether it was cached */
+export function evictImage(context: Pick<ApplyContext, 'writer'>, digest: Digest): boolean {
+  const entries = readCachedImages(context.writer, digest)
+  for (const id of entries) evictVersion(context, id)
+  return entries.length > 0
+}
+
+/** Lists the entries of the cache that hold a manifest or a blob. */
+export function readCachedImages(reader: StateReader, digest: Digest): CacheKey[] {
+  return readCachedImageNames(reader, digest)
+    .flatMap((name) => [cachedImageKey(name, 'manifests', digest), cachedImageKey(name, 'blobs', digest)])
+    .filter((id) => !(readCachedVersion(reader, id) ?? { evicted: true }).evicted)
 }
 
 export function readCachedVersion<Protocol extends UpstreamProtocol>(

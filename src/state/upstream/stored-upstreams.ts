@@ -19,6 +19,7 @@ import { type CacheSettings, readCacheSettings, readUsesSinceDay } from './cache
 import { readCachedFiles } from './cached-files.js'
 import {
   decodeStoredVersion,
+  readCachedImages,
   readCachedVersion,
   readNpmKeys,
   readPauses,
@@ -88,6 +89,11 @@ export class StoredUpstreams {
   /** The last known digest of a tag of an image. */
   imageTag(name: string, tag: string): Digest | undefined {
     return readUpstreamTag(this.reader, name, tag)
+  }
+
+  /** The repositories for which a manifest or a blob is cached. */
+  repositoriesWith(digest: Digest): string[] {
+    return [...new Set(readCachedImages(this.reader, digest).map(({ name }) => name))]
   }
 
   /** The tags of a repository that were pulled, in ASCII order. */
