@@ -176,6 +176,8 @@ async function importImages(
     )
     return client.written.index
   })
+  for (const list of [refused, differences])
+    list.sort((one, other) => names.indexOf(one.package) - names.indexOf(other.package))
   const lineOf = ({ package: name, tag, there, here }: ImageDifference) =>
     here === undefined
       ? `${name}${tag === undefined ? `@${there}` : `:${tag}`} is missing here`
