@@ -95,15 +95,15 @@ export function imageService(
       }
     }),
     GetImageBlob: unary(api, 'GetImageBlob', async (request, options) => {
-      const [ref, digest] = [toRepository(request.repository), toImageDigest(request.digest)]
-      const { index, link } = await getImageBlob(
+      const { index, ref, link } = await getImageBlob(
         registry,
-        ref,
-        digest,
+        request.repository === '' ? undefined : toRepository(request.repository),
+        toImageDigest(request.digest),
         readDemandFromMessage(request),
         options,
       )
-      return { index, historyId, sizeBytes: link.sizeBytes, isNamed: link.manifests > 0 }
+      const { sizeBytes, manifests } = link
+      return { index, historyId, sizeBytes, isNamed: manifests > 0, repository: repositoryName(ref) }
     }),
     ListRepositories: unary(api, 'ListRepositories', async (request, options) => {
       const namespace = request.namespace === '' ? undefined : toNamespace(request.namespace)

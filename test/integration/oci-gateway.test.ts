@@ -159,7 +159,8 @@ describe('blobs', () => {
       ...{ outcome: '206', text: `${blob.bytes.subarray(2, 5)}` },
       headers: { 'content-range': `bytes 2-4/${size}` },
     })
-    expect(await outcomeOf(`GET ${path}`, { headers: { range: `bytes=${size}-` } })).toBe('416 SIZE_INVALID')
+    for (const range of [`bytes=${size}-`, 'bytes=3-2'])
+      expect(await outcomeOf(`GET ${path}`, { headers: { range } })).toBe('416 SIZE_INVALID')
     expect(await outcomeOf(`GET acme/other/blobs/${blob.digest}`)).toBe('404 BLOB_UNKNOWN')
   })
 

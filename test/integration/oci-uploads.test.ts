@@ -166,7 +166,7 @@ test('two pushes of one layer at once both succeed, also if only a hidden reposi
     expect((await send('GET', `/v2/secret/web/blobs/${blob.digest}`, { gateway })).status).toBe(404)
   const mount = (from: string, { digest }: Artifact) =>
     send('POST', `/v2/acme/mounted/blobs/uploads/?mount=${digest}&from=${from}`)
-  for (const from of ['secret/web', 'acme/none', 'NO NAME'])
+  for (const from of ['secret/web', 'acme/none', 'NO NAME', ''])
     expect((await mount(encodeURI(from), blob)).status).toBe(202)
   for (const each of [blob, other]) {
     const push = async (token: TestToken) => {
@@ -177,6 +177,8 @@ test('two pushes of one layer at once both succeed, also if only a hidden reposi
   }
   expect((await mount('acme/web', blob)).status).toBe(201)
   await expectServed(blob, 'acme/mounted')
+  expect((await send('POST', `/v2/acme/anywhere/blobs/uploads/?mount=${blob.digest}`)).status).toBe(201)
+  await expectServed(blob, 'acme/anywhere')
 })
 
 test('an account sends more layers at once than a node takes', async () => {

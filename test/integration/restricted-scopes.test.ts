@@ -182,7 +182,9 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ProveVersions: [{ ids: [id] }, { ids: [wheel] }],
   ...{ ListWebhooks: ANY, PingWebhook: [{ name: 'hook' }] },
   GetManifest: inRepository({ reference: 'ibextag', withContent: true }, { reference: IMAGE.digest }),
-  GetImageBlob: inRepository(...IMAGE.blobs.map(({ digest }) => ({ digest }))),
+  GetImageBlob: inRepository(
+    ...IMAGE.blobs.flatMap(({ digest }) => [{ digest }, { digest, repository: '' }]),
+  ),
   ListRepositories: [{ withDetails: true }, { limit: 1 }, { namespace: 'payroll' }],
   ...{ ListImageTags: inRepository({}), ListManifests: inRepository({}) },
   ListReferrers: inRepository({ subject: IMAGE.digest }),

@@ -192,7 +192,14 @@ export class ImageCalls {
     const caller = await this.cluster()
     const request = { ...named(caller, ref, demand), digest: formatDigest(digest) }
     const answer = await caller.read('images', 'getImageBlob', request)
-    return { ...answer, ...reflected(answer) }
+    return { ...reflected(answer), sizeBytes: answer.sizeBytes, isNamed: answer.isNamed }
+  }
+
+  /** Returns a repository that has a blob, and that the caller may read. @throws BLOB_NOT_FOUND, PURGED */
+  async findBlob(digest: Digest): Promise<RepositoryRef> {
+    const caller = await this.cluster()
+    const request = { digest: formatDigest(digest), ...readDemandToMessage(caller.session.demand({})) }
+    return toRepository((await caller.read('images', 'getImageBlob', request)).repository)
   }
 
   /** Streams a blob of a repository. From offset 0, its hash is verified. @throws BLOB_NOT_FOUND, PURGED */

@@ -1,6 +1,9 @@
 import type { FastifyInstance } from 'fastify'
 import { formatDigest, toImageDigest } from '../../model/image-name.js'
+import { quoted } from '../../model/quoted.js'
+import { isReversed } from '../byte-range.js'
 import type { GatewayParts } from '../gateway.js'
+import { HttpError } from '../gateway-error.js'
 import { sendArchive } from '../package-file.js'
 import { findBlob } from './image-lookup.js'
 import { repositoryIn } from './oci-url.js'
@@ -16,6 +19,15 @@ export function blobRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get<BlobRoute>(PATH, async (request, reply) => {
     const [ref, digest] = [repositoryIn(request), toImageDigest(request.params.digest)]
     const blob = await findBlob(parts, request, ref, digest)
+    if (request.method === 'GET' && isReversed(request.headers.range)) {
+      reply.header('content-range', `bytes */${blob.sizeBytes}`)
+      throw new HttpError(416, {
+        reason: 'INVALID_ARGUMENT',
+        field: 'range',
+        message: `the range ${quoted(request.headers.range ?? '')} ends before it begins`,
+        help: 'name the first and the last byte, as in bytes=0-1023',
+      })
+    }
     reply.header('docker-content-digest', formatDigest(digest))
     return sendArchive(parts, parts.callerOf(request), blob, reply)
   })

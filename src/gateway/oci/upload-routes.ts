@@ -111,14 +111,19 @@ class UploadRequest {
     this.reply.code(204)
   }
 
-  /** Returns false if the source is missing or hidden. The client then uploads the blob. */
+  /** Without `from`, any repository is the source. Returns false if the source is missing or hidden. The client then uploads the blob. */
   async #mount(): Promise<boolean> {
     const { mount = '', from = '' } = this.request.query
-    const source = mount && unlessRefused(() => ({ digest: toImageDigest(mount), from: toRepository(from) }))
+    const digest = mount && unlessRefused(() => toImageDigest(mount))
+    if (!digest) return false
+    const source =
+      from === ''
+        ? await this.#images.findBlob(digest).catch(undefinedOn('BLOB_NOT_FOUND'))
+        : unlessRefused(() => toRepository(from))
     if (!source) return false
-    const change = { action: 'linkBlob', ref: this.#ref, ...source } as const
+    const change = { action: 'linkBlob', ref: this.#ref, digest, from: source } as const
     const linked = await this.#images.change(this.#signer, change).catch(undefinedOn('BLOB_NOT_FOUND'))
-    if (linked !== undefined) this.#created(source.digest)
+    if (linked !== undefined) this.#created(digest)
     return linked !== undefined
   }
 

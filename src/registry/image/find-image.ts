@@ -1,7 +1,7 @@
 import type { Digest } from '../../model/content-hash.js'
-import type { MarketplaceError } from '../../model/error.js'
+import { MarketplaceError } from '../../model/error.js'
 import type { BlobLink, ImageDetails, ImageManifest } from '../../model/image.js'
-import type { ManifestReference, RepositoryRef } from '../../model/image-name.js'
+import { formatDigest, type ManifestReference, type RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { linkNotFound, manifestNotFound } from '../../state/image/image-refusals.js'
@@ -76,22 +76,37 @@ export function findManifest(
   return manifest
 }
 
-/** @throws BLOB_NOT_FOUND, PURGED */
+/**
+ * @param named undefined for any repository that the caller may read
+ * @throws BLOB_NOT_FOUND, PURGED
+ */
 export async function getImageBlob(
   context: RegistryContext,
-  ref: RepositoryRef,
+  named: RepositoryRef | undefined,
   digest: Digest,
   demand: ReadDemand,
   options: CallOptions = {},
-): Promise<{ readonly index: number; readonly link: BlobLink }> {
+): Promise<{ readonly index: number; readonly ref: RepositoryRef; readonly link: BlobLink }> {
   await using view = await openView(context, demand, options)
+  const ref = named ?? repositoryWith(view, digest)
   const link = view.images.in(ref).link(digest)
   // A client that is told of a blob does not upload it, so at least half of its time must be left for the manifest. Log time may stand still.
   const nowMs = Math.max(view.logTimeMs, context.clock.wallMs())
   if (link === undefined || (link.manifests === 0 && nowMs - link.touchedAtMs > LIMITS.unusedLinkMs / 2))
     throw linkNotFound(ref, digest)
   refuse(takedownRefusal(view, ref, digest))
-  return { index: view.appliedIndex, link }
+  return { index: view.appliedIndex, ref, link }
+}
+
+/** The view has no links of hidden repositories. @throws BLOB_NOT_FOUND */
+function repositoryWith({ images }: StateView, digest: Digest): RepositoryRef {
+  for (const ref of images.repositoriesWith(digest)) if (images.in(ref).link(digest) !== undefined) return ref
+  throw new MarketplaceError({
+    reason: 'BLOB_NOT_FOUND',
+    field: 'digest',
+    message: `no repository has the blob ${formatDigest(digest)}`,
+    help: 'upload it',
+  })
 }
 
 /** Checks that a repository has a blob or a manifest, before it is downloaded. @throws BLOB_NOT_FOUND, PURGED */

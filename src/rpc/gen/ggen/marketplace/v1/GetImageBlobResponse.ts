@@ -7,6 +7,7 @@ export interface GetImageBlobResponse {
   'historyId'?: (string);
   'sizeBytes'?: (number | string | Long);
   'isNamed'?: (boolean);
+  'repository'?: (string);
 }
 
 export interface GetImageBlobResponse__Output {
@@ -14,4 +15,5 @@ export interface GetImageBlobResponse__Output {
   'historyId': (string);
   'sizeBytes': (number);
   'isNamed': (boolean);
+  'repository': (string);
 }
