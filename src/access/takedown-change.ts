@@ -1,4 +1,5 @@
 import { FORMATS, PACKAGE_MANAGERS } from '../format/format.js'
+import { UNKNOWN_DIGEST } from '../model/blob-upload.js'
 import type { Digest } from '../model/content-hash.js'
 import {
   EMPTY_DIGEST,
@@ -76,6 +77,8 @@ function readImageTarget(fields: JsonFields, text: string): ImageTarget {
   if (ref === undefined) throw fields.refused('package', 'is no repository, such as acme/oci:web')
   const digest = toImageDigest(text, 'arguments.digest')
   if (digest === EMPTY_DIGEST) throw fields.refused('digest', 'is that of no bytes')
+  // Each upload is checked under this digest until its own is known.
+  if (digest === UNKNOWN_DIGEST) throw fields.refused('digest', 'is that of no blob')
   return { ref, digest }
 }
 

@@ -12,6 +12,7 @@ import {
   requestId,
   sha256,
 } from '../../test/state/history.js'
+import { everyImageCommand } from '../../test/state/image-commands.js'
 import { MemoryKeyValueStore } from '../../test/state/memory-key-value-store.js'
 import {
   ADVISORY_COMMANDS,
@@ -232,6 +233,11 @@ describe('golden files of format 1', () => {
       'files',
       'file',
       { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...fileCommands() },
+    ],
+    [
+      'images',
+      'image',
+      { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...everyImageCommand() },
     ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(

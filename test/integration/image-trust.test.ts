@@ -3,10 +3,14 @@ import { rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
-import { toRepository } from '../../src/model/image-name.js'
+import { openFolderCore } from '../../src/embedded.js'
+import { toImageTag, toRepository } from '../../src/model/image-name.js'
+import { getManifest } from '../../src/registry/image/find-image.js'
+import { Closers } from '../../src/runtime/closers.js'
+import { silentLogger } from '../../src/runtime/logger.js'
 import { runReleased } from '../released/released-build.js'
 import { changes, signerOf } from '../state/access.js'
 import { runCommand } from './command-line.js'
@@ -118,6 +122,7 @@ test('what a stolen key pushed is refused until another key pushes it', async ()
   const [good, bad] = [imageOf(['good']), imageOf(['bad'])]
   await site.change(changes.add('bob', 'thief'))
   await site.must('access grant bob publisher oci:acme/stolen')
+  await site.must('policy set acme --immutable-tags stolen:*')
   await push('acme/stolen', good, 'v1')
   await pushImage(client, thief, 'acme/stolen', bad, 'v2')
   await pushImage(client, thief, 'acme/stolen', good, 'v1', 'latest')
@@ -129,7 +134,11 @@ test('what a stolen key pushed is refused until another key pushes it', async ()
   expect(await tagsOf('acme/stolen')).toEqual(['v1'])
   await push('acme/stolen', bad, 'v2')
   expect(await pull('acme/stolen/manifests/v2')).toBe('ok')
-  expect(await tagsOf('acme/stolen')).toEqual(['v1', 'v2'])
+  await push('acme/stolen', bad, 'latest')
+  expect(await tagsOf('acme/stolen')).toEqual(['latest', 'v1', 'v2'])
+  await expect(push('acme/stolen', good, 'latest')).rejects.toMatchObject({ reason: 'VERSION_EXISTS' })
+  await site.takeDown('oci:acme/stolen:v2')
+  expect(await tagsOf('acme/stolen')).toEqual(['v1'])
 })
 
 test('the transparency log and the audit log have the pushes of one repository', async () => {
@@ -221,6 +230,24 @@ test('a mirror serves pulls, repairs a lost layer, and follows a takedown', asyn
   await untilIn(blobsOf(i), bytesOf(image, layer), 0)
   await client.removePeer('mirror')
   await cluster.stopNode(i)
+})
+
+test('migrate carries images into a folder', async () => {
+  const image = imageOf(['moved layer'])
+  await push('acme/moved', image, 'v1')
+  const folder = join(site.cluster.folder, 'moved')
+  await site.must(`migrate ${site.cluster.endpoints[0]} ${folder}`)
+  const closers = new Closers()
+  onTestFinished(() => closers.close(silentLogger))
+  const { context } = await openFolderCore(folder, closers)
+  const found = await getManifest(
+    context,
+    toRepository('acme/moved'),
+    { tag: toImageTag('v1') },
+    { withContent: true },
+  )
+  expect(Buffer.from(found.content ?? [])).toEqual(image.bytes)
+  expect(await countIn(folder, bytesOf('moved layer'))).toBe(1)
 })
 
 test('a restored backup has the images, and the access log repeats later takedowns', async () => {

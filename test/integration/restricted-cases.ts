@@ -55,7 +55,8 @@ const CASES = {
     ListAccounts, ListTeams, ListInvitations, GetAccessSettings, ListAccessChanges, ListWrites, IsRevoked, PreviewRevocation, ListUpstreams, GetUpstreamCache,
     DescribeUpstreamPackage, ListUpstreamPackages, GET /upstream, GET /admin/upstreams, GET /admin/upstreams/cache,
     GetUpstreamManifest, GetUpstreamBlob, ListUpstreamTags, ListUpstreamReferrers,
-    FindUpstreamPackage, FetchUpstreamVersion, ListUpstreamKeys, GetUpstreamAttestations, ListWebhooks, Backup, PreviewDeletion, PreviewTakedown`,
+    FindUpstreamPackage, FetchUpstreamVersion, ListUpstreamKeys, GetUpstreamAttestations, ListWebhooks, Backup, PreviewDeletion, PreviewTakedown,
+    PreviewImageTakedown`,
   /** The answer changes with the log or with the requests before it. So it is only searched for canaries. */
   varies: `
     GET /readyz, GET /cluster, GET /log/checkpoint, GET /log/tile/*, POST /npm/-/v1/login,

@@ -9,6 +9,7 @@ import { parseAccessScope } from '../../src/access/access-scope.js'
 import { toAccountName } from '../../src/access/account-name.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { CLUSTER_VERSION } from '../../src/model/command.js'
+import { toRepository } from '../../src/model/image-name.js'
 import { Ed25519Signer } from '../../src/trust/signer.js'
 import { formatToken } from '../../src/trust/token-text.js'
 import { releaseOf } from '../chaos/builds.mjs'
@@ -218,8 +219,11 @@ test("new changes wait for the upgrade, and a reader's token from before it stil
         'cluster quota pypi:* --versions 5',
         `publish ${wheelPath}`,
       ],
+      ...['access grant bob publisher oci:acme/web', 'takedown oci:acme/web:1 --preview'],
     ])
       expect.soft((await present('admin', line)).json.error, line).toMatchObject(outdated)
+    await using client = new MarketplaceBuilder().withCluster(endpoints).withIdentity(key).build()
+    await expect(client.images.checkPush(key, toRepository('acme/web'))).rejects.toMatchObject(outdated)
     await done(present('admin', 'doctor'))
 
     nodes.program = undefined

@@ -1,12 +1,12 @@
 // Commands for images in few words. A blob or manifest is named by a text: its digest is the hash of that, and its size the length.
 import { MANIFEST_TYPES } from '../../src/archive/oci/image-manifest.js'
-import type { ImageCommand } from '../../src/model/command.js'
+import type { Command, ImageCommand } from '../../src/model/command.js'
 import { type ImageTag, toRepository } from '../../src/model/image-name.js'
 import { LIMITS } from '../../src/model/limit.js'
 import type { NodeId } from '../../src/model/node-id.js'
 import { type ImageChange, imageChangeArguments } from '../../src/trust/image-change.js'
 import { signStatement } from '../../src/trust/statement.js'
-import { signerOf } from './access.js'
+import { access, signerOf } from './access.js'
 import { configuration, NOON_MS, requestId, sha256 } from './history.js'
 
 let lastRequest = 0x4600_0000
@@ -18,10 +18,15 @@ export interface ManifestParts {
   readonly tags?: readonly string[]
 }
 
-export function imageCommands(repository: string, by = 'anna', nowMs = () => NOON_MS) {
+export function imageCommands(
+  repository: string,
+  by = 'anna',
+  nowMs = () => NOON_MS,
+  nextRequest = () => ++lastRequest,
+) {
   const ref = toRepository(repository)
   const signed = (change: ImageChange, rest: Partial<ImageCommand> = {}): ImageCommand => {
-    const id = requestId(++lastRequest)
+    const id = requestId(nextRequest())
     const statement = signStatement(signerOf(by), 'change', {
       ...{ action: change.action, arguments: imageChangeArguments(change) },
       ...{ clusterId: configuration().clusterId, requestId: id, signedAtMs: nowMs() },
@@ -57,3 +62,35 @@ export function imageCommands(repository: string, by = 'anna', nowMs = () => NOO
     untag: (tag: string) => signed({ action: 'deleteTag', ref, tag: tag as ImageTag }),
   }
 }
+
+/** Every change to images, from cluster version 4. Golden files hold their bytes. */
+export function everyImageCommand(signedAtMs = NOON_MS): Readonly<Record<string, Command>> {
+  let request = 0x4500_0000
+  const [web, api] = ['images/tools/web', 'api'].map((name) =>
+    imageCommands(
+      name,
+      'anna',
+      () => signedAtMs,
+      () => ++request,
+    ),
+  ) as [Commands, Commands]
+  const target = { ref: web.ref, digest: sha256('leaking') }
+  return {
+    link: web.link('layer'),
+    'link-secret': web.link('secret'),
+    mount: api.mount('layer', 'images/tools/web'),
+    'put-image': web.put('image', { blobs: ['layer'], tags: ['v1', 'old'] }),
+    'put-index': web.put('index', { manifests: ['image'], subject: 'other' }),
+    'put-leaking': web.put('leaking', { blobs: ['layer', 'secret'], tags: ['v2'] }),
+    'put-other': api.put('other'),
+    'delete-tag': web.untag('old'),
+    'delete-manifest': api.delete('other'),
+    unlink: api.unlink('layer'),
+    'takedown-image': access({ action: 'takedown', target, reason: 'secret' }, 'anna', {
+      request: ++request,
+      signedAtMs,
+    }),
+  }
+}
+
+type Commands = ReturnType<typeof imageCommands>

@@ -3,6 +3,7 @@ import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { UNKNOWN_DIGEST, type UploadState } from '../../model/blob-upload.js'
 import type { Digest } from '../../model/content-hash.js'
+import { hasReason } from '../../model/error.js'
 import type { ImageDetails, RepositorySummary } from '../../model/image.js'
 import {
   EMPTY_DIGEST,
@@ -33,6 +34,7 @@ import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
 import { appendUpload } from './append-call.js'
 import { downloadBlob } from './download-call.js'
+import { explainedByVersion } from './outdated-members.js'
 import { reflected } from './paging.js'
 import { RESENT_BYTES_PER_MS } from './publish-call.js'
 import { uploadOnce } from './upload-call.js'
@@ -352,10 +354,10 @@ export class ImageCalls {
       signedAtMs: Math.floor(caller.clock.wallMs()),
     })
     const signed = { statement: statementToMessage(statement), requestId: requestIdToMessage(requestId) }
-    return call(caller, signed).catch((error: unknown) => {
+    return call(caller, signed).catch(async (error: unknown) => {
       // A restored registry has another cluster id.
       this.#clusterId = undefined
-      throw error
+      throw hasReason(error, 'UNSUPPORTED') ? await explainedByVersion(caller, error) : error
     })
   }
 }

@@ -1,6 +1,7 @@
 import { type AccessChange, accessArguments } from '../../access/access-change.js'
 import { CLUSTER_VERSION } from '../../model/command.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
+import { namesImage } from '../../model/image-name.js'
 import { prefixOf } from '../../model/name-prefix.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 
@@ -9,8 +10,9 @@ export function isTooNew(error: unknown, change: AccessChange): boolean {
   if (hasReason(error, 'INVALID_NAME'))
     return Object.values(accessArguments(change))
       .flatMap((value) => String(value).split(','))
-      .some(prefixOf)
+      .some((text) => prefixOf(text) !== undefined || namesImage(text))
   if (!hasReason(error, 'INVALID_ARGUMENT')) return false
+  if (change.action === 'setWebhook' && error.field === 'arguments.events') return true
   if (change.action === 'grantRole') return change.role === 'reader' && error.field === 'arguments.scope'
   return ['action', 'arguments.backup', 'arguments.protocol'].includes(error.field ?? '')
 }

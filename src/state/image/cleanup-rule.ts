@@ -3,9 +3,11 @@ import type { Digest } from '../../model/content-hash.js'
 import type { BlobLink, ImageManifest, ImageRemoval } from '../../model/image.js'
 import type { ImageTag, RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
+import { DistrustedVersions } from '../package/distrusted-versions.js'
 import { DAY_MS, dayOf } from '../statistics/download-days.js'
 import { readLastDownloadDay, readRecordedSinceDay } from '../statistics/last-downloads.js'
 import type { StateReader } from '../stored-value.js'
+import { hasBytes } from './blob-repositories.js'
 import type { RepositoryRows, TagRow } from './image-rows.js'
 import { fitsPatterns, immutableIn, nameInNamespace, subjectOfTag } from './tag-patterns.js'
 
@@ -21,14 +23,18 @@ export interface CleanupFacts {
   readonly recordedSinceDay: number | undefined
   lastPullDay(digest: Digest): number | undefined
   isImmutable(tag: ImageTag): boolean
+  /** Whether its manifest was taken down, or a stolen key set it. */
+  isRefused(tag: TagRow): boolean
 }
 
 export function cleanupFacts(reader: StateReader, ref: RepositoryRef, nowMs: number): CleanupFacts {
+  const distrusted = new DistrustedVersions(reader)
   return {
     nowMs,
     recordedSinceDay: readRecordedSinceDay(reader),
     lastPullDay: (digest) => readLastDownloadDay(reader, digest),
     isImmutable: immutableIn(reader, ref),
+    isRefused: (tag) => !hasBytes(reader, ref, tag.digest) || distrusted.hasPush(tag),
   }
 }
 
@@ -71,7 +77,7 @@ export class CleanupCheck {
   keepLastOf(tags: readonly TagRow[]): ImageTag[] {
     const { keepLast } = this.rule
     if (keepLast === 0) return []
-    const counted = tags.filter(({ tag }) => this.#exempt(tag) === undefined)
+    const counted = tags.filter((row) => this.#exempt(row.tag) === undefined && !this.facts.isRefused(row))
     const last = counted.sort((a, b) => b.touchedIndex - a.touchedIndex).slice(0, keepLast)
     this.#keptFromIndex = last[keepLast - 1]?.touchedIndex ?? 0
     return last.map(({ tag }) => tag)

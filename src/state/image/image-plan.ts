@@ -10,6 +10,7 @@ import type { ImageChange } from '../../trust/image-change.js'
 import type { ImageEvent } from '../../trust/transparency/image-event.js'
 import { checkSigners, isHiddenFromSigners } from '../access/signer-check.js'
 import { type RefusedResult, refusalError } from '../command-result.js'
+import { DistrustedVersions } from '../package/distrusted-versions.js'
 import { readOwnership } from '../package/ownership.js'
 import { checkQuota } from '../policy/quota.js'
 import type { StateReader } from '../stored-value.js'
@@ -22,7 +23,7 @@ import {
   stillNamed,
   tagImmutable,
 } from './image-refusals.js'
-import { RepositoryRows } from './image-rows.js'
+import { existing, RepositoryRows } from './image-rows.js'
 import type { NewManifest, RepositoryWriter } from './repository-writer.js'
 import { immutableIn } from './tag-patterns.js'
 
@@ -163,8 +164,13 @@ function withExpired(
   return all
 }
 
+/** A tag that a stolen key set can always be corrected. */
 function refuseImmutable(reader: StateReader, ref: RepositoryRef, tags: readonly ImageTag[]): void {
-  const tag = tags.length === 0 ? undefined : tags.find(immutableIn(reader, ref))
+  if (tags.length === 0) return
+  const [rows, distrusted] = [new RepositoryRows(reader, ref), new DistrustedVersions(reader)]
+  const tag = tags
+    .filter(immutableIn(reader, ref))
+    .find((each) => !distrusted.hasPush(existing(rows.tag(each), `tag ${each}`)))
   if (tag !== undefined) throw tagImmutable(ref, tag)
 }
 

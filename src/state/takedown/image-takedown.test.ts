@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest'
 import { SeededRandom } from '../../../test/sim/seeded-random.js'
-import { access, changes } from '../../../test/state/access.js'
+import { access, changes, signerOf } from '../../../test/state/access.js'
 import { raise, sha256 } from '../../../test/state/history.js'
 import { imageCommands } from '../../../test/state/image-commands.js'
 import { Replica } from '../../../test/state/replica.js'
+import type { CleanupRule } from '../../access/image-rules.js'
+import { UNKNOWN_DIGEST } from '../../model/blob-upload.js'
 import type { Command } from '../../model/command.js'
 import type { Namespace } from '../../model/package-id.js'
+import { CleanupCheck } from '../image/cleanup-rule.js'
 import { ranges, TABLE } from '../key-layout.js'
 
 const [web, api] = [imageCommands('acme/web'), imageCommands('acme/api')]
@@ -63,6 +66,28 @@ test('only an admin may, not for the empty blob, and a digest that is not here i
     'INVALID_ARGUMENT',
     'PURGED',
   ])
+})
+
+test('the digest that stands for an upload without one cannot be taken down', async () => {
+  const { run } = await opened()
+  const target = { ref: web.ref, digest: UNKNOWN_DIGEST }
+  expect(await run(access({ action: 'takedown', target, reason: 'all' }, 'anna'))).toEqual([
+    'INVALID_ARGUMENT',
+  ])
+})
+
+test('a tag that cannot be pulled takes no place among the last ones of a cleanup rule', async () => {
+  const { replica, run } = await opened()
+  await run(access(changes.add('ben'), 'anna'), access(changes.grant('ben', 'publisher'), 'anna'))
+  await run(web.put('good', { tags: ['1'] }), web.put('leaking', { tags: ['2'] }), takedown('leaking'))
+  const revoke = { action: 'revokeKey', keyId: signerOf('ben').keyId, compromisedSinceMs: 1 } as const
+  expect(
+    await run(imageCommands('acme/web', 'ben').put('forged', { tags: ['3'] }), access(revoke, 'anna')),
+  ).toEqual([])
+  await using view = replica.view()
+  const rule = { keepLast: 1, tags: [], untagged: false } as unknown as CleanupRule
+  const check = new CleanupCheck(rule, view.images.in(web.ref), view.images.cleanupFacts(web.ref, 0))
+  expect(check.keepLastOf(await view.images.tags(web.ref, undefined, 9))).toEqual(['1'])
 })
 
 test('after random pushes and takedowns, what is named has its bytes, and deleting all leaves nothing', async () => {
