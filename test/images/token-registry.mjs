@@ -12,7 +12,7 @@ export const PASSWORD = 'ann:secret'
 /** Anonymous callers may pull below `library/`. The password allows everything. */
 export async function startTokenRegistry(folder) {
   mkdirSync(folder, { recursive: true })
-  const [key, certificate, config] = ['key.pem', 'cert.pem', 'config.yml'].map((name) => join(folder, name))
+  const [key, certificate] = ['key.pem', 'cert.pem'].map((name) => join(folder, name))
   const files = ['-keyout', key, '-out', certificate]
   execFileSync(
     'openssl',
@@ -28,20 +28,27 @@ export async function startTokenRegistry(folder) {
     response.setHeader('content-length', statSync(path).size)
     createReadStream(path).pipe(response)
   })
-  const free = await listen()
-  await free.close()
-  const { host } = new URL(free.url)
-  const settings = {
-    ...{ version: 0.1, http: { addr: host }, storage: { filesystem: { rootdirectory: folder } } },
+  const registry = await startPlainRegistry(folder, {
     auth: { token: { realm: tokens.url, service: 'images', issuer: 'tokens', rootcertbundle: certificate } },
     middleware: { storage: [{ name: 'redirect', options: { baseurl: store.url } }] },
-  }
-  writeFileSync(config, JSON.stringify(settings))
+  })
+  const stop = () => Promise.all([registry.stop(), tokens.close(), store.close()])
+  return { ...registry, others: `${tokens.url},${store.url}`, downloads, stop }
+}
+
+/** Without more settings it is open to all, so tools can fill the folder. crane accepts no token service at another private address. */
+export async function startPlainRegistry(folder, more = {}) {
+  mkdirSync(folder, { recursive: true })
+  const { url, close } = await listen()
+  await close()
+  const { host, port } = new URL(url)
+  const config = join(folder, `${port}.yml`)
+  const storage = { filesystem: { rootdirectory: folder } }
+  writeFileSync(config, JSON.stringify({ version: 0.1, http: { addr: host }, storage, ...more }))
   const registry = spawn('docker-registry', ['serve', config], { stdio: 'ignore' })
   const ended = once(registry, 'exit')
-  await until('docker-registry answers', () => fetch(`${free.url}/v2/`).catch(() => undefined))
-  const stop = () => registry.kill('SIGKILL') && Promise.all([ended, tokens.close(), store.close()])
-  return { url: free.url, host, others: `${tokens.url},${store.url}`, downloads, stop }
+  await until('docker-registry answers', () => fetch(`${url}/v2/`).catch(() => undefined))
+  return { url, host, stop: () => registry.kill('SIGKILL') && ended }
 }
 
 function giveToken(key, certificate, { method, url, headers: { authorization } }, response) {

@@ -4,7 +4,7 @@ import { User } from '../python/user.mjs'
 import { check } from '../upstream/checks.mjs'
 import { startCluster, untilServing } from '../upstream/claimed-cluster.mjs'
 import { newImage, newIndex, writeLayout } from './layouts.mjs'
-import { PASSWORD, startTokenRegistry } from './token-registry.mjs'
+import { PASSWORD, startPlainRegistry, startTokenRegistry } from './token-registry.mjs'
 
 const differs = (found, wanted) =>
   JSON.stringify(found) === JSON.stringify(wanted)
@@ -28,10 +28,9 @@ async function checkAll(machine, { cluster, market, gateways }, source) {
   const hosts = gateways.map((each) => new URL(each).host)
   const [index, secret] = [newIndex(await newImage(), await newImage('arm64')), await newImage()]
   const [password] = owner.write('.', [{ name: 'password', bytes: PASSWORD }])
-  const [name, word] = PASSWORD.split(':')
-  await owner.run('crane', 'auth', 'login', source.host, '-u', name, '-p', word)
-  await owner.run('crane', 'push', writeLayout(owner, 'index', index), `${source.host}/library/web:1`)
-  await owner.run('crane', 'push', writeLayout(owner, 'secret', secret), `${source.host}/private/web:1`)
+  const plain = await startPlainRegistry(join(cluster.folder, 'source'))
+  await owner.run('crane', 'push', writeLayout(owner, 'index', index), `${plain.host}/library/web:1`)
+  await owner.run('crane', 'push', writeLayout(owner, 'secret', secret), `${plain.host}/private/web:1`)
   owner.write('.', [{ name: 'sbom', bytes: '{}' }])
   await owner.run(
     'oras',
@@ -39,7 +38,7 @@ async function checkAll(machine, { cluster, market, gateways }, source) {
     '--plain-http',
     '--artifact-type',
     'example/sbom',
-    `${source.host}/library/web:1`,
+    `${plain.host}/library/web:1`,
     'sbom',
   )
   await owner.run(
@@ -48,14 +47,15 @@ async function checkAll(machine, { cluster, market, gateways }, source) {
     '--recursive',
     '--from-plain-http',
     '--to-plain-http',
-    `${source.host}/library/web:1`,
-    `${source.host}/old/acme/web:1`,
+    `${plain.host}/library/web:1`,
+    `${plain.host}/old/acme/web:1`,
   )
   await owner.run('helm', 'create', 'db')
   for (const version of ['1.0.0', '1.1.0', '2.0.0']) {
     await owner.run('helm', 'package', 'db', '--version', version)
-    await owner.run('helm', 'push', `db-${version}.tgz`, `oci://${source.host}/library`, '--plain-http')
+    await owner.run('helm', 'push', `db-${version}.tgz`, `oci://${plain.host}/library`, '--plain-http')
   }
+  await plain.stop()
   const add = (...args) =>
     market(
       'upstream',
@@ -102,7 +102,6 @@ async function checkAll(machine, { cluster, market, gateways }, source) {
   const sboms = async (image) =>
     differs((await user.run('oras', 'discover', '--plain-http', image)).includes('example/sbom'), true)
 
-  source.downloads.length = 0
   await check('four pulls at once fetch each blob once, and its server gets no token', async () => {
     const problems = await Promise.all([0, 1, 2, 3].map(() => pull(`${hosts[0]}/library/web:1`, index)))
     const blobs = new Set(index.manifests.flatMap((each) => each.blobs.map(({ digest }) => digest)))
