@@ -40,7 +40,7 @@ function RepositoryFrame({
           </Link>
         </span>
       )}{' '}
-      <Age atMs={changedAtMs} /> <span>{formatBytes(sizeBytes)} in total</span>
+      <Age atMs={changedAtMs} /> <span>{formatBytes(sizeBytes)} stored</span>
     </>
   )
   return (

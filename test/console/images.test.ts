@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { CHART_BYTES_MAX } from '../../console/images/chart-readme.js'
-import { CHART_CONFIG_TYPE, CHART_LAYER_TYPE } from '../../src/archive/oci/image-details.js'
+import { CHART_LAYER_TYPE } from '../../src/archive/oci/image-details.js'
 import { readTagPage } from '../../src/client/image-overview.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
@@ -37,7 +37,10 @@ const sbom = imageOf(['{}'], { artifactType: 'application/spdx+json', subject: d
 const archive = tarGzOf([['shop/README.md', `# Install the shop\n\n${HOSTILE}`]])
 
 function chartOf(content: Uint8Array, fields: object = {}): Artifact {
-  const config = blobOf('{"description":"Deploys a store","keywords":["walrus"]}', CHART_CONFIG_TYPE)
+  const config = blobOf(
+    '{"description":"Deploys a store","keywords":["walrus"]}',
+    'application/vnd.cncf.helm.config.v1+json',
+  )
   const layer = blobOf(content, CHART_LAYER_TYPE)
   const named = { config: descriptorOf(config), layers: [descriptorOf(layer)] }
   return { ...imageOf([], { ...named, ...fields }), blobs: [config, layer] }

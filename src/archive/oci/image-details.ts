@@ -3,7 +3,7 @@ import { quietly } from '../../model/quietly.js'
 import { startOfText } from '../../model/quoted.js'
 import { type Descriptor, type ParsedManifest, platformOf } from './image-manifest.js'
 
-export const CHART_CONFIG_TYPE = 'application/vnd.cncf.helm.chart.config.v1+json'
+export const CHART_CONFIG_TYPE = 'application/vnd.cncf.helm.config.v1+json'
 export const CHART_LAYER_TYPE = 'application/vnd.cncf.helm.chart.content.v1.tar+gzip'
 const IMAGE_CONFIG_TYPES: readonly (string | undefined)[] = [
   'application/vnd.oci.image.config.v1+json',
