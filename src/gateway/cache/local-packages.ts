@@ -7,10 +7,14 @@ import type { ByteRange } from '../byte-range.js'
 /** A file up to this size is read at once, which is faster than a stream. */
 const WHOLE_BYTES_MAX = 256 * 1024
 const CHUNK_BYTES = 256 * 1024
+/** Larger chunks cost less processor time. A slow client holds two, so only the first few streams get them. */
+const LARGE_CHUNK_BYTES = 1024 * 1024
+export const LARGE_CHUNK_STREAMS_MAX = 32
 
 /** The packages on the disk of the node beside the gateway. Reading them there spares the node the work. */
 export class LocalPackages {
   readonly #paths: BlobPaths
+  #streams = 0
 
   /** @param folder of the node's packages */
   constructor(folder: string) {
@@ -31,8 +35,12 @@ export class LocalPackages {
     const file = await this.#open(sha256)
     if (file === undefined) return undefined
     const { size } = await file.stat()
-    if (size === sizeBytes && size > WHOLE_BYTES_MAX)
-      return file.createReadStream({ highWaterMark: CHUNK_BYTES, start: from, end: to - 1 })
+    if (size === sizeBytes && size > WHOLE_BYTES_MAX) {
+      const highWaterMark = ++this.#streams <= LARGE_CHUNK_STREAMS_MAX ? LARGE_CHUNK_BYTES : CHUNK_BYTES
+      return file
+        .createReadStream({ highWaterMark, start: from, end: to - 1 })
+        .once('close', () => this.#streams--)
+    }
     try {
       return size === sizeBytes ? (await file.readFile()).subarray(from, to) : undefined
     } finally {
