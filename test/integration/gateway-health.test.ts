@@ -7,7 +7,7 @@ import type { Clock } from '../../src/runtime/clock.js'
 import { silentLogger } from '../../src/runtime/logger.js'
 import { nodeClock } from '../../src/runtime/node-clock.js'
 import { startGateway } from './gateway-fixture.js'
-import { PrivateRegistry, publishSamples } from './private-registry.js'
+import { PrivateRegistry, pathOf, publishSamples, pushSampleImage } from './private-registry.js'
 import { eventually } from './test-cluster.js'
 
 const STALE = '?consistency=stale'
@@ -68,10 +68,11 @@ test('other requests of its address do not delay a check', async () => {
   expect((await check('', still)).status).toBe(200)
 })
 
-test('without a majority only the stale check passes, and installs go on; without a node neither does', async () => {
+test('without a majority only the stale check passes, and installs and pulls go on; without a node neither does', async () => {
   const { cluster } = registry
   const token = await registry.token('publisher')
   await publishSamples(gateway.publicUrl, token)
+  await pushSampleImage(gateway.publicUrl, token)
   await using alone = await startGateway(cluster.endpoints, silentLogger)
   await cluster.stopNode(1)
   await cluster.stopNode(2)
@@ -80,6 +81,8 @@ test('without a majority only the stale check passes, and installs go on; withou
   await becomes(200, STALE)
   const headers = { authorization: `Bearer ${token.text}` }
   expect((await fetch(`${gateway.publicUrl}/npm/@acme%2fweb`, { headers })).status).toBe(200)
+  for (const route of ['token', ':name/manifests/:reference', ':name/blobs/:digest', ':name/tags/list'])
+    expect((await fetch(`${gateway.publicUrl}${pathOf(`/v2/${route}`)}`, { headers })).status).toBe(200)
 
   await Promise.all([cluster.startNode(1), cluster.startNode(2)])
   await becomes(200)

@@ -239,6 +239,7 @@ test.each<[string, string, Asked?]>([
   ['400 MANIFEST_BLOB_UNKNOWN', PUT, { body: imageOf(['missing']).bytes }],
   ['400 MANIFEST_BLOB_UNKNOWN', PUT, { body: indexOf([imageOf(['missing'])]).bytes }],
   ['400 SIZE_INVALID', PUT, { body: `${web.bytes}`.replace('"size":10', '"size":11') }],
+  ['416 SIZE_INVALID', `GET acme/web/blobs/${layer.digest}`, { headers: { range: 'bytes=5-0' } }],
   ['405 DENIED', `DELETE acme/web/blobs/${layer.digest}`],
   ['400 UNSUPPORTED', 'GET acme/web/tags/list?n=-1'],
   ['400 UNSUPPORTED', 'GET acme/%zz/tags/list'],

@@ -68,7 +68,7 @@ export function refuseOci(
   return reply
     .removeHeader('docker-content-digest')
     .type('application/json')
-    .send({ errors: [{ code, message: help === '' ? message : `${message}: ${help}`, detail: { reason } }] })
+    .send({ errors: [{ code, message: help === '' ? message : `${message}: ${help}`, detail: reason }] })
 }
 
 /** @param route as the route table has it */
