@@ -2,10 +2,52 @@
  * Deliberate faults: each is one small wrong change of the source that breaks a promise. `make mutants` plants them one at a
  * time and runs the simulation, which must notice. `find` must stand exactly once in the file. Where a story is too long for
  * chance to tell it within some hundred seeds (figure 8 of the Raft paper), `runner` names the tests that tell it on purpose.
- * `drawing`: only seeds that draw this are tried, a class of acts, an act, `leases` or `removals`, or several with a plus between; all others
+ * `drawing`: only seeds that draw this are tried, a class of acts, an act, `leases`, `removals` or `images`, or several with a plus between; all others
  * cannot tell.
  */
 export const FAULTS = [
+  {
+    name: 'cleanup takes a manifest that another index names',
+    drawing: 'images',
+    file: 'src/state/image/cleanup-rule.ts',
+    find: 'tagCount === 0 && parents === 0 && ',
+    replace: 'tagCount === 0 && ',
+    also: [
+      {
+        file: 'src/state/image/repository-writer.ts',
+        find: 'assert(manifest.parents === 0 && ',
+        replace: 'assert(',
+      },
+    ],
+  },
+  {
+    name: 'cleanup takes a blob that was just uploaded',
+    drawing: 'images',
+    file: 'src/state/image/cleanup-rule.ts',
+    find: 'link.manifests === 0 && nowMs - link.touchedAtMs > LIMITS.unusedLinkMs',
+    replace: 'link.manifests === 0',
+  },
+  {
+    name: 'an index does not bring back a manifest that cleanup took from its push',
+    drawing: 'images',
+    file: 'src/state/image/image-plan.ts',
+    find: 'const child = rows.storedManifest(digest)',
+    replace: 'const child = rows.manifest(digest)',
+  },
+  {
+    name: 'cleanup believes the leader about the last tags',
+    drawing: 'images',
+    file: 'src/state/image/apply-cleanup.ts',
+    find: 'new CleanupCheck(rule, rows,',
+    replace: 'new CleanupCheck({ ...rule, keepLast: 0 }, rows,',
+  },
+  {
+    name: 'cleanup misses a push',
+    drawing: 'images',
+    file: 'src/registry/image/image-cleaner.ts',
+    find: 'await this.#clean(ref, true)',
+    replace: '',
+  },
   {
     name: 'the days after a backup count as days without a download',
     runner: ['vitest', 'run', 'src/state/policy/retention.test.ts'],

@@ -97,6 +97,8 @@ export class Rulebook {
       case 'setUpstream':
       case 'setUpstreamCacheLimit':
       case 'takedown':
+      case 'setPolicy':
+      case 'setCleanupRule':
         return
       case 'addTeamMember':
         holder.teams.add(given.team as string)

@@ -47,6 +47,8 @@ const ALTERATIONS_MAX = 3
 const LEASES_PERMILLE = 350
 const CLAIMED_PERMILLE = 500
 const REMOVALS_PERMILLE = 300
+/** Of the seeds without changes to access and without removals. */
+const IMAGES_PERMILLE = 600
 
 /** An act is drawn with so many lots at most; the rarer ones of the frail with more. */
 const LOTS_MAX = 4
@@ -76,6 +78,8 @@ export interface FaultPlan {
    * `collected`: leases end within seconds, and garbage collection runs all the time.
    */
   readonly removals?: 'swept' | 'collected' | undefined
+  /** Images are pushed in the storm, while the leader cleans up. */
+  readonly images?: boolean
   readonly stormMs: number
 }
 
@@ -124,15 +128,18 @@ export function drawPlan(random: SeededRandom): FaultPlan {
   }
   const alters = random.chance(ALTERS_PERMILLE)
   if (alters) acts.push(...drawAlterations(random.fork('alterations'), acts.length))
-  const removals = random.fork('removals')
+  const lot = random.fork('removals')
+  const removals = lot.chance(REMOVALS_PERMILLE) ? lot.pick(['swept', 'collected'] as const) : undefined
+  const claimed = random.fork('claimed').chance(CLAIMED_PERMILLE)
   return {
     network,
     acts,
     copies: damages.some((act) => act.wantsCopies === true),
     alters,
     leases: random.chance(LEASES_PERMILLE),
-    claimed: random.fork('claimed').chance(CLAIMED_PERMILLE),
-    removals: removals.chance(REMOVALS_PERMILLE) ? removals.pick(['swept', 'collected']) : undefined,
+    claimed,
+    removals,
+    images: !claimed && !removals && random.fork('images').chance(IMAGES_PERMILLE),
     stormMs: STORM_MS,
   }
 }
@@ -173,6 +180,7 @@ export function describePlan({
   leases,
   claimed,
   removals,
+  images,
   stormMs,
 }: FaultPlan): string {
   const counts = new Map<string, number>()
@@ -182,17 +190,18 @@ export function describePlan({
     return permille === 0 ? [] : [`${fault} ${permille}‰`]
   })
   const planned = [...counts].map(([name, count]) => `${count}× ${name}`)
-  return `${leases ? 'reads under leases; ' : ''}${claimed ? 'access changes; ' : ''}${removals ? `removed files are ${removals}; ` : ''}${stormMs} ms of storm; network: latency up to ${network.latencyMaxMs} ms${rates.map((rate) => `, ${rate}`).join('')}; acts: ${planned.join(', ') || 'none'}${alters ? '; at last a state is altered' : ''}`
+  return `${leases ? 'reads under leases; ' : ''}${claimed ? 'access changes; ' : ''}${removals ? `removed files are ${removals}; ` : ''}${images ? 'images are cleaned up; ' : ''}${stormMs} ms of storm; network: latency up to ${network.latencyMaxMs} ms${rates.map((rate) => `, ${rate}`).join('')}; acts: ${planned.join(', ') || 'none'}${alters ? '; at last a state is altered' : ''}`
 }
 
 export function isMemberAct(act: ActKind): boolean {
   return [...ACT_CLASSES.members, ...ACT_CLASSES['member-changes']].some((each) => each === act)
 }
 
-/** Whether a plan has something of a class of acts, an act, reads under leases (`leases`), changes to access (`access`), or `removals` (or a kind of them); of all that is named with a plus between. */
-export function draws({ acts, leases, claimed, removals }: FaultPlan, what: string): boolean {
+/** Whether a plan has something of a class of acts, an act, reads under leases (`leases`), changes to access (`access`), `images`, or `removals` (or a kind of them); of all that is named with a plus between. */
+export function draws({ acts, leases, claimed, removals, images }: FaultPlan, what: string): boolean {
   return what.split('+').every((part) => {
     if (part === 'leases') return leases
+    if (part === 'images') return images
     if (part === 'access') return claimed
     if (part === 'removals' || part === removals) return removals !== undefined
     const wanted: readonly string[] = ACT_CLASSES[part as ActClass] ?? [part]

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { formatHistory } from '../history/operation.js'
 import { drawPlan, draws, NETWORK_FAULTS, type Variant } from './fault-plan.js'
+import { CLEANUP_RACES } from './image-pusher.js'
 import { REMOVAL_RACES } from './remover.js'
 import { SeededRandom } from './seeded-random.js'
 import { commandOf, kindOf, shrink } from './shrink.js'
@@ -221,7 +222,9 @@ async function many(from: number, count: number, jobs: number): Promise<never> {
   console.log(`what happened, how often and in how many seeds: ${tellSightings(seen).join(', ')}`)
   console.log(`${done - failed.length} passed, ${failed.length} failed`)
   const mustRace = done >= RACES_FROM_SEEDS && values.drawing === undefined
-  const unseen = REMOVAL_RACES.filter((race) => mustRace && !seen.some((each) => race in each))
+  const unseen = [...REMOVAL_RACES, ...CLEANUP_RACES].filter(
+    (race) => mustRace && !seen.some((each) => race in each),
+  )
   if (unseen.length > 0) console.log(`FAILED: no seed has shown: ${unseen.join(', ')}`)
   process.exit(failed.length + unseen.length === 0 && ranAll ? 0 : 1)
 }

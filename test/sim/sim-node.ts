@@ -18,6 +18,7 @@ import type { MembershipChanger } from '../../src/node/operator/membership-chang
 import { bootstrapConfiguration, type ClusterSeed } from '../../src/raft/bootstrap.js'
 import type { Raft } from '../../src/raft/raft.js'
 import { BlobFeed, isReferencedBlob } from '../../src/registry/blob/blob-feed.js'
+import { ImageCleaner } from '../../src/registry/image/image-cleaner.js'
 import { TakedownSweeper } from '../../src/registry/takedown/takedown-sweeper.js'
 import type { PeerTransport } from '../../src/rpc/peer-transport.js'
 import { isOutOfSpace } from '../../src/runtime/file-system.js'
@@ -73,6 +74,8 @@ export interface SimNodeOptions {
   readonly leaseMs?: number
   /** Whether it removes the files of versions that were taken down. */
   readonly sweeps?: boolean
+  /** Whether it cleans up images. */
+  readonly cleans?: boolean
   /** Whether it signs the transparency log. */
   readonly signsLog?: boolean
   /** Told of every blob that was removed as garbage. */
@@ -429,6 +432,8 @@ export class SimNode {
     node.start()
     const remove = (digest: Digest) => garbage.collect(digest)
     if (this.options.sweeps) new TakedownSweeper({ state: node, remove, clock: life.clock, logger }).start()
+    if (this.options.cleans)
+      new ImageCleaner({ state: node, clock: life.clock, random: nodeRandom, logger }).start()
     if (this.options.signsLog) {
       const parts = { clock: life.clock, logger, metrics: silentMetrics }
       life.log = new TransparencyLog({

@@ -15,6 +15,7 @@ import { describePlan, drawPlan, type FaultPlan, isMemberAct, narrowed, type Var
 import { FileLedger, findSecret } from './file-ledger.js'
 import { forbidRealWorld, quiet, turn } from './forbidden-globals.js'
 import { isHeldWhole, lacksOf } from './held-content.js'
+import { ImagePusher } from './image-pusher.js'
 import { KeySpace } from './key-space.js'
 import { LogFollower } from './log-follower.js'
 import { Nemesis } from './nemesis.js'
@@ -103,6 +104,7 @@ class Simulation {
   readonly #copies: CopyCount
   readonly #ledger: FileLedger
   readonly #remover: Remover | undefined
+  readonly #pusher: ImagePusher | undefined
   readonly #operator: Operator
   readonly #audit = new AccessAudit()
   /** Those who publish; each has a key of their own if somebody claims the registry. */
@@ -119,7 +121,7 @@ class Simulation {
   ) {
     this.#random = new SeededRandom(seed)
     this.#drawn = drawPlan(this.#random)
-    const { leases, removals } = this.#drawn
+    const { leases, removals, images = false } = this.#drawn
     this.#collectsGarbage = removals ? removals === 'collected' : this.#random.fork('garbage').below(3) === 0
     const acts = this.#drawn.acts.map(({ act }) => act)
     const membersChange = acts.some((act) => typeof act === 'string' && isMemberAct(act))
@@ -155,10 +157,12 @@ class Simulation {
         signsLog,
         ...(this.#collectsGarbage && { leaseMs: removals ? EVICTION_LEASE_MS : LEASE_MS }),
         sweeps: removals !== undefined,
+        cleans: images,
         onCollected: (by, digest) => {
           this.#sightings.saw('garbage removed')
           this.#copies.collected(by, digest)
           this.#remover?.collected(by, digest)
+          this.#pusher?.collected(by, digest)
         },
         heard: (message, fields) => this.#sightings.heard(message, fields),
         trace,
@@ -166,7 +170,7 @@ class Simulation {
       })
     }
     this.#nodes = ids.map((id) => machine(id))
-    if (this.#drawn.claimed || removals)
+    if (this.#drawn.claimed || removals || images)
       this.#administrator = new Administrator({
         nodes: this.#nodes,
         clock: this.#clock,
@@ -215,6 +219,12 @@ class Simulation {
         trace,
         saw: (what) => this.#sightings.saw(what),
       })
+    if (images && this.#administrator !== undefined)
+      this.#pusher = new ImagePusher({
+        ...{ nodes: this.#nodes, clock: this.#clock, random: this.#random.fork('pusher') },
+        ...{ administrator: this.#administrator, copies: this.#copies, trace },
+        violate: (text) => this.#violate(text),
+      })
     this.#observer = new Observer(this.#nodes, (text) => this.#violate(text))
   }
 
@@ -242,6 +252,7 @@ class Simulation {
       if (this.#administrator !== undefined)
         working.push(plan.claimed ? this.#administrator.run() : this.#administrator.claim())
       if (this.#remover !== undefined) working.push(this.#remover.run())
+      if (this.#pusher !== undefined) working.push(this.#pusher.run())
       for (const follower of this.#followers) working.push(follower.run())
       for (const work of working)
         work.catch((error: unknown) => this.#violate(`a client broke: ${describe(error)}`))
@@ -251,6 +262,7 @@ class Simulation {
       for (const client of clients) client.stop()
       this.#administrator?.stop()
       this.#remover?.stop()
+      this.#pusher?.stop()
       for (const follower of this.#followers) follower.stop()
       nemesis.heal()
       await this.#until(() => nemesis.idle, CALM_MS, 'a node does not stop')
@@ -270,6 +282,7 @@ class Simulation {
         await this.#settle(() => publishOwn('after-the-alteration'))
       }
       await this.#check()
+      if (this.#pusher !== undefined) await this.#checkImages(this.#pusher)
     } catch (error) {
       if (!(error instanceof Over))
         this.#violate(error instanceof Stuck ? error.message : `the simulation broke: ${describe(error)}`)
@@ -289,7 +302,8 @@ class Simulation {
 
   #clients(): SimClient[] {
     const keys = new KeySpace()
-    const count = 3 + this.#random.below(3)
+    // Those who push images take the place of two.
+    const count = (this.#drawn.images ? 1 : 3) + this.#random.below(3)
     if (this.#drawn.claimed)
       for (let i = 0; i < count; i++)
         this.#people.push(newPerson(`client-${i}`, this.#random.fork(`key of client ${i}`)))
@@ -440,6 +454,22 @@ class Simulation {
     await this.#await(() => remover.takeDownAmidKill(victim), 'a takedown is not swept after healing')
     await this.#settle(() => publishOwn('after-the-takedown'))
     await this.#checkFiles()
+  }
+
+  /** Cleanup has taken all that its rules ask for and nothing else, also a day later. Every node has the bytes of the rest. */
+  async #checkImages(pusher: ImagePusher): Promise<void> {
+    await this.#await(() => pusher.finish(), 'images are not cleaned up after healing')
+    for (const [at, simNode] of this.#alive().entries()) {
+      let needed: Digest[] = []
+      await this.#await(async () => {
+        await using view = await simNode.node?.view()
+        if (view === undefined) return this.#violate(`${simNode.id} is not up at the end`)
+        const found = await pusher.ledger.check(view, (what) => at === 0 && this.#sightings.saw(what))
+        for (const text of found.wrong) this.#violate(`${simNode.id}: ${text}`)
+        needed = found.needed
+      }, `checking the images of ${simNode.id}`)
+      await this.#heal(simNode, needed)
+    }
   }
 
   async #checkFiles(): Promise<void> {
