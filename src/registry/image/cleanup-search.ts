@@ -138,7 +138,13 @@ class Planner {
   async plan(rule: CleanupRule, untagged: readonly Digest[]): Promise<RulePlan> {
     const { nowMs, work } = this.search
     const check = new CleanupCheck(rule, this, this.view.images.cleanupFacts(this.ref, nowMs))
-    const lastTags = check.keepLastOf([...this.#tags.values()])
+    // In parts, because sorting all tags at once would block the node.
+    let last: TagRow[] = []
+    for (const row of this.#tags.values()) {
+      await work.step()
+      if (last.push(row) === rule.keepLast + BATCH) last = check.keepLastOf(last)
+    }
+    const lastTags = check.keepLastOf(last).map(({ tag }) => tag)
     const removals: PlannedRemoval[] = []
     const remove = async (candidates: ImageRemoval[]) => {
       for (const each of candidates) {

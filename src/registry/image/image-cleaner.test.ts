@@ -250,6 +250,26 @@ describe('the leader', () => {
     expect([proposed.map(({ removals }) => removals.length), manifests()]).toEqual([[100, 1], ''])
   })
 
+  test('finds the last tags among more than it reads at once', async () => {
+    const all = Array.from({ length: 600 }, (_, at) => `t${at}`)
+    await pushTagged('z')
+    while (all.length > 0) await push('a', { tags: all.splice(-LIMITS.pushedTagsMax) })
+    await pushTagged('a1', 'z1')
+    await clean({ keepLast: 2 })
+    expect(await tags()).toBe('a1 z1')
+  })
+
+  test('gives each manifest with very many blobs an entry, and apply would stop after one', async () => {
+    await apply(web.link('layer'))
+    const blobs = Array.from({ length: LIMITS.cleanupRowsMax }, () => 'layer')
+    for (const name of ['a', 'b', 'c']) await apply(web.put(name, { blobs, tags: [name] }))
+    await sign(setCleanup('old', { tags: ['a', 'b', 'c'] }))
+    await propose({ removals: [tagged('a'), tagged('b')] })
+    expect(await tags()).toBe('b c')
+    await runFor(simulated, SOON_MS)
+    expect([await tags(), proposed.length]).toEqual(['', 2])
+  })
+
   test('waits for an admin after a restore', async () => {
     await clean({ keepLast: 1 })
     await pushTagged('a', 'b')

@@ -74,13 +74,13 @@ export class CleanupCheck {
    * Finds the last tags among some of the repository, and returns them. Call it first. A tag that is left out can only make the rule keep more,
    * so apply needs no list of all tags.
    */
-  keepLastOf(tags: readonly TagRow[]): ImageTag[] {
+  keepLastOf(tags: readonly TagRow[]): TagRow[] {
     const { keepLast } = this.rule
     if (keepLast === 0) return []
     const counted = tags.filter((row) => this.#exempt(row.tag) === undefined && !this.facts.isRefused(row))
     const last = counted.sort((a, b) => b.touchedIndex - a.touchedIndex).slice(0, keepLast)
     this.#keptFromIndex = last[keepLast - 1]?.touchedIndex ?? 0
-    return last.map(({ tag }) => tag)
+    return last
   }
 
   allows({ digest, tag, follows }: ImageRemoval): boolean {
