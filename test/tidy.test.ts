@@ -111,6 +111,7 @@ const WAITING_FILES = [
   // Read ranges of a frozen state.
   ...['state/range-reader.ts', 'state/state-view.ts', 'state/access/stored-access.ts'],
   ...[
+    'state/image/stored-images.ts',
     'state/package/dependents.ts',
     'state/blob/shared-garbage.ts',
     'state/policy/policies.ts',
