@@ -29,6 +29,7 @@ let simulated: SimClock
 let replica: Replica
 let proposed: CleanupCommand[]
 let onLanded: ((flush: Flush) => void) | undefined
+let beforeProposal: (() => Promise<unknown>) | undefined
 let names: Set<string>
 
 const nowMs = () => NOON_MS + Math.floor(simulated.now)
@@ -74,6 +75,7 @@ function parts(sim = simulated.forNode()) {
     },
     async propose(command: CleanupCommand) {
       proposed.push(command)
+      await beforeProposal?.()
       await apply(command)
     },
   }
@@ -106,6 +108,7 @@ const tagged = (tag: string, name = tag) => ({ tag: tag as ImageTag, digest: sha
 
 beforeEach(async () => {
   ;[simulated, proposed, onLanded, names] = [new SimClock(), [], undefined, new Set()]
+  beforeProposal = undefined
   replica = await Replica.open()
   await replica.apply(raise(4))
   await sign(changes.claim('anna'))
@@ -131,6 +134,14 @@ describe('the leader', () => {
     expect(await tags()).toBe('a d latest')
     await runFor(simulated, 2 * HOUR_MS)
     expect(proposed).toHaveLength(2)
+  })
+
+  test('looks again if one of the last tags went before its command arrived', async () => {
+    await clean({ keepLast: 2 })
+    await pushTagged('a', 'b', 'c', 'd')
+    beforeProposal = () => apply(web.untag('d'))
+    await runFor(simulated, SOON_MS)
+    expect(await tags()).toBe('b c')
   })
 
   test('obeys the patterns, and no rule for packages or of another namespace', async () => {

@@ -149,7 +149,10 @@ export class ImageCleaner implements AsyncDisposable {
         if (!this.#leads) return
         await state.propose({ type: 'cleanup', requestId: newRequestId(random), ref, ...batch })
       }
-      if (batches.length > 0) logger.info({ repository: repositoryName(ref) }, 'cleaned up a repository')
+      if (batches.length === 0) return
+      // Apply keeps more if tags have changed since the scan.
+      this.#pushed.set(repositoryName(ref), ref)
+      logger.info({ repository: repositoryName(ref) }, 'cleaned up a repository')
     } catch (error) {
       // Only a full scan finds what follows the removals so far.
       this.#left.unshift(ref)
