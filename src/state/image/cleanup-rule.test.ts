@@ -20,7 +20,13 @@ test.each([
   const check = new CleanupCheck(
     { ...NO_CLEANUP, rule: 'old', untagged: true, notPulledDays: 1 },
     { storedManifest: (digest) => (digest === index.digest ? index : undefined), tag: () => undefined },
-    { nowMs: NOON_MS, recordedSinceDay: 0, lastPullDay: () => undefined, isImmutable: () => false },
+    {
+      nowMs: NOON_MS,
+      recordedSinceDay: 0,
+      lastPullDay: () => undefined,
+      isImmutable: () => false,
+      isRefused: () => false,
+    },
   )
   expect(check.keepsManifest(index)).toBe(reason)
 })
