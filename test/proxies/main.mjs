@@ -14,6 +14,7 @@ import { carryImage } from './images.mjs'
 import { isolate, Network } from './network.mjs'
 import { publishPackages } from './packages.mjs'
 import { makeCertificate, PROXIES, ReverseProxy } from './proxy.mjs'
+import { uploadPython } from './python-upload.mjs'
 import { startRegistry } from './registry.mjs'
 import { carryStreams } from './streams.mjs'
 import { stripSubPath } from './sub-path.mjs'
@@ -64,6 +65,8 @@ async function main() {
   steps.push(['a watch, and ggen-market publish, add and cluster backup', streams])
   const images = () => Promise.all(developers.map((developer) => carryImage(developer, sizeBytes)))
   steps.push(['a push and a pull of an image', images])
+  const python = () => Promise.all(developers.map((developer) => uploadPython(developer)))
+  steps.push(['a Python upload, and its download', python])
   const withoutMajority = async () => {
     await loseMajority(nodes, developers)
     await Promise.all(proxies.map((proxy) => stripSubPath(network, folder, proxy)))
