@@ -11,6 +11,7 @@ import { freePorts } from '../../test/chaos/node-facts.mjs'
 import { Server } from '../postgres/test/server.mjs'
 import { credentials, startS3 } from '../s3/test/s3-server.mjs'
 import { addImage, expectImage, IMAGE } from './pushed-image.js'
+import { addPythonRelease, expectPythonRelease, PYTHON_FILES } from './python-release.js'
 
 // Three nodes without disks of their own: PostgreSQL orders the writes, and a bucket has the packages.
 
@@ -114,6 +115,17 @@ test('an image that one node takes, the others serve', async () => {
   await expectImage(second)
   const answer = await fetch(`http://${nodes[2].gateway}/v2/images/web/manifests/v1`)
   expect(await answer.text()).toBe(String(IMAGE.bytes))
+})
+
+test('the Python files that one node takes, the others list and serve, with their metadata', async () => {
+  await using first = new MarketplaceBuilder().withCluster([nodes[0].client]).build()
+  await using second = new MarketplaceBuilder().withCluster([nodes[1].client]).build()
+  await addPythonRelease(first)
+  await expectPythonRelease(second)
+  const read = async (path) => (await fetch(`http://${nodes[2].gateway}/pypi/${path}`)).text()
+  const [, large] = PYTHON_FILES
+  expect(await read('simple/demo/')).toContain(`#sha256=${large.sha256}`)
+  expect(await read(`files/demo/${large.name}.metadata`)).toContain('Version: 1.0+cpu\n')
 })
 
 test('nothing acknowledged is lost while nodes and PostgreSQL are killed under load', async () => {

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -14,6 +14,7 @@ import {
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ProcessCluster } from '../../test/chaos/process-cluster.mjs'
 import { credentials, startS3 } from '../s3/test/s3-server.mjs'
+import { addPythonRelease, expectPythonRelease, PYTHON_FILES } from './python-release.js'
 
 // Three members with a bucket behind their disks, which take less than the packages need.
 
@@ -130,4 +131,20 @@ test('a node without a limit gets every package back', async () => {
   await cluster.ready(node)
   await eventually(() => filesOn(node).length).toBe(published.length)
   expect((await numbersOf(node))('blobs_missing')).toBe(0)
+})
+
+test('the files of a Python release reach the bucket, and are served when no disk has them', async () => {
+  await addPythonRelease(client)
+  const lacking = async () => {
+    const keys = await s3.keys('team')
+    return PYTHON_FILES.filter(({ sha256 }) => !keys.some((key) => key.endsWith(sha256))).length
+  }
+  await eventually(lacking).toBe(0)
+  for (const node of cluster.nodes) await cluster.kill(node)
+  for (const node of cluster.nodes) {
+    for (const name of filesOn(node)) rmSync(join(node.data, 'blobs', name))
+    cluster.launch(node)
+  }
+  for (const node of cluster.nodes) await cluster.ready(node)
+  await expectPythonRelease(client)
 })

@@ -6,6 +6,7 @@ import Database from 'better-sqlite3'
 import { MarketplaceBuilder, packArchive, parsePackageRef, readPackageFolder } from 'ggen-marketplace'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { addImage, expectImage } from '../../test/pushed-image.js'
+import { addPythonRelease, expectPythonRelease, PYTHON_FILES } from '../../test/python-release.js'
 import { withSqlite } from './index.js'
 
 let folder = ''
@@ -65,6 +66,19 @@ test('an image is no row of the package tables, and can be pulled after a restar
   expect(ask('SELECT package FROM versions')).toEqual([])
   await using again = open()
   await expectImage(again)
+})
+
+test('a Python release is one row, and has all its files after a restart', async () => {
+  {
+    await using client = open()
+    await addPythonRelease(client)
+  }
+  const size = PYTHON_FILES.reduce((sum, { bytes }) => sum + bytes.length, 0)
+  expect(ask('SELECT package, version, size_bytes AS size FROM versions')).toEqual([
+    { package: 'pypi:demo', version: '1.0+cpu', size },
+  ])
+  await using again = open()
+  await expectPythonRelease(again)
 })
 
 test('tables that were not finished are made anew at the next start', async () => {
