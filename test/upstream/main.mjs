@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { startVerdaccio } from '../../.build/bench/verdaccio.js'
+import { until } from '../proxies/condition.mjs'
 import { check, exitWithVerdict } from './checks.mjs'
 import { startCluster } from './claimed-cluster.mjs'
 import { tryCrates } from './crates.mjs'
@@ -108,8 +109,20 @@ async function compareAll() {
   const { front, registries } = await startPrivate(3)
   await front.market('upstream', 'reserve', '@acme/*')
   await fill.proxied(front, verdaccio.address)
+  const logged = readFileSync(log, 'utf8').length
   await compare(registries[0], 'proxied')
   await check('verdaccio never hears of a reserved name', () => askForReserved(registries[0]))
+  // Node 1 stores archives in the background. Until then, the other nodes do not know them.
+  const paths = readFileSync(log, 'utf8')
+    .slice(logged)
+    .match(/\/[^\s"']+\.tgz/g)
+  const fetched = new Set(paths.map(decodeURIComponent)).size
+  await check(`all ${fetched} archives are stored`, async () => {
+    const stored = async () =>
+      JSON.parse(await front.market('upstream', 'cache', '--json')).usage[0]?.cached.versions
+    await until('the cache has them', async () => (await stored()) >= fetched)
+    return []
+  })
 
   await verdaccio.stop()
   console.log("after verdaccio has ended, through node 2, with verdaccio's lock files")
