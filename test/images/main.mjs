@@ -25,23 +25,7 @@ const programs = findPrograms()
 await isolate()
 const machine = prepareMachine(programs)
 
-const registry = await startRegistry(3, machine.env)
-try {
-  const balancer = await startBalancer(registry.gateways, isUpload)
-  if (parts.includes('conformance'))
-    await check('the conformance suite passes', () => conformance(registry, balancer.address))
-  if (parts.includes('kills')) {
-    let pushed = []
-    await check('the tools push and pull while leaders are killed', async () => {
-      await machine.startDocker()
-      pushed = await workDuringKills(registry, balancer, values.quick ? 1 : 6)
-      return []
-    })
-    if (pushed.length > 0) await checkPushed(pushed, balancer.address)
-  }
-} finally {
-  await registry.cluster.close()
-}
+if (parts.includes('conformance') || parts.includes('kills')) await checkCluster()
 if (parts.includes('upstream')) await checkUpstream(machine)
 if (parts.includes('page'))
   await check('the commands of docs/images.md work', async () => {
@@ -56,7 +40,27 @@ if (parts.includes('page'))
   })
 exitWithVerdict()
 
-async function checkPushed(pushed, address) {
+async function checkCluster() {
+  const registry = await startRegistry(3, machine.env)
+  try {
+    const balancer = await startBalancer(registry.gateways, isUpload)
+    if (parts.includes('conformance'))
+      await check('the conformance suite passes', () => conformance(registry, balancer.address))
+    if (parts.includes('kills')) {
+      let pushed = []
+      await check('the tools push and pull while leaders are killed', async () => {
+        await machine.startDocker()
+        pushed = await workDuringKills(registry, balancer, values.quick ? 1 : 6)
+        return []
+      })
+      if (pushed.length > 0) await checkPushed(registry, pushed, balancer.address)
+    }
+  } finally {
+    await registry.cluster.close()
+  }
+}
+
+async function checkPushed(registry, pushed, address) {
   const { gateways, token } = registry
   const temporary = pushed.filter(({ isTemporary }) => isTemporary)
   // The rule keeps the last one.
