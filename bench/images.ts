@@ -57,7 +57,7 @@ export async function* images(bed: Bed): AsyncIterable<Figure> {
     await using ours = await claimed(cluster)
     await using theirs = await startPeer(bed.folder)
     yield* besidePeer(bed, ours, theirs)
-    yield await manyTags(bed, ours, ours.admin)
+    yield* manyTags(bed, ours, ours.admin)
   } finally {
     await cluster.close()
   }
@@ -111,7 +111,7 @@ async function compare(
   )
 }
 
-async function manyTags(bed: Bed, ours: OciRegistry, admin: MarketplaceClient): Promise<Figure> {
+async function* manyTags(bed: Bed, ours: OciRegistry, admin: MarketplaceClient): AsyncIterable<Figure> {
   const { pushedTagsMax } = LIMITS
   const fill = async (repository: string, count: number) => {
     await pushImage(admin, benchSigner, repository, IMAGE)
@@ -128,23 +128,37 @@ async function manyTags(bed: Bed, ours: OciRegistry, admin: MarketplaceClient): 
         })
       },
     )
-    return manifestReader(ours, repository, count)
   }
-  const readers = [await fill('acme/many', SIZES.manyTags), await fill('acme/few', FEW_TAGS)]
-  const name = `manifest by any of ${SIZES.manyTags.toLocaleString('en-US')} tags`
-  return compare(bed, name, 'requests/s', `of ${FEW_TAGS} tags`, SAME_SPEED, () => readers)
+  const [many, few] = ['acme/many', 'acme/few']
+  const { manyTags: count } = SIZES
+  await fill(many, count)
+  await fill(few, FEW_TAGS)
+  const total = count.toLocaleString('en-US')
+  const beside = (name: string, ...readers: (() => Promise<number>)[]) =>
+    compare(bed, name, 'requests/s', `of ${FEW_TAGS} tags`, SAME_SPEED, () => readers)
+  // The gateway caches what is asked for again, so both sides get the same share of hits: all, and then none.
+  const cached = [many, few].map((each) => manifestReader(ours, each, FEW_TAGS))
+  yield await beside(`manifest by ${FEW_TAGS} of ${total} tags`, ...cached)
+  const atNode = (repository: string, tags: number) =>
+    rateOver(tags, (tag) => admin.images.getManifest(toRepository(repository), { tag: toImageTag(tag) }))
+  yield await beside(`by any of ${total} tags, from the node`, atNode(many, count), atNode(few, FEW_TAGS))
+  yield valueFigure('the same through the gateway', await manifestReader(ours, many, count)(), 'requests/s')
 }
 
-/** Returns what measures the rate of manifests. It goes through all tags, out of their order. */
 function manifestReader(
   { address, token }: OciRegistry,
   repository: string,
   tags: number,
 ): () => Promise<number> {
   const client = new NpmClient(`${address}/v2/${repository}`, token)
+  return rateOver(tags, (tag) => client.get(`/manifests/${tag}`, IMAGE.mediaType))
+}
+
+/** Returns what measures a rate of reads. They go through all tags, out of their order. */
+function rateOver(tags: number, read: (tag: string) => Promise<unknown>): () => Promise<number> {
   let asked = 0
-  const read = () => client.get(`/manifests/t${(asked++ * 7_919) % tags}`, IMAGE.mediaType)
-  return async () => (await load({ inFlight: IN_FLIGHT, forMs: SIZES.forMs }, read)).perSecond
+  const next = () => read(`t${(asked++ * 7_919) % tags}`)
+  return async () => (await load({ inFlight: IN_FLIGHT, forMs: SIZES.forMs }, next)).perSecond
 }
 
 async function* largeLayer(cluster: NodeCluster): AsyncIterable<Figure> {
