@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help build native cluster stop demo examples test test-unit fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients python images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients python images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -78,7 +78,10 @@ test-unit: native ## the quick tests beside the source, in under a minute
 test: build ## unit, scenario, conformance and integration tests; RECORD=1: write the time of each file to test/test-times.json
 	@deploy/check-tools.sh --rust
 	@npm run --silent native:test
-	@npx vitest run
+	@SHORT_TESTS=1 npx vitest run
+
+test-long: build ## the slow tests that `make test` leaves out or shortens (PART=1/3: every third file)
+	@LONG_TESTS=1 PART=$(PART) npx vitest run --project long --passWithNoTests
 
 pages: build ## try every command, flag and program of README.md and docs/ (one: PAGE=docs/tour.md; PART=1/3: every third)
 	@PART=$(PART) node test/pages/main.mjs $(PAGE)
@@ -95,7 +98,7 @@ lint: node_modules/.package-lock.json ## format, style, types and the proto's pr
 	@npx tsc -p tsconfig.json
 	@npm run --silent proto:check
 
-verify: lint test ## lint, types, tests, 500 simulated clusters, deliberate faults, kill -9 of all nodes (CI adds other clients and Nodes)
+verify: lint test test-long ## lint, types, tests, 500 simulated clusters, deliberate faults, kill -9 of all nodes (CI adds other clients and Nodes)
 	@$(MAKE) --no-print-directory simulate SEEDS=$(if $(filter command line,$(origin SEEDS)),$(SEEDS),500)
 	@$(MAKE) --no-print-directory mutants
 	@$(MAKE) --no-print-directory kill-test

@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { defaultExclude, defineConfig } from 'vitest/config'
 import { FailedTests } from './test/failed-tests.js'
+import { IS_LONG, LONG_FILES, longFiles } from './test/long-tests.js'
 import { LongestFirst, RecordTimes, SLOW_FILES } from './test/test-times.js'
 
 /** `make test-unit`. */
@@ -12,6 +13,8 @@ const ISOLATED = [
   'test/released/data.test.ts',
   'test/sim/simulation.test.ts',
 ]
+/** `make test` sets this. Without it, a long file can be run by its name. */
+const leftOut = process.env.SHORT_TESTS === '1' || isQuick ? LONG_FILES : []
 
 export default defineConfig({
   // `await using` is lowered: Node 20 does not parse it.
@@ -38,13 +41,13 @@ export default defineConfig({
     hookTimeout: 300_000,
     // Files that are not isolated share their processes and what those have imported. So each undoes what it changes in its process.
     projects: [
-      { extends: true, test: { name: 'isolated', include: ISOLATED } },
+      { extends: true, test: { name: 'isolated', include: ISOLATED, exclude: leftOut } },
       {
         extends: true,
         test: {
           name: 'system',
           include: ['{test,console,examples,bench}/**/*.test.ts'],
-          exclude: [...defaultExclude, ...ISOLATED],
+          exclude: [...defaultExclude, ...ISOLATED, ...leftOut],
           isolate: false,
         },
       },
@@ -53,9 +56,13 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['src/**/*.test.ts'],
-          exclude: isQuick ? SLOW_FILES : [],
+          exclude: [...(isQuick ? SLOW_FILES : []), ...leftOut],
           isolate: false,
         },
+      },
+      {
+        extends: true,
+        test: { name: 'long', include: IS_LONG ? longFiles(process.env.PART || undefined) : [] },
       },
     ],
   },

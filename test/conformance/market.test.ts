@@ -29,6 +29,7 @@ import { plainChannel } from '../../src/rpc/peer-security.js'
 import { LogLines, startGateway } from '../integration/gateway-fixture.js'
 import { newSigner } from '../integration/package-fixture.js'
 import { TestCluster } from '../integration/test-cluster.js'
+import { IS_LONG } from '../long-tests.js'
 
 /** What all four suites of a registry work with. */
 type MarketHarness = RegistryHarness & SearchEngineHarness & ReplicationHarness & { close(): Promise<void> }
@@ -104,12 +105,13 @@ async function behindGateway(): Promise<MarketHarness> {
   }
 }
 
-const markets: Record<string, { members?: number; make: () => Promise<MarketHarness> }> = {
+/** The long ones only combine parts that the others have. */
+const markets: Record<string, { members?: number; isLong?: true; make: () => Promise<MarketHarness> }> = {
   'in memory': { make: async () => embedded(await openMemoryRegistry()) },
   'embedded in a folder, tantivy': { make: () => local('tantivy') },
-  'embedded in a folder, index in memory': { make: () => local('memory') },
-  'in a folder that another program has open': { make: shared },
-  'a cluster of one, over gRPC': { members: 1, make: () => clustered(1) },
+  'embedded in a folder, index in memory': { isLong: true, make: () => local('memory') },
+  'in a folder that another program has open': { isLong: true, make: shared },
+  'a cluster of one, over gRPC': { members: 1, isLong: true, make: () => clustered(1) },
   'a cluster of one, at the URL of its gateway': { members: 1, make: behindGateway },
   'a cluster of three, over gRPC': { members: 3, make: () => clustered(3) },
 }
@@ -143,7 +145,8 @@ const clients: Record<string, { members?: number; make: () => Promise<MarketHarn
 for (const [name, { members, make }] of Object.entries(clients))
   replicationConformance(name, make, { members })
 
-for (const [name, { members, make }] of Object.entries(markets)) {
+for (const [name, { members, isLong, make }] of Object.entries(markets)) {
+  if (isLong && !IS_LONG) continue
   registryConformance(name, make, { files: true })
   packageStoreConformance(name, make, { leases: true })
   searchEngineConformance(name, make)

@@ -4,6 +4,7 @@ import type { RouteRole, RouteRule } from '../../src/gateway/edge/route-rule.js'
 import { routeTable } from '../../src/gateway/edge/route-table.js'
 import { nodeClock } from '../../src/runtime/node-clock.js'
 import { ConsoleSite } from '../console/console-site.js'
+import { IS_LONG } from '../long-tests.js'
 import { changes } from '../state/access.js'
 import { newToken, startGateway } from './gateway-fixture.js'
 import {
@@ -105,7 +106,7 @@ async function forEachRow(rows: readonly Row[], visit: (row: Row) => Promise<unk
 async function wrongFor(
   token: string | undefined,
   isAllowed: (row: Row) => boolean | undefined,
-  alsoAmongAllowed = false,
+  alsoAmongAllowed = IS_LONG,
 ): Promise<string[]> {
   const wrong: string[] = []
   const rows = GUARDED.filter((row) => isAllowed(row) === false || (isAllowed(row) && row.key !== ENDS_TOKEN))
@@ -169,8 +170,8 @@ test('in a private registry, each route takes the callers that have its role, an
 })
 
 test.each([
-  ['no token', undefined, true],
-  ['a mistyped token', 'ggm_mistyped', false],
+  ['no token', undefined, IS_LONG],
+  ['a mistyped token', 'ggm_mistyped', IS_LONG],
   ['an unknown token', newToken(), true],
 ])('in a private registry, no route takes a caller with %s', async (_, token, alsoAmongAllowed) => {
   expect(await wrongFor(token, having(), alsoAmongAllowed)).toEqual([])
@@ -197,7 +198,9 @@ test('at each route, the very first request after a change is decided by it, als
   const token = await registry.token('reader')
   const wrong: string[] = []
   const isWarm: boolean[] = []
-  for (const row of READS.filter(({ method, route }) => method === 'POST' || !route.startsWith('/ggen.'))) {
+  const rows = READS.filter(({ method, route }) => method === 'POST' || !route.startsWith('/ggen.'))
+  // The edge decides for all routes alike, and this costs two writes for each.
+  for (const row of rows.filter((_, at) => IS_LONG || at % 5 === 0)) {
     const together = () => Promise.all([reader, publisher, token, token].map(({ text }) => ask(row, text)))
     await registry.change(changes.grant(token.account, 'reader'))
     isWarm.push((await together()).every(({ isRefused }) => !isRefused))
