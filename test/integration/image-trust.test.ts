@@ -198,6 +198,9 @@ test('usage and quotas count images, and a namespace of images has owners', asyn
   await expect(push('small/one', imageOf(['too much']))).rejects.toMatchObject({ reason: 'QUOTA_EXCEEDED' })
   for (const scope of ['small/', 'oci:small/one'])
     expect((await site.must(`owner list ${scope}`)).owners).toMatchObject([{ keyId: signer.keyId }])
+  const ref = toRepository('small/one')
+  await client.addOwner(ref, newSigner().publicKey, signer)
+  expect((await client.listOwners(ref)).owners).toHaveLength(2)
 })
 
 test.each([

@@ -1,5 +1,6 @@
 import { defined } from '../../model/assert.js'
 import type { AccessCommand, SignedStatement, VerifiedKey } from '../../model/command.js'
+import { isImageName } from '../../model/image-name.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { PackageId, PackageRef } from '../../model/package-id.js'
 import type { AddedFile } from '../../model/release-file.js'
@@ -138,8 +139,9 @@ export function signedChangeEvent(
   const recorded = { index, logTimeMs, keyIds: [keyId], proofSha256: proofOfSignature(signature) }
   if ('scope' in audit) {
     const { action, owner, scope } = audit
-    // As the first publish spelled it, so that all events of a package have one name.
-    const spelled = scope.name === undefined ? scope : readPackage(reader, scope)?.ref
+    // As the first publish spelled it, so that all events of a package have one name. A repository has one spelling.
+    const spelled =
+      scope.name === undefined || isImageName(scope.name) ? scope : readPackage(reader, scope)?.ref
     return { ...recorded, action, owner, scope: defined(spelled, 'a package whose owners changed') }
   }
   const { id } = defined(readShownVersion(reader, audit.id), 'a version that was changed').metadata
