@@ -4,6 +4,7 @@ import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { toImageTag, toRepository } from '../../src/model/image-name.js'
 import { LIMITS } from '../../src/model/limit.js'
+import { CHANGES_MAX } from '../../src/registry/watch/recent-changes.js'
 import { type Artifact, blobOf, descriptorOf, imageOf, indexOf, pushImage } from './image-fixture.js'
 import { PrivateRegistry, type TestToken } from './private-registry.js'
 
@@ -99,4 +100,20 @@ test('listings go on after the last entry, and referrers are filtered by their t
   expect((await images.listRepositories({ namespace: 'list', limit: 1 })).entries).toMatchObject([
     { ref, manifests: 3, tags: 3 },
   ])
+})
+
+test('a gateway that is behind by more changes than fit into a message is told that anything may have changed', async () => {
+  const [name, image] = [`acme/${'n'.repeat(200)}`, imageOf([])]
+  await push(name, image)
+  const { index } = await client.registry.listChanges(0, {})
+  const { pushedTagsMax: length } = LIMITS
+  const put = (at: number) => {
+    const tags = Array.from({ length }, (_, each) => toImageTag(`${at}-${each}`))
+    return client.images.putManifest(token.signer, toRepository(name), image.bytes, { ...image, tags })
+  }
+  const pushes = CHANGES_MAX / length
+  for (let at = 0; at < pushes; at += 50) await Promise.all(Array.from({ length: 50 }, (_, n) => put(at + n)))
+  expect((await client.registry.listChanges(index, {})).changes).toHaveLength(CHANGES_MAX)
+  await put(pushes)
+  expect(await client.registry.listChanges(index, {})).toMatchObject({ complete: false, changes: [] })
 })

@@ -7,6 +7,8 @@ import { checkIndex, openView } from '../read-view.js'
 
 /** Most log indexes whose changes one answer has. */
 const INDEXES_MAX = 1_000
+/** Most changes in one answer. A push or a cleanup has many at one index, and a message has a limit. */
+export const CHANGES_MAX = 4_000
 
 /**
  * Returns what changed after a log index, for whoever keeps copies of packages. Unlike a watch, one call answers whether copies are still
@@ -36,5 +38,6 @@ export async function listChanges(
   const changes = found
     .flatMap(({ records }) => records)
     .filter((each) => view.visibility.sees(scopeOf(each)))
-  return { ...answer, changes, complete: true }
+  const complete = changes.length <= CHANGES_MAX
+  return { ...answer, changes: complete ? changes : [], complete }
 }
