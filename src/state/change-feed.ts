@@ -162,6 +162,11 @@ export class StoredChanges {
     return this.counters.feedLastIndex
   }
 
+  /** Number of log indexes after `index` that have changes in the feed. Reads few of them. */
+  countAfter(index: number): number {
+    return this.counters.feedTail - firstAfter(this.reader, this.counters, index)
+  }
+
   /**
    * All changes of the next log indexes after `index`, in order, for at most `limit` indexes. Undefined if the feed no
    * longer reaches back that far (COMPACTED).

@@ -106,7 +106,7 @@ test('a gateway that is behind by more changes than fit into a message is told t
   const [name, image] = [`acme/${'n'.repeat(200)}`, imageOf([])]
   await push(name, image)
   const { index } = await client.registry.listChanges(0, {})
-  const { pushedTagsMax: length } = LIMITS
+  const length = 10
   const put = (at: number) => {
     const tags = Array.from({ length }, (_, each) => toImageTag(`${at}-${each}`))
     return client.images.putManifest(token.signer, toRepository(name), image.bytes, { ...image, tags })
