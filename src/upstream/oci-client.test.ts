@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { EMPTY_DIGEST } from '../model/image-name.js'
 import { once } from '../runtime/streams.js'
 import { OCI_CLIENT_LIMITS, OciClient, type OciRegistry } from './oci-client.js'
 import type { UpstreamClient } from './upstream-client.js'
@@ -21,7 +22,11 @@ function scripted(answer: (url: string, authorization: string | undefined) => An
     return read({ url, status, headers, body: once(Buffer.from(body)) })
   }
   const client = new OciClient({ get }, { monotonicMs: () => seen.nowMs })
-  return { seen, tags: () => client.tags(registry, 'web') }
+  return {
+    seen,
+    tags: (name = 'web') => client.tags(registry, name),
+    referrers: () => client.referrers(registry, 'web', EMPTY_DIGEST),
+  }
 }
 
 test('requests share a token until shortly before it expires, and a path of the address begins their names', async () => {
@@ -69,4 +74,29 @@ test.each<[string, Answer]>([
   ['has no tags', [200, {}, '<html>']],
 ])('a registry fails with "%s"', async (why, answer) => {
   await expect(scripted(() => answer, { token: 'secret' }).tags()).rejects.toThrow(why)
+})
+
+/** Its token service answers with so many bytes. */
+function withTokens(sizeBytes = 0) {
+  return scripted((url, token) => {
+    if (url.includes('//auth')) return [200, {}, '{"token":"t"}'.padEnd(sizeBytes)]
+    return token ? [200, {}, '{}'] : challenge('Bearer realm="https://auth.example.org"')
+  })
+}
+
+test('the token that was unused longest is forgotten beyond the limit', async () => {
+  const { seen, tags } = withTokens()
+  for (let at = 0; at <= OCI_CLIENT_LIMITS.tokensMax; at++) await tags(`web${at}`)
+  seen.asked.length = 0
+  for (const name of ['web1', 'web0']) await tags(name)
+  expect(seen.asked.filter((each) => each.includes('//auth'))).toEqual([expect.stringContaining(':web0:')])
+})
+
+test.each([
+  ['tokenBytesMax', (sizeBytes: number) => withTokens(sizeBytes).tags()],
+  ['referrersBytesMax', (sizeBytes: number) => scripted(() => [200, {}, '{}'.padEnd(sizeBytes)]).referrers()],
+] as const)('an answer may have %s, and no byte more', async (limit, ask) => {
+  const bytesMax = OCI_CLIENT_LIMITS[limit]
+  expect(await ask(bytesMax)).toEqual([])
+  await expect(ask(bytesMax + 1)).rejects.toThrow(`more than ${bytesMax} bytes`)
 })

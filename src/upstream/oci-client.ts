@@ -74,16 +74,20 @@ export class OciClient {
   ) {}
 
   /** Docker Hub does not count this as a pull. @param path such as `manifests/latest`. @throws UPSTREAM_FAILED */
-  head(
+  async head(
     registry: OciRegistry,
     name: string,
     path: string,
     patience?: Patience,
   ): Promise<{ readonly digest: Digest | undefined; readonly sizeBytes: number | undefined } | Absence> {
-    return this.#find(registry, name, path, { ...patience, method: 'HEAD' }, async (response) => ({
-      digest: statedDigest(response),
-      sizeBytes: statedSize(response),
-    }))
+    const ask = (method: UpstreamRequest['method']) =>
+      this.#find(registry, name, path, { ...patience, method }, async (response) => ({
+        digest: statedDigest(response),
+        sizeBytes: statedSize(response),
+      }))
+    const found = await ask('HEAD')
+    // public.ecr.aws refuses HEAD for blobs, and so does an address that is signed for GET. The body stays unread.
+    return found === 'doubtful' && path.startsWith('blobs/') ? ask(undefined) : found
   }
 
   /** @throws UPSTREAM_FAILED */
@@ -247,7 +251,8 @@ export class OciClient {
       const { status, url } = response
       if (status === 200) return read(response)
       if (status === 404) return 'absent'
-      if ((status === 401 || status === 403) && isAt(registry, url)) return 'doubtful'
+      const isBlobHead = more.method === 'HEAD' && path.startsWith('blobs/')
+      if ((status === 401 || status === 403) && (isBlobHead || isAt(registry, url))) return 'doubtful'
       if (path.startsWith('referrers/') && [400, 405, 406].includes(status)) return 'absent'
       throw unexpectedStatus(registry, request.url, status)
     })

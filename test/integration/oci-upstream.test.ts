@@ -12,6 +12,7 @@ import { EVICTION_LIMITS } from '../../src/registry/upstream/evictor.js'
 import { LAYER_LIMITS } from '../../src/registry/upstream/layer-fetch.js'
 import { IMAGE_CACHE_LIMITS } from '../../src/registry/upstream/upstream-images.js'
 import { silentLogger } from '../../src/runtime/logger.js'
+import { Semaphore } from '../../src/runtime/semaphore.js'
 import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
 import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
 import { changes } from '../state/access.js'
@@ -70,12 +71,24 @@ function down(_line: string, response: ServerResponse): true {
   return true
 }
 
+const PATIENT = { staleAfterMs: 60_000, waitMs: 60_000 }
+
+function setLimits(limits: Partial<Record<keyof typeof IMAGE_CACHE_LIMITS, number>>): void {
+  for (const [name, value] of Object.entries(limits))
+    vi.spyOn(IMAGE_CACHE_LIMITS, name as 'waitMs', 'get').mockReturnValue(value as never)
+}
+
+/** As public.ecr.aws does. */
+function refuseBlobHeads(line: string, response: ServerResponse): boolean {
+  return /^registry HEAD .*\/blobs\//.test(line) && !!response.writeHead(401).end()
+}
+
 beforeAll(async () => {
   vi.spyOn(DOCUMENT_LIMITS, 'freshMs', 'get').mockImplementation(() => freshMs as never)
   vi.spyOn(DOCUMENT_LIMITS, 'absentMs', 'get').mockReturnValue(0 as never)
   vi.spyOn(DOCUMENT_LIMITS, 'refreshRetryMs', 'get').mockReturnValue(0 as never)
   vi.spyOn(DOCUMENT_LIMITS, 'waitWhileDownMs', 'get').mockReturnValue(60_000 as never)
-  vi.spyOn(IMAGE_CACHE_LIMITS, 'staleAfterMs', 'get').mockReturnValue(60_000 as never)
+  setLimits({ fetchesMax: 2, waitingMax: 1, checksMax: 3, listedTagsMax: 6, ...PATIENT })
   vi.spyOn(UPSTREAM_LIMITS, 'triesMax', 'get').mockReturnValue(2 as never)
   vi.spyOn(EVICTION_LIMITS, 'lookMs', 'get').mockReturnValue(100 as never)
   vi.spyOn(LAYER_LIMITS, 'trickleMs', 'get').mockReturnValue(100 as never)
@@ -101,6 +114,7 @@ beforeAll(async () => {
 afterEach(() => {
   hub.intercept = undefined
   freshMs = 0
+  setLimits(PATIENT)
 })
 
 afterAll(async () => {
@@ -161,6 +175,71 @@ test('twenty pulls share one fetch of a layer, and get bytes before it ends, als
   finish()
   for (const answer of answers) expect(blobOf(Buffer.from(await answer.arrayBuffer())).digest).toBe(digest)
   expect(hub.count('store GET /big/web')).toBe(1)
+})
+
+test.each<[string, ScriptedOci['intercept']]>([
+  ['the registry', refuseBlobHeads],
+  ['its store', (line, response) => line.startsWith('store HEAD') && !!response.writeHead(403).end()],
+])('HEAD finds a blob that is not cached, also if %s takes only GET', async (_, intercept) => {
+  const { digest } = layerOf(hub.offer('get/web', imageOf(['only by GET'])))
+  hub.intercept = intercept
+  const { status, headers } = await get(`get/web/blobs/${digest}`, { method: 'HEAD' })
+  expect([status, headers.get('content-length')]).toEqual([200, '11'])
+  expect((await get(`get/web/blobs/${blobOf('none').digest}`, { method: 'HEAD' })).status).toBe(404)
+})
+
+test('fetches beyond the limit wait, but only so many and so long', async () => {
+  const { blobs } = hub.offer('queue/web', imageOf(['1', '2', '3', '4']))
+  const fetchBlob = (at: number) => said(`queue/web/blobs/${blobs[at]?.digest}`)
+  const held: (() => void)[] = []
+  hub.intercept = (line, response) => {
+    const blob = blobs.find(({ digest }) => line.startsWith('store GET') && line.endsWith(digest))
+    return blob !== undefined && held.push(() => response.end(blob.bytes)) > 0
+  }
+  // The gateway repeats what is refused, so only the queue shows it.
+  using runs = vi.spyOn(Semaphore.prototype, 'run')
+  const refusal = (reason: string) =>
+    eventually(reason, () => runs.mock.settledResults.find(({ value }) => value?.reason === reason))
+  const running = [fetchBlob(0), fetchBlob(1)]
+  await eventually('two fetches run', () => held.length === 2 || undefined)
+  setLimits({ waitMs: 1 })
+  running.push(fetchBlob(2))
+  await refusal('DEADLINE')
+  setLimits(PATIENT)
+  running.push(fetchBlob(3), fetchBlob(4))
+  await refusal('OVERLOADED')
+  expect(held).toHaveLength(2)
+  hub.intercept = undefined
+  for (const finish of held) finish()
+  expect((await Promise.all(running)).slice(0, 2)).toEqual([`200 ${blobs[0]?.bytes}`, '200 1'])
+})
+
+test('a cached tag is served if the upstream is silent for too long', async () => {
+  const image = hub.offer('silent/web', imageOf(['silent']), '1')
+  await pull('silent/web', image, '1')
+  setLimits({ staleAfterMs: 1 })
+  const asked = new Promise<ServerResponse>((resolve) => {
+    hub.intercept = (_line, response) => {
+      resolve(response)
+      return true
+    }
+  })
+  const { headers } = await get('silent/web/manifests/1')
+  expect([headers.get('docker-content-digest'), headers.has('warning')]).toEqual([image.digest, true])
+  ;(await asked).writeHead(200, { 'docker-content-digest': image.digest }).end()
+})
+
+test('a node forgets the oldest checks and lists of tags beyond its limits', async () => {
+  const image = imageOf(['many'])
+  const names = ['a', 'b', 'c', 'd']
+  for (const name of names) hub.offer(`many/${name}`, image, '1')
+  freshMs = 600_000
+  for (const path of ['manifests/1', 'tags/list']) {
+    for (const name of names) await said(`many/${name}/${path}`)
+    hub.asked.length = 0
+    for (const name of names.toReversed()) await said(`many/${name}/${path}`)
+    expect(hub.asked).toEqual([expect.stringContaining(`/many/a/${path}`)])
+  }
 })
 
 test('nobody gets a whole manifest or blob with another digest, and none is cached', async () => {
@@ -327,6 +406,7 @@ test('the limit evicts what the upstream still has and no pin covers, and a pull
   hub.offer('lru/pinned', image, '1')
   await Promise.all([pull('lru/web', image, '1'), pull('lru/pinned', image, '1'), pull('lru/gone', gone)])
   hub.served.delete('lru/gone')
+  hub.intercept = refuseBlobHeads
   await command('upstream pin oci:lru/pinned')
   await command('upstream cache --max-size 1')
   await eventually(
