@@ -2,14 +2,15 @@ import { randomBytes } from 'node:crypto'
 import { readdirSync } from 'node:fs'
 import { type ClientRequest, request } from 'node:http'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { Gateway } from '../../src/gateway/gateway.js'
 import { toRepository } from '../../src/model/image-name.js'
 import { toNamespace } from '../../src/model/package-id.js'
+import { ClusterVersion } from '../../src/node/identity/cluster-version.js'
 import { LogLines, startGateway } from './gateway-fixture.js'
 import { type Artifact, blobOf } from './image-fixture.js'
 import { PrivateRegistry, type TestToken } from './private-registry.js'
-import { eventually } from './test-cluster.js'
+import { eventually, TestCluster } from './test-cluster.js'
 
 let registry: PrivateRegistry
 /** Each knows one node. */
@@ -287,4 +288,22 @@ test('the node of an upload stops at once, and the others answer so that clients
   await temporary(0)
   const again = await stream(first, blob.bytes, { gateway: 0 })
   expect((await send('PUT', `${again.location}?digest=${blob.digest}`, { gateway: 1 })).status).toBe(201)
+})
+
+test('below cluster version 4, a push is refused before it sends a byte', async () => {
+  using _ = vi.spyOn(ClusterVersion.prototype, 'agreed', 'get').mockReturnValue(3)
+  await using old = await TestCluster.start(1)
+  await using gateway = await startGateway(old.endpoints, new LogLines())
+  const headers = { authorization: `Bearer ${ann.text}` }
+  const path = `${gateway.publicUrl}/v2/acme/web/blobs/uploads/`
+  const { digest, bytes } = newBlob()
+  const whole = request(`${path}?digest=${digest}`, {
+    method: 'POST',
+    headers: { ...headers, expect: '100-continue', 'content-length': bytes.length },
+  })
+  whole.on('continue', () => whole.destroy(new Error('the body was asked for'))).flushHeaders()
+  for (const sent of [request(path, { method: 'POST', headers }).end(), whole].map(answerOf)) {
+    const { status, body } = await sent
+    expect([status, String(body)]).toEqual([403, expect.stringContaining('MEMBERS_OUTDATED')])
+  }
 })

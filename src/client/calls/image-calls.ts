@@ -92,7 +92,7 @@ export class ImageCalls {
     return this.#send(signer, change, {})
   }
 
-  /** Asks whether a key may push a blob of this size, and changes nothing. @throws NOT_ALLOWED, NOT_OWNER, QUOTA_EXCEEDED */
+  /** Asks whether a key may push a blob of this size, and changes nothing. @throws NOT_ALLOWED, NOT_OWNER, QUOTA_EXCEEDED, MEMBERS_OUTDATED */
   async checkPush(signer: Signer, ref: RepositoryRef, sizeBytes = 0): Promise<void> {
     await this.#send(signer, { action: 'linkBlob', ref, digest: UNKNOWN_DIGEST }, { dryRun: true, sizeBytes })
   }

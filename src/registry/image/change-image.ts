@@ -22,7 +22,7 @@ import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js
 import { requireRequestId } from '../package/change.js'
 import { ensureBlob } from '../publish/uploaded-blob.js'
 import { readWhole } from './manifest-bytes.js'
-import { checkChange, finishUpload, readSignedChange, type SignedRequest } from './upload-blob.js'
+import { checkBlob, checkChange, finishUpload, readSignedChange, type SignedRequest } from './upload-blob.js'
 
 /** A proposal is refused if the members changed and too few of the current ones hold the blob. One change of members has two steps. */
 const TRIES_MAX = 3
@@ -51,11 +51,8 @@ export async function changeImage(
   const requestId = requireRequestId(given.requestId)
   // The members verify it again. This only keeps what cannot be valid out of the log.
   const { change, signer, signedAtMs } = readSignedChange(context, statement)
-  if (dryRunBytes !== undefined) {
-    await using view = await state.view({ deadlineMs: options.deadlineMs })
-    checkChange(view, { change, signer, sizeBytes: dryRunBytes })
-    return { index: view.appliedIndex, changed: false }
-  }
+  if (dryRunBytes !== undefined)
+    return { index: await checkBlob(context, { change, signer }, dryRunBytes, options), changed: false }
   const { blob, facts } = upload
     ? { blob: await finishUpload(context, { change, signer }, upload, options) }
     : await storeBlob(context, { change, signer }, manifest, options)

@@ -3,7 +3,7 @@ import type { BlobUploads, OwnedUpload } from '../../blob/upload-sessions.js'
 import { checkUploadState, isOutOfOrder, UNKNOWN_DIGEST, type UploadState } from '../../model/blob-upload.js'
 import type { SignedStatement } from '../../model/command.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
-import { repositoryName } from '../../model/image-name.js'
+import { IMAGES_CLUSTER_VERSION, repositoryName } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { refusalError, refusalOf } from '../../state/command-result.js'
 import type { ImageRequest } from '../../state/image/image-plan.js'
@@ -119,15 +119,24 @@ function uploadsOf(context: RegistryContext, options: CallOptions = {}): BlobUpl
   return context.sharesStores ? new StoredUploads(context, options) : context.blobUploads
 }
 
-async function checkBlob(
+/** Throws what the leader or apply would refuse for a blob of this size. Returns the index of the state that it read. */
+export async function checkBlob(
   context: RegistryContext,
   request: SignedRequest,
   sizeBytes: number,
   { deadlineMs }: CallOptions,
   consistency: 'linearizable' | 'stale' = 'linearizable',
-): Promise<void> {
+): Promise<number> {
   await using view = await context.state.view({ consistency, deadlineMs })
+  const { clusterVersion } = context.state.applied
+  if (clusterVersion < IMAGES_CLUSTER_VERSION)
+    throw new MarketplaceError({
+      reason: 'MEMBERS_OUTDATED',
+      message: `images need cluster version ${IMAGES_CLUSTER_VERSION}, and the cluster has ${clusterVersion}`,
+      help: 'nothing was changed. Upgrade or start all members; `ggen-market cluster status` shows their releases',
+    })
   checkChange(view, { ...request, sizeBytes })
+  return view.appliedIndex
 }
 
 /** Nothing could finish an upload after these. */
