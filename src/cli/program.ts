@@ -65,7 +65,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
   },
   'Use npm, cargo or pip:': {
     setup: {
-      summary: 'Point npm, cargo, pip, uv or another tool at a registry',
+      summary: 'Point npm, cargo, pip, docker or another tool at a registry',
       load: async () => (await import('./setup/setup-command.js')).setupCommand,
     },
   },

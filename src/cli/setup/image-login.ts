@@ -22,6 +22,7 @@ export interface ImageLogin {
 
 /** Sets the entry at `[host]`: to a token, or, for an empty value, to the empty entry that stands for a login in a helper. */
 const AUTHS: FileFormat = {
+  forbidsMark: true,
   edit(text, { at: [host], value }) {
     const file = tableOf(text.trim() || '{}')
     const auths = file?.auths ?? {}

@@ -40,7 +40,7 @@ export function loginCommand(tool: ImageTool, url: string): string {
   return `${tool === 'helm' ? 'helm registry' : tool} login ${imageHost(url)} ${flags}`
 }
 
-/** Returns what the user has to know or do. */
+/** Returns what the user has to know or do, line by line. */
 export function imageNotes(tool: ImageTool, place: ToolPlace): string[] {
   const { origin, pathname } = new URL(place.url)
   return [
@@ -61,7 +61,7 @@ function withoutTls(tool: ImageTool, { url }: ToolPlace): string[] {
     podman: `pass --tls-verify=false, or add this to ~/.config/containers/registries.conf:\n  [[registry]]\n  location = "${host}"\n  insecure = true`,
     helm: 'pass --plain-http to helm',
   }[tool]
-  return [`${host} has no TLS, so ${step}`]
+  return `${host} has no TLS, so ${step}`.split('\n')
 }
 
 function aboutAuthority(tool: ImageTool, { url, authority, mayNeedAuthority }: ToolPlace): string[] {

@@ -9,6 +9,8 @@ export interface FileFormat {
   readonly edit: EditSetting
   /** Returns the value at these keys; undefined if there is none. */
   readonly read: (text: string, at: FileSetting['at']) => unknown
+  /** The tools cannot read the file with a byte order mark, so an edit removes it. */
+  readonly forbidsMark?: true
 }
 
 /** A file of another tool, and what it should contain. */
@@ -38,13 +40,13 @@ export async function editFile({ path, format, settings, isSecret }: SettingsFil
   const mode = (await stat(target).catch(absent(() => undefined)))?.mode
   const old = mode === undefined ? '' : await readText(target)
   if (old === undefined) return { path, outcome: 'refused' }
-  const mark = old.startsWith(MARK) ? MARK : ''
+  const mark = old.startsWith(MARK) && !format.forbidsMark ? MARK : ''
   const edited = settings.reduce<string | undefined>(
     (text, setting) =>
       text === undefined || (setting.isDefault && format.read(text, setting.at) !== undefined)
         ? text
         : format.edit(text, setting),
-    old.slice(mark.length),
+    old.startsWith(MARK) ? old.slice(MARK.length) : old,
   )
   if (edited === undefined) return { path, outcome: 'refused' }
   if (`${mark}${edited}` === old) {

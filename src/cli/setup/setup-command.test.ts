@@ -375,6 +375,12 @@ describe('setup for images', () => {
     expect(await read(CONFIG)).toBe(file(AUTH))
   })
 
+  it('removes a byte order mark, with which the tools cannot read the file', async () => {
+    await write(CONFIG, `\ufeff${JSON.stringify({ auths: { 'r.example': AUTH } })}`)
+    await at('docker')
+    expect(await json(CONFIG)).toEqual({ auths: { 'r.example': AUTH } })
+  })
+
   it.each(['{"auths": ', '[]', '{"auths": []}'])('leaves the file %s alone', async (text) => {
     await write(CONFIG, text)
     expect((await at('docker')).err).toContain('cannot be changed safely')
@@ -418,6 +424,10 @@ describe('setup for images', () => {
     [['docker', 'http://r.example:7701'], '"insecure-registries": ["r.example:7701"]'],
     [['docker', 'http://r.example:7701'], 'no token was written'],
     [['podman', 'http://localhost:7701'], '--tls-verify=false'],
+    [
+      ['podman', 'http://localhost:7701'],
+      '\n  [[registry]]\n  location = "localhost:7701"\n  insecure = true\n',
+    ],
     [['helm', 'http://localhost:7701'], '--plain-http'],
     [['docker', 'https://r.example', '--ca', 'ca.pem'], 'ca.pem to /etc/docker/certs.d/r.example/ca.crt'],
     [['helm', 'https://r.example/sub'], 'must also pass on https://r.example/v2/'],
