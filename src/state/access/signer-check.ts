@@ -4,6 +4,7 @@ import { holderOf, isHiddenFrom, isRestricted, publishes } from '../../access/au
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { unlessRefused } from '../../model/error.js'
+import { isRepository } from '../../model/image-name.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import { namespacesOf } from '../../model/prefix-scope.js'
 import { type RefusedResult, refusalOf, refused } from '../command-result.js'
@@ -44,15 +45,23 @@ export function checkSigners(
   })
   if (ended !== undefined) return ended
   if (isAllowed) return undefined
-  if (ownership !== undefined && !isHiddenFromSigners(facts, ref, signers))
-    return notOwner(ownership, signers, 'sign with an owner key, or publish under another name')
   const scope = formatAccessScope(ref)
   const admins = facts.book.settings?.admins ?? []
+  const grant = `ggen-market access grant NAME publisher ${scope}`
+  if (ownership !== undefined && !isHiddenFromSigners(facts, ref, signers))
+    return notOwner(
+      ownership,
+      signers,
+      // docker has a token, and cannot choose a key.
+      isRepository(ref) && admins.length > 0
+        ? `push under another name, or ask an admin (${admins.join(', ')}) for a role: ${grant}`
+        : 'sign with an owner key, or publish under another name',
+    )
   return refused({
     reason: 'NOT_ALLOWED',
     field: 'signatures',
     message: `nobody who signed may publish ${scope}: this needs the role of a publisher there`,
-    help: `an admin (${admins.join(', ')}) can grant it: ggen-market access grant NAME publisher ${scope}`,
+    help: `an admin (${admins.join(', ')}) can grant it: ${grant}`,
     details: { role: 'publisher', scope, admins: admins.join(',') },
   })
 }

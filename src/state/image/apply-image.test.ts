@@ -143,6 +143,16 @@ describe('who may push', () => {
     )
   })
 
+  test('somebody without a role is told the command that grants it', async () => {
+    const { replica, run, byAdmin } = await opened()
+    await byAdmin(changes.add('ben'))
+    await run(web.put('image'))
+    expect(await replica.apply(imageCommands('acme/web', 'ben').put('other'))).toMatchObject({
+      reason: 'NOT_OWNER',
+      help: expect.stringContaining('ggen-market access grant NAME publisher acme/oci:web'),
+    })
+  })
+
   test('a role for a-b does not cover a_b, nor a repository below it', async () => {
     const { run, byAdmin } = await opened()
     await byAdmin(
@@ -176,6 +186,10 @@ test('a quota counts a layer once in a repository, from its upload until its las
   await run(web.delete('a'), web.delete('b'))
   expect(replica.view().quotas.use(ACME)).toMatchObject({ bytes: 0, versions: 0 })
   expect(await run(web.link('xyz'), image('a'))).toBe('ok QUOTA_EXCEEDED')
+  await byAdmin({ action: 'setQuota', namespace: ACME, quota: { bytesMax: 1 } })
+  expect(await replica.apply(web.link(''))).toMatchObject({
+    message: 'this push exceeds the quota of namespace acme: 3 of 1 bytes are in use',
+  })
 })
 
 test.each([1, 2, 3])(

@@ -1,5 +1,6 @@
 import type { Decoder } from '../../model/codec.js'
 import type { Quota, QuotaCommand } from '../../model/command.js'
+import { isRepository } from '../../model/image-name.js'
 import { decodePackageId } from '../../model/metadata-codec.js'
 import { type Namespace, namespaceRuleOf, type PackageRef } from '../../model/package-id.js'
 import { isPrefixScope, namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
@@ -62,7 +63,7 @@ export function checkQuota(
     const exceeds = (unit: string, used: number, offered: number, limit: number | undefined) =>
       limit === undefined || used + offered <= limit
         ? undefined
-        : exceeded(scope, { unit, used, offered, limit })
+        : exceeded(ref, scope, { unit, used, offered, limit })
     const refusal =
       (newVersions === 0 ? undefined : exceeds('versions', versions, 1, versionsMax)) ??
       exceeds('bytes', bytes, sizeBytes, bytesMax)
@@ -148,6 +149,7 @@ function unsigned(admins: readonly string[]): RefusedResult {
 }
 
 function exceeded(
+  ref: PackageRef,
   scope: QuotaScope,
   figures: {
     readonly unit: string
@@ -162,10 +164,13 @@ function exceeded(
   const whose =
     scope === undefined ? 'the packages without a namespace' : `${showsUse ? 'namespace' : 'prefix'} ${scope}`
   const why = showsUse ? `${used} of ${limit} ${unit} are in use` : `too few of its ${limit} ${unit} are free`
+  const isPush = isRepository(ref)
+  // The upload of a layer is first checked before its size is known.
+  const need = isPush && offered === 0 ? '' : `, and it needs ${offered} more`
   return refused({
     reason: 'QUOTA_EXCEEDED',
     field: 'metadata.id.namespace',
-    message: `this version exceeds the quota of ${whose}: ${why}, and it needs ${offered} more`,
+    message: `this ${isPush ? 'push' : 'version'} exceeds the quota of ${whose}: ${why}${need}`,
     help: `ask the operator of the cluster to raise it: ggen-market cluster quota ${formatQuotaScope(scope)} --${unit} N`,
     details: {
       unit,
