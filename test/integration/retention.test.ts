@@ -140,6 +140,11 @@ test('a cleanup rule shows what would go, removes it, and is in the audit log', 
   const text = async (line: string) => (await cli(line, { json: false })).out
   const signer = newSigner()
   for (const tag of ['v1', 'pr-1', 'pr-2']) await pushImage(member, signer, 'pics/web', imageOf([tag]), tag)
+  for (const line of [
+    'set pics --immutable-tags pics/web:v*',
+    'cleanup pics --repositories !pics/web --keep-last 1 --dry-run',
+  ])
+    expect((await cli(line, { json: false })).err).toMatch(/warning: .* means pics\/pics\/web.* write !?web/)
   expect(await text('set pics --immutable-tags v*')).toContain('pics: immutable tags: v*')
   expect(await text('cleanup pics --keep-last 1 --dry-run')).toMatch(
     /^pics\/web:pr-1\n1 stays: among the last tags\n1 stays: immutable\n1 tag and 1 manifest would be removed now/,

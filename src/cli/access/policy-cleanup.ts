@@ -43,9 +43,27 @@ export const addCleanupCommand: AddCommand = (policy, context) => {
         'policy cleanup acme --dry-run',
       ),
     )
-    .action((namespace, rule, options: Options, command) =>
-      (options.dryRun ? preview : set)(context(command), oneNamespace(namespace), rule, options),
-    )
+    .action((namespace, rule, options: Options, command) => {
+      const [here, scope] = [context(command), oneNamespace(namespace)]
+      warnOfFullNames(here, scope, options.repositories?.split(',') ?? [])
+      return (options.dryRun ? preview : set)(here, scope, rule, options)
+    })
+}
+
+/** The rules of a namespace name its repositories without it. A pattern with the full name is valid, but covers others than were meant. */
+export function warnOfFullNames(
+  { output }: CommandContext,
+  namespace: string | undefined,
+  patterns: readonly string[],
+): void {
+  if (namespace === undefined || output.json) return
+  for (const pattern of patterns.map((each) => each.trim())) {
+    const name = pattern.replace(/^!/, '')
+    if (name.startsWith(`${namespace}/`))
+      output.note(
+        `warning: in a rule of ${namespace}, ${name} means ${namespace}/${name}. For ${name}, write ${pattern.replace(`${namespace}/`, '')}`,
+      )
+  }
 }
 
 async function set(

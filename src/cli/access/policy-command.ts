@@ -8,7 +8,7 @@ import type { QuotaScope } from '../../model/quota-scope.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { addCleanupCommand, cleanupLine } from './policy-cleanup.js'
+import { addCleanupCommand, cleanupLine, warnOfFullNames } from './policy-cleanup.js'
 import { withPolicyOptions } from './policy-options.js'
 import { addRetentionCommands, NAMESPACE, oneNamespace, ruleLine } from './policy-retention.js'
 import { addPolicyTestCommand } from './policy-test.js'
@@ -69,6 +69,7 @@ async function set(context: CommandContext, name: string, options: PolicyOptions
   const rules = newPolicyOf(options)
   if (Object.values(rules).every((rule) => rule === undefined)) throw nothingSet(name)
   if (namespace === EVERYWHERE && rules.purgePrereleasesDays) throw oneAtATime()
+  if (namespace !== EVERYWHERE) warnOfFullNames(context, namespace, rules.immutableTags ?? [])
   await send(context, { namespace, ...rules }, options.key)
 }
 
