@@ -222,6 +222,8 @@ test('the command line finds and shows them', async () => {
     manifests: [{ platform: 'linux/amd64' }, { platform: 'linux/arm64', digest: arm.digest }],
     pull: { docker: `docker pull ${host}/acme/tools/web:v2` },
   })
+  for (const line of ['info acme/web:v2', `takedown ${host}/acme/web:v2 --preview`])
+    expect((await run(line)).json.error.help).toBe('for an image, write oci:acme/web:v2')
   expect((await run('info oci:acme/none')).json.error.reason).toBe('PACKAGE_NOT_FOUND')
 })
 

@@ -81,6 +81,7 @@ test('a takedown removes an index with its images, referrers and own layers from
   ])
     expect(await pull(path)).toContain('(leaked)')
   expect(await tagsOf('acme/web')).toEqual(['0.9'])
+  expect((await run('info oci:acme/web')).out).not.toContain('--versions lists all')
   expect(await pull(`acme/web/blobs/${blobOf('base layer').digest}`)).toBe('ok')
   expect((await site.takeDown('acme/oci:web:1.0')).versions).toMatchObject([{ changed: false }])
 

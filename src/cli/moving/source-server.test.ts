@@ -20,7 +20,10 @@ it('a web page instead of JSON is named, and a server that is busy once is asked
     answer.writeHead(requests === 1 ? 503 : 200).end('{"a":1}')
   })
   const source = new SourceServer(url)
-  await expect(source.json('/page')).rejects.toMatchObject({ message: expect.stringContaining('a web page') })
+  await expect(source.json('/page')).rejects.toMatchObject({
+    message: expect.stringContaining('a web page'),
+    help: expect.stringContaining('--oci'),
+  })
   expect([await source.json('/busy'), requests]).toEqual([{ a: 1 }, 2])
 })
 

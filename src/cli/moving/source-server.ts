@@ -53,7 +53,7 @@ export class SourceServer {
       throw new SourceTrouble({
         reason: 'UNREACHABLE',
         message: `${url} answered with ${what} instead of JSON`,
-        help: 'check the address of the registry, and whether it needs a token. An index for Python needs --pypi, one for cargo --cargo',
+        help: 'check the address of the registry, and whether it needs a token. An index for Python needs --pypi, one for cargo --cargo, and images need --oci',
         cause,
       })
     }

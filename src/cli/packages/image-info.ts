@@ -98,7 +98,7 @@ async function showRepository(
       ...(rows.length === 0
         ? []
         : aligned([['TAG', 'DIGEST', 'SIZE', 'PUSHED', 'BY', 'PLATFORMS'], ...rows])),
-      ...(tags.length < repository.tags ? [`(${rest})`] : []),
+      ...(!isAll && first.next !== undefined ? [`(${rest})`] : []),
     ],
     pulled:
       shownTag === undefined ? undefined : { reference: { tag: toImageTag(shownTag) }, kind: details.kind },

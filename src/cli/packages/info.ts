@@ -15,7 +15,7 @@ import {
   formatHash,
   formatVersionJson,
 } from './format-version.js'
-import { parseNameAndVersion } from './package-argument.js'
+import { parseNameAndVersion, refuseBareImage } from './package-argument.js'
 import { formatResemblance, noteResemblance } from './resemblance.js'
 
 /** Number of packages that are shown as used together with this one. */
@@ -52,6 +52,7 @@ export const infoCommand: AddCommand = (parent, context) => {
 
 async function info(context: CommandContext, name: string, options: InfoOptions): Promise<void> {
   if (namesImage(name)) return (await import('./image-info.js')).imageInfo(context, name, options)
+  refuseBareImage(name)
   const query = parseNameAndVersion(await releaseOfFile(context.shell, name))
   if (options.versions === true) {
     const { versions, index } = await context.withClient((client) =>

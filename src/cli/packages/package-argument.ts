@@ -1,4 +1,5 @@
 import { MarketplaceError } from '../../model/error.js'
+import { OCI_PREFIX } from '../../model/image-name.js'
 import { prefixOf } from '../../model/name-prefix.js'
 import { type PackageId, type PackageRef, splitAtVersion, withVersionText } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
@@ -9,6 +10,22 @@ export function splitArgument(text: string): { ref: string; rest?: string } {
   const [, ref = '', rest = ''] = /^([^@=<>~!]+)((?:[=~!]=|[<>]).*)$/.exec(text) ?? []
   if (prefixOf(ref) === undefined) return splitAtVersion(text)
   return { ref: ref.trim(), rest: rest.replace(/^==(?=[^=*,]*$)/, '') }
+}
+
+/** As docker names an image: perhaps a host, then a name of several parts, and a tag or digest. */
+const PULLED_IMAGE =
+  /^(?:[\w.-]+:\d+\/|[\w-]+\.[\w.-]+\/(?=.*\/))?([a-z0-9._-]+(?:\/[a-z0-9._-]+)+(?::\w[\w.-]*|@sha256:\w+))$/
+
+/** For commands that also take images: refuses one that lacks its prefix. @throws INVALID_NAME */
+export function refuseBareImage(text: string): void {
+  const [, image] = PULLED_IMAGE.exec(text) ?? []
+  if (image === undefined) return
+  throw new MarketplaceError({
+    reason: 'INVALID_NAME',
+    field: 'NAME',
+    message: `${JSON.stringify(text)} is not the name of a package`,
+    help: `for an image, write ${OCI_PREFIX}${image}`,
+  })
 }
 
 /**

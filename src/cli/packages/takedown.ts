@@ -13,7 +13,7 @@ import { LIMITS } from '../../model/limit.js'
 import { splitAtVersion } from '../../model/package-id.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { parseExactId } from './package-argument.js'
+import { parseExactId, refuseBareImage } from './package-argument.js'
 import { imageLines, listLines, previewImages } from './takedown-image.js'
 
 interface TakedownOptions {
@@ -44,6 +44,7 @@ export const takedownCommand: AddCommand = (parent, context) => {
 
 async function takedown(context: CommandContext, texts: string[], options: TakedownOptions): Promise<void> {
   const ids = texts.filter((text) => !namesImage(text))
+  for (const id of ids) refuseBareImage(id)
   // Names of upstreams follow other rules, so only a missing version is refused here.
   for (const id of ids) if (splitAtVersion(id).rest === undefined) parseExactId(id)
   const reason = options.preview === true ? '' : reasonOf(options)
