@@ -86,6 +86,8 @@ export interface Archive {
   readonly counted?: PackageId
   /** Set for a blob of an image. A node sends it only through a repository that holds it. */
   readonly repository?: RepositoryRef
+  /** Set if only a node can tell whether the caller may have the bytes. No copy at the gateway is used then. */
+  readonly needsNode?: boolean
   /** Whether a node without a majority may send it. */
   readonly stale?: boolean
   /** Set if its scope is restricted. Then it stays out of the shared cache. */
@@ -151,16 +153,12 @@ export function storedFileOf(
 
 /** Returns some bytes of an archive from the nearest place that has them. */
 async function bytesOf(
-  { local, archives }: Pick<GatewayParts, 'local' | 'archives'>,
+  parts: Pick<GatewayParts, 'local' | 'archives'>,
   { client }: GatewayCaller,
-  { sha256, sizeBytes, counted: id, repository, stale = false, restricted, refetch }: Archive,
+  { sha256, sizeBytes, counted: id, repository, needsNode, stale = false, restricted, refetch }: Archive,
   { from, to }: ByteRange,
 ): Promise<Buffer | Readable> {
-  const kept = archives.get(sha256)?.subarray(from, to)
-  const beside = kept ?? (await local?.read(sha256, sizeBytes, { from, to }))
-  const found = beside ?? (await archives.findShared(sha256, sizeBytes))?.subarray(from, to)
-  if (kept === undefined && Buffer.isBuffer(beside) && beside.length === sizeBytes)
-    archives.readAgain(sha256, beside)
+  const found = needsNode ? undefined : await copyOf(parts, { sha256, sizeBytes }, { from, to })
   // A download that goes on was counted when it began.
   const counted = from === 0 ? id : undefined
   if (found !== undefined) {
@@ -175,7 +173,7 @@ async function bytesOf(
       : client.images.download(repository, sha256, { offset, ...(demand && { demand }) })
   if (sizeBytes <= CACHED_BYTES_MAX) {
     const archive = await whole(orRefetched(download, 0, refetch))
-    archives.put(sha256, archive, { restricted })
+    parts.archives.put(sha256, archive, { restricted })
     return archive.subarray(from, to)
   }
   // The first chunk comes before the answer begins, so that an error still has its own status.
@@ -183,6 +181,19 @@ async function bytesOf(
   const first = await chunks.next()
   if (first.done === true) return Buffer.alloc(0)
   return Readable.from(withFirst(first.value, chunks), { objectMode: false })
+}
+
+/** Looks in memory, on the disk of the node beside the gateway, and in the shared cache. */
+async function copyOf(
+  { local, archives }: Pick<GatewayParts, 'local' | 'archives'>,
+  { sha256, sizeBytes }: Archive,
+  { from, to }: ByteRange,
+): Promise<Buffer | Readable | undefined> {
+  const kept = archives.get(sha256)?.subarray(from, to)
+  if (kept !== undefined) return kept
+  const beside = await local?.read(sha256, sizeBytes, { from, to })
+  if (Buffer.isBuffer(beside) && beside.length === sizeBytes) archives.readAgain(sha256, beside)
+  return beside ?? (await archives.findShared(sha256, sizeBytes))?.subarray(from, to)
 }
 
 /** Counts a download that no node sends. The count is not worth a failure. */

@@ -14,6 +14,7 @@ import { silentLogger } from '../../src/runtime/logger.js'
 import { runReleased } from '../released/released-build.js'
 import { changes, signerOf } from '../state/access.js'
 import { runCommand } from './command-line.js'
+import { startGateway } from './gateway-fixture.js'
 import { type Artifact, blobOf, descriptorOf, imageOf, indexOf, pushImage } from './image-fixture.js'
 import { collect, newSigner } from './package-fixture.js'
 import { countIn, TakedownSite, untilIn } from './takedown-site.js'
@@ -89,6 +90,13 @@ test('a takedown removes an index with its images, referrers and own layers from
   await expect(
     collect(client.images.download(toRepository('acme/again'), blobOf('secret one').sha256)),
   ).rejects.toMatchObject({ reason: 'BLOB_NOT_FOUND' })
+  await using beside = await startGateway(site.cluster.endpoints, silentLogger, {}, { packages: blobsOf() })
+  const url = `${beside.publicUrl}/v2/acme/again/blobs/${blobOf('secret one').digest}`
+  // docker asks for a layer after its upload.
+  expect((await fetch(url, { method: 'HEAD' })).status).toBe(200)
+  expect(await (await fetch(url, { headers: { authorization: 'Bearer anonymous' } })).text()).toContain(
+    'BLOB_UNKNOWN',
+  )
   await push('acme/web', imageOf(['base layer', 'secret two', 'fixed']), '1.0')
   for (const path of ['manifests/1.0', `blobs/${blobOf('secret two').digest}`])
     expect(await pull(`acme/web/${path}`)).toBe('ok')

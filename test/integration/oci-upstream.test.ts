@@ -253,6 +253,30 @@ test('nobody gets a whole manifest or blob with another digest, and none is cach
   expect((await cached()).filter((each) => each.startsWith('bad/'))).toEqual([])
 })
 
+test('an upstream that only claims to have a blob does not make a gateway send it from its disk', async () => {
+  const image = imageOf([randomBytes(1_200_000)])
+  const { bytes, digest } = layerOf(image)
+  await pushImage(client, ada, 'early/web', image)
+  hub.offer('claims/web', image)
+  const packages = join(cluster.node(0).config.dataFolder, 'blobs')
+  await using beside = await startGateway(cluster.endpoints, silentLogger, {}, { packages })
+  const other = Buffer.from(bytes).reverse()
+  const stalled: ServerResponse[] = []
+  hub.intercept = (line, response) => {
+    if (!line.startsWith('store GET')) return false
+    response.writeHead(200, { 'content-length': other.length }).write(other.subarray(0, 100_000))
+    return stalled.push(response) > 0
+  }
+  const answer = await fetch(`${beside.publicUrl}/v2/claims/web/blobs/${digest}`)
+  for (const each of stalled) each.end(other.subarray(100_000))
+  expect(
+    await answer.arrayBuffer().then(
+      () => 'whole',
+      () => 'cut',
+    ),
+  ).toBe('cut')
+})
+
 test('a manifest above 1 MiB passes, and a cached blob is served only through its repository', async () => {
   const image = hub.offer('one/web', imageOf(['only here'], { annotations: { a: 'x'.repeat(1_100_000) } }))
   await pull('one/web', image)

@@ -46,7 +46,11 @@ export class ImageCache {
   }
 
   /** @throws BLOB_NOT_FOUND, PURGED */
-  blob(caller: GatewayCaller, ref: RepositoryRef, digest: Digest): Promise<{ readonly sizeBytes: number }> {
+  blob(
+    caller: GatewayCaller,
+    ref: RepositoryRef,
+    digest: Digest,
+  ): Promise<{ readonly sizeBytes: number; readonly isNamed: boolean }> {
     return this.#find(caller, `blob ${formatImage(ref, { digest })}`, () =>
       caller.client.images.getBlob(ref, digest, this.feed.demand),
     )

@@ -46,7 +46,9 @@ async function findOwnBlob(
   ref: RepositoryRef,
   sha256: Digest,
 ): Promise<Archive> {
-  const { sizeBytes } = await parts.images.blob(parts.callerOf(request), ref, sha256)
+  const { sizeBytes, isNamed } = await parts.images.blob(parts.callerOf(request), ref, sha256)
+  // A blob without a manifest may be one of an image that was taken down, and pushed again.
+  const needsNode = !isNamed
   // The answer does not say whether the repository is restricted, so no blob enters the shared cache.
-  return { sha256, sizeBytes, repository: ref, stale: parts.changes.isStale, restricted: true }
+  return { sha256, sizeBytes, repository: ref, needsNode, stale: parts.changes.isStale, restricted: true }
 }

@@ -52,7 +52,8 @@ export async function upstreamBlob(
   const { repository, sizeBytes, isCached } = await images.blob(of, sha256, request.method === 'GET')
   // Only a whole download gets bytes during the fetch. A server may ignore a range (RFC 9110 §14.2).
   if (!isCached) request.headers.range = undefined
-  return { sha256, sizeBytes, repository, stale: parts.changes.isStale }
+  // The upstream has only claimed to have it, and a copy here may be that of a restricted repository.
+  return { sha256, sizeBytes, repository, needsNode: !isCached, stale: parts.changes.isStale }
 }
 
 /** containerd names the registry that it means, if it uses this one as a mirror. */
