@@ -34,6 +34,8 @@ export const LIMITS = {
   manifestReferencesMax: 4_096,
   manifestDepthMax: 8,
   pushedTagsMax: 16,
+  /** Blobs and manifests that the manifests of one index name together. Apply rewrites their rows, and uses this limit too. */
+  indexReferencesMax: 65_536,
   /** How long a repository keeps a blob that no manifest names, in log time. Apply uses it too. */
   unusedLinkMs: 24 * 60 * 60_000,
   /** Cleanup of images. Apply uses these limits too. How long a manifest without a tag may wait for its index, in log time. */

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { SeededRandom } from '../../../test/sim/seeded-random.js'
 import { access, changes } from '../../../test/state/access.js'
 import { raise, register, sha256 } from '../../../test/state/history.js'
@@ -82,6 +82,16 @@ describe('a push', () => {
     const nested = (level: number) => web.put(`${level}`, { manifests: [`${level - 1}`] })
     for (let level = 1; level <= LIMITS.manifestDepthMax; level++) expect(await run(nested(level))).toBe('ok')
     expect(await run(nested(LIMITS.manifestDepthMax + 1))).toBe('LIMIT_EXCEEDED')
+  })
+
+  test('of an index is refused if its manifests name too much together', async () => {
+    const { run } = await opened()
+    vi.spyOn(LIMITS, 'indexReferencesMax', 'get').mockReturnValue(3 as never)
+    onTestFinished(() => void vi.restoreAllMocks())
+    await run(web.link('a'), web.link('b'), web.put('one', { blobs: ['a'] }))
+    await run(web.put('two', { blobs: ['a', 'b'] }), web.put('inner', { manifests: ['one'] }))
+    const index = (...manifests: string[]) => web.put(manifests.join(), { manifests })
+    expect(await run(index('one', 'two'), index('one', 'two', 'inner'))).toBe('ok LIMIT_EXCEEDED')
   })
 
   test('sets a limited number of tags', async () => {

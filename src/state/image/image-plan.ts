@@ -141,6 +141,7 @@ function withExpired(
 ): readonly (NewManifest | ImageManifest)[] {
   const added = new Map<Digest, NewManifest | ImageManifest>()
   const uncounted = new Map<Digest, number>()
+  let references = 0
   const add = (manifest: NewManifest | ImageManifest) => {
     for (const digest of manifest.blobs) {
       const link = rows.link(digest)
@@ -153,6 +154,8 @@ function withExpired(
       const child = rows.storedManifest(digest)
       if (child === undefined) throw referenceMissing(rows.ref, digest)
       if (child.depth >= LIMITS.manifestDepthMax) throw tooDeep()
+      references += child.blobs.length + child.manifests.length
+      if (references > LIMITS.indexReferencesMax) throw tooLarge()
       if (child.expiredAtMs !== undefined && !added.has(digest)) add(child)
     }
     added.set(manifest.digest, manifest)
@@ -190,5 +193,15 @@ function tooDeep(): MarketplaceError {
     message: `the index is nested in more than ${LIMITS.manifestDepthMax} levels`,
     help: 'name the images in one index',
     details: { limit: String(LIMITS.manifestDepthMax) },
+  })
+}
+
+function tooLarge(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'LIMIT_EXCEEDED',
+    field: 'manifest',
+    message: `the manifests of the index name more than ${LIMITS.indexReferencesMax} layers and manifests together`,
+    help: 'split it into several indexes',
+    details: { limit: String(LIMITS.indexReferencesMax) },
   })
 }
