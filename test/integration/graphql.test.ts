@@ -22,6 +22,7 @@ import { Ed25519Signer } from '../../src/trust/signer.js'
 import { parseToken } from '../../src/trust/token-text.js'
 import { changes } from '../state/access.js'
 import { LogLines, newToken, startGateway } from './gateway-fixture.js'
+import { imageOf, pushImage } from './image-fixture.js'
 import { collect } from './package-fixture.js'
 import { eventually, TestCluster } from './test-cluster.js'
 
@@ -61,6 +62,8 @@ beforeAll(async () => {
     publicKey,
   } as AccessChange)
   await client.access.change(ada, changes.grant('ada', 'publisher', 'acme/', untilMs))
+  const annotations = { 'org.opencontainers.image.description': 'an image' }
+  await pushImage(client, ada, 'acme/harbour', imageOf([], { annotations }), '1.0')
   await publish('web', '1.0.0')
   await publish('web', '2.0.0')
   await publish('@acme/base', '1.0.0')
@@ -168,7 +171,9 @@ test('every field of the schema can be read', async () => {
   )
   const stats =
     '{ package(name: "web") { stats { __typename versionDownloads { __typename version downloads } } } }'
-  for (const query of [...queriesOfAll(schema).values(), ...pages, stats]) {
+  const hit = '__typename repository kind tag description platforms changedAt position score'
+  const images = `{ search(q: "harbour", images: true) { __typename repositories { ${hit} } } }`
+  for (const query of [...queriesOfAll(schema).values(), ...pages, stats, images]) {
     const { data, errors } = await ask(query, fresh)
     expect([query, errors]).toEqual([query, undefined])
     note(data)

@@ -302,6 +302,12 @@ test('own, reserved and restricted names are never asked for, and only reserved 
   expect(hub.asked).toEqual([])
 })
 
+test('an image of this registry never stands in for one of the host that `ns` names', async () => {
+  const statusFor = async (ns: string) => (await get(`acme/web/manifests/1?ns=${ns}`)).status
+  const hosts = ['unknown.example', 'docker.io', 'localhost', 'localhost:443']
+  expect(await Promise.all(hosts.map(statusFor))).toEqual([404, 404, 200, 200])
+})
+
 test('a prefix or `ns` chooses the upstream, whose password goes to its token service', async () => {
   const image = quay.offer('private/web', imageOf(['private']), '1')
   quay.offer('early/web', image, '1')

@@ -1,12 +1,13 @@
 import type { FastifyRequest } from 'fastify'
 import type { UpstreamImageCalls, UpstreamRepository } from '../../client/calls/upstream-image-calls.js'
 import type { Digest } from '../../model/content-hash.js'
-import { hasReason } from '../../model/error.js'
-import type { RepositoryRef } from '../../model/image-name.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
+import { type RepositoryRef, repositoryName } from '../../model/image-name.js'
+import { quoted } from '../../model/quoted.js'
 import type { GatewayParts } from '../gateway.js'
 import type { Archive } from '../package-file.js'
 
-type Parts = Pick<GatewayParts, 'callerOf' | 'changes'>
+type Parts = Pick<GatewayParts, 'callerOf' | 'changes' | 'url'>
 
 /** The two places where an image can be. */
 interface Sides<T> {
@@ -23,7 +24,7 @@ export async function ownOrUpstream<T>(
   ref: RepositoryRef,
   { own, upstream, isEmpty }: Sides<T>,
 ): Promise<T> {
-  const host = mirroredHost(request)
+  const host = mirroredHost(parts, request)
   const upstreamOr = (otherwise: () => Promise<T>) =>
     upstream(parts.callerOf(request).client.upstreamImages, { ...parts.changes.demand, ref, host }).catch(
       (error: unknown) =>
@@ -31,7 +32,7 @@ export async function ownOrUpstream<T>(
         hasReason(error, 'PACKAGE_NOT_FOUND', 'UNSUPPORTED') ? otherwise() : Promise.reject(error),
     )
   // Whoever pushes `acme/web` here must not replace `ghcr.io/acme/web`.
-  if (host !== undefined) return upstreamOr(own)
+  if (host !== undefined) return upstreamOr(() => Promise.reject(notMirrored(host, ref)))
   return own().then(
     (found) => (isEmpty?.(found) ? upstreamOr(async () => found) : found),
     (absence: unknown) => {
@@ -56,8 +57,18 @@ export async function upstreamBlob(
   return { sha256, sizeBytes, repository, needsNode: !isCached, stale: parts.changes.isStale }
 }
 
-/** containerd names the registry that it means, if it uses this one as a mirror. */
-function mirroredHost({ query, host }: FastifyRequest): string | undefined {
+/** containerd names the registry that it means, if it uses this one as a mirror. It may reach this one under another name than it means. */
+function mirroredHost(parts: Parts, { query, host, protocol }: FastifyRequest): string | undefined {
   const { ns } = query as { readonly ns?: string }
-  return ns && ns !== host ? ns : undefined
+  if (!ns || ns === host) return undefined
+  const { hostname } = new URL(parts.url('', { host: ns, protocol }))
+  return ns.replace(/:\d+$/, '') === hostname ? undefined : ns
+}
+
+function notMirrored(host: string, ref: RepositoryRef): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    message: `no upstream answers for ${repositoryName(ref)} of ${quoted(host)}`,
+    help: 'if that host is a name of this registry, add it to gateway.aliases. Otherwise see `ggen-market upstream list`',
+  })
 }

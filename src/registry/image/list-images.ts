@@ -10,6 +10,7 @@ import { existing } from '../../state/image/image-rows.js'
 import type { StateView } from '../../state/state-view.js'
 import { Names } from '../access/names.js'
 import type { CallOptions, RegistryContext } from '../context.js'
+import { LongWork } from '../long-work.js'
 import { openView } from '../read-view.js'
 import { readWhole } from './manifest-bytes.js'
 import { isListed, manifestRefusal } from './refused-image.js'
@@ -43,7 +44,7 @@ export async function listRepositories(
   await using view = await openView(context, demand, options)
   const read = (last: Repository | undefined, limit: number) =>
     view.images.repositories(last?.ref ?? demand.after, limit, namespace)
-  const page = await pageOf(view, demand, read, ({ manifests }) => manifests > 0)
+  const page = await pageOf(context, view, demand, read, ({ manifests }) => manifests > 0)
   return demand.withDetails
     ? { ...page, entries: await context.describer.summaries(view, page.entries) }
     : page
@@ -64,7 +65,7 @@ export async function listTags(
   const repository = findRepository(view, ref)
   const read = (last: TaggedImage | undefined, limit: number) =>
     view.images.tags(ref, last?.tag ?? demand.after, limit)
-  const page = await pageOf(view, demand, read, (tag) => isListed(view, ref, tag))
+  const page = await pageOf(context, view, demand, read, (tag) => isListed(view, ref, tag))
   if (!demand.withDetails) return { repository, ...page }
   const names = new Names(view)
   const entries = page.entries.map((each) => ({ ...each, account: names.accountOf(each.keyId) }))
@@ -83,6 +84,7 @@ export async function listManifests(
   const read = (last: ImageManifest | undefined, limit: number) =>
     view.images.manifests(ref, last?.digest ?? demand.after, limit)
   const page = await pageOf(
+    context,
     view,
     demand,
     read,
@@ -112,7 +114,7 @@ export async function listReferrers(
   const isWanted = (each: ImageManifest) =>
     each.artifactType === (demand.artifactType ?? each.artifactType) &&
     manifestRefusal(view, ref, each) === undefined
-  const page = await pageOf(view, demand, read, isWanted)
+  const page = await pageOf(context, view, demand, read, isWanted)
   const entries = []
   let bytes = 0
   for (const manifest of page.entries) {
@@ -133,6 +135,7 @@ export function findRepository(view: StateView, ref: RepositoryRef): Repository 
 }
 
 async function pageOf<Row>(
+  { clock }: RegistryContext,
   view: StateView,
   demand: { readonly limit: number },
   read: (last: Row | undefined, limit: number) => Promise<readonly Row[]>,
@@ -140,9 +143,14 @@ async function pageOf<Row>(
 ): Promise<ImagePage<Row>> {
   const size = Math.min(demand.limit || LIMITS.pageEntriesMax, LIMITS.pageEntriesMax)
   const found: Row[] = []
+  // Checking a manifest costs a read for each of its layers.
+  const work = new LongWork(clock, 'the listing', LIMITS.matchMs, {})
   for (let batch: readonly Row[] = []; found.length <= size; ) {
     batch = await read(batch.at(-1), size + 1)
-    found.push(...batch.filter(isWanted))
+    for (const row of batch) {
+      if (isWanted(row)) found.push(row)
+      await work.step()
+    }
     if (batch.length <= size) break
   }
   return { index: view.appliedIndex, entries: found.slice(0, size), hasMore: found.length > size }

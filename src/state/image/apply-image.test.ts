@@ -6,6 +6,7 @@ import { imageCommands } from '../../../test/state/image-commands.js'
 import { Replica } from '../../../test/state/replica.js'
 import type { AccessChange } from '../../access/access-change.js'
 import { parseAccessScope } from '../../access/access-scope.js'
+import { toUpstreamName, toUpstreamPattern } from '../../access/upstream.js'
 import type { Command } from '../../model/command.js'
 import { clusterVersionOf, decodeCommand, encodeCommand } from '../../model/command-codec.js'
 import type { ImageTag } from '../../model/image-name.js'
@@ -174,6 +175,20 @@ describe('who may push', () => {
       imageCommands(name, 'ben').put('image'),
     )
     expect(await run(...pushes)).toBe('ok NOT_ALLOWED NOT_ALLOWED')
+  })
+
+  test('an upstream for library/* keeps the short names of its images too', async () => {
+    const { run, byAdmin } = await opened()
+    await byAdmin({
+      ...{
+        action: 'setUpstream',
+        upstream: toUpstreamName('hub'),
+        protocol: 'oci',
+        url: 'https://docker.io',
+      },
+      ...{ packages: [toUpstreamPattern('oci:library/*', 'packages')], mayBePrivate: false },
+    })
+    expect(await run(imageCommands('nginx').put('image'), web.put('image'))).toBe('NAME_NOT_RESERVED ok')
   })
 
   test('a mount from a hidden repository is refused like one of a missing blob', async () => {

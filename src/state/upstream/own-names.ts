@@ -18,7 +18,11 @@ export function checkNameIsOwn(reader: StateReader, ref: PackageRef): RefusedRes
   const { protocol, name } = isRepository(ref)
     ? { protocol: 'oci' as const, name: repositoryName(ref) }
     : upstreamNameOf(ref)
-  const upstream = upstreamFor(upstreams, protocol, name)
+  // A repository `nginx` also hides `library/nginx`.
+  const isShort = isRepository(ref) && ref.namespace === undefined
+  const upstream =
+    upstreamFor(upstreams, protocol, name) ??
+    (isShort ? upstreamFor(upstreams, protocol, `library/${name}`) : undefined)
   if (upstream === undefined || isReserved(reserved, { protocol, name })) return undefined
   return refused({
     reason: 'NAME_NOT_RESERVED',
