@@ -7,6 +7,13 @@ import type { ToolPlace } from './tool-files.js'
 export const IMAGE_TOOLS = ['docker', 'podman', 'helm'] as const
 export type ImageTool = (typeof IMAGE_TOOLS)[number]
 
+/** Tools that read the login of another one. */
+export const LOGIN_SHARED_WITH: ReadonlyMap<string, ImageTool> = new Map([
+  ['crane', 'docker'],
+  ['oras', 'docker'],
+  ['skopeo', 'podman'],
+])
+
 export function isImageTool(tool: string): tool is ImageTool {
   return IMAGE_TOOLS.includes(tool as ImageTool)
 }

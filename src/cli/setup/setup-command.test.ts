@@ -432,6 +432,9 @@ describe('setup for images', () => {
     [['docker', 'https://r.example', '--ca', 'ca.pem'], 'ca.pem to /etc/docker/certs.d/r.example/ca.crt'],
     [['helm', 'https://r.example/sub'], 'must also pass on https://r.example/v2/'],
     [['docker', '--scope', 'acme'], 'docker has no scopes'],
+    [['crane'], 'ggen-market setup docker'],
+    [['oras'], 'ggen-market setup docker'],
+    [['skopeo'], 'ggen-market setup podman'],
   ])('%j says %s', async (args, text) => {
     expect((await setup(args, { env: { GGEN_MARKET_TOKEN: TOKEN } })).err).toContain(text)
   })

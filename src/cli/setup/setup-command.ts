@@ -1,4 +1,4 @@
-import { Argument } from 'commander'
+import { Argument, InvalidArgumentError } from 'commander'
 import { readPublicUrl } from '../../config/gateway-setting.js'
 import { Refusal } from '../../config/setting.js'
 import { FORMATS } from '../../format/format.js'
@@ -18,6 +18,7 @@ import {
   imageLogin,
   imageNotes,
   isImageTool,
+  LOGIN_SHARED_WITH,
   loginCommand,
 } from './image-tools.js'
 import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
@@ -54,7 +55,7 @@ export const setupCommand: AddCommand = (parent, context) => {
         'docker, podman and helm are logged in for your user, through their credential helper if they have one.\n\n' +
         'yarn1 is yarn 1. If the project has its lock file, yarn means the same.',
     )
-    .addArgument(new Argument('<tool>', 'Tool to set up').choices([...TOOLS, ...IMAGE_TOOLS]))
+    .addArgument(toolArgument())
     .argument('[url]', `Address of the registry (default: that of \`login\`, else ${URL_DEFAULT})`)
     .option('--scope <scope>', 'Use the registry for one scope of npm only, such as @acme')
     .option('--token <token>', 'Use this token (default: a new one, which can publish for 90 days)')
@@ -78,6 +79,16 @@ export const setupCommand: AddCommand = (parent, context) => {
         ? logIn(context(command), tool, url, options)
         : setup(context(command), tool, url, options),
     )
+}
+
+function toolArgument(): Argument {
+  const argument = new Argument('<tool>', 'Tool to set up').choices([...TOOLS, ...IMAGE_TOOLS])
+  const { parseArg } = argument
+  return argument.argParser((tool, before) => {
+    const other = LOGIN_SHARED_WITH.get(tool)
+    if (other === undefined) return parseArg?.(tool, before)
+    throw new InvalidArgumentError(`${tool} uses the login of ${other}: run \`ggen-market setup ${other}\``)
+  })
 }
 
 async function setup(
