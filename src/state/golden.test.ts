@@ -12,7 +12,7 @@ import {
   requestId,
   sha256,
 } from '../../test/state/history.js'
-import { everyImageCommand } from '../../test/state/image-commands.js'
+import { cleanupCommands, everyImageCommand } from '../../test/state/image-commands.js'
 import { MemoryKeyValueStore } from '../../test/state/memory-key-value-store.js'
 import {
   ADVISORY_COMMANDS,
@@ -238,6 +238,11 @@ describe('golden files of format 1', () => {
       'images',
       'image',
       { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...everyImageCommand() },
+    ],
+    [
+      'the cleanup and the tags of images',
+      'cleanup',
+      { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...cleanupCommands() },
     ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(

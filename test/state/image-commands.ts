@@ -1,13 +1,18 @@
 // Commands for images in few words. A blob or manifest is named by a text: its digest is the hash of that, and its size the length.
+import type { AccessChange } from '../../src/access/access-change.js'
 import { MANIFEST_TYPES } from '../../src/archive/oci/image-manifest.js'
 import type { Command, ImageCommand } from '../../src/model/command.js'
+import type { Digest } from '../../src/model/content-hash.js'
 import { type ImageTag, toRepository } from '../../src/model/image-name.js'
 import { LIMITS } from '../../src/model/limit.js'
 import type { NodeId } from '../../src/model/node-id.js'
+import { toNamespace } from '../../src/model/package-id.js'
 import { type ImageChange, imageChangeArguments } from '../../src/trust/image-change.js'
 import { signStatement } from '../../src/trust/statement.js'
 import { access, signerOf } from './access.js'
 import { configuration, NOON_MS, requestId, sha256 } from './history.js'
+import { setCleanup } from './retention.js'
+import { upstreamCommand } from './upstream-cache.js'
 
 let lastRequest = 0x4600_0000
 
@@ -90,6 +95,41 @@ export function everyImageCommand(signedAtMs = NOON_MS): Readonly<Record<string,
       request: ++request,
       signedAtMs,
     }),
+  }
+}
+
+/** Immutable tags, cleanup rules with what they remove, and tags of an upstream, from cluster version 4. Golden files hold their bytes. */
+export function cleanupCommands(): Readonly<Record<string, Command>> {
+  let request = 0x4700_0000
+  const web = imageCommands('images/web', 'anna', undefined, () => ++request)
+  const signed = (change: AccessChange) => access(change, 'anna', { request: ++request })
+  const [old, last] = ['1', '2'] as [ImageTag, ImageTag]
+  const tagged = (tag: string, digest?: Digest) =>
+    upstreamCommand({ tagged: { name: 'hub/web', tag, digest } })
+  const unused = { untagged: true, olderThanDays: 30, notPulledDays: 90 }
+  return {
+    'set-immutable': signed({
+      action: 'setPolicy',
+      namespace: toNamespace('images'),
+      immutableTags: ['web:v*'],
+    }),
+    'set-rule': signed(setCleanup('old', { keepLast: 1, repositories: ['w*'], tags: ['!rc*'] }, 'images')),
+    'set-untagged-rule': signed(setCleanup('unused', unused, 'images')),
+    link: web.link('layer'),
+    'put-image': web.put('image', { blobs: ['layer'] }),
+    'put-old': web.put('old', { manifests: ['image'], tags: [old] }),
+    'put-last': web.put('last', { tags: [last] }),
+    cleanup: {
+      ...{ type: 'cleanup', requestId: requestId(0), ref: web.ref, rule: 'old', lastTags: [last] },
+      removals: [
+        { digest: sha256('old'), tag: old },
+        { digest: sha256('image'), follows: sha256('old') },
+      ],
+      // Both are too young to go.
+      ...{ expired: [sha256('old')], links: [sha256('layer')] },
+    },
+    'upstream-tag': tagged('1', sha256('cached')),
+    'upstream-tag-gone': tagged('2'),
   }
 }
 
