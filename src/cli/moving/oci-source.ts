@@ -60,10 +60,11 @@ export class OciSource implements Disposable {
   /** Tells a failure of this registry as that of a source. Other errors stay. */
   troubleOf(error: unknown): unknown {
     if (!(error instanceof UpstreamFailure)) return error
+    const first = error.kind === 'unreachable' ? error.help : 'check the address and --token-file'
     return new SourceTrouble({
       reason: 'UNREACHABLE',
       message: `${this.registry.url} failed: ${error.why}`,
-      help: 'check the address and --token-file, and run the command again; it goes on where it was',
+      help: `${first}. Then run the command again; it goes on where it was`,
       cause: error,
     })
   }

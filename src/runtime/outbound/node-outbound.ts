@@ -144,6 +144,13 @@ function tooSlow({ origin }: URL, waitedMs: number): MarketplaceError {
 
 function unreachable({ origin }: URL, cause: unknown): MarketplaceError {
   const { message, code } = cause as NodeJS.ErrnoException
+  if (code === 'EPROTO' || code === 'ERR_SSL_WRONG_VERSION_NUMBER')
+    return new MarketplaceError({
+      reason: 'UNREACHABLE',
+      message: `${origin} cannot be reached: the TLS handshake failed`,
+      help: 'if it does not encrypt, write http:// instead of https://',
+      cause,
+    })
   return new MarketplaceError({
     reason: 'UNREACHABLE',
     // If several addresses fail, the error has no message.
