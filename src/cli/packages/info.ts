@@ -1,8 +1,10 @@
-import { undefinedOn } from '../../model/error.js'
-import { namesImage } from '../../model/image-name.js'
+import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { hasReason, MarketplaceError, undefinedOn } from '../../model/error.js'
+import { namesImage, OCI_PREFIX, toRepository } from '../../model/image-name.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
-import { packageKey } from '../../model/package-id.js'
+import { type PackageRef, packageKey } from '../../model/package-id.js'
+import { quietly } from '../../model/quietly.js'
 import { isPrerelease } from '../../model/version.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
@@ -50,13 +52,27 @@ export const infoCommand: AddCommand = (parent, context) => {
     .action((name, options, command) => info(context(command), name, options))
 }
 
+/** Throws an error again. If it is about a missing package, its help names a repository or a Python package of that name. */
+async function hintAtOthers(client: MarketplaceClient, ref: PackageRef, error: unknown): Promise<never> {
+  const name = ref.namespace === undefined ? ref.name : `${ref.namespace}/${ref.name}`
+  const meant = quietly(() => toRepository(name))
+  if (meant === undefined || !hasReason(error, 'PACKAGE_NOT_FOUND')) return hintAtPypi(client, ref, error)
+  // The hint is no reason for another error.
+  await client.images
+    .listTags(meant, { consistency: 'stale', limit: 1 })
+    .catch(() => hintAtPypi(client, ref, error))
+  const { reason, field, message } = error
+  const help = `there is a repository of images of that name: ggen-market info ${OCI_PREFIX}${name}`
+  throw new MarketplaceError({ reason, field, message, help, cause: error })
+}
+
 async function info(context: CommandContext, name: string, options: InfoOptions): Promise<void> {
   if (namesImage(name)) return (await import('./image-info.js')).imageInfo(context, name, options)
   refuseBareImage(name)
   const query = parseNameAndVersion(await releaseOfFile(context.shell, name))
   if (options.versions === true) {
     const { versions, index } = await context.withClient((client) =>
-      client.listVersions(query, readDemand(options)).catch((error) => hintAtPypi(client, query, error)),
+      client.listVersions(query, readDemand(options)).catch((error) => hintAtOthers(client, query, error)),
     )
     context.output.result(
       {
@@ -89,7 +105,7 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
       client.get(query, demand),
       isLatest ? ifOffered(client.quality(query, demand)) : undefined,
       isLatest ? ifOffered(client.usedTogether(query, { ...demand, limit: TOGETHER_SHOWN })) : undefined,
-    ]).catch((error) => hintAtPypi(client, query, error))
+    ]).catch((error) => hintAtOthers(client, query, error))
     return { answer, quality, together }
   })
   noteResemblance(context.output, answer.version.metadata.id, answer.resembles)
