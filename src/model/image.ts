@@ -77,9 +77,12 @@ export interface BlobLink {
 
 export interface Repository {
   readonly ref: RepositoryRef
-  /** Without expired ones. A repository without any is absent for readers. */
+  /** Without expired ones. */
   readonly manifests: number
   readonly tags: number
+  /** How many of these were taken down. Their rows stay, so that a pull is told why. */
+  readonly takenDownManifests: number
+  readonly takenDownTags: number
   /** Links and expired manifests. The record is deleted with the last row. */
   readonly otherRows: number
   /** What quotas count. */
@@ -89,6 +92,13 @@ export interface Repository {
   readonly changedAtMs: number
   /** The tag that was set last. It may be gone. */
   readonly lastTag: ImageTag | undefined
+}
+
+/** Returns a repository as readers see it: without what was taken down, and absent if it has no other manifest. */
+export function listedRepository(row: Repository | undefined): Repository | undefined {
+  if (row === undefined || row.manifests === row.takenDownManifests) return undefined
+  const [manifests, tags] = [row.manifests - row.takenDownManifests, row.tags - row.takenDownTags]
+  return { ...row, manifests, tags, takenDownManifests: 0, takenDownTags: 0 }
 }
 
 export const IMAGE_KINDS = ['image', 'chart', 'artifact'] as const

@@ -61,6 +61,7 @@ test('a takedown removes an index with its images, referrers and own layers from
   await push('acme/web', other, '0.9')
   await push('copy/web', index, 'same')
   await client.images.pushBlob(signer, toRepository('half/pushed'), Buffer.from('secret one'))
+  await client.images.pushBlob(signer, toRepository('acme/web'), Buffer.from('unused'))
   expect(await pull('acme/web/manifests/1.0')).toBe('ok')
   const secrets = bytesOf('secret one', 'secret two', 'secret argument', one, two, index)
   expect(await countIn(blobsOf(), secrets)).toBe(6)
@@ -73,6 +74,7 @@ test('a takedown removes an index with its images, referrers and own layers from
     provenance.digest,
   ])
     expect(out).toContain(line)
+  expect(out.split(blobOf('unused').digest)).toHaveLength(2)
   await site.takeDown('oci:acme/web:1.0')
   await untilIn(blobsOf(), secrets, 0)
   for (const path of [
@@ -83,10 +85,21 @@ test('a takedown removes an index with its images, referrers and own layers from
     expect(await pull(path)).toContain('(leaked)')
   expect(await tagsOf('acme/web')).toEqual(['0.9'])
   expect((await run('info oci:acme/web')).out).not.toContain('--versions lists all')
+  expect((await run('info oci:acme/web')).out).toContain('  1 tag  ')
+  expect(await pull('copy/web/tags/list')).toContain('NAME_UNKNOWN')
+  expect((await client.images.listRepositories()).entries).toMatchObject([{ manifests: 1, tags: 1 }])
+  await eventually('search forgets it', async () => {
+    const { out } = await run('search web')
+    return (out.includes('acme/web') && !out.includes('copy/web')) || undefined
+  })
   expect(await pull(`acme/web/blobs/${blobOf('base layer').digest}`)).toBe('ok')
   expect((await site.takeDown('acme/oci:web:1.0')).versions).toMatchObject([{ changed: false }])
 
-  await expect(push('acme/again', one)).rejects.toMatchObject({ reason: 'PURGED' })
+  await expect(push('acme/web', one)).rejects.toThrow(/^acme\/web@sha256:.* was taken down .*\(leaked\)/)
+  await expect(push('acme/again', one)).rejects.toMatchObject({
+    reason: 'PURGED',
+    message: expect.stringMatching(/^sha256:\w+ was taken down by an admin at \S+$/),
+  })
   await expect(
     collect(client.images.download(toRepository('acme/again'), blobOf('secret one').sha256)),
   ).rejects.toMatchObject({ reason: 'BLOB_NOT_FOUND' })
@@ -210,6 +223,13 @@ test('usage and quotas count images, and a namespace of images has owners', asyn
   const ref = toRepository('small/one')
   await client.addOwner(ref, newSigner().publicKey, signer)
   expect((await client.listOwners(ref)).owners).toHaveLength(2)
+})
+
+test('info points to a repository that has the name of a missing package', async () => {
+  await push('acme/only', imageOf(['only']), 'v1')
+  for (const line of ['info acme/only', 'info acme/only --versions'])
+    expect((await run(line)).err).toContain('ggen-market info oci:acme/only')
+  expect((await run('info acme/neither')).err).not.toContain('oci:')
 })
 
 test.each([

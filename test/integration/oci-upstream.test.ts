@@ -380,7 +380,9 @@ test('a takedown removes a cached manifest or layer from all repositories, and i
   hub.asked.length = 0
   for (const name of ['copy', 'later'])
     for (const path of ['manifests/1', `blobs/${digest}`])
-      expect(await said(`evil/${name}/${path}`)).toMatch(/^404 .*taken down/)
+      expect(await said(`evil/${name}/${path}`)).toMatch(
+        name === 'copy' ? /^404 .*evil\/copy@.* taken down .*\(malware\)/ : /^404 (?!.*malware).*taken down/,
+      )
   expect(hub.count('registry GET')).toBe(0)
   expect((await cached()).filter((each) => each.includes(sha256) || each.includes(image.sha256))).toEqual([])
 })
@@ -395,6 +397,11 @@ test('an import moves tags, indexes and referrers, mounts shared blobs, and repe
   const line = `import registry ${source.url()} --oci`
   expect((await command(`${line} --check`)).differences).toHaveLength(5)
   expect((await run(`${line} --concurrency 0`)).out).toContain('--concurrency')
+  const { error } = (await run(line.replace('http:', 'https:'))).json
+  expect([error.message, error.help]).toEqual([
+    expect.stringMatching(/the TLS handshake failed$/),
+    expect.stringContaining('write http://'),
+  ])
   const first = await run(line)
   expect(first.json).toMatchObject({
     packages: 3,

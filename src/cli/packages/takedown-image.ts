@@ -24,6 +24,7 @@ export async function previewImages(
 ): Promise<ImageTakedownPreview[]> {
   const found = new Map<string, ImageTakedownPreview>()
   const waiting = new Set(texts)
+  const listed = new Set<string>()
   for (const text of waiting) {
     const { ref, reference } = parseImage(text)
     if (reference === undefined)
@@ -34,7 +35,12 @@ export async function previewImages(
         help: `write ${text}:TAG or ${text}@sha256:HEX`,
       })
     const preview = await access.previewImageTakedown(ref, reference)
-    if (!found.has(preview.target.digest)) found.set(preview.target.digest, preview)
+    if (!found.has(preview.target.digest)) {
+      // They belong to the repository, so each of its previews has them.
+      const unusedBlobs = preview.unusedBlobs.filter((digest) => !listed.has(digest))
+      for (const digest of unusedBlobs) listed.add(digest)
+      found.set(preview.target.digest, { ...preview, unusedBlobs })
+    }
     for (const each of preview.referrers) waiting.add(each)
   }
   return [...found.values()]

@@ -1,6 +1,12 @@
 import { type Annotations, parseManifest } from '../../archive/oci/image-manifest.js'
 import type { Digest } from '../../model/content-hash.js'
-import type { ImageManifest, Repository, RepositorySummary, TaggedImage } from '../../model/image.js'
+import {
+  type ImageManifest,
+  listedRepository,
+  type Repository,
+  type RepositorySummary,
+  type TaggedImage,
+} from '../../model/image.js'
 import type { ImageTag, RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { Namespace } from '../../model/package-id.js'
@@ -44,10 +50,9 @@ export async function listRepositories(
   await using view = await openView(context, demand, options)
   const read = (last: Repository | undefined, limit: number) =>
     view.images.repositories(last?.ref ?? demand.after, limit, namespace)
-  const page = await pageOf(context, view, demand, read, ({ manifests }) => manifests > 0)
-  return demand.withDetails
-    ? { ...page, entries: await context.describer.summaries(view, page.entries) }
-    : page
+  const page = await pageOf(context, view, demand, read, (each) => listedRepository(each) !== undefined)
+  const entries = page.entries.flatMap((each) => listedRepository(each) ?? [])
+  return { ...page, entries: demand.withDetails ? await context.describer.summaries(view, entries) : entries }
 }
 
 /** @throws PACKAGE_NOT_FOUND */
@@ -129,8 +134,8 @@ export async function listReferrers(
 
 /** @throws PACKAGE_NOT_FOUND */
 export function findRepository(view: StateView, ref: RepositoryRef): Repository {
-  const repository = view.images.in(ref).repository()
-  if (repository === undefined || repository.manifests === 0) throw repositoryNotFound(ref)
+  const repository = listedRepository(view.images.in(ref).repository())
+  if (repository === undefined) throw repositoryNotFound(ref)
   return repository
 }
 

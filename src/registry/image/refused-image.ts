@@ -1,7 +1,8 @@
 import type { Digest } from '../../model/content-hash.js'
-import { MarketplaceError } from '../../model/error.js'
+import type { MarketplaceError } from '../../model/error.js'
 import type { ImageManifest, TaggedImage } from '../../model/image.js'
-import { formatDigest, formatImage, type RepositoryRef } from '../../model/image-name.js'
+import type { RepositoryRef } from '../../model/image-name.js'
+import { takenDown } from '../../state/image/image-refusals.js'
 import type { StateView } from '../../state/state-view.js'
 
 // Rows that are stored, but that nobody gets: after a takedown, or because a stolen key pushed them.
@@ -35,12 +36,5 @@ export function takedownRefusal(
 ): MarketplaceError | undefined {
   const takedown = view.takedowns.ofBlob(digest)
   if (takedown?.sha256 !== digest || view.images.hasBytes(ref, digest)) return undefined
-  const takenDownAt = new Date(takedown.atMs).toISOString()
-  return new MarketplaceError({
-    reason: 'PURGED',
-    field: 'reference',
-    message: `${formatImage(ref, { digest })} was taken down by an admin at ${takenDownAt} (${takedown.reason})`,
-    help: 'use another image',
-    details: { takenDownAt, takedownReason: takedown.reason, digest: formatDigest(digest) },
-  })
+  return takenDown(takedown, digest, ref)
 }

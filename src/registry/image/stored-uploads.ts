@@ -8,6 +8,7 @@ import { MarketplaceError, undefinedOn } from '../../model/error.js'
 import { EMPTY_DIGEST } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { once } from '../../runtime/streams.js'
+import { takenDown } from '../../state/image/image-refusals.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { isHiddenBlob } from '../publish/uploaded-blob.js'
@@ -116,8 +117,8 @@ export class StoredUploads implements BlobUploads {
       view = await state.view({ consistency: 'stale' })
     }
     const check = ({ digest }: BlobInfo) => {
-      const refusal = view?.takedowns.archiveRefusal(digest)
-      if (refusal) throw refusal
+      const takedown = view?.takedowns.ofBlob(digest)
+      if (takedown?.sha256 === digest) throw takenDown(takedown, digest)
     }
     const part = await blobs.write(counted(), { check }).finally(() => view?.[Symbol.asyncDispose]())
     uploads.add(caller, [part])

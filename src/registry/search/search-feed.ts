@@ -1,5 +1,6 @@
 import { assert } from '../../model/assert.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
+import { listedRepository } from '../../model/image.js'
 import { isRepository, type RepositoryRef } from '../../model/image-name.js'
 import { type PackageKey, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { Flush, ReplicatedState } from '../../node/replicated-state.js'
@@ -317,8 +318,8 @@ function repositoryChanges(
   refs: readonly RepositoryRef[],
 ): Promise<SearchChange[]> {
   const changeIn = async (ref: RepositoryRef): Promise<SearchChange> => {
-    const repository = view.images.in(ref).repository()
-    if (!repository?.manifests) return { type: 'remove', key: packageKey(ref) }
+    const repository = listedRepository(view.images.in(ref).repository())
+    if (repository === undefined) return { type: 'remove', key: packageKey(ref) }
     return { type: 'upsert', document: repositoryDocument(await describer.summary(view, repository)) }
   }
   return Promise.all(refs.map(changeIn))

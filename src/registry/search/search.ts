@@ -1,5 +1,6 @@
 import { isRestricted } from '../../access/authority.js'
 import type { RepositoryHit, SearchAnswer } from '../../interface/search-engine.js'
+import { listedRepository } from '../../model/image.js'
 import { isRepository, repositoryName } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { ownerNamesOf } from '../../model/package-description.js'
@@ -138,7 +139,7 @@ async function summariesOf({ describer }: RegistryContext, view: StateView, hits
   const found = hits.flatMap(({ key }) => {
     const ref = parsePackageRef(key)
     const repository = isRepository(ref) ? view.images.in(ref).repository() : undefined
-    return repository?.manifests ? repository : []
+    return listedRepository(repository) ?? []
   })
   return new Map((await describer.summaries(view, found)).map((each) => [packageKey(each.ref), each]))
 }

@@ -10,7 +10,7 @@ import {
 } from '../../model/image-name.js'
 import { cachedImageKey } from '../../model/upstream-image.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
-import { repositoryNotFound } from '../../state/image/image-refusals.js'
+import { repositoryNotFound, takenDown } from '../../state/image/image-refusals.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import type { StoredRule, StoredUpstream } from '../../state/upstream/upstream-settings.js'
@@ -52,13 +52,13 @@ export function refuseIfBarred(
   tag?: ImageTag,
 ): void {
   // A repository that never was an upstream's is not found, whatever the rules say.
-  const isCached = () =>
-    (['manifests', 'blobs'] as const).some((kind) =>
-      view.upstreams.version(cachedImageKey(name, kind, digest)),
-    )
-  if (upstream === undefined && !isCached()) return
-  const takedown = view.takedowns.archiveRefusal(digest)
-  if (takedown !== undefined) throw takedown
+  const cached = () =>
+    view.upstreams.version(cachedImageKey(name, 'manifests', digest)) ??
+    view.upstreams.version(cachedImageKey(name, 'blobs', digest))
+  if (upstream === undefined && cached() === undefined) return
+  const takedown = view.takedowns.ofBlob(digest)
+  if (takedown?.sha256 === digest)
+    throw takenDown(takedown, digest, cached()?.evicted ? toRepository(name) : undefined)
   const refusing = ruleAgainstImage(rules, name, [...(tag === undefined ? [] : [tag]), formatDigest(digest)])
   if (refusing === undefined) return
   const { rule, comment = 'it is blocked' } = refusing

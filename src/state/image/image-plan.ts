@@ -14,14 +14,16 @@ import { DistrustedVersions } from '../package/distrusted-versions.js'
 import { readOwnership } from '../package/ownership.js'
 import { checkQuota } from '../policy/quota.js'
 import type { StateReader } from '../stored-value.js'
-import { archiveRefusal } from '../takedown/takedowns.js'
+import { readBlobTakedown } from '../takedown/takedowns.js'
 import { checkNameIsOwn } from '../upstream/own-names.js'
+import { hasBytes } from './blob-repositories.js'
 import {
   linkNotFound,
   manifestNotFound,
   referenceMissing,
   stillNamed,
   tagImmutable,
+  takenDown,
 } from './image-refusals.js'
 import { existing, RepositoryRows } from './image-rows.js'
 import type { NewManifest, RepositoryWriter } from './repository-writer.js'
@@ -98,7 +100,7 @@ function planLink(
   const source = from && new RepositoryRows(reader, from).link(digest)
   if (from !== undefined && (source === undefined || isHiddenFromSigners(facts, from, [signer])))
     throw linkNotFound(from, digest)
-  refuseTakenDown(reader, digest)
+  refuseTakenDown(reader, rows, digest)
   const own = rows.link(digest)
   const { sizeBytes } = own ?? source ?? request
   if (!own?.isCounted) refuse(checkQuota(reader, ref, sizeBytes, 0))
@@ -115,12 +117,12 @@ function planManifest(
 ): ImagePlan {
   const { action, ref, digest, mediaType, tags } = change
   if (manifest === undefined) throw referenceMissing(ref, digest)
-  refuseTakenDown(reader, digest)
+  refuseTakenDown(reader, rows, digest)
   const moved = tags.filter((tag) => (rows.tag(tag)?.digest ?? digest) !== digest)
   refuseImmutable(reader, ref, moved)
   const stored = rows.storedManifest(digest)
   const isHere = stored !== undefined && stored.expiredAtMs === undefined
-  if (isHere) for (const each of stored.blobs) refuseTakenDown(reader, each)
+  if (isHere) for (const each of stored.blobs) refuseTakenDown(reader, rows, each)
   const added = isHere ? [] : withExpired(reader, rows, { ...manifest, digest, mediaType, sizeBytes })
   return {
     uploaded: stored === undefined ? digest : undefined,
@@ -146,11 +148,11 @@ function withExpired(
     for (const digest of manifest.blobs) {
       const link = rows.link(digest)
       if (link === undefined) throw referenceMissing(rows.ref, digest)
-      refuseTakenDown(reader, digest)
+      refuseTakenDown(reader, rows, digest)
       if (!link.isCounted) uncounted.set(digest, link.sizeBytes)
     }
     for (const digest of manifest.manifests) {
-      refuseTakenDown(reader, digest)
+      refuseTakenDown(reader, rows, digest)
       const child = rows.storedManifest(digest)
       if (child === undefined) throw referenceMissing(rows.ref, digest)
       if (child.depth >= LIMITS.manifestDepthMax) throw tooDeep()
@@ -177,9 +179,11 @@ function refuseImmutable(reader: StateReader, ref: RepositoryRef, tags: readonly
   if (tag !== undefined) throw tagImmutable(ref, tag)
 }
 
-function refuseTakenDown(reader: StateReader, digest: Digest): void {
-  const parts = archiveRefusal(reader, digest)
-  if (parts !== undefined) throw new MarketplaceError(parts)
+function refuseTakenDown(reader: StateReader, rows: RepositoryRows, digest: Digest): void {
+  const takedown = readBlobTakedown(reader, digest)
+  if (takedown?.sha256 !== digest) return
+  const wasHere = (rows.manifest(digest) ?? rows.link(digest)) && !hasBytes(reader, rows.ref, digest)
+  throw takenDown(takedown, digest, wasHere ? rows.ref : undefined)
 }
 
 function refuse(refusal: RefusedResult | undefined): void {

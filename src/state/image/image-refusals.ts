@@ -8,6 +8,7 @@ import {
   type RepositoryRef,
   repositoryName,
 } from '../../model/image-name.js'
+import type { Takedown } from '../takedown/takedowns.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -64,5 +65,18 @@ export function tagImmutable(ref: RepositoryRef, tag: ImageTag): MarketplaceErro
     field: 'tag',
     message: `the tag ${formatImage(ref, { tag })} is immutable, so it cannot be moved or deleted`,
     help: 'push another tag. `ggen-market policy list` shows the rule',
+  })
+}
+
+/** @param ref a repository that had the digest. Elsewhere the reason is left out, because it may be about a restricted scope. */
+export function takenDown({ atMs, reason }: Takedown, digest: Digest, ref?: RepositoryRef): MarketplaceError {
+  const takenDownAt = new Date(atMs).toISOString()
+  const what = ref === undefined ? formatDigest(digest) : formatImage(ref, { digest })
+  return new MarketplaceError({
+    reason: 'PURGED',
+    field: 'reference',
+    message: `${what} was taken down by an admin at ${takenDownAt}${ref === undefined ? '' : ` (${reason})`}`,
+    help: 'use another image: this registry neither gives nor takes these bytes',
+    details: { takenDownAt, ...(ref && { takedownReason: reason }), digest: formatDigest(digest) },
   })
 }

@@ -76,6 +76,7 @@ export function encodeRepository(row: Repository): Uint8Array {
   encodeOwnerScope(out, row.ref)
   out.uint(row.manifests).uint(row.tags).uint(row.otherRows).uint(row.bytes)
   out.uint(row.createdIndex).uint(row.changedIndex).uint(row.changedAtMs)
+  out.uint(row.takenDownManifests).uint(row.takenDownTags)
   return out.optional(row.lastTag, (tag) => out.text(tag)).view()
 }
 
@@ -84,6 +85,7 @@ export function decodeRepository(input: Decoder): Repository {
     ref: decodeOwnerScope(input) as RepositoryRef,
     ...{ manifests: input.uint(), tags: input.uint(), otherRows: input.uint(), bytes: input.uint() },
     ...{ createdIndex: input.uint(), changedIndex: input.uint(), changedAtMs: input.uint() },
+    ...{ takenDownManifests: input.uint(), takenDownTags: input.uint() },
     lastTag: input.optional(() => input.text() as ImageTag),
   }
 }

@@ -9,6 +9,7 @@ import { DistrustedVersions } from '../package/distrusted-versions.js'
 import { countUse } from '../policy/quota.js'
 import { bodyEncoder } from '../stored-value.js'
 import { countReference } from './blob-namespaces.js'
+import { hasBytes } from './blob-repositories.js'
 import { imageKeys } from './image-keys.js'
 import {
   encodeLink,
@@ -50,6 +51,7 @@ export class RepositoryWriter extends RepositoryRows {
     this.#before = this.repository() ?? {
       ...{ ref, manifests: 0, tags: 0, otherRows: 0, bytes: 0, lastTag: undefined },
       ...{ createdIndex: context.index, changedIndex: 0, changedAtMs: 0 },
+      ...{ takenDownManifests: 0, takenDownTags: 0 },
     }
     this.#row = { ...this.#before }
   }
@@ -129,6 +131,7 @@ export class RepositoryWriter extends RepositoryRows {
       writer.delete(imageKeys.manifestTag(this.ref, digest, position))
     }
     this.#release(manifest)
+    if (!hasBytes(writer, this.ref, digest)) this.#countTakenDown(-1, -manifest.tagCount)
     this.#row.tags -= manifest.tagCount
     this.#row.manifests--
     this.#row.otherRows++
@@ -152,6 +155,7 @@ export class RepositoryWriter extends RepositoryRows {
     else if (manifest !== undefined) {
       this.#release(manifest)
       this.#writeManifest({ ...manifest, blobs: [], manifests: [], subject: undefined })
+      this.#countTakenDown(1, manifest.tagCount)
       countReference(this.context, this.ref, manifest, -1)
       this.#note('manifestDeleted', digest)
     }
@@ -226,6 +230,12 @@ export class RepositoryWriter extends RepositoryRows {
     writer.delete(imageKeys.manifestTag(this.ref, digest, last))
     writer.delete(imageKeys.tag(this.ref, tag))
     this.#row.tags--
+    if (!hasBytes(writer, this.ref, digest)) this.#countTakenDown(0, -1)
+  }
+
+  #countTakenDown(manifests: number, tags: number): void {
+    this.#row.takenDownManifests += manifests
+    this.#row.takenDownTags += tags
   }
 
   #placeTag(row: TagRow): void {

@@ -7,6 +7,7 @@ import { Replica } from '../../../test/state/replica.js'
 import type { CleanupRule } from '../../access/image-rules.js'
 import { UNKNOWN_DIGEST } from '../../model/blob-upload.js'
 import type { Command } from '../../model/command.js'
+import { listedRepository } from '../../model/image.js'
 import type { Namespace } from '../../model/package-id.js'
 import { CleanupCheck } from '../image/cleanup-rule.js'
 import { ranges, TABLE } from '../key-layout.js'
@@ -58,6 +59,20 @@ test('an index that names a taken-down image stays and can be deleted, but no ne
   ])
 })
 
+test('readers count no manifest or tag that was taken down, also after it is moved or deleted', async () => {
+  const { replica, run } = await opened()
+  const counts = async (...commands: Command[]) => {
+    expect(await run(...commands)).toEqual([])
+    await using view = replica.view()
+    const row = listedRepository(view.images.in(web.ref).repository())
+    return row && [row.manifests, row.tags]
+  }
+  expect(await counts(web.put('bad', { tags: ['1', '2', '3'] }), takedown('bad'))).toBeUndefined()
+  expect(await counts(web.put('good', { tags: ['1'] }), takedown('bad'))).toEqual([1, 1])
+  expect(await counts(web.untag('2'))).toEqual([1, 1])
+  expect(await counts(web.delete('bad'))).toEqual([1, 1])
+})
+
 test('only an admin may, not for the empty blob, and a digest that is not here is refused from then on', async () => {
   const { run } = await opened()
   await run(access(changes.add('ben'), 'anna'), access(changes.grant('ben', 'owner'), 'anna'))
@@ -87,7 +102,7 @@ test('a tag that cannot be pulled takes no place among the last ones of a cleanu
   await using view = replica.view()
   const rule = { keepLast: 1, tags: [], untagged: false } as unknown as CleanupRule
   const check = new CleanupCheck(rule, view.images.in(web.ref), view.images.cleanupFacts(web.ref, 0))
-  expect(check.keepLastOf(await view.images.tags(web.ref, undefined, 9))).toEqual(['1'])
+  expect(check.keepLastOf(await view.images.tags(web.ref, undefined, 9))).toMatchObject([{ tag: '1' }])
 })
 
 test('after random pushes and takedowns, what is named has its bytes, and deleting all leaves nothing', async () => {
