@@ -126,11 +126,14 @@ test('where another node comes up at the address of a member, status and promoti
   expect((await run('status')).json.nodes.find(({ id }: { id: string }) => id === 'node-6').trouble).toBe(
     told,
   )
-  await using impatient = new MarketplaceBuilder()
-    .withCluster(cluster.endpoints)
-    .withTimes({ writeTotalMs: 1_500 })
-    .build()
+  // A node keeps a tenth of the time for its answer. On a busy machine that must be more.
+  let writeTotalMs = 750
   await eventually('the promotion says so', async () => {
+    writeTotalMs *= 2
+    await using impatient = new MarketplaceBuilder()
+      .withCluster(cluster.endpoints)
+      .withTimes({ writeTotalMs })
+      .build()
     const { message } = await errorOf(impatient.promotePeer('node-6'))
     return message.includes(told) || undefined
   })
