@@ -47,9 +47,9 @@ def proof_of(key, cluster_id):
     return authorization(key, "proof", {"action": "identify", "clusterId": cluster_id})
 
 
-def call_of(key, cluster_id, method):
-    """Returns the header for one call of an admin, whose request has no fields."""
-    fields = {"action": method, "arguments": {}, "clusterId": cluster_id, "requestId": os.urandom(16).hex()}
+def call_of(key, cluster_id, method, **arguments):
+    """Returns the header for one call of an admin. It names the fields that the request has."""
+    fields = {"action": method, "arguments": arguments, "clusterId": cluster_id, "requestId": os.urandom(16).hex()}
     return authorization(key, "call", fields)
 
 
@@ -139,11 +139,18 @@ def every_upstream_method(calls, upstreams, key, cluster_id):
         assert not upstreams.ListUpstreamKeys(upstream.ListUpstreamKeysRequest(), **proof).npm_keys
         assert upstreams.TryUpstream(upstream.TryUpstreamRequest(name="main"), **proof).outcome != "works"
         assert not upstreams.GetUpstreamCache(upstream.GetUpstreamCacheRequest(), **proof).usage
+        assert not upstreams.ListUpstreamPackages(upstream.ListUpstreamPackagesRequest(), **proof).packages
         reserved = {"protocol": "npm", "name": "@acme/web"}
+        image, digest = {"repository": "acme/web"}, f"sha256:{'0' * 64}"
         for method, request in (
             (upstreams.FindUpstreamPackage, upstream.FindUpstreamPackageRequest(**reserved)),
             (upstreams.FetchUpstreamVersion, upstream.FetchUpstreamVersionRequest(version="1.0.0", **reserved)),
             (upstreams.GetUpstreamAttestations, upstream.GetUpstreamAttestationsRequest(name="@acme/web", version="1.0.0")),
+            (upstreams.DescribeUpstreamPackage, upstream.DescribeUpstreamPackageRequest(**reserved)),
+            (upstreams.GetUpstreamManifest, upstream.GetUpstreamManifestRequest(reference="1.0", **image)),
+            (upstreams.GetUpstreamBlob, upstream.GetUpstreamBlobRequest(digest=digest, **image)),
+            (upstreams.ListUpstreamTags, upstream.ListUpstreamTagsRequest(**image)),
+            (upstreams.ListUpstreamReferrers, upstream.ListUpstreamReferrersRequest(subject=digest, **image)),
         ):
             try:
                 method(request, **proof)
@@ -234,6 +241,8 @@ def every_policy_method(calls, rules, key, cluster_id):
     (found,) = rules.ListPolicies(policy.ListPoliciesRequest(**since)).policies
     assert found.purge_prereleases_days == 90 and found.signers_min == 1, found
     assert rules.PreviewPurge(policy.PreviewPurgeRequest(namespace="acme", **since)).version_count == 0
+    images = policy.PreviewCleanupRequest(namespace="acme", rule={"keep_last": 3}, **since)
+    assert rules.PreviewCleanup(images).index >= changed.index
 
     # New versions need a license from now on. Nobody has to publish one to find that out.
     changed = change(calls, key, cluster_id, "setPolicy", namespace="acme", licenses="Apache-2.0,MIT")
@@ -330,6 +339,15 @@ def every_method(calls, hooks, upstreams, known, rules, entries, packages, secre
     assert any(each.scope == "acme/hello@1.0.0" for each in writes), writes
     stolen = trust.PreviewRevocationRequest(key_id=bob.id, compromised_since_ms=1)
     assert calls.PreviewRevocation(stolen, **proof_of(ada, cluster_id)).version_count == 1
+
+    # What an admin looks at before somebody leaves, or before a takedown.
+    proof = proof_of(ada, cluster_id)
+    assert calls.GetAccessSettings(trust.GetAccessSettingsRequest(), **proof).index >= granted.index
+    assert not calls.ListTeams(trust.ListTeamsRequest(), **proof).teams
+    assert not calls.ListInvitations(trust.ListInvitationsRequest(), **proof).invitations
+    for method, fields in (("PreviewDeletion", {"name": "bob"}), ("PreviewTakedown", {"version": "acme/hello@1.0.0"})):
+        request = getattr(trust, f"{method}Request")(**fields)
+        assert getattr(calls, method)(request, **call_of(ada, cluster_id, method, **fields)).index >= granted.index
 
     revoked = change(calls, ada, cluster_id, "revokeKey", keyId=bob.id)
     request = trust.IsRevokedRequest(key_id=bob.id, min_index=revoked.index, history_id=revoked.history_id)
