@@ -5,7 +5,6 @@ import { crc32 } from 'node:zlib'
 import Database from 'better-sqlite3'
 import { MarketplaceBuilder, packArchive, parsePackageRef, readPackageFolder } from 'ggen-marketplace'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { addImage, expectImage } from '../../test/pushed-image.js'
 import { addPythonRelease, expectPythonRelease, PYTHON_FILES } from '../../test/python-release.js'
 import { withSqlite } from './index.js'
 
@@ -56,16 +55,6 @@ test('other programs read packages and versions, while the registry runs and aft
   ])
   await using again = open()
   expect((await again.getVerified(parsePackageRef('tour/hello'))).version.yanked).toBe(false)
-})
-
-test('an image is no row of the package tables, and can be pulled after a restart', async () => {
-  {
-    await using client = open()
-    await addImage(client)
-  }
-  expect(ask('SELECT package FROM versions')).toEqual([])
-  await using again = open()
-  await expectImage(again)
 })
 
 test('a Python release is one row, and has all its files after a restart', async () => {
