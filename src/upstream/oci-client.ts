@@ -182,7 +182,7 @@ export class OciClient {
   probe(registry: OciRegistry, patience: Patience): Promise<string | undefined> {
     const url = urlOf(registry, undefined, '')
     return this.#send(registry, '', { url, headers: {}, ...patience }, async ({ status, headers }) => {
-      // Some give strangers a token only for a repository.
+      // Some give anonymous clients a token only for a repository.
       if (
         status === 401 &&
         registry.token === undefined &&

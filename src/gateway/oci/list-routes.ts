@@ -7,7 +7,7 @@ import { quoted } from '../../model/quoted.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest } from '../gateway-error.js'
 import { GATEWAY_LIMITS } from '../gateway-limits.js'
-import { challengeStranger } from './oci-challenge.js'
+import { challengeAnonymous } from './oci-challenge.js'
 import { pathIn, repositoryIn } from './oci-url.js'
 import { ownOrUpstream } from './upstream-lookup.js'
 
@@ -40,7 +40,7 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
   })
 
   app.get<ListRoute>('/_catalog', async (request, reply) => {
-    challengeStranger(request, parts)
+    challengeAnonymous(request, parts)
     const { images } = parts.callerOf(request).client
     const repositories = await listNames(request.query, reply, '/v2/_catalog', async (last, limit) => {
       const after = last === undefined ? undefined : toRepository(last, 'last')
@@ -77,7 +77,7 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
         }
       },
     })
-    if (manifests.length === 0) challengeStranger(request, parts)
+    if (manifests.length === 0) challengeAnonymous(request, parts)
     const path = pathIn(ref, `referrers/${formatDigest(subject)}`)
     if (hasMore) setNext(reply, path, { n, artifactType, last: manifests.at(-1)?.digest })
     if (artifactType !== undefined) reply.header('oci-filters-applied', 'artifactType')

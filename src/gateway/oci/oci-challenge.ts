@@ -51,7 +51,7 @@ function scopeOf(request: FastifyRequest): string | undefined {
  * credentials only after a challenge.
  * @throws CALLER_UNKNOWN if the client has not been at the token route, unless the registry has no accounts
  */
-export function challengeStranger(request: FastifyRequest, parts: Pick<GatewayParts, 'stateOf'>): void {
+export function challengeAnonymous(request: FastifyRequest, parts: Pick<GatewayParts, 'stateOf'>): void {
   const { grant } = parts.stateOf(request)
   if (request.headers.authorization === undefined && grant?.mode !== 'open') throw tokenMissing()
 }

@@ -4,7 +4,7 @@ import type { GatewayParts } from '../gateway.js'
 import { blobRoutes } from './blob-routes.js'
 import { listRoutes } from './list-routes.js'
 import { manifestRoutes } from './manifest-routes.js'
-import { challengeStranger } from './oci-challenge.js'
+import { challengeAnonymous } from './oci-challenge.js'
 import { OciError, refuseOci } from './oci-refusal.js'
 import { tokenRoutes } from './token-routes.js'
 import { uploadRoutes } from './upload-routes.js'
@@ -31,7 +31,7 @@ export function ociRoutes(parts: GatewayParts): FastifyPluginAsync {
 function orChallenge(error: unknown, request: FastifyRequest, parts: GatewayParts): unknown {
   try {
     if (hasReason(error, 'PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND', 'BLOB_NOT_FOUND'))
-      challengeStranger(request, parts)
+      challengeAnonymous(request, parts)
     return error
   } catch (challenge) {
     return challenge
