@@ -111,6 +111,8 @@ try {
       return (await witness.publish(id)) === 'ok'
     },
   })
+  // The first publish claims the namespace. The remover is an admin and needs no claim, but would lock the clients out.
+  await nemesis.recover()
   const working = Promise.all([...clients, remover].map((client) => client.run()))
   // A client that throws ends the run at once.
   await Promise.race([nemesis.run(Date.now() + Number(given.minutes) * 60_000), working])
