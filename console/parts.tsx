@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import type { FormatId } from '../src/format/format.js'
+import type { SearchFormat } from '../src/format/search-format.js'
 import { formatAge } from '../src/model/age.js'
 import { formatCount } from '../src/model/count.js'
 import type { MarketplaceError } from '../src/model/error.js'
@@ -52,7 +53,7 @@ export function PackageLink({
 }
 
 /** Says which tools a package is for. */
-export function FormatLabel({ of }: { readonly of: FormatId | ImageKind | undefined }) {
+export function FormatLabel({ of }: { readonly of: SearchFormat | ImageKind | undefined }) {
   return of === undefined ? null : <span class="format">{of}</span>
 }
 

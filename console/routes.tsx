@@ -16,7 +16,7 @@ import { sendPage } from './page-answer.js'
 import { ClusterPage } from './pages/cluster.js'
 import { ifThere } from './pages/package-data.js'
 import { ProblemPage } from './pages/problem.js'
-import { readSearch, SearchPage } from './pages/search.js'
+import { searchResults } from './pages/search.js'
 import { readStart, StartPage } from './pages/start.js'
 import { Readmes } from './readmes.js'
 import { rightsOf } from './rights.js'
@@ -126,9 +126,7 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
     )
     app.get<Asked>('/search', (request, reply) => {
       const { q: query = '', cursor } = request.query
-      return show(request, reply, async ({ client }) => (
-        <SearchPage {...(await readSearch(client, query, cursor))} />
-      ))
+      return show(request, reply, ({ client }) => searchResults(client, query, cursor))
     })
     app.get('/cluster', (request, reply) =>
       show(request, reply, async ({ client }) => {

@@ -1,13 +1,15 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { allHits, type RepositoryHit } from '../../src/client/search-hits.js'
 import { counted } from '../../src/model/count.js'
+import { MarketplaceError } from '../../src/model/error.js'
 import { repositoryName } from '../../src/model/image-name.js'
-import type { SearchFacet } from '../../src/model/search-facet.js'
+import type { FacetValue, SearchFacet } from '../../src/model/search-facet.js'
 import type { TextPart } from '../../src/model/search-hit.js'
 import { Layout } from '../layout.js'
 import { Age, Count, Flags, FormatLabel, Link, Matched } from '../parts.js'
 import { facetText, imagePage, packagePage, searchPage, shownName, useSite, withoutVersion } from '../site.js'
 import { CachedHits, readCachedHits } from '../upstream/cached-list.js'
+import { ifThere } from './package-data.js'
 
 const FACETS = {
   kinds: 'Kind',
@@ -18,22 +20,64 @@ const FACETS = {
 } as const satisfies Partial<Record<SearchFacet, string>>
 const VALUES_SHOWN = 7
 const HITS_SHOWN = 20
+/** `format:npm,cargo` or `pypi:*`. It also matches quoted text, which has no group and stays. */
+const FORMAT_QUALIFIER = /"[^"]*"|(?<!\S)(?:formats?:([a-z,]+)|(pypi|oci):\*)(?:\s+|$)/gi
 
-/** Reads a page of hits, with the counts of what one could narrow the search to. */
-export async function readSearch(client: MarketplaceClient, query: string, cursor: string | undefined) {
-  const [found, { facets }, cached] = await Promise.all([
-    client.search({ query, pageSize: HITS_SHOWN, pageToken: cursor, highlight: true, images: true }),
-    client.facets({ query, images: true, facets: Object.keys(FACETS) as (keyof typeof FACETS)[] }),
-    cursor === undefined ? readCachedHits(client, query) : [],
-  ])
-  return { query, found, cached, facets, isFirst: cursor === undefined }
+/** Splits a query into the formats that it chooses, and the rest. */
+export function formatsIn(query: string): { readonly chosen: readonly string[]; readonly rest: string } {
+  const chosen: string[] = []
+  const rest = query.replace(FORMAT_QUALIFIER, (all, list?: string, prefix?: string) => {
+    const formats = list ?? prefix
+    if (formats === undefined) return all
+    chosen.push(...formats.toLowerCase().split(',').filter(Boolean))
+    return ''
+  })
+  return { chosen: [...new Set(chosen)], rest: rest.trim() }
 }
 
-export function SearchPage({
+/** Returns the page for a query. If the query is refused, the page says why, so that one can type on. */
+export async function searchResults(client: MarketplaceClient, query: string, cursor: string | undefined) {
+  try {
+    return <SearchPage {...(await readSearch(client, query, cursor))} />
+  } catch (error) {
+    if (
+      !(error instanceof MarketplaceError) ||
+      error.reason !== 'INVALID_ARGUMENT' ||
+      error.field !== 'query'
+    )
+      throw error
+    return (
+      <Layout title={query} query={query}>
+        <div id="live" aria-busy="false">
+          <h1 id="found" class="small">
+            Cannot search: {error.message}
+          </h1>
+          <p class="notice">The {error.help}.</p>
+        </div>
+      </Layout>
+    )
+  }
+}
+
+/** Reads a page of hits, with the counts of what one could narrow the search to. */
+async function readSearch(client: MarketplaceClient, query: string, cursor: string | undefined) {
+  const [found, { facets }, byFormat, cached] = await Promise.all([
+    client.search({ query, pageSize: HITS_SHOWN, pageToken: cursor, highlight: true, images: true }),
+    client.facets({ query, images: true, facets: Object.keys(FACETS) as (keyof typeof FACETS)[] }),
+    // Without the chosen formats, so that one can add another. Nodes of earlier releases refuse this facet.
+    ifThere(client.facets({ query: formatsIn(query).rest, images: true, facets: ['formats'] })),
+    cursor === undefined ? readCachedHits(client, query) : [],
+  ])
+  const formats = byFormat?.facets[0]?.values ?? []
+  return { query, found, cached, facets, formats, isFirst: cursor === undefined }
+}
+
+function SearchPage({
   query,
   found,
   cached,
   facets,
+  formats,
   isFirst,
 }: Awaited<ReturnType<typeof readSearch>>) {
   const { path } = useSite()
@@ -95,10 +139,11 @@ export function SearchPage({
           )}
           <CachedHits query={query} hits={cached} />
         </section>
-        {total > 1 && (
+        {(total > 1 || formats.length > 0) && (
           <aside aria-label="Narrow the search">
+            <FormatFacet query={query} counts={formats} />
             {facets.map(({ facet, values }) =>
-              values.length < 2 ? null : (
+              total < 2 || values.length < 2 ? null : (
                 <section>
                   <h2>{FACETS[facet as keyof typeof FACETS]}</h2>
                   <ul class="facet">
@@ -119,6 +164,33 @@ export function SearchPage({
   )
 }
 
+/** Each link adds its format to the chosen ones, or removes it. */
+function FormatFacet({ query, counts }: { readonly query: string; readonly counts: readonly FacetValue[] }) {
+  const { chosen, rest } = formatsIn(query)
+  const empty = chosen.filter((each) => !counts.some(({ value }) => value === each))
+  const values = [...counts, ...empty.map((value) => ({ value, count: 0 }))]
+  if (values.length < 2) return null
+  return (
+    <section>
+      <h2>Format</h2>
+      <ul class="facet">
+        {values.map(({ value, count }) => {
+          const isChosen = chosen.includes(value)
+          const next = isChosen ? chosen.filter((each) => each !== value) : [...chosen, value]
+          return (
+            <li>
+              <Link to={searchPage(next.length === 0 ? rest : `${rest} format:${next.join(',')}`.trim())}>
+                {isChosen ? <strong>✓ {value}</strong> : value}
+              </Link>
+              <span class="soft number">{count}</span>
+            </li>
+          )
+        })}
+      </ul>
+    </section>
+  )
+}
+
 function RepositoryHitLines({ hit: { repository, highlight } }: { readonly hit: RepositoryHit }) {
   const { ref, details, shownTag, tags, changedAtMs } = repository
   return (
@@ -127,12 +199,14 @@ function RepositoryHitLines({ hit: { repository, highlight } }: { readonly hit: 
         <Link to={imagePage(ref)} class="name">
           {highlight === undefined ? repositoryName(ref) : <Matched parts={highlight.name} />}
         </Link>{' '}
-        <FormatLabel of={details.kind} /> <span class="version">{shownTag}</span>
+        <FormatLabel of="oci" /> <span class="version">{shownTag}</span>
       </h2>
       <p>{highlight === undefined ? details.description : <Matched parts={highlight.description} />}</p>
       <p class="soft">
-        {[counted(tags, 'tag'), details.platforms.join(', '), details.license].filter(Boolean).join(' · ')} ·{' '}
-        <Age atMs={changedAtMs} />
+        {[details.kind, counted(tags, 'tag'), details.platforms.join(', '), details.license]
+          .filter(Boolean)
+          .join(' · ')}{' '}
+        · <Age atMs={changedAtMs} />
       </p>
     </li>
   )
@@ -154,7 +228,7 @@ function NothingFound() {
     <div class="notice">
       <p>Try fewer words, or the beginning of a word. You can also look for a property:</p>
       <ul>
-        {['kind:tool', 'license:MIT', 'keyword:cli', 'oci:*', 'author:"Jane Doe"'].map((text) => (
+        {['kind:tool', 'license:MIT', 'keyword:cli', 'format:oci', 'author:"Jane Doe"'].map((text) => (
           <li>
             <Link to={searchPage(text)}>
               <code>{text}</code>

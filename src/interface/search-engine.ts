@@ -9,7 +9,10 @@ import type { Reflected } from './answer.js'
 export interface SearchRequest extends ReadDemand {
   /** Words, `"phrases"`, qualifiers such as `kind:tool`, and exclusions such as `-word`; see docs/search.md. */
   readonly query: string
-  /** A hit must match one value of every list. An empty list filters nothing. Case is ignored. */
+  /**
+   * A hit must match one value of every list. An empty list filters nothing. Case is ignored. `formats` are `ggen`, `npm`, `cargo`,
+   * `pypi` and `oci`, which implies `images`.
+   */
   readonly filter?: Partial<Record<SearchFacet, readonly string[]>>
   /** Default 50, at most 1,000. */
   readonly pageSize?: number
@@ -69,7 +72,7 @@ export interface SuggestAnswer extends Reflected {
 
 export interface FacetsRequest
   extends Omit<SearchRequest, 'pageSize' | 'pageToken' | 'explain' | 'highlight'> {
-  /** Facets to count. Default: all. */
+  /** Facets to count. Default: all but `formats`. */
   readonly facets?: readonly SearchFacet[] | undefined
   /** Values to return per facet. Default 20, at most 1,000. */
   readonly limit?: number | undefined

@@ -1,4 +1,4 @@
-/** The properties by which a search filters and counts packages. */
+/** The properties that the search index has fields for, and that are counted by default. Released clients refuse any other. */
 export const SEARCH_FACETS = [
   'kinds',
   'namespaces',
@@ -10,7 +10,10 @@ export const SEARCH_FACETS = [
   'capabilities',
 ] as const
 
-export type SearchFacet = (typeof SEARCH_FACETS)[number]
+/** The properties by which a search filters and counts packages. */
+export const ALL_FACETS = [...SEARCH_FACETS, 'formats'] as const
+
+export type SearchFacet = (typeof ALL_FACETS)[number]
 
 /** One value of a facet, and the number of packages that have it. */
 export interface FacetValue {

@@ -3,5 +3,5 @@ import { PYPI_PREFIX } from '../model/name-prefix.js'
 /** The namespace under which the search index has the names with a prefix. It has no letter, so no word finds it, and no package has it. */
 export const INDEX_NAMESPACES: ReadonlyMap<string, string> = new Map([[PYPI_PREFIX, ':']])
 
-/** Before the namespace of each repository of images in the search index. Each also depends on it, so that a condition can ask for all. */
+/** Before the namespace of each repository of images in the search index. */
 export const IMAGE_MARK = ';'

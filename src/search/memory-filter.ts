@@ -14,6 +14,8 @@ export function valuesOf(document: SearchDocument, facet: SearchFacet): readonly
       return one(document.license)
     case 'languages':
       return one(document.language)
+    case 'formats':
+      return []
     default:
       return document[facet]
   }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { searchDocument, upsert } from '../../test/conformance/search-index.js'
+import { formatMark } from '../format/search-format.js'
 import type { HistoryId } from '../model/node-id.js'
 import type { PackageKey } from '../model/package-id.js'
 import { nodeClock } from '../runtime/node-clock.js'
@@ -10,11 +11,17 @@ import { MemorySearchIndex } from './memory-index.js'
 import { openNativeIndex } from './native-index.js'
 import { withPrefixedNames } from './prefixed-index.js'
 import { parseQueryText } from './query-text.js'
-import type { HidingQuery } from './search-index.js'
+import type { HidingQuery, SearchFilter } from './search-index.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'ggen-prefixed-'))
 const history = 'history-1' as HistoryId
 afterAll(() => rmSync(folder, { recursive: true }))
+
+/** Gives a document the format that its key suggests. */
+function marked(key: string, ...capabilities: string[]) {
+  const format = (['pypi', 'oci', 'npm', 'cargo'] as const).find((each) => key.includes(each)) ?? 'ggen'
+  return { capabilities: [...capabilities, formatMark(format)] }
+}
 
 it.each([
   ['memory', async () => new MemorySearchIndex(nodeClock, history)],
@@ -23,12 +30,17 @@ it.each([
   await using index = withPrefixedNames(await open())
   await index.rebuild(
     (async function* () {
-      yield searchDocument('pypi:requests')
+      yield searchDocument('pypi:requests', marked('pypi:'))
     })(),
     1,
   )
-  const others = ['requests', 'acme/web', 'pypi:demo-pkg', 'pypi:a-b', 'a.b'].map((key) => upsert(key))
-  const user = upsert('pypi:requests-oauth', { dependencies: ['pypi:requests' as PackageKey] })
+  const others = ['requests', 'acme/web', 'pypi:demo-pkg', 'pypi:a-b', 'a.b'].map((key) =>
+    upsert(key, marked(key)),
+  )
+  const user = upsert('pypi:requests-oauth', {
+    ...marked('pypi:'),
+    dependencies: ['pypi:requests' as PackageKey],
+  })
   await index.apply([...others, user], 2)
   await index.commit()
   const search = async (typed: string) => {
@@ -74,7 +86,7 @@ it.each([
   await using plain = await open()
   const images = ['acme/oci:tools/web', 'acme/oci:web', 'oci:web', 'pay_roll/oci:a-b', 'pay_roll/oci:a_b']
   await withPrefixedNames(plain).apply(
-    [...images, 'acme/web-kit'].map((key) => upsert(key)),
+    [...images, 'acme/web-kit'].map((key) => upsert(key, marked(key))),
     1,
   )
   await plain.commit()
@@ -104,4 +116,52 @@ it.each([
   expect(await keys('', { hidden })).toEqual([])
   const { next: after } = await index.search({ text: '', limit: 2, images: true })
   expect((await index.search({ text: '', limit: 9, images: true, after })).hits).toHaveLength(4)
+})
+
+it.each([
+  ['memory', async () => new MemorySearchIndex(nodeClock, history)],
+  ['native', () => openNativeIndex(join(folder, 'formats'), history)],
+])('the %s index filters and counts by format', async (_, open) => {
+  await using index = withPrefixedNames(await open())
+  const all = ['a/web', 'cargo/web', 'npm/web', 'npm/web-kit', 'pay/oci:web', 'pypi:web']
+  const more = (key: string) =>
+    key.startsWith('npm') || key === 'a/web'
+      ? { ...marked(key, 'lint'), dependencies: ['zlib' as PackageKey], quality: key.length / 20 }
+      : marked(key)
+  await index.apply(
+    all.map((key) => upsert(key, more(key))),
+    1,
+  )
+  await index.commit()
+  const found = async (typed: string, filter?: SearchFilter) => {
+    const { words: text, conditions } = parseQueryText(typed)
+    const { hits, total } = await index.search({ text, conditions, filter, limit: 9, images: true })
+    expect(total).toBe(hits.length)
+    return hits.map(({ key }) => key)
+  }
+  const cases: [string, SearchFilter, string[]][] = [
+    ['web', { formats: [] }, all],
+    ['web', { formats: ['CARGO', 'oci'] }, ['cargo/web', 'pay/oci:web']],
+    ['web format:ggen,Cargo', {}, ['a/web', 'cargo/web']],
+    ['pypi:* oci:*', {}, ['pay/oci:web', 'pypi:web']],
+    ['-format:npm,oci -pypi:*', {}, ['a/web', 'cargo/web']],
+    ['format:npm,pypi', { formats: ['pypi', 'oci'] }, ['pypi:web']],
+    ['format:npm', { formats: ['oci'] }, []],
+    ['format:ggen,oci deps:zlib', {}, ['a/web']],
+    ['format:ggen,oci capability:lint', {}, ['a/web']],
+    ['format:ggen,cargo -capability:lint', {}, ['cargo/web']],
+    ['', { formats: ['ggen', 'oci'], capabilities: ['lint'] }, ['a/web']],
+  ]
+  for (const [typed, filter, keys] of cases) expect((await found(typed, filter)).sort(), typed).toEqual(keys)
+  expect(await found('', { formats: ['npm'] })).toEqual(['npm/web', 'npm/web-kit'])
+
+  const counted = async (limit: number, hidden?: HidingQuery['hidden']) => {
+    const facets = ['formats', 'capabilities'] as const
+    const found = await index.facets({ text: 'web', facets, limit, hidden, images: true })
+    return found.facets.map(({ values }) => values.map(({ value, count }) => `${value} ${count}`).join(', '))
+  }
+  expect(await counted(9)).toEqual(['npm 2, cargo 1, ggen 1, oci 1, pypi 1', 'lint 3'])
+  expect(await counted(1)).toEqual(['npm 2', 'lint 3'])
+  const hidden = { namespaces: ['pay', 'npm', 'pypi:w*'], exceptions: [] }
+  expect(await counted(9, hidden)).toEqual(['cargo 1, ggen 1', 'lint 1'])
 })

@@ -10,6 +10,7 @@ import {
   withImageNamespaces,
   withImagesCounted,
 } from './image-keys.js'
+import { countWithFormats, withFormatMarks } from './index-formats.js'
 import { IMAGE_MARK, INDEX_NAMESPACES } from './index-namespaces.js'
 import { nameOf } from './memory-texts.js'
 import type {
@@ -38,7 +39,7 @@ function storedKey(key: PackageKey): PackageKey {
 
 function indexDocument(document: SearchDocument): SearchDocument {
   const image = imageIndexKey(document.key)
-  if (image !== undefined) return { ...document, key: image, dependencies: [IMAGE_MARK as PackageKey] }
+  if (image !== undefined) return { ...document, key: image }
   if (prefixOf(document.key) === undefined) return document
   const dependencies = document.dependencies?.flatMap((each) => [each, nameOf(indexKey(each)) as PackageKey])
   return { ...document, key: indexKey(document.key), dependencies }
@@ -77,7 +78,7 @@ function inIndex(hidden: HiddenPackages) {
   return both
 }
 
-/** Makes an index find names such as `pypi:requests` by what follows the prefix, in any spelling, and repositories of images on request. */
+/** Makes an index find names such as `pypi:requests` by what follows the prefix, in any spelling, and repositories of images on request. It also filters and counts by format. */
 export function withPrefixedNames(index: SearchIndex): SearchIndex {
   /** Whether the index has or had an image. Hiding takes time, which a registry without images need not spend. */
   let hasImages: boolean | undefined
@@ -114,7 +115,7 @@ export function withPrefixedNames(index: SearchIndex): SearchIndex {
   const searching = async <Query extends Omit<FacetQuery, 'facets' | 'limit'>>(
     query: Query,
   ): Promise<Query> => {
-    const asked = await hiding(query.images ? withImageNamespaces(query) : query)
+    const asked = await hiding(withFormatMarks(query.images ? withImageNamespaces(query) : query))
     const image = query.images ? await meantImage(query.text, query) : undefined
     return { ...asked, text: image ?? (await meant(query.text, query)) }
   }
@@ -151,7 +152,7 @@ export function withPrefixedNames(index: SearchIndex): SearchIndex {
       return { ...found, keys: [...keys].slice(0, query.limit).map(storedKey) }
     },
     async facets(query) {
-      const found = await index.facets(await searching(query))
+      const found = await countWithFormats(index, await searching(query))
       const facets = found.facets.map(({ facet, values }) => ({
         facet,
         values:

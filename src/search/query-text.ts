@@ -1,8 +1,7 @@
 import { isImageName, OCI_PREFIX } from '../model/image-name.js'
 import { prefixOf } from '../model/name-prefix.js'
-import { SEARCH_FACETS, type SearchFacet } from '../model/search-facet.js'
+import { ALL_FACETS, type SearchFacet } from '../model/search-facet.js'
 import { bareNamespace } from '../model/typed-namespace.js'
-import { IMAGE_MARK, INDEX_NAMESPACES } from './index-namespaces.js'
 import type { PackageTraits, SearchConditions } from './search-conditions.js'
 import { SEARCH_LIMITS } from './search-index.js'
 import { queryText } from './words.js'
@@ -12,7 +11,7 @@ import { queryText } from './words.js'
  * - `name:web`, `author:"Jane Doe"`, `deps:zlib` and the facets (`kind:`, `keyword:`, `license:` …, also in the plural) are
  *   qualifiers. Several values, by a comma or by another qualifier of the same name, are alternatives.
  * - `-word`, `-"two words"` and `-kind:tool` exclude.
- * - `pypi:web` is the word `web` and the qualifier `pypi:*`, which means the packages of that format. `oci:` does the same for images.
+ * - `pypi:web` is the word `web` and the qualifier `pypi:*`, which is `format:pypi`. `oci:` does the same for images.
  * - All other text stays as it is, also `https://…`, `std::vec` and a qualifier without a value.
  */
 export interface QueryText {
@@ -35,7 +34,7 @@ const QUALIFIERS: ReadonlyMap<string, ListName> = new Map<string, ListName>([
   ['licenses', 'licenses'],
   ['deps', 'dependencies'],
   ['scope', 'namespaces'],
-  ...SEARCH_FACETS.filter((facet) => facet !== 'authors' && facet !== 'licenses').flatMap(
+  ...ALL_FACETS.filter((facet) => facet !== 'authors' && facet !== 'licenses').flatMap(
     (facet): [string, ListName][] => [
       [facet, facet],
       [facet.replace(/ies$/, 'y').replace(/s$/, ''), facet],
@@ -62,8 +61,7 @@ export function parseQueryText(typed: string): QueryText {
     const prefix = isImageName(bare) ? OCI_PREFIX : prefixOf(bare)
     const name = bare.slice(prefix?.length).replace(/\*$/, '')
     if (prefix !== undefined && !(isExclusion && name !== '')) {
-      const trait = prefix === OCI_PREFIX ? `deps:"${IMAGE_MARK}"` : `scope:"${INDEX_NAMESPACES.get(prefix)}"`
-      ;(isExclusion ? excluded : required).take(trait)
+      ;(isExclusion ? excluded : required).take(`format:${prefix.slice(0, -1)}`)
       qualifiers.push(`${isExclusion ? '-' : ''}${prefix}*`)
       if (name !== '') words.push(name)
       continue

@@ -44,7 +44,7 @@ export type SearchChange =
 
 /**
  * A package matches if it has at least one value of each list. An absent or empty list filters nothing. Upper and lower case
- * are equal.
+ * are equal. Only `withPrefixedNames` takes `formats`, here and as a facet.
  */
 export type SearchFilter = { readonly [Facet in SearchFacet]?: readonly string[] | undefined }
 

@@ -1,5 +1,6 @@
 import type { AccessContext } from '../access/access-store.js'
 import { SEES_ALL, type Visibility } from '../access/people/visibility.js'
+import { formatOf } from '../format/format.js'
 import type { MarketplaceError } from '../model/error.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { Dependency, KeyId, PackageVersion } from '../model/metadata.js'
@@ -393,7 +394,8 @@ export class StateView implements AsyncDisposable {
     const listing = latestOf(record)
     if (listing === undefined) return undefined
     const latest = this.dated(this.#standing(record.ref, listing.version))
-    return { ref: record.ref, latest, firstIndex: firstIndexOf(record.versions) }
+    const format = formatOf(record.ref, latest.content && this.facts(latest.metadata.id))
+    return { ref: record.ref, latest, format, firstIndex: firstIndexOf(record.versions) }
   }
 
   /** Reads a version that its package lists, so it must exist. */

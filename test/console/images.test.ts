@@ -6,6 +6,7 @@ import { CHART_BYTES_MAX } from '../../console/images/chart-readme.js'
 import { CHART_LAYER_TYPE } from '../../src/archive/oci/image-details.js'
 import { readTagPage } from '../../src/client/image-overview.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
+import type { FoundItem } from '../../src/client/search-hits.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { toRepository } from '../../src/model/image-name.js'
 import { LIMITS } from '../../src/model/limit.js'
@@ -20,8 +21,9 @@ import {
   indexOf,
   pushImage,
 } from '../integration/image-fixture.js'
+import { packageFixture } from '../integration/package-fixture.js'
 import { PrivateRegistry, publishSamples, type TestToken } from '../integration/private-registry.js'
-import { tarGzOf } from '../integration/wheel-fixture.js'
+import { addDistribution, tarGzOf, wheelOf } from '../integration/wheel-fixture.js'
 import { barriersOf, browserPath, flawsOf, openBrowser, openPage } from './browser.js'
 import { ConsoleSite } from './console-site.js'
 
@@ -106,18 +108,57 @@ test('a search finds repositories by name, description and keyword, also after a
       expect(await found(query)).toEqual(['oci:shop 1.0.0_7'])
     expect((await client.search({ query: 'oci:*', images: true })).total).toBe(2)
   }
-  expect(await textOf('/search?q=web')).toMatch(/results for web.*acme\/tools\/web image v2/s)
-  expect((await jsonOf('/api/v1/search?q=pelican&images=true')).repositories).toMatchObject([
-    { repository: 'acme/tools/web', tag: 'v2', platforms: ['linux/amd64', 'linux/arm64'] },
+  expect(await textOf('/search?q=web')).toMatch(/results for web.*acme\/tools\/web oci v2/s)
+  const query = encodeURIComponent('{ search(q: "walrus", format: [oci]) { results { format name } } }')
+  expect(JSON.stringify(await jsonOf(`/graphql?query=${query}`))).toContain('"oci","name":"charts/shop"')
+})
+
+test('one search has all formats in one order, and a filter for some', async () => {
+  await addDistribution(client, token.signer, wheelOf({ name: 'web', version: '1.0', summary: 'web' }))
+  await client.register({
+    metadata: (await packageFixture('acme/web-kit@1.0.0')).metadata,
+    signers: [token.signer],
+  })
+  await found('web')
+  const named = ({ results }: { results: FoundItem[] }) =>
+    results.map(({ format, name }) => `${format} ${name}`)
+  const all = await jsonOf('/api/v1/search?q=web&facets=formats')
+  expect(named(all).sort()).toEqual([
+    'cargo web',
+    'ggen acme/web-kit',
+    'npm @acme/web',
+    'oci acme/tools/web',
+    'pypi web',
   ])
-  const query = encodeURIComponent('{ search(q: "walrus", images: true) { repositories { repository } } }')
-  expect(JSON.stringify(await jsonOf(`/graphql?query=${query}`))).toContain('"repository":"charts/shop"')
+  expect([all.total, all.hits.length, all.facets[0].values.length]).toEqual([5, 4, 5])
+  const scores = all.results.map(({ score }: FoundItem) => score)
+  expect(scores).toEqual(scores.toSorted((a: number, b: number) => b - a))
+
+  const some = named(all).filter((each) => /^(npm|pypi|oci)/.test(each))
+  const path = '/api/v1/search?q=web&format=npm,pypi&format=oci&limit=2'
+  const first = await jsonOf(path)
+  const second = await jsonOf(`${path}&cursor=${first.nextCursor}`)
+  expect([...named(first), ...named(second)]).toEqual(some)
+  expect([first.total, second.total, second.nextCursor]).toEqual([3, 3, undefined])
+  for (const wrong of [`q=web&format=npm&cursor=${first.nextCursor}`, 'format=maven', 'q=format:maven'])
+    expect(JSON.stringify(await jsonOf(`/api/v1/search?${wrong}`))).toMatch(
+      /PAGE_TOKEN_INVALID|INVALID_ARGUMENT/,
+    )
+  expect((await client.search({ query: 'web', filter: { formats: ['oci'] } })).repositories).toHaveLength(1)
+
+  expect(await textOf('/search?q=web+format:npm,oci')).toMatch(
+    /2 results.*Formatcargo1ggen1✓ npm1✓ oci1pypi1/s,
+  )
+  const links = await (await get('/search?q=web+format:npm+oci:*')).text()
+  for (const formats of ['oci', 'npm', 'npm%2Coci%2Ccargo'])
+    expect(links).toContain(`q=web+format:${formats}"`)
+  expect(await textOf('/search?q=format:maven')).toMatch(/there is no format.*maven.*formats are ggen/s)
 })
 
 test('whoever does not ask for images gets none, and none is counted', async () => {
   expect(await jsonOf('/npm/-/v1/search?text=pelican')).toMatchObject({ objects: [], total: 0 })
   expect(await jsonOf('/cargo/api/v1/crates?q=oci:*')).toEqual({ crates: [], meta: { total: 0 } })
-  expect(await jsonOf('/api/v1/search?q=pelican')).toMatchObject({ hits: [], total: 0 })
+  expect(await client.search({ query: 'pelican format:oci' })).toMatchObject({ hits: [], total: 0 })
   expect((await client.suggest('sho')).suggestions).toEqual([])
   const { hits } = await client.similar(parsePackageRef('acme/web'))
   expect(hits.filter(({ id }) => id.name.includes('oci'))).toEqual([])
@@ -213,8 +254,11 @@ test('the command line finds and shows them', async () => {
   )
   expect((await run('search pelican')).json).toMatchObject({
     hits: [],
-    repositories: [{ id: 'oci:acme/tools/web:v2' }],
+    results: [{ format: 'oci', name: 'acme/tools/web', version: 'v2' }],
   })
+  const { results } = (await run('search --format npm,pypi --format oci web')).json
+  expect(results.map(({ format }: FoundItem) => format).sort()).toEqual(['npm', 'oci', 'pypi'])
+  expect((await run('search --format maven')).json.error.message).toMatch(/no format.*maven/)
   expect((await run('info oci:acme/tools/web', false)).out).toMatch(/\nv2 .*linux\/arm64\n.*docker pull/s)
   expect((await run('info oci:other/many --versions')).json.tags).toHaveLength(LIMITS.pageEntriesMax + 3)
   expect((await run('info oci:acme/tools/web:v2')).json).toMatchObject({
@@ -235,5 +279,9 @@ test.skipIf(browserPath === undefined)('the pages have no barriers, and fit a ph
   const barriers = await barriersOf(page)
   await page.getByRole('table').getByRole('link', { name: 'v2' }).click()
   await page.getByRole('heading', { name: 'Referrers' }).waitFor()
-  expect([...barriers, ...(await flawsOf(page, 'manifest')), ...faults]).toEqual([])
+  barriers.push(...(await flawsOf(page, 'manifest')))
+  await page.goto(`${site.url}/search?q=web+format:npm,pypi`)
+  await page.getByRole('complementary').getByRole('link', { name: 'oci', exact: true }).click()
+  await page.getByRole('heading', { name: '3 results' }).waitFor()
+  expect([...barriers, ...(await flawsOf(page, 'formats')), ...faults]).toEqual([])
 })

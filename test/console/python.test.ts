@@ -173,7 +173,7 @@ test("npm's and cargo's routes neither show nor take Python packages", async () 
   await registry.change(changes.grant(token.account, 'publisher', 'pypi:demo-*'))
   expect(await jsonOf('/npm/-/v1/search?text=web')).toMatchObject({
     objects: [{ package: { name: '@acme/web' } }],
-    total: 2,
+    total: 1,
   })
   for (const path of ['/cargo/api/v1/crates?q=pypi:web', `/npm/-/user/${token.account}/package`])
     expect(await textOf(path)).not.toMatch(/pypi|"1.0"/)

@@ -72,6 +72,7 @@ describe('publish', () => {
     const { index } = published.json
     const found = await cli(['search', 'lighthouse'], { node: 1 })
     expect(found.json).toEqual({
+      results: [expect.objectContaining({ format: 'ggen', name: 'acme/lighthouse', version: '1.0.0' })],
       hits: [{ id, score: expect.any(Number) }],
       total: 1,
       index: expect.any(Number),

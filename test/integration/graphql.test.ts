@@ -171,9 +171,7 @@ test('every field of the schema can be read', async () => {
   )
   const stats =
     '{ package(name: "web") { stats { __typename versionDownloads { __typename version downloads } } } }'
-  const hit = '__typename repository kind tag description platforms changedAt position score'
-  const images = `{ search(q: "harbour", images: true) { __typename repositories { ${hit} } } }`
-  for (const query of [...queriesOfAll(schema).values(), ...pages, stats, images]) {
+  for (const query of [...queriesOfAll(schema).values(), ...pages, stats]) {
     const { data, errors } = await ask(query, fresh)
     expect([query, errors]).toEqual([query, undefined])
     note(data)

@@ -276,7 +276,7 @@ export async function requestOf(
   const queries: Record<string, Record<string, string>> = {
     '/graphql': { query: graph },
     '/api/v1/resolve': { package: `${namespace}/${name}` },
-    '/api/v1/search': { q: 'web', facets: 'namespaces', images: 'true' },
+    '/api/v1/search': { q: 'web', facets: 'namespaces,formats' },
     '/npm/-/v1/search': { text: 'web' },
     '/cargo/api/v1/crates': { q: name },
     '/search': { q: 'web' },

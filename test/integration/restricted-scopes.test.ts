@@ -148,7 +148,11 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ...{ Exists: BY_HASH, GetMetadata: BY_HASH, VerifyIntegrity: [...BY_HASH, {}] },
   ...{ List: [{}, { pageSize: 1 }], Stats: ANY },
   Search: [...[...TEXTS, 'author:ibexauthor'].map((query) => ({ query })), ...FOR_IMAGES],
-  Facets: [...TEXTS.map((query) => ({ query })), ...FOR_IMAGES],
+  Facets: [
+    ...TEXTS.map((query) => ({ query })),
+    ...FOR_IMAGES,
+    ...FOR_IMAGES.map((each) => ({ ...each, facets: ['formats'] })),
+  ],
   Suggest: [...TEXTS, 'z', 'pay'].map((text) => ({ text, limit: 1 })),
   Autocorrect: TEXTS.map((text) => ({ text })),
   ...{ PopularSearches: { varies: ANY }, SearchStats: ANY },

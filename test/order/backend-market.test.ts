@@ -1,5 +1,8 @@
+import { expect, test } from 'vitest'
 import { MemoryBlobStore } from '../../src/blob/memory-blob-store.js'
 import { openBackendRegistry } from '../../src/compose/backend-registry.js'
+import { expectRefusal } from '../../src/conformance/refusal.js'
+import { anna, metadataOf, signedVersion } from '../../src/conformance/signed-package.js'
 import {
   type Backend,
   packageStoreConformance,
@@ -39,4 +42,19 @@ for (const [name, backend] of Object.entries(markets)) {
   packageStoreConformance(name, make, { leases: true })
   searchEngineConformance(name, make)
   replicationConformance(name, make)
+
+  // Not in the conformance suite, which search engines for earlier releases must keep passing.
+  test(`${name}: formats filter, and are counted on request; an unknown one is refused`, async () => {
+    await using opened = await openBackendRegistry({ backends: [backend()], search: 'memory' })
+    const { registry, search } = opened
+    const { index: minIndex } = await registry.register(signedVersion(metadataOf('acme/web@1.0.0'), {}, anna))
+    const query = 'web'
+    expect((await search.search({ query: 'web format:ggen,npm', minIndex })).total).toBe(1)
+    expect((await search.search({ query, filter: { formats: ['npm', 'oci'] }, minIndex })).total).toBe(0)
+    expect((await search.facets({ query, facets: ['formats'], minIndex })).facets).toEqual([
+      { facet: 'formats', values: [{ value: 'ggen', count: 1 }] },
+    ])
+    for (const request of [{ query: '-format:maven' }, { query, filter: { formats: ['maven'] } }])
+      expect((await expectRefusal(search.search(request), 'INVALID_ARGUMENT')).help).toContain('pypi')
+  })
 }

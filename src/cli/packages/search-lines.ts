@@ -68,9 +68,10 @@ interface Head {
 }
 
 function packageHead({ id, summary, highlight }: Hit, nowMs: number): Head {
-  const { description, publishedAtMs, deprecated } = summary
+  const { description, publishedAtMs, deprecated, format } = summary
   const facts = [
     id.version,
+    ...(format === undefined ? [] : [format]),
     formatAge(publishedAtMs, nowMs),
     ...(deprecated === undefined ? [] : ['deprecated']),
   ]
@@ -80,12 +81,12 @@ function packageHead({ id, summary, highlight }: Hit, nowMs: number): Head {
 function repositoryHead({ repository, highlight }: RepositoryHit, nowMs: number): Head {
   const { ref, shownTag = 'no tag', changedAtMs, details } = repository
   const name = highlight?.name ?? [{ text: repositoryName(ref), matched: false }]
-  const facts = [shownTag, formatAge(changedAtMs, nowMs), details.kind]
+  const facts = [shownTag, `oci ${details.kind}`, formatAge(changedAtMs, nowMs)]
   return { name: [{ text: OCI_PREFIX, matched: false }, ...name], facts, description: details.description }
 }
 
 /** As `info` takes it: `oci:acme/web:1.0`. */
-export function imageId({ repository: { ref, shownTag } }: RepositoryHit): string {
+function imageId({ repository: { ref, shownTag } }: RepositoryHit): string {
   return `${OCI_PREFIX}${repositoryName(ref)}${shownTag === undefined ? '' : `:${shownTag}`}`
 }
 

@@ -1,5 +1,7 @@
 import type { Command } from 'commander'
 import type { MarketplaceClient, SearchAnswer, SearchRequest } from '../../client/marketplace-client.js'
+import { allHits, foundItem } from '../../client/search-hits.js'
+import { SEARCH_FORMATS } from '../../format/search-format.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageId } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
@@ -8,9 +10,10 @@ import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { numberOption } from '../number-option.js'
 import { formatId } from './format-version.js'
-import { imageId, pipedSearch, terminalSearch } from './search-lines.js'
+import { pipedSearch, terminalSearch } from './search-lines.js'
 
 interface SearchOptions extends StaleOption {
+  readonly format?: string[]
   readonly kind?: string[]
   readonly namespace?: string[]
   readonly keyword?: string[]
@@ -37,11 +40,16 @@ export const searchCommand: AddCommand = (parent, context) => {
   parent
     .command('search')
     .description(
-      'Search for packages, images and charts by words. The last word may be incomplete. `name:`, `author:`, `deps:` and `license:` narrow, `-` excludes.',
+      'Search packages of all formats, images and charts by words. The last word may be incomplete. `format:`, `name:`, `author:`, `deps:` and `license:` narrow, `-` excludes.',
     )
     // `-word` is an exclusion.
     .allowUnknownOption()
     .argument('[words...]', 'Words to search for (default: show all packages)')
+    .option(
+      '--format <formats>',
+      `Only these formats, separated by commas: ${SEARCH_FORMATS.join(', ')}`,
+      (value: string, before: string[] = []) => [...before, ...value.split(',').map((each) => each.trim())],
+    )
     .option('--kind <kind...>', 'Only these kinds, such as template, validator, plugin, library, tool')
     .option('--namespace <namespace...>', 'Only these namespaces')
     .option('--keyword <keyword...>', 'Only packages with one of these keywords')
@@ -55,7 +63,7 @@ export const searchCommand: AddCommand = (parent, context) => {
       example(
         'search web framework',
         'search json license:MIT -parser',
-        'search oci:web',
+        'search --format npm,oci web',
         'search --kind validator --capability json-schema --json',
       ),
     )
@@ -74,6 +82,7 @@ async function search(
   const request: SearchRequest = {
     query: queryOf(words),
     filter: {
+      ...(options.format && { formats: options.format }),
       kinds: options.kind ?? [],
       namespaces: options.namespace?.map(bareNamespace) ?? [],
       keywords: options.keyword ?? [],
@@ -93,25 +102,17 @@ async function search(
   const { hits, total, index, stateIndex, read, nextPageToken } = answer
   if (read !== undefined && !context.output.json)
     context.output.note(`read as: ${read}  (words in quotes are searched for as typed)`)
+  if (options.format !== undefined && hits.some(({ summary }) => summary.format === undefined))
+    context.output.note('the node is of an earlier release, and ignores --format')
   const shown = { answer, didYouMean }
   context.output.result(
     {
+      results: allHits(answer).map((hit) => ({ ...foundItem(hit), scoreParts: hit.scoreParts })),
       hits: hits.map(({ id, score, scoreParts }) => ({
         id: formatId(id),
         score,
         ...(scoreParts !== undefined && { scoreParts }),
       })),
-      ...(answer.repositories && {
-        repositories: answer.repositories.map((hit) => ({
-          ...{
-            id: imageId(hit),
-            kind: hit.repository.details.kind,
-            position: hit.position,
-            score: hit.score,
-          },
-          ...(hit.scoreParts !== undefined && { scoreParts: hit.scoreParts }),
-        })),
-      }),
       total,
       index,
       ...(stateIndex > index && { stateIndex }),

@@ -13,7 +13,7 @@ import type {
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { SEARCH_FACETS, type SearchFacet } from '../../model/search-facet.js'
+import { ALL_FACETS, type SearchFacet } from '../../model/search-facet.js'
 import { repositorySummaryFromMessage } from '../../wire/image-message.js'
 import { type Received, required, textOrAbsent } from '../../wire/message.js'
 import { packageIdFromMessage, packageRefToMessage } from '../../wire/package-id-message.js'
@@ -150,7 +150,7 @@ function repositoryHitFromMessage(hit: Received<'RepositoryHit'>): RepositoryHit
 }
 
 function facetFromMessage(name: string): SearchFacet {
-  const facet = SEARCH_FACETS.find((each) => each === name)
+  const facet = ALL_FACETS.find((each) => each === name)
   if (facet !== undefined) return facet
   throw new MarketplaceError({
     reason: 'INTERNAL',

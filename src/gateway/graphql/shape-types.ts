@@ -56,6 +56,7 @@ const NamedTexts = new GraphQLObjectType({
 
 const DEPENDENCY_KIND = ['DependencyKind', 'When a dependency is needed.'] as const
 const SEARCH_FACET = ['SearchFacet', 'A property of packages that a search can count.'] as const
+const SEARCH_FORMAT = ['SearchFormat', 'A package format, or `oci` for images and charts.'] as const
 
 /** Names and descriptions of choices, by their place. Without an entry, a choice is called like its place. */
 const CHOICES: Readonly<Record<string, readonly [name: string, description: string]>> = {
@@ -63,6 +64,8 @@ const CHOICES: Readonly<Record<string, readonly [name: string, description: stri
   RequirementKind: DEPENDENCY_KIND,
   FacetFacet: SEARCH_FACET,
   Facets: SEARCH_FACET,
+  FoundItemFormat: SEARCH_FORMAT,
+  Format: SEARCH_FORMAT,
   ContentHashAlgorithm: ['HashAlgorithm', 'How a hash was computed.'],
   SignatureAlgorithm: ['SignatureAlgorithm', 'How a signature was made.'],
   OwnersScope: ['OwnerScope', 'What a key owns.'],

@@ -1,7 +1,6 @@
 import type { FastifyInstance } from 'fastify'
 import { hasNpmName } from '../../format/format.js'
 import type { SearchAnswer } from '../../interface/search-engine.js'
-import { prefixOf } from '../../model/name-prefix.js'
 import { npmNameOf, splitAtVersion } from '../../model/package-id.js'
 import type { ScoreParts } from '../../model/search-hit.js'
 import { readNewest } from '../cache/quorum-watch.js'
@@ -40,22 +39,18 @@ export function registryRoutes(app: FastifyInstance, parts: GatewayParts): void 
     if (cached !== undefined) return withTime(cached)
     let isNewest = true
     // A package that was just published is found at once.
-    const find = (query: string) =>
-      readNewest((consistency) => {
-        isNewest = consistency === 'linearizable'
-        return caller.client.search({
-          query,
-          pageSize: Math.min(count + skipped, FOUND_MAX),
-          explain: true,
-          people: true,
-          consistency,
-        })
+    const { hits, total, index, stateIndex } = await readNewest((consistency) => {
+      isNewest = consistency === 'linearizable'
+      return caller.client.search({
+        query: text,
+        // ggen's own packages share their names with npm.
+        filter: { formats: ['npm', 'ggen'] },
+        pageSize: Math.min(count + skipped, FOUND_MAX),
+        explain: true,
+        people: true,
+        consistency,
       })
-    const first = await find(text)
-    // Packages of other formats must not take the places of npm's. Nodes that have none may not know this qualifier.
-    const others = new Set(first.hits.flatMap(({ id }) => prefixOf(id.name) ?? []))
-    const without = [...others].map((prefix) => `-${prefix}* `).join('')
-    const { hits, total, index, stateIndex } = without === '' ? first : await find(without + text)
+    })
     const answer = JSON.stringify({ objects: hits.slice(skipped).flatMap(objectOf), total })
     // In a newer state than the feed knows, the caller may see more than its grant says.
     if (grant && isNewest && index >= stateIndex && stateIndex <= knownIndex)

@@ -1,14 +1,13 @@
-import { IMAGE_KINDS } from '../../model/image.js'
-import { repositoryName } from '../../model/image-name.js'
+import { allHits, foundItem } from '../../client/search-hits.js'
+import { SEARCH_FORMATS } from '../../format/search-format.js'
 import { parsePackageId, parsePackageRef, splitAtVersion } from '../../model/package-id.js'
 import type { ResolvedDependency } from '../../model/resolution.js'
-import { SEARCH_FACETS } from '../../model/search-facet.js'
+import { ALL_FACETS } from '../../model/search-facet.js'
 import type { TextPart } from '../../model/search-hit.js'
 import { versionPageShape } from './package-routes.js'
 import {
   formatId,
   formatPackageSummary,
-  formatTime,
   formatVersionSummary,
   idShape,
   packageSummaryShape,
@@ -17,7 +16,7 @@ import {
 import { formatPage, listOptions, nextCursor, PAGE_PARAMETERS, pageShape } from './page.js'
 import { choices, whole, word, words, yesNo } from './parameter.js'
 import { type Route, reading } from './route.js'
-import { choice, count, decimal, flag, list, object, optional, text, time, type ValueOf } from './schema.js'
+import { choice, count, decimal, flag, list, object, optional, text, type ValueOf } from './schema.js'
 import { formatStats, statsShape } from './statistics-shape.js'
 
 const partsShape = list(
@@ -34,19 +33,17 @@ const hitShape = object('Hit', 'A package that a search found.', {
   highlight: optional(object('Highlight', 'What matched.', { name: partsShape, description: partsShape })),
 })
 
-const repositoryHitShape = object('RepositoryHit', 'A repository of images that a search found.', {
-  repository: text('As its clients write it, without the host.'),
-  kind: choice('What it holds.', IMAGE_KINDS),
-  tag: optional(text('The tag that was set last.')),
-  description: optional(text('From the manifest with that tag.')),
-  platforms: list('Of that manifest.', text('Such as `linux/arm64`.')),
-  changedAt: time('When a manifest or a tag last changed.'),
-  position: count('Its place among all hits of the page, from 0.'),
-  score: decimal('As for a package.'),
+const itemShape = object('FoundItem', 'A package or a repository of images that a search found.', {
+  format: choice('`oci` stands for images and charts.', SEARCH_FORMATS),
+  name: text('As the tools of the format write it, such as `@acme/web` for npm.'),
+  version: optional(text('The latest version, or the tag that was set last.')),
+  kind: text('Such as `library`, `image` or `chart`.'),
+  description: optional(text('Of that version or tag.')),
+  score: decimal('The higher the better. Compare it within one answer only.'),
 })
 
 const facetShape = object('Facet', 'How many hits have each value.', {
-  facet: choice('The property.', SEARCH_FACETS),
+  facet: choice('The property.', ALL_FACETS),
   values: list(
     'The most frequent first.',
     object('FacetValue', 'A value.', { value: text('The value.'), count: count('Hits that have it.') }),
@@ -64,29 +61,28 @@ export const registryRoutes: readonly Route[] = [
   reading({
     path: '/search',
     operation: 'search',
-    summary: 'Search packages, the best first.',
+    summary: 'Search packages of all formats and images, the best first.',
     query: {
       q: word('Words, `"phrases"`, qualifiers such as `kind:tool`, and exclusions such as `-word`.'),
+      format: choices('Only these formats. Default: all.', SEARCH_FORMATS),
       ...PAGE_PARAMETERS,
-      facets: choices('Properties whose values to count.', SEARCH_FACETS),
+      facets: choices('Properties whose values to count.', ALL_FACETS),
       highlight: yesNo('Whether each hit says what matched.'),
-      images: yesNo(
-        'Whether to find repositories of images too. They count in the size of a page and in `total`.',
-      ),
     },
     answer: object('SearchResult', 'A page of hits.', {
-      hits: list('The best first.', hitShape),
-      repositories: optional(list('The best first. Absent if there are none.', repositoryHitShape)),
-      total: count('Packages that the search finds.'),
+      results: list('Packages and repositories of images, the best first.', itemShape),
+      hits: list('The packages among the results, with more details.', hitShape),
+      total: count('Results on all pages.'),
       relaxed: flag('Whether no package has all words, so that these have some.'),
       read: optional(text('The text as it was understood, if a word was probably misspelt.')),
       facets: optional(list('In the order of the request.', facetShape)),
       nextCursor,
     }),
-    async read({ caller: { client }, query: { q = '', facets, highlight, images, ...page }, demand }) {
+    async read({ caller: { client }, query: { q = '', format, facets, highlight, ...page }, demand }) {
+      const sought = { query: q, filter: { formats: format }, images: true }
       const [found, counted] = await Promise.all([
-        client.search({ ...listOptions(page, demand), query: q, highlight, images }),
-        facets.length === 0 ? undefined : client.facets({ ...demand, query: q, facets, images }),
+        client.search({ ...listOptions(page, demand), ...sought, highlight }),
+        facets.length === 0 ? undefined : client.facets({ ...demand, ...sought, facets }),
       ])
       const hits = found.hits.map(({ score, summary, highlight: matched }) => ({
         package: formatPackageSummary(summary),
@@ -94,16 +90,9 @@ export const registryRoutes: readonly Route[] = [
         highlight: matched && { name: matched.name.map(part), description: matched.description.map(part) },
       }))
       const { index, historyId, total, relaxed, read, nextPageToken } = found
-      const repositories = found.repositories?.map(
-        ({ repository: { ref, details, shownTag, changedAtMs }, position, score }) => ({
-          ...{ repository: repositoryName(ref), kind: details.kind, tag: shownTag },
-          ...{ description: details.description, platforms: details.platforms },
-          ...{ changedAt: formatTime(changedAtMs), position, score },
-        }),
-      )
       const body = {
+        results: allHits(found).map(foundItem),
         hits,
-        repositories,
         total,
         relaxed,
         read,

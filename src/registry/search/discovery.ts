@@ -12,7 +12,7 @@ import {
 } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
-import { SEARCH_FACETS, type SearchFacet } from '../../model/search-facet.js'
+import { ALL_FACETS, SEARCH_FACETS, type SearchFacet } from '../../model/search-facet.js'
 import { typedName } from '../../model/typed-name.js'
 import { parseQueryText, withQualifiers } from '../../search/query-text.js'
 import type { SearchFilter } from '../../search/search-index.js'
@@ -26,7 +26,7 @@ import { findMisspelledName } from '../package/misspelled-name.js'
 import { openView } from '../read-view.js'
 import { catchUp, type FoundPackage } from './search.js'
 import { searchDocument } from './search-document.js'
-import { checkSearch, readCheckedText, readSearchText } from './search-request.js'
+import { checkSearch, findsImages, readCheckedText, readSearchText } from './search-request.js'
 
 export interface SuggestDemand extends ReadDemand {
   readonly text: string
@@ -104,7 +104,7 @@ export interface FacetsDemand extends ReadDemand {
   readonly text: string
   readonly filter?: SearchFilter | undefined
   readonly images?: boolean | undefined
-  /** Empty: all. */
+  /** Empty: all but `formats`. */
   readonly facets: readonly string[]
   /** Most values per facet. 0: the default, 20. */
   readonly limit: number
@@ -124,7 +124,8 @@ export async function facets(
   const wanted = demand.facets.length === 0 ? SEARCH_FACETS : [...new Set(demand.facets.map(toFacet))]
   const hidden = await catchUp(context, demand, options)
   const { words: text, conditions } = readCheckedText(demand.text)
-  const { filter, images } = demand
+  const { filter } = demand
+  const images = findsImages(demand)
   const { appliedIndex, ...counted } = await findMisspelledName(text, (words) =>
     context.search.facets({ text: words, filter, conditions, facets: wanted, limit, hidden, images }),
   )
@@ -182,12 +183,12 @@ export function limitOf(wanted: number, usual: number, max: number): number {
 }
 
 function toFacet(name: string): SearchFacet {
-  const facet = SEARCH_FACETS.find((each) => each === name)
+  const facet = ALL_FACETS.find((each) => each === name)
   if (facet !== undefined) return facet
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: 'facets',
     message: `there is no facet ${quoted(name)}`,
-    help: `facets are ${SEARCH_FACETS.join(', ')}`,
+    help: `facets are ${ALL_FACETS.join(', ')}`,
   })
 }

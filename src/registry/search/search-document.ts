@@ -1,3 +1,4 @@
+import { formatMark } from '../../format/search-format.js'
 import type { RepositorySummary } from '../../model/image.js'
 import { packageKey } from '../../model/package-id.js'
 import type { SearchDocument } from '../../search/search-index.js'
@@ -17,7 +18,7 @@ export function searchDocument(document: PackageDocument): SearchDocument {
     keywords: metadata.keywords,
     categories: metadata.categories,
     authors: metadata.authors,
-    capabilities: metadata.capabilities,
+    capabilities: [...metadata.capabilities, formatMark(document.format)],
     authorForms: metadata.authors.flatMap(searchedAuthorForms),
     dependencies: [...new Set(metadata.dependencies.map(packageKey))],
     license: metadata.license,
@@ -34,7 +35,12 @@ export function repositoryDocument({ ref, details, changedAtMs }: RepositorySumm
   const { kind, description, keywords, license } = details
   return {
     ...{ key: packageKey(ref), packageNumber: 0, kind, description, keywords, license },
-    ...{ categories: [], authors: [], capabilities: [], licenseForms: licenseForms(license ?? '') },
+    ...{
+      categories: [],
+      authors: [],
+      capabilities: [formatMark('oci')],
+      licenseForms: licenseForms(license ?? ''),
+    },
     ...{ publishedAtMs: changedAtMs, quality: 0.5, yanked: false },
   }
 }

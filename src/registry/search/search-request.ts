@@ -1,14 +1,15 @@
+import { SEARCH_FORMATS } from '../../format/search-format.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
-import { startOfText } from '../../model/quoted.js'
-import { SEARCH_FACETS } from '../../model/search-facet.js'
+import { quoted, startOfText } from '../../model/quoted.js'
+import { ALL_FACETS } from '../../model/search-facet.js'
 import { parseQueryText, type QueryText } from '../../search/query-text.js'
-import type { SearchFilter } from '../../search/search-index.js'
+import type { SearchFilter, SearchQuery } from '../../search/search-index.js'
 import { searchedText } from './searched-text.js'
 
 /**
  * Checks the text and the filter of a search before they are used.
- * @throws LIMIT_EXCEEDED
+ * @throws LIMIT_EXCEEDED, INVALID_ARGUMENT
  */
 export function checkSearch(text: string, filter: SearchFilter = {}): void {
   const bytes = Buffer.byteLength(text)
@@ -20,7 +21,7 @@ export function checkSearch(text: string, filter: SearchFilter = {}): void {
       help: 'search for a few words only',
     })
   }
-  for (const name of SEARCH_FACETS) {
+  for (const name of ALL_FACETS) {
     const values = filter[name]?.length ?? 0
     if (values <= LIMITS.searchFilterValuesMax) continue
     throw new MarketplaceError({
@@ -30,6 +31,24 @@ export function checkSearch(text: string, filter: SearchFilter = {}): void {
       help: 'split it into several searches',
     })
   }
+  checkFormats(filter, 'filter.formats')
+}
+
+/** @throws INVALID_ARGUMENT */
+function checkFormats({ formats = [] }: SearchFilter, field: string, more = ''): void {
+  const unknown = formats.find((each) => !SEARCH_FORMATS.some((format) => format === each.toLowerCase()))
+  if (unknown === undefined) return
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field,
+    message: `there is no format ${quoted(unknown)}`,
+    help: `formats are ${SEARCH_FORMATS.join(', ')} (images and charts)${more}`,
+  })
+}
+
+/** Whether a request asks for repositories of images. Its text cannot, because older clients pass on any text. */
+export function findsImages(demand: Pick<SearchQuery, 'filter' | 'images'>): boolean {
+  return demand.images === true || (demand.filter?.formats ?? []).some((each) => each.toLowerCase() === 'oci')
 }
 
 /** Splits a search text into words and conditions, after reducing pasted text to package names. Longer text is cut. */
@@ -39,12 +58,13 @@ export function readSearchText(typed: string): QueryText {
 
 /**
  * Does the same for a text whose conditions are used.
- * @throws LIMIT_EXCEEDED if a qualifier has too many values
+ * @throws LIMIT_EXCEEDED if a qualifier has too many values; INVALID_ARGUMENT for an unknown format
  */
 export function readCheckedText(typed: string): QueryText {
   const text = readSearchText(typed)
   const { required = {}, excluded = {} } = text.conditions ?? {}
   for (const { facets = {}, ...lists } of [required, excluded]) {
+    checkFormats(facets, 'query', '. To search for such a text, put it in quotes')
     const longest = Math.max(
       0,
       ...Object.values({ ...facets, ...lists }).map((values) => values?.length ?? 0),

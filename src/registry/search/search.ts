@@ -21,7 +21,7 @@ import { findMisspelledName } from '../package/misspelled-name.js'
 import { type PlaceCodec, requestedPage } from '../page.js'
 import { type ListingQuery, PageBudget, type PageDemand } from '../page-token.js'
 import { checkHistory, checkIndex, openView } from '../read-view.js'
-import { checkSearch, readCheckedText } from './search-request.js'
+import { checkSearch, findsImages, readCheckedText } from './search-request.js'
 
 export interface SearchDemand extends ReadDemand {
   readonly text: string
@@ -47,7 +47,7 @@ export type SearchPage = Unstamped<SearchAnswer> & { readonly nextPageToken: str
  * linearizable search waits until it reflects every write acknowledged before the call. The summary
  * of a hit comes from the state, which is never behind the search index. Packages that were yanked
  * since are left out.
- * @throws INDEX_NOT_REACHED, OVERLOADED, PAGE_TOKEN_INVALID, LIMIT_EXCEEDED, HISTORY_MISMATCH
+ * @throws INDEX_NOT_REACHED, OVERLOADED, PAGE_TOKEN_INVALID, LIMIT_EXCEEDED, INVALID_ARGUMENT, HISTORY_MISMATCH
  */
 export async function search(
   context: RegistryContext,
@@ -59,7 +59,8 @@ export async function search(
   const hidden = await catchUp(context, demand, options)
   const query = readCheckedText(demand.text)
   const { words: text, conditions } = query
-  const { filter, explain, images } = demand
+  const { filter, explain } = demand
+  const images = findsImages(demand)
   const found = await findMisspelledName(text, (words) =>
     context.search.search({ text: words, filter, conditions, limit: size, after, explain, hidden, images }),
   )
@@ -202,7 +203,8 @@ function listingQuery(demand: SearchDemand): ListingQuery {
   const filter = demand.filter ?? {}
   const lists = SEARCH_FACETS.map((name) => (filter[name] ?? []).map((value) => value.toLowerCase()).sort())
   const counted = lists.flatMap((list) => [String(list.length), ...list])
-  return { method: 'Search', arguments: [demand.text, ...counted] }
+  const formats = (filter.formats ?? []).map((value) => value.toLowerCase()).sort()
+  return { method: 'Search', arguments: [demand.text, ...counted, ...formats] }
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { FormatId } from '../../format/format.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { PackageRecord } from './packages.js'
@@ -6,6 +7,7 @@ import type { PackageRecord } from './packages.js'
 export interface PackageDocument {
   readonly ref: PackageRef
   readonly latest: PackageVersion
+  readonly format: FormatId
   /** Log index of the first publish of any version. It identifies the package, is the same on every node and never changes. */
   readonly firstIndex: number
 }

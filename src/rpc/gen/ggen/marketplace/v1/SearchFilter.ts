@@ -10,6 +10,7 @@ export interface SearchFilter {
   'licenses'?: (string)[];
   'languages'?: (string)[];
   'capabilities'?: (string)[];
+  'formats'?: (string)[];
 }
 
 export interface SearchFilter__Output {
@@ -21,4 +22,5 @@ export interface SearchFilter__Output {
   'licenses': (string)[];
   'languages': (string)[];
   'capabilities': (string)[];
+  'formats': (string)[];
 }
