@@ -179,8 +179,8 @@ pods: image .build/.stamp ## the chart's pods in containers under load: new addr
 power-cut: build .build/.stamp ## [TLS=1] [ACCESS=1] real power cuts: xfs shut down under load, ROUNDS=8 for one node and for three; needs root and xfsprogs
 	@node test/chaos/power-cut.mjs $(or $(ROUNDS),8) $(SEED)
 
-bench: build .build/.stamp ## speeds beside those of other programs in the same run; writes bench/README.md with charts; [QUICK=1]: one round of two parts, into .build
-	@node .build/bench/main.js $(if $(QUICK),--only get --only watch --rounds 1 --report .build/quick-bench,--report bench)
+bench: build .build/.stamp ## speeds beside those of other programs in the same run; writes bench/README.md with charts; [LARGE=1]: also what only shows scale; [QUICK=1]: one round of two parts, into .build
+	@node .build/bench/main.js $(if $(QUICK),--only get --only watch --rounds 1 --report .build/quick-bench,--report bench $(if $(LARGE),--large))
 
 profile: build .build/.stamp ## what a write costs on each node, by thread and part (for functions: node .build/bench/profile.js --functions 40); [QUICK=1]: few writes
 	@node .build/bench/profile.js $(if $(QUICK),--warm 300 --writes 300)

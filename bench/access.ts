@@ -6,7 +6,7 @@ import { load, rounds } from './load.js'
 import { claim, makeCluster } from './nodes.js'
 import { benchSigner } from './registration.js'
 
-const SPELL_MS = 3_000
+const SPELL_MS = 2_000
 
 /** The same calls by the same admin, while everybody may make them and while only accounts with a role may. */
 export async function access(bed: Bed): Promise<Figure[]> {

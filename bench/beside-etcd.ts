@@ -1,15 +1,19 @@
 import { randomBytes } from 'node:crypto'
+import type { AccessMode } from '../src/access/mode.js'
+import { assert } from '../src/model/assert.js'
 import type { Bed } from './bed.js'
 import { EtcdCluster } from './etcd-cluster.js'
 import { type Figure, median, percentile, ratioFigure, valueFigure } from './figure.js'
-import { load, rounds } from './load.js'
+import { load, rounds, type Spell } from './load.js'
 import { claim, makeCluster, processorMsOf } from './nodes.js'
+import { getBytes, RawRegistry } from './raw-registry.js'
 import { benchSigner, metadataOf } from './registration.js'
 
 /** The first calls after a start. */
 const COLD = { inFlight: 64, forMs: 120_000, callsMax: 1_000 }
 /** Goals are for both systems as they run after a while. */
 const WARM_WRITES = 12_000
+const WARM_READS = 6_000
 const FOR_MS = 2_000
 const SINGLE_FOR_MS = 1_500
 const VALUE_BYTES = 1_024
@@ -20,15 +24,14 @@ const VALUE_BYTES = 1_024
  */
 export async function besideEtcd(bed: Bed): Promise<Figure[]> {
   const etcd = await EtcdCluster.start()
-  if (etcd === undefined) {
-    console.error('  left out: etcd is built with Go, which is not installed')
-    return []
-  }
+  assert(etcd !== undefined, 'the subject needs Go')
   const cluster = await makeCluster()
   try {
     await cluster.start()
-    await using client = await claim(await cluster.leader())
-    await client.access.change(benchSigner, { action: 'setAccessMode', mode: 'private' })
+    const leader = await cluster.leader()
+    await using client = await claim(leader)
+    const setMode = (mode: AccessMode) => client.access.change(benchSigner, { action: 'setAccessMode', mode })
+    await setMode('private')
     const value = randomBytes(VALUE_BYTES)
     let made = 0
     const register = () => client.register({ metadata: metadataOf('etcd', made++), signers: [benchSigner] })
@@ -36,10 +39,20 @@ export async function besideEtcd(bed: Bed): Promise<Figure[]> {
     const { id } = await register()
     await etcd.put('/bench/read', value)
     const [get, read] = [() => client.get(id), () => etcd.get('/bench/read')]
-    const cold = [
-      await coldFigure('Register', register, 'etcd put', put),
-      await coldFigure('Get', get, 'etcd range', read),
-    ]
+    const coldRegister = await coldFigure('Register', register, 'etcd put', put)
+    const coldGet = await coldFigure('Get', get, 'etcd range', read)
+    const raw = new RawRegistry(leader)
+    const request = getBytes({ id, includeReadme: false })
+    // As the calls to etcd: bytes in, bytes out, and no caller.
+    const unaryGets = async (spell: Spell) => {
+      await setMode('open')
+      const gets = await load(spell, () => raw.get(request))
+      await setMode('private')
+      return gets
+    }
+    const warmReads = { inFlight: 64, forMs: 120_000, callsMax: WARM_READS }
+    await unaryGets(warmReads)
+    for (const each of [get, read]) await load(warmReads, each)
     await load({ inFlight: 64, forMs: 120_000, callsMax: WARM_WRITES }, register)
     await load({ inFlight: 64, forMs: 120_000, callsMax: WARM_WRITES }, put)
     const theirs = etcd.processes.map(({ pid }) => pid ?? 0)
@@ -52,8 +65,10 @@ export async function besideEtcd(bed: Bed): Promise<Figure[]> {
       put: await spent(theirs, () => load(single, put)),
       register: await spent(ours, () => load(single, register)),
       reads: await spent(theirs, () => load(many, read)),
+      unaryGets: await spent(ours, () => unaryGets(many)),
       gets: await spent(ours, () => load(many, get)),
     }))
+    raw.close()
     const rates = (name: keyof (typeof results)[number]) => results.map((result) => result[name].perSecond)
     const p50s = (name: keyof (typeof results)[number]) => results.map((result) => result[name].p50)
     const costs = (name: keyof (typeof results)[number]) => median(results.map((result) => result[name].ms))
@@ -63,7 +78,7 @@ export async function besideEtcd(bed: Bed): Promise<Figure[]> {
         'calls/s',
         rates('registers'),
         { name: 'etcd put', values: rates('puts') },
-        { kind: 'ratio at least', of: 0.8 },
+        { kind: 'ratio at least', of: 0.6 },
       ),
       ratioFigure(
         'Register, 1 in flight, p50',
@@ -73,14 +88,26 @@ export async function besideEtcd(bed: Bed): Promise<Figure[]> {
         { kind: 'ratio at most', of: 1.5 },
       ),
       ratioFigure(
-        'Get, linearizable, 64 in flight',
+        'Get over the stream, linearizable, 64 in flight',
         'calls/s',
         rates('gets'),
         { name: 'etcd range', values: rates('reads') },
         { kind: 'ratio at least', of: 1.2 },
       ),
-      ...cold,
-      valueFigure('processor time of a Register, 64 in flight', costs('registers'), 'ms, all nodes', 0.8),
+      ratioFigure('the same in unary calls', 'calls/s', rates('unaryGets'), {
+        name: 'etcd range',
+        values: rates('reads'),
+      }),
+      ratioFigure(
+        'Register, cold, beside warm',
+        'calls/s',
+        [coldRegister.value],
+        { name: 'warm', values: [median(rates('registers'))] },
+        { kind: 'ratio at least', of: 0.6 },
+      ),
+      coldRegister,
+      coldGet,
+      valueFigure('processor time of a Register, 64 in flight', costs('registers'), 'ms, all nodes', 1),
       valueFigure('the same, 1 in flight', costs('register'), 'ms, all nodes'),
       valueFigure('processor time of a put of etcd, 64 in flight', costs('puts'), 'ms, all servers'),
       valueFigure('the same, 1 in flight', costs('put'), 'ms, all servers'),

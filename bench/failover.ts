@@ -30,7 +30,7 @@ export async function failover(bed: Bed): Promise<Figure[]> {
     await cluster.ready(leader)
   }
   return [
-    valueFigure(`leader killed under load, next write, median of ${KILLS}`, median(took), 'ms', 200),
-    valueFigure('the same, p99', percentile(took, 99), 'ms', 900),
+    valueFigure('leader killed under load, next write, median', median(took), 'ms', 200),
+    valueFigure(`the same, p99 of ${KILLS} kills`, percentile(took, 99), 'ms', 900),
   ]
 }

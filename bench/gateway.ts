@@ -10,15 +10,22 @@ import { CLIENT_CHANNEL_OPTIONS } from '../src/rpc/http2-window.js'
 import { createServiceClient } from '../src/rpc/services.js'
 import { type Bed, BLOB_MIB } from './bed.js'
 import { type Figure, median, ratioFigure, valueFigure } from './figure.js'
-import { load, rounds, timed } from './load.js'
-import { type NodeCluster, peakMibOf, registryOf, rootFile } from './nodes.js'
+import { load, rateOfAll, rounds, timed } from './load.js'
+import { makeCluster, type NodeCluster, peakMibOf, registryOf, rootFile } from './nodes.js'
 import { NpmClient, npmArchive } from './npm-client.js'
 import { MIB } from './size.js'
 import { startVerdaccio } from './verdaccio.js'
 
-const FOR_MS = 2_000
+const FOR_MS = 1_500
 const MANY_VERSIONS = 100
 const PACKAGE_BYTES = 50_000
+/** Each registry gets these before any timing. They warm it up, and are what a search looks through. */
+const PACKAGES = 1_000
+/** Publishes of a round. */
+const PUBLISHES = [
+  { inFlight: 1, count: 100 },
+  { inFlight: 8, count: 200 },
+] as const
 const LARGE_BYTES = 100_000_000
 const AT_ONCE = { count: 20, bytes: 80_000_000 } as const
 /** A follower that hears nothing for longer wants another leader. */
@@ -27,26 +34,31 @@ const ASK_EVERY_MS = 5
 const many = { inFlight: 64, forMs: FOR_MS }
 
 /** npm's requests to the gateway of a cluster, beside those to verdaccio, which keeps files on one machine. */
-export async function gateway(bed: Bed): Promise<Figure[]> {
+export async function* gateway(bed: Bed): AsyncIterable<Figure> {
   const cluster = await bed.cluster()
   const front = await startGateway(cluster)
   const verdaccio = await startVerdaccio()
+  const [ours, theirs] = [new NpmClient(`${front.address}/npm`), new NpmClient(verdaccio.address)]
   try {
-    return await besideVerdaccio(bed, cluster, front.address, verdaccio.address)
+    const archives = await newArchives(0, PACKAGES)
+    for (const client of [ours, theirs]) await publishAll(client, archives, 8)
+    yield* await reads(bed, ours, theirs)
+    yield* await publishes(bed, ours, theirs, archives)
+    yield await searchBesideGrpc(cluster, `${front.address}/api/v1`, bed.rounds)
+    const waitsMs = await waitsDuringPublish(cluster, ours, bed.rounds)
+    yield valueFigure(
+      'slowest answer of a node while npm publishes 100 MB',
+      median(waitsMs),
+      'ms',
+      ELECTION_MS,
+    )
   } finally {
     front.stop()
     await verdaccio.stop()
   }
 }
 
-async function besideVerdaccio(
-  bed: Bed,
-  cluster: NodeCluster,
-  address: string,
-  verdaccio: string,
-): Promise<Figure[]> {
-  const ours = new NpmClient(`${address}/npm`)
-  const theirs = new NpmClient(verdaccio)
+async function reads(bed: Bed, ours: NpmClient, theirs: NpmClient): Promise<Figure[]> {
   const echo = await bed.echo()
   const large = await npmArchive('large', '1.0.0', BLOB_MIB * MIB)
   for (const client of [ours, theirs]) {
@@ -55,46 +67,38 @@ async function besideVerdaccio(
     for (let n = 0; n < MANY_VERSIONS; n++)
       await client.publish('many', `1.${n}.0`, await npmArchive('many', `1.${n}.0`, 100))
   }
-  let made = 0
   let asked = 0
-  const spell = async (client: NpmClient) => {
-    const publish = async () => {
-      const name = `bench-${made++}`
-      await client.publish(name, '1.0.0', await npmArchive(name, '1.0.0', PACKAGE_BYTES))
-    }
+  const spell = async (client: NpmClient, round: number) => {
+    const rate = async (call: () => Promise<unknown>, inFlight = many.inFlight) =>
+      (await load({ ...many, inFlight }, call)).perSecond
+    // Fewer to warm up, because verdaccio needs many seconds for 64 searches.
+    const searches = round < 0 ? 8 : many.inFlight
     return {
-      packument: (await load(many, () => client.get('/small'))).perSecond,
-      versions: (await load(many, () => client.get('/many'))).perSecond,
-      tarball: (await load(many, () => client.tarball('small', '1.0.0'))).perSecond,
-      search: (await load(many, () => client.get(`/-/v1/search?text=bench-${asked++}&size=20`))).perSecond,
-      sameSearch: (await load(many, () => client.get('/-/v1/search?text=bench&size=20'))).perSecond,
-      publish1: (await load({ inFlight: 1, forMs: FOR_MS }, publish)).perSecond,
-      publish8: (await load({ inFlight: 8, forMs: FOR_MS }, publish)).perSecond,
+      packument: await rate(() => client.get('/small')),
+      versions: await rate(() => client.get('/many')),
+      tarball: await rate(() => client.tarball('small', '1.0.0')),
+      search: await rate(() => client.get(`/-/v1/search?text=bench-${asked++}&size=20`), searches),
+      sameSearch: await rate(() => client.get('/-/v1/search?text=bench&size=20'), searches),
       large: BLOB_MIB / ((await timed(() => client.tarball('large', '1.0.0'))) / 1_000),
     }
   }
-  const results = await rounds(bed.rounds, async () => ({
-    ours: await spell(ours),
-    theirs: await spell(theirs),
+  const results = await rounds(bed.rounds, async (round) => ({
+    ours: await spell(ours, round),
+    theirs: await spell(theirs, round),
     file: BLOB_MIB / ((await echo.fetchFile()) / 1_000),
   }))
   const beside = (name: string, what: keyof (typeof results)[number]['ours'], atLeast: number) =>
-    ratioFigure(
+    besideVerdaccio(
       name,
-      'requests/s',
-      results.map((each) => each.ours[what]),
-      { name: 'verdaccio', values: results.map((each) => each.theirs[what]) },
-      { kind: 'ratio at least', of: atLeast },
+      atLeast,
+      results.map((each) => [each.ours[what], each.theirs[what]]),
     )
   return [
-    await searchBesideGrpc(cluster, `${address}/api/v1`, bed.rounds),
     beside('npm document of a package, 64 in flight', 'packument', 3),
     beside(`the same with ${MANY_VERSIONS} versions`, 'versions', 20),
     beside('npm archive of 50 KB, 64 in flight', 'tarball', 2),
     beside('npm search, always another one, 64 in flight', 'search', 100),
     beside('the same search again and again', 'sameSearch', 100),
-    beside('npm publish of 50 KB, 1 in flight', 'publish1', 1),
-    beside('npm publish of 50 KB, 8 in flight', 'publish8', 1.5),
     ratioFigure(
       `npm archive of ${BLOB_MIB} MiB`,
       'MiB/s',
@@ -102,13 +106,84 @@ async function besideVerdaccio(
       { name: 'http stream of a file', values: results.map(({ file }) => file) },
       { kind: 'ratio at least', of: 0.6 },
     ),
-    valueFigure(
-      'slowest answer of a node while npm publishes 100 MB',
-      median(await waitsDuringPublish(cluster, ours, bed.rounds)),
-      'ms',
-      ELECTION_MS,
-    ),
   ]
+}
+
+/** The same archives to three nodes, to one node and to verdaccio. @param first what the three nodes and verdaccio have already */
+async function publishes(
+  bed: Bed,
+  three: NpmClient,
+  verdaccio: NpmClient,
+  first: Archives,
+): Promise<Figure[]> {
+  const alone = await makeCluster({}, 1)
+  await alone.start()
+  const front = await startGateway(alone)
+  try {
+    const one = new NpmClient(`${front.address}/npm`)
+    await publishAll(one, first, 8)
+    let made = first.length
+    const spell = async ({ inFlight, count }: (typeof PUBLISHES)[number]) => {
+      const archives = await newArchives(made, count)
+      made += count
+      return {
+        three: await publishAll(three, archives, inFlight),
+        verdaccio: await publishAll(verdaccio, archives, inFlight),
+        one: await publishAll(one, archives, inFlight),
+      }
+    }
+    const results = await rounds(
+      bed.rounds,
+      async () => [await spell(PUBLISHES[0]), await spell(PUBLISHES[1])] as const,
+    )
+    const beside = (name: string, nodes: 'three' | 'one', at: 0 | 1, atLeast: number) =>
+      besideVerdaccio(
+        name,
+        atLeast,
+        results.map((each) => [each[at][nodes], each[at].verdaccio]),
+      )
+    return [
+      beside('npm publish of 50 KB, three nodes, 1 in flight', 'three', 0, 0.7),
+      beside('npm publish of 50 KB, three nodes, 8 in flight', 'three', 1, 0.7),
+      beside('npm publish of 50 KB, one node, 1 in flight', 'one', 0, 1.2),
+      beside('npm publish of 50 KB, one node, 8 in flight', 'one', 1, 1.2),
+    ]
+  } finally {
+    front.stop()
+    await alone.close()
+  }
+}
+
+/** @param rates of each round */
+function besideVerdaccio(
+  name: string,
+  atLeast: number,
+  rates: readonly [ours: number, theirs: number][],
+): Figure {
+  return ratioFigure(
+    name,
+    'requests/s',
+    rates.map(([ours]) => ours),
+    { name: 'verdaccio', values: rates.map(([, theirs]) => theirs) },
+    { kind: 'ratio at least', of: atLeast },
+  )
+}
+
+type Archives = readonly { readonly name: string; readonly archive: Buffer }[]
+
+async function newArchives(from: number, count: number): Promise<Archives> {
+  const archives = []
+  for (let n = from; n < from + count; n++)
+    archives.push({ name: `bench-${n}`, archive: await npmArchive(`bench-${n}`, '1.0.0', PACKAGE_BYTES) })
+  return archives
+}
+
+/** @returns publishes a second */
+function publishAll(client: NpmClient, archives: Archives, inFlight: number): Promise<number> {
+  const bodies = archives.map(
+    ({ name, archive }) => [name, client.publishBody(name, '1.0.0', archive)] as const,
+  )
+  return rateOfAll(bodies, inFlight, (each) => client.send(...each))
 }
 
 /** Many large publishes at once, each of another package. */

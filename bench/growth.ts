@@ -18,6 +18,8 @@ import { KIB, MIB } from './size.js'
 import type { PackageArchive } from './transfer.js'
 
 const FOR_MS = 2_000
+/** Reads leave no work for later, so a shorter spell says as much. */
+const READS_FOR_MS = 1_000
 const CLIENTS = [1, 4, 16, 64, 256]
 const MEMBERS = [3, 5, 7]
 const SIZES = [KIB, 32 * KIB, MIB, 16 * MIB, 64 * MIB]
@@ -44,22 +46,25 @@ interface Calls {
   readonly read: Call
 }
 
-/** Calls a second, with one to 256 clients that wait for each answer. */
+/** Calls a second, with one to 256 clients that wait for each answer. Before that, how long writes wait at fixed rates. */
 export async function growthOfClients(bed: Bed): Promise<Chart[]> {
   await using both = await bothPrograms(await bed.cluster())
+  const tops: number[] = []
   for (const { write } of both.programs)
-    await load({ inFlight: 64, forMs: 120_000, callsMax: WARM_WRITES }, write)
-  const chartOf = async (what: 'write' | 'read', title: string): Promise<Chart> => ({
+    tops.push((await load({ inFlight: 64, forMs: 120_000, callsMax: WARM_WRITES }, write)).perSecond)
+  const waits = await latency(both.programs, Math.min(...tops))
+  const chartOf = async (what: 'write' | 'read', title: string, forMs: number): Promise<Chart> => ({
     title,
     x: { name: 'clients' },
     y: { name: 'calls', unit: 'per second' },
     lines: await inTurns(bed.rounds, both.programs, CLIENTS, (program, inFlight) =>
-      load({ inFlight, forMs: FOR_MS }, program[what]).then(({ perSecond }) => perSecond),
+      load({ inFlight, forMs }, program[what]).then(({ perSecond }) => perSecond),
     ),
   })
   return [
-    await chartOf('write', 'Writes with more clients'),
-    await chartOf('read', 'Reads with more clients'),
+    await chartOf('write', 'Writes with more clients', FOR_MS),
+    await chartOf('read', 'Reads with more clients', READS_FOR_MS),
+    ...waits,
   ]
 }
 
@@ -83,7 +88,7 @@ export async function growthOfMembers(bed: Bed): Promise<Chart[]> {
   }
   return [
     {
-      title: 'Writes with more nodes on two cores',
+      title: 'Writes with more nodes on one machine',
       x: { name: 'nodes' },
       y: { name: 'writes', unit: 'per second' },
       lines: [...points].map(([name, found]) => ({ name, points: found })),
@@ -187,16 +192,12 @@ export async function growthOfPackages(bed: Bed): Promise<(Figure | Chart)[]> {
  * How long writes wait if they come at a fixed rate, whether the nodes keep up or not. The rates are shares of what the slower program can do,
  * so both get the same.
  */
-export async function latency(bed: Bed): Promise<Chart[]> {
-  await using both = await bothPrograms(await bed.cluster())
-  const tops: number[] = []
-  for (const { write } of both.programs)
-    tops.push((await load({ inFlight: 64, forMs: 120_000, callsMax: WARM_WRITES }, write)).perSecond)
+async function latency(programs: readonly Calls[], topPerSecond: number): Promise<Chart[]> {
   const charts: Chart[] = []
   for (const { name: rate, share } of RATES) {
-    const perSecond = Math.round(share * Math.min(...tops))
+    const perSecond = Math.round(share * topPerSecond)
     const lines: Line[] = []
-    for (const { name, write } of both.programs) {
+    for (const { name, write } of programs) {
       const tookMs = await openLoop({ perSecond, forMs: LATENCY_FOR_MS }, write)
       // One in N calls takes longer.
       lines.push({ name, points: PERCENTILES.map((each) => [100 / (100 - each), percentile(tookMs, each)]) })

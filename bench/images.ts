@@ -14,7 +14,7 @@ import type { Bed } from './bed.js'
 import { type Figure, ratioFigure, valueFigure } from './figure.js'
 import { startGateway } from './gateway.js'
 import { load, rounds, timed } from './load.js'
-import { claim, makeCluster, type NodeCluster, peakMib, peakMibOf } from './nodes.js'
+import { claim, type NodeCluster, peakMib, peakMibOf } from './nodes.js'
 import { NpmClient } from './npm-client.js'
 import { basicAuthorization, freeAddress, serve } from './python-peers.js'
 import { benchSigner } from './registration.js'
@@ -49,19 +49,12 @@ interface Layer {
   readonly chunks: readonly Buffer[]
 }
 
-/** The requests of docker to one node, beside those to Debian's docker-registry. Then one large layer through three nodes. */
+/** The requests of docker to one node, beside those to Debian's docker-registry. */
 export async function* images(bed: Bed): AsyncIterable<Figure> {
-  const cluster = await makeCluster({}, 1)
-  await cluster.start()
-  try {
-    await using ours = await claimed(cluster)
-    await using theirs = await startPeer(bed.folder)
-    yield* besidePeer(bed, ours, theirs)
-    yield* manyTags(bed, ours, ours.admin)
-  } finally {
-    await cluster.close()
-  }
-  yield* largeLayer(await bed.cluster())
+  await using ours = await claimed(await bed.cluster(1))
+  await using theirs = await startPeer(bed.folder)
+  yield* besidePeer(bed, ours, theirs)
+  yield* manyTags(bed, ours, ours.admin)
 }
 
 async function* besidePeer(bed: Bed, ours: OciRegistry, theirs: OciRegistry): AsyncIterable<Figure> {
@@ -78,11 +71,11 @@ async function* besidePeer(bed: Bed, ours: OciRegistry, theirs: OciRegistry): As
   const { layerMib } = SIZES
   const rate = (work: () => Promise<unknown>) => async () => layerMib / ((await timed(work)) / 1_000)
   let layer: Layer
-  yield await compare(bed, `push of a layer of ${layerMib} MiB`, 'MiB/s', PEER, 0.8, () => {
+  yield await compare(bed, 'push of a layer', 'MiB/s', PEER, 0.8, () => {
     layer = newLayer(layerMib)
     return both.map((registry) => rate(() => push(registry, layer)))
   })
-  yield await compare(bed, 'its pull', 'MiB/s', PEER, 0.8, () =>
+  yield await compare(bed, 'pull of a layer', 'MiB/s', PEER, 0.8, () =>
     both.map((registry) => rate(() => pull(registry, layer))),
   )
 }
@@ -161,7 +154,9 @@ function rateOver(tags: number, read: (tag: string) => Promise<unknown>): () => 
   return async () => (await load({ inFlight: IN_FLIGHT, forMs: SIZES.forMs }, next)).perSecond
 }
 
-async function* largeLayer(cluster: NodeCluster): AsyncIterable<Figure> {
+/** One large layer goes to three nodes and back. */
+export async function* largeLayer(bed: Bed): AsyncIterable<Figure> {
+  const cluster = await bed.cluster()
   const { largeMib } = SIZES
   const layer = newLayer(largeMib)
   await using ours = await claimed(cluster)

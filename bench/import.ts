@@ -1,10 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { deserialize, serialize } from 'node:v8'
 import { openLocalRegistry } from '../src/embedded.js'
 import type { RequestId } from '../src/model/command.js'
 import { encodeCommand } from '../src/model/command-codec.js'
 import type { SignedVersion } from '../src/model/signed-write.js'
 import { APPLIER_DEFAULTS } from '../src/node/applier.js'
+import type { WriteOperation } from '../src/state/key-value-store.js'
 import { StateMachine } from '../src/state/state-machine.js'
 import { LevelKeyValueStore } from '../src/storage/level/level-key-value-store.js'
 import { MemoryKeyValueStore } from '../src/storage/memory/memory-key-value-store.js'
@@ -33,10 +35,12 @@ export async function importing(bed: Bed): Promise<Figure[]> {
   const bytes = messages.reduce((sum, each) => sum + each.length, 0) / versions.length
   const echo = await bed.echo()
   const streams = [await echo.rateOf(messages)]
-  const levels = [await levelRate(bed.folder, versions)]
+  const batches = await stateBatches(versions)
+  const levelRate = async () => versions.length / ((await levelMs(bed.folder, batches)) / 1_000)
+  const levels = [await levelRate()]
   const embedded = await embeddedRate(bed.folder, versions)
   streams.push(await echo.rateOf(messages))
-  levels.push(await levelRate(bed.folder, versions))
+  levels.push(await levelRate())
   const cluster = await bed.cluster()
   const registry = new RawRegistry(await cluster.leader())
   const before = cluster.nodes.map(processorMs)
@@ -44,7 +48,7 @@ export async function importing(bed: Bed): Promise<Figure[]> {
   const spentMs = cluster.nodes.reduce((sum, node, i) => sum + processorMs(node) - (before[i] ?? 0), 0)
   registry.close()
   streams.push(await echo.rateOf(messages))
-  levels.push(await levelRate(bed.folder, versions))
+  levels.push(await levelRate())
   const stream = { name: 'stream', value: median(streams) }
   const level = { name: 'LevelDB', value: median(levels) }
   return [
@@ -87,32 +91,42 @@ async function embeddedRate(
   return { rate: versions.length / (ms / 1_000), processorUs: (user + system) / versions.length }
 }
 
-/** What the state machine writes for these records, into LevelDB and nothing else: only the writes are timed. */
-async function levelRate(parent: string, versions: readonly SignedVersion[]): Promise<number> {
-  const folder = mkdtempSync(join(parent, 'level-'))
+/** What the state machine writes for these records. Serialized, so that it is no load on the heap while the imports are timed. */
+async function stateBatches(versions: readonly SignedVersion[]): Promise<Buffer[]> {
   const machine = await StateMachine.open(new MemoryKeyValueStore())
   const verifier = new OpensslVerifier()
   const stampMs = Date.now()
   const { groupEntriesMax } = APPLIER_DEFAULTS
+  const batches: Buffer[] = []
+  for (let at = 0; at < versions.length; at += groupEntriesMax) {
+    const group = machine.apply(
+      versions.slice(at, at + groupEntriesMax).map((version, n) => ({
+        term: 1,
+        index: at + n + 1,
+        type: 'command' as const,
+        stampMs,
+        payload: payloadOf(version, verifier),
+      })),
+    )
+    batches.push(serialize(group.operations))
+    await machine.land(group)
+  }
+  return batches
+}
+
+/** Writes them into LevelDB and nothing else: only the writes are timed. */
+async function levelMs(parent: string, batches: readonly Buffer[]): Promise<number> {
+  const folder = mkdtempSync(join(parent, 'level-'))
   let ms = 0
   {
     await using level = await LevelKeyValueStore.open(folder)
-    for (let at = 0; at < versions.length; at += groupEntriesMax) {
-      const group = machine.apply(
-        versions.slice(at, at + groupEntriesMax).map((version, n) => ({
-          term: 1,
-          index: at + n + 1,
-          type: 'command' as const,
-          stampMs,
-          payload: payloadOf(version, verifier),
-        })),
-      )
-      ms += await timed(() => level.write(group.operations, { sync: true }))
-      await machine.land(group)
+    for (const batch of batches) {
+      const operations: WriteOperation[] = deserialize(batch)
+      ms += await timed(() => level.write(operations, { sync: true }))
     }
   }
   rmSync(folder, { recursive: true })
-  return versions.length / (ms / 1_000)
+  return ms
 }
 
 function payloadOf(version: SignedVersion, verifier: OpensslVerifier): Uint8Array {

@@ -33,6 +33,16 @@ export async function load(spell: Spell, call: (n: number) => Promise<unknown>):
   return { perSecond: latenciesMs.length / seconds, latenciesMs }
 }
 
+/** Calls a second, with one call for each request. They are made beforehand, so that the client takes little from the server. */
+export async function rateOfAll<T>(
+  requests: readonly T[],
+  inFlight: number,
+  call: (request: T) => Promise<unknown>,
+): Promise<number> {
+  const spell = { inFlight, forMs: Number.POSITIVE_INFINITY, callsMax: requests.length }
+  return (await load(spell, (n) => call(requests[n] as T))).perSecond
+}
+
 /**
  * Begins calls at a fixed rate, whether earlier ones have ended or not, and times each from the moment at which it should have begun. So a
  * node that stands still is seen in all calls of that time.

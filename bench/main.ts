@@ -1,18 +1,22 @@
-// Speeds beside floors measured in the same run: `make bench`, or `node .build/bench/main.js [--only NAME]… [--rounds N] [--packages N] [--alone] [--json] [--report FOLDER]`.
+// Speeds beside floors measured in the same run: `make bench`, or
+// `node .build/bench/main.js [--only NAME]… [--large] [--rounds N] [--packages N] [--alone] [--json] [--report FOLDER]`.
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { parseArgs } from 'node:util'
 import { type Chart, isChart } from './chart.js'
 import { type Figure, formatFigure, formatNumber } from './figure.js'
+import { figureOf, HEADLINES } from './headline.js'
+import { missing } from './needs.js'
 import { type Section, writeReport } from './report.js'
-import { SUBJECTS } from './subjects.js'
+import { ALIASES, SUBJECTS } from './subjects.js'
 
 /** Whatever happens, the machine is given back. */
 const RUN_MS_MAX = 4 * 60 * 60_000
 
 const { values } = parseArgs({
   options: {
-    only: { type: 'string', multiple: true, default: Object.keys(SUBJECTS) },
+    only: { type: 'string', multiple: true },
+    large: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '3' },
     packages: { type: 'string', default: '60000' },
     alone: { type: 'boolean', default: false },
@@ -22,10 +26,14 @@ const { values } = parseArgs({
 })
 const rounds = Number(values.rounds)
 const packages = Number(values.packages)
-const unknown = values.only.filter((name) => !(name in SUBJECTS))
+const all = Object.keys(SUBJECTS)
+const asked = values.only ?? all.filter((name) => values.large || !SUBJECTS[name]?.isLarge)
+const names = [...new Set(asked.map((name) => ALIASES[name] ?? name))]
+const unknown = names.filter((name) => !all.includes(name))
 if (unknown.length > 0 || ![rounds, packages].every((count) => Number.isInteger(count) && count >= 1)) {
   console.error(
-    `usage: --only ${Object.keys(SUBJECTS).join('|')} (repeatable), --rounds 1…, --packages 1… (of import), --alone (search without other programs), --json, --report FOLDER`,
+    `usage: --only ${all.join('|')} (repeatable), --large (also what only shows scale), --rounds 1…, --packages 1… (of import), ` +
+      '--alone (search without other programs), --json, --report FOLDER',
   )
   process.exit(2)
 }
@@ -53,20 +61,24 @@ async function measure(name: string): Promise<(Figure | Chart)[] | undefined> {
   return isWhole ? found : undefined
 }
 
-const failed: string[] = []
-const sections: Section[] = []
-const say = values.json ? console.error : console.log
-say(
-  `medians of ${rounds} alternating rounds; three nodes and the client share this machine; the client is bare stubs`,
-)
-for (const name of values.only) {
-  say(`\n${name}`)
+/** Returns a section without figures, which says what this machine lacks for it. */
+function planOf(subject: string): Section & { readonly canRun: boolean } {
+  const [needed, wanted] = [missing(SUBJECTS[subject]?.needs), missing(SUBJECTS[subject]?.wants)]
+  const canRun = needed.length === 0
+  const lacking = [...needed, ...wanted].join(', ')
+  const gap = canRun ? `Measured without ${lacking}.` : `Left out: it needs ${lacking}.`
+  return { subject, figures: [], charts: [], canRun, ...(lacking !== '' && { gap }) }
+}
+
+async function sectionOf(planned: Section): Promise<Section> {
+  const { subject } = planned
   const beganMs = performance.now()
   // Twice: on a machine that stalls, a leader may be replaced in the middle of a measurement.
-  const found = (await measure(name)) ?? (await measure(name))
-  if (found === undefined) {
-    failed.push(name)
-    continue
+  const found = (await measure(subject)) ?? (await measure(subject)) ?? []
+  const seconds = Math.round((performance.now() - beganMs) / 1_000)
+  if (found.length === 0) {
+    process.exitCode = 1
+    return { ...planned, seconds, gap: 'Left out: the measurement failed.' }
   }
   const figures = found.filter((each): each is Figure => !isChart(each))
   const charts = found.filter(isChart)
@@ -75,15 +87,36 @@ for (const name of values.only) {
       say(
         `  ${title}, ${line.name}: ${line.points.map((point) => point.map(formatNumber).join(': ')).join('; ')}`,
       )
-  say(`  measured in ${Math.round((performance.now() - beganMs) / 1_000)} s`)
-  sections.push({ subject: name, figures, charts })
+  say(`  measured in ${seconds} s`)
+  const lost = HEADLINES.find((each) => each.subject === subject && figureOf(each, figures) === undefined)
+  if (lost === undefined) return { ...planned, figures, charts, seconds }
+  process.exitCode = 1
+  const gap = `It has no figure "${lost.figure}", which bench/headline.ts names.`
+  return { ...planned, figures, charts, seconds, gap }
+}
+
+function sayGaps(sections: readonly Section[]): void {
+  for (const { subject, gap } of sections) if (gap !== undefined) console.error(`${subject}: ${gap}`)
+}
+
+const say = values.json ? console.error : console.log
+const plans = names.map(planOf)
+// At once, so that nobody waits for a report with gaps.
+sayGaps(plans)
+say(`medians of ${rounds} alternating rounds; the nodes, their peers and the client share this machine`)
+const sections: Section[] = []
+for (const { canRun, ...planned } of plans) {
+  if (canRun) say(`\n${planned.subject}`)
+  sections.push(canRun ? await sectionOf(planned) : planned)
   // What was measured so far is kept if the run is stopped.
   if (values.report !== undefined) writeReport(values.report, rounds, sections, SUBJECTS)
 }
 const figures = sections.flatMap((section) => section.figures)
 const missed = figures.filter((figure) => figure.met === false)
 if (values.json) console.log(JSON.stringify(figures, undefined, 2))
-say(`\n${figures.filter((figure) => figure.met).length} goals met, ${missed.length} not met`)
-if (failed.length > 0) console.error(`not measured: ${failed.join(', ')}`)
+const minutes = (performance.now() / 60_000).toFixed(1)
+say(`\n${figures.filter(({ met }) => met).length} goals met, ${missed.length} not met, in ${minutes} minutes`)
+sayGaps(sections)
+const skipped = values.only === undefined ? all.filter((name) => !names.includes(name)) : []
+if (skipped.length > 0) console.error(`Left out, but measured by make bench LARGE=1: ${skipped.join(', ')}`)
 clearTimeout(limit)
-process.exitCode = failed.length === 0 ? 0 : 1

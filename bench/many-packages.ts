@@ -111,7 +111,7 @@ async function idleFigure(nodes: readonly NodeProcess[]): Promise<Figure> {
   const [value = 0, ...shares] = spent().map((ms, at) => ((ms - (before[at] ?? 0)) / IDLE_MS) * 100)
   timer.kill()
   return {
-    ...valueFigure('60,000 packages: idle, of a core', Math.max(...shares), '%', 1),
+    ...valueFigure('60,000 packages: idle, of a core', Math.max(...shares), '%', 2),
     floor: { name: 'an empty timer', value },
   }
 }

@@ -83,7 +83,8 @@ export function allocatedMib(node: NodeProcess): number {
   return memoryMib(node.child?.pid, 'RssAnon')
 }
 
-function memoryMib(pid: number | undefined, field: string): number {
+/** @param field of /proc/PID/status */
+export function memoryMib(pid: number | undefined, field: string): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8')
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(status)?.[1]) / 1_024
 }

@@ -42,16 +42,20 @@ export class NpmClient {
 
   /** Sends what {@link publishBody} made. */
   send(name: string, body: Buffer): Promise<void> {
-    const headers = { 'content-type': 'application/json', authorization: `Bearer ${this.token ?? ANY_TOKEN}` }
+    return this.put(`/${name.replace('/', '%2f')}`, body, 'application/json')
+  }
+
+  put(path: string, body: Buffer, type = TARBALL_TYPE): Promise<void> {
+    const headers = { 'content-type': type, authorization: `Bearer ${this.token ?? ANY_TOKEN}` }
     return new Promise((resolve, reject) => {
       const call = request(
-        `${this.registry}/${name.replace('/', '%2f')}`,
+        `${this.registry}${path}`,
         { method: 'PUT', agent: this.#agent, headers },
         (answer) => {
           answer.resume().on('error', reject)
           answer.on('end', () => {
             if ((answer.statusCode ?? 500) < 300) resolve()
-            else reject(new Error(`publish of ${name}: ${answer.statusCode}`))
+            else reject(new Error(`PUT ${this.registry}${path}: ${answer.statusCode}`))
           })
         },
       )
@@ -86,18 +90,18 @@ export class NpmClient {
 const DESCRIPTION = 'a package of the bench'
 
 /** A package of about this size that no compression makes smaller. */
-export async function npmArchive(
-  name: string,
-  version: string,
-  bytes: number,
-  readme?: Buffer,
-): Promise<Buffer> {
+export function npmArchive(name: string, version: string, bytes: number, readme?: Buffer): Promise<Buffer> {
   const manifest = Buffer.from(JSON.stringify({ name, version, description: DESCRIPTION }))
-  const files = [
-    { path: 'package/package.json', content: manifest },
-    { path: 'package/data.bin', content: randomBytes(bytes) },
-    ...(readme === undefined ? [] : [{ path: 'package/README.md', content: readme }]),
-  ].map(({ path, content }) => ({
+  return archiveOf({
+    'package/package.json': manifest,
+    'package/data.bin': randomBytes(bytes),
+    ...(readme && { 'package/README.md': readme }),
+  })
+}
+
+/** @param contents by their paths */
+export async function archiveOf(contents: Readonly<Record<string, Buffer>>): Promise<Buffer> {
+  const files = Object.entries(contents).map(([path, content]) => ({
     path,
     sizeBytes: content.length,
     executable: false,

@@ -22,12 +22,14 @@ const JUDGED_IN_FLIGHT = 4
 const JUDGED_PAUSE_MS = 500
 /** The plugin refuses, as it may. */
 const REFUSE = 'repeat'
-const FAULTS = ['loop', 'memory', 'recursion', 'giant output', 'other form'] as const
 /**
- * These take all the processor time that is left, which by itself slows the disk of some machines. So what they are compared with has unrelated
- * programs of the lowest priority beside it.
+ * The faults that share one spell of the sound plugin in each round. Busy ones take all the processor time that is left, which by itself slows the
+ * disk of some machines. So what they are compared with has unrelated programs of the lowest priority beside it.
  */
-const BUSY: readonly string[] = ['loop', 'memory']
+const FAULTS = [
+  { faults: ['loop', 'memory'], isBusy: true },
+  { faults: ['recursion', 'giant output', 'other form'], isBusy: false },
+] as const
 const BURN = "require('node:os').setPriority(19); for (;;);"
 const KIT = new URL(rootFile('examples/plugins/quality-score/assembly/kit.ts'))
 const RULE = parsePackageId('bench/faulty@1.0.0')
@@ -51,31 +53,33 @@ export async function plugins(bed: Bed): Promise<Figure[]> {
         openLoop(rate(WRITES_PER_SECOND), write),
         publishJudged(client, SPELL_MS),
       ])
-      return { reads: percentile(reads, 99), writes: percentile(writes, 99) }
+      return { does, reads: percentile(reads, 99), writes: percentile(writes, 99) }
     }
     for (let round = 0; round < WARM_ROUNDS; round++) await spell(REFUSE)
     const figures: Figure[] = []
-    for (const does of FAULTS) {
-      const faulty: Awaited<ReturnType<typeof spell>>[] = []
-      const sound: Awaited<ReturnType<typeof spell>>[] = []
+    for (const { faults, isBusy } of FAULTS) {
+      const spells: { does: string; reads: number; writes: number }[] = []
       for (let round = 0; round < bed.rounds; round++) {
-        const burning = BUSY.includes(does)
-          ? Array.from({ length: availableParallelism() }, () => spawn(process.execPath, ['-e', BURN]))
-          : []
-        sound.push(await spell(REFUSE))
-        for (const each of burning) each.kill('SIGKILL')
-        faulty.push(await spell(does))
-      }
-      for (const what of ['reads', 'writes'] as const)
-        figures.push(
-          ratioFigure(
-            `p99 of ${what}, a plugin with ${does}`,
-            'ms',
-            faulty.map((each) => each[what]),
-            { name: 'a sound one', values: sound.map((each) => each[what]) },
-            { kind: 'ratio at most', of: 1.25 },
-          ),
+        const burning = Array.from({ length: isBusy ? availableParallelism() : 0 }, () =>
+          spawn(process.execPath, ['-e', BURN]),
         )
+        spells.push(await spell(REFUSE))
+        for (const each of burning) each.kill('SIGKILL')
+        for (const does of faults) spells.push(await spell(does))
+      }
+      for (const fault of faults)
+        for (const what of ['reads', 'writes'] as const) {
+          const of = (does: string) => spells.filter((each) => each.does === does).map((each) => each[what])
+          figures.push(
+            ratioFigure(
+              `p99 of ${what}, a plugin with ${fault}`,
+              'ms',
+              of(fault),
+              { name: 'a sound one', values: of(REFUSE) },
+              { kind: 'ratio at most', of: 1.25 },
+            ),
+          )
+        }
     }
     return figures
   } finally {

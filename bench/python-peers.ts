@@ -57,6 +57,17 @@ export async function startDevpi(folder: string): Promise<{ alone: PythonIndex; 
   const site = readFileSync(join(folder, 'gen-config/nginx-devpi.conf'), 'utf8')
     .replace(/listen \d+/, `listen ${front}`)
     .replace('http://localhost:', 'http://127.0.0.1:')
+  const stopNginx = await startNginx(folder, site, `http://${front}/+api`)
+  const at = (host: string) => ({
+    simple: `http://${host}/root/bench/+simple`,
+    upload: `http://${host}/root/bench/`,
+    login,
+  })
+  return { alone: { ...at(own), stop }, behindNginx: { ...at(front), stop: stopNginx } }
+}
+
+/** @param site what stands in its block `http`. @returns what stops it */
+export function startNginx(folder: string, site: string, health: string): Promise<() => Promise<void>> {
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (each) => `${each}_temp_path ${each};`,
   )
@@ -65,17 +76,7 @@ export async function startDevpi(folder: string): Promise<{ alone: PythonIndex; 
     `http { access_log off; sendfile on; ${temporary.join(' ')}\n${site}}`,
   ]
   writeFileSync(join(folder, 'nginx.conf'), settings.join('\n'))
-  const stopNginx = await serve(
-    'nginx',
-    ['-p', folder, '-c', 'nginx.conf', '-e', 'stderr'],
-    `http://${front}/+api`,
-  )
-  const at = (host: string) => ({
-    simple: `http://${host}/root/bench/+simple`,
-    upload: `http://${host}/root/bench/`,
-    login,
-  })
-  return { alone: { ...at(own), stop }, behindNginx: { ...at(front), stop: stopNginx } }
+  return serve('nginx', ['-p', folder, '-c', 'nginx.conf', '-e', 'stderr'], health)
 }
 
 export function basicAuthorization(login: string): string {

@@ -12,8 +12,8 @@ import { type DistributionOptions, wheelOf } from '../test/integration/wheel-fix
 import type { Bed } from './bed.js'
 import { type Figure, median, ratioFigure, valueFigure } from './figure.js'
 import { startGateway } from './gateway.js'
-import { load, rounds, timed } from './load.js'
-import { claim, makeCluster, peakMib, peakMibOf } from './nodes.js'
+import { load, rateOfAll, rounds, timed } from './load.js'
+import { claim, peakMib, peakMibOf } from './nodes.js'
 import { NpmClient } from './npm-client.js'
 import { basicAuthorization, type PythonIndex, startDevpi, startPypiserver } from './python-peers.js'
 import { pythonPrograms } from './python-tools.js'
@@ -21,8 +21,8 @@ import { benchSigner } from './registration.js'
 
 /** `QUICK=1` in the environment only shows that it runs. */
 const SIZES = process.env.QUICK
-  ? { forMs: 100, manyFiles: 20, largeMib: 32 }
-  : { forMs: 1_500, manyFiles: 1_000, largeMib: 2_048 }
+  ? { forMs: 100, manyFiles: 20, uploads: 8, largeMib: 32 }
+  : { forMs: 1_000, manyFiles: 1_000, uploads: 128, largeMib: 2_048 }
 const WHEEL_BYTES = 50_000
 const FILES_PER_RELEASE = 10
 const IN_FLIGHT = 64
@@ -36,19 +36,14 @@ const SEED = randomBytes(32)
 const TOKEN = formatToken(SEED)
 const agent = new Agent({ keepAlive: true, maxSockets: IN_FLIGHT })
 
-/** The requests of pip and twine to one node, beside those to devpi-server and pypiserver. Needs python3 and nginx. */
+/** The requests of pip and twine to one node, beside those to devpi-server and pypiserver. */
 export async function* python(bed: Bed): AsyncIterable<Figure> {
-  const cluster = await makeCluster({}, 1)
-  await cluster.start()
-  const front = await startGateway(cluster)
+  const front = await startGateway(await bed.cluster(1))
   const ours = {
     simple: `${front.address}/pypi/simple`,
     upload: `${front.address}/pypi/`,
     login: `__token__:${TOKEN}`,
-    stop: async () => {
-      front.stop()
-      await cluster.close()
-    },
+    stop: async () => front.stop(),
   }
   const pypiserver = await startPypiserver(join(bed.folder, 'pypiserver'))
   const { alone, behindNginx } = await startDevpi(join(bed.folder, 'devpi'))
@@ -58,7 +53,6 @@ export async function* python(bed: Bed): AsyncIterable<Figure> {
   } finally {
     await Promise.all([ours, ...Object.values(peers)].map((index) => index.stop()))
   }
-  yield* await largeWheel(bed)
 }
 
 /** @param stores one index for each place where files are kept */
@@ -68,17 +62,17 @@ async function* besidePeers(
   peers: Readonly<Record<string, PythonIndex>>,
   stores: readonly PythonIndex[],
 ): AsyncIterable<Figure> {
-  type Call = () => Promise<unknown>
+  /** Returns requests a second. */
+  type Rate = (inFlight: number) => Promise<number>
   const compare = async (
     name: string,
     atLeast: number,
-    callOf: (index: PythonIndex) => Call | Promise<Call>,
+    rateOf: (index: PythonIndex) => Rate | Promise<Rate>,
   ) => {
-    const calls = await Promise.all([ours, ...Object.values(peers)].map(callOf))
+    const measures = await Promise.all([ours, ...Object.values(peers)].map(rateOf))
     const results = await rounds(bed.rounds, async (round) => {
-      const spell = { inFlight: round < 0 ? WARM_UP_IN_FLIGHT : IN_FLIGHT, forMs: SIZES.forMs }
       const rates: number[] = []
-      for (const call of calls) rates.push((await load(spell, call)).perSecond)
+      for (const measure of measures) rates.push(await measure(round < 0 ? WARM_UP_IN_FLIGHT : IN_FLIGHT))
       return rates
     })
     const column = (at: number) => results.map((rates) => rates[at] ?? Number.NaN)
@@ -95,24 +89,28 @@ async function* besidePeers(
   const sized = (name: string) => ({ name, version: '1.0', files: { 'data.bin': randomBytes(WHEEL_BYTES) } })
 
   // In this order, because each file in its folder slows all answers of pypiserver.
-  for (const index of stores) await upload(index, sized('small'))
+  for (const index of stores) await upload(index, formOf(sized('small')))
   yield compare(`project page, ${IN_FLIGHT} in flight`, 5, page('small'))
   yield compare('wheel of 50 KB', 2, async (index) => reading(await wheelLink(index.simple, 'small'), '*/*'))
   const fill = (index: PythonIndex) =>
     load({ inFlight: 4, forMs: Number.POSITIVE_INFINITY, callsMax: SIZES.manyFiles }, (n) => {
       const version = `1.${Math.floor(n / FILES_PER_RELEASE)}`
-      return upload(index, { name: 'many', version, tag: `py3${n % FILES_PER_RELEASE}-none-any` })
+      return upload(index, formOf({ name: 'many', version, tag: `py3${n % FILES_PER_RELEASE}-none-any` }))
     })
   await Promise.all(stores.map(fill))
   yield compare(`project page with ${SIZES.manyFiles.toLocaleString('en-US')} files`, 5, page('many'))
   let made = 0
-  yield compare('upload of a wheel of 50 KB', 1, (index) => () => upload(index, sized(`bench-n${made++}`)))
+  yield compare('upload of a wheel of 50 KB', 1, (index) => (inFlight) => {
+    const forms = Array.from({ length: SIZES.uploads }, () => formOf(sized(`bench-n${made++}`)))
+    return rateOfAll(forms, inFlight, (form) => upload(index, form))
+  })
 }
 
-function reading(address: string, accept: string): () => Promise<number> {
+function reading(address: string, accept: string): (inFlight: number) => Promise<number> {
   const { origin, pathname } = new URL(address)
   const client = new NpmClient(origin)
-  return () => client.get(pathname, accept)
+  return async (inFlight) =>
+    (await load({ inFlight, forMs: SIZES.forMs }, () => client.get(pathname, accept))).perSecond
 }
 
 async function wheelLink(simple: string, project: string): Promise<string> {
@@ -122,8 +120,14 @@ async function wheelLink(simple: string, project: string): Promise<string> {
   return new URL(link, page.url).href
 }
 
-/** Makes a wheel, and sends it as twine does. */
-function upload(index: PythonIndex, options: DistributionOptions): Promise<void> {
+interface UploadForm {
+  readonly name: string
+  readonly boundary: string
+  readonly body: Buffer
+}
+
+/** Makes a wheel, and what twine sends for it. */
+function formOf(options: DistributionOptions): UploadForm {
   const { name, bytes } = wheelOf(options)
   const fields = {
     ...{ ':action': 'file_upload', protocol_version: '1', metadata_version: '2.4' },
@@ -138,6 +142,10 @@ function upload(index: PythonIndex, options: DistributionOptions): Promise<void>
     bytes,
     Buffer.from(`\r\n--${boundary}--\r\n`),
   ])
+  return { name, boundary, body }
+}
+
+function upload(index: PythonIndex, { name, boundary, body }: UploadForm): Promise<void> {
   const headers = {
     'content-type': `multipart/form-data; boundary=${boundary}`,
     authorization: basicAuthorization(index.login),
@@ -165,7 +173,7 @@ with zipfile.ZipFile(sys.argv[1], "a") as wheel, wheel.open("large/data.bin", "w
 `
 
 /** uv publishes one large wheel to three nodes, and it is downloaded again. */
-async function largeWheel(bed: Bed): Promise<Figure[]> {
+export async function largeWheel(bed: Bed): Promise<Figure[]> {
   const { largeMib } = SIZES
   const run = (name: string, ...args: string[]) =>
     promisify(execFile)(join(pythonPrograms('clients'), name), args)

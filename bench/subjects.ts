@@ -2,7 +2,9 @@ import { access } from './access.js'
 import type { Bed } from './bed.js'
 import { besideEtcd } from './beside-etcd.js'
 import { calls } from './calls.js'
+import { cargo } from './cargo.js'
 import type { Chart } from './chart.js'
+import { emptyNode } from './empty-node.js'
 import { encryption } from './encryption.js'
 import { failover } from './failover.js'
 import type { Figure } from './figure.js'
@@ -10,13 +12,14 @@ import { flood } from './flood.js'
 import { floors } from './floors.js'
 import { gateway, largePublishes } from './gateway.js'
 import { get } from './get.js'
-import { growthOfClients, growthOfMembers, growthOfPackages, growthOfSizes, latency } from './growth.js'
-import { images } from './images.js'
+import { growthOfClients, growthOfMembers, growthOfPackages, growthOfSizes } from './growth.js'
+import { images, largeLayer } from './images.js'
 import { importing } from './import.js'
 import { manyPackages } from './many-packages.js'
+import { NEEDS, type Need } from './needs.js'
 import { pages } from './pages.js'
 import { plugins } from './plugins.js'
-import { python } from './python.js'
+import { largeWheel, python } from './python.js'
 import { register } from './register.js'
 import type { SubjectText } from './report.js'
 import { resolve } from './resolve.js'
@@ -26,12 +29,19 @@ import { teams } from './teams.js'
 import { largeBlob, transfer } from './transfer.js'
 import { transparency } from './transparency.js'
 import { watch } from './watch.js'
-import { indexing } from './write-cost.js'
+import { writeCost } from './write-cost.js'
 
 export interface Subject extends SubjectText {
+  /** Without these, it is left out. */
+  readonly needs?: readonly Need[]
+  /** Without these, it measures less. */
+  readonly wants?: readonly Need[]
   /** An iterable has each figure printed as it comes. */
   measure(bed: Bed): Promise<(Figure | Chart)[]> | AsyncIterable<Figure | Chart>
 }
+
+/** Names of `--only` whose figures are part of another subject. */
+export const ALIASES: Readonly<Record<string, string>> = { latency: 'clients' }
 
 /** What can be measured, by the names of `--only`, in the order of the report. */
 export const SUBJECTS: Readonly<Record<string, Subject>> = {
@@ -46,10 +56,12 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   etcd: {
     title: 'Writes and reads beside etcd',
     about:
-      'Values of 1 KiB. The registry is private and signs its log. **The processor bounds writes**, also a single one. etcd stores one value. Here, each node writes 17 keys' +
-      ' with 2 KB, and adds the version to its search index. `make profile` shows the share of each part: no function has a tenth of all. Members verify many signatures in ' +
-      'one equation. A larger young generation of the heap brings less than 5 %, and smaller buffers for LevelDB make it slower. Cold figures are of one round. ' +
-      'Our client sends its calls [over one stream](#calls-over-one-stream), which makes reads several times faster. Each call to etcd is a gRPC call of its own.',
+      'Values of 1 KiB. The registry is private and signs its log. **The processor bounds writes**, also a single one. etcd stores one value. Here, the client signs a version, ' +
+      'and each node verifies it, stores it with its indexes and adds it to its search index. `make profile` shows the share of each part. Members verify many signatures in ' +
+      'one equation. A larger young generation of the heap brings less than 5 %, and smaller buffers for LevelDB make it slower. Cold figures are of one round, and the client is cold too. ' +
+      'Our client sends its calls [over one stream](#calls-over-one-stream), which makes reads several times faster. Each call to etcd is a unary gRPC call. ' +
+      'So the row with unary calls is like for like: both get encoded requests without a caller, and no answer is decoded.',
+    needs: [NEEDS.go],
     measure: besideEtcd,
   },
   calls: {
@@ -73,6 +85,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   'large-blob': {
     title: 'A blob of 4 GiB',
     about: 'It goes to three nodes and back, once. It needs 13 GiB of disk.',
+    isLarge: true,
     measure: largeBlob,
   },
   encryption: {
@@ -90,6 +103,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     title: 'With 5,000 accounts, 200 teams and 100 restricted scopes',
     about:
       'Beside a private registry with the same 4,000 packages and one reader. 64 calls are in flight. Half of the packages are restricted, and the reader has a role in one of those scopes.',
+    isLarge: true,
     measure: teams,
   },
   plugins: {
@@ -102,7 +116,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   transparency: {
     title: 'The signed log',
     about:
-      'One proof shows that a version is in the log, the other that the log has only grown. Members verify again what they sign. Proofs wait longer only if their part of the log must come from the disk.',
+      'One proof shows that a version is in the log, the other that the log has only grown. Proofs wait longer only if their part of the log must come from the disk.',
     measure: transparency,
   },
   gateway: {
@@ -110,27 +124,50 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about:
       'verdaccio keeps files on one machine and does not sync them. Here, a publish is unpacked and checked, and synced by a majority, before the answer. Three nodes on one ' +
       'machine do that with the processor time of one. A small package is put in place in one step, and the gateway answers the same question again from ' +
-      'memory. For a new search, a node reads each package that it shows.',
+      'memory. For a new search, a node reads each package that it shows. Each registry first gets the same 1,000 packages. All requests are made before the clock starts. ' +
+      'Reads go to three nodes. For publishes, one node is like for like.',
     measure: gateway,
+  },
+  cargo: {
+    title: 'cargo, beside nginx',
+    about:
+      'One node and its gateway. nginx is a floor, not a registry: it sends the same bytes from plain files. For a publish, it writes the body to a file, and neither opens nor syncs it.',
+    needs: [NEEDS.nginx],
+    measure: cargo,
   },
   python: {
     title: 'Python, beside devpi-server and pypiserver',
     about:
       'One node and its gateway. Each ratio is to the fastest other. pypiserver has its directory cache and four workers of gunicorn. devpi-server runs alone, and behind nginx with the ' +
-      'settings of `devpi-gen-config`: nginx then sends the files by itself. Neither opens a wheel that it is given. The large wheel goes to three nodes and back, once.',
+      'settings of `devpi-gen-config`: nginx then sends the files by itself. Neither opens a wheel that it is given. 64 requests are in flight.',
+    needs: [NEEDS.python, NEEDS.nginx],
     measure: python,
+  },
+  'large-wheel': {
+    title: 'A wheel of 2 GiB',
+    about: 'It goes to three nodes and back, once.',
+    isLarge: true,
+    needs: [NEEDS.python],
+    measure: largeWheel,
   },
   images: {
     title: 'Images, beside docker-registry',
     about:
-      "One node and its gateway, with a publisher's token. Debian's docker-registry has its cache of blob descriptors, no login and no log of requests. A layer is pushed as docker does it. " +
-      'The large layer goes to three nodes and back, once.',
+      "One node and its gateway, with a publisher's token. Debian's docker-registry has its cache of blob descriptors, no login and no log of requests. A layer has 256 MiB, and is pushed as docker does it.",
+    needs: [NEEDS.dockerRegistry],
     measure: images,
+  },
+  'large-layer': {
+    title: 'A layer of 4 GiB',
+    about: 'It goes to three nodes and back, once.',
+    isLarge: true,
+    measure: largeLayer,
   },
   publishes: {
     title: 'Large publishes at once',
     about:
       'One token sends them through one gateway to three nodes. Memory is the resident set, from the start of the process.',
+    isLarge: true,
     measure: largePublishes,
   },
   flood: {
@@ -144,6 +181,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     title: 'Resolving dependencies',
     about:
       'One call after the other. A node reads every version that may be chosen, so **the processor** bounds it.',
+    wants: [NEEDS.debianIndex],
     measure: resolve,
   },
   search: {
@@ -151,18 +189,21 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about:
       "643 model-labelled queries over the packages of Debian's index. Only their odd lines were used for tuning. 1 is the best value of nDCG@10 and of success@1. Each " +
       'search also looks for typing errors, and scores all that it finds. Cold is the first pass over the queries.',
+    needs: [NEEDS.debianDescriptions],
+    wants: [NEEDS.python, NEEDS.java, NEEDS.maven],
     measure: search,
   },
   indexing: {
-    title: 'Writes with and without a search index',
+    title: 'What the search index and the signed log cost a write',
     about:
-      'The index has threads of its own, but here they take the cores from the writes. It gets changes in batches, and commits less often while nobody searches.',
-    measure: indexing,
+      'The index has threads of its own, but here they take the cores from the writes. It gets changes in batches, and commits less often while nobody searches. Members verify again what they sign in the log.',
+    measure: writeCost,
   },
   'search-memory': {
     title: 'A million searches',
     about:
       'In one process, over 63,700 made-up packages. Another 100,000 searches before them fill the caches.',
+    isLarge: true,
     measure: searchMemory,
   },
   watch: { title: 'From a write to its event', about: '', measure: watch },
@@ -185,30 +226,36 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about:
       "Records of Debian's index, which name many dependencies. Each dependency costs every node a read and a write. The processor bounds it all, as `make profile` shows. " +
       'A page of a list costs the same for each entry, wherever in the list it is.',
+    wants: [NEEDS.debianIndex],
     measure: importing,
+  },
+  'empty-node': {
+    title: 'An empty node',
+    about:
+      'One node with its gateway, 20 s after the first `ggen-market start`, once. Both processes map Node.js, so the sum counts those pages twice.',
+    measure: emptyNode,
   },
   'many-packages': {
     title: 'With 60,000 packages',
     about:
-      'All nodes share the machine, so the processor bounds the import. Memory is traded for speed. Beyond what an [empty node](../docs/measurements.md#memory) takes, ' +
+      'All nodes share the machine, so the processor bounds the import. Memory is traded for speed. Beyond what an [empty node](#an-empty-node) takes, ' +
       "LevelDB has 64 MiB of buffers and the search index 32 MiB. The heap may grow fourfold between full collections. With a quarter of LevelDB's buffers, writes are a " +
       'tenth slower. An idle node wakes up some sixty times a second, for heartbeats, pings and its clock. A bigger pause between heartbeats would make fail-over slower.',
     measure: manyPackages,
   },
-  latency: {
-    title: 'How long writes wait',
-    about:
-      'Writes come at a fixed rate, whether the nodes keep up or not. The rates are a quarter, half and three quarters of what the slower program can do.',
-    measure: latency,
-  },
   clients: {
-    title: 'More clients',
-    about: 'Each waits for its answer before it calls again.',
+    title: 'More clients, and how long writes wait',
+    about:
+      'In the first two charts, each client waits for its answer before it calls again. In the others, of one round, writes come at a fixed rate, whether the nodes keep up or not. ' +
+      'The rates are a quarter, half and three quarters of what the slower program can do.',
+    wants: [NEEDS.go],
     measure: growthOfClients,
   },
   members: {
     title: 'More nodes',
     about: 'All of them share the machine, so each one takes processor time from the others.',
+    isLarge: true,
+    wants: [NEEDS.go],
     measure: growthOfMembers,
   },
   sizes: { title: 'Larger packages', about: '', measure: growthOfSizes },
@@ -216,6 +263,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     title: 'More packages',
     about:
       'One node alone, right after it was filled. The system takes back the pages of mapped files when it needs the memory.',
+    isLarge: true,
     measure: growthOfPackages,
   },
   'search-size': {
@@ -225,6 +273,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       "tantivy's dictionaries. Four times the memory saves merges, but no time. A search counts and scores every match, and the most frequent word here is in half of all " +
       "packages. Scoring 4,096 packages at a time makes such searches three times as fast as with tantivy's own unions. The slowest ones have two frequent words, whose " +
       'positions are compared. The searches begin right after the rebuild, while segments are still merged.',
+    isLarge: true,
     measure: searchSize,
   },
 }

@@ -8,20 +8,14 @@ import { LevelKeyValueStore } from '../src/storage/level/level-key-value-store.j
 import type { RegistryEvent } from '../src/trust/transparency/registry-event.js'
 import type { Bed } from './bed.js'
 import { type Figure, percentile, valueFigure } from './figure.js'
-import { writeCost } from './write-cost.js'
 
 const LEAVES = 1_000_000
 const BATCH = 10_000
 const PROOFS = 2_000
 const PROOF_MS_MAX = 2
 
-/** What the signed log costs: a proof in a large one, and each publish. */
+/** What a proof in a large signed log costs. */
 export async function transparency(bed: Bed): Promise<Figure[]> {
-  const options = `--import=${new URL('./unsigned-node.js', import.meta.url)}`
-  return [...(await proofs(bed)), ...(await writeCost(bed, 'a signed log', { name: 'unsigned', options }))]
-}
-
-async function proofs(bed: Bed): Promise<Figure[]> {
   await using store = await LevelKeyValueStore.open(join(bed.folder, 'tree'))
   await grow(store)
   await using snapshot = store.snapshot()

@@ -9,53 +9,50 @@ import { benchSigner, metadataOf } from './registration.js'
 /** Twice as many as the search index commits at once. So each spell pays for its own commits. */
 const SPELL_WRITES = 10_000
 
-/** Nodes that differ from the usual ones. */
-interface OtherNodes {
-  readonly name: string
-  /** Their `NODE_OPTIONS`. */
-  readonly options: string
-}
-
-/** What the search index costs each write. */
-export function indexing(bed: Bed): Promise<Figure[]> {
-  const options = `--import=${new URL('./unindexed-node.js', import.meta.url)}`
-  return writeCost(bed, 'a search index', { name: 'without', options })
-}
+/** Each is compared with nodes that import a module which takes it away. */
+const PARTS = [
+  { part: 'a search index', name: 'without', module: './unindexed-node.js' },
+  { part: 'a signed log', name: 'unsigned', module: './unsigned-node.js' },
+] as const
 
 /** The same registrations on usual nodes, and on others that lack one part. */
-export async function writeCost(bed: Bed, part: string, { name, options }: OtherNodes): Promise<Figure[]> {
-  const usual = await makeCluster()
-  const other = await makeCluster({ NODE_OPTIONS: options })
+export async function writeCost(bed: Bed): Promise<Figure[]> {
+  const clusters = [await makeCluster()]
+  for (const { module } of PARTS)
+    clusters.push(await makeCluster({ NODE_OPTIONS: `--import=${new URL(module, import.meta.url)}` }))
   try {
-    for (const cluster of [usual, other]) {
+    for (const cluster of clusters) {
       // In the bundle, no part could be replaced.
       cluster.program = fileURLToPath(rootFile('.build/src/cli/main.js'))
       await cluster.start()
     }
-    // In turns, so that neither always comes after the other.
-    const results = await rounds(bed.rounds, async (round) =>
-      round % 2 === 0
-        ? { usual: await spell(usual, round), other: await spell(other, round) }
-        : { other: await spell(other, round), usual: await spell(usual, round) },
-    )
-    const sides = (what: 'perSecond' | 'eachMs') =>
-      [
-        results.map((each) => each.usual[what]),
-        { name, values: results.map((each) => each.other[what]) },
-      ] as const
-    return [
-      ratioFigure(`Register, 64 in flight, with ${part}`, 'calls/s', ...sides('perSecond'), {
-        kind: 'ratio at least',
-        of: 0.9,
-      }),
-      ratioFigure('its processor time, all nodes', 'ms', ...sides('eachMs'), {
-        kind: 'ratio at most',
-        of: 1.1,
-      }),
-    ]
+    const results = await rounds(bed.rounds, async (round) => {
+      const spells: Awaited<ReturnType<typeof spell>>[] = []
+      // Each round begins with another one.
+      for (const turn of clusters.keys()) {
+        const at = (turn + round + 1) % clusters.length
+        spells[at] = await spell(clusters[at] as NodeCluster, round)
+      }
+      return spells
+    })
+    return PARTS.flatMap(({ part, name }, at) => {
+      const sides = (what: 'perSecond' | 'eachMs') => {
+        const of = (cluster: number) => results.map((spells) => spells[cluster]?.[what] ?? Number.NaN)
+        return [of(0), { name, values: of(at + 1) }] as const
+      }
+      return [
+        ratioFigure(`Register, 64 in flight, with ${part}`, 'calls/s', ...sides('perSecond'), {
+          kind: 'ratio at least',
+          of: 0.9,
+        }),
+        ratioFigure('its processor time, all nodes', 'ms', ...sides('eachMs'), {
+          kind: 'ratio at most',
+          of: 1.1,
+        }),
+      ]
+    })
   } finally {
-    await usual.close()
-    await other.close()
+    for (const cluster of clusters) await cluster.close()
   }
 }
 
