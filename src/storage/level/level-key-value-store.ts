@@ -33,20 +33,35 @@ const LEVEL_OPTIONS = {
 const ITERATE_PAIRS_MAX = 1_000
 const ITERATE_BYTES_MAX = 256 * 1024
 
-/** The private method to which abstract-level passes a batch after it has processed each operation. */
+/** The private methods to which abstract-level passes each operation of a chained batch after it has processed it. */
 interface PrivateBatch {
-  _batch(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Promise<void>
+  _put(key: Uint8Array, value: Uint8Array): void
+  _del(key: Uint8Array): void
+  _write(options: { readonly sync: boolean }): Promise<void>
+  _clear(): void
 }
 
 /** LevelDB with a direct path for batches. */
 class Level extends ClassicLevel<Uint8Array, Uint8Array> {
+  /** Reused, because only a garbage collection frees the native memory of a batch. */
+  readonly #idle: PrivateBatch[] = []
+
   /**
-   * Writes a batch without abstract-level's hooks, sublevels, events and encodings, which are not used here. For them,
-   * `batch` clones each operation, which took three quarters of its time.
+   * Writes a batch without abstract-level's hooks, sublevels, events and encodings, which are not used here and cost more than the
+   * write. It is a chained batch, because native code takes twice as long to read operations from an array.
    */
   async batchAsIs(operations: readonly WriteOperation[], sync: boolean): Promise<void> {
     if (this.status !== 'open') throw new Error(`it is ${this.status}`)
-    await (this as unknown as PrivateBatch)._batch(operations, { sync })
+    const batch = this.#idle.pop() ?? (this.batch() as unknown as PrivateBatch)
+    try {
+      for (const operation of operations)
+        if (operation.type === 'put') batch._put(operation.key, operation.value)
+        else batch._del(operation.key)
+      await batch._write({ sync })
+    } finally {
+      batch._clear()
+      this.#idle.push(batch)
+    }
   }
 }
 
