@@ -31,7 +31,9 @@ export function detailsOf(
   const given: Record<string, unknown> = {
     ...unlessRefused(() => argumentsOf(command, clusterId, clusterVersion)),
   }
-  return SHOWN.flatMap((name) => {
+  const names = Object.keys(given).filter((name) => SHOWN.includes(name) && given[name] !== undefined)
+  names.sort((one, other) => SHOWN.indexOf(one) - SHOWN.indexOf(other))
+  return names.flatMap((name) => {
     const value = given[name] ?? ''
     const isMap = typeof value === 'object' && !Array.isArray(value)
     const text = isMap ? Object.entries(value).map((pair) => pair.join('=')) : value
