@@ -8,6 +8,7 @@ import { IMAGE_CHANGE_KINDS, isImageChangeKind, type RepositoryChange } from '..
 import type { ApplyContext } from './apply-context.js'
 import { keys, ranges, TABLE } from './key-layout.js'
 import type { Counters } from './meta.js'
+import type { PublishedVersion } from './package/package-document.js'
 import type { RangeReader } from './range-reader.js'
 import { bodyEncoder, decodeBody, readBody, type StateReader, stateCorrupt } from './stored-value.js'
 
@@ -50,6 +51,8 @@ export interface ChangesAtIndex {
 export interface AppliedChanges extends ChangesAtIndex {
   /** Blobs that the published versions refer to. */
   readonly blobs: readonly Digest[]
+  /** Set for a publish. */
+  readonly published?: PublishedVersion | undefined
 }
 
 /** A kind is stored as its position in this list, so positions are never reused. */
@@ -75,9 +78,10 @@ export function appendChanges(
   { writer, counters, settings, index, changes: applied }: ApplyContext,
   records: readonly ChangeRecord[],
   blobs: readonly Digest[] = [],
+  published?: PublishedVersion,
 ): void {
   const { logTimeMs } = counters
-  applied.push({ index, logTimeMs, records, blobs })
+  applied.push({ index, logTimeMs, records, blobs, published })
   const out = bodyEncoder().uint(index).uint(logTimeMs)
   out.list(records, (record) => {
     out.byte(KINDS.indexOf(record.kind))

@@ -98,7 +98,7 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
         OPTIONS.changeFeedEntriesMax,
       )
       const newest = stored?.length === 0 ? [] : changes.slice(-(stored?.length ?? 0))
-      expect(newest.map(({ blobs: _, ...rest }) => rest)).toEqual(stored)
+      expect(newest.map(({ index, logTimeMs, records }) => ({ index, logTimeMs, records }))).toEqual(stored)
       for (const { index, records, blobs } of newest)
         for (const record of records) {
           const version = record.kind === 'published' ? view.version(record.id) : undefined
@@ -108,6 +108,30 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
           expect(blobs).toEqual(referred.filter((digest) => digest !== undefined))
           handedOn += blobs.length
         }
+    })
+    await fc.assert(property, RUNS)
+    expect(handedOn).toBeGreaterThan(0)
+  })
+
+  it('hands on a published package as a view shows it afterwards', async () => {
+    let handedOn = 0
+    const property = fc.asyncProperty(histories, async (entries) => {
+      const store = new MemoryKeyValueStore()
+      const machine = await StateMachine.open(store, OPTIONS)
+      for (const entry of entries) {
+        const group = machine.apply([entry])
+        await machine.land(group)
+        for (const { published } of group.changes) {
+          if (published === undefined) continue
+          await using view = StateView.open(store)
+          const { ref } = published.record
+          expect(view.document(ref)).toEqual({
+            ...view.document(ref, published),
+            ref: { namespace: ref.namespace, name: ref.name },
+          })
+          handedOn++
+        }
+      }
     })
     await fc.assert(property, RUNS)
     expect(handedOn).toBeGreaterThan(0)

@@ -27,7 +27,7 @@ import { readContents, readFiles } from './package/files.js'
 import { readIndexMetadata, readNpmManifest } from './package/index-metadata.js'
 import { readNpmKeys, readNpmSignature } from './package/npm-signatures.js'
 import { type DatedVersion, withOrigin } from './package/origins.js'
-import { firstIndexOf, type PackageDocument } from './package/package-document.js'
+import { firstIndexOf, type PackageDocument, type PublishedVersion } from './package/package-document.js'
 import { decodeRef } from './package/package-refs.js'
 import {
   decodePackage,
@@ -371,10 +371,13 @@ export class StateView implements AsyncDisposable {
     if (batch.length > 0) yield batch
   }
 
-  /** One package as the search index holds it; undefined if it is unknown or all its versions are yanked. */
-  document(ref: PackageRef): PackageDocument | undefined {
-    const record = this.package(ref)
-    return record === undefined ? undefined : this.#document(record)
+  /**
+   * One package as the search index holds it; undefined if it is unknown or all its versions are yanked.
+   * @param published its last change up to this view, if that is a publish
+   */
+  document(ref: PackageRef, published?: PublishedVersion): PackageDocument | undefined {
+    const record = published === undefined ? this.package(ref) : this.distrusted.without(published.record)
+    return record === undefined ? undefined : this.#document(record, published?.version)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -390,10 +393,13 @@ export class StateView implements AsyncDisposable {
     return record && this.distrusted.without(record)
   }
 
-  #document(record: PackageRecord): PackageDocument | undefined {
+  #document(record: PackageRecord, justPublished?: PackageVersion): PackageDocument | undefined {
     const listing = latestOf(record)
     if (listing === undefined) return undefined
-    const latest = this.dated(this.#standing(record.ref, listing.version))
+    const latest =
+      justPublished?.publishedIndex === listing.publishedIndex
+        ? justPublished
+        : this.dated(this.#standing(record.ref, listing.version))
     const format = formatOf(record.ref, latest.content && this.facts(latest.metadata.id))
     return { ref: record.ref, latest, format, firstIndex: firstIndexOf(record.versions) }
   }

@@ -7,7 +7,7 @@ import type { Flush, ReplicatedState } from '../../node/replicated-state.js'
 import { type Clock, pause, type Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
 import type { SearchChange, SearchDocument, SearchIndex } from '../../search/search-index.js'
-import type { ChangeRecord, ChangesAtIndex } from '../../state/change-feed.js'
+import type { AppliedChanges, ChangeRecord } from '../../state/change-feed.js'
 import type { StateView } from '../../state/state-view.js'
 import type { ImageDescriber } from '../image/image-describer.js'
 import { publishedSince } from '../policy/published-since.js'
@@ -49,7 +49,13 @@ interface WantedRebuild {
 interface PendingChanges {
   readonly after: number
   readonly through: number
-  readonly refs: Map<PackageKey, PackageRef>
+  readonly refs: Map<PackageKey, ChangedPackage>
+}
+
+interface ChangedPackage {
+  readonly ref: PackageRef
+  /** Set if the last change is a publish that the state handed on. */
+  readonly published?: AppliedChanges['published']
 }
 
 /**
@@ -227,8 +233,10 @@ export class SearchFeed implements AsyncDisposable {
     const { refs, through } = read
     await addDistrusted(refs, view, this.#position, through)
     assert(through > this.#position, 'each step advances the position in the feed')
-    const changes = [...refs].flatMap(([key, ref]) => (isRepository(ref) ? [] : changeOf(view, key, ref)))
-    const repositories = [...refs.values()].filter(isRepository)
+    const changes = [...refs].flatMap(([key, changed]) =>
+      isRepository(changed.ref) ? [] : changeOf(view, key, changed),
+    )
+    const repositories = [...refs.values()].map(({ ref }) => ref).filter(isRepository)
     while (repositories.length > 0)
       changes.push(...(await repositoryChanges(this.parts, view, repositories.splice(0, REPOSITORIES_MAX))))
     await this.parts.index.apply(changes, through)
@@ -276,13 +284,16 @@ const INDEXED_KINDS: readonly ChangeRecord['kind'][] = [
   'tagDeleted',
 ]
 
-function addRefs(refs: PendingChanges['refs'], changes: readonly ChangesAtIndex[]): void {
-  for (const { records } of changes) {
+function addRefs(
+  refs: PendingChanges['refs'],
+  changes: readonly Pick<AppliedChanges, 'records' | 'published'>[],
+): void {
+  for (const { records, published } of changes) {
     // Changes of owners, tags of packages and layers of images are skipped, because they are not in the search index.
     for (const record of records) {
-      if ('id' in record) refs.set(packageKey(record.id), record.id)
+      if ('id' in record) refs.set(packageKey(record.id), { ref: record.id, published })
       else if (INDEXED_KINDS.includes(record.kind))
-        refs.set(packageKey(record.scope as PackageRef), record.scope as PackageRef)
+        refs.set(packageKey(record.scope as PackageRef), { ref: record.scope as PackageRef })
     }
   }
 }
@@ -297,7 +308,7 @@ async function addDistrusted(
   const { times } = view.distrusted
   if (times === undefined || times.changedIndex <= after || times.changedIndex > through) return
   for await (const { id, publishedAtMs } of publishedSince(view, times.fromMs))
-    if (view.distrusted.has(id, publishedAtMs)) refs.set(packageKey(id), id)
+    if (view.distrusted.has(id, publishedAtMs)) refs.set(packageKey(id), { ref: id })
 }
 
 async function* allDocuments(parts: SearchFeedParts, view: StateView): AsyncIterable<SearchDocument> {
@@ -325,8 +336,8 @@ function repositoryChanges(
   return Promise.all(refs.map(changeIn))
 }
 
-function changeOf(view: StateView, key: PackageKey, ref: PackageRef): SearchChange {
-  const document = view.document(ref)
+function changeOf(view: StateView, key: PackageKey, { ref, published }: ChangedPackage): SearchChange {
+  const document = view.document(ref, published)
   return document === undefined
     ? { type: 'remove', key }
     : { type: 'upsert', document: searchDocument(document) }

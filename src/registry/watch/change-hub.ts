@@ -151,7 +151,8 @@ interface Window {
 
 function add(window: Window, changes: readonly ChangesAtIndex[], through: number): void {
   // Versions of upstream registries are kept without a change to any package.
-  window.kept.push(...changes.filter(({ records }) => records.length > 0))
+  for (const { index, logTimeMs, records } of changes)
+    if (records.length > 0) window.kept.push({ index, logTimeMs, records })
   window.through = through
   const excess = window.kept.length - CACHED_INDEXES_MAX
   if (excess <= 0) return

@@ -12,6 +12,12 @@ export interface PackageDocument {
   readonly firstIndex: number
 }
 
+/** What a publish has written. With it, a view need not read and decode the same again. */
+export interface PublishedVersion {
+  readonly record: PackageRecord
+  readonly version: PackageVersion
+}
+
 /** See {@link PackageDocument.firstIndex}. */
 export function firstIndexOf(versions: PackageRecord['versions']): number {
   return versions.reduce((min, { publishedIndex }) => Math.min(min, publishedIndex), Number.POSITIVE_INFINITY)

@@ -240,6 +240,7 @@ function store(
       ...(tagging === undefined ? [] : [{ kind: 'tagsChanged' as const, scope: record.ref }]),
     ],
     blobs.map(([digest]) => digest),
+    { record, version },
   )
   if (clusterVersion >= QUOTA_CLUSTER_VERSION) countVersion(writer, id, (content ?? file)?.sizeBytes ?? 0)
   recordPublish(context, version)
