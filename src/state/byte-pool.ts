@@ -20,3 +20,10 @@ export function cutBytes(length: number): Uint8Array {
   used += length
   return piece.subarray(used - length, used)
 }
+
+/** Returns a short-lived copy. */
+export function cutCopy(bytes: Uint8Array): Uint8Array {
+  const copy = cutBytes(bytes.length)
+  copy.set(bytes)
+  return copy
+}

@@ -41,11 +41,11 @@ import type { Command } from '../model/command.js'
 import { decodeCommand, encodeCommand } from '../model/command-codec.js'
 import type { NodeId } from '../model/node-id.js'
 import { parsePackageId, parsePackageRef } from '../model/package-id.js'
+import { nameOf } from './body-cache.js'
 import { TABLE } from './key-layout.js'
 import { decodeSnapshotHeader, readSnapshot, writeSnapshot } from './snapshot/snapshot.js'
 import { StateMachine } from './state-machine.js'
 import { StateView } from './state-view.js'
-import { nameOf } from './working-set.js'
 
 /**
  * Reads a golden file of format 1. These files are never regenerated, because every node must read old data correctly.

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { bytesToHex } from '../model/codec.js'
+import { nameOf } from './body-cache.js'
 import { KeyBuilder } from './key-builder.js'
 import { endOf, ranges, successor, TABLE } from './key-layout.js'
-import { nameOf } from './working-set.js'
 
 const SEED = 20_260_905
 const text = fc.oneof(

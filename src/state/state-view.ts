@@ -15,6 +15,7 @@ import { StateAccessReader } from './access/state-access-store.js'
 import { StoredAccess } from './access/stored-access.js'
 import { StoredWebhooks } from './access/webhooks.js'
 import { type AuditRecord, readAudit } from './audit.js'
+import { BodyCache } from './body-cache.js'
 import { StoredChanges } from './change-feed.js'
 import { StoredImages } from './image/stored-images.js'
 import { keys, ranges, successor, TABLE } from './key-layout.js'
@@ -61,6 +62,9 @@ export interface ListOptions {
   readonly limit: number
 }
 
+/** Concurrent calls share a view, and most of them read the same few records. */
+const CACHE_ENTRIES_MAX = 512
+
 /**
  * Reads one frozen state. All answers reflect {@link appliedIndex}, which is read from the same snapshot. Point reads
  * are synchronous; lists walk the snapshot. The caller closes the view. It reads packages and versions itself, and has a reader for each other table.
@@ -81,7 +85,10 @@ export class StateView implements AsyncDisposable {
     private readonly source?: StateView,
   ) {
     const filter = visibility.seesAll ? undefined : visiblePairs(visibility)
-    const all = snapshotReader(snapshot, onDamage)
+    const all =
+      source === undefined
+        ? new BodyCache(snapshotReader(snapshot, onDamage), CACHE_ENTRIES_MAX)
+        : source.#reader
     const get = (key: Uint8Array) => {
       const body = all.get(key)
       return body !== undefined && filter?.(key, body) ? body : undefined

@@ -1,7 +1,7 @@
-import { crc32 } from 'node:zlib'
 import { bytesToHex, DecodeError, Decoder, Encoder } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import { cutBytes } from './byte-pool.js'
+import { crc32 } from './crc32.js'
 import type { KeyValueSnapshot } from './key-value-store.js'
 
 /** Reads the body stored under a key. Its checksum is already verified. */
@@ -46,7 +46,7 @@ export function seal(key: Uint8Array, body: Uint8Array): Uint8Array {
 }
 
 /** The body inside a stored form. The caller has verified the checksum. */
-export function bodyOf(stored: Uint8Array): Uint8Array {
+function bodyOf(stored: Uint8Array): Uint8Array {
   return stored.subarray(0, stored.length - CRC_BYTES)
 }
 
@@ -90,6 +90,21 @@ export function readBody<T>(
 ): T | undefined {
   const body = reader.get(key)
   return body === undefined ? undefined : decodeBody(key, body, read)
+}
+
+/** Decoded bodies. A cache returns the same body object until the value changes. */
+const decoded = new WeakMap<Uint8Array, unknown>()
+
+/** Like {@link readBody}, for records that most calls read and few change. Callers share the result, and all pass the same `read` for a key. */
+export function readShared<T>(
+  reader: StateReader,
+  key: Uint8Array,
+  read: (input: Decoder) => T,
+): T | undefined {
+  const body = reader.get(key)
+  if (body === undefined) return undefined
+  if (!decoded.has(body)) decoded.set(body, decodeBody(key, body, read))
+  return decoded.get(body) as T
 }
 
 /** Reads single keys of a snapshot. @param onDamage receives the error of every failed read before the reader does */

@@ -38,3 +38,18 @@ test('a value that is too long for the cache does not leave the one before it th
     expect(working.get(key)).toHaveLength(length)
   }
 })
+
+test('the newest write of a key counts while groups are in flight, and after each flush', () => {
+  const working = new WorkingSet(new MemoryKeyValueStore())
+  const key = Uint8Array.of(TABLE.package, 1)
+  const groups = [1, 2].map((value) => {
+    working.put(key, Uint8Array.of(value))
+    return working.endGroup().group
+  })
+  expect(working.get(key)).toEqual(Uint8Array.of(2))
+  working.delete(key)
+  for (const group of [...groups, working.endGroup().group]) {
+    working.flushed(group)
+    expect(working.get(key)).toBeUndefined()
+  }
+})

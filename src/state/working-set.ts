@@ -1,16 +1,16 @@
-import { LRUCache } from 'lru-cache'
 import { assert } from '../model/assert.js'
+import { BodyCache, nameOf } from './body-cache.js'
+import { cutCopy } from './byte-pool.js'
 import type { ChainedWrite } from './chain-hash.js'
-import { TABLE, type Table } from './key-layout.js'
 import type { KeyValueStore, WriteOperation } from './key-value-store.js'
-import { bodyOf, type StateWriter, seal, unseal } from './stored-value.js'
+import { type StateWriter, seal, snapshotReader } from './stored-value.js'
+
+/** Entries of the cache, 8 MiB at most. */
+const CACHE_ENTRIES_MAX = 8_192
 
 /** One write of an entry. */
-interface KeyWrite {
-  readonly key: Uint8Array
+interface KeyWrite extends ChainedWrite {
   readonly name: string
-  /** Body and checksum; undefined if the key is deleted. */
-  readonly stored: Uint8Array | undefined
 }
 
 /**
@@ -18,87 +18,67 @@ interface KeyWrite {
  * flight. So a result depends neither on how entries are grouped nor on how much has reached the disk.
  */
 export class WorkingSet implements StateWriter {
-  /** The newest unflushed write of every key. */
-  readonly #pending = new Map<string, KeyWrite>()
-  /** Caches flushed values that are read often; a read of the store costs ten times as much. */
-  readonly #flushed = new LRUCache<string, KnownState>({
-    max: CACHE_ENTRIES_MAX,
-    maxEntrySize: CACHED_BODY_BYTES_MAX,
-    sizeCalculation: ({ body }) => body?.length || 1,
-  })
-  /** Writes of groups that are not flushed, by group number; only the last write of each key. */
-  readonly #groups = new Map<number, readonly KeyWrite[]>()
+  readonly #flushed: BodyCache
+  /** The last write of each key in the groups that are not flushed, newest group first. */
+  readonly #groups: { readonly group: number; readonly writes: ReadonlyMap<string, KeyWrite> }[] = []
   #group = 0
+  /** The same for the open group. */
+  #writes = new Map<string, KeyWrite>()
   /** Writes in order. If a key is written twice, the later write counts. */
-  #groupWrites: KeyWrite[] = []
   #entryWrites: KeyWrite[] = []
 
-  constructor(private readonly store: KeyValueStore) {}
-
-  /** Number of keys with a write that is not flushed. */
-  get size(): number {
-    return this.#pending.size
+  constructor(store: KeyValueStore) {
+    this.#flushed = new BodyCache(
+      snapshotReader(store, () => {}),
+      CACHE_ENTRIES_MAX,
+    )
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
     const name = nameOf(key)
-    const pending = this.#pending.get(name)
-    if (pending !== undefined) return pending.stored && bodyOf(pending.stored)
-    const known = this.#flushed.get(name)
-    if (known !== undefined) return known.body
-    const stored = this.store.getSync(key)
-    const body = stored === undefined ? undefined : unseal(key, stored)
-    if (isReadAgain(key)) this.#flushed.set(name, { body })
-    return body
+    let pending = this.#writes.get(name)
+    for (const { writes } of this.#groups) pending ??= writes.get(name)
+    return pending === undefined ? this.#flushed.get(key, name) : pending.body
   }
 
   put(key: Uint8Array, body: Uint8Array): void {
-    this.#write({ key, name: nameOf(key), stored: seal(key, body) })
+    this.#write({ key, name: nameOf(key), body: cutCopy(body) })
   }
 
   delete(key: Uint8Array): void {
-    this.#write({ key, name: nameOf(key), stored: undefined })
+    this.#write({ key, name: nameOf(key), body: undefined })
   }
 
   /** Returns the writes of the entry just applied, sorted by key, and begins the next entry. */
   endEntry(): ChainedWrite[] {
     const writes = this.#entryWrites.sort(byName)
     this.#entryWrites = []
-    return writes
-      .filter((write, at) => write.name !== writes[at + 1]?.name)
-      .map(({ key, stored }) => ({ key, body: stored && bodyOf(stored) }))
+    return writes.filter((write, at) => write.name !== writes[at + 1]?.name)
   }
 
   /** Ends the group. Returns its number and its writes in stored form, each key once. */
   endGroup(): { readonly group: number; readonly operations: WriteOperation[] } {
-    const writes = this.#groupWrites.filter((write) => this.#pending.get(write.name) === write)
     const group = this.#group++
-    this.#groups.set(group, writes)
-    this.#groupWrites = []
+    const operations: WriteOperation[] = []
+    for (const { key, body } of this.#writes.values())
+      operations.push(
+        body === undefined ? { type: 'del', key } : { type: 'put', key, value: seal(key, body) },
+      )
+    this.#groups.unshift({ group, writes: this.#writes })
+    this.#writes = new Map()
     this.#entryWrites = []
-    const operations = writes.map(
-      ({ key, stored }): WriteOperation =>
-        stored === undefined ? { type: 'del', key } : { type: 'put', key, value: stored },
-    )
     return { group, operations }
   }
 
-  /** Releases the memory of a group that is now in the store. */
+  /** Releases the memory of the oldest group, which is now in the store. */
   flushed(group: number): void {
-    const writes = this.#groups.get(group)
-    assert(writes !== undefined, () => `group ${group} was flushed twice or never existed`)
-    this.#groups.delete(group)
-    for (const write of writes) {
-      const { key, name, stored } = write
-      // Copied: the cut bytes would keep their whole piece of memory alive.
-      if (isReadAgain(key)) this.#flushed.set(name, { body: stored && bodyOf(stored).slice() })
-      if (this.#pending.get(name) === write) this.#pending.delete(name)
-    }
+    const oldest = this.#groups.pop()
+    assert(oldest?.group === group, () => `group ${group} was flushed, but ${oldest?.group} is the oldest`)
+    for (const { key, name, body } of oldest.writes.values()) this.#flushed.changed(key, name, body)
   }
 
   #write(write: KeyWrite): void {
-    this.#pending.set(write.name, write)
-    this.#groupWrites.push(write)
+    this.#writes.set(write.name, write)
     this.#entryWrites.push(write)
   }
 }
@@ -107,45 +87,3 @@ export class WorkingSet implements StateWriter {
 function byName(a: KeyWrite, b: KeyWrite): number {
   return a.name < b.name ? -1 : a.name > b.name ? 1 : 0
 }
-
-/**
- * Tables whose values later entries read again. All others are written once, or read only for the next write of the
- * same key.
- */
-const READ_AGAIN: ReadonlySet<number> = new Set<Table>([
-  TABLE.meta,
-  TABLE.package,
-  TABLE.owner,
-  TABLE.key,
-  TABLE.blob,
-  TABLE.downloads,
-  TABLE.downloadDays,
-  TABLE.downloadEpoch,
-  TABLE.namespaceUse,
-  TABLE.access,
-  TABLE.upstream,
-  TABLE.policy,
-  TABLE.judge,
-])
-
-function isReadAgain(key: Uint8Array): boolean {
-  return READ_AGAIN.has(key[0] as number)
-}
-
-/** Entries of the cache, 8 MiB at most. A longer body is not cached, and evicts the value before it. */
-const CACHE_ENTRIES_MAX = 8_192
-const CACHED_BODY_BYTES_MAX = 1_024
-
-/** The known value of a key. Without a body, the key does not exist. */
-interface KnownState {
-  readonly body: Uint8Array | undefined
-}
-
-/** A key as text, one character per byte, for use in maps. It sorts as the bytes do. */
-export function nameOf(key: Uint8Array): string {
-  if (piece.buffer !== key.buffer) piece = Buffer.from(key.buffer)
-  return piece.toString('latin1', key.byteOffset, key.byteOffset + key.length)
-}
-
-/** The piece of memory that the last key was cut from. Most keys come from the same one, and a Buffer costs more than the text. */
-let piece: Buffer = Buffer.alloc(0)

@@ -74,7 +74,7 @@ export function isCanonicalSignature(signature: Uint8Array): boolean {
 
 /** The y of an encoded point. A copy: `slice` of a Buffer would not be one. */
 function withoutSign(point: Uint8Array): Uint8Array {
-  const y = Uint8Array.from(point)
+  const y = new Uint8Array(point)
   y[31] = (y[31] as number) & 0x7f
   return y
 }

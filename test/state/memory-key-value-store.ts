@@ -1,5 +1,5 @@
+import { nameOf } from '../../src/state/body-cache.js'
 import type { WriteOperation } from '../../src/state/key-value-store.js'
-import { nameOf } from '../../src/state/working-set.js'
 import { MemoryKeyValueStore as Plain } from '../../src/storage/memory/memory-key-value-store.js'
 
 /** The store in memory, with handles for tests of the state machine. */

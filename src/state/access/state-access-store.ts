@@ -21,7 +21,14 @@ import { keyIdOf } from '../../trust/public-key.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
 import { checkKeyId, keepKey, readOwners } from '../package/ownership.js'
-import { bodyEncoder, readBody, type StateReader, type StateWriter, stateCorrupt } from '../stored-value.js'
+import {
+  bodyEncoder,
+  readBody,
+  readShared,
+  type StateReader,
+  type StateWriter,
+  stateCorrupt,
+} from '../stored-value.js'
 import { decodeIdentities, decodeIssuers, encodeIdentities, encodeIssuers } from './identity-codec.js'
 import {
   decodeAccountTail,
@@ -49,7 +56,7 @@ export class StateAccessReader implements AccessReader {
   ) {}
 
   account(name: AccountName): Account | undefined {
-    return readBody(this.reader, keys.account(name), decodeAccount)
+    return readShared(this.reader, keys.account(name), decodeAccount)
   }
 
   key(keyId: KeyId): AccountKey | undefined {
@@ -187,7 +194,7 @@ export function encodeAccessSettings(settings: AccessSettings): Uint8Array {
 }
 
 export function readAccessSettings(reader: StateReader): AccessSettings | undefined {
-  return readBody(reader, keys.accessSettings(), (input) => {
+  return readShared(reader, keys.accessSettings(), (input) => {
     const mode = ACCESS_MODES[input.byte()]
     if (mode === undefined) throw stateCorrupt('the access mode of the state is unknown')
     const settings: AccessSettings = {
@@ -216,7 +223,7 @@ export function readAccessSettings(reader: StateReader): AccessSettings | undefi
 
 /** A key or token with its account. Undefined if the key is unknown here, as those of packages are. */
 export function readAccountKey(reader: StateReader, keyId: KeyId): AccountKey | undefined {
-  return readBody(reader, keys.accountKey(keyId), (input) => {
+  return readShared(reader, keys.accountKey(keyId), (input) => {
     const key = decodeKey(input, keyId)
     return input.remaining === 0 ? key : withKeyTail(input, key)
   })

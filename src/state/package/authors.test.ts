@@ -13,7 +13,7 @@ describe('index of authors', () => {
     const numbers = Array.from({ length: AUTHORS_REMEMBERED_MAX + 2 }, (_, n) => n)
     const authors = numbers.map((n) => `Anna  ${n} <Anna-${n}@example.org>`)
     for (const author of [...authors, ...authors]) indexAuthors(writer, ref, [author], false)
-    expect(writer.size).toBe(authors.length * 3)
+    expect(writer.endGroup().operations).toHaveLength(authors.length * 3)
     const forms = numbers.flatMap((n) => [
       `anna ${n} <anna-${n}@example.org>`,
       `anna ${n}`,

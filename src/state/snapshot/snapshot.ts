@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import { bytesEqual, DecodeError, Decoder, Encoder, pieces } from '../../model/codec.js'
 import { LIMITS } from '../../model/limit.js'
+import { nameOf } from '../body-cache.js'
 import { markersFrom, pieceMarker, piecesInAll } from '../group-marker.js'
 import { keys, TABLE } from '../key-layout.js'
 import type { KeyValueSnapshot, KeyValueStore, WriteOperation } from '../key-value-store.js'
 import { unseal } from '../stored-value.js'
-import { nameOf } from '../working-set.js'
 import { FRAME, FRAME_HEAD_BYTES, FrameReader, frame } from './snapshot-frame.js'
 import {
   decodeHeader,
