@@ -4,7 +4,7 @@ import type { ServerReflectionRequest__Output } from '../rpc/gen/grpc/reflection
 import type { ServerReflectionResponse } from '../rpc/gen/grpc/reflection/v1/ServerReflectionResponse.js'
 import { readDescriptorSet, serviceDefinition } from '../rpc/services.js'
 import { type ApiContext, twoWayStream } from './call.js'
-import { type DescribedFile, DescriptorIndex } from './descriptor-index.js'
+import type { DescribedFile, DescriptorIndex } from './descriptor-index.js'
 import { toleratingUndecodable } from './request-decoding.js'
 import { readMessages } from './upload.js'
 
@@ -30,7 +30,7 @@ export function addReflection(server: Server, services: readonly string[], api: 
       'ServerReflectionInfo',
       async (call, send) => {
         for await (const request of readMessages<ServerReflectionRequest__Output>(call, api.clock)) {
-          index ??= new DescriptorIndex(readDescriptorSet())
+          index ??= new (await import('./descriptor-index.js')).DescriptorIndex(readDescriptorSet())
           const { messageRequest: _, ...originalRequest } = request
           await send({ validHost: request.host, originalRequest, ...answer(request, index, names) })
         }

@@ -6,6 +6,7 @@ import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { NodeId } from '../model/node-id.js'
 import type { Clock, Timer } from '../runtime/clock.js'
+import { entriesAtMost } from '../runtime/lru-limit.js'
 import type { Expectation } from './blob-error.js'
 import type { BlobInfo } from './blob-store.js'
 import { ByteChannel } from './byte-channel.js'
@@ -100,7 +101,7 @@ class Session {
 export class UploadSessions implements BlobUploads, AsyncDisposable {
   /** The one that was used longest ago comes first. */
   readonly #open = new Map<string, Session>()
-  readonly #ended = new LRUCache<string, HeldBlob | 'cancelled' | 'expired'>({ max: ENDED_MAX })
+  readonly #ended = new LRUCache<string, HeldBlob | 'cancelled' | 'expired'>(entriesAtMost(ENDED_MAX))
   #isClosed = false
 
   constructor(private readonly parts: UploadSessionsParts) {}

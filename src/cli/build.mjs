@@ -1,37 +1,31 @@
 // Bundles the command line into dist/cli, and its client into dist/cli.tgz: `node src/cli/build.mjs`, after `tsc`.
 //
 // Node takes a millisecond or more for each file that it loads, and a node of a cluster consists of 700, half of them from other packages.
-// A command loads about ten files instead. Programs that import the package get the files of `tsc`, and share its dependencies.
+// A command loads ten to fifty files instead. Programs that import the package get the files of `tsc`, and share its dependencies.
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'rolldown'
 import { BUNDLE, BUNDLE_OUTPUT } from './bundle-options.mjs'
+import { chunkPlan } from './chunk-plan.mjs'
 import { licensesOf } from './licenses.mjs'
 
 const outFolder = join(BUNDLE.cwd, 'dist/cli')
 
-/**
- * Files that are loaded together, the first that fits. Each takes along what its modules import. Everything else gets a file for each
- * set of commands that needs it. `main.ts` is in none: it waits for the command at its top level, so no other file may import it.
- */
-const GROUPS = [
-  // All that `--version` and `--help` need.
-  ['program', /src\/cli\/program\.ts$/],
-  // What most commands have in common.
-  [
-    'command',
-    /src\/(model\/.*|config\/.*|cli\/command-context|client\/pages|runtime\/process-identity)\.ts$/,
-  ],
-  // gRPC is in here.
-  ['registry-client', /src\/cli\/registry-place\.ts$/],
-  ['archive', /src\/archive\/(?!npm-manifest).*\.ts$/],
-  ['node', /src\/server\.ts$/],
+/** Fastify loads these only for JSON schemas of routes and for `inject()`, and grpc-js only to serve channelz and ORCA. */
+const UNUSED = [
+  '@grpc/proto-loader',
+  '@fastify/ajv-compiler',
+  '@fastify/fast-json-stringify-compiler',
+  'light-my-request',
 ]
 
+const plan = chunkPlan()
 const { output } = await build({
   ...BUNDLE,
-  // It loads a compiled file from its own folder.
-  external: ['classic-level'],
+  plugins: [plan.plugin],
+  preserveEntrySignatures: 'allow-extension',
+  // classic-level loads a compiled file from its own folder.
+  external: ['classic-level', ...UNUSED],
   output: {
     ...BUNDLE_OUTPUT,
     dir: outFolder,
@@ -40,7 +34,8 @@ const { output } = await build({
     sourcemap: true,
     sourcemapExcludeSources: true,
     codeSplitting: {
-      groups: GROUPS.map(([name, test], index) => ({ name, test, priority: GROUPS.length - index })),
+      groups: [{ name: plan.name, debugName: 'parts' }],
+      includeDependenciesRecursively: false,
     },
   },
 })

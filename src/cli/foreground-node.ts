@@ -1,6 +1,7 @@
 import type { ServerConfig } from '../config/server-config.js'
 import { unknownVariables } from '../config/unknown-variable.js'
 import { hasReason } from '../model/error.js'
+import { letYoungGenerationGrow } from '../runtime/heap-growth.js'
 import { StandardOutput } from '../runtime/standard-output.js'
 import type { RunningServer } from '../server.js'
 import type { CommandContext } from './command-context.js'
@@ -71,6 +72,7 @@ export async function runInForeground(
           await beside.start(server)
           await steps.onGateway?.(beside, asked.signal)
         }
+        letYoungGenerationGrow()
         await Promise.race([stopped, reopening])
       } finally {
         // A node that is reopened answers no call meanwhile, so no transfer could finish.

@@ -113,6 +113,8 @@ export class GatewayProcess {
       // The channel closes with this process, and the gateway then ends.
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
       env: {
+        // Otherwise glibc keeps freed memory apart for each thread.
+        MALLOC_ARENA_MAX: '2',
         ...env,
         GGEN_MARKET_ENDPOINTS: socketEndpoint(this.#socket),
         [variableOf('stop.drainMs')]: String(config.stop.drainMs),

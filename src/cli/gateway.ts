@@ -9,6 +9,7 @@ import type { Connect } from '../gateway/callers.js'
 import { isUrl } from '../model/address.js'
 import { assert } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
+import { letYoungGenerationGrow, releaseGarbage } from '../runtime/heap-growth.js'
 import type { Logger } from '../runtime/logger.js'
 import type { LogLevel } from '../runtime/pino-logger.js'
 import type { SharedCache } from '../runtime/shared-cache.js'
@@ -18,6 +19,9 @@ import type { CommandContext } from './command-context.js'
 import { endSignals, endSoon } from './end-signal.js'
 import type { FromGateway } from './gateway-process.js'
 import { userConfigFile } from './user-folder.js'
+
+/** After this time, the gateway gives back the memory that only its start needed. */
+const SETTLE_MS = 1_000
 
 interface GatewayCommandOptions {
   readonly listen: string
@@ -133,6 +137,8 @@ async function serveGateway(context: CommandContext, options: GatewayCommandOpti
     logger,
     tracer: traces?.tracer,
   })
+  letYoungGenerationGrow()
+  if (context.shell.stderr === process.stderr) setTimeout(releaseGarbage, SETTLE_MS).unref()
   // A node that preloads its gateway names the address itself.
   if (options.preload !== true)
     context.output.note(

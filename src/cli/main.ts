@@ -1,9 +1,11 @@
 #!/usr/bin/env node
-import { growHeapInLargeSteps } from '../runtime/heap-growth.js'
+import { growHeapInLargeSteps, holdYoungGeneration } from '../runtime/heap-growth.js'
 import { endSignals } from './end-signal.js'
 import { run } from './program.js'
 
 growHeapInLargeSteps()
+// These commands let it grow again once they serve.
+if (['start', 'serve', 'gateway'].includes(process.argv[2] ?? '')) holdYoungGeneration()
 
 // A closed pipe (`| head`) is not an error. Any other failure is reported once, on standard error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {

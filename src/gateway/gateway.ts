@@ -138,6 +138,7 @@ export class Gateway implements AsyncDisposable {
     const settings: FastifyHttpOptions<Server> = {
       ...(secure && { serverFactory: (handler) => secure.listenTo(handler) }),
       trustProxy: trustedProxies ?? false,
+      schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
       genReqId: requestIds(),
       rewriteUrl: ({ url = '/' }: IncomingMessage) => ociUrl(pypiUrl(npmUrl(originForm(url)))),
       // Such a request passes no hook, so nothing else would stop its body.
@@ -243,6 +244,11 @@ export class Gateway implements AsyncDisposable {
     await this.app.close()
     await this.callers[Symbol.asyncDispose]()
   }
+}
+
+/** Takes the place of Fastify's schema compilers, which it would otherwise load at the start. */
+function noSchemas(): never {
+  throw new Error('a route of the gateway has a JSON schema; check its input in the handler instead')
 }
 
 /** Returns a function that names requests: no two of a gateway have the same name, and hardly any of two gateways. */

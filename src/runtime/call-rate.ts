@@ -2,6 +2,7 @@ import { LRUCache } from 'lru-cache'
 import { inWords } from '../model/duration.js'
 import { MarketplaceError } from '../model/error.js'
 import type { Clock } from './clock.js'
+import { entriesAtMost } from './lru-limit.js'
 
 export interface RateOptions {
   readonly perSecond: number
@@ -16,9 +17,9 @@ const CALLERS_MAX = 10_000
 
 /** Limits how often each caller does something: a token bucket for each. */
 export class CallRate {
-  readonly #buckets = new LRUCache<string, { readonly left: number; readonly atMs: number }>({
-    max: CALLERS_MAX,
-  })
+  readonly #buckets = new LRUCache<string, { readonly left: number; readonly atMs: number }>(
+    entriesAtMost(CALLERS_MAX),
+  )
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonicMs'>,

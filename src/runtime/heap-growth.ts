@@ -12,3 +12,32 @@ const GROWTH_PERCENT = 300
 export function growHeapInLargeSteps(): void {
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`)
 }
+
+/**
+ * Keeps V8's young generation at its size until {@link letYoungGenerationGrow}. Nearly all that the start of a server allocates survives,
+ * so V8 would grow it to 32 MiB, and an idle process would keep them.
+ */
+export function holdYoungGeneration(): void {
+  setFlagsFromString('--semi-space-growth-factor=1')
+}
+
+/** Restores V8's default. */
+export function letYoungGenerationGrow(): void {
+  setFlagsFromString('--semi-space-growth-factor=2')
+}
+
+/**
+ * Collects all garbage, and returns free memory to the system. It blocks the thread, so a node must not call it: it could miss a
+ * heartbeat. It uses the inspector within the process, which opens no port. Without an inspector it does nothing.
+ */
+export async function releaseGarbage(): Promise<void> {
+  try {
+    const session = new (await import('node:inspector/promises')).Session()
+    session.connect()
+    await session.post('HeapProfiler.collectGarbage')
+    // V8 holds a lock while it answers, and disconnecting needs the same one.
+    setImmediate(() => session.disconnect())
+  } catch {
+    // V8 collects it later by itself.
+  }
+}

@@ -6,7 +6,7 @@
 export const FILE_THREAD_PROGRAM = `
 'use strict'
 const fs = require('node:fs')
-const { parentPort } = require('node:worker_threads')
+const { MessageChannel, parentPort } = require('node:worker_threads')
 const { O_RDWR, O_CREAT, O_EXCL, O_RDONLY, O_DIRECTORY } = fs.constants
 const FLAGS = { create: O_RDWR | O_CREAT | O_EXCL, open: O_RDWR, 'open-or-create': O_RDWR | O_CREAT }
 
@@ -20,6 +20,11 @@ function readAt(fd, offset, length) {
   }
   return bytes.slice(0, filled)
 }
+
+// This thread makes little garbage, so 64 MiB of written buffers could wait for a collection. One that is sent to a closed port is freed at once.
+const FREED_BYTES_MIN = 64 * 1024
+const closedPort = new MessageChannel().port1
+closedPort.close()
 
 const operations = {
   open: (path, mode) => fs.openSync(path, FLAGS[mode], 0o600),
@@ -58,6 +63,7 @@ const operations = {
     for (let done = 0; done < bytes.length; ) {
       done += fs.writeSync(fd, bytes, done, bytes.length - done, offset + done)
     }
+    if (bytes.length >= FREED_BYTES_MIN) closedPort.postMessage(undefined, [bytes.buffer])
     if (sync) fs.fdatasyncSync(fd)
   },
   sync: (fd) => fs.fdatasyncSync(fd),

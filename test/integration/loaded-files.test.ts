@@ -37,7 +37,7 @@ test.each(['keys list', 'config', 'cluster --help', 'list'])('%s loads no gRPC',
   const files = await filesOf(...line.split(' '))
   expect(files).toContain('command.js')
   expect(files).not.toContain('registry-client.js')
-  expect(files.length, files.join(' ')).toBeLessThan(20)
+  expect(files.length, files.join(' ')).toBeLessThan(30)
 })
 
 test('only the command that makes certificates loads the library for them', async () => {

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import type { Digest } from '../../model/content-hash.js'
+import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { SharedCache } from '../../runtime/shared-cache.js'
 
 /** A larger archive takes longer to come from a shared cache than anybody should wait for one. */
@@ -13,7 +14,7 @@ const READ_MAX = 10_000
 export class ArchiveCache {
   readonly #archives: LRUCache<Digest, Buffer>
   /** What was read from the disk beside. */
-  readonly #read = new LRUCache<Digest, true>({ max: READ_MAX })
+  readonly #read = new LRUCache<Digest, true>(entriesAtMost(READ_MAX))
 
   /** @param shared what other gateways have fetched */
   constructor(

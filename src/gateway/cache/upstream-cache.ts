@@ -6,6 +6,7 @@ import { hasReason } from '../../model/error.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
+import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { GatewayCaller } from '../callers.js'
 import { orOwnCall } from '../gateway-error.js'
 import type { Archive } from '../package-file.js'
@@ -43,7 +44,7 @@ interface Fetched {
 export class UpstreamCache {
   readonly #entries: LRUCache<string, CacheEntry>
   readonly #loading = new Map<string, Promise<CacheEntry>>()
-  readonly #fetched = new LRUCache<string, Fetched>({ max: FETCHED_MAX })
+  readonly #fetched = new LRUCache<string, Fetched>(entriesAtMost(FETCHED_MAX))
 
   constructor(
     private readonly clock: Clock,

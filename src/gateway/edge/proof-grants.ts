@@ -2,6 +2,7 @@ import { LRUCache } from 'lru-cache'
 import type { ForwardedProof } from '../../client/transport/rpc-client.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { Clock } from '../../runtime/clock.js'
+import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { GatewayCaller } from '../callers.js'
 import { GRANT_MS, type Grant, grantOf } from './authorizer.js'
 
@@ -12,9 +13,9 @@ const PROOFS_MAX = 10_000
  * checks the proof of each call.
  */
 export class ProofGrants {
-  readonly #grants = new LRUCache<string, { readonly grant: Grant; readonly staleMs: number }>({
-    max: PROOFS_MAX,
-  })
+  readonly #grants = new LRUCache<string, { readonly grant: Grant; readonly staleMs: number }>(
+    entriesAtMost(PROOFS_MAX),
+  )
 
   constructor(
     private readonly anonymous: GatewayCaller,

@@ -13,6 +13,7 @@ import type { Namespace } from '../../model/package-id.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import { CallRate } from '../../runtime/call-rate.js'
 import type { Clock } from '../../runtime/clock.js'
+import { entriesAtMost } from '../../runtime/lru-limit.js'
 import { type Authorization, readAuthorization } from '../../trust/authorization.js'
 import { canonicalJson, type Json } from '../../trust/canonical-json.js'
 import { keyIdOf, type SignatureVerifier } from '../../trust/public-key.js'
@@ -95,7 +96,7 @@ const KNOWN_MAX = 10_000
 
 /** Decides whether a caller may make a call. A registry without an admin is open to everybody. */
 export class CallerCheck {
-  readonly #known = new LRUCache<string, Verdict>({ max: KNOWN_MAX })
+  readonly #known = new LRUCache<string, Verdict>(entriesAtMost(KNOWN_MAX))
   /** Only wrong signatures count. A missing one is no attempt to guess. */
   readonly #failures: CallRate
   readonly #calls: CallRate | undefined

@@ -5,6 +5,7 @@ import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { Timer } from '../../runtime/clock.js'
+import { entriesAtMost } from '../../runtime/lru-limit.js'
 import { hourOf, type KeyUse } from '../../state/access/key-use.js'
 import type { RegistryContext } from '../context.js'
 
@@ -19,7 +20,7 @@ const KEYS_MAX = 10_000
  */
 export class KeyUses implements AsyncDisposable {
   readonly #noted = new LRUCache<KeyId, KeyUse>({
-    max: KEYS_MAX,
+    ...entriesAtMost(KEYS_MAX),
     dispose: (_, keyId, reason) => reason === 'evict' && this.#waiting.delete(keyId),
   })
   #waiting = new Map<KeyId, ClientProtocol>()

@@ -3,6 +3,7 @@ import { foldedKey, type PackageRef } from '../../model/package-id.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
+import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { StateView } from '../../state/state-view.js'
 import { isConfusable } from './confusable-names.js'
 
@@ -33,7 +34,7 @@ interface Popular {
  */
 export class TyposquatDetector {
   #popular: readonly Popular[] = []
-  readonly #answers = new LRUCache<string, readonly Popular[]>({ max: CACHED_ANSWERS_MAX })
+  readonly #answers = new LRUCache<string, readonly Popular[]>(entriesAtMost(CACHED_ANSWERS_MAX))
   #readAtMs: number | undefined
   #reading: Promise<void> | undefined
 
