@@ -205,7 +205,9 @@ async function admittedCaller(
     decidedIndex = changedIndex
   }
   return {
-    ...{ address: call.getPeer(), protocol, confirm },
+    address: call.getPeer(),
+    protocol,
+    confirm,
     // A node that was behind may only then learn that the key has an account.
     get known() {
       return known

@@ -10,6 +10,7 @@ import {
 } from './command.js'
 import { decodeTail, encodeTail, tailClusterVersion } from './command-tail.js'
 import type { Digest } from './content-hash.js'
+import { extended } from './extended.js'
 import {
   decodeCleanupCommand,
   decodeImageCommand,
@@ -274,7 +275,7 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const inner = door === undefined ? code : input.byte()
   const command = inner === TAIL_CODE ? decodeWithTail(input, requestId) : decodeBody(input, inner, requestId)
   input.end()
-  return door === undefined ? command : ({ ...command, door } as Command)
+  return door === undefined ? command : (extended(command, { door }) as Command)
 }
 
 /** Whether an encoded command is a checkpoint. Does not decode the rest. */

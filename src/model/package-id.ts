@@ -1,4 +1,5 @@
 import { MarketplaceError } from './error.js'
+import { extended } from './extended.js'
 import { isImageName, OCI_PREFIX, repositoryInScope, repositoryName } from './image-name.js'
 import { LIMITS } from './limit.js'
 import { normalPrefixedName, prefixOf, versionsOf } from './name-prefix.js'
@@ -139,7 +140,7 @@ export function parsePackageId(text: string, field = 'id', rule: NamespaceRule =
 /** Reads a version by the rules of its package. @throws INVALID_VERSION; INVALID_NAME for a repository */
 export function withVersionText(ref: PackageRef, text: string, field = 'version'): PackageId {
   refuseRepository(ref, field)
-  return { ...ref, version: versionsOf(ref).parse(text, field) }
+  return extended(ref, { version: versionsOf(ref).parse(text, field) })
 }
 
 /** For places that take only a package. @throws INVALID_NAME */

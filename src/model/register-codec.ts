@@ -1,6 +1,7 @@
 import type { Decoder, Encoder } from './codec.js'
 import type { RegisterCommand, RequestId, SignedStatement, VerifiedKey } from './command.js'
 import type { Digest } from './content-hash.js'
+import { extended } from './extended.js'
 import type { KeyId } from './metadata.js'
 import {
   decodeContent,
@@ -51,13 +52,12 @@ export function decodeRegister(input: Decoder, requestId: RequestId, form: Regis
     leaseEndMs: input.uint(),
   }
   if (form === 'first') return command
-  const extended: RegisterCommand = {
-    ...command,
+  const longer = extended(command, {
     tagging: input.optional(() => decodeStatement(input)),
     facts: input.optional(() => input.bytes()),
     npmSignature: input.optional(() => ({ publicKey: input.bytes(), signature: input.bytes() })),
-  }
-  return form === 'judged' ? { ...extended, rulesIndex: input.uint() } : extended
+  })
+  return form === 'judged' ? extended(longer, { rulesIndex: input.uint() }) : longer
 }
 
 export function encodeVerifiedKey(out: Encoder, key: VerifiedKey): void {

@@ -1,3 +1,4 @@
+import { extended } from '../model/extended.js'
 import type { NodeId } from '../model/node-id.js'
 import type { Role } from './effect.js'
 import type { HardState } from './entry.js'
@@ -57,6 +58,6 @@ export class RaftMember {
   }
 
   #signed(message: Unsigned): Message {
-    return { ...message, from: this.id, term: message.term ?? this.term } as Message
+    return extended(message, { from: this.id, term: message.term ?? this.term }) as Message
   }
 }

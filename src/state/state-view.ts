@@ -2,6 +2,7 @@ import type { AccessContext } from '../access/access-store.js'
 import { SEES_ALL, type Visibility } from '../access/people/visibility.js'
 import { formatOf } from '../format/format.js'
 import type { MarketplaceError } from '../model/error.js'
+import { extended } from '../model/extended.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { Dependency, KeyId, PackageVersion } from '../model/metadata.js'
 import { decodePackageId } from '../model/metadata-codec.js'
@@ -413,7 +414,7 @@ export class StateView implements AsyncDisposable {
 
   /** Reads a version that its package lists, so it must exist. */
   #standing(ref: PackageRef, version: Version): PackageVersion {
-    const found = this.version({ ...ref, version })
+    const found = this.version(extended(ref, { version }))
     if (found === undefined)
       throw this.#contradiction(`package ${ref.name} lists version ${version}, which is missing`)
     return found

@@ -109,7 +109,7 @@ export class TreeAudit {
         signedFormSha256(fileForm(id, file)) === event.proofSha256
       if (!isSame) throw notRight(position, `${what}, which the state lacks`)
       const claims = fileClaims(id, file, (keyId) => publicKeyOf(source, keyId))
-      return claims.map((claim) => ({ ...claim, position, what }))
+      return claims.map((claim) => ({ position, what, ...claim }))
     }
     if (event.action !== 'publish' || this.#admitted.delete(keyOf(event.proofSha256, event.keyIds))) return []
     const what = `publishes ${formatPackageId(event.id)}`
@@ -126,7 +126,7 @@ export class TreeAudit {
     })
     if (verdict.signedFormSha256 !== event.proofSha256)
       throw notRight(position, `${what} with another signed form`)
-    return claims.map((claim) => ({ ...claim, position, what }))
+    return claims.map((claim) => ({ position, what, ...claim }))
   }
 
   async #verifyAll(claims: readonly PlacedClaim[]): Promise<void> {

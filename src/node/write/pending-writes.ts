@@ -200,7 +200,7 @@ export class PendingWrites {
     if (command === undefined || result === undefined) return
     const write = this.#byRequest.get(command.requestId)
     // This is a different write with the same id. The entry of the pending write will end as REQUEST_ID_REUSED.
-    if (write === undefined || !isSameRequest(write.command, command)) return
+    if (write === undefined || !(isAt(write.stage, entry) || isSameRequest(write.command, command))) return
     if (!isForGood(result) && !isAt(write.stage, entry)) {
       // The refusal may belong to an earlier attempt that named other copies. This attempt gets its own answer.
       if (write.stage.at === 'sent') write.stage = { ...write.stage, candidate: entry }

@@ -1,4 +1,5 @@
 import { protocolAt } from '../../model/client-protocol.js'
+import { extended } from '../../model/extended.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import type { DeduplicatedCommand } from '../../state/request-table.js'
 import type { CallOptions } from '../context.js'
@@ -16,7 +17,9 @@ export async function proposeFor(
   const { clusterVersion } = state.applied
   const protocol = protocolAt(clusterVersion, caller?.protocol ?? 'grpc')
   const isNamed = protocol !== 'grpc' && clusterVersion >= PROTOCOL_CLUSTER_VERSION
-  const applied = await state.propose(isNamed ? { ...command, door: protocol } : command, { deadlineMs })
+  const applied = await state.propose(isNamed ? extended(command, { door: protocol }) : command, {
+    deadlineMs,
+  })
   const { result } = applied
   if (result.type !== 'refused' || result.reason !== 'NOT_OWNER') return applied
   await using view = await state.view({ consistency: 'stale' })

@@ -69,10 +69,8 @@ export async function admitVersion(
     isRestricted({ settings: context.state.applied.access }, metadata.id)
   )
     await checkOwnerAndQuota(context, version, verdict.verifiedKeys, sender, sizeBytes, caller?.known)
-  return {
-    ...verdict,
-    rulesIndex: await evaluatePolicies(context, version, { sizeBytes, visibility: caller?.visibility }),
-  }
+  const rulesIndex = await evaluatePolicies(context, version, { sizeBytes, visibility: caller?.visibility })
+  return { rulesIndex, ...verdict }
 }
 
 /**

@@ -120,7 +120,7 @@ export async function proposeVersion(
   for (let tries = 1; ; tries++) {
     const held =
       copies.length === 0 ? { holders: [], leaseEndMs: 0 } : await context.blobs.findCommonHolders(copies)
-    const judged = { ...request, ...held, rulesIndex: rulesIndex === 0 ? undefined : rulesIndex }
+    const judged = { rulesIndex: rulesIndex === 0 ? undefined : rulesIndex, ...request, ...held }
     const applied = await proposeFor(context.state, judged, options)
     result = applied.result
     if (tries === TRIES_MAX) break

@@ -16,7 +16,11 @@ export function foldAuthor(text: string): string {
 }
 
 /** All forms that find an author: the whole text and, for `Name <mail>`, the name and the mail address alone. */
-export function authorForms(text: string): string[] {
+export function authorForms(text: string): readonly string[] {
+  return cachedForms.memo(text)
+}
+
+function formsOf(text: string): string[] {
   const whole = foldAuthor(text)
   const parts = /^([^<>]+) ?<([^<>]+)>$/.exec(whole)
   const forms = [whole, foldAuthor(parts?.[1] ?? ''), foldAuthor(parts?.[2] ?? '')]
@@ -26,7 +30,7 @@ export function authorForms(text: string): string[] {
 /** Authors whose forms are remembered. The same few people publish most versions. */
 export const AUTHORS_REMEMBERED_MAX = 1_024
 
-const cachedForms = new LRUCache<string, string[]>({ max: AUTHORS_REMEMBERED_MAX, memoMethod: authorForms })
+const cachedForms = new LRUCache<string, string[]>({ max: AUTHORS_REMEMBERED_MAX, memoMethod: formsOf })
 
 /** Records that some version of the package names these authors. Entries stay for ever, as versions do. */
 export function indexAuthors(
@@ -36,7 +40,7 @@ export function indexAuthors(
   isNew: boolean,
 ): void {
   for (const author of authors) {
-    for (const form of cachedForms.memo(author)) {
+    for (const form of authorForms(author)) {
       const key = keys.author(form, ref)
       // A new package has no entries yet, so there is nothing to look up.
       if (isNew || writer.get(key) === undefined) writer.put(key, encodeRef(ref))

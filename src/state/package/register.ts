@@ -1,6 +1,7 @@
 import { claimantsOf, isFree } from '../../access/authority.js'
 import type { RegisterCommand } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
+import { extended } from '../../model/extended.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageMetadata, PackageVersion } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
@@ -52,7 +53,7 @@ export function applyRegister(context: ApplyContext, command: RegisterCommand): 
   if (badId !== undefined) return badId
   // The node that took an upload checked the key when it began.
   const uploadMs = (command.content ?? file) === undefined ? 0 : LIMITS.uploadMs
-  const facts = { ...accessFacts(context), uploadMs }
+  const facts = extended(accessFacts(context), { uploadMs })
   const before = isHiddenFromSigners(facts, id, command.verifiedKeys) ? undefined : readPackage(writer, id)
   const ownership = before === undefined ? readOwnershipOfNew(writer, id) : readOwnership(writer, id)
   const refusal =
@@ -231,7 +232,7 @@ function store(
   indexDependents(context, id, metadata.dependencies, isNew)
   indexRecent(writer, id, index)
   const blobs = blobsOf(command)
-  for (const [digest, sizeBytes] of blobsOf({ ...command, file: undefined }))
+  for (const [digest, sizeBytes] of blobsOf({ metadata, content }))
     addBlobReference(writer, digest, sizeBytes)
   appendChanges(
     context,
@@ -252,7 +253,9 @@ function store(
 }
 
 /** Digests of the version's content or file and its readme, with their sizes; 0 for a readme, whose size is not known. */
-export function blobsOf(command: RegisterCommand): readonly (readonly [Digest, number])[] {
+export function blobsOf(
+  command: Pick<RegisterCommand, 'metadata' | 'content' | 'file'>,
+): readonly (readonly [Digest, number])[] {
   const blobs: [Digest, number][] = []
   const content = command.content ?? command.file
   if (content !== undefined) blobs.push([content.sha256, content.sizeBytes])

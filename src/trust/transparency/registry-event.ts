@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { DecodeError, Decoder, type Encoder } from '../../model/codec.js'
 import type { Digest } from '../../model/content-hash.js'
+import { extended } from '../../model/extended.js'
 import type { KeyId } from '../../model/metadata.js'
 import { decodePackageId, encodePackageId } from '../../model/metadata-codec.js'
 import type { HistoryId, NodeId } from '../../model/node-id.js'
@@ -164,7 +165,7 @@ function decodeSubject(
     case undefined:
       throw new DecodeError('the action of a leaf')
     default:
-      return { ...recorded, action, id: decodePackageId(input) }
+      return extended(recorded, { action, id: decodePackageId(input) })
   }
 }
 
