@@ -1,10 +1,11 @@
 import { createHash, type Hash } from 'node:crypto'
-import { createGunzip, type Gunzip } from 'node:zlib'
+import { constants, createGunzip, type Gunzip, gunzipSync } from 'node:zlib'
 import { defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import type { ContentDigests } from '../model/metadata.js'
+import { quietly } from '../model/quietly.js'
 import { archiveInvalid, entrySegments, foldPath } from './entry-path.js'
 import { readTar, type TarEntry } from './tar-reader.js'
 
@@ -16,6 +17,8 @@ export interface ArchiveEntry extends Omit<TarEntry, 'checksum'> {
 
 /** Size of the pieces that go to and come from zlib's threads. Each piece costs two thread switches. */
 const PIECE_BYTES = 128 * 1024
+/** An archive that comes in one chunk and unpacks to at most this is unpacked on this thread, which costs less than those switches. */
+export const AT_ONCE_BYTES_MAX = 512 * 1024
 /**
  * Most unpacked bytes for each packed byte. An archive beyond this ratio is treated as a zip bomb, once it has unpacked
  * to `RATIO_FROM_BYTES`. Deflate itself reaches 1032 at most.
@@ -95,9 +98,19 @@ export class ArchiveReader {
   }
 
   async *#unpacked(): AsyncGenerator<Uint8Array, void, undefined> {
+    const packed = this.#packed()
+    const first = await packed.next()
+    const tar = first.done ? undefined : gunzipAtOnce(first.value)
+    const read = tar === undefined ? [first] : [first, await packed.next()]
+    if (tar === undefined || !read[1]?.done) return yield* this.#unpackedInPieces(resumed(read, packed))
+    this.#count(tar)
+    yield tar
+  }
+
+  async *#unpackedInPieces(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
     let failure: unknown
     const gunzip = createGunzip({ chunkSize: PIECE_BYTES })
-    const fed = this.#feed(gunzip).catch((error) => {
+    const fed = this.#feed(packed, gunzip).catch((error) => {
       failure = error
       gunzip.destroy(error)
     })
@@ -119,7 +132,7 @@ export class ArchiveReader {
    * Writes the source to gunzip. Only zeros may follow the gzip stream, with which some versions of tar fill their last block. Other bytes
    * would be part of the hash, but never unpacked or checked.
    */
-  async #feed(gunzip: Gunzip): Promise<void> {
+  async #feed(packed: AsyncIterable<Uint8Array>, gunzip: Gunzip): Promise<void> {
     let done = () => {}
     gunzip.once('close', () => done())
     /** Resolves to the bytes of a chunk that lie behind the gzip stream. */
@@ -137,9 +150,11 @@ export class ArchiveReader {
     }
     // The next chunk is hashed while this one is unpacked.
     let rest = Promise.resolve<Uint8Array>(new Uint8Array())
-    for await (const chunk of this.#packed()) {
+    let start = 0
+    for await (const chunk of packed) {
       check(await rest)
-      rest = write(chunk, this.#sizeBytes - chunk.length)
+      rest = write(chunk, start)
+      start += chunk.length
     }
     check(await rest)
     gunzip.end()
@@ -166,6 +181,30 @@ export class ArchiveReader {
         help: 'remove files that consist mostly of repeated bytes',
       })
     }
+  }
+}
+
+/** Returns undefined unless the bytes are a small, valid gzip stream with nothing behind it. */
+function gunzipAtOnce(bytes: Uint8Array): Uint8Array | undefined {
+  if (bytes.length < 4 || bytes.length > AT_ONCE_BYTES_MAX) return undefined
+  // The stream ends with its unpacked size (RFC 1952 §2.3.1). That is only a claim, so zlib gets it as a limit.
+  const sizeBytes = new DataView(bytes.buffer, bytes.byteOffset).getUint32(bytes.length - 4, true)
+  if (sizeBytes === 0 || sizeBytes > AT_ONCE_BYTES_MAX) return undefined
+  const options = { info: true, maxOutputLength: sizeBytes, chunkSize: sizeBytes + constants.Z_MIN_CHUNK }
+  const result = quietly(() => gunzipSync(bytes, options) as unknown as { buffer: Buffer; engine: Gunzip })
+  return result?.engine.bytesWritten === bytes.length ? result.buffer : undefined
+}
+
+/** Yields what was read from a stream already, and then its rest. */
+async function* resumed(
+  read: readonly IteratorResult<Uint8Array, void>[],
+  rest: AsyncGenerator<Uint8Array, void, undefined>,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  try {
+    for (const each of read) if (!each.done) yield each.value
+    yield* rest
+  } finally {
+    await rest.return()
   }
 }
 

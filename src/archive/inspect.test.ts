@@ -3,6 +3,7 @@ import { gzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { defined } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
+import { AT_ONCE_BYTES_MAX } from './archive-reader.js'
 import { type ArchiveReport, inspectArchive } from './inspect.js'
 import { encodePaxRecord, encodeTarHeader } from './tar-header.js'
 import { type PackedFile, packTarGz } from './tar-writer.js'
@@ -308,6 +309,35 @@ describe('a hostile archive', () => {
       ])
         expect((await refusal(inspectArchive(source))).message).toContain('other data follows')
     }
+  })
+
+  it('is read alike in one chunk and in many, whatever size its gzip stream claims', async () => {
+    const ofSize = (tarBytes: number) =>
+      tar(MANIFEST, { name: 'package/big', body: Buffer.alloc(tarBytes - tar(MANIFEST).length - 512) })
+    const whole = tar(MANIFEST)
+    const packed = gzipSync(whole)
+    const claiming = (sizeBytes: number) => {
+      const bytes = Buffer.from(packed)
+      bytes.writeUInt32LE(sizeBytes, bytes.length - 4)
+      return bytes
+    }
+    const outcome = (bytes: Uint8Array, chunkBytes: number) =>
+      inspectArchive(chunks(bytes, chunkBytes)).then(
+        ({ digests }) => digests.tarSha256,
+        (error: MarketplaceError) => error.reason,
+      )
+    const hashOf = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest('hex')
+    const cases: [Uint8Array, string][] = [
+      ...[whole, ofSize(AT_ONCE_BYTES_MAX), ofSize(AT_ONCE_BYTES_MAX + 512)].map(
+        (each): [Uint8Array, string] => [gzipSync(each), hashOf(each)],
+      ),
+      [Buffer.concat([gzipSync(whole.subarray(0, 600)), gzipSync(whole.subarray(600))]), hashOf(whole)],
+      [claiming(512), 'ARCHIVE_INVALID'],
+      [claiming(whole.length + 512), 'ARCHIVE_INVALID'],
+      [Buffer.concat([packed, Buffer.alloc(8), packed.subarray(-4)]), 'ARCHIVE_INVALID'],
+    ]
+    for (const [bytes, expected] of cases)
+      expect([await outcome(bytes, bytes.length), await outcome(bytes, 7)]).toEqual([expected, expected])
   })
 
   it('that ends early, goes on after its end or has trailing bytes is refused', async () => {
