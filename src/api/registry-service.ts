@@ -10,7 +10,7 @@ import {
 } from '../registry/package/listing.js'
 import { getVersion, isYanked, resolveVersion } from '../registry/package/lookup.js'
 import { resolveDependencies } from '../registry/package/resolve-dependencies.js'
-import { publish } from '../registry/publish/publish.js'
+import { publish, publishWhole } from '../registry/publish/publish.js'
 import { register } from '../registry/publish/register.js'
 import type { RegistryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/RegistryService.js'
 import { releaseFileToMessage } from '../wire/file-message.js'
@@ -57,9 +57,17 @@ export function registryService(
     ...packageMethods(registry, api, limits),
     ...recommendationMethods(registry, api),
     Watch: watchMethod(registry, api, limits.watches),
-    Register: unary(api, 'Register', async (request, options) =>
-      registeredToMessage(await register(registry, versionFromMessage(request), options), historyId),
-    ),
+    Register: unary(api, 'Register', async (request, options) => {
+      const { content } = request
+      const version = versionFromMessage(request)
+      if (content.length === 0)
+        return registeredToMessage(await register(registry, version, options), historyId)
+      const contentHash = required(version.contentHash, 'content_hash')
+      const published = limits.uploads.hold(() =>
+        publishWhole(registry, { ...version, contentHash }, content, options),
+      )
+      return registeredToMessage(await published, historyId)
+    }),
     RegisterMany: registerMany(registry, api),
     Publish: clientStream(
       api,

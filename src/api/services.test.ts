@@ -14,6 +14,7 @@ import {
   signedVersion,
 } from '../../test/registry/signed-package.js'
 import { sha256Hash } from '../model/content-hash.js'
+import { LIMITS } from '../model/limit.js'
 import type { PackageMetadata } from '../model/metadata.js'
 import type { SignedChange } from '../registry/package/change.js'
 import type { VersionWithContent } from '../registry/publish/publish.js'
@@ -141,6 +142,28 @@ describe('publish', () => {
     expect(details?.details.storedSha256).toBe(sha256(first.archive))
     expect(details?.details.offeredSha256).toBe(sha256(other))
     expect(details?.help).not.toBe('')
+  })
+
+  test('Register takes a small archive along, and checks it as Publish does', async () => {
+    const metadata = metadataOf('acme/inline@1.0.0')
+    const archive = await archiveOf(metadata)
+    const other = await archiveOf(metadataOf('acme/other@1.0.0'))
+    const request = (signed: Uint8Array, content = signed) => ({
+      ...registerRequest(signedPublish(metadata, signed)),
+      content: toBuffer(content),
+    })
+    const refusals = {
+      HASH_MISMATCH: request(other, archive),
+      MANIFEST_MISMATCH: request(other),
+      SIGNATURE_MISSING: { ...request(archive), signatures: [] },
+      INVALID_ARGUMENT: { ...request(archive), contentHash: null },
+      LIMIT_EXCEEDED: request(Buffer.alloc(LIMITS.inlineFileBytesMax + 1)),
+    }
+    for (const [reason, each] of Object.entries(refusals))
+      expect(detailsOf(await failureOf(register(each)))?.reason).toBe(reason)
+    const { created, contentHash } = await register(request(archive))
+    expect(created).toBe(true)
+    expect((await downloadAll({ contentHash })).bytes.equals(archive)).toBe(true)
   })
 
   test('bytes that hash to something else are refused and leave no version', async () => {

@@ -6,6 +6,7 @@ import type {
   OwnersAnswer,
   OwnersReceipt,
   PackageAnswer,
+  PublishOptions,
   PublishReceipt,
   QualityAnswer,
   RegisterOutcome,
@@ -148,7 +149,7 @@ export class MarketplaceClient extends ClusterAdministration implements AsyncDis
   async publish(
     version: NewVersion,
     content: Content,
-    options: { readonly onProgress?: (sentBytes: number) => void } = {},
+    options: PublishOptions = {},
   ): Promise<PublishReceipt> {
     const contentHash = sha256Hash(content.sha256)
     const signed = { ...this.#signed(version, contentHash), contentHash }

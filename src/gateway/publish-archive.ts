@@ -1,12 +1,13 @@
 import { hash } from 'node:crypto'
 import { type ArchiveContents, readArchive, readmeOf, withManifest } from '../archive/inspect.js'
 import { toMetadata } from '../archive/manifest.js'
+import { warningsBeforePublish } from '../client/hidden-names.js'
 import type { ArchiveManager } from '../format/format.js'
 import type { PublishReceipt } from '../interface/registry.js'
 import { contentOf } from '../interface/whole-content.js'
 import type { Digest } from '../model/content-hash.js'
 import type { ContentDigests } from '../model/metadata.js'
-import { formatPackageId, type PackageId, packageKey } from '../model/package-id.js'
+import { formatPackageId, type PackageId, type PackageRef, packageKey } from '../model/package-id.js'
 import type { TagName } from '../model/tag-name.js'
 import { versionIdentity } from '../model/version.js'
 import { ArchiveUpload, holdIfSmall } from './archive-upload.js'
@@ -43,7 +44,7 @@ export class ReceivedArchive implements AsyncDisposable {
   constructor(
     private readonly caller: GatewayCaller,
     private readonly body: StreamedBody,
-    private readonly parts: Pick<GatewayParts, 'local' | 'logger'>,
+    private readonly parts: Pick<GatewayParts, 'local' | 'logger' | 'changes'>,
   ) {}
 
   /** Reads the archive to its end. @throws ARCHIVE_INVALID, LIMIT_EXCEEDED, OVERLOADED; every error of the source */
@@ -55,6 +56,11 @@ export class ReceivedArchive implements AsyncDisposable {
     }
     this.#upload = new ArchiveUpload(this.caller.client, this.parts)
     this.#contents = await readArchive(this.#upload.send(chunks, this.body.signal))
+  }
+
+  /** Says whether the package hides one of an upstream. Call it before {@link publish}. */
+  async warningsFor(ref: PackageRef): Promise<string[]> {
+    return this.parts.changes.mayHaveUpstreams ? warningsBeforePublish(this.caller.client, ref) : []
   }
 
   /**
@@ -86,7 +92,8 @@ export class ReceivedArchive implements AsyncDisposable {
     const readme = await readmeOf(report, () => upload?.read(digests) ?? held.read())
     const metadata = toMetadata(report.manifest, readme && (hash('sha256', readme, 'hex') as Digest))
     const version = { metadata, readme, signers: [requiredSigner], tag, npmManifest }
-    const receipt = await (upload?.publish(version, digests) ?? client.publish(version, held))
+    const receipt = await (upload?.publish(version, digests) ??
+      client.publish(version, held, { inOneMessage: true }))
     if (!receipt.created && (await client.registry.isYanked(id)).yanked) throw withdrawn(id)
     return receipt
   }

@@ -73,6 +73,8 @@ export interface ChangesAnswer extends Reflected {
   readonly packagesIndex?: number | undefined
   /** Log time of the last takedown among these changes. Absent or 0 if there was none. */
   readonly takenDownAtMs?: number | undefined
+  /** True if the registry has no upstream. Absent or false if it does not tell. */
+  readonly hasNoUpstreams?: boolean | undefined
 }
 
 export interface NpmKeysAnswer extends Reflected {
@@ -212,6 +214,11 @@ export type SignedVersionWithContent = SignedVersion & { readonly contentHash: C
 export interface PublishOptions {
   /** Called with the number of bytes sent so far. Restarts from the beginning if the upload is retried. */
   readonly onProgress?: ((sentBytes: number) => void) | undefined
+  /**
+   * Sends content of up to 256 KiB in one message instead of a stream. That costs less for a client that makes many calls, but reports no
+   * progress. Default false.
+   */
+  readonly inOneMessage?: boolean | undefined
 }
 
 /** Outcome of one registration in {@link Registry.registerMany}. */

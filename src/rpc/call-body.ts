@@ -15,8 +15,14 @@ export interface BodySource {
 export class CallBody implements AsyncIterable<Uint8Array>, AsyncIterator<Uint8Array> {
   #bytes = 0
   #ended = false
+  #isComplete = false
 
   constructor(private readonly source: BodySource) {}
+
+  /** Whether it was read up to its trailer. */
+  get isComplete(): boolean {
+    return this.#isComplete
+  }
 
   [Symbol.asyncIterator](): AsyncIterator<Uint8Array> {
     return this
@@ -57,6 +63,7 @@ export class CallBody implements AsyncIterable<Uint8Array>, AsyncIterator<Uint8A
   #end(early: boolean): void {
     if (this.#ended) return
     this.#ended = true
+    this.#isComplete = !early
     this.source.over(early)
   }
 }

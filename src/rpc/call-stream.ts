@@ -34,7 +34,7 @@ export class CallStream {
   constructor(
     private readonly stream: CallerStream | CalleeStream,
     private readonly clock: Clock,
-    readonly silenceMs: number,
+    public silenceMs: number,
   ) {
     stream.on('error', (error: Error) => this.#break(error))
     stream.on('cancelled', () => this.#break(new Error('the caller cancelled the call or disconnected')))
@@ -46,6 +46,15 @@ export class CallStream {
   /** The certificate (DER) of the other side. Undefined on a connection in plain text. Known once a frame has arrived. */
   get certificate(): Uint8Array | undefined {
     return peerCertificate(this.stream)
+  }
+
+  get isBroken(): boolean {
+    return this.#broken !== undefined
+  }
+
+  /** Returns the next frame, or undefined if the other side has ended its direction. @throws Silence */
+  async nextOrEnd(): Promise<CallFrame__Output | undefined> {
+    return (await this.within(this.#frames.next())).value
   }
 
   /** Returns the next frame, without a time limit. */

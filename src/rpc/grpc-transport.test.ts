@@ -4,13 +4,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { credentials } from '@grpc/grpc-js'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { CONFORMANCE_NODES, peerTransportConformance } from '../../test/conformance/peer-transport.js'
+import { collect } from '../interface/whole-content.js'
 import { MarketplaceError } from '../model/error.js'
 import { type ClusterId, type HistoryId, type Incarnation, type NodeId, toNodeId } from '../model/node-id.js'
 import type { StartMark } from '../model/start-mark.js'
+import type { Clock } from '../runtime/clock.js'
 import { silentLogger } from '../runtime/logger.js'
 import { type MetricsCollector, silentMetrics } from '../runtime/metrics.js'
 import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
+import { once } from '../runtime/streams.js'
 import type { ExchangeFrame } from './gen/ggen/raft/v1/ExchangeFrame.js'
 import { GrpcTransport, type GrpcTransportOptions } from './grpc-transport.js'
 import type { PeerHello } from './peer-hello.js'
@@ -455,6 +458,53 @@ describe('the connection', () => {
     const { links } = watch(a, b)
     a.setPeers([{ id: B, address: b.address }])
     await until(() => links.at(-1) === true, 'it is connected')
+  })
+})
+
+/** Two nodes, of which the second stores bodies and counts the hellos of their calls. */
+async function storing(given: Given = {}) {
+  const seen = { hellos: 0 }
+  // However slow this machine is, an open stream does not expire.
+  const after: Clock['after'] = (ms, run) =>
+    nodeClock.after(ms === PEER_LIMITS.callStreamIdleMs ? 60_000 : ms, run)
+  const a = await listen(A, { clock: { ...nodeClock, after } })
+  const b = await listen(B, { admit: () => void seen.hellos++, ...given })
+  b.serve('store', async (_from, { body }) => ({ header: await collect(body!) }))
+  b.serve('ignore', async () => ({ header: text('ignored') }))
+  a.setPeers([{ id: B, address: b.address }])
+  await until(() => seen.hellos === 2, 'both lanes are up')
+  seen.hellos = 0
+  const call = async (procedure: string, body: string) => {
+    const reply = await a.call(B, procedure, { header: text(''), body: once(text(body)) }, DEADLINE)
+    return new TextDecoder().decode(reply.header)
+  }
+  return { seen, call }
+}
+
+describe('calls with a body', () => {
+  test('share a stream one after the other, unless a body was left unread', async () => {
+    const { seen, call } = await storing()
+    expect([await call('store', 'one'), await call('store', 'two'), seen.hellos]).toEqual(['one', 'two', 1])
+    expect([await call('ignore', 'x'), await call('store', 'y'), seen.hellos]).toEqual(['ignored', 'y', 2])
+  })
+
+  test('get their own answers if more run at once than streams stay open', async () => {
+    const { call } = await storing()
+    const bodies = Array.from({ length: PEER_LIMITS.idleCallStreamsMax + 3 }, (_, n) => `body ${n}`)
+    for (let round = 0; round < 2; round++)
+      expect(await Promise.all(bodies.map((body) => call('store', body)))).toEqual(bodies)
+  })
+
+  test('are refused on an open stream once the caller is a member no more', async () => {
+    let isMember = true
+    const review = () => {
+      if (!isMember)
+        throw new MarketplaceError({ reason: 'MEMBER_REMOVED', message: 'removed', help: 'stop' })
+    }
+    const { call } = await storing({ review })
+    await call('store', 'one')
+    isMember = false
+    expect(await reasonOf(call('store', 'two'))).toBe('MEMBER_REMOVED')
   })
 })
 

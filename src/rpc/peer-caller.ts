@@ -1,5 +1,6 @@
 import { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
+import type { Timer } from '../runtime/clock.js'
 import type { Tracer } from '../runtime/tracer.js'
 import { CallBody } from './call-body.js'
 import { CallStream, Silence, SourceFailed } from './call-stream.js'
@@ -9,14 +10,19 @@ import type { PeerServiceClient } from './gen/ggen/raft/v1/PeerService.js'
 import { createPeerChannel } from './peer-channel.js'
 import { deadlinePassed, fromFailure, refusalFrom, unreachable } from './peer-failure.js'
 import { acceptHello, toHello } from './peer-hello.js'
-import { helloMsMax } from './peer-timing.js'
+import { helloMsMax, PEER_LIMITS } from './peer-timing.js'
 import type { PeerCall, PeerReply } from './peer-transport.js'
 
-/** Makes calls to one peer, over a separate connection that is opened by the first call. */
+/**
+ * Makes calls to one peer, over a separate connection that is opened by the first call. Calls with a body reuse streams, because opening
+ * one costs more than sending a small blob. Other calls ask for a hello, by which they notice soon that the peer hangs.
+ */
 export class PeerCaller {
   /** The channel for new calls. */
   #channel: PeerServiceClient | undefined
   readonly #underWay = new Map<CallStream, PeerServiceClient>()
+  /** Those of {@link #underWay} that wait for another call, until their timer ends. All are on the channel for new calls. */
+  readonly #idle = new Map<CallStream, Timer>()
   #isPeerUp = false
 
   constructor(
@@ -51,13 +57,15 @@ export class PeerCaller {
   ): Promise<PeerReply> {
     const { clock, timing } = this.context
     const channel = this.#connection()
-    const stream = new CallStream(channel.call(), clock, deadlineMs)
+    const reused = call.body === undefined ? undefined : this.#reuse()
+    const stream = reused ?? new CallStream(channel.call(), clock, deadlineMs)
+    stream.silenceMs = deadlineMs
     this.#underWay.set(stream, channel)
     // A peer that is up may be busy or far away. A call to one that is down should fail soon.
     const helloMs = this.#isPeerUp ? helloMsMax(timing) : timing.connectMs
     let greeted = false
     try {
-      await this.#greet(stream, Math.min(deadlineMs, helloMs))
+      if (reused === undefined) await this.#greet(stream, Math.min(deadlineMs, helloMs))
       greeted = true
       return await this.#converse(stream, procedure, call, traceparent)
     } catch (error) {
@@ -119,19 +127,50 @@ export class PeerCaller {
     traceparent: string | undefined,
   ): Promise<PeerReply> {
     const hasBody = call.body !== undefined
-    await stream.write({ header: { procedure, header: asBuffer(call.header), hasBody, traceparent } })
+    const request = { procedure, header: asBuffer(call.header), hasBody, traceparent, keepOpen: hasBody }
+    await stream.write({ header: request })
     const answer = stream.read()
-    if (call.body !== undefined) await this.#sendBody(stream, call.body, answer)
-    stream.end()
+    if (call.body === undefined) stream.end()
+    else await this.#sendBody(stream, call.body, answer)
     const frame = await stream.within(answer)
     if (frame.failure) throw fromFailure(frame.failure)
     if (!frame.header) throw new Error('unexpected frame')
-    const { header } = frame.header
+    const { header, keepOpen } = frame.header
+    if (hasBody && keepOpen) {
+      this.#keep(stream)
+      return { header }
+    }
+    if (hasBody) stream.end()
     if (!frame.header.hasBody) {
       this.#ended(stream)
       return { header }
     }
     return { header, body: this.#replyBody(stream, procedure) }
+  }
+
+  #keep(stream: CallStream): void {
+    const { idleCallStreamsMax, callStreamIdleMs } = PEER_LIMITS
+    if (stream.isBroken) return this.#giveUp(stream)
+    if (this.#underWay.get(stream) !== this.#channel || this.#idle.size === idleCallStreamsMax)
+      return this.#release(stream)
+    const expiry = this.context.clock.after(callStreamIdleMs, () => this.#release(stream))
+    this.#idle.set(stream, expiry)
+  }
+
+  #reuse(): CallStream | undefined {
+    for (const [stream, expiry] of this.#idle) {
+      expiry.cancel()
+      this.#idle.delete(stream)
+      if (!stream.isBroken) return stream
+      this.#giveUp(stream)
+    }
+    return undefined
+  }
+
+  /** Tells the peer that no more calls follow. */
+  #release(stream: CallStream): void {
+    stream.end()
+    this.#ended(stream)
   }
 
   /** Sends the body until it ends or the answer arrives. A peer that answers early does not need the rest. */
@@ -191,12 +230,17 @@ export class PeerCaller {
   #ended(stream: CallStream): void {
     const channel = this.#underWay.get(stream)
     this.#underWay.delete(stream)
+    this.#idle.get(stream)?.cancel()
+    this.#idle.delete(stream)
     if (channel !== undefined && channel !== this.#channel) this.#retire(channel)
   }
 
   /** Gives a channel no more calls, and closes it after its last one: a closed channel would end the others with its next ping. */
   #retire(channel: PeerServiceClient): void {
-    if (this.#channel === channel) this.#channel = undefined
+    if (this.#channel === channel) {
+      for (const stream of this.#idle.keys()) this.#giveUp(stream)
+      this.#channel = undefined
+    }
     if (![...this.#underWay.values()].includes(channel)) channel.close()
   }
 }

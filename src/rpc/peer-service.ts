@@ -10,6 +10,7 @@ import { CallBody } from './call-body.js'
 import { type CalleeStream, CallStream, SourceFailed } from './call-stream.js'
 import type { PeerParts } from './exchange-link.js'
 import { asBuffer } from './frame-bytes.js'
+import type { CallFrame__Output } from './gen/ggen/raft/v1/CallFrame.js'
 import type { CallHeader__Output } from './gen/ggen/raft/v1/CallHeader.js'
 import type { ExchangeFrame__Output } from './gen/ggen/raft/v1/ExchangeFrame.js'
 import type { Hello__Output } from './gen/ggen/raft/v1/Hello.js'
@@ -127,7 +128,6 @@ export class PeerService {
     const { clock, timing } = this.context
     const certificate = peerCertificate(incoming)
     const stream = new CallStream(incoming, clock, timing.stallMs)
-    let answer: AsyncIterable<Uint8Array> | undefined
     try {
       const { hello } = await stream.next(helloMsMax(timing))
       if (!hello) throw badFrame('call without hello')
@@ -135,10 +135,14 @@ export class PeerService {
       if (welcome instanceof MarketplaceError) throw welcome
       const from = welcome.nodeId
       await stream.write({ hello: toHello(this.context.self, from) })
-      const { header } = await stream.next()
-      if (!header) throw badFrame('call without header')
-      answer = await this.#answer(stream, from, header)
-      if (answer !== undefined) await stream.writeBody(answer, () => true)
+      let frame: CallFrame__Output | undefined = await stream.next()
+      while (frame !== undefined) {
+        if (!frame.header) throw badFrame('call without header')
+        frame = (await this.#answer(stream, from, frame.header)) ? await stream.nextOrEnd() : undefined
+        // The members may have changed since the hello.
+        const refusal = frame && this.#judged(welcome, this.context.review)
+        if (refusal !== undefined) throw refusal
+      }
       stream.end()
     } catch (error) {
       this.#refuse(stream, error)
@@ -154,11 +158,12 @@ export class PeerService {
     }
   }
 
+  /** Answers one call. Returns whether another one can follow on the stream. */
   async #answer(
     stream: CallStream,
     from: NodeId,
-    { procedure, header, hasBody, traceparent }: CallHeader__Output,
-  ): Promise<AsyncIterable<Uint8Array> | undefined> {
+    { procedure, header, hasBody, traceparent, keepOpen }: CallHeader__Output,
+  ): Promise<boolean> {
     const handler = this.#procedures.get(procedure)
     const labels = { procedure: handler === undefined ? 'unknown' : procedure }
     this.context.metrics.counter('peer_calls_total', 'Calls that peers made here.', 1, labels)
@@ -177,13 +182,15 @@ export class PeerService {
       throw errorToSend(error, procedure, this.context.logger)
     }
     const answer = { header: asBuffer(reply.header), hasBody: reply.body !== undefined }
+    const staysOpen = keepOpen && !answer.hasBody && (body?.isComplete ?? true)
     try {
-      await stream.write({ header: answer })
+      await stream.write({ header: { ...answer, keepOpen: staysOpen } })
     } catch (error) {
       await reply.body?.[Symbol.asyncIterator]().return?.()
       throw error
     }
-    return reply.body
+    if (reply.body !== undefined) await stream.writeBody(reply.body, () => true)
+    return staysOpen
   }
 
   #requestBody(stream: CallStream, from: NodeId, procedure: string): CallBody {

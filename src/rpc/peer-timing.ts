@@ -81,4 +81,7 @@ export const PEER_LIMITS = {
   answeredStreamsMax: 256,
   /** Maximum number of concurrent calls on one connection. */
   callsMax: 1_024,
+  /** Maximum number of streams to one peer that stay open for another call, and for how long. */
+  idleCallStreamsMax: 32,
+  callStreamIdleMs: 1_000,
 } as const

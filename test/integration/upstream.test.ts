@@ -11,11 +11,13 @@ import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import type * as library from '../../src/index.js'
 import { parsePackageRef } from '../../src/model/package-id.js'
 import { silentLogger } from '../../src/runtime/logger.js'
+import { Ed25519Signer } from '../../src/trust/signer.js'
+import { formatToken } from '../../src/trust/token-text.js'
 import { released } from '../released/released-build.js'
 import { changes } from '../state/access.js'
 import { runCommand } from './command-line.js'
 import { crateOf } from './crate-fixture.js'
-import { startGateway } from './gateway-fixture.js'
+import { publishBody, startGateway } from './gateway-fixture.js'
 import { type Mischief, OddUpstream } from './odd-upstream.js'
 import { newSigner, packageFixture } from './package-fixture.js'
 import { eventually, TestCluster } from './test-cluster.js'
@@ -532,6 +534,33 @@ test('a package that hides one of an upstream is announced first, and an admin c
   await run('upstream', 'reserve', 'padd*')
   expect(await served()).toEqual(['1.0.0'])
   expect((await run('upstream', 'unhide', 'padder')).err).toContain('padder is reserved by padd*')
+})
+
+test('npm hears that its package hides one of an upstream, also right after the first upstream was added', async () => {
+  await using single = await TestCluster.start(1)
+  await using gateway = await startGateway(single.endpoints, silentLogger)
+  const seed = randomBytes(32)
+  const signer = Ed25519Signer.fromSeed(seed)
+  await using admin = new MarketplaceBuilder().withCluster(single.endpoints).withIdentity(signer).build()
+  const secret = await readFile(join(single.node(0).config.dataFolder, 'claim-secret'), 'utf8')
+  await admin.access.change(signer, changes.claim('ada'), secret.trim())
+  const publish = async (version: string) => {
+    const { status, headers } = await fetch(`${gateway.publicUrl}/npm/early`, {
+      method: 'PUT',
+      headers: { authorization: `Bearer ${formatToken(seed)}`, 'content-type': 'application/json' },
+      body: JSON.stringify((await publishBody('early', version)).body),
+    })
+    return [status, headers.get('npm-notice')]
+  }
+  expect(await publish('1.0.0')).toEqual([201, null])
+  const address = { url: upstream.url, packages: all, mayBePrivate: true }
+  await admin.access.change(signer, {
+    action: 'setUpstream',
+    upstream: toUpstreamName('npmjs'),
+    protocol: 'npm',
+    ...address,
+  })
+  expect(await publish('1.0.1')).toEqual([201, expect.stringContaining('early: a package here hides')])
 })
 
 test('an upstream can take a name and a password, and keep its archives on a second private server', async () => {

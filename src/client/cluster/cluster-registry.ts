@@ -16,8 +16,10 @@ import type {
   UsedTogetherOptions,
 } from '../../interface/registry.js'
 import type { WatchOptions } from '../../interface/watch.js'
+import { bytesOf, collect } from '../../interface/whole-content.js'
 import type { RequestId } from '../../model/command.js'
 import { hasReason } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
 import type { ClusterId, HistoryId } from '../../model/node-id.js'
 import { type OwnerScope, toOwnerScope } from '../../model/owner-scope.js'
 import type { PackageDemand } from '../../model/package-description.js'
@@ -71,9 +73,13 @@ export class ClusterRegistry implements Registry {
     return { clusterId: clusterId as ClusterId, historyId: historyId as HistoryId }
   }
 
-  async register(version: SignedVersion) {
-    const request = versionToMessage(version, this.#requestId(version))
-    const sizeBytes = version.file?.sizeBytes ?? version.sizeBytes
+  register(version: SignedVersion) {
+    return this.#register(version)
+  }
+
+  async #register(version: SignedVersion, content?: Buffer) {
+    const request = { ...versionToMessage(version, this.#requestId(version)), ...(content && { content }) }
+    const sizeBytes = content?.length ?? version.file?.sizeBytes ?? version.sizeBytes
     // The node reads the content before it answers, as in a publish.
     const workMs =
       sizeBytes === undefined ? 0 : this.caller.times.stallMs + sizeBytes / INSPECTED_BYTES_PER_MS
@@ -103,10 +109,17 @@ export class ClusterRegistry implements Registry {
   }
 
   async publish(version: SignedVersionWithContent, content: Content, options: PublishOptions = {}) {
-    const header = {
-      ...versionToMessage(version, this.#requestId(version)),
-      sizeBytes: content.sizeBytes,
+    const { sizeBytes } = content
+    const requestId = this.#requestId(version)
+    if (options.inOneMessage && sizeBytes > 0 && sizeBytes <= LIMITS.chunkBytesMin) {
+      try {
+        return await this.#register({ ...version, requestId }, toBuffer(await collect(bytesOf(content))))
+      } catch (error) {
+        // A node of an earlier release ignores the content.
+        if (!hasReason(error, 'BLOB_MISSING')) throw error
+      }
     }
+    const header = { ...versionToMessage(version, requestId), sizeBytes }
     const answer = await this.caller.attempts('upload', (endpoint) =>
       sendPublish(endpoint, this.caller, header, content, options.onProgress ?? (() => {})),
     )

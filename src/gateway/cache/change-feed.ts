@@ -25,6 +25,7 @@ export class ChangeFeed {
   #generation = 0
   #accessGeneration = 0
   #isStale = false
+  #mayHaveUpstreams = true
   readonly #quorum: QuorumWatch
   readonly #rounds = new Map<Consistency | undefined, Rounds>()
   readonly #listeners: Invalidate[] = []
@@ -71,6 +72,11 @@ export class ChangeFeed {
   /** Whether what is known may be old, because the registry has no majority. */
   get isStale(): boolean {
     return this.#isStale
+  }
+
+  /** False only if the registry had no upstream at {@link index}. */
+  get mayHaveUpstreams(): boolean {
+    return this.#mayHaveUpstreams
   }
 
   onChange(listener: Invalidate): void {
@@ -144,6 +150,7 @@ export class ChangeFeed {
     else if (changes.length > 0 || packagesIndex !== this.#packagesIndex) this.#invalidate(changes)
     ;[this.#index, this.#historyId, this.#accessIndex] = [index, historyId, accessIndex]
     this.#packagesIndex = packagesIndex
+    this.#mayHaveUpstreams = !answer.hasNoUpstreams
   }
 
   #invalidate(changes: readonly WatchedChange[] | undefined): void {

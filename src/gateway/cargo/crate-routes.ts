@@ -1,5 +1,4 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { warningsBeforePublish } from '../../client/hidden-names.js'
 import { CRATES_NAMESPACE } from '../../format/cargo.js'
 import { packageKey } from '../../model/package-id.js'
 import { parseVersion } from '../../model/version.js'
@@ -40,7 +39,7 @@ export function crateRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const id = { ...ref, version: parseVersion(version) }
     await using archive = new ReceivedArchive(caller, request.body, parts)
     await archive.receive(crate)
-    const hiding = await warningsBeforePublish(caller.client, ref)
+    const hiding = await archive.warningsFor(ref)
     const { resembles } = await inTimeForCargo(
       archive.publish({ manager: 'cargo', id, checkFolder }),
       `\`cargo info ${name}@${version}\` shows whether it is there; if not, publish again`,

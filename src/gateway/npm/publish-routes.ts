@@ -1,5 +1,4 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { warningsBeforePublish } from '../../client/hidden-names.js'
 import { assertNever } from '../../model/assert.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { npmNameOf, type PackageId, type PackageRef } from '../../model/package-id.js'
@@ -110,7 +109,7 @@ async function publish(
   archive: ReceivedArchive,
   { version, declared, tag, manifest, deprecated }: Extract<PackageWrite, { kind: 'publish' }>,
 ): Promise<readonly string[]> {
-  const warnings = await warningsBeforePublish(caller.client, ref)
+  const warnings = await archive.warningsFor(ref)
   const { id } = await archive.publish({
     manager: 'npm',
     checkDigests: (digests) => checkDeclared(declared, digests),

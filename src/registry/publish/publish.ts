@@ -1,9 +1,11 @@
 import { inspectPackage } from '../../archive/inspect-package.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
 import { formatPackageId } from '../../model/package-id.js'
-import type { CallOptions, RegistryContext } from '../context.js'
+import { once } from '../../runtime/streams.js'
+import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { admitVersion } from './admit-version.js'
 import { storeReadme } from './readme.js'
 import { blobsOf, proposeVersion, type Registered, type SignedVersion } from './register.js'
@@ -33,16 +35,37 @@ export async function publish(
   checkBlobSize(version.sizeBytes)
   const verdict = await admitVersion(context, version, { ...options, sizeBytes: version.sizeBytes })
   await context.uploads.check(options.caller, version.sizeBytes)
-  const readme = await storeReadme(context, version.metadata, version.readme, options)
-  const { content, inspected } = await storeContent(context, version, source, options)
+  const storing = storeReadme(context, version.metadata, version.readme, options)
+  // A readme that was not sent may be missing. Then no content is read.
+  if (version.readme.length === 0) await storing
+  const { content, inspected, readme } = await storeContent(context, version, source, storing, options)
   return proposeVersion(context, version, verdict, inspected, blobsOf(content, readme), options)
 }
 
-/** Sends the content to a majority and inspects it, while reading the source only once. */
+/** Does the same with content that came in one message with the version. @throws LIMIT_EXCEEDED; the errors of {@link publish} */
+export async function publishWhole(
+  context: RegistryContext,
+  version: Omit<VersionWithContent, 'sizeBytes'>,
+  content: Uint8Array,
+  options: CallOptions,
+): Promise<Registered> {
+  const sizeBytes = content.length
+  if (sizeBytes <= LIMITS.inlineFileBytesMax)
+    return publish(context, { ...version, sizeBytes }, once(content), options)
+  throw new MarketplaceError({
+    reason: 'LIMIT_EXCEEDED',
+    field: 'content',
+    message: `the content has ${sizeBytes} bytes, the limit is ${LIMITS.inlineFileBytesMax}`,
+    help: 'send it with Publish',
+  })
+}
+
+/** Sends the content to a majority and inspects it, while reading the source only once. The readme is stored meanwhile. */
 async function storeContent(
   context: RegistryContext,
   { metadata, contentHash, sizeBytes, npmManifest }: VersionWithContent,
   source: AsyncIterable<Uint8Array>,
+  storingReadme: Promise<ReplicatedBlob | undefined>,
   { caller }: CallOptions,
 ) {
   const { first, second, fail } = branch(exactly(source, sizeBytes, formatPackageId(metadata.id)))
@@ -51,11 +74,12 @@ async function storeContent(
     context.uploads.add(caller, [blob])
     return blob
   })
-  const [content, inspected] = await Promise.all([
+  const [content, inspected, readme] = await Promise.all([
     failing(stored, fail),
     failing(inspectPackage(second, metadata, digest, npmManifest), fail),
+    failing(storingReadme, fail),
   ])
-  return { content, inspected }
+  return { content, inspected, readme }
 }
 
 /**

@@ -31,6 +31,7 @@ export async function listChanges(
     accessIndex,
     packagesIndex: view.changes.lastIndex,
     takenDownAtMs,
+    hasNoUpstreams: view.upstreams.isEmpty,
   }
   if (view.changes.lastIndex <= afterIndex) return { ...answer, changes: [], complete: true }
   const found = await readIfFew(view.changes, afterIndex)

@@ -27,7 +27,7 @@ import {
   type StoredVersion,
 } from './cached-versions.js'
 import { isUnhidden, readIndexAliases } from './moved-packages.js'
-import { readUpstreamSettings, type UpstreamSettings } from './upstream-settings.js'
+import { countUpstreams, readUpstreamSettings, type UpstreamSettings } from './upstream-settings.js'
 
 /** More than any package has. */
 const VERSIONS_MAX = 100_000
@@ -42,6 +42,10 @@ export class StoredUpstreams {
 
   get settings(): UpstreamSettings {
     return readUpstreamSettings(this.reader)
+  }
+
+  get isEmpty(): boolean {
+    return countUpstreams(this.reader) === 0
   }
 
   get cache(): CacheSettings {

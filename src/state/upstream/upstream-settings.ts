@@ -8,7 +8,7 @@ import {
 } from '../../access/upstream.js'
 import { type CacheChange, isCacheChange, type UpstreamChange } from '../../access/upstream-change.js'
 import { assertNever } from '../../model/assert.js'
-import { bytesToHex, type Decoder, type Encoder } from '../../model/codec.js'
+import { bytesToHex, Decoder, type Encoder } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { UPSTREAM_PROTOCOLS, type UpstreamProtocol } from '../../model/upstream-package.js'
@@ -172,6 +172,12 @@ function checkedToken(
 
 export function readUpstreamSettings(reader: StateReader): UpstreamSettings {
   return readBody(reader, keys.upstreamSettings(), decodeSettings) ?? NO_SETTINGS
+}
+
+/** Decodes only the length of the first list. The reserved names behind it may be many. */
+export function countUpstreams(reader: StateReader): number {
+  const body = reader.get(keys.upstreamSettings())
+  return body === undefined ? 0 : new Decoder(body).uint()
 }
 
 function writeSettings(writer: StateWriter, settings: UpstreamSettings): void {

@@ -11,6 +11,7 @@ export interface ListChangesResponse {
   'accessIndex'?: (number | string | Long);
   'packagesIndex'?: (number | string | Long);
   'takenDownAtMs'?: (number | string | Long);
+  'hasNoUpstreams'?: (boolean);
 }
 
 export interface ListChangesResponse__Output {
@@ -21,4 +22,5 @@ export interface ListChangesResponse__Output {
   'accessIndex': (number);
   'packagesIndex': (number);
   'takenDownAtMs': (number);
+  'hasNoUpstreams': (boolean);
 }

@@ -15,6 +15,7 @@ export interface RegisterRequest {
   'tagging'?: (_ggen_marketplace_v1_SignedStatement | null);
   'npmManifest'?: (string);
   'file'?: (_ggen_marketplace_v1_SignedFile | null);
+  'content'?: (Buffer | Uint8Array | string);
   'requestId'?: (Buffer | Uint8Array | string);
 }
 
@@ -27,5 +28,6 @@ export interface RegisterRequest__Output {
   'tagging': (_ggen_marketplace_v1_SignedStatement__Output | null);
   'npmManifest': (string);
   'file': (_ggen_marketplace_v1_SignedFile__Output | null);
+  'content': (Buffer);
   'requestId': (Buffer);
 }

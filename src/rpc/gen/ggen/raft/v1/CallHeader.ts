@@ -6,6 +6,7 @@ export interface CallHeader {
   'header'?: (Buffer | Uint8Array | string);
   'hasBody'?: (boolean);
   'traceparent'?: (string);
+  'keepOpen'?: (boolean);
 }
 
 export interface CallHeader__Output {
@@ -13,4 +14,5 @@ export interface CallHeader__Output {
   'header': (Buffer);
   'hasBody': (boolean);
   'traceparent': (string);
+  'keepOpen': (boolean);
 }
