@@ -1,7 +1,7 @@
+import { crc32 } from 'node:zlib'
 import { bytesToHex, DecodeError, Decoder, Encoder } from '../model/codec.js'
 import { MarketplaceError } from '../model/error.js'
 import { cutBytes } from './byte-pool.js'
-import { crc32 } from './crc32.js'
 import type { KeyValueSnapshot } from './key-value-store.js'
 
 /** Reads the body stored under a key. Its checksum is already verified. */
