@@ -13,13 +13,15 @@ const REGISTRY = 'ggen.marketplace.v1.RegistryService'
 const DAY_MS = 86_400_000
 
 const api = { clock: nodeClock, logger: silentLogger, metrics: silentMetrics }
+let isServing: boolean
 let health: HealthService
 let client: ServiceClients['grpc.health.v1.Health']
 let stop: (graceMs: number) => Promise<void>
 
 beforeEach(async () => {
   const server = createGrpcServer()
-  health = new HealthService([REGISTRY])
+  isServing = false
+  health = new HealthService([REGISTRY], () => isServing)
   health.addTo(server, api)
   const bound = await bindGrpcServer(server, PLAIN_TEXT, '127.0.0.1:0', 'test')
   client = createServiceClient('grpc.health.v1.Health', bound.address, credentials.createInsecure())
@@ -36,14 +38,14 @@ function check(service: string): Promise<string> {
   })
 }
 
-test('nothing serves before it is said to', async () => {
+test('nothing serves while the node does not', async () => {
   expect(await check('')).toBe('NOT_SERVING')
 })
 
 test('the server and its services change together', async () => {
-  health.set(true)
+  isServing = true
   expect([await check(''), await check(REGISTRY)]).toEqual(['SERVING', 'SERVING'])
-  health.set(false)
+  isServing = false
   expect([await check(''), await check(REGISTRY)]).toEqual(['NOT_SERVING', 'NOT_SERVING'])
 })
 
@@ -67,10 +69,9 @@ test('a watcher hears the status now and each change of it, once', async () => {
     })
   watch.on('data', (answer) => seen.push(answer.status))
   await heard(1)
-  health.set(true)
-  health.set(true)
+  isServing = true
   await heard(2)
-  health.set(false)
+  isServing = false
   await heard(3)
   health.close()
   await ended
@@ -81,7 +82,7 @@ test('a watcher of an unknown service hears SERVICE_UNKNOWN and stays', async ()
   const watch = client.watch({ service: 'no.Such' })
   const first = await new Promise<string>((resolve) => watch.on('data', (answer) => resolve(answer.status)))
   expect(first).toBe('SERVICE_UNKNOWN')
-  health.set(true)
+  isServing = true
   expect(await check('')).toBe('SERVING')
   health.close()
   await new Promise((resolve) => watch.on('end', resolve))

@@ -3,6 +3,7 @@ import { quoted } from '../model/quoted.js'
 import type { HealthCheckRequest__Output } from '../rpc/gen/grpc/health/v1/HealthCheckRequest.js'
 import type { HealthCheckResponse } from '../rpc/gen/grpc/health/v1/HealthCheckResponse.js'
 import { serviceDefinition } from '../rpc/services.js'
+import type { Clock, Timer } from '../runtime/clock.js'
 import { type ApiContext, serverStream, unary } from './call.js'
 import { CallLimit } from './call-limit.js'
 import { toleratingUndecodable } from './request-decoding.js'
@@ -11,6 +12,8 @@ import { PrescribedStatus } from './status.js'
 /** Maximum number of concurrent Watch calls. Each is an idle stream. */
 const WATCHERS_MAX = 1_024
 const ANSWER_BYTES = 16
+/** How often watchers look for a change. Without watchers nothing looks, so an idle node is not woken. */
+const LOOK_MS = 250
 
 /**
  * The standard gRPC health service. All services of a node have the same status: they serve while the node can reach a
@@ -18,13 +21,16 @@ const ANSWER_BYTES = 16
  */
 export class HealthService {
   readonly #services: ReadonlySet<string>
-  /** Callbacks of the watchers that wait for the next change. */
+  /** Callbacks of the watchers that wait for the next look. */
   readonly #watchers = new Set<() => void>()
-  #serving = false
+  #timer: Timer | undefined
   #closed = false
 
   /** @param services full names of the services. The server as a whole, with the empty name, is always included. */
-  constructor(services: readonly string[]) {
+  constructor(
+    services: readonly string[],
+    private readonly isServing: () => boolean,
+  ) {
     this.#services = new Set(['', ...services])
   }
 
@@ -37,40 +43,38 @@ export class HealthService {
       Watch: serverStream(
         api,
         'HealthWatch',
-        ({ service }: HealthCheckRequest__Output, _options, _taken, gone) => this.#watch(service, gone),
+        ({ service }: HealthCheckRequest__Output, _options, _taken, gone) =>
+          this.#watch(service, gone, api.clock),
         () => ANSWER_BYTES,
         new CallLimit('health watches', WATCHERS_MAX),
       ),
     })
   }
 
-  /** Sets the status, and notifies watchers if it changes. The initial status is not serving. */
-  set(serving: boolean): void {
-    if (serving === this.#serving) return
-    this.#serving = serving
-    this.#wakeUp()
-  }
-
   /** Sets the status to not serving, and ends the streams of watchers, which would delay a graceful shutdown. */
   close(): void {
-    this.#serving = false
     this.#closed = true
     this.#wakeUp()
   }
 
-  async *#watch(service: string, gone: AbortSignal): AsyncGenerator<HealthCheckResponse, void, undefined> {
+  async *#watch(
+    service: string,
+    gone: AbortSignal,
+    clock: Clock,
+  ): AsyncGenerator<HealthCheckResponse, void, undefined> {
     let heard: HealthCheckResponse['status']
     for (;;) {
       const now = this.#status(service)
       if (now !== heard) yield { status: now }
       heard = now
       if (this.#closed || gone.aborted) return
-      if (this.#status(service) === heard) await this.#change(gone)
+      if (this.#status(service) === heard) await this.#nextLook(gone, clock)
     }
   }
 
-  /** Resolves at the next change, or once the watcher has disconnected. */
-  #change(gone: AbortSignal): Promise<void> {
+  /** Resolves when it is time to look again, or once the watcher has disconnected. */
+  #nextLook(gone: AbortSignal, clock: Clock): Promise<void> {
+    this.#timer ??= clock.after(LOOK_MS, () => this.#wakeUp())
     return new Promise((resolve) => {
       const wake = () => {
         gone.removeEventListener('abort', wake)
@@ -83,12 +87,14 @@ export class HealthService {
   }
 
   #wakeUp(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
     for (const wake of [...this.#watchers]) wake()
   }
 
   #status(service: string): 'SERVING' | 'NOT_SERVING' | 'SERVICE_UNKNOWN' {
     if (!this.#services.has(service)) return 'SERVICE_UNKNOWN'
-    return this.#serving ? 'SERVING' : 'NOT_SERVING'
+    return !this.#closed && this.isServing() ? 'SERVING' : 'NOT_SERVING'
   }
 }
 

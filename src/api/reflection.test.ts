@@ -27,9 +27,8 @@ let stop: () => Promise<void>
 
 beforeEach(async () => {
   const server = createGrpcServer()
-  const health = new HealthService([])
+  const health = new HealthService([], () => true)
   health.addTo(server, api)
-  health.set(true)
   addReflection(server, SERVICES, api)
   const bound = await bindGrpcServer(server, PLAIN_TEXT, '127.0.0.1:0', 'test')
   address = bound.address

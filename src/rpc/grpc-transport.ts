@@ -102,7 +102,8 @@ export class GrpcTransport implements PeerTransport {
     const server = createGrpcServer({
       receiveBytesMax: FRAME_BYTES_MAX,
       streamsMax: PEER_LIMITS.callsMax,
-      keepaliveMs: timing.keepaliveMs,
+      // The member that connected pings often, and connects again. These pings only clear away what it left behind.
+      keepaliveMs: Math.ceil(timing.stallMs / 3),
       keepaliveTimeoutMs: timing.stallMs,
     })
     server.addService(peerServiceDefinition(), {

@@ -13,7 +13,7 @@ export interface PeerTiming {
   readonly refusedRetryMs: number
   /** Time limit from connecting to the other side's hello, for a first attempt. See {@link helloMsMax}. Default 1 s. */
   readonly connectMs: number
-  /** Interval of the pings on a connection, and time limit for the answer on one that carries messages. Default 2 s. */
+  /** Interval of the pings on a connection that this node opened, and time limit for the answer on one that carries messages. Default 2 s. */
   readonly keepaliveMs: number
   /**
    * A call is cancelled if its caller sends no frame, or does not read the reply, for this long. It is also the time limit for the answer to a

@@ -31,8 +31,6 @@ const SERVICES = [
   'TransparencyService',
   'CallService',
 ].map((name) => `ggen.marketplace.v1.${name}`)
-/** How often the health service is told whether the node has a quorum. */
-const HEALTH_MS = 250
 
 /** How the port for clients encrypts, and the certificate that it shows. */
 export interface ClientSecurity {
@@ -66,7 +64,7 @@ export async function serveClients(
   })
   const api = { nodeId: config.nodeId, clock: nodeClock, logger, metrics, tracer, callers, claimSecret }
   const calls = addServices(server, context, operator, api)
-  const health = new HealthService(SERVICES)
+  const health = new HealthService(SERVICES, () => node.status().hasQuorum)
   health.addTo(server, api)
   addReflection(server, [...SERVICES, 'grpc.health.v1.Health'], api)
   const bound = await bindGrpcServer(server, security, config.listen.client, 'client API', 'listen.client')
@@ -74,11 +72,7 @@ export async function serveClients(
   closers.add('streams of calls', async () => calls.stop())
   // Ends watches first: their clients reconnect to another node at once, and do not delay the stop.
   closers.add('watches', () => context.changes.stop())
-  const healthTimer = setInterval(() => health.set(node.status().hasQuorum), HEALTH_MS)
-  closers.add('health', () => {
-    clearInterval(healthTimer)
-    health.close()
-  })
+  closers.add('health', () => health.close())
   return bound
 }
 

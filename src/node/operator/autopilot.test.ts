@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { toNodeId } from '../../model/node-id.js'
-import { AUTOPILOT_VOTERS_MAX, autopilotStep } from './autopilot.js'
+import { AUTOPILOT_VOTERS_MAX, Autopilot, autopilotStep } from './autopilot.js'
 import { changesFor } from './membership-request.js'
 
 const members = (ids: string) => [...ids].map((id) => ({ id: toNodeId(id), address: `${id}:1` }))
@@ -32,4 +32,29 @@ test.each([
   ['a joint configuration comes first', { voters: 'abc', outgoing: 'a', invited: 'x' }, ''],
 ])('%s', (_, cluster, changes) => {
   expect(step(cluster)).toBe(changes)
+})
+
+test('it sleeps until an entry lands, and stays awake while an invited node waits', async () => {
+  const timers: (() => unknown)[] = []
+  const approved: object[] = []
+  const configuration = { voters: members('a'), learners: members('x'), outgoing: [] }
+  let land = () => {}
+  const node = {
+    applied: { access: { members: approved } },
+    status: () => ({ role: 'leader', raft: { configuration, peers: [] } }),
+    onLanded(listener: () => void) {
+      land = listener
+    },
+  }
+  const clock = { after: (_: number, fire: () => unknown) => timers.push(fire) }
+  const fire = async () => timers.pop()?.()
+  new Autopilot({ node, clock } as never).start()
+  await fire()
+  expect(timers).toHaveLength(0)
+  approved.push({ id: 'x', publicKey: new Uint8Array(32) })
+  land()
+  land()
+  expect(timers).toHaveLength(1)
+  await fire()
+  expect(timers).toHaveLength(1)
 })

@@ -39,27 +39,54 @@ export function autopilotStep(
 }
 
 export interface AutopilotParts extends Pick<NodeParts, 'clock' | 'logger'> {
-  readonly node: Pick<Node, 'status' | 'applied'>
+  readonly node: Pick<Node, 'status' | 'applied' | 'onLanded'>
   readonly membership: Pick<MembershipChanger, 'changeHere'>
 }
 
-/** Makes the changes of {@link autopilotStep} while this node leads. A promotion waits until its nodes have caught up. */
+/**
+ * Makes the changes of {@link autopilotStep} while this node leads. A promotion waits until its nodes have caught up.
+ * It looks after new entries, and repeatedly only while an invited node is no voter, so that it does not wake an idle node.
+ */
 export class Autopilot implements AsyncDisposable {
   #timer: Timer | undefined
+  #stopListening: (() => void) | undefined
   #isStopped = false
   #trouble = ''
 
   constructor(private readonly parts: AutopilotParts) {}
 
   start(): void {
-    if (this.#isStopped) return
-    this.#timer = this.parts.clock.after(LOOK_MS, () => void this.#look().finally(() => this.start()))
+    this.#stopListening = this.parts.node.onLanded(() => this.#lookSoon())
+    this.#lookSoon()
   }
 
   /** A change in progress ends when the node stops. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isStopped = true
+    this.#stopListening?.()
     this.#timer?.cancel()
+  }
+
+  #lookSoon(): void {
+    if (this.#isStopped) return
+    this.#timer ??= this.parts.clock.after(LOOK_MS, async () => {
+      try {
+        await this.#look()
+      } finally {
+        this.#timer = undefined
+        if (this.#isAnyWaiting()) this.#lookSoon()
+      }
+    })
+  }
+
+  #isAnyWaiting(): boolean {
+    const { node } = this.parts
+    if (this.#isStopped) return false
+    const { voters } = node.status().raft.configuration
+    const isVoter = (id: string) => voters.some((voter) => voter.id === id)
+    return (node.applied.access?.members ?? []).some(
+      ({ id, publicKey }) => publicKey !== undefined && !isVoter(id),
+    )
   }
 
   async #look(): Promise<void> {
