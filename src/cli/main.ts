@@ -1,11 +1,10 @@
 #!/usr/bin/env node
-import { growHeapInLargeSteps, holdYoungGeneration } from '../runtime/heap-growth.js'
+import { tuneForCommand, tuneForServer } from '../runtime/v8-tuning.js'
 import { endSignals } from './end-signal.js'
 import { run } from './program.js'
 
-growHeapInLargeSteps()
-// These commands let it grow again once they serve.
-if (['start', 'serve', 'gateway'].includes(process.argv[2] ?? '')) holdYoungGeneration()
+if (['start', 'serve', 'gateway'].includes(process.argv[2] ?? '')) tuneForServer()
+else tuneForCommand()
 
 // A closed pipe (`| head`) is not an error. Any other failure is reported once, on standard error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {

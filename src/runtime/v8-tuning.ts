@@ -1,15 +1,32 @@
+// These functions affect the whole process, so a library must never call them.
 import { setFlagsFromString } from 'node:v8'
 
 /** Growth of the heap between two full garbage collections, in percent. */
 const GROWTH_PERCENT = 300
+/** A command has loaded its modules by then, and a short one has ended. */
+const LOADING_MS = 250
+
+/**
+ * Call this at the start of a command that is no server. It waits, because once a flag of V8 has changed, Node 20 rejects the code
+ * cache of its own modules.
+ */
+export function tuneForCommand(): void {
+  setTimeout(growHeapInLargeSteps, LOADING_MS).unref()
+}
+
+/** Call this at the start of a node or a gateway, and {@link letYoungGenerationGrow} once it serves. */
+export function tuneForServer(): void {
+  growHeapInLargeSteps()
+  holdYoungGeneration()
+  optimizeLater()
+}
 
 /**
  * Makes V8 run fewer full garbage collections. V8 counts buffers as part of the heap. As long as collections are fast,
  * it lets the heap grow by only 8 MiB at a time. With 18 MiB of live objects, a body of 64 MiB caused twenty full
- * collections, which took more than half of the processor time. Call this at the start of a process that transfers
- * large bodies, but never from a library: it affects the whole process.
+ * collections, which took more than half of the processor time.
  */
-export function growHeapInLargeSteps(): void {
+function growHeapInLargeSteps(): void {
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`)
 }
 
@@ -17,7 +34,7 @@ export function growHeapInLargeSteps(): void {
  * Keeps V8's young generation at its size until {@link letYoungGenerationGrow}. Nearly all that the start of a server allocates survives,
  * so V8 would grow it to 32 MiB, and an idle process would keep them.
  */
-export function holdYoungGeneration(): void {
+function holdYoungGeneration(): void {
   setFlagsFromString('--semi-space-growth-factor=1')
 }
 
@@ -35,9 +52,18 @@ export async function releaseGarbage(): Promise<void> {
     const session = new (await import('node:inspector/promises')).Session()
     session.connect()
     await session.post('HeapProfiler.collectGarbage')
-    // V8 holds a lock while it answers, and disconnecting needs the same one.
+    // The answer comes from within the session, which must not be closed under it.
     setImmediate(() => session.disconnect())
   } catch {
     // V8 collects it later by itself.
   }
+}
+
+/**
+ * Makes V8 wait six times as long before it optimizes a function. Each call to a server uses many functions once. With the
+ * default, optimizing them took more than a third of the processor time of the first 1,000 writes.
+ */
+function optimizeLater(): void {
+  // Only the V8 of Node 20 has this flag. Others print an error for it.
+  if (process.versions.v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=400000')
 }
