@@ -10,6 +10,7 @@ export const QUERY_CLASSES = [
   'acronym',
   'word-order',
   'category',
+  'sentence',
 ] as const
 export type QueryClass = (typeof QUERY_CLASSES)[number]
 
