@@ -26,7 +26,11 @@ type Round = [Run, ...Run[]]
 /** Its times are compared with ours. */
 const TIMED_PEER = 'SQLite'
 /** The groups of queries that have a goal for nDCG@10. */
-const NDCG_MIN: Readonly<Record<string, number>> = { 'even lines': 0.6, 'even lines, typo': 0.7 }
+const NDCG_MIN: Readonly<Record<string, number>> = {
+  'even lines': 0.65,
+  'even lines, hard set': 0.68,
+  'even lines, typo': 0.7,
+}
 const MEASURES = { 'nDCG@10': ndcg, 'success@1': successAtOne } as const
 
 /** How good searches are: judged queries over Debian's packages, beside other engines. */
@@ -92,14 +96,13 @@ async function run(engine: Engine, queries: readonly JudgedQuery[]): Promise<Run
 
 function qualities(own: Run, others: readonly Run[], queries: readonly JudgedQuery[]): Figure[] {
   const groups: [string, (query: JudgedQuery) => boolean][] = [
-    ['all', () => true],
+    ['even lines', ({ half }) => half === 'even'],
+    ['even lines, hard set', ({ half, isHard }) => half === 'even' && isHard],
     ...QUERY_CLASSES.map((name): [string, (query: JudgedQuery) => boolean] => [
-      name,
-      ({ kind }) => kind === name,
+      `even lines, ${name}`,
+      ({ half, kind }) => half === 'even' && kind === name,
     ]),
     ['odd lines, for tuning', ({ half }) => half === 'odd'],
-    ['even lines', ({ half }) => half === 'even'],
-    ['even lines, typo', ({ half, kind }) => half === 'even' && kind === 'typo'],
   ]
   return Object.entries(MEASURES).flatMap(([measure, score]) =>
     groups.map(([group, isIn]): Figure => {

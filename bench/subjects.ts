@@ -187,8 +187,9 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   search: {
     title: 'Finding packages',
     about:
-      "643 model-labelled queries over the packages of Debian's index. Only their odd lines were used for tuning. 1 is the best value of nDCG@10 and of success@1. Each " +
-      'search also looks for typing errors, and scores all that it finds. Cold is the first pass over the queries.',
+      "1,043 model-labelled queries over the packages of Debian's index. Only their odd lines were used for tuning. 1 is the best value of nDCG@10 and of success@1. Each " +
+      'search also looks for typing errors, and scores all that it finds. The hard set has sentences, acronyms, categories and words in another order. ' +
+      '**Words bound it**: the wanted package often lacks those of the query, and popularity here is only the number of dependents. Cold is the first pass over the queries.',
     needs: [NEEDS.debianDescriptions],
     wants: [NEEDS.python, NEEDS.java, NEEDS.maven],
     measure: search,

@@ -21,12 +21,13 @@ test('comments are skipped, and lines are counted with them', () => {
       kind: 'exact',
       text: 'git',
       half: 'even',
+      isHard: false,
       grades: new Map([
         ['git', 3],
         ['gitk', 1],
       ]),
     },
-    { kind: 'typo', text: 'gti', half: 'odd', grades: new Map([['git', 3]]) },
+    { kind: 'typo', text: 'gti', half: 'odd', isHard: false, grades: new Map([['git', 3]]) },
   ])
 })
 

@@ -21,8 +21,11 @@ export interface JudgedQuery {
   readonly grades: Grades
   /** Odd lines of the file are for tuning, even ones for reporting. */
   readonly half: 'odd' | 'even'
+  /** Whether it is of the second set, which has only hard classes. */
+  readonly isHard: boolean
 }
 
+const HARD_LINE_MIN = 648
 const ENTRY = /^([a-z0-9][a-z0-9.+-]+):([123])$/
 
 /**
@@ -47,6 +50,8 @@ export function readJudged(text: string): JudgedQuery[] {
       if (grades.has(key)) throw fail(`repeats the package ${key}`)
       grades.set(key, Number(grade))
     }
-    return [{ kind, text: query, grades, half: at % 2 === 0 ? 'odd' : 'even' }]
+    return [
+      { kind, text: query, grades, half: at % 2 === 0 ? 'odd' : 'even', isHard: at + 1 >= HARD_LINE_MIN },
+    ]
   })
 }

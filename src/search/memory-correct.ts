@@ -1,7 +1,8 @@
-import { clauseOf } from './memory-plan.js'
 import { compareText } from './memory-rank.js'
 import { errorsMaxOf } from './memory-reading.js'
+import { any } from './memory-scores.js'
 import type { PackageTexts } from './memory-texts.js'
+import { describedStems, wordScores } from './memory-word.js'
 import { nameParts, queryText, queryWords } from './words.js'
 
 /** Minimum length of a word in which one error is corrected; see native/core/src/correct.rs. */
@@ -13,11 +14,8 @@ export function correctText(texts: PackageTexts, text: string): string | undefin
   let changed = false
   const corrected = words.map((word, at) => {
     if (word.quoted) return `"${word.text}"`
-    const clause = clauseOf(word, at === words.length - 1)
     const isKnown =
-      clause === undefined ||
-      clause.isStopWord ||
-      clause.ways.some(({ query }) => texts.scores(query).size > 0)
+      describedStems(word.text).length === 0 || wordScores(texts, word, at === words.length - 1).size > 0
     const better = isKnown ? undefined : nearest(texts, nameParts(word.text).join(''))
     changed ||= better !== undefined
     return better ?? word.text
@@ -34,7 +32,7 @@ function nearest(texts: PackageTexts, typed: string): string | undefined {
     .map(({ text, errors }) => ({
       text,
       errors,
-      packages: texts.scores({ queries: [text], fields: ['name', 'topic'] }).size,
+      packages: any([texts.having('name', text), texts.having('topic', text)]).size,
     }))
     .filter(({ packages }) => packages > 0)
     .sort((a, b) => a.errors - b.errors || b.packages - a.packages || compareText(a.text, b.text))

@@ -35,13 +35,13 @@ async function firstHits(index: SearchIndex, packages: readonly CorpusPackage[],
   return hits
 }
 
-test('both engines have the same first hit for names and for typing errors', {
+test('both engines have the same first hit for each judged query', {
   timeout: WHOLE ? 1_800_000 : 60_000,
 }, async () => {
   const packages = WHOLE ? readCorpus() : readSample()
   if (packages === undefined) throw new Error(CORPUS_HELP)
   const queries = readJudged(readFileSync(join(bench, 'judged.tsv'), 'utf8'))
-  const texts = queries.filter(({ kind }) => kind === 'exact' || kind === 'typo').map(({ text }) => text)
+  const texts = queries.map(({ text }) => text)
   const folder = mkdtempSync(join(tmpdir(), 'ggen-first-hits-'))
   try {
     await using native = await openNativeIndex(folder, history)

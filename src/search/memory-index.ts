@@ -55,7 +55,7 @@ interface Rebuild {
 
 /**
  * {@link SearchIndex} in memory, for registries in memory, and if the native module is not available. It is empty after a
- * restart, and does not stem words. Otherwise it finds and ranks as the native index does.
+ * restart. Otherwise it finds and ranks as the native index does.
  */
 export class MemorySearchIndex implements SearchIndex {
   readonly opened: OpenedIndex

@@ -1,33 +1,48 @@
-/** Which packages a plan finds, and how well they match. The scores are those of native/core/src/plan.rs. */
+/** Which packages a text finds, and how well they match. The rules are those of native/core/src/plan.rs and widen.rs. */
+import type { PackageKey } from '../model/package-id.js'
 import { typedName } from '../model/typed-name.js'
-import { type Plan, planOf } from './memory-plan.js'
-import { type IndexedPackage, type PackageTexts, startsWithNumber } from './memory-texts.js'
+import { asTyped, meaningsOf, narrows, SENTENCE_WORDS_MIN } from './memory-meaning.js'
+import type { Trust } from './memory-reading.js'
+import { any, rescored, type Scores } from './memory-scores.js'
+import type { IndexedPackage, PackageTexts } from './memory-texts.js'
+import { describedStems, describedWith, PREFIX_LETTERS_MIN } from './memory-word.js'
+import { nameParts, queryText, queryWords } from './words.js'
 
-/** Score of a word that is the whole name; half of it if the name has two words, a third if it has three. */
-const WHOLE_NAME_SCORE = 40
-/** A name with more words than this says little with each of them. */
-const SHARED_WORDS_MAX = 3
 /** Added if the whole name starts with the whole text. Less if the text is a word by itself. */
-const NAME_BEGINS_SCORE = 80
-const NAME_GOES_ON_SCORE = 20
-const NAME_BEGINS_LETTERS_MIN = 2
+const NAME_BEGINS_SCORE = 2
+const NAME_GOES_ON_SCORE = 0.09
 /** Added if the whole name is the text as it was read. */
-const NAME_READ_SCORE = 50
-/** Added if all words but one match, and no package has them all. */
-const MOST_WORDS_SCORE = 50
-
+const NAME_READ_SCORE = 0.5
+const NEIGHBOURS_SCORE = 0.09
+const STOP_WORD_SCORE = 0.02
 /** With fewer packages than this found, other words are tried. */
 const ENOUGH = 10
+/** A sentence finds the packages that have words of this weight. */
+const SENTENCE_WEIGHT_MIN = 0.4
+/** Sums of weights are rounded by less than this. */
+const ROUNDING = 1e-5
+
+/** A text, analysed. */
+interface Plan {
+  /** The text in the form of a package name. Empty if every package is meant. */
+  readonly name: string
+  /** The text with the words that were probably meant; absent if it is as typed. */
+  readonly read?: string
+  /** Those that narrow. Their weights add up to 1. */
+  readonly words: readonly { readonly weight: number; readonly scores: Scores; readonly quoted: boolean }[]
+  /** Returns what raises the score of a package that matches. */
+  extra(found: IndexedPackage): number
+}
 
 export interface Matches {
-  readonly plan: Plan
+  readonly plan: Pick<Plan, 'name' | 'read'>
   /** How well each package matches the text; from 0, without an upper limit. */
   readonly scores: ReadonlyMap<IndexedPackage, number>
   readonly relaxed: boolean
 }
 
 /**
- * Reads the text as it was typed first, then with other words instead of doubtful ones, then as any of its words.
+ * Reads the text as it was typed first, then with other words instead of doubtful ones, then with fewer of its words.
  * @param isHit whether a package may be found
  */
 export function matchesOf(
@@ -35,101 +50,90 @@ export function matchesOf(
   text: string,
   isHit: (found: IndexedPackage) => boolean,
 ): Matches {
-  let plan = planOf(texts, text, 'trusted')
   if (text.trim() === '') {
     const all = [...texts.packages.values()].filter(isHit)
-    return { plan, scores: new Map(all.map((found) => [found, 0])), relaxed: false }
+    return { plan: { name: '' }, scores: new Map(all.map((found) => [found, 0])), relaxed: false }
   }
-  let words = scoresOfWords(texts, plan, isHit)
-  let scores = strictScores(texts, plan, words, isHit)
-  if (scores.size < ENOUGH) {
+  let plan = planOf(texts, text, 'trusted')
+  const isSentence = plan.words.length >= SENTENCE_WORDS_MIN
+  const find = (weightMin: number, needsPhrases = false) => {
+    const needed = plan.words.filter(({ quoted }) => quoted && needsPhrases)
+    const hasPhrases = ({ document }: IndexedPackage) =>
+      needed.every(({ scores }) => scores.has(document.key))
+    const scores = covering(texts, plan, weightMin, (found) => hasPhrases(found) && isHit(found))
+    // An exact match is a hit even if its parts, taken as words, are not.
+    for (const key of texts.having('identity', plan.name).keys()) {
+      const found = texts.packages.get(key)
+      if (found !== undefined && isHit(found) && !scores.has(found)) scores.set(found, 0)
+    }
+    return scores
+  }
+  let scores = find(1)
+  if (scores.size < ENOUGH && !isSentence) {
     const doubted = planOf(texts, text, 'doubted')
     if (doubted.read !== plan.read) {
       plan = doubted
-      words = scoresOfWords(texts, plan, isHit)
-      scores = strictScores(texts, plan, words, isHit)
+      scores = find(1)
     }
   }
-  if (scores.size > 0) return { plan, scores, relaxed: false }
-  scores = relaxedScores(plan, words)
-  return { plan, scores, relaxed: scores.size > 0 }
+  const withAllWords = scores.size
+  if (isSentence) scores = find(SENTENCE_WEIGHT_MIN, true)
+  if (isSentence && scores.size < ENOUGH) scores = find(0, true)
+  if (scores.size === 0 && plan.words.length > 1) scores = find(0)
+  return { plan, scores, relaxed: withAllWords === 0 && scores.size > 0 }
 }
 
-interface WordScores {
-  readonly isStopWord: boolean
-  readonly scores: ReadonlyMap<IndexedPackage, number>
-}
-
-function scoresOfWords(
+/** Returns the packages that have words of this weight: 1 is all words, 0 is any. */
+function covering(
   texts: PackageTexts,
-  plan: Plan,
-  isHit: (found: IndexedPackage) => boolean,
-): readonly WordScores[] {
-  return plan.clauses.map(({ ways, isStopWord, isPhraseOf }) => {
-    const scores = new Map<IndexedPackage, number>()
-    for (const { query, parts, weight } of ways)
-      for (const [found, score] of texts.scores(query)) {
-        if (!isHit(found) || isPhraseOf?.(found) === false) continue
-        const whole = weight * (score + nameShare(found, parts))
-        scores.set(found, Math.max(whole, scores.get(found) ?? 0))
-      }
-    return { isStopWord, scores }
-  })
-}
-
-/** The fewer words a name has, the more each of them says. */
-function nameShare({ nameWords }: IndexedPackage, parts: readonly string[]): number {
-  const words = parts.filter((part) => !startsWithNumber(part))
-  const isShared = words.length > 0 && words.every((word) => nameWords.includes(word))
-  return isShared && nameWords.length <= SHARED_WORDS_MAX
-    ? (words.length * WHOLE_NAME_SCORE) / nameWords.length
-    : 0
-}
-
-/** Packages that have every word. Stop words need not match, unless there are no other words. */
-function strictScores(
-  texts: PackageTexts,
-  plan: Plan,
-  words: readonly WordScores[],
+  { words, extra }: Plan,
+  weightMin: number,
   isHit: (found: IndexedPackage) => boolean,
 ): Map<IndexedPackage, number> {
-  const [first, ...others] = narrowing(words)
-  const matching = [...(first?.scores.keys() ?? [])].filter((found) =>
-    others.every(({ scores }) => scores.has(found)),
-  )
-  const scores = new Map(matching.map((found) => [found, sumOf(words, found) + nameScore(plan, found)]))
-  // An exact match is a hit even if its parts, taken as words, are not.
-  for (const found of texts.scores({ queries: [plan.name], fields: ['identity'] }).keys())
-    if (isHit(found) && !scores.has(found)) scores.set(found, 0)
-  return scores
+  const sumOf = (key: PackageKey) =>
+    words.reduce((sum, { weight, scores }) => sum + weight * (1 - 1 / (1 + (scores.get(key) ?? 0))), 0)
+  const hits = new Map<IndexedPackage, number>()
+  for (const [key, covered] of any(words.map(({ weight, scores }) => rescored(scores, () => weight)))) {
+    const found = covered >= weightMin - ROUNDING ? texts.packages.get(key) : undefined
+    if (found !== undefined && isHit(found)) hits.set(found, sumOf(key) * Math.sqrt(covered) + extra(found))
+  }
+  return hits
 }
 
-/** Packages that have any of several words. */
-function relaxedScores(plan: Plan, words: readonly WordScores[]): Map<IndexedPackage, number> {
-  const wanted = narrowing(words)
-  const matching = wanted.length < 2 ? [] : wanted.flatMap(({ scores }) => [...scores.keys()])
-  return new Map(
-    [...new Set(matching)].map((found) => {
-      const missing = wanted.filter(({ scores }) => !scores.has(found)).length
-      const most = wanted.length > 2 && missing <= 1 ? MOST_WORDS_SCORE : 0
-      return [found, sumOf(wanted, found) + most + nameScore(plan, found)]
-    }),
-  )
-}
-
-function narrowing(words: readonly WordScores[]): readonly WordScores[] {
-  const others = words.filter(({ isStopWord }) => !isStopWord)
-  return others.length > 0 ? others : words
-}
-
-function sumOf(words: readonly WordScores[], found: IndexedPackage): number {
-  return words.reduce((sum, { scores }) => sum + (scores.get(found) ?? 0), 0)
-}
-
-/** What the whole name adds: `lod` means lodash before babel-plugin-lodash. */
-function nameScore({ name, read, unfinished }: Plan, { foldedName }: IndexedPackage): number {
-  const begins = name.length >= NAME_BEGINS_LETTERS_MIN && foldedName.startsWith(name)
-  const beginning = unfinished ? NAME_BEGINS_SCORE : NAME_GOES_ON_SCORE
-  const isRead = read !== undefined && foldedName === typedName(read)
-  return (begins ? beginning : 0) + (isRead ? NAME_READ_SCORE : 0)
+function planOf(texts: PackageTexts, text: string, trust: Trust): Plan {
+  const typed = queryWords(queryText(text))
+  const meanings = meaningsOf(texts, typed, trust)
+  const meant = meanings.flatMap(({ read }) => read ?? []).join(' ')
+  const read = meant === typed.map(asTyped).join(' ') ? undefined : meant
+  // Stop words narrow only if there are no other words.
+  const searchable = meanings.filter(({ scores }) => scores !== undefined)
+  const narrowing = searchable.some(narrows) ? searchable.filter(narrows) : searchable
+  const sum = narrowing.reduce((total, { weight }) => total + weight, 0)
+  const extras = searchable.flatMap((meaning) => {
+    const { word, weight } = meaning
+    if (!narrowing.includes(meaning))
+      return rescored(texts.having('name', nameParts(word.text).join('')), () => STOP_WORD_SCORE)
+    const next = meanings[meanings.indexOf(meaning) + 1]
+    if (next === undefined || !narrowing.includes(next) || word.quoted || next.word.quoted) return []
+    const pair = `${word.text} ${next.word.text}`
+    if (describedStems(pair).length !== 2) return []
+    return rescored(describedWith(texts, pair), () => (NEIGHBOURS_SCORE * (weight + next.weight)) / 2 / sum)
+  })
+  const name = typedName(queryText(text))
+  const readName = read && typedName(read)
+  const beginsScore = meanings.at(-1)?.isUnfinished ? NAME_BEGINS_SCORE : NAME_GOES_ON_SCORE
+  return {
+    name,
+    read,
+    words: narrowing.map(({ weight, scores = new Map(), word }) => ({
+      weight: weight / sum,
+      scores,
+      quoted: word.quoted,
+    })),
+    extra: ({ document, foldedName }) =>
+      extras.reduce((total, each) => total + (each.get(document.key) ?? 0), 0) +
+      (name.length >= PREFIX_LETTERS_MIN && foldedName.startsWith(name) ? beginsScore : 0) +
+      (readName && foldedName.startsWith(readName) ? NAME_GOES_ON_SCORE : 0) +
+      (foldedName === readName ? NAME_READ_SCORE : 0),
+  }
 }

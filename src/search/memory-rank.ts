@@ -4,12 +4,12 @@ import { nameOf } from './memory-texts.js'
 import type { PopularPackage, ScoreParts, SearchCursor, SearchHit } from './search-index.js'
 
 const WEIGHTS = { relevance: 0.5, popularity: 0.2, quality: 0.2, recency: 0.1 } as const
-/** A text score has no upper limit; s / (s + this) has. */
-const RELEVANCE_HALF = 40
+/** A sum of BM25 has no upper limit; s / (s + this) has. */
+const BM25_HALF = 40
 /** A package that is so much older than the newest one is half as recent. */
 const RECENCY_HALF_MS = 365 * 86_400_000
-/** What a name of one word adds to its text score; half of it with two words. */
-const SHORT_NAME_SCORE = 20
+/** What a name of one word adds to a text score, as a share of it; half of that with two words. */
+const SHORT_NAME_SHARE = 0.3
 const EXACT_NAME_POINTS = 1
 const EXACT_KEY_POINTS = 2
 
@@ -35,13 +35,15 @@ export function rankedHit(
   name: string,
   { popularity, newestMs }: Merits,
 ): Required<SearchHit> {
+  const raised = textScore * (1 + SHORT_NAME_SHARE / Math.max(nameWords.length, 1))
+  // It scales all parts, so that popularity cannot lift a package that hardly fits. Without a text, all fit.
+  const fit = textScore === 0 ? 1 : raised / (raised + 1)
   const parts: ScoreParts = {
-    relevance:
-      WEIGHTS.relevance *
-      relevance(textScore && textScore + SHORT_NAME_SCORE / Math.max(nameWords.length, 1)),
-    popularity: WEIGHTS.popularity * (popularity.get(document.packageNumber) ?? 0),
-    quality: WEIGHTS.quality * document.quality,
-    recency: (WEIGHTS.recency * RECENCY_HALF_MS) / (RECENCY_HALF_MS + newestMs - document.publishedAtMs),
+    relevance: textScore === 0 ? 0 : fit * WEIGHTS.relevance,
+    popularity: fit * WEIGHTS.popularity * (popularity.get(document.packageNumber) ?? 0),
+    quality: fit * WEIGHTS.quality * document.quality,
+    recency:
+      (fit * WEIGHTS.recency * RECENCY_HALF_MS) / (RECENCY_HALF_MS + newestMs - document.publishedAtMs),
   }
   const points = foldedKey === name ? EXACT_KEY_POINTS : foldedName === name ? EXACT_NAME_POINTS : 0
   const score = points + parts.relevance + parts.popularity + parts.quality + parts.recency
@@ -50,12 +52,8 @@ export function rankedHit(
 
 /** Returns a hit that only its text ranks. */
 export function relevantHit({ document }: IndexedPackage, textScore: number): Required<SearchHit> {
-  const score = relevance(textScore)
+  const score = textScore / (textScore + BM25_HALF)
   return { key: document.key, score, parts: { relevance: score, popularity: 0, quality: 0, recency: 0 } }
-}
-
-function relevance(textScore: number): number {
-  return textScore / (textScore + RELEVANCE_HALF)
 }
 
 /** Best first, then by name, then by key. */

@@ -14,6 +14,8 @@ const JOINED_RATIO = 10
 const NEAR_MAX = 3
 const COMPLETIONS_MAX = 3
 const COMPLETED_LETTERS_MIN = 3
+/** Up to so many letters, a word that any package has is meant as it is, even if a longer one is more frequent. */
+const ACRONYM_LETTERS_MAX = 3
 /** A further reading has at least one of so many packages of the first one. */
 const PACKAGES_SHARE = 10
 const HALF_LETTERS_MIN = 3
@@ -31,6 +33,11 @@ export interface Reading {
   readonly text: string
   /** 0 if the text only completes the word. */
   readonly errors: number
+}
+
+/** Whether it is meant as it is, and not as the beginning of a word. */
+export function isAcronym(vocabulary: Vocabulary, word: string): boolean {
+  return word.length <= ACRONYM_LETTERS_MAX && vocabulary.packagesWith(word) > 0
 }
 
 /** Returns the most probable readings first. `mayGoOn` means that the word may be unfinished. */

@@ -1,15 +1,24 @@
 import type { FacetCounts, FacetValue, SearchFacet } from '../model/search-facet.js'
 import { valuesOf } from './memory-filter.js'
 import { compareText } from './memory-rank.js'
-import { type IndexedPackage, nameOf, type PackageTexts, type TextField } from './memory-texts.js'
+import { any, rescored } from './memory-scores.js'
+import {
+  descriptionStems,
+  type IndexedPackage,
+  nameOf,
+  type PackageTexts,
+  type TextField,
+} from './memory-texts.js'
 import type { SearchDocument } from './search-index.js'
-import { descriptionWords, nameParts } from './words.js'
+import { nameParts } from './words.js'
 
 /** Maximum number of words of a package that are used to find similar ones; see native/core/src/similar.rs. */
 const TELLING_WORDS_MAX = 25
 /** A word must be in at least this many packages. If only one package has it, it finds no other. */
 const PACKAGES_MIN = 2
 const SIMILARITY_WEIGHTS = { topic: 3, name: 2, description: 1 } as const
+/** As in tantivy. */
+const BM25 = { k: 1.2, b: 0.75 } as const
 
 /** Returns the packages whose name starts with the prefix, ordered by name, then those whose key starts with it. */
 export function suggestKeys({ packages }: PackageTexts, prefix: string, limit: number) {
@@ -52,30 +61,33 @@ export function countFacet(
 
 /** Returns the packages that share distinctive words with `source`, and how much these words count. */
 export function similarTo(texts: PackageTexts, source: SearchDocument): ReadonlyMap<IndexedPackage, number> {
-  const queries = tellingWords(texts, source).map(({ field, word }) => ({
-    queries: [word],
-    fields: [field],
-    boost: SIMILARITY_WEIGHTS,
-  }))
-  const scores = texts.scores({ combineWith: 'OR', queries })
-  for (const found of scores.keys()) if (found.document.key === source.key) scores.delete(found)
-  return scores
+  const words = tellingWords(texts, source).map(({ field, word, points }) =>
+    rescored(
+      texts.frequencies(field, word, BM25.b),
+      (count) => (points * count * (BM25.k + 1)) / (count + BM25.k),
+    ),
+  )
+  const similar = new Map<IndexedPackage, number>()
+  for (const [key, score] of any(words)) {
+    const found = texts.packages.get(key)
+    if (found !== undefined && key !== source.key) similar.set(found, score)
+  }
+  return similar
 }
 
 /** Returns the most distinctive words of a package. Rare words have more weight, and so do words of its topics. */
-function tellingWords({ packages, vocabulary }: PackageTexts, source: SearchDocument) {
+function tellingWords(texts: PackageTexts, source: SearchDocument) {
   const words: Readonly<Record<keyof typeof SIMILARITY_WEIGHTS, readonly (string | undefined)[]>> = {
     topic: [...source.keywords, ...source.categories].flatMap(nameParts),
     name: nameParts(nameOf(source.key)),
-    description: descriptionWords(source.description ?? ''),
+    description: descriptionStems(source.description ?? ''),
   }
   return (['topic', 'name', 'description'] as const satisfies TextField[])
     .flatMap((field) =>
       [...new Set(words[field])].flatMap((word) => {
-        const count = word === undefined ? 0 : vocabulary.packagesWith(word)
+        const count = word === undefined ? 0 : texts.having(field, word).size
         if (word === undefined || count < PACKAGES_MIN) return []
-        const rarity = Math.log(1 + (packages.size - count + 0.5) / (count + 0.5))
-        return [{ field, word, points: SIMILARITY_WEIGHTS[field] * rarity }]
+        return [{ field, word, points: SIMILARITY_WEIGHTS[field] * texts.idf(count) }]
       }),
     )
     .sort((a, b) => b.points - a.points)

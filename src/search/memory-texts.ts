@@ -1,23 +1,29 @@
-import MiniSearch, { type Query } from 'minisearch'
+import { LRUCache } from 'lru-cache'
 import { foldName, type PackageKey } from '../model/package-id.js'
+import { englishStem } from './english-stem.js'
+import { rescored, type Scores } from './memory-scores.js'
 import { Vocabulary } from './memory-vocabulary.js'
 import type { HiddenPackages, SearchDocument } from './search-index.js'
 import { descriptionWords, nameParts, nameTokens } from './words.js'
 
 /**
- * Texts of a package, in which words count differently.
+ * Texts of a package, in which words count differently. The last three have stems.
  * - `identity`: folded name and key, as one word each
  * - `topic`: keywords and categories
+ * - `form`: name, keywords and categories
  * - `summary`: the beginning of the first line of the description
  */
-export type TextField = 'identity' | 'name' | 'topic' | 'summary' | 'description'
+const FIELDS = ['identity', 'name', 'topic', 'form', 'summary', 'description'] as const
+export type TextField = (typeof FIELDS)[number]
+
+/** Descriptions use few different words. */
+const STEMS = new LRUCache<string, string>({ max: 16_384, memoMethod: (word) => englishStem(word) })
 
 /** What comes later in a long line says less. */
 const SUMMARY_CHARACTERS_MAX = 200
 
 /** The words of each text, as the index has them. */
 interface PackageWords extends Readonly<Record<TextField, readonly string[]>> {
-  readonly key: PackageKey
   /** All words, as names have them. */
   readonly vocabulary: ReadonlySet<string>
 }
@@ -27,29 +33,20 @@ export interface IndexedPackage {
   readonly document: SearchDocument
   readonly foldedKey: string
   readonly foldedName: string
-  /** Words of the name without numbers. */
+  /** Stems of the words of the name, without numbers. */
   readonly nameWords: readonly string[]
+  /** Number of words in each text. */
+  readonly lengths: Readonly<Record<TextField, number>>
 }
 
 /** The words of all packages, and the packages themselves. */
 export class PackageTexts {
   readonly packages = new Map<PackageKey, IndexedPackage>()
   readonly vocabulary = new Vocabulary()
-  readonly #texts = new MiniSearch<PackageWords>({
-    idField: 'key',
-    fields: ['identity', 'name', 'topic', 'summary', 'description'] satisfies TextField[],
-    // The texts are split into words already.
-    stringifyField: (words) => words,
-    tokenize: (words) => words as unknown as string[],
-    processTerm: (term) => term,
-    // Removed packages leave at once, so nothing has to be cleaned up on a timer.
-    autoVacuum: false,
-    searchOptions: {
-      tokenize: (word) => [word],
-      // As in tantivy.
-      bm25: { k: 1.2, b: 0.75, d: 0 },
-    },
-  })
+  /** How often each package has a word. */
+  readonly #postings = byField(() => new Map<string, Map<PackageKey, number>>())
+  /** Number of words in all packages. */
+  readonly #lengths = byField(() => 0)
 
   /** Adds a package, or replaces the one with its key. Nothing finds a yanked package, so it is left out. */
   put(document: SearchDocument): void {
@@ -61,14 +58,21 @@ export class PackageTexts {
     this.remove(document.key)
     if (document.yanked) return
     const name = nameOf(document.key)
+    const words = wordsOf(document)
     this.packages.set(document.key, {
       document,
       foldedKey: foldName(document.key),
       foldedName: foldName(name),
-      nameWords: nameParts(name).filter((word) => !startsWithNumber(word)),
+      nameWords: nameStems(name).filter((word) => !startsWithNumber(word)),
+      lengths: byField((field) => words[field].length),
     })
-    const words = wordsOf(document)
-    this.#texts.add(words)
+    for (const field of FIELDS) {
+      this.#lengths[field] += words[field].length
+      for (const word of words[field]) {
+        const list = this.#postings[field].get(word) ?? new Map<PackageKey, number>()
+        this.#postings[field].set(word, list.set(document.key, (list.get(document.key) ?? 0) + 1))
+      }
+    }
     this.vocabulary.add(words.vocabulary)
   }
 
@@ -77,7 +81,13 @@ export class PackageTexts {
     if (known === undefined) return
     const words = wordsOf(known.document)
     this.packages.delete(key)
-    this.#texts.remove(words)
+    for (const field of FIELDS) {
+      this.#lengths[field] -= words[field].length
+      for (const word of words[field]) {
+        const list = this.#postings[field].get(word)
+        if (list?.delete(key) && list.size === 0) this.#postings[field].delete(word)
+      }
+    }
     this.vocabulary.remove(words.vocabulary)
   }
 
@@ -104,16 +114,39 @@ export class PackageTexts {
     return newest
   }
 
-  /** Returns the packages that a query finds, each with its BM25 score. */
-  scores(query: Query): Map<IndexedPackage, number> {
-    const scores = new Map<IndexedPackage, number>()
-    for (const { id, score, queryTerms } of this.#texts.search(query)) {
-      const found = this.packages.get(id)
-      // The library multiplies each score by the number of words that were found.
-      if (found !== undefined) scores.set(found, score / queryTerms.length)
-    }
-    return scores
+  /** Returns the packages that have a word, and how often. */
+  having(field: TextField, word: string): Scores {
+    return this.#postings[field].get(word) ?? new Map()
   }
+
+  /** The same, but less for a long text. `lengthShare` is `b` of BM25. */
+  frequencies(field: TextField, word: string, lengthShare: number): Scores {
+    const perWord = (lengthShare * this.packages.size) / this.#lengths[field]
+    const lengthOf = (key: PackageKey) => this.packages.get(key)?.lengths[field] ?? 0
+    return rescored(
+      this.having(field, word),
+      (count, key) => count / (1 - lengthShare + perWord * lengthOf(key)),
+    )
+  }
+
+  /** Returns the inverse document frequency of a word that so many packages have. */
+  idf(packages: number): number {
+    return Math.log(1 + (this.packages.size - packages + 0.5) / (packages + 0.5))
+  }
+}
+
+function byField<T>(make: (field: TextField) => T): Record<TextField, T> {
+  return Object.fromEntries(FIELDS.map((field) => [field, make(field)])) as Record<TextField, T>
+}
+
+/** Returns the stems of the parts of a name or keyword. */
+export function nameStems(text: string): string[] {
+  return nameParts(text).map((word) => STEMS.memo(word))
+}
+
+/** Returns the stems of a description. Stop words become undefined. */
+export function descriptionStems(text: string): (string | undefined)[] {
+  return descriptionWords(text).map((word) => word && STEMS.memo(word))
 }
 
 /** Whether a new version of a package has only new values, as most have. */
@@ -126,12 +159,12 @@ function wordsOf({ key, keywords, categories, description = '' }: SearchDocument
   const name = nameTokens(key)
   const topic = [...keywords, ...categories].flatMap(nameTokens)
   const summary = summaryOf(description)
-  const described = (text: string) => descriptionWords(text).filter((word) => word !== undefined)
+  const described = (text: string) => descriptionStems(text).filter((word) => word !== undefined)
   return {
-    key,
     identity: [...new Set([foldName(key), foldName(nameOf(key))])],
     name,
     topic,
+    form: [key, ...keywords, ...categories].flatMap(nameStems),
     summary: described(summary),
     description: described(description),
     vocabulary: new Set([...name, ...topic, ...nameTokens(summary)]),

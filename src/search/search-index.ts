@@ -72,6 +72,7 @@ export interface SearchCursor {
 /**
  * A search for text as a user types it. No text causes a syntax error.
  * - A package must have every word, except English stop words. If no package has them all, one word is enough.
+ * - Of three or more words, it needs only some, and those in quotes.
  * - The last word also matches as a prefix, unless it is quoted.
  * - `"quoted words"` must be next to each other.
  * - A word with typing errors also finds what it was probably meant to be. `read` in the result then has that text.

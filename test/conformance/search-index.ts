@@ -317,6 +317,79 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
         expect((await found(index, 'plugin'))[0]).toBe('babel-plugin-lodash')
       })
 
+      describe('a sentence', () => {
+        const about = (name: string, description: string, packageNumber = 1) =>
+          upsert(name, { description, packageNumber })
+        const others = Array.from({ length: 12 }, (_, i) =>
+          about(`other-${i}`, 'shows large files, and several at a time'),
+        )
+
+        test('finds a package that lacks a common word before one that happens to have all, and fills the page', async () => {
+          await hold(
+            ...others,
+            about(
+              'kitchen-sink',
+              `has everything\n${'many more things '.repeat(20)} for large xlsx spreadsheet files`,
+            ),
+            about('xlsx-sheets', 'xlsx spreadsheet files'),
+          )
+          const text = 'large xlsx spreadsheet files'
+          const { hits, total, relaxed } = await index.search({ text, limit: 10 })
+          expect(hits.slice(0, 2).map(({ key }) => key)).toEqual(['xlsx-sheets', 'kitchen-sink'])
+          expect([hits.length, total, relaxed]).toEqual([10, 14, false])
+          expect(await index.facets({ text, facets: [], limit: 1 })).toMatchObject({ total, relaxed })
+        })
+
+        test('leaves out packages with little of its weight if there are enough others', async () => {
+          await hold(...others, about('big', 'large'))
+          expect(await found(index, 'shows large files')).not.toContain('big')
+        })
+
+        test('is not won by a popular package whose name is one of its words', async () => {
+          await hold(
+            ...others,
+            about('time', 'measures a program', 2),
+            about('chrony', 'keeps the time of a computer in sync'),
+          )
+          await index.setPopularity([[2, 1e6]])
+          expect((await found(index, 'how do I keep my computer time in sync?'))[0]).toBe('chrony')
+        })
+
+        test('keeps its phrases in quotes', async () => {
+          await hold(...others, about('viewer', 'an image viewer'))
+          expect(await found(index, '"image viewer" large files')).toEqual(['viewer'])
+        })
+
+        test('does not correct a word that only long descriptions have', async () => {
+          await hold(about('undo', 'restores files\nafter an accident'), about('accidens', 'grammar'))
+          const { hits, read } = await index.search({ text: 'restores files after accident', limit: 5 })
+          expect([hits[0]?.key, read]).toEqual(['undo', undefined])
+        })
+
+        test('has stop words that narrow a text of two words', async () => {
+          await hold(about('can-utils', 'tools for the CAN bus'), about('dbus', 'a message bus'))
+          expect(await found(index, 'can bus')).toEqual(['can-utils'])
+          expect(await found(index, 'can I use a bus')).toHaveLength(2)
+        })
+      })
+
+      test('a short word that packages have outranks longer names that begin with it', async () => {
+        await hold(
+          ...['upstream', 'upstream-cli', 'upstream-core'].map((name) => upsert(name)),
+          upsert('nut', { description: 'monitors a UPS' }),
+        )
+        expect((await found(index, 'ups')).slice(0, 2)).toEqual(['nut', 'upstream'])
+      })
+
+      test('a synonym is found, behind the word itself', async () => {
+        await hold(
+          upsert('a', { description: 'kubernetes client' }),
+          upsert('b', { description: 'k8s client' }),
+        )
+        expect(await found(index, 'k8s client')).toEqual(['b', 'a'])
+        expect(await found(index, '"k8s" client')).toEqual(['b'])
+      })
+
       test('a score has four parts: relevance 0.5, popularity 0.2, quality 0.2 and recency 0.1 at most', async () => {
         const yearMs = 365 * 86_400_000
         await hold(
@@ -328,7 +401,11 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
           [2, 9],
         ])
         const { hits } = await index.search({ text: 'web', limit: 2, explain: true })
-        const merits = hits.map(({ key, parts }) => [key, parts?.popularity, parts?.quality, parts?.recency])
+        // How well the words fit scales all four.
+        const merits = hits.map(({ key, parts: { relevance = 0, ...others } = {} }) => [
+          key,
+          ...Object.values<number>(others).map((part) => part / (relevance / 0.5)),
+        ])
         const close = (value: number) => expect.closeTo(value, 5)
         expect(merits).toEqual([
           ['web-new', close(0.2), close(0.2), close(0.1)],

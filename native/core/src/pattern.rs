@@ -9,6 +9,8 @@ pub enum Pattern {
     Everything,
     /// Scored by BM25.
     Term(Term),
+    /// Scored by how often the field has it. The number, from 0 to 1, is how much a long field lowers that: `b` of BM25.
+    Frequency(Term, f32),
     /// Two or more terms of one field, each with its position. Scored by BM25.
     Phrase(Vec<(usize, Term)>),
     /// Any term of the field that begins so. Scores 1.
@@ -19,8 +21,9 @@ pub enum Pattern {
     Any(Vec<Pattern>),
     /// Any of them. Scores as the best one does.
     Best(Vec<Pattern>),
-    /// One of two or more may be missing. Without a score.
-    AllButOne(Vec<Pattern>),
+    /// Words with weights that add up to 1. Matches where words of at least this weight match, and at least one. A word with the score
+    /// `s` adds its weight times `s / (s + 1)`, as in BM25F. The sum is multiplied by the square root of the weight that is covered.
+    Covering(Vec<(f32, Pattern)>, f32),
     /// Matches as the first does. The second adds its score.
     Raised(Box<Pattern>, Box<Pattern>),
     /// The first, unless the second matches.
@@ -58,6 +61,10 @@ impl Pattern {
 
 pub fn term(field: Field, text: &str) -> Pattern {
     Pattern::Term(Term::from_field_text(field, text))
+}
+
+pub fn frequency(field: Field, text: &str, length_share: f32) -> Pattern {
+    Pattern::Frequency(Term::from_field_text(field, text), length_share)
 }
 
 /// Tokens at their positions.

@@ -1,26 +1,26 @@
-//! From text as a person types it to a pattern: words are all-of, the last one also matches as a beginning, words in quotes stand
-//! side by side, English stop words do not narrow, and a word is also read as others that may have been meant.
+//! From text as a person types it to a pattern. Each word has a weight, and English stop words do not narrow.
 
 use tantivy::tokenizer::TokenizerManager;
 
 use crate::error::SearchError;
+use crate::meaning::{Meaning, SENTENCE_WORDS_MIN, meanings_of};
 use crate::pattern::{Pattern, term};
 use crate::published::Published;
-use crate::reading::{Joined, Reader, Trust};
+use crate::reading::Trust;
 use crate::schema::Fields;
 use crate::text::{Word, folded, truncated, words};
-use crate::word_query::{PREFIX_LETTERS_MIN, WordClause, WordQueries};
+use crate::word_query::{PREFIX_LETTERS_MIN, WordQueries};
 
 /// Added where the whole name begins with the whole text: `lod` means lodash before babel-plugin-lodash. Less where the text is a word
 /// by itself.
-const NAME_BEGINS_SCORE: f32 = 80.0;
-const NAME_GOES_ON_SCORE: f32 = 20.0;
+const NAME_BEGINS_SCORE: f32 = 2.0;
+const NAME_GOES_ON_SCORE: f32 = 0.09;
 /// Added where the whole name is the text as it was read.
-const NAME_READ_SCORE: f32 = 50.0;
-/// What a hit on another reading of a word counts, by the number of errors.
-const READING_WEIGHTS: [f32; 3] = [1.0, 0.7, 0.5];
-/// Added where all words but one match, if no package has them all.
-const MOST_WORDS_SCORE: f32 = 50.0;
+const NAME_READ_SCORE: f32 = 0.5;
+/// Added for two neighbours that stand side by side in the description, times their mean weight.
+const NEIGHBOURS_SCORE: f32 = 0.09;
+/// Added for a stop word in the name.
+const STOP_WORD_SCORE: f32 = 0.02;
 
 /// A query text, analysed.
 pub struct Plan {
@@ -28,7 +28,10 @@ pub struct Plan {
     pub folded: String,
     /// The text with the words that were meant; absent where it is as typed.
     pub read: Option<String>,
-    clauses: Vec<WordClause>,
+    /// The words that narrow, the rarest first. Their weights add up to 1.
+    words: Vec<(f32, Pattern)>,
+    /// Phrases in quotes are never left out of a sentence.
+    quoted: Vec<Pattern>,
     /// Raise scores, and match nothing by themselves.
     extras: Vec<Pattern>,
     /// Text that has nothing searchable in it finds nothing; no text at all finds everything.
@@ -38,33 +41,48 @@ pub struct Plan {
 impl Plan {
     pub fn new(text: &str, published: &Published, trust: Trust) -> Result<Self, SearchError> {
         let text = truncated(text.trim());
-        let words = words(text);
+        let typed = words(text);
+        let meanings = meanings_of(&typed, published, trust)?;
+        let read: Vec<&str> = meanings.iter().filter_map(|meaning| meaning.read.as_deref()).collect();
+        let as_typed: Vec<String> = typed.iter().map(Word::as_typed).collect();
+        let read = Some(read.join(" ")).filter(|read| *read != as_typed.join(" "));
         let fields = &published.fields;
         let mut queries = WordQueries::new(fields, &published.tokenizers);
-        let reader = Reader::new(published, trust);
-        let mut clauses = Vec::new();
-        let mut read: Vec<String> = Vec::new();
-        let mut unfinished = false;
-        let mut left = words.as_slice();
-        while !left.is_empty() {
-            let next = meant(left, &mut queries, &reader)?;
-            clauses.extend(next.clause);
-            read.push(next.text);
-            unfinished = next.unfinished;
-            left = &left[next.words..];
+
+        // Stop words narrow only if there are no other words.
+        let has_others = meanings.iter().any(Meaning::narrows);
+        let (mut narrowing, mut extras) = (Vec::new(), Vec::new());
+        for (at, (meaning, word)) in meanings.iter().zip(&typed).enumerate() {
+            let Some(clause) = &meaning.clause else { continue };
+            if clause.is_stop_word && has_others {
+                extras.push(term(fields.name, &queries.joined(&word.text)).scoring(STOP_WORD_SCORE));
+            } else {
+                let weight = meaning.share * meaning.usage.weight(published.visible.packages());
+                narrowing.push((at, weight, &clause.query));
+            }
         }
-        let typed: Vec<String> = words.iter().map(as_typed).collect();
-        let read = Some(read.join(" ")).filter(|read| *read != typed.join(" "));
-        let mut extras = queries.neighbours(&words);
+        let sum: f32 = narrowing.iter().map(|(_, weight, _)| weight).sum();
+        for ((first, one, _), (second, other, _)) in narrowing.iter().zip(narrowing.iter().skip(1)) {
+            if first + 1 == *second && !typed[*first].quoted && !typed[*second].quoted {
+                let pair = queries.neighbours(&typed[*first].text, &typed[*second].text);
+                extras.push(pair.scoring(NEIGHBOURS_SCORE * (one + other) / 2.0 / sum));
+            }
+        }
         let folded_text = folded(text);
         if folded_text.chars().count() >= PREFIX_LETTERS_MIN {
-            let score = if unfinished { NAME_BEGINS_SCORE } else { NAME_GOES_ON_SCORE };
+            let is_unfinished = meanings.last().is_some_and(|meaning| meaning.is_unfinished);
+            let score = if is_unfinished { NAME_BEGINS_SCORE } else { NAME_GOES_ON_SCORE };
             extras.push(queries.names_beginning(&folded_text, score));
         }
-        if let Some(read) = &read {
-            extras.push(term(fields.exact_name, &folded(read)).scoring(NAME_READ_SCORE));
+        if let Some(name) = read.as_deref().map(folded) {
+            extras.push(term(fields.exact_name, &name).scoring(NAME_READ_SCORE));
+            extras.push(queries.names_beginning(&name, NAME_GOES_ON_SCORE));
         }
-        Ok(Self { folded: folded_text, read, clauses, extras, blank: text.is_empty() })
+        narrowing.sort_by_key(|(at, ..)| meanings[*at].usage.packages());
+        let words = narrowing.iter().map(|(_, weight, query)| (weight / sum, (*query).clone())).collect();
+        let quoted =
+            narrowing.iter().filter(|(at, ..)| typed[*at].quoted).map(|(.., query)| (*query).clone()).collect();
+        Ok(Self { folded: folded_text, read, words, quoted, extras, blank: text.is_empty() })
     }
 
     /// True when every package is meant.
@@ -72,87 +90,28 @@ impl Plan {
         self.blank
     }
 
-    /// Every word that narrows must match.
-    pub fn strict(&self) -> Pattern {
+    /// Whether a package may lack a word.
+    pub fn has_several_words(&self) -> bool {
+        self.words.len() > 1
+    }
+
+    /// Whether so many words narrow that a good package may well lack one.
+    pub fn is_sentence(&self) -> bool {
+        self.words.len() >= SENTENCE_WORDS_MIN
+    }
+
+    /// Finds packages that have words of this weight: 1 is all words, 0 is any. Scores do not depend on it.
+    pub fn covering(&self, weight_min: f32) -> Pattern {
         if self.blank {
             return Pattern::Everything;
         }
-        let (narrowing, others) = self.words();
-        Pattern::All(narrowing).raised_by([others, self.extras.clone()].concat())
+        Pattern::Covering(self.words.clone(), weight_min).raised_by(self.extras.clone())
     }
 
-    /// Any word that narrows may match. Absent when this would be the same as [`Plan::strict`].
-    pub fn relaxed(&self) -> Option<Pattern> {
-        let (narrowing, _) = self.words();
-        if narrowing.len() < 2 {
-            return None;
-        }
-        let mut extras = self.extras.clone();
-        if narrowing.len() > 2 {
-            extras.push(Pattern::AllButOne(narrowing.clone()).scoring(MOST_WORDS_SCORE));
-        }
-        Some(Pattern::Any(narrowing).raised_by(extras))
+    /// The same, with all phrases in quotes.
+    pub fn covering_with_phrases(&self, weight_min: f32) -> Pattern {
+        self.covering(weight_min).only_with(self.quoted.clone())
     }
-
-    /// Those that narrow, and the others. Stop words narrow only if there are no other words.
-    fn words(&self) -> (Vec<Pattern>, Vec<Pattern>) {
-        let [words, stop_words] = [false, true].map(|is_stop_word| {
-            let clauses = self.clauses.iter().filter(|clause| clause.is_stop_word == is_stop_word);
-            clauses.map(|clause| clause.query.clone()).collect::<Vec<_>>()
-        });
-        if words.is_empty() { (stop_words, words) } else { (words, stop_words) }
-    }
-}
-
-/// The beginning of a text, with everything it may mean.
-struct Meant {
-    /// Absent where there is no letter and no digit.
-    clause: Option<WordClause>,
-    /// What it was most likely meant to be.
-    text: String,
-    /// How many typed words this is: two that are read as one, or one.
-    words: usize,
-    /// Whether it is more often the beginning of a word than a word.
-    unfinished: bool,
-}
-
-fn meant(words: &[Word], queries: &mut WordQueries, reader: &Reader) -> Result<Meant, SearchError> {
-    let word = &words[0];
-    let is_last = words.len() == 1;
-    let clause = queries.word(word, is_last);
-    let Some(WordClause { query, is_stop_word: false }) = clause else {
-        return Ok(Meant { clause, text: as_typed(word), words: 1, unfinished: false });
-    };
-    let narrowing = |query| Some(WordClause { query, is_stop_word: false });
-    if word.quoted {
-        // Who puts words into quotes means them.
-        return Ok(Meant { clause: narrowing(query), text: as_typed(word), words: 1, unfinished: false });
-    }
-    let typed = queries.joined(&word.text);
-    if let Some(next) = words.get(1).filter(|next| !next.quoted)
-        && let Some(second) = queries.word(next, words.len() == 2).filter(|second| !second.is_stop_word)
-        && let Some(Joined { text, is_meant }) = reader.joined(&typed, &queries.joined(&next.text))?
-    {
-        let ways = vec![Pattern::All(vec![query, second.query]), queries.known(&text)];
-        let text = if is_meant { text } else { format!("{} {}", word.text, next.text) };
-        return Ok(Meant { clause: narrowing(Pattern::Any(ways)), text, words: 2, unfinished: false });
-    }
-    let mut text = word.text.clone();
-    let mut ways = vec![query];
-    let mut unfinished = false;
-    for (at, reading) in reader.readings(&typed, is_last)?.into_iter().enumerate() {
-        ways.push(queries.known(&reading.text).boosted(READING_WEIGHTS[reading.errors]));
-        unfinished |= reading.errors == 0;
-        // A plural that no package has is no error to speak of.
-        if at == 0 && reading.errors > 0 && typed.strip_suffix('s') != Some(&reading.text) {
-            text = reading.text;
-        }
-    }
-    Ok(Meant { clause: narrowing(Pattern::Best(ways)), text, words: 1, unfinished })
-}
-
-fn as_typed(word: &Word) -> String {
-    if word.quoted { format!("\"{}\"", word.text) } else { word.text.clone() }
 }
 
 /// One word of a text, and what it means to a search.

@@ -13,8 +13,9 @@ use tantivy::{DocId, DocSet, Score, SegmentOrdinal, SegmentReader, TERMINATED, T
 
 use crate::merits::{Merits, SegmentMerits};
 
-/// BM25 has no upper bound; s / (s + this) has.
-const RELEVANCE_HALF: f32 = 40.0;
+/// What a name of one word adds to a text score, as a share of it; half of that with two words. `express` is more often meant than
+/// `express-session-file`.
+const SHORT_NAME_SHARE: f32 = 0.3;
 /// A package that is so much older than the newest one is half as recent.
 const RECENCY_HALF_MS: f32 = 365.0 * 86_400_000.0;
 const EXACT_NAME_POINTS: f32 = 1.0;
@@ -60,13 +61,29 @@ pub struct Weights {
     pub popularity: f32,
     pub quality: f32,
     pub recency: f32,
-    /// What a name of one word adds to BM25; half of it with two words. `express` is more often meant than `express-session-file`.
-    pub short_name: f32,
+    /// A text score `s` has no upper bound. The fit `s / (s + this)` has.
+    pub text_score_half: f32,
+    pub prefers_short_names: bool,
 }
 
 impl Weights {
-    pub const ALL: Self = Self { relevance: 0.5, popularity: 0.2, quality: 0.2, recency: 0.1, short_name: 20.0 };
-    pub const RELEVANCE: Self = Self { relevance: 1.0, popularity: 0.0, quality: 0.0, recency: 0.0, short_name: 0.0 };
+    pub const ALL: Self = Self {
+        relevance: 0.5,
+        popularity: 0.2,
+        quality: 0.2,
+        recency: 0.1,
+        text_score_half: 1.0,
+        prefers_short_names: true,
+    };
+    /// For sums of BM25.
+    pub const RELEVANCE: Self = Self {
+        relevance: 1.0,
+        popularity: 0.0,
+        quality: 0.0,
+        recency: 0.0,
+        text_score_half: 40.0,
+        prefers_short_names: false,
+    };
 }
 
 pub struct Ranker {
@@ -127,8 +144,8 @@ impl Collector for Ranker {
     }
 }
 
-/// Score, ordinal of the order, document.
-type Best = (f32, u64, DocId);
+/// Score, ordinal of the order, document, text score.
+type Best = (f32, u64, DocId, Score);
 
 /// Works on ordinals: inside one segment they sort as the strings do.
 pub struct SegmentRanker {
@@ -151,13 +168,13 @@ impl SegmentCollector for SegmentRanker {
     type Fruit = tantivy::Result<Self>;
 
     #[inline]
-    fn collect(&mut self, document: DocId, bm25: Score) {
+    fn collect(&mut self, document: DocId, text_score: Score) {
         self.total += 1;
-        let matching = self.points(document) + self.relevance(document, bm25);
+        let (points, fit) = (self.points(document), self.fit(document, text_score));
+        let known = self.relevance(text_score) + self.popularity(document) + self.quality(document);
         // Most matches would not be among the best even if they were new, so their age is never read.
-        let merit_max = self.popularity(document) + self.quality(document) + self.weights.recency;
-        if self.floor.is_none_or(|floor| matching + merit_max >= floor) {
-            self.consider(document, matching + self.merit(document));
+        if self.floor.is_none_or(|floor| points + fit * (known + self.weights.recency) >= floor) {
+            self.consider(document, points + fit * (known + self.recency(document)), text_score);
         }
     }
 
@@ -172,7 +189,7 @@ impl SegmentCollector for SegmentRanker {
 }
 
 impl SegmentRanker {
-    fn consider(&mut self, document: DocId, score: f32) {
+    fn consider(&mut self, document: DocId, score: f32, text_score: Score) {
         if self.floor.is_some_and(|floor| score < floor) || self.after.is_some_and(|(place, _)| score > place) {
             return;
         }
@@ -183,7 +200,7 @@ impl SegmentRanker {
         if self.after.is_some_and(|(place, first)| score == place && ordinal < first) {
             return;
         }
-        self.best.push((score, ordinal, document));
+        self.best.push((score, ordinal, document, text_score));
         if self.best.len() >= self.limit * 2 {
             self.prune();
         }
@@ -192,13 +209,13 @@ impl SegmentRanker {
     /// The hits with at least this score. Their orders are read in one pass, because each lookup decodes a block from its beginning.
     fn ranked(&self, floor: f32, explain: bool) -> tantivy::Result<Vec<Ranked>> {
         let mut best: Vec<&Best> = self.best.iter().filter(|(score, ..)| *score >= floor).collect();
-        best.sort_unstable_by_key(|(_, ordinal, _)| *ordinal);
+        best.sort_unstable_by_key(|(_, ordinal, ..)| *ordinal);
         let mut hits = Vec::with_capacity(best.len());
-        let ordinals = best.iter().map(|(_, ordinal, _)| *ordinal);
+        let ordinals = best.iter().map(|(_, ordinal, ..)| *ordinal);
         let has_all = self.merits.order.dictionary().sorted_ords_to_term_cb(ordinals, |order| {
-            let (score, _, document) = *best[hits.len()];
+            let (score, _, document, text_score) = *best[hits.len()];
             let order = String::from_utf8(order.to_vec()).map_err(io::Error::other)?;
-            hits.push(Ranked { score, order, parts: explain.then(|| self.parts(document, score)) });
+            hits.push(Ranked { score, order, parts: explain.then(|| self.parts(document, text_score)) });
             Ok(())
         })?;
         if !has_all {
@@ -218,20 +235,22 @@ impl SegmentRanker {
         }
     }
 
+    /// How well the words fit, up to 1. It scales all parts of a score, so that popularity cannot lift a package that hardly fits.
     #[inline]
-    fn relevance(&self, document: DocId, bm25: Score) -> f32 {
-        // Without a text, nothing is more relevant than the rest.
-        if bm25 == 0.0 {
-            return 0.0;
+    fn fit(&self, document: DocId, mut text_score: Score) -> f32 {
+        // Without a text, all fit.
+        if text_score == 0.0 {
+            return 1.0;
         }
-        let words = f32::from(self.merits.name_words[document as usize]);
-        let matching = bm25 + self.weights.short_name / words;
-        self.weights.relevance * matching / (matching + RELEVANCE_HALF)
+        if self.weights.prefers_short_names {
+            text_score *= 1.0 + SHORT_NAME_SHARE / f32::from(self.merits.name_words[document as usize]);
+        }
+        text_score / (text_score + self.weights.text_score_half)
     }
 
-    /// What a package has whatever was searched for.
-    fn merit(&self, document: DocId) -> f32 {
-        self.popularity(document) + self.quality(document) + self.recency(document)
+    #[inline]
+    fn relevance(&self, text_score: Score) -> f32 {
+        if text_score == 0.0 { 0.0 } else { self.weights.relevance }
     }
 
     #[inline]
@@ -250,12 +269,13 @@ impl SegmentRanker {
         self.weights.recency * (RECENCY_HALF_MS / (RECENCY_HALF_MS + age_ms))
     }
 
-    fn parts(&self, document: DocId, score: f32) -> Parts {
+    fn parts(&self, document: DocId, text_score: Score) -> Parts {
+        let fit = self.fit(document, text_score);
         Parts {
-            relevance: score - self.points(document) - self.merit(document),
-            popularity: self.popularity(document),
-            quality: self.quality(document),
-            recency: self.recency(document),
+            relevance: fit * self.relevance(text_score),
+            popularity: fit * self.popularity(document),
+            quality: fit * self.quality(document),
+            recency: fit * self.recency(document),
         }
     }
 

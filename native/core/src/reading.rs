@@ -25,6 +25,8 @@ const NEAR_MAX: usize = 3;
 const COMPLETIONS_MAX: usize = 3;
 /// Letters from which on a word is finished.
 const COMPLETED_LETTERS_MIN: usize = 3;
+/// Up to so many letters, a word that any package has is meant as it is, even if a longer one is more frequent.
+const ACRONYM_LETTERS_MAX: usize = 3;
 /// A further reading has at least one of so many packages of the first one.
 const PACKAGES_SHARE: u64 = 10;
 /// Letters and packages of each half of a word that is read as two.
@@ -64,6 +66,11 @@ pub struct Reader<'a> {
 impl<'a> Reader<'a> {
     pub fn new(published: &'a Published, trust: Trust) -> Self {
         Self { vocabulary: Vocabulary(published), trust }
+    }
+
+    /// Whether it is meant as it is, and not as the beginning of a word.
+    pub fn is_acronym(&self, word: &str) -> Result<bool, SearchError> {
+        Ok(word.chars().count() <= ACRONYM_LETTERS_MAX && self.vocabulary.packages_with(word)? > 0)
     }
 
     /// What else a word may mean, the likeliest first. The last word of a text may go on.

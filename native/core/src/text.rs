@@ -11,6 +11,12 @@ pub struct Word {
     pub quoted: bool,
 }
 
+impl Word {
+    pub fn as_typed(&self) -> String {
+        if self.quoted { format!("\"{}\"", self.text) } else { self.text.clone() }
+    }
+}
+
 pub fn truncated(text: &str) -> &str {
     let mut end = text.len().min(QUERY_BYTES_MAX);
     while !text.is_char_boundary(end) {

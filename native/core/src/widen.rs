@@ -1,4 +1,4 @@
-//! A text is read as it was typed first, then with other words in the place of doubtful ones, then with any of its words.
+//! A text is read as it was typed first, then with other words in the place of doubtful ones, then with fewer of its words.
 
 use crate::error::SearchError;
 use crate::pattern::Pattern;
@@ -8,6 +8,8 @@ use crate::reading::Trust;
 
 /// With fewer packages than this found, other words are tried.
 const ENOUGH: usize = 10;
+/// A sentence finds the packages that have words of this weight.
+const SENTENCE_WEIGHT_MIN: f32 = 0.4;
 
 pub struct Widened<T> {
     pub found: T,
@@ -25,21 +27,25 @@ pub fn widen<T>(
     mut find: impl FnMut(&Plan, Pattern) -> Result<T, SearchError>,
 ) -> Result<Widened<T>, SearchError> {
     let mut plan = Plan::new(text, published, Trust::Typed)?;
-    let mut found = find(&plan, plan.strict())?;
-    if total(&found) < ENOUGH && !plan.is_blank() {
+    let mut found = find(&plan, plan.covering(1.0))?;
+    if total(&found) < ENOUGH && !plan.is_blank() && !plan.is_sentence() {
         let doubted = Plan::new(text, published, Trust::Doubted)?;
         if doubted.read != plan.read {
-            found = find(&doubted, doubted.strict())?;
+            found = find(&doubted, doubted.covering(1.0))?;
             plan = doubted;
         }
     }
-    let mut relaxed = false;
-    if total(&found) == 0
-        && let Some(wider) = plan.relaxed()
-    {
-        found = find(&plan, wider)?;
-        relaxed = total(&found) > 0;
+    let with_all_words = total(&found);
+    if plan.is_sentence() {
+        found = find(&plan, plan.covering_with_phrases(SENTENCE_WEIGHT_MIN))?;
+        if total(&found) < ENOUGH {
+            found = find(&plan, plan.covering_with_phrases(0.0))?;
+        }
     }
+    if total(&found) == 0 && plan.has_several_words() {
+        found = find(&plan, plan.covering(0.0))?;
+    }
+    let relaxed = with_all_words == 0 && total(&found) > 0;
     let read = plan.read.filter(|_| total(&found) > 0);
     Ok(Widened { found, read, relaxed })
 }

@@ -1,10 +1,10 @@
-//! The pattern of one word: in which fields it counts how much.
+//! The pattern of one word: in which fields it counts how much. The sum is its term frequency in BM25F.
 
 use tantivy::schema::Field;
 use tantivy::tokenizer::{TextAnalyzer, TokenStream, TokenizerManager};
 
 use crate::beginnings::BEGINNING_LETTERS_MAX;
-use crate::pattern::{Pattern, phrase, term};
+use crate::pattern::{Pattern, frequency, phrase, term};
 use crate::schema::Fields;
 use crate::text::Word;
 use crate::tokenizer::{ENGLISH, FORMS, NAME_PARTS};
@@ -12,21 +12,23 @@ use crate::tokenizer::{ENGLISH, FORMS, NAME_PARTS};
 /// Letters from which on the last word is also a beginning: one letter would match half of everything.
 pub const PREFIX_LETTERS_MIN: usize = 2;
 
-const NAME_BOOST: f32 = 2.0;
-const TOPIC_BOOST: f32 = 2.0;
-const SUMMARY_BOOST: f32 = 1.0;
-const DESCRIPTION_BOOST: f32 = 0.5;
-/// Another form of a word in name, keywords and categories.
-const FORM_BOOST: f32 = 1.0;
-/// Score of a word that is the whole name; half of it where the name has two words, a third where it has three.
-const WHOLE_NAME_SCORE: f32 = 40.0;
-/// Added to an exact hit on the joined form over hits on its parts.
-const JOINED_BOOST: f32 = 1.5;
-/// Score of a match by beginning, below that of nearly any whole word.
-const BEGINNING_SCORE: f32 = 1.0;
-/// Two neighbours that stand side by side in the first line of a description, and anywhere in it.
-const SUMMARY_PHRASE_BOOST: f32 = 2.5;
-const PHRASE_BOOST: f32 = 1.0;
+/// What a word scores as it is written in the name, and in keywords and categories.
+const NAME_SCORE: f32 = 1.3;
+const TOPIC_SCORE: f32 = 0.5;
+/// Added for any form of it there.
+const FORM_SCORE: f32 = 1.0;
+/// Added for a word that is the whole name; half of it where the name has two words, a third where it has three.
+const WHOLE_NAME_SCORE: f32 = 10.0;
+/// For each time in the summary, and in the whole description, if these are of average length.
+const SUMMARY_SCORE: f32 = 1.4;
+const DESCRIPTION_SCORE: f32 = 0.6;
+/// How much their length counts: `b` of BM25.
+const SUMMARY_LENGTH_SHARE: f32 = 0.9;
+const DESCRIPTION_LENGTH_SHARE: f32 = 0.25;
+/// A word of several parts that a name has as one word.
+const JOINED_SCORE: f32 = 2.5;
+/// A match by beginning, below that of nearly any whole word.
+const BEGINNING_SCORE: f32 = 0.12;
 
 pub struct WordClause {
     pub query: Pattern,
@@ -52,6 +54,11 @@ impl<'a> WordQueries<'a> {
         texts(&mut self.parts, text).concat()
     }
 
+    /// The stems of a word as names have them, and as descriptions do.
+    pub fn stems(&mut self, text: &str) -> (Vec<String>, Vec<String>) {
+        (texts(&mut self.forms, text), texts(&mut self.english, text))
+    }
+
     /// Words of the vocabulary, none of which is unfinished.
     pub fn known(&mut self, text: &str) -> Pattern {
         let word = Word { text: text.to_owned(), quoted: false };
@@ -68,27 +75,27 @@ impl<'a> WordQueries<'a> {
         let fields = self.fields;
         let mut counted: Vec<Pattern> = Vec::new();
         if word.quoted {
-            counted.push(phrase_of(fields.name, &parts).boosted(NAME_BOOST));
-            counted.push(phrase_of(fields.topic, &parts).boosted(TOPIC_BOOST));
-            if !english.is_empty() {
-                counted.push(phrase(fields.description, &english).boosted(DESCRIPTION_BOOST));
-            }
+            counted.push(phrase_of(fields.name, &parts).scoring(NAME_SCORE + FORM_SCORE));
+            counted.push(phrase_of(fields.topic, &parts).scoring(TOPIC_SCORE + FORM_SCORE));
+            counted.push(phrase(fields.summary, &english).scoring(SUMMARY_SCORE));
+            counted.push(phrase(fields.description, &english).scoring(DESCRIPTION_SCORE));
         } else {
-            let mut in_name = vec![parts_in(fields.name, &parts).boosted(NAME_BOOST)];
+            let mut in_name = vec![parts_in(fields.name, &parts, NAME_SCORE)];
             if is_last && parts.iter().map(|part| part.chars().count()).sum::<usize>() >= PREFIX_LETTERS_MIN {
                 // The better of both counts, not their sum: the last word weighs no more than the others for being a beginning too.
                 in_name.push(self.beginning(&parts));
             }
             counted.push(Pattern::Best(in_name));
-            counted.push(parts_in(fields.topic, &parts).boosted(TOPIC_BOOST));
+            counted.push(parts_in(fields.topic, &parts, TOPIC_SCORE));
             let forms = texts(&mut self.forms, &word.text);
-            counted.push(Pattern::All(forms.iter().map(|form| term(fields.form, form)).collect()).boosted(FORM_BOOST));
-            counted.extend(self.shares_of_names(&forms));
-            if !english.is_empty() {
-                for (field, boost) in [(fields.summary, SUMMARY_BOOST), (fields.description, DESCRIPTION_BOOST)] {
-                    counted
-                        .push(Pattern::All(english.iter().map(|(_, text)| term(field, text)).collect()).boosted(boost));
-                }
+            let in_any_form = Pattern::All(forms.iter().map(|form| term(fields.form, form)).collect());
+            counted.push(in_any_form.scoring(FORM_SCORE).raised_by(self.shares_of_names(&forms)));
+            for (field, score, length_share) in [
+                (fields.summary, SUMMARY_SCORE, SUMMARY_LENGTH_SHARE),
+                (fields.description, DESCRIPTION_SCORE, DESCRIPTION_LENGTH_SHARE),
+            ] {
+                let all = english.iter().map(|(_, text)| frequency(field, text, length_share));
+                counted.push(Pattern::All(all.collect()).boosted(score / english.len().max(1) as f32));
             }
         }
         Some(WordClause { query: Pattern::Any(counted), is_stop_word: english.is_empty() })
@@ -144,27 +151,20 @@ impl<'a> WordQueries<'a> {
         self.fields.short_names.iter().enumerate().skip(words.len() - 1).map(share).collect()
     }
 
-    /// Neighbours that stand side by side. They raise scores, and need not match.
-    pub fn neighbours(&mut self, words: &[Word]) -> Vec<Pattern> {
-        let mut found: Vec<Pattern> = Vec::new();
-        for pair in words.windows(2).filter(|pair| pair.iter().all(|word| !word.quoted)) {
-            let english = tokens(&mut self.english, &format!("{} {}", pair[0].text, pair[1].text));
-            if english.len() == 2 {
-                found.push(phrase(self.fields.summary, &english).boosted(SUMMARY_PHRASE_BOOST));
-                found.push(phrase(self.fields.description, &english).boosted(PHRASE_BOOST));
-            }
-        }
-        found
+    /// Descriptions in which two words stand side by side.
+    pub fn neighbours(&mut self, first: &str, second: &str) -> Pattern {
+        let english = tokens(&mut self.english, &format!("{first} {second}"));
+        if english.len() == 2 { phrase(self.fields.description, &english) } else { Pattern::NOTHING }
     }
 }
 
 /// All parts, or their joined form.
-fn parts_in(field: Field, parts: &[String]) -> Pattern {
-    let exact = Pattern::All(parts.iter().map(|part| term(field, part)).collect());
+fn parts_in(field: Field, parts: &[String], score: f32) -> Pattern {
+    let exact = Pattern::All(parts.iter().map(|part| term(field, part)).collect()).scoring(score);
     if parts.len() == 1 {
         return exact;
     }
-    Pattern::Best(vec![exact, term(field, &parts.concat()).boosted(JOINED_BOOST)])
+    Pattern::Best(vec![exact, term(field, &parts.concat()).scoring(JOINED_SCORE)])
 }
 
 fn phrase_of(field: Field, parts: &[String]) -> Pattern {

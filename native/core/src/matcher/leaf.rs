@@ -17,16 +17,43 @@ pub struct TermLeaf {
     /// By segment.
     lists: Vec<Option<TermInfo>>,
     /// Absent if nobody reads the score.
-    weight: Option<Bm25Weight>,
+    weight: Option<TermWeight>,
     postings: BlockSegmentPostings,
     lengths: FieldNormReader,
     /// All documents before this one are read or skipped.
     next: DocId,
 }
 
+enum TermWeight {
+    Bm25(Bm25Weight),
+    /// Scores `boost * frequency / (base + per_token * length)`.
+    Frequency {
+        boost: f32,
+        base: f32,
+        per_token: f32,
+    },
+}
+
+impl TermWeight {
+    #[inline]
+    fn score(&self, length_id: u8, frequency: u32) -> f32 {
+        match self {
+            Self::Bm25(weight) => weight.score(length_id, frequency),
+            Self::Frequency { boost, base, per_token } => {
+                boost * frequency as f32 / (base + per_token * FieldNormReader::id_to_fieldnorm(length_id) as f32)
+            }
+        }
+    }
+}
+
 impl TermLeaf {
-    /// Absent if no document has the term.
-    pub fn new(term: &Term, visible: &Visible, boost: Option<f32>) -> tantivy::Result<Option<Box<Self>>> {
+    /// Absent if no document has the term. With a `length_share` it scores the term's frequency, else BM25.
+    pub fn new(
+        term: &Term,
+        length_share: Option<f32>,
+        visible: &Visible,
+        boost: Option<f32>,
+    ) -> tantivy::Result<Option<Box<Self>>> {
         let field = term.field();
         let list = |segment: &SegmentReader| Ok(segment.inverted_index(field)?.get_term_info(term)?);
         let lists = visible.searcher.segment_readers().iter().map(list).collect::<tantivy::Result<Vec<_>>>()?;
@@ -37,13 +64,21 @@ impl TermLeaf {
         if documents == 0 {
             return Ok(None);
         }
-        let all = visible.total_num_docs()?;
-        let length = visible.total_num_tokens(field)? as f32 / all as f32;
+        let weight = |boost| -> tantivy::Result<TermWeight> {
+            let all = visible.total_num_docs()?;
+            let length = visible.total_num_tokens(field)? as f32 / all as f32;
+            Ok(match length_share {
+                Some(share) => TermWeight::Frequency { boost, base: 1.0 - share, per_token: share / length },
+                None => {
+                    TermWeight::Bm25(Bm25Weight::for_one_term_without_explain(documents, all, length).boost_by(boost))
+                }
+            })
+        };
         Ok(Some(Box::new(Self {
             documents,
             field,
             lists,
-            weight: boost.map(|boost| Bm25Weight::for_one_term_without_explain(documents, all, length).boost_by(boost)),
+            weight: boost.map(weight).transpose()?,
             postings: BlockSegmentPostings::empty(),
             lengths: FieldNormReader::constant(0, 1),
             next: TERMINATED,

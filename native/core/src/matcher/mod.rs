@@ -4,6 +4,7 @@
 //! one call at a time. Here each posting list adds its scores to an array, and the levels combine whole arrays. Posting lists, BM25 and
 //! phrases are tantivy's.
 
+mod covering;
 mod leaf;
 mod node;
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::ops::Bound;
 use tantivy::query::{InvertedIndexRangeQuery, PhraseQuery};
 use tantivy::{SegmentReader, Term};
 
+use super::covering::Covering;
 use super::leaf::{QueryLeaf, TermLeaf};
 use super::window::{Places, Scores, Window};
 use crate::pattern::Pattern;
@@ -19,7 +20,7 @@ pub enum Node {
     All(Vec<Node>),
     Any(Vec<Node>),
     Best(Vec<Node>),
-    AllButOne(Vec<Node>),
+    Covering(Covering),
     Raised(Box<Node>, Box<Node>),
     Without(Box<Node>, Box<Node>),
     Constant(Box<Node>, f32),
@@ -35,7 +36,8 @@ impl Node {
         let possible = |patterns| each(patterns, boost).map(|nodes| nodes.into_iter().flatten().collect());
         Ok(match pattern {
             Pattern::Everything => Some(Self::Everything),
-            Pattern::Term(term) => TermLeaf::new(term, visible, boost)?.map(Self::Term),
+            Pattern::Term(term) => TermLeaf::new(term, None, visible, boost)?.map(Self::Term),
+            Pattern::Frequency(term, share) => TermLeaf::new(term, Some(*share), visible, boost)?.map(Self::Term),
             Pattern::Phrase(terms) => {
                 Some(Self::Query(QueryLeaf::new(&PhraseQuery::new_with_offset(terms.clone()), visible, boost)?))
             }
@@ -52,9 +54,12 @@ impl Node {
             }
             Pattern::Any(any) => group(possible(any)?, Self::Any),
             Pattern::Best(any) => group(possible(any)?, if boost.is_some() { Self::Best } else { Self::Any }),
-            Pattern::AllButOne(all) => {
-                let nodes = each(all, None)?.into_iter().map(|node| node.unwrap_or(Self::Any(Vec::new())));
-                Some(Self::AllButOne(nodes.collect()))
+            Pattern::Covering(words, weight_min) => {
+                let mut nodes = Vec::new();
+                for (weight, word) in words {
+                    nodes.extend(one(word, boost.map(|_| 1.0))?.map(|node| (*weight, node)));
+                }
+                Covering::new(nodes, *weight_min, boost).map(Self::Covering)
             }
             Pattern::Raised(base, _) if boost.is_none() => one(base, None)?,
             Pattern::Raised(base, extra) => pair(one(base, boost)?, one(extra, boost)?, Self::Raised),
@@ -70,7 +75,7 @@ impl Node {
     /// An estimate from above, in an index of `all` documents.
     fn documents_max(&self, all: u64) -> u64 {
         match self {
-            Self::Everything | Self::Query(_) | Self::AllButOne(_) => all,
+            Self::Everything | Self::Query(_) | Self::Covering(_) => all,
             Self::Term(leaf) => leaf.documents,
             Self::All(nodes) => nodes[0].documents_max(all),
             Self::Any(nodes) | Self::Best(nodes) => nodes.iter().map(|node| node.documents_max(all)).sum(),
@@ -84,8 +89,11 @@ impl Node {
             Self::Everything => Ok(()),
             Self::Term(leaf) => leaf.enter(ordinal, segment),
             Self::Query(leaf) => leaf.enter(segment),
-            Self::All(nodes) | Self::Any(nodes) | Self::Best(nodes) | Self::AllButOne(nodes) => {
+            Self::All(nodes) | Self::Any(nodes) | Self::Best(nodes) => {
                 nodes.iter_mut().try_for_each(|node| node.enter(ordinal, segment))
+            }
+            Self::Covering(covering) => {
+                covering.words.iter_mut().try_for_each(|(_, node)| node.enter(ordinal, segment))
             }
             Self::Raised(base, other) | Self::Without(base, other) => {
                 base.enter(ordinal, segment)?;
@@ -112,7 +120,7 @@ impl Node {
             Self::All(nodes) => *found |= find_all(nodes, window, among, scores),
             Self::Any(nodes) => nodes.iter_mut().for_each(|node| node.add(window, among, found, scores)),
             Self::Best(nodes) => *found |= find_best(nodes, window, among, scores),
-            Self::AllButOne(nodes) => *found |= find_all_but_one(nodes, window, among, scores),
+            Self::Covering(covering) => *found |= covering.find(window, among, scores),
             Self::Raised(base, extra) => {
                 let matches = base.find(window, among, scores);
                 extra.find(window, &matches, scores);
@@ -165,15 +173,4 @@ fn find_best(nodes: &mut [Node], window: &mut Window, among: &Places, scores: &m
         scores.absorb(best, &found, |score, best| score + best);
         found
     })
-}
-
-fn find_all_but_one(nodes: &mut [Node], window: &mut Window, among: &Places, scores: &mut Scores) -> Places {
-    let (mut with_all, mut with_most) = (*among, *among);
-    for node in nodes {
-        let matches = node.find(window, &with_most, scores);
-        with_most = matches;
-        with_most |= with_all;
-        with_all = with_all & matches;
-    }
-    with_most
 }

@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 
 use tantivy::collector::{Count, TopDocs};
 use tantivy::indexer::NoMergePolicy;
-use tantivy::query::{AllQuery, PhraseQuery, Query, RegexQuery, TermQuery};
+use tantivy::postings::Postings;
+use tantivy::query::{AllQuery, Bm25StatisticsProvider, PhraseQuery, Query, RegexQuery, TermQuery};
 use tantivy::schema::{Field, IndexRecordOption, Schema, TEXT};
-use tantivy::{DocAddress, Index, IndexWriter, Searcher, Term, doc};
+use tantivy::{DocAddress, DocSet, Index, IndexWriter, Searcher, TERMINATED, Term, doc};
 
 use super::collect;
 use super::window::WINDOW_DOCUMENTS;
-use crate::pattern::{Pattern, phrase, term};
+use crate::pattern::{Pattern, frequency, phrase, term};
 use crate::visible::Visible;
 
 /// Segments end inside a window, at its end, at the end of a block of postings, and after one document.
@@ -39,11 +40,16 @@ impl Random {
             1 => term(FIELD, "every"),
             2 => phrase(FIELD, &[(0, "w0".to_owned()), (1, self.word())]),
             3 => Pattern::Prefix(FIELD, self.word()),
-            4..8 => term(FIELD, &self.word()),
+            4 => frequency(FIELD, &self.word(), self.below(3) as f32 / 2.0),
+            5..8 => term(FIELD, &self.word()),
             8 => Pattern::All(self.patterns(0, depth)),
             9 => Pattern::Any(self.patterns(0, depth)),
             10 => Pattern::Best(self.patterns(0, depth)),
-            11 => Pattern::AllButOne(self.patterns(2, depth)),
+            11 => {
+                // Eighths are added without rounding.
+                let words = self.patterns(1, depth).into_iter().map(|word| ((1 + self.below(2)) as f32 / 8.0, word));
+                Pattern::Covering(words.collect(), self.below(5) as f32 / 8.0)
+            }
             12 => self.pattern(depth - 1).raised_by(self.patterns(0, depth)),
             13 => self.pattern(depth - 1).without(self.patterns(0, depth)),
             14 => self.pattern(depth - 1).boosted(0.7),
@@ -78,6 +84,24 @@ fn by_address(hits: tantivy::Result<Vec<(f32, DocAddress)>>) -> Found {
     hits.expect("searches").into_iter().map(|(score, address)| (address, score)).collect()
 }
 
+fn frequencies(searcher: &Searcher, term: &Term, share: f32) -> tantivy::Result<Found> {
+    let average = searcher.total_num_tokens(FIELD)? as f32 / searcher.total_num_docs()? as f32;
+    let mut found = Found::new();
+    for (ordinal, segment) in searcher.segment_readers().iter().enumerate() {
+        let lengths = segment.get_fieldnorms_reader(FIELD)?;
+        let postings = segment.inverted_index(FIELD)?.read_postings(term, IndexRecordOption::WithFreqs)?;
+        let Some(mut postings) = postings else { continue };
+        while postings.doc() != TERMINATED {
+            let length = 1.0 - share + share * lengths.fieldnorm(postings.doc()) as f32 / average;
+            if !segment.is_deleted(postings.doc()) {
+                found.insert(DocAddress::new(ordinal as u32, postings.doc()), postings.term_freq() as f32 / length);
+            }
+            postings.advance();
+        }
+    }
+    Ok(found)
+}
+
 /// tantivy runs the leaves. The rest is what [`Pattern`] says, document by document.
 fn expected(searcher: &Searcher, pattern: &Pattern) -> Found {
     let top = TopDocs::with_limit(searcher.num_docs() as usize).order_by_score();
@@ -96,12 +120,24 @@ fn expected(searcher: &Searcher, pattern: &Pattern) -> Found {
     match pattern {
         Pattern::Everything => changed(run(&AllQuery), &|_, _| Some(0.0)),
         Pattern::Term(term) => run(&TermQuery::new(term.clone(), IndexRecordOption::WithFreqs)),
+        Pattern::Frequency(term, share) => frequencies(searcher, term, *share).expect("reads"),
         Pattern::Phrase(terms) => run(&PhraseQuery::new_with_offset(terms.clone())),
         Pattern::Prefix(field, text) => run(&RegexQuery::from_pattern(&format!("{text}.*"), *field).expect("valid")),
         Pattern::All(all) => combined(all, all.len(), |sum, score| sum + score),
         Pattern::Any(any) => combined(any, 1, |sum, score| sum + score),
         Pattern::Best(any) => combined(any, 1, f32::max),
-        Pattern::AllButOne(all) => combined(all, all.len() - 1, |_, _| 0.0),
+        Pattern::Covering(words, weight_min) => {
+            let mut all: BTreeMap<DocAddress, (f32, f32)> = BTreeMap::new();
+            for (weight, word) in words {
+                for (address, score) in expected(searcher, word) {
+                    let (covered, sum) = all.entry(address).or_default();
+                    *covered += weight;
+                    *sum += weight * score / (score + 1.0);
+                }
+            }
+            all.retain(|_, (covered, _)| *covered >= *weight_min);
+            all.into_iter().map(|(address, (covered, sum))| (address, sum * covered.sqrt())).collect()
+        }
         Pattern::Raised(base, extra) => {
             let extra = expected(searcher, extra);
             changed(expected(searcher, base), &|address, score| Some(score + extra.get(address).unwrap_or(&0.0)))

@@ -79,6 +79,13 @@ impl Places {
         }
     }
 
+    #[inline]
+    pub fn filter(&self, keep: impl Fn(usize) -> bool) -> Self {
+        let mut kept = Self::NONE;
+        self.for_each(|place| kept.0[place / WORD_BITS] |= u64::from(keep(place)) << (place % WORD_BITS));
+        kept
+    }
+
     /// Those with at least one place.
     fn words(&self) -> impl Iterator<Item = usize> {
         (0..WORDS).filter(|word| self.0[*word] != 0)
@@ -120,6 +127,11 @@ impl Scores {
     #[inline]
     pub fn add(&mut self, place: usize, score: f32) {
         self.0.as_flattened_mut()[place] += score;
+    }
+
+    #[inline]
+    pub fn get(&self, place: usize) -> f32 {
+        self.0.as_flattened()[place]
     }
 
     /// Leaves zero.

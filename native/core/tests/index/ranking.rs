@@ -50,8 +50,13 @@ fn the_parts_of_a_score_are_told_to_those_who_ask() {
     let hits = ask(|reply| index.search(explained, reply)).expect("searches").hits;
     let parts = hits[0].parts.expect("parts");
     let near = |left: f32, right: f32| (left - right).abs() < 0.001;
-    assert!(near(parts.popularity, 0.2) && near(parts.quality, 0.1) && near(parts.recency, 0.1), "{parts:?}");
-    assert!(near(parts.relevance + 0.4, hits[0].score), "{parts:?} of {}", hits[0].score);
+    let fit = parts.relevance / 0.5;
+    assert!(0.0 < fit && fit < 1.0, "{parts:?}");
+    assert!(
+        near(parts.popularity, 0.2 * fit) && near(parts.quality, 0.1 * fit) && near(parts.recency, 0.1 * fit),
+        "{parts:?}"
+    );
+    assert!(near(0.9 * fit, hits[0].score), "{parts:?} of {}", hits[0].score);
     assert_eq!(search(&index, "words").expect("searches").hits[0].parts, None);
 }
 
