@@ -16,7 +16,7 @@ export const GENERIC_WORDS: readonly string[] = (
 /** The words of a group find each other. */
 export const SYNONYMS: readonly (readonly string[])[] = (
   'javascript js node nodejs, typescript ts, go golang, python py, c++ cpp, kubernetes k8s, postgresql ' +
-  'postgres, database db, regex regexp, email mail, asynchronous async, configuration config, ' +
+  'postgres, database db, regex regexp, email mail, yaml yml, asynchronous async, configuration config, ' +
   'authentication auth, directory folder, image picture photo, video movie, application app, tool utility ' +
   'program, cli commandline terminal console'
 )

@@ -1,7 +1,7 @@
 /** Which packages a text finds, and how well they match. The rules are those of native/core/src/plan.rs and widen.rs. */
 import type { PackageKey } from '../model/package-id.js'
 import { typedName } from '../model/typed-name.js'
-import { asTyped, meaningsOf, narrows, SENTENCE_WORDS_MIN } from './memory-meaning.js'
+import { asTyped, type Meaning, meaningsOf, narrows, SENTENCE_WORDS_MIN } from './memory-meaning.js'
 import type { Trust } from './memory-reading.js'
 import { any, rescored, type Scores } from './memory-scores.js'
 import type { IndexedPackage, PackageTexts } from './memory-texts.js'
@@ -14,6 +14,7 @@ const NAME_GOES_ON_SCORE = 0.09
 /** Added if the whole name is the text as it was read. */
 const NAME_READ_SCORE = 0.5
 const NEIGHBOURS_SCORE = 0.09
+const GENERIC_SHARE = 0.2
 const STOP_WORD_SCORE = 0.02
 /** With fewer packages than this found, other words are tried. */
 const ENOUGH = 10
@@ -29,7 +30,7 @@ interface Plan {
   /** The text with the words that were probably meant; absent if it is as typed. */
   readonly read?: string
   /** Those that narrow. Their weights add up to 1. */
-  readonly words: readonly { readonly weight: number; readonly scores: Scores; readonly quoted: boolean }[]
+  readonly words: readonly (Meaning & { readonly scores: Scores })[]
   /** Returns what raises the score of a package that matches. */
   extra(found: IndexedPackage): number
 }
@@ -56,11 +57,14 @@ export function matchesOf(
   }
   let plan = planOf(texts, text, 'trusted')
   const isSentence = plan.words.length >= SENTENCE_WORDS_MIN
-  const find = (weightMin: number, needsPhrases = false) => {
-    const needed = plan.words.filter(({ quoted }) => quoted && needsPhrases)
-    const hasPhrases = ({ document }: IndexedPackage) =>
-      needed.every(({ scores }) => scores.has(document.key))
-    const scores = covering(texts, plan, weightMin, (found) => hasPhrases(found) && isHit(found))
+  const specific = () => plan.words.filter(({ isGeneric }) => !isGeneric)
+  const hasGenericWord = specific().length > 0 && specific().length < plan.words.length
+  const has = (key: PackageKey) => (word: Plan['words'][number]) => word.scores.has(key)
+  const hasPhrases = (key: PackageKey) => plan.words.filter(({ word }) => word.quoted).every(has(key))
+  const isSpecific = (key: PackageKey) => !hasGenericWord || specific().some(has(key))
+  const find = (weightMin: number, ...needs: ((key: PackageKey) => boolean)[]) => {
+    const fits = (found: IndexedPackage) => needs.every((need) => need(found.document.key)) && isHit(found)
+    const scores = covering(texts, plan, weightMin, fits)
     // An exact match is a hit even if its parts, taken as words, are not.
     for (const key of texts.having('identity', plan.name).keys()) {
       const found = texts.packages.get(key)
@@ -77,9 +81,9 @@ export function matchesOf(
     }
   }
   const withAllWords = scores.size
-  if (isSentence) scores = find(SENTENCE_WEIGHT_MIN, true)
-  if (isSentence && scores.size < ENOUGH) scores = find(0, true)
-  if (scores.size === 0 && plan.words.length > 1) scores = find(0)
+  if (isSentence) scores = find(SENTENCE_WEIGHT_MIN, hasPhrases)
+  if (scores.size < ENOUGH && (isSentence || hasGenericWord)) scores = find(0, isSpecific, hasPhrases)
+  if (scores.size === 0 && plan.words.length > 1) scores = find(0, isSpecific)
   return { plan, scores, relaxed: withAllWords === 0 && scores.size > 0 }
 }
 
@@ -102,7 +106,9 @@ function covering(
 
 function planOf(texts: PackageTexts, text: string, trust: Trust): Plan {
   const typed = queryWords(queryText(text))
-  const meanings = meaningsOf(texts, typed, trust)
+  const meanings = meaningsOf(texts, typed, trust).map((each) =>
+    each.isGeneric ? { ...each, weight: GENERIC_SHARE * each.weight } : each,
+  )
   const meant = meanings.flatMap(({ read }) => read ?? []).join(' ')
   const read = meant === typed.map(asTyped).join(' ') ? undefined : meant
   // Stop words narrow only if there are no other words.
@@ -125,10 +131,10 @@ function planOf(texts: PackageTexts, text: string, trust: Trust): Plan {
   return {
     name,
     read,
-    words: narrowing.map(({ weight, scores = new Map(), word }) => ({
-      weight: weight / sum,
-      scores,
-      quoted: word.quoted,
+    words: narrowing.map((each) => ({
+      ...each,
+      weight: each.weight / sum,
+      scores: each.scores ?? new Map(),
     })),
     extra: ({ document, foldedName }) =>
       extras.reduce((total, each) => total + (each.get(document.key) ?? 0), 0) +

@@ -11,7 +11,6 @@ export const SENTENCE_WORDS_MIN = 3
 const READING_SHARES = [1, 0.8, 0.25]
 const SYNONYM_SHARE = 0.5
 const LONGER_WORD_SHARE = 0.03
-const GENERIC_SHARE = 0.2
 const IDF_EXPONENT = 0.3
 const NAMED_EXPONENT = 0.35
 
@@ -21,6 +20,8 @@ export interface Meaning {
   /** What it finds in any of its meanings. Absent if it has no letter and no digit. */
   readonly scores?: Scores
   readonly isStopWord: boolean
+  /** Whether it fits nearly any package, as `tool` does. */
+  readonly isGeneric: boolean
   /** What was most probably meant. Absent if it is the end of the word before. */
   readonly read?: string
   readonly weight: number
@@ -67,7 +68,8 @@ function typedMeaning(texts: PackageTexts, word: QueryWord, isLast: boolean, isS
     scores: nameParts(word.text).length > 0 ? wordScores(texts, word, isLast) : undefined,
     isStopWord: describedStems(word.text).length === 0 || (isSentence && SENTENCE_STOP_WORDS.includes(lower)),
     read: asTyped(word),
-    weight: weightOf(texts, word.text) * (GENERIC_WORDS.includes(lower) ? GENERIC_SHARE : 1),
+    isGeneric: GENERIC_WORDS.includes(lower),
+    weight: weightOf(texts, word.text),
   }
   return or(
     meaning,
@@ -85,8 +87,8 @@ function withReadings(
   }: { readonly isLast: boolean; readonly isSentence: boolean; readonly trust: Trust },
 ): Meaning {
   const letters = lettersOf(typed)
-  // The vocabulary lacks the everyday words that only long descriptions have.
-  const isEveryday = isSentence && usageOf(texts, typed.word.text).described > 0
+  // The vocabulary lacks other forms of its words, and the everyday words that only long descriptions have.
+  const isEveryday = isSentence && usageOf(texts, typed.word.text).packages > 0
   const readings = readingsOf(texts.vocabulary, texts.packages.size, letters, isLast, trust).filter(
     ({ errors }) => errors === 0 || !isEveryday,
   )
@@ -122,8 +124,7 @@ function lettersOf({ word }: Meaning): string {
 
 /** Rare words weigh more, and so do words that packages are named after. */
 function weightOf(texts: PackageTexts, text: string): number {
-  const { named, described } = usageOf(texts, text)
-  const packages = Math.max(named, described)
+  const { named, packages } = usageOf(texts, text)
   return Math.max(texts.idf(packages), 0.1) ** IDF_EXPONENT * ((named + 1) / (packages + 1)) ** NAMED_EXPONENT
 }
 
@@ -131,5 +132,6 @@ function weightOf(texts: PackageTexts, text: string): number {
 function usageOf(texts: PackageTexts, text: string) {
   const rarest = (field: 'form' | 'description', words: readonly string[]) =>
     words.length === 0 ? 0 : Math.min(...words.map((word) => texts.having(field, word).size))
-  return { named: rarest('form', nameStems(text)), described: rarest('description', describedStems(text)) }
+  const named = rarest('form', nameStems(text))
+  return { named, packages: Math.max(named, rarest('description', describedStems(text))) }
 }

@@ -221,7 +221,7 @@ export const SEARCH_LIMITS = {
   facetValuesMax: LIMITS.facetValuesMax,
   /** Longer text is cut to this size. */
   queryBytesMax: LIMITS.searchTextBytesMax,
-  queryWordsMax: 16,
+  queryWordsMax: 32,
   /** Maximum number of values in one list of a filter. */
   filterValuesMax: LIMITS.searchFilterValuesMax,
 } as const

@@ -47,7 +47,7 @@ test('quoted words are one, and a quote that is never closed is a space', () => 
   ])
   expect(words('“b c”')).toEqual([['b c', true]])
   expect(words('"')).toEqual([])
-  expect(words('w '.repeat(40))).toHaveLength(16)
+  expect(words('w '.repeat(40))).toHaveLength(32)
 })
 
 test('a text is cut to 1,024 bytes at a character', () => {

@@ -355,6 +355,26 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
           expect((await found(index, 'how do I keep my computer time in sync?'))[0]).toBe('chrony')
         })
 
+        test('does not find a package by a generic word alone, and does not need one', async () => {
+          await hold(
+            about('fdir', 'a glob tool'),
+            about('minimatch', 'a glob matcher'),
+            about('ms', 'a tool'),
+          )
+          expect(await found(index, 'glob tool')).toEqual(['fdir', 'minimatch'])
+          expect(await found(index, 'a tool to send email')).toEqual([])
+        })
+
+        test('counts up to its last word, and is not corrected to another form of a word', async () => {
+          await hold(
+            upsert('yaml', { keywords: ['parsing', 'parser'] }),
+            about('colors', 'a new library for a project'),
+          )
+          const text = 'I am looking for a library that I can use in my new project to parse yaml'
+          const { hits, read } = await index.search({ text, limit: 5 })
+          expect([hits[0]?.key, read]).toEqual(['yaml', undefined])
+        })
+
         test('keeps its phrases in quotes', async () => {
           await hold(...others, about('viewer', 'an image viewer'))
           expect(await found(index, '"image viewer" large files')).toEqual(['viewer'])

@@ -10,7 +10,7 @@ const GENERIC_WORDS: &str = "app application crate easy find gem get libraries l
 
 /// The words of a group find each other.
 const SYNONYMS: &str = "javascript js node nodejs, typescript ts, go golang, python py, c++ cpp, kubernetes k8s, postgresql postgres, \
-    database db, regex regexp, email mail, asynchronous async, configuration config, authentication auth, directory folder, \
+    database db, regex regexp, email mail, yaml yml, asynchronous async, configuration config, authentication auth, directory folder, \
     image picture photo, video movie, application app, tool utility program, cli commandline terminal console";
 
 /// `word` is in lower case.

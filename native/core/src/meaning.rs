@@ -17,8 +17,6 @@ const TWO_ERRORS_SHARE: f32 = 0.25;
 const SYNONYM_SHARE: f32 = 0.5;
 /// What a longer word counts if packages have the typed one as it is: `ups` is not the beginning of `upstream`.
 const LONGER_WORD_SHARE: f32 = 0.03;
-/// What is left of the weight of a word such as `tool`.
-const GENERIC_SHARE: f32 = 0.2;
 
 /// One for each word, in their order.
 pub fn meanings_of(words: &[Word], published: &Published, trust: Trust) -> Result<Vec<Meaning>, SearchError> {
@@ -42,8 +40,8 @@ pub struct Meaning {
     /// What it was most likely meant to be. Absent where it is the end of the word before.
     pub read: Option<String>,
     pub usage: Usage,
-    /// Multiplies its weight.
-    pub share: f32,
+    /// Whether it fits nearly any package, as `tool` does.
+    pub is_generic: bool,
     /// Whether it is the beginning of a word rather than a word.
     pub is_unfinished: bool,
 }
@@ -78,8 +76,8 @@ impl Interpreter<'_> {
             }
             return Ok(vec![first, second]);
         }
-        // The vocabulary lacks the everyday words that only long descriptions have.
-        let is_everyday = self.is_sentence && first.usage.described > 0;
+        // The vocabulary lacks other forms of its words, and the everyday words that only long descriptions have.
+        let is_everyday = self.is_sentence && first.usage.packages() > 0;
         let mut readings = self.reader.readings(&typed, words.len() == 1)?;
         let is_word = is_everyday || self.reader.is_acronym(&typed)?;
         readings.retain(|reading| reading.errors == 0 || !is_everyday);
@@ -110,7 +108,7 @@ impl Interpreter<'_> {
             clause,
             read: Some(word.as_typed()),
             usage: self.usage(&word.text)?,
-            share: 1.0,
+            is_generic: false,
             is_unfinished: false,
         };
         if word.quoted {
@@ -120,9 +118,7 @@ impl Interpreter<'_> {
         if let Some(clause) = &mut meaning.clause {
             clause.is_stop_word |= self.is_sentence && is_sentence_stop_word(&lower);
         }
-        if is_generic(&lower) {
-            meaning.share = GENERIC_SHARE;
-        }
+        meaning.is_generic = is_generic(&lower);
         for synonym in synonyms_of(&lower) {
             meaning.or(self.queries.known(synonym).boosted(SYNONYM_SHARE));
         }

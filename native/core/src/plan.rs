@@ -19,6 +19,8 @@ const NAME_GOES_ON_SCORE: f32 = 0.09;
 const NAME_READ_SCORE: f32 = 0.5;
 /// Added for two neighbours that stand side by side in the description, times their mean weight.
 const NEIGHBOURS_SCORE: f32 = 0.09;
+/// What is left of the weight of a word such as `tool`.
+const GENERIC_SHARE: f32 = 0.2;
 /// Added for a stop word in the name.
 const STOP_WORD_SCORE: f32 = 0.02;
 
@@ -30,8 +32,9 @@ pub struct Plan {
     pub read: Option<String>,
     /// The words that narrow, the rarest first. Their weights add up to 1.
     words: Vec<(f32, Pattern)>,
-    /// Phrases in quotes are never left out of a sentence.
-    quoted: Vec<Pattern>,
+    /// Those of them in quotes, and those that are not generic.
+    pub quoted: Vec<Pattern>,
+    specific: Vec<Pattern>,
     /// Raise scores, and match nothing by themselves.
     extras: Vec<Pattern>,
     /// Text that has nothing searchable in it finds nothing; no text at all finds everything.
@@ -57,7 +60,8 @@ impl Plan {
             if clause.is_stop_word && has_others {
                 extras.push(term(fields.name, &queries.joined(&word.text)).scoring(STOP_WORD_SCORE));
             } else {
-                let weight = meaning.share * meaning.usage.weight(published.visible.packages());
+                let share = if meaning.is_generic { GENERIC_SHARE } else { 1.0 };
+                let weight = share * meaning.usage.weight(published.visible.packages());
                 narrowing.push((at, weight, &clause.query));
             }
         }
@@ -80,9 +84,11 @@ impl Plan {
         }
         narrowing.sort_by_key(|(at, ..)| meanings[*at].usage.packages());
         let words = narrowing.iter().map(|(_, weight, query)| (weight / sum, (*query).clone())).collect();
-        let quoted =
-            narrowing.iter().filter(|(at, ..)| typed[*at].quoted).map(|(.., query)| (*query).clone()).collect();
-        Ok(Self { folded: folded_text, read, words, quoted, extras, blank: text.is_empty() })
+        let those = |is_one: &dyn Fn(usize) -> bool| -> Vec<Pattern> {
+            narrowing.iter().filter(|(at, ..)| is_one(*at)).map(|(.., query)| (*query).clone()).collect()
+        };
+        let (quoted, specific) = (those(&|at| typed[at].quoted), those(&|at| !meanings[at].is_generic));
+        Ok(Self { folded: folded_text, read, words, quoted, specific, extras, blank: text.is_empty() })
     }
 
     /// True when every package is meant.
@@ -108,9 +114,15 @@ impl Plan {
         Pattern::Covering(self.words.clone(), weight_min).raised_by(self.extras.clone())
     }
 
-    /// The same, with all phrases in quotes.
-    pub fn covering_with_phrases(&self, weight_min: f32) -> Pattern {
-        self.covering(weight_min).only_with(self.quoted.clone())
+    /// Whether it has both a generic word and another one.
+    pub fn has_generic_word(&self) -> bool {
+        (1..self.words.len()).contains(&self.specific.len())
+    }
+
+    /// Finds packages with any word. A generic one is not enough.
+    pub fn any_word(&self) -> Pattern {
+        let needed = self.has_generic_word().then(|| Pattern::Any(self.specific.clone()));
+        self.covering(0.0).only_with(needed.into_iter().collect())
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::document::fold_name;
 
 const QUERY_BYTES_MAX: usize = 1_024;
-const QUERY_WORDS_MAX: usize = 16;
+const QUERY_WORDS_MAX: usize = 32;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Word {

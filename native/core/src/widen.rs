@@ -37,13 +37,13 @@ pub fn widen<T>(
     }
     let with_all_words = total(&found);
     if plan.is_sentence() {
-        found = find(&plan, plan.covering_with_phrases(SENTENCE_WEIGHT_MIN))?;
-        if total(&found) < ENOUGH {
-            found = find(&plan, plan.covering_with_phrases(0.0))?;
-        }
+        found = find(&plan, plan.covering(SENTENCE_WEIGHT_MIN).only_with(plan.quoted.clone()))?;
+    }
+    if total(&found) < ENOUGH && (plan.is_sentence() || plan.has_generic_word()) {
+        found = find(&plan, plan.any_word().only_with(plan.quoted.clone()))?;
     }
     if total(&found) == 0 && plan.has_several_words() {
-        found = find(&plan, plan.covering(0.0))?;
+        found = find(&plan, plan.any_word())?;
     }
     let relaxed = with_all_words == 0 && total(&found) > 0;
     let read = plan.read.filter(|_| total(&found) > 0);
