@@ -18,8 +18,10 @@ import type {
 import type { WatchOptions } from '../../interface/watch.js'
 import { bytesOf, collect } from '../../interface/whole-content.js'
 import type { RequestId } from '../../model/command.js'
+import type { Digest } from '../../model/content-hash.js'
 import { hasReason } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
+import { blobMissing } from '../../model/missing-blob.js'
 import type { ClusterId, HistoryId } from '../../model/node-id.js'
 import { type OwnerScope, toOwnerScope } from '../../model/owner-scope.js'
 import type { PackageDemand } from '../../model/package-description.js'
@@ -59,7 +61,8 @@ import { INSPECTED_BYTES_PER_MS, sendPublish } from '../calls/publish-call.js'
 import { registerMany } from '../calls/register-many.js'
 import { checkUpdates } from '../calls/statistics-calls.js'
 import { watch } from '../calls/watch-call.js'
-import { byName, type RpcClient } from '../transport/rpc-client.js'
+import { fromCallError } from '../transport/call-error.js'
+import { byName, type Invoke, type RpcClient } from '../transport/rpc-client.js'
 
 /**
  * A {@link Registry} on a cluster's RegistryService. Every call is retried on one node after the other until one
@@ -83,11 +86,10 @@ export class ClusterRegistry implements Registry {
     // The node reads the content before it answers, as in a publish.
     const workMs =
       sizeBytes === undefined ? 0 : this.caller.times.stallMs + sizeBytes / INSPECTED_BYTES_PER_MS
-    const answer = await byName((invoke) => this.caller.unary('write', invoke, workMs))(
-      'registry',
-      'register',
-      request,
-    ).catch(async (error: unknown) => {
+    const sent = content && version.contentHash?.digest
+    const answer = await byName((invoke) =>
+      this.caller.unary('write', sent ? missingIfNotFetched(invoke, sent) : invoke, workMs),
+    )('registry', 'register', request).catch(async (error: unknown) => {
       // A member of an earlier release knows no names with a format.
       const isTooNew = version.file !== undefined && hasReason(error, 'INVALID_NAME')
       throw isTooNew ? await explainedByVersion(this.caller, error) : error
@@ -376,4 +378,17 @@ function receiptFromMessage(answer: Received<'PublishResponse'>): PublishReceipt
 
 function resembledFromMessage(refs: readonly Received<'PackageRef'>[]): PackageRef[] {
   return refs.map((ref) => packageRefFromMessage(ref, 'resembles'))
+}
+
+/**
+ * A node of an earlier release ignores the content of Register, and asks its peers for the blob. While one of them is down, it answers
+ * UNREACHABLE and names the blob. No retry cures that, and nothing was proposed, so this reports BLOB_MISSING.
+ */
+function missingIfNotFetched<T>(invoke: Invoke<T>, digest: Digest): Invoke<T> {
+  return (endpoint, metadata, options, callback) =>
+    invoke(endpoint, metadata, options, (error, value) => {
+      const answer = error && fromCallError(error, endpoint.address)
+      const isNotFetched = answer?.reason === 'UNREACHABLE' && answer.message.includes(digest)
+      callback(isNotFetched ? blobMissing(digest) : error, value)
+    })
 }
