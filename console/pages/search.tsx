@@ -1,7 +1,7 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { allHits, type RepositoryHit } from '../../src/client/search-hits.js'
+import { isSearchFormat } from '../../src/format/search-format.js'
 import { counted } from '../../src/model/count.js'
-import { MarketplaceError } from '../../src/model/error.js'
 import { repositoryName } from '../../src/model/image-name.js'
 import type { FacetValue, SearchFacet } from '../../src/model/search-facet.js'
 import type { TextPart } from '../../src/model/search-hit.js'
@@ -27,36 +27,16 @@ const FORMAT_QUALIFIER = /"[^"]*"|(?<!\S)(?:formats?:([a-z,]+)|(pypi|oci):\*)(?:
 export function formatsIn(query: string): { readonly chosen: readonly string[]; readonly rest: string } {
   const chosen: string[] = []
   const rest = query.replace(FORMAT_QUALIFIER, (all, list?: string, prefix?: string) => {
-    const formats = list ?? prefix
-    if (formats === undefined) return all
-    chosen.push(...formats.toLowerCase().split(',').filter(Boolean))
+    const formats = (list ?? prefix)?.toLowerCase().split(',').filter(Boolean)
+    if (!formats?.every(isSearchFormat)) return all
+    chosen.push(...formats)
     return ''
   })
   return { chosen: [...new Set(chosen)], rest: rest.trim() }
 }
 
-/** Returns the page for a query. If the query is refused, the page says why, so that one can type on. */
 export async function searchResults(client: MarketplaceClient, query: string, cursor: string | undefined) {
-  try {
-    return <SearchPage {...(await readSearch(client, query, cursor))} />
-  } catch (error) {
-    if (
-      !(error instanceof MarketplaceError) ||
-      error.reason !== 'INVALID_ARGUMENT' ||
-      error.field !== 'query'
-    )
-      throw error
-    return (
-      <Layout title={query} query={query}>
-        <div id="live" aria-busy="false">
-          <h1 id="found" class="small">
-            Cannot search: {error.message}
-          </h1>
-          <p class="notice">The {error.help}.</p>
-        </div>
-      </Layout>
-    )
-  }
+  return <SearchPage {...(await readSearch(client, query, cursor))} />
 }
 
 /** Reads a page of hits, with the counts of what one could narrow the search to. */

@@ -19,6 +19,8 @@ const cases: readonly [string, string, SearchConditions['required'], SearchCondi
   ['author:“Jane Doe”', '', { authors: ['Jane Doe'] }],
   ['web -legacy -"two words"', 'web', {}, { words: ['legacy', 'two words'] }],
   ['-kind:plugin -deps:react', '', {}, { facets: { kinds: ['plugin'] }, dependencies: ['react'] }],
+  ['format:NPM,oci format:json', 'format:json', { facets: { formats: ['NPM', 'oci'] } }],
+  ['date -format:iso', 'date', {}, { words: ['format:iso'] }],
   ['web -foo:bar', 'web', {}, { words: ['foo:bar'] }],
   ['"kind:tool x" license:MIT', '"kind:tool x"', { licenses: ['MIT'] }],
   // While a value is typed, its quote is open.

@@ -1,3 +1,4 @@
+import { isSearchFormat } from '../format/search-format.js'
 import { isImageName, OCI_PREFIX } from '../model/image-name.js'
 import { prefixOf } from '../model/name-prefix.js'
 import { ALL_FACETS, type SearchFacet } from '../model/search-facet.js'
@@ -12,7 +13,7 @@ import { queryText } from './words.js'
  *   qualifiers. Several values, by a comma or by another qualifier of the same name, are alternatives.
  * - `-word`, `-"two words"` and `-kind:tool` exclude.
  * - `pypi:web` is the word `web` and the qualifier `pypi:*`, which is `format:pypi`. `oci:` does the same for images.
- * - All other text stays as it is, also `https://…`, `std::vec` and a qualifier without a value.
+ * - All other text stays as it is, also `https://…`, `std::vec`, `format:json` and a qualifier without a value.
  */
 export interface QueryText {
   /** Words and phrases to look for. Empty: every package that meets the conditions. */
@@ -111,6 +112,7 @@ class TraitLists {
     const list = QUALIFIERS.get(name.toLowerCase())
     const values = valuesIn(piece.slice(prefix?.length))
     if (prefix === undefined || list === undefined || values.length === 0) return false
+    if (list === 'formats' && !values.every(isSearchFormat)) return false
     this.#add(list, list === 'namespaces' ? values.map(bareNamespace) : values)
     return true
   }

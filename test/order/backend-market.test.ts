@@ -54,7 +54,8 @@ for (const [name, backend] of Object.entries(markets)) {
     expect((await search.facets({ query, facets: ['formats'], minIndex })).facets).toEqual([
       { facet: 'formats', values: [{ value: 'ggen', count: 1 }] },
     ])
-    for (const request of [{ query: '-format:maven' }, { query, filter: { formats: ['maven'] } }])
-      expect((await expectRefusal(search.search(request), 'INVALID_ARGUMENT')).help).toContain('pypi')
+    expect((await search.search({ query: '-format:maven' })).total).toBe(1)
+    const unknown = search.search({ query, filter: { formats: ['maven'] } })
+    expect((await expectRefusal(unknown, 'INVALID_ARGUMENT')).help).toContain('pypi')
   })
 }

@@ -1,4 +1,4 @@
-import { SEARCH_FORMATS } from '../../format/search-format.js'
+import { isSearchFormat, SEARCH_FORMATS } from '../../format/search-format.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { quoted, startOfText } from '../../model/quoted.js'
@@ -31,18 +31,18 @@ export function checkSearch(text: string, filter: SearchFilter = {}): void {
       help: 'split it into several searches',
     })
   }
-  checkFormats(filter, 'filter.formats')
+  checkFormats(filter)
 }
 
 /** @throws INVALID_ARGUMENT */
-function checkFormats({ formats = [] }: SearchFilter, field: string, more = ''): void {
-  const unknown = formats.find((each) => !SEARCH_FORMATS.some((format) => format === each.toLowerCase()))
+function checkFormats({ formats = [] }: SearchFilter): void {
+  const unknown = formats.find((each) => !isSearchFormat(each))
   if (unknown === undefined) return
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
-    field,
+    field: 'filter.formats',
     message: `there is no format ${quoted(unknown)}`,
-    help: `formats are ${SEARCH_FORMATS.join(', ')} (images and charts)${more}`,
+    help: `formats are ${SEARCH_FORMATS.join(', ')} (images and charts)`,
   })
 }
 
@@ -58,13 +58,12 @@ export function readSearchText(typed: string): QueryText {
 
 /**
  * Does the same for a text whose conditions are used.
- * @throws LIMIT_EXCEEDED if a qualifier has too many values; INVALID_ARGUMENT for an unknown format
+ * @throws LIMIT_EXCEEDED if a qualifier has too many values
  */
 export function readCheckedText(typed: string): QueryText {
   const text = readSearchText(typed)
   const { required = {}, excluded = {} } = text.conditions ?? {}
   for (const { facets = {}, ...lists } of [required, excluded]) {
-    checkFormats(facets, 'query', '. To search for such a text, put it in quotes')
     const longest = Math.max(
       0,
       ...Object.values({ ...facets, ...lists }).map((values) => values?.length ?? 0),
