@@ -58,7 +58,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about:
       'Values of 1 KiB. The registry is private and signs its log. **The processor bounds writes**, also a single one. etcd stores one value. Here, the client signs a version, ' +
       'and each node verifies it, stores it with its indexes and adds it to its search index. `make profile` shows the share of each part. Members verify many signatures in ' +
-      'one equation. A larger young generation of the heap brings less than 5 %, and smaller buffers for LevelDB make it slower. Cold figures are of one round, and the client is cold too. ' +
+      'one equation. A larger young generation of the heap brings less than 5 %, and smaller buffers for LevelDB make it slower. Cold figures are of one round, and the client is cold too. On Node 20, a node optimizes less code in its first ten seconds, which helps them. ' +
       'Our client sends its calls [over one stream](#calls-over-one-stream), which makes reads several times faster. Each call to etcd is a unary gRPC call. ' +
       'So the row with unary calls is like for like: both get encoded requests without a caller, and no answer is decoded.',
     needs: [NEEDS.go],

@@ -5,6 +5,10 @@ import { setFlagsFromString } from 'node:v8'
 const GROWTH_PERCENT = 300
 /** A command has loaded its modules by then, and a short one has ended. */
 const LOADING_MS = 250
+/** A server has answered the calls that waited for its start by then. */
+const STARTING_MS = 10_000
+/** V8's default: how much bytecode a function runs before it may be optimized. */
+const INTERRUPT_BUDGET_BYTES = 67_584
 
 /**
  * Call this at the start of a command that is no server. It waits, because once a flag of V8 has changed, Node 20 rejects the code
@@ -60,10 +64,14 @@ export async function releaseGarbage(): Promise<void> {
 }
 
 /**
- * Makes V8 wait six times as long before it optimizes a function. Each call to a server uses many functions once. With the
- * default, optimizing them took more than a third of the processor time of the first 1,000 writes.
+ * Makes V8 wait six times as long before it optimizes a function, for the first seconds. Each call to a server uses many functions
+ * once. With the default, optimizing them took more than a third of the processor time of the first 1,000 writes. Kept for longer, it
+ * slows reads by a quarter.
  */
 function optimizeLater(): void {
   // Only the V8 of Node 20 has this flag. Others print an error for it.
-  if (process.versions.v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=400000')
+  if (!process.versions.v8.startsWith('11.3.')) return
+  const setBudget = (bytes: number) => setFlagsFromString(`--interrupt-budget=${bytes}`)
+  setBudget(6 * INTERRUPT_BUDGET_BYTES)
+  setTimeout(setBudget, STARTING_MS, INTERRUPT_BUDGET_BYTES).unref()
 }

@@ -92,6 +92,7 @@ async function expectServes(endpoints: readonly string[]): Promise<void> {
   expect(installed).toHaveLength(2)
   expect(data.text('new/.ggen/packages/acme/web-framework/package.toml')).toContain('1.3.0')
   expect(JSON.stringify(await market(['search', 'framework'], endpoints))).toContain('web-framework')
+  expect(await market(['search', '--format', 'pypi', 'framework'], endpoints)).toMatchObject({ total: 0 })
   mkdirSync(data.path('next'))
   writeFileSync(
     data.path('next/package.toml'),
