@@ -35,7 +35,7 @@ test('on Windows, the file thread syncs no folder either', () => {
     const fsyncSync = () => {
       throw Object.assign(new Error('refused'), { code: 'EPERM' })
     }
-    const require = () => ({ ...fs, fsyncSync, parentPort })
+    const require = () => ({ ...fs, fsyncSync, parentPort, MessageChannel })
     runInNewContext(FILE_THREAD_PROGRAM, { require, process: { platform } })
     parentPort.emit('message', { id: 1, operation: 'syncFolder', parameters: [tmpdir()] })
     return parentPort.postMessage.mock.calls[0]?.[0].error?.code
