@@ -191,7 +191,15 @@ export const FAULTS = [
     ],
   },
   {
-    name: 'a blob is renamed into place before its bytes are synced',
+    name: 'a small blob is renamed into place before its bytes are synced',
+    drawing: 'power-cuts',
+    file: 'src/runtime/place-file.ts',
+    find: 'await file.write(0, [bytes], { sync: true })',
+    replace: 'await file.write(0, [bytes], { sync: false })',
+  },
+  {
+    name: 'a large blob is renamed into place before its bytes are synced',
+    runner: ['vitest', 'run', 'src/blob/file-blob-store.test.ts'],
     file: 'src/blob/sliced-file-writer.ts',
     find: 'this.file.write(offset, chunks, { sync: last })',
     replace: 'this.file.write(offset, chunks, { sync: false })',

@@ -57,12 +57,13 @@ export class LogFollower {
   /** Whether these versions are in a checkpoint, with what their signers signed. Call it when all is well again. */
   async prove(node: SimNode, keys: readonly string[]): Promise<void> {
     const context = contextOf(node)
+    const known = this.#known
     const offered = await proveVersions(
       context,
       keys.map((key) => parsePackageId(key)),
-      sizeOf(this.#known),
+      sizeOf(known),
     )
-    const head = await this.#judge(node, offered)
+    const head = await this.#judge(node, known, offered)
     if (head === undefined) return
     await using view = await context.state.view({ consistency: 'stale' })
     for (const [at, key] of keys.entries()) {
@@ -77,11 +78,16 @@ export class LogFollower {
 
   async #follow(node: SimNode): Promise<void> {
     await node.reached()
-    await this.#judge(node, await newestCheckpoint(contextOf(node), sizeOf(this.#known)))
+    const known = this.#known
+    await this.#judge(node, known, await newestCheckpoint(contextOf(node), sizeOf(known)))
   }
 
-  async #judge(node: SimNode, offered: OfferedCheckpoint): Promise<TreeHead | undefined> {
-    const known = this.#known
+  /** @param known what was known when the node was asked */
+  async #judge(
+    node: SimNode,
+    known: KnownLog | undefined,
+    offered: OfferedCheckpoint,
+  ): Promise<TreeHead | undefined> {
     const sets = needsSigners(known, offered.note, SIM_VERIFIER)
       ? await listSigners(contextOf(node), known?.sets ?? 0)
       : []
