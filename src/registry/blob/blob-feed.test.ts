@@ -4,6 +4,7 @@ import { SimClock } from '../../../test/sim/sim-clock.js'
 import { register, sha256 } from '../../../test/state/history.js'
 import type { ClusterId, HistoryId, NodeId } from '../../model/node-id.js'
 import { MemoryState } from '../../node/memory-state.js'
+import type { Flush } from '../../node/replicated-state.js'
 import { silentLogger } from '../../runtime/logger.js'
 import { MemoryKeyValueStore } from '../../storage/memory/memory-key-value-store.js'
 import { BlobFeed } from './blob-feed.js'
@@ -18,12 +19,15 @@ async function makeFeed(failures = 0) {
     store: new MemoryKeyValueStore(),
     clock: clock.forNode(),
   })
-  const seen = { reads: 0, warnings: [] as string[], wanted: [] as unknown[] }
+  const seen = { reads: 0, warnings: [] as string[], wanted: [] as unknown[], scrubs: 0 }
   const view = state.view.bind(state)
   state.view = async (options) => {
     if (++seen.reads <= failures) throw new Error('the disk fails')
     return await view(options)
   }
+  const onLanded = state.onLanded.bind(state)
+  const delivery = { of: (flush: Flush) => flush }
+  state.onLanded = (listener) => onLanded((flush) => listener(delivery.of(flush)))
   const logger = { ...silentLogger, warn: (_: object, message: string) => void seen.warnings.push(message) }
   const feed = new BlobFeed({
     state,
@@ -31,10 +35,10 @@ async function makeFeed(failures = 0) {
     logger,
     fromIndex: 0,
     wanted: (digests, index) => void seen.wanted.push([index, digests]),
-    missed: () => {},
+    missed: () => void seen.scrubs++,
   })
   feed.start()
-  return { clock, feed, seen, state }
+  return { clock, delivery, feed, seen, state }
 }
 
 test('what flushes is handed on, without reading the state', async () => {
@@ -45,6 +49,22 @@ test('what flushes is handed on, without reading the state', async () => {
   await state.propose(register('acme/web@1.0.0', { content: 'web', metadata: { readmeSha256: readme } }))
   expect([seen.reads, feed.behind, feed.toldIndex]).toEqual([1, false, 4])
   expect(seen.wanted).toEqual([[4, [sha256('web'), readme]]])
+})
+
+// The change records of a state do not name every blob: a cached file of an upstream has none.
+test.each([
+  ['a snapshot', (flush: Flush) => ({ ...flush, changes: undefined })],
+  ['a flush that was not heard', (flush: Flush) => ({ ...flush, after: flush.after + 1 })],
+])('after %s, all referenced blobs are checked', async (_, of) => {
+  const { clock, delivery, feed, seen, state } = await makeFeed()
+  await runFor(clock, 500)
+  seen.scrubs = 0
+  await state.propose(register('acme/plain@1.0.0', { content: 'plain' }))
+  expect(seen.scrubs).toBe(0)
+  delivery.of = of
+  await state.propose(register('acme/web@1.0.0', { content: 'web' }))
+  await runFor(clock, 500)
+  expect([seen.scrubs, feed.behind, feed.toldIndex]).toEqual([1, false, 4])
 })
 
 test('after a failed read, the missed changes are read again without a new change', async () => {

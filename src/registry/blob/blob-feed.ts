@@ -4,8 +4,6 @@ import type { Clock, Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
 import type { ReferencedBlob } from '../../state/state-view.js'
 
-/** Most log indexes that one read of the change feed returns. */
-const FEED_INDEXES_MAX = 1_000
 /** Pause after a failed read before the next attempt. */
 const RETRY_MS = 1_000
 
@@ -20,16 +18,14 @@ export interface BlobFeedParts {
   readonly fromIndex: number
   /** Called with the digests that a publish at this log index refers to. */
   wanted(digests: readonly Digest[], index: number): void
-  /**
-   * Called if the feed no longer contains the position. All referenced blobs must then be checked.
-   */
+  /** Called if references may have gone unreported. All referenced blobs must then be checked. */
   missed(): void
 }
 
 /**
  * Tells the blob repair which blobs each applied publish refers to. So a member that missed an
- * upload fetches it immediately. It reads the state only for what was flushed before it listened, or
- * came in a received state.
+ * upload fetches it immediately. For what was flushed before it listened, or came in a snapshot, it asks
+ * for a scrub. The change records of the state would not do: a cached file of an upstream has none.
  */
 export class BlobFeed {
   #position: number
@@ -101,26 +97,9 @@ export class BlobFeed {
     if (this.#stopped) return
     // Stale is enough: each later flush wakes the feed.
     await using view = await this.parts.state.view({ consistency: 'stale' })
-    while (this.#position < view.appliedIndex) {
-      const changes = await view.changes.after(this.#position, FEED_INDEXES_MAX)
-      if (changes === undefined) this.parts.missed()
-      for (const { index, records } of changes ?? []) {
-        const digests: Digest[] = []
-        for (const record of records) {
-          if ('digest' in record && view.blobs.isReferenced(record.digest)) digests.push(record.digest)
-          if (record.kind !== 'published' && record.kind !== 'fileAdded') continue
-          const version = view.version(record.id)
-          const file = view.fileAt(record.id, index)
-          if (file !== undefined && version?.unpublished === undefined) digests.push(file.sha256)
-          if (record.kind === 'fileAdded') continue
-          if (version?.content !== undefined) digests.push(version.content.sha256)
-          if (version?.metadata.readmeSha256 !== undefined) digests.push(version.metadata.readmeSha256)
-        }
-        if (digests.length > 0) this.parts.wanted(digests, index)
-      }
-      const last = changes?.at(-1)?.index
-      this.#position = changes?.length === FEED_INDEXES_MAX && last !== undefined ? last : view.appliedIndex
-    }
+    if (view.appliedIndex <= this.#position) return
+    this.parts.missed()
+    this.#position = view.appliedIndex
   }
 }
 
