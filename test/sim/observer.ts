@@ -75,7 +75,9 @@ export class Observer {
       if (role === 'leader') {
         this.#leads(id, term)
         this.#decides(id, core, seen, raft)
-      } else seen.lead = undefined
+      }
+      // A leader with a full disk calls itself a follower, and goes on without an election.
+      if (raft.role !== 'leader') seen.lead = undefined
       seen.commit = commitIndex
       this.highestCommit = Math.max(this.highestCommit, commitIndex)
       if (appliedIndex > commitIndex) this.report(`${id} applied ${appliedIndex} above commit ${commitIndex}`)
