@@ -251,7 +251,7 @@ export class GarbageCollector implements AsyncDisposable {
       const floorMs = voidUntilMs === undefined ? this.#floorMs : -1
       const known = Math.max(promised.get(digest) ?? -1, ownDisk.promisedUntil(digest) ?? -1, floorMs)
       if (info !== undefined && known < 0 && voidUntilMs === undefined)
-        return { collected: await this.#promise(digest), bytes: 0 }
+        return { collected: await this.#promise(digest, state), bytes: 0 }
       const fromMs = Math.max(state.logTimeMs, (voidUntilMs ?? -1) + 1)
       if (known >= fromMs) return { collected: { state: 'leased', untilMs: known }, bytes: 0 }
       if (!(await ownDisk.collect(digest, fromMs))) {
@@ -276,8 +276,9 @@ export class GarbageCollector implements AsyncDisposable {
   }
 
   /** Takes out a full lease for a blob that has no lease record. The lease is durable, so it also counts after a restart. */
-  async #promise(digest: Digest): Promise<Collected> {
-    const untilMs = (await this.#nowMs()) + this.#leaseMs
+  async #promise(digest: Digest, state: Referrer): Promise<Collected> {
+    // No second view: it would wait for a snapshot to be installed, and the snapshot waits for the first view to close.
+    const untilMs = this.#nowMs(state) + this.#leaseMs
     const held = await this.options.ownDisk.keep(digest, untilMs)
     return held === undefined ? { state: 'gone' } : { state: 'leased', untilMs }
   }
@@ -308,7 +309,8 @@ export class GarbageCollector implements AsyncDisposable {
       else promised.set(lease.digest, Math.max(lease.untilMs, promised.get(lease.digest) ?? 0))
     }
     if (unreadable > 0) {
-      this.#floorMs = (await this.#nowMs()) + this.#leaseMs
+      await using state = await this.options.referrer()
+      this.#floorMs = this.#nowMs(state) + this.#leaseMs
       this.#logger.warn({ unreadable }, 'some lease records could not be read; every blob gets a full lease')
     }
     return promised
@@ -318,8 +320,7 @@ export class GarbageCollector implements AsyncDisposable {
    * Returns the later of log time and wall time. Log time lags on an idle cluster, so a lease that starts from it could end
    * too early.
    */
-  async #nowMs(): Promise<number> {
-    await using state = await this.options.referrer()
+  #nowMs(state: Referrer): number {
     return Math.max(state.logTimeMs, Math.floor(this.options.clock.wallMs()))
   }
 
