@@ -474,9 +474,7 @@ class Simulation {
 
   async #checkFiles(): Promise<void> {
     for (const simNode of this.#alive()) {
-      // If log time is ahead of the clocks, it stands still until they reach it, and no lease ends.
-      const aheadMs = (simNode.node?.applied.logTimeMs ?? 0) - (simNode.clock?.wallMs() ?? 0)
-      const endMs = this.#clock.now + CALM_MS + Math.max(JUMPS_MS, aheadMs)
+      const endMs = this.#clock.now + CALM_MS + JUMPS_MS
       let live: Digest[] = []
       let found: string | undefined = 'it is not up'
       while (found !== undefined) {
