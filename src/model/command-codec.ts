@@ -145,6 +145,11 @@ export function clusterVersionOf(bytes: Uint8Array): number {
   return Math.max(outer, inner, tail)
 }
 
+/** Does not decode the rest. */
+export function isTick(bytes: Uint8Array): boolean {
+  return codeIn(bytes) === TYPE_CODE.tick
+}
+
 /** Returns the code of a command, also if it comes with its protocol or a tail. Does not decode the rest. */
 function codeIn(bytes: Uint8Array): number | undefined {
   return bytes[tailedCodeAt(bytes) ?? (bytes[1] === PROTOCOL_CODE ? CODE_AFTER_PROTOCOL_AT : 1)]

@@ -91,6 +91,7 @@ export class Node implements ReplicatedState {
         send: (to, message, traceparent) => transport.send(to, 'forward', message, traceparent),
         traces: parts.traces,
         schedule,
+        logTimeMs: () => parts.holder.machine.logTimeMs,
         mayStamp: () => !this.#gossip.isClockAlone,
         awaitsClocks: () => this.#gossip.awaitsClocks,
         isUpToDate: () => parts.holder.machine.appliedTerm === raft.status().term,

@@ -1,6 +1,6 @@
 import { DecodeError } from '../../model/codec.js'
 import { CLUSTER_VERSION } from '../../model/command.js'
-import { clusterVersionOf, decodeCommand } from '../../model/command-codec.js'
+import { clusterVersionOf, decodeCommand, isTick } from '../../model/command-codec.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { Raft } from '../../raft/raft.js'
 import type { Clock } from '../../runtime/clock.js'
@@ -15,10 +15,15 @@ import type { PendingWrites } from './pending-writes.js'
 import { isPassing, refusal } from './proposal-refusal.js'
 import type { WriteTraces } from './write-traces.js'
 
+/** The most that one tick adds to a log time that is ahead of the clock. */
+export const TICK_STEP_MS_MAX = 10_000
+
 export interface LeaderIntakeParts {
   readonly self: NodeId
   readonly raft: Pick<Raft, 'propose'>
-  readonly clock: Pick<Clock, 'wallMs'>
+  readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>
+  /** Log time of the last entry that this node has applied. */
+  logTimeMs(): number
   /** Sends a message on the forward lane. Best effort: it may be lost. */
   send(to: NodeId, message: Uint8Array, traceparent?: string): void
   /** Whether this leader's clock is close enough to the majority's to timestamp entries. */
@@ -52,6 +57,8 @@ export class LeaderIntake {
   #backfilledFrom = 0
   /** The last entry that this leader appended for each peer, until the peer was told that it is committed. */
   readonly #awaited = new Map<NodeId, number>()
+  /** When this leader last appended a tick while log time was ahead of its clock. */
+  #lastTick: { readonly stampMs: number; readonly monotonicMs: number } | undefined
 
   constructor(
     private readonly parts: LeaderIntakeParts,
@@ -103,7 +110,7 @@ export class LeaderIntake {
     const payloads = [...first, ...own.map((w) => w.payload), ...forwarded.map((w) => w.payload)]
     if (payloads.length === 0) return
     const outcome = this.parts.mayStamp()
-      ? this.parts.raft.propose(payloads, this.parts.clock.wallMs())
+      ? this.parts.raft.propose(payloads, this.#stampMs(payloads))
       : ({ ok: false, reason: 'clock-skew' } as const)
     if (!outcome.ok) {
       // If the reason is temporary, this node's own writes wait for the next leader, or until this node can append again.
@@ -135,6 +142,21 @@ export class LeaderIntake {
     const last = this.#awaited.get(peer)
     if (last !== undefined && last <= commit) this.#awaited.delete(peer)
     return last !== undefined
+  }
+
+  /**
+   * Returns the wall clock. If that was set back, log time stands still until the clock has caught up. A takedown cannot
+   * wait for that, so its ticks add the time that has passed between them.
+   */
+  #stampMs(payloads: readonly Uint8Array[]): number {
+    const { clock } = this.parts
+    const [wallMs, logTimeMs] = [clock.wallMs(), this.parts.logTimeMs()]
+    if (logTimeMs <= wallMs || !payloads.some(isTick)) return wallMs
+    const monotonicMs = Math.floor(clock.monotonicMs())
+    const last = this.#lastTick ?? { stampMs: logTimeMs, monotonicMs }
+    const passedMs = Math.min(monotonicMs - last.monotonicMs, TICK_STEP_MS_MAX)
+    this.#lastTick = { stampMs: Math.max(logTimeMs, last.stampMs + passedMs), monotonicMs }
+    return this.#lastTick.stampMs
   }
 
   #takeForwarded(): readonly ForwardedWrite[] {

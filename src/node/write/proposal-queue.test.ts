@@ -10,6 +10,7 @@ import type { ProposeResult } from '../../raft/raft.js'
 import { type CommandResult, refused } from '../../state/command-result.js'
 import { ClusterVersion } from '../identity/cluster-version.js'
 import { decodeForward, type ForwardMessage } from './forward-codec.js'
+import { TICK_STEP_MS_MAX } from './leader-intake.js'
 import { PROPOSAL_QUEUE_DEFAULTS, ProposalQueue } from './proposal-queue.js'
 
 const self = toNodeId('node-1')
@@ -46,6 +47,8 @@ function yank(id: string): Command {
 let clock: SimClock
 let sent: { to: NodeId; message: ForwardMessage }[]
 let proposed: (readonly Uint8Array[])[]
+let stamps: number[]
+let logTimeMs: number
 let answer: ProposeResult
 let mayStamp: boolean
 let awaitsClocks: boolean
@@ -62,13 +65,15 @@ function makeQueue(options = PROPOSAL_QUEUE_DEFAULTS): ProposalQueue {
       ticketsAbove: 0,
       clock: node,
       raft: {
-        propose: (payloads) => {
+        propose: (payloads, stampMs) => {
           proposed.push(payloads)
+          stamps.push(stampMs)
           return answer
         },
       },
       send: (to, bytes) => sent.push({ to, message: decodeForward(bytes) }),
       schedule: () => {},
+      logTimeMs: () => logTimeMs,
       mayStamp: () => mayStamp,
       awaitsClocks: () => awaitsClocks,
       isUpToDate: () => isUpToDate,
@@ -90,6 +95,8 @@ beforeEach(() => {
   clock = new SimClock()
   sent = []
   proposed = []
+  stamps = []
+  logTimeMs = 0
   answer = { ok: true, term: 2, firstIndex: 10 }
   mayStamp = true
   awaitsClocks = false
@@ -101,6 +108,50 @@ beforeEach(() => {
   inForce = CLUSTER_VERSION
   backfillFrom = undefined
   version.follow(() => ({ clusterVersion: inForce, backfillFrom }))
+})
+
+describe('the stamp of an entry', () => {
+  /** Appends and applies each command after its pause. Returns how far each moved log time. */
+  async function stepsOf(
+    aheadMs: number,
+    ...writes: [pauseMs: number, command: Command][]
+  ): Promise<number[]> {
+    const queue = makeQueue()
+    queue.onLeader(self)
+    logTimeMs = clock.forNode().wallMs() + aheadMs
+    const steps: number[] = []
+    for (const [pauseMs, command] of writes) {
+      await runFor(clock, pauseMs)
+      void end(queue.submit(command))
+      queue.flush()
+      queue.onApplied({ command, result: { type: 'ticked' }, index: 10, term: 2 })
+      const before = logTimeMs
+      logTimeMs = Math.max(logTimeMs, stamps.at(-1) ?? 0)
+      steps.push(logTimeMs - before)
+    }
+    return steps
+  }
+
+  test('after the clock was set back, ticks move log time as fast as time passes, and other writes do not', async () => {
+    const steps = await stepsOf(
+      3_600_000,
+      [0, tick(1)],
+      [5_000, tick(2)],
+      [1_000, quota(3)],
+      [1_000, tick(4)],
+      [0, tick(5)],
+    )
+    expect(steps).toEqual([0, 5_000, 0, 2_000, 0])
+  })
+
+  test('a tick after a long pause does not undo what the clock has caught up', async () => {
+    expect(await stepsOf(3_600_000, [0, tick(1)], [600_000, tick(2)])).toEqual([0, TICK_STEP_MS_MAX])
+  })
+
+  test('is the wall clock again once that has caught up', async () => {
+    await stepsOf(1_000, [0, tick(1)], [5_000, tick(2)])
+    expect(stamps.at(-1)).toBe(clock.forNode().wallMs())
+  })
 })
 
 describe('proposals', () => {
