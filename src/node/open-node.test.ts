@@ -208,14 +208,16 @@ describe('a received state', () => {
   test('whose install a crash cuts at any moment is in force with its log, or is not', async () => {
     const sender = new Machine(100)
     const mark = await sender.live(8)
-    const sent = await sender.settle(StateHolder.open(sender.states.folders(), idleDisk()))
+    const sent = await sender.settle(
+      StateHolder.open(sender.states.folders(), idleDisk(), new SimClock().forNode()),
+    )
     const seen = { before: 0, between: 0, after: 0 }
     for (let number = 1; number <= 150; number++) {
       const machine = new Machine(number)
       const { index: own } = await machine.live(2)
       const folders = machine.states.folders()
       const [holder, log] = await machine.settle(
-        Promise.all([StateHolder.open(folders, idleDisk()), machine.openLog()]),
+        Promise.all([StateHolder.open(folders, idleDisk(), new SimClock().forNode()), machine.openLog()]),
       )
       const next = await machine.settle(folders.createNext())
       const snapshot = await sent.snapshot()

@@ -251,7 +251,7 @@ async function openState(parts: OpenNodeParts, log: LogStore, disk: DiskWait): P
   const mark = log.recovered.mark
   let trouble: string
   try {
-    const holder = await StateHolder.open(parts.folders, disk)
+    const holder = await StateHolder.open(parts.folders, disk, parts.clock)
     if (holder.machine.appliedIndex >= mark.index) return holder
     trouble = `it ends at index ${holder.machine.appliedIndex}, but the log begins after ${mark.index}`
     await holder.close()
@@ -268,7 +268,7 @@ async function openState(parts: OpenNodeParts, log: LogStore, disk: DiskWait): P
     await fetchState(parts, mark, trouble)
   }
   await parts.folders.activateNext()
-  return StateHolder.open(parts.folders, disk)
+  return StateHolder.open(parts.folders, disk, parts.clock)
 }
 
 /** @throws STATE_CORRUPT if there is no other member */

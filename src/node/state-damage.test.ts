@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { idleDisk } from '../../test/sim/idle-disk.js'
+import { SimClock } from '../../test/sim/sim-clock.js'
 import { Log, register } from '../../test/state/history.js'
 import { MemoryKeyValueStore } from '../../test/state/memory-key-value-store.js'
 import { parsePackageId } from '../model/package-id.js'
@@ -18,7 +19,7 @@ function foldersOf(store: MemoryKeyValueStore, checkCurrent = async () => {}): S
 /** A state with one package version, whose record is damaged. */
 async function damaged(): Promise<{ holder: StateHolder; told: unknown[] }> {
   const store = new MemoryKeyValueStore()
-  const holder = await StateHolder.open(foldersOf(store), idleDisk())
+  const holder = await StateHolder.open(foldersOf(store), idleDisk(), new SimClock().forNode())
   await holder.machine.land(
     holder.machine.apply(new Log().configuration().command(register('acme/web@1.0.0')).entries),
   )

@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { idleDisk } from '../../test/sim/idle-disk.js'
+import { runFor, runUntil } from '../../test/sim/run-until.js'
+import { SimClock } from '../../test/sim/sim-clock.js'
 import { Log, register } from '../../test/state/history.js'
 import { MemoryKeyValueStore } from '../../test/state/memory-key-value-store.js'
+import { LIMITS } from '../model/limit.js'
 import type { StateFolders } from '../storage/state-folders.js'
 import { StateHolder } from './state-holder.js'
 
@@ -28,7 +31,7 @@ function memoryFolders(): StateFolders {
 
 describe('StateHolder', () => {
   test('readers that come together share a view, which stays open until the last of them has closed it', async () => {
-    const holder = await StateHolder.open(memoryFolders(), idleDisk())
+    const holder = await StateHolder.open(memoryFolders(), idleDisk(), new SimClock().forNode())
     const [first, second] = await Promise.all([holder.view(), holder.view()])
     expect(second).toBe(first)
     await first?.[Symbol.asyncDispose]()
@@ -40,7 +43,7 @@ describe('StateHolder', () => {
   })
 
   test('a reader that comes after a flush does not share the view of before', async () => {
-    const holder = await StateHolder.open(memoryFolders(), idleDisk())
+    const holder = await StateHolder.open(memoryFolders(), idleDisk(), new SimClock().forNode())
     const before = await holder.view()
     const { entries } = new Log().configuration().command(register('acme/web@1.0.0'))
     await holder.machine.land(holder.machine.apply(entries))
@@ -53,7 +56,7 @@ describe('StateHolder', () => {
   })
 
   test('a swap waits for every reader of a shared view, and readers after it see the new state', async () => {
-    const holder = await StateHolder.open(memoryFolders(), idleDisk())
+    const holder = await StateHolder.open(memoryFolders(), idleDisk(), new SimClock().forNode())
     const { entries } = new Log().configuration().command(register('acme/web@1.0.0'))
     await holder.machine.land(holder.machine.apply(entries))
     const [first, second] = await Promise.all([holder.view(), holder.view()])
@@ -73,5 +76,32 @@ describe('StateHolder', () => {
     const fresh = await waiting
     expect(fresh.appliedIndex).toBe(0)
     await fresh[Symbol.asyncDispose]()
+  })
+
+  test.each(['view', 'snapshot'] as const)(
+    'a reader that holds a view and asks for a %s fails, so that a swap does not wait for ever',
+    async (second) => {
+      const clock = new SimClock()
+      const holder = await StateHolder.open(memoryFolders(), idleDisk(), clock.forNode())
+      const first = await holder.view()
+      const swapping = holder.swap(async () => {})
+      await expect(runUntil<unknown>(clock, holder[second]())).rejects.toMatchObject({
+        reason: 'INDEX_NOT_REACHED',
+      })
+      expect(clock.now).toBe(LIMITS.indexWaitMs)
+      await first[Symbol.asyncDispose]()
+      await swapping
+      expect(holder.isOpen).toBe(true)
+    },
+  )
+
+  test('a reader waits for a swap that is only slow', async () => {
+    const clock = new SimClock()
+    const holder = await StateHolder.open(memoryFolders(), idleDisk(), clock.forNode())
+    const swapping = holder.swap(() => runFor(clock, 3 * LIMITS.indexWaitMs))
+    await using view = await holder.view()
+    await swapping
+    expect(view.appliedIndex).toBe(0)
+    expect(clock.now).toBe(3 * LIMITS.indexWaitMs)
   })
 })

@@ -1,4 +1,8 @@
 import { assert, defined } from '../model/assert.js'
+import { inWords } from '../model/duration.js'
+import { MarketplaceError } from '../model/error.js'
+import { LIMITS } from '../model/limit.js'
+import type { Clock } from '../runtime/clock.js'
 import type { KeyRange, KeyValueSnapshot, KeyValueStore } from '../state/key-value-store.js'
 import { StateMachine } from '../state/state-machine.js'
 import { StateView } from '../state/state-view.js'
@@ -29,11 +33,12 @@ export class StateHolder {
   private constructor(
     private readonly folders: StateFolders,
     private readonly disk: DiskWait,
+    private readonly clock: Clock,
   ) {}
 
   /** @throws STATE_CORRUPT if the state must be fetched or replayed. The store is closed then. */
-  static async open(folders: StateFolders, disk: DiskWait): Promise<StateHolder> {
-    const holder = new StateHolder(folders, disk)
+  static async open(folders: StateFolders, disk: DiskWait, clock: Clock): Promise<StateHolder> {
+    const holder = new StateHolder(folders, disk, clock)
     await holder.#load()
     return holder
   }
@@ -62,13 +67,31 @@ export class StateHolder {
    * time share one view, because opening one costs as much as a typical read.
    */
   async view(): Promise<StateView> {
-    while (this.#swapping !== undefined) await this.disk.unlessFull(this.#swapping)
+    while (this.#swapping !== undefined) await this.#waitFor(this.#swapping)
     const known = this.#shared
     if (known !== undefined && known.index === this.#machine.landedIndex) {
       known.readers++
       return known.view
     }
     return this.#shareable(this.#machine.landedIndex)
+  }
+
+  /**
+   * Waits for a swap, or fails if the swap still waits for open views. One of them may be the caller's own, and then
+   * neither would ever go on.
+   */
+  #waitFor(swapping: Promise<void>): Promise<void> {
+    return this.disk.unlessFull(
+      new Promise((resolve, reject) => {
+        const timer = this.clock.after(LIMITS.indexWaitMs, () =>
+          this.#drained === undefined ? resolve() : reject(swapIsDelayed()),
+        )
+        void swapping.then(() => {
+          timer.cancel()
+          resolve()
+        })
+      }),
+    )
   }
 
   #shareable(index: number): StateView {
@@ -92,7 +115,7 @@ export class StateHolder {
 
   /** Returns the same frozen state as plain keys and values. The caller must close it. */
   async snapshot(): Promise<KeyValueSnapshot> {
-    while (this.#swapping !== undefined) await this.disk.unlessFull(this.#swapping)
+    while (this.#swapping !== undefined) await this.#waitFor(this.#swapping)
     const snapshot = this.#frozen()
     const noticing = <T>(read: () => T): T => {
       try {
@@ -230,6 +253,14 @@ export class StateHolder {
       drained()
     }
   }
+}
+
+function swapIsDelayed(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INDEX_NOT_REACHED',
+    message: `this node must reopen its state, and earlier reads did not end within ${inWords(LIMITS.indexWaitMs)}`,
+    help: 'try again, or ask another node',
+  })
 }
 
 /** Creates a view. Closes the snapshot if that fails. */

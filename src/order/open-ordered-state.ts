@@ -67,7 +67,7 @@ export async function openOrderedState(parts: OpenOrderedStateParts): Promise<Op
 
 /** Returns the state in the folder, unless it is damaged or the order does not continue it. */
 async function openKnown(
-  { folders, order, logger }: OpenOrderedStateParts,
+  { folders, order, logger, clock }: OpenOrderedStateParts,
   disk: DiskWait,
 ): Promise<{
   readonly holder?: StateHolder
@@ -75,7 +75,7 @@ async function openKnown(
 }> {
   let holder: StateHolder | undefined
   try {
-    holder = await StateHolder.open(folders, disk)
+    holder = await StateHolder.open(folders, disk, clock)
     await order.read(await placeOf(holder))
     return { holder }
   } catch (error) {
@@ -90,7 +90,7 @@ async function openKnown(
 }
 
 /** Makes a state from the saved one, or an empty one if there is none. */
-async function renew({ folders, order }: OpenOrderedStateParts, disk: DiskWait): Promise<StateHolder> {
+async function renew({ folders, order, clock }: OpenOrderedStateParts, disk: DiskWait): Promise<StateHolder> {
   const saved = await order.savedState()
   const store = await folders.createNext()
   try {
@@ -103,7 +103,7 @@ async function renew({ folders, order }: OpenOrderedStateParts, disk: DiskWait):
   }
   await folders.activateNext()
   await folders.installed()
-  return StateHolder.open(folders, disk)
+  return StateHolder.open(folders, disk, clock)
 }
 
 async function placeOf(holder: StateHolder): Promise<OrderMark> {

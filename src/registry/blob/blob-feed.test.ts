@@ -7,7 +7,7 @@ import { MemoryState } from '../../node/memory-state.js'
 import type { Flush } from '../../node/replicated-state.js'
 import { silentLogger } from '../../runtime/logger.js'
 import { MemoryKeyValueStore } from '../../storage/memory/memory-key-value-store.js'
-import { BlobFeed } from './blob-feed.js'
+import { BlobFeed, referencedBlobs } from './blob-feed.js'
 
 /** A feed whose next reads of the state fail. The state has two entries. */
 async function makeFeed(failures = 0) {
@@ -83,4 +83,19 @@ test('a stopped feed does not try again', async () => {
   expect(clock.pending).toBe(0)
   await runFor(clock, 5_000)
   expect([seen.reads, seen.warnings.length]).toEqual([1, 1])
+})
+
+test('a scrub holds no view while it checks a blob', async () => {
+  const { state } = await makeFeed()
+  await state.propose(register('acme/web@1.0.0', { content: 'web' }))
+  let open = 0
+  const view: typeof state.view = async (options) => {
+    const opened = await state.view(options)
+    const close = opened[Symbol.asyncDispose].bind(opened)
+    open++
+    return Object.assign(opened, { [Symbol.asyncDispose]: () => close().then(() => void open--) })
+  }
+  const openAtEach: number[] = []
+  for await (const _ of referencedBlobs({ view }, undefined)) openAtEach.push(open)
+  expect(openAtEach).toEqual([0])
 })

@@ -112,10 +112,14 @@ export async function* referencedBlobs(
   after: Digest | undefined,
 ): AsyncIterable<ReferencedBlob> {
   const pageEntries = 1_000
-  for (let last = after; ; ) {
+  // The view is closed before the page is given out: a scrub takes long, and a received snapshot waits for open views.
+  const pageAfter = async (last: Digest | undefined) => {
     // Stale is enough: the feed reports the blobs of later flushes.
     await using view = await state.view({ consistency: 'stale' })
-    const page = await view.blobs.list(last, pageEntries)
+    return await view.blobs.list(last, pageEntries)
+  }
+  for (let last = after; ; ) {
+    const page = await pageAfter(last)
     yield* page
     last = page.at(-1)?.digest
     if (page.length < pageEntries) return

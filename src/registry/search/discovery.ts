@@ -15,7 +15,7 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import { ALL_FACETS, SEARCH_FACETS, type SearchFacet } from '../../model/search-facet.js'
 import { typedName } from '../../model/typed-name.js'
 import { parseQueryText, withQualifiers } from '../../search/query-text.js'
-import type { SearchFilter } from '../../search/search-index.js'
+import type { SearchDocument, SearchFilter } from '../../search/search-index.js'
 import { latestOf } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
 import type { Unstamped } from '../answer.js'
@@ -150,11 +150,15 @@ export async function similar(
 ): Promise<OfIndex & { readonly hits: readonly FoundPackage[] }> {
   const limit = limitOf(demand.limit, LIMITS.similarDefault, LIMITS.pageEntriesMax)
   const hidden = await catchUp(context, demand, options)
-  await using before = await viewOf(context, 0, options)
-  findVersion(before, demand.to)
-  const source = before.document(demand.to)
-  if (source === undefined) return { index: before.appliedIndex, hits: [] }
-  const found = await context.search.similar({ document: searchDocument(source), limit, hidden })
+  let document: SearchDocument
+  {
+    await using before = await viewOf(context, 0, options)
+    findVersion(before, demand.to)
+    const source = before.document(demand.to)
+    if (source === undefined) return { index: before.appliedIndex, hits: [] }
+    document = searchDocument(source)
+  }
+  const found = await context.search.similar({ document, limit, hidden })
   await using view = await viewOf(context, found.appliedIndex, options)
   const hits = found.hits.flatMap(({ key, score }) => {
     const record = view.package(parsePackageRef(key))
