@@ -32,6 +32,7 @@ const PEAK_MIB_MAX = 400
 const PEER = 'docker-registry'
 const REPOSITORY = 'acme/web'
 const IMAGE = imageOf(['layer'])
+const LAYER_TYPE = 'application/vnd.oci.image.layer.v1.tar'
 const SEED = randomBytes(32)
 const NOISE = randomBytes(MIB)
 const agent = new Agent({ keepAlive: true })
@@ -59,22 +60,21 @@ export async function* images(bed: Bed): AsyncIterable<Figure> {
 
 async function* besidePeer(bed: Bed, ours: OciRegistry, theirs: OciRegistry): AsyncIterable<Figure> {
   const both = [ours, theirs]
-  for (const registry of both) {
-    for (const { digest, bytes } of IMAGE.blobs)
-      await push(registry, { digest, sizeBytes: bytes.length, chunks: [bytes] })
-    const typed = { 'content-type': IMAGE.mediaType }
-    await send(registry, 'PUT', `/v2/${REPOSITORY}/manifests/t0`, [IMAGE.bytes], typed)
-  }
+  for (const registry of both) await tagImage(registry, 't0')
   const readers = both.map((registry) => manifestReader(registry, REPOSITORY, 1))
   yield await compare(bed, `manifest by tag, ${IN_FLIGHT} in flight`, 'requests/s', PEER, 2, () => readers)
 
   const { layerMib } = SIZES
   const rate = (work: () => Promise<unknown>) => async () => layerMib / ((await timed(work)) / 1_000)
-  let layer: Layer
   yield await compare(bed, 'push of a layer', 'MiB/s', PEER, 0.8, () => {
-    layer = newLayer(layerMib)
-    return both.map((registry) => rate(() => push(registry, layer)))
+    const pushed = newLayer(layerMib)
+    return both.map((registry) => rate(() => push(registry, pushed)))
   })
+  const layer = newLayer(layerMib)
+  for (const registry of both) {
+    await push(registry, layer)
+    await tagImage(registry, 'large', layer)
+  }
   yield await compare(bed, 'pull of a layer', 'MiB/s', PEER, 0.8, () =>
     both.map((registry) => rate(() => pull(registry, layer))),
   )
@@ -166,6 +166,7 @@ export async function* largeLayer(bed: Bed): AsyncIterable<Figure> {
     await rate(() => push(ours, layer)),
     'MiB/s',
   )
+  await tagImage(ours, 'large', layer)
   yield valueFigure('its pull, hashed by the client', await rate(() => pull(ours, layer, true)), 'MiB/s')
   yield valueFigure('peak memory of the gateway', peakMibOf(ours.pid), 'MiB', PEAK_MIB_MAX)
   for (const node of cluster.nodes)
@@ -223,6 +224,20 @@ async function push(registry: OciRegistry, { digest, chunks }: Layer): Promise<v
   const begun = await send(registry, 'POST', `/v2/${REPOSITORY}/blobs/uploads/`)
   const { location = '' } = (await send(registry, 'PATCH', begun.headers.location ?? '', chunks)).headers
   await send(registry, 'PUT', `${location}${location.includes('?') ? '&' : '?'}digest=${digest}`)
+}
+
+/**
+ * Pushes a small image, or one of a layer that was pushed. docker pulls only layers that a manifest names. Others take a slower way, through a node.
+ */
+async function tagImage(registry: OciRegistry, tag: string, layer?: Layer): Promise<void> {
+  const image =
+    layer === undefined
+      ? IMAGE
+      : imageOf([], { layers: [{ mediaType: LAYER_TYPE, digest: layer.digest, size: layer.sizeBytes }] })
+  for (const { digest, bytes } of image.blobs)
+    await push(registry, { digest, sizeBytes: bytes.length, chunks: [bytes] })
+  const typed = { 'content-type': image.mediaType }
+  await send(registry, 'PUT', `/v2/${REPOSITORY}/manifests/${tag}`, [image.bytes], typed)
 }
 
 async function pull(registry: OciRegistry, { digest, sizeBytes }: Layer, isHashed = false): Promise<void> {
