@@ -62,6 +62,7 @@ export async function flood(bed: Bed): Promise<Figure[]> {
     const floodedMs = await p99().finally(() => callers.kill('SIGKILL'))
     return [
       valueFigure('growth of the gateway, at its peak', mib('VmHWM') - beforeMib, 'MiB', 64),
+      valueFigure('its memory before', beforeMib, 'MiB'),
       ratioFigure(
         'p99 of a reader',
         'ms',

@@ -142,6 +142,7 @@ function reportText(machine: Machine, sections: readonly Measured[], subjects: S
     '',
     ...(barsOf(sections).length === 0 ? [] : [`![The ratios of the table](${CHARTS}/${RATIOS})`, '']),
     'A ratio below 1 means that the other program is better. nginx is no registry: it shows the least that these bytes cost.',
+    'The goals of search and fail-over are for the measured value, and the others for the ratio.',
     '',
     '## How it is measured',
     '',

@@ -153,7 +153,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   images: {
     title: 'Images, beside docker-registry',
     about:
-      "One node and its gateway, with a publisher's token. Debian's docker-registry has its cache of blob descriptors, no login and no log of requests. A layer has 256 MiB, and is pushed as docker does it.",
+      "One node and its gateway, with a publisher's token. Debian's docker-registry has its cache of blob descriptors, no login and no log of requests. A layer has 256 MiB, and is pushed as docker does it. The gateway reads it from the node's disk once a manifest names it.",
     needs: [NEEDS.dockerRegistry],
     measure: images,
   },
@@ -241,7 +241,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about:
       'All nodes share the machine, so the processor bounds the import. Memory is traded for speed. Beyond what an [empty node](#an-empty-node) takes, ' +
       "LevelDB has 64 MiB of buffers and the search index 32 MiB. The heap may grow fourfold between full collections. With a quarter of LevelDB's buffers, writes are a " +
-      'tenth slower. An idle node wakes up some sixty times a second, for heartbeats, pings and its clock. A bigger pause between heartbeats would make fail-over slower.',
+      'tenth slower. An idle node wakes up for heartbeats, pings and its clock. It is measured 30 s after a restart, and is busier before. A bigger pause between heartbeats would make fail-over slower.',
     measure: manyPackages,
   },
   clients: {
