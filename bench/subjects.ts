@@ -138,7 +138,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   python: {
     title: 'Python, beside devpi-server and pypiserver',
     about:
-      'One node and its gateway. Each ratio is to the fastest other. pypiserver has its directory cache and four workers of gunicorn. devpi-server runs alone, and behind nginx with the ' +
+      'One node and its gateway. Each ratio is to the fastest other. Here, pypiserver has its directory cache and four workers of gunicorn. The other, devpi-server, runs alone, and behind nginx with the ' +
       'settings of `devpi-gen-config`: nginx then sends the files by itself. Neither opens a wheel that it is given. 64 requests are in flight. ' +
       'Each read asks for the same page or wheel, which the gateway has in memory. Uploads come last, when each index has over 1,000 files, and those slow pypiserver.',
     needs: [NEEDS.python, NEEDS.nginx],
