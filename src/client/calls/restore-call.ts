@@ -39,7 +39,7 @@ export interface RestoreAnswer {
  */
 export async function sendBackup(caller: RpcClient, backup: BackupToRestore): Promise<RestoreAnswer> {
   const endpoint = caller.pool.current
-  await endpoint.connected(caller.times.connectMs).catch((error: unknown) => {
+  await caller.reach(endpoint).catch((error: unknown) => {
     throw error instanceof NothingSent ? error.reason : error
   })
   let sentBytes = 0

@@ -16,7 +16,12 @@ async function callsOf(sizeBytes: number, reason: ErrorReason, message: string):
     calls.push('Register')
     given[3](new MarketplaceError({ reason, message, help: 'stop' }))
   }
-  const current = { connected() {}, unary: Endpoint.prototype.unary, client: () => ({ register }) }
+  const current = {
+    connected() {},
+    identified() {},
+    unary: Endpoint.prototype.unary,
+    client: () => ({ register }),
+  }
   const pool = { size: 1, current, leave() {} }
   const times = { connectMs: 1, attemptMs: 1, readTotalMs: 0, writeTotalMs: 0, stallMs: 1 }
   const caller = new RpcClient(pool as never, { met() {} } as never, nodeClock, nodeRandom, times)

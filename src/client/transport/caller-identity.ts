@@ -19,8 +19,6 @@ const PROOF_MS = 2 * 60_000
 export interface ProvenConnection {
   /** SHA-256 of the certificate that the node showed, in hex. Undefined on a connection in plain text. */
   readonly certificate: () => string | undefined
-  /** Asks the node which registry it belongs to. Undefined if it has an older release, which asks for no proof. */
-  readonly clusterId: () => Promise<ClusterId | undefined>
   /** Origin of the gateway's URL. Absent on a connection to a node. */
   readonly audience?: string
 }
@@ -31,7 +29,6 @@ type Receiver = Pick<StatementFields, 'clusterId' | 'certificate' | 'audience'>
 export class CallerIdentity {
   /** By certificate and audience. */
   readonly #proofs = new Map<string, { readonly text: string; readonly endMs: number }>()
-  #clusterId: Promise<ClusterId | undefined> | undefined
 
   /**
    * @param clusterId the registry that the key is for. Default: the one that answers first.
@@ -41,33 +38,43 @@ export class CallerIdentity {
     readonly signer: Signer,
     private readonly clock: Clock,
     private readonly random: Random,
-    clusterId?: ClusterId,
+    private clusterId?: ClusterId | undefined,
     private readonly protocol?: ClientProtocol | undefined,
-  ) {
-    this.#clusterId = clusterId === undefined ? undefined : Promise.resolve(clusterId)
+  ) {}
+
+  /** Until then, calls go without a proof. */
+  get knowsRegistry(): boolean {
+    return this.clusterId !== undefined
   }
 
-  /** Adds an authorization to every call over a connection. Calls that need an admin are signed themselves. */
+  /** Notes which registry has answered. Only the first one counts. */
+  met(clusterId: ClusterId): void {
+    this.clusterId ??= clusterId
+  }
+
+  /**
+   * Adds an authorization to every call over a connection. Calls that need an admin are signed themselves.
+   * It must not wait for anything: if a call is cancelled or reaches its deadline before its start, grpc-js never ends it.
+   */
   interceptor(connection: ProvenConnection): Interceptor {
     return (options, nextCall) => {
       const { path, requestStream } = options.method_definition
-      const authorize = async (metadata: Metadata, message: unknown) => {
-        const text = await this.authorization(connection, path, () => message)
-        if (text === undefined) return
+      const authorized = (metadata: Metadata, message: unknown) => {
+        const text = this.authorization(connection, path, () => message)
+        if (text === undefined) return metadata
         if (this.protocol !== undefined) metadata.set(PROTOCOL_HEADER, this.protocol)
         metadata.set('authorization', text)
+        return metadata
       }
       if (signedMethod(path) === undefined || requestStream)
         return new InterceptingCall(nextCall(options), {
-          start: (metadata, listener, next) => {
-            void authorize(metadata, undefined).finally(() => next(metadata, listener))
-          },
+          start: (metadata, listener, next) => next(authorized(metadata, undefined), listener),
         })
       // The arguments are part of the signature, so the call starts only when they are known.
       let begin = (_message: unknown) => {}
       return new InterceptingCall(nextCall(options), {
         start: (metadata, listener, next) => {
-          begin = (message) => void authorize(metadata, message).finally(() => next(metadata, listener))
+          begin = (message) => next(authorized(metadata, message), listener)
         },
         sendMessage: (message, next) => {
           begin(asReceived(path, message))
@@ -81,24 +88,12 @@ export class CallerIdentity {
    * Returns the header `authorization` of a call; undefined if the node asks for none.
    * @param message returns the request as the node decodes it; undefined for a stream
    */
-  async authorization(
-    connection: ProvenConnection,
-    path: string,
-    message: () => unknown,
-  ): Promise<string | undefined> {
-    const clusterId = await this.#registry(connection)
+  authorization(connection: ProvenConnection, path: string, message: () => unknown): string | undefined {
+    const { clusterId } = this
     if (clusterId === undefined) return undefined
     const receiver = { clusterId, certificate: connection.certificate(), audience: connection.audience }
     const method = signedMethod(path)
     return method === undefined ? this.#proof(receiver) : this.#call(receiver, method, message())
-  }
-
-  #registry(connection: ProvenConnection): Promise<ClusterId | undefined> {
-    this.#clusterId ??= connection.clusterId().catch(() => {
-      this.#clusterId = undefined
-      return undefined
-    })
-    return this.#clusterId
   }
 
   #proof(receiver: Receiver): string {

@@ -8,7 +8,7 @@ import {
 } from '@grpc/grpc-js'
 import { isLoopback, isSocketFile } from '../../model/address.js'
 import { CLUSTER_VERSION } from '../../model/command.js'
-import { hasReason } from '../../model/error.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
 import { NAMES_HEADER } from '../../model/names-header.js'
 import type { ClusterId } from '../../model/node-id.js'
 import { createServiceClient, type ServiceClients, serviceDefinition, targetOf } from '../../rpc/services.js'
@@ -16,7 +16,7 @@ import type { Clock } from '../../runtime/clock.js'
 import type { Received } from '../../wire/message.js'
 import { fromCallError, refusedPlainText, unreachable } from './call-error.js'
 import { CallMultiplexer } from './call-multiplexer.js'
-import type { CallerIdentity, ProvenConnection } from './caller-identity.js'
+import type { CallerIdentity } from './caller-identity.js'
 import { ClientTls } from './client-tls.js'
 import type { ProgramTracer } from './program-tracer.js'
 import { NothingSent } from './retry.js'
@@ -61,6 +61,8 @@ export function deadlineAfter(nowMs: number, waitMs: number): number {
 export class Endpoint {
   readonly #clients = new Map<NamedService, Client>()
   readonly #multiplexer: CallMultiplexer
+  /** Asks this node for the id of its registry. Absent before the first call, and after a failure or a lost connection. */
+  #lookup: Promise<void> | undefined
 
   constructor(
     readonly address: string,
@@ -94,7 +96,10 @@ export class Endpoint {
     const channel = this.registry.getChannel()
     const deadline = deadlineAfter(Date.now(), waitMs)
     let before = channel.getConnectivityState(false)
-    if (before !== connectivityState.READY) this.#multiplexer.disconnected()
+    if (before !== connectivityState.READY) {
+      this.#multiplexer.disconnected()
+      this.#lookup = undefined
+    }
     for (;;) {
       // This call can connect or fail at once, since channels to the same address share their connection. It returns
       // the state from before, and watching for a change from that state would miss the new one.
@@ -108,6 +113,17 @@ export class Endpoint {
       await new Promise<void>((resolve) => channel.watchConnectivityState(state, deadline, () => resolve()))
       before = state
     }
+  }
+
+  /**
+   * Resolves once calls can prove who makes them. A proof names its registry, so a client with a key first asks a connected node for that.
+   * @throws NothingSent if the node fails, or does not answer within `waitMs`
+   */
+  async identified(waitMs: number): Promise<void> {
+    const { identity } = this
+    if (identity === undefined || identity.knowsRegistry) return
+    this.#lookup ??= this.#lookUpRegistry(identity, waitMs)
+    await this.#lookup
   }
 
   /** Whether the last attempt to connect failed and the next one has not started. */
@@ -160,7 +176,8 @@ export class Endpoint {
   }
 
   protected open<Name extends NamedService>(name: Name): ServiceClients[Name] {
-    const interceptors = this.identity === undefined ? [] : [this.identity.interceptor(this.#proven())]
+    const connection = { certificate: () => this.certificate }
+    const interceptors = this.identity === undefined ? [] : [this.identity.interceptor(connection)]
     if (this.tracer !== undefined) interceptors.push(sendingTrace(this.tracer))
     const client = this.#create(name, interceptors)
     return this.#multiplexer.carry(client, serviceDefinition(name), this.identity !== undefined)
@@ -179,23 +196,21 @@ export class Endpoint {
     })
   }
 
-  #proven(): ProvenConnection {
-    return {
-      certificate: () => this.certificate,
-      clusterId: async () => {
-        const trust = this.#create('ggen.marketplace.v1.TrustService', [])
-        try {
-          const { clusterId } = await this.unary<Received<'WhoAmIResponse'>>((callback) =>
-            trust.whoAmI({}, callback),
-          )
-          return clusterId as ClusterId
-        } catch (error) {
-          if (hasReason(error, 'UNSUPPORTED')) return undefined
-          throw error
-        } finally {
-          trust.close()
-        }
-      },
+  async #lookUpRegistry(identity: CallerIdentity, waitMs: number): Promise<void> {
+    const trust = this.#create('ggen.marketplace.v1.TrustService', [])
+    const deadline = deadlineAfter(Date.now(), waitMs)
+    try {
+      const { clusterId } = await this.unary<Received<'WhoAmIResponse'>>((callback) =>
+        trust.whoAmI({}, { deadline }, callback),
+      )
+      identity.met(clusterId as ClusterId)
+    } catch (error) {
+      // A node of an older release asks for no proof.
+      if (hasReason(error, 'UNSUPPORTED')) return
+      this.#lookup = undefined
+      throw error instanceof MarketplaceError ? new NothingSent(error) : error
+    } finally {
+      trust.close()
     }
   }
 }

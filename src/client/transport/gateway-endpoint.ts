@@ -33,8 +33,8 @@ type Method = MethodDefinition<unknown, unknown>
 /** A client's connection to a registry at the URL of its gateway, or of a proxy in front of several. */
 export class GatewayEndpoint extends Endpoint {
   #connection: GatewayConnection | undefined
-  /** Resolves with the id of the registry. Absent before the first call, and after a failure. */
-  #greeting: Promise<ClusterId> | undefined
+  /** Resolves once a gateway has answered. Absent before the first call, and after a failure. */
+  #greeting: Promise<void> | undefined
   #certificate: string | undefined
   #isDown = false
   #isClosed = false
@@ -99,7 +99,7 @@ export class GatewayEndpoint extends Endpoint {
     return this.#connection
   }
 
-  #greeted(): Promise<ClusterId> {
+  #greeted(): Promise<void> {
     if (this.#isClosed)
       return Promise.reject(
         new NothingSent(
@@ -119,7 +119,7 @@ export class GatewayEndpoint extends Endpoint {
     return this.#greeting
   }
 
-  async #greet(): Promise<ClusterId> {
+  async #greet(): Promise<void> {
     const connection = this.#connect()
     let clusterId: string | undefined
     const answers = connection.exchange({
@@ -137,7 +137,7 @@ export class GatewayEndpoint extends Endpoint {
       throw foreignAnswer(this.address, { statusCode: 200, headers: {} }, connection.hasAnswered)
     connection.hasAnswered = true
     this.#isDown = false
-    return clusterId as ClusterId
+    this.identity?.met(clusterId as ClusterId)
   }
 
   #sender(method: Method, deadlineMs: number): Send {
@@ -154,13 +154,9 @@ export class GatewayEndpoint extends Endpoint {
     const { path, requestStream, responseStream } = method
     const certificate = this.#certificate
     try {
-      const clusterId = await this.#greeted()
-      const authorization = await this.identity?.authorization(
-        {
-          certificate: () => certificate,
-          clusterId: async () => clusterId,
-          audience: new URL(this.address).origin,
-        },
+      await this.#greeted()
+      const authorization = this.identity?.authorization(
+        { certificate: () => certificate, audience: new URL(this.address).origin },
         path,
         () => message && method.requestDeserialize(message),
       )

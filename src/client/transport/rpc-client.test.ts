@@ -20,6 +20,7 @@ function setUp(allMs: number | undefined, writeTotalMs = 5_000) {
     new MarketplaceError({ reason, message: reason, help: 'wait' })
   const silent = {
     connected: async () => {},
+    identified: async () => {},
     unary: (call: (callback: () => void) => unknown) => call(() => {}),
   } as unknown as Endpoint
   const gone = {
@@ -92,6 +93,7 @@ test('a forwarded proof goes to the node whose certificate it names, if there is
       async connected() {
         this.certificate = address
       },
+      async identified() {},
     }
     return node as unknown as Endpoint
   })
@@ -117,7 +119,7 @@ test.each([
 ])('an upload with 20 s for retries does not count its longest attempt: %j', async (given) => {
   const time = new SimClock()
   const clock = time.forNode()
-  const pool = new EndpointPool([{ connected: async () => {} } as unknown as Endpoint], 0)
+  const pool = new EndpointPool([{ connected() {}, identified() {} } as unknown as Endpoint], 0)
   const times = { ...DEFAULT_TIMES, writeTotalMs: 20_000, allMs: given.allMs }
   const caller = new RpcClient(pool, new Session(), clock, new SeededRandom(7), times)
   const work = caller.attempts('upload', async () => {

@@ -131,12 +131,11 @@ export class RpcClient {
 
   /** Runs a unary call on one node after the other until one answers or refuses. @param workMs more time for each attempt */
   unary<T>(kind: 'read' | 'write', invoke: Invoke<T>, workMs = 0): Promise<T> {
-    const { clock, times } = this
+    const { clock } = this
     const endMs = clock.monotonicMs() + this.#totalMs(kind)
     return this.attempts(kind, (endpoint) =>
       endpoint.unary<T>((callback) => {
-        const leftMs = this.#allowed(Math.max(LAST_ATTEMPT_MS, endMs - clock.monotonicMs()))
-        const deadline = deadlineAfter(clock.wallMs(), Math.min(times.attemptMs + Math.ceil(workMs), leftMs))
+        const deadline = deadlineAfter(clock.wallMs(), this.#attemptMs(endMs, workMs))
         return invoke(endpoint, this.metadata(), { deadline }, callback)
       }),
     )
@@ -153,6 +152,7 @@ export class RpcClient {
     const { clock, random, times, pool } = this
     const kind = use === 'read' ? 'read' : 'write'
     const totalMs = this.#totalMs(kind)
+    const endMs = clock.monotonicMs() + totalMs
     const uncountedMsMax = use === 'upload' ? this.#forRetries(totalMs + LIMITS.retryMs) - totalMs : 0
     const wanted = this.proof?.certificate
     let named = wanted === undefined ? undefined : await pool.showing(wanted, times.connectMs)
@@ -161,7 +161,7 @@ export class RpcClient {
         const endpoint = named ?? pool.current
         named = undefined
         try {
-          await endpoint.connected(this.#allowed(times.connectMs))
+          await this.reach(endpoint, endMs)
           return await attempt(endpoint)
         } catch (error) {
           throw this.failed(endpoint, error)
@@ -173,11 +173,23 @@ export class RpcClient {
     }
   }
 
+  /** Resolves once calls can be sent to a node. @param endMs when the time for retries is over @throws NothingSent */
+  async reach(endpoint: Endpoint, endMs = Number.POSITIVE_INFINITY): Promise<void> {
+    await endpoint.connected(this.#allowed(this.times.connectMs))
+    await endpoint.identified(this.#attemptMs(endMs))
+  }
+
   /** Moves on from a node if another one could do better. Returns the error for the caller. */
   failed(endpoint: Endpoint, error: unknown): unknown {
     if (error instanceof NothingSent || (error instanceof MarketplaceError && isCurable(error)))
       this.pool.leave(endpoint)
     return this.proof === undefined ? error : withCertificate(error, endpoint.certificate)
+  }
+
+  /** Returns the time for one attempt of a unary call that starts now. */
+  #attemptMs(endMs: number, workMs = 0): number {
+    const leftMs = this.#allowed(Math.max(LAST_ATTEMPT_MS, endMs - this.clock.monotonicMs()))
+    return Math.min(this.times.attemptMs + Math.ceil(workMs), leftMs)
   }
 
   #totalMs(kind: 'read' | 'write'): number {
