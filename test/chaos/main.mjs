@@ -22,6 +22,8 @@ import { judge } from './verdict.mjs'
 
 const CLIENTS = 6
 const LOG_LINES_MAX = 100_000
+/** A run hangs if it takes this much longer than twice the time of its faults. */
+const HANG_MINUTES = 10
 /** Small, so that segments turn over, logs are compacted and snapshots are sent within minutes. */
 const SETTINGS = {
   GGEN_MARKET_WAL_SEGMENT_BYTES: String(2 * 1024 * 1024),
@@ -83,6 +85,15 @@ const { cluster, kinds } = await (given.on === 'processes' ? processes() : conta
 for (const signal of ['SIGINT', 'SIGTERM'])
   process.once(signal, () => cluster.close().finally(() => process.exit(130)))
 let failed = false
+let nemesis
+const again = `again: node test/chaos/main.mjs --on ${given.on} --minutes ${given.minutes} --seed ${seed}${given.faulty ? ' --faulty' : ''}`
+const minutesMax = 2 * Number(given.minutes) + HANG_MINUTES
+// Closing a client waits for its calls, so a call that never ends needs another way out.
+setTimeout(() => {
+  const during = nemesis?.current === undefined ? 'while no fault is under way' : `in: ${nemesis.current}`
+  console.log(`FAILED, still not done after ${minutesMax} minutes; it hangs ${during}\n${again}`)
+  void closeCluster().finally(() => process.exit(1))
+}, minutesMax * 60_000)
 const remover = new ChaosRemover({ cluster, random: random.fork('remover'), recorder })
 try {
   await cluster.start()
@@ -102,7 +113,7 @@ try {
   const clients = Array.from({ length: CLIENTS }, (_, i) => member(i, `client ${i}`, i % 3 !== 0))
   const witness = member(CLIENTS, 'witness')
   let writes = 0
-  const nemesis = new Nemesis({
+  nemesis = new Nemesis({
     cluster,
     random: random.fork('nemesis'),
     kinds,
@@ -130,7 +141,7 @@ try {
     ...(given.faulty && { settleMs: 5_000 }),
     blobFolder: (node) => join(cluster.dataFolder(node), 'blobs'),
   })
-  report(nemesis, checked, status)
+  report(checked, status)
   failed = given.faulty ? remover.lostFiles === 0 : recorder.violations.length > 0
   if (given.faulty) console.log(`the deliberate fault is ${failed ? 'MISSED' : 'caught'}`)
   if (recorder.acknowledged.size === 0) throw new Error('nothing was acknowledged, so nothing was tried')
@@ -140,21 +151,22 @@ try {
 } finally {
   await remover.close()
   await recorder.close()
-  // Beside the history, for whoever wants to know why.
-  for (const node of cluster.nodes)
-    writeFileSync(join(dirname(given.history), `${node.id}.log`), await cluster.words(node, LOG_LINES_MAX))
-  await cluster.close()
+  await closeCluster()
 }
-if (failed)
-  console.log(
-    `again: node test/chaos/main.mjs --on ${given.on} --minutes ${given.minutes} --seed ${seed}${given.faulty ? ' --faulty' : ''}`,
-  )
+if (failed) console.log(again)
 console.log(
   failed ? `FAILED, ${recorder.violations.length} promises broken; history in ${recorder.path}` : 'passed',
 )
 process.exit(failed ? 1 : 0)
 
-function report(nemesis, checked, status) {
+async function closeCluster() {
+  // Beside the history, for whoever wants to know why.
+  for (const node of cluster.nodes)
+    writeFileSync(join(dirname(given.history), `${node.id}.log`), await cluster.words(node, LOG_LINES_MAX))
+  await cluster.close()
+}
+
+function report(checked, status) {
   const table = (counts) => [...counts].map(([what, times]) => `${what} ×${times}`).join(', ')
   console.log(`faults: ${table(nemesis.dealt)}`)
   for (const node of cluster.nodes) {

@@ -12,6 +12,8 @@ export class Nemesis {
   dealt = new Map()
   /** Why nodes had to be started again by hand. */
   restarts = []
+  /** The faults under way, if there are any. */
+  current = undefined
 
   /** @param kinds of faults that the cluster can show; `write` resolves once a write was acknowledged */
   constructor({ cluster, random, kinds, write }) {
@@ -26,6 +28,7 @@ export class Nemesis {
       const faults = [this.#deal(() => true)]
       if (this.random.chance(400))
         faults.push(this.#deal((fault) => !faults.some(takesProcesses) || !takesProcesses(fault)))
+      this.current = faults.map(({ name }) => name).join(' and ')
       const begun = Date.now()
       for (const { name } of faults) this.dealt.set(name, (this.dealt.get(name) ?? 0) + 1)
       await Promise.all(faults.map(({ run }) => run(this.cluster, this.random)))
@@ -34,9 +37,8 @@ export class Nemesis {
         faults.some(({ noRestart }) => noRestart) && !faults.some(({ stopsNodes }) => stopsNodes),
       )
       const [lasted, back] = [(over - begun) / 1_000, (Date.now() - over) / 1_000]
-      console.log(
-        `${faults.map(({ name }) => name).join(' and ')}: ${lasted.toFixed(1)} s, back after ${back.toFixed(1)} s`,
-      )
+      console.log(`${this.current}: ${lasted.toFixed(1)} s, back after ${back.toFixed(1)} s`)
+      this.current = undefined
       await pause(this.random.below(1_500))
     }
   }
