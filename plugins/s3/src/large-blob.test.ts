@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ListMultipartUploadsCommand } from '@aws-sdk/client-s3'
+import { ListMultipartUploadsCommand, ListPartsCommand } from '@aws-sdk/client-s3'
 import { afterAll, afterEach, expect, test } from 'vitest'
 import { bytesOf, digestOf, partsOf, readAll } from '../test/blobs.mjs'
 import { credentials, parts, startS3 } from '../test/s3-server.mjs'
@@ -86,6 +86,10 @@ test('the parts of a process that crashed are removed, once no upload can take t
   const bucket = new Bucket(checkSettings(settings), parts.logger)
   const upload = await MultipartUpload.begin(bucket, keyOf(digest))
   await upload.add(bytesOf(PART_BYTES))
+  // A process that has crashed sends nothing more. A part that is still on its way would bring the upload back.
+  const [{ Key, UploadId }] = await uploads()
+  const arrived = () => server.client.send(new ListPartsCommand({ Bucket: 'packages', Key, UploadId }))
+  await expect.poll(async () => (await arrived()).Parts?.length, { timeout: 60_000 }).toBe(1)
   expect(await removeOldUploads(bucket, Date.now() - 60_000)).toBe(0)
   expect(await uploads()).toHaveLength(1)
   expect(await removeOldUploads(bucket, Date.now() + 60_000)).toBe(1)
