@@ -169,9 +169,9 @@ test('nothing acknowledged is lost while nodes and PostgreSQL are killed under l
   for (const node of nodes) {
     const one = new MarketplaceBuilder().withCluster([node.client]).build()
     for (let writer = 0; writer < 8; writer++) {
-      const { versions } = await one.listVersions(parsePackageRef(`storm/p${writer}`), { pageSize: 1_000 })
+      const { versions } = await one.listVersions(parsePackageRef(`storm/p${writer}`))
       const wanted = acknowledged.filter(({ name }) => name === `p${writer}`).length
-      expect([node.id, writer, versions.length]).toEqual([node.id, writer, Math.min(wanted, 1_000)])
+      expect([node.id, writer, versions.length]).toEqual([node.id, writer, wanted])
     }
     await one.close()
   }
