@@ -99,5 +99,7 @@ export function faultyBuild() {
   return changedBuild('faulty', [
     [/(takedowns\.blobs\(\)\))\.filter\(.*;$/m, '$1;'],
     [/if \(state\.blobs\.isReferenced\(digest\)\) return \{/, 'if (false) return {'],
+    // Otherwise each node fetches the file back from one that has not swept yet, and it may never be lost.
+    [/(?<=isReferenced\(digest\)\)) this\.options\.wanted\(digest\);/, ';'],
   ])
 }
