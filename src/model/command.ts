@@ -341,4 +341,4 @@ export const FIRST_CLUSTER_VERSION = 1
  * command, or applies one differently, raises it by one. So the log holds no such command before all members support
  * it.
  */
-export const CLUSTER_VERSION = 4
+export const CLUSTER_VERSION = 5

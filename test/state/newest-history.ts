@@ -489,6 +489,7 @@ export function newestHistory(): Log {
   log.command(...Object.values(moveCommands(log.stampMs)))
   log.stampMs += 61_000
   log.command(...Object.values(fileCommands(log.stampMs, firstRuleIndex + 2)))
+  log.command(raise(5))
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',
     requestId: requestId(0),

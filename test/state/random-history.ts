@@ -234,9 +234,9 @@ export const histories = fc.tuple(fc.nat(2), steps).map(([age, steps]) => {
   for (const { what, stepMs, newTerm } of steps) {
     stampMs += stepMs
     if (newTerm === 0) term++
-    // No leader proposes a command of the newest version before it has raised the cluster to it.
+    // No leader proposes a command of cluster version 4 or later before it has raised the cluster.
     const since = what.type === 'command' ? clusterVersionOf(what.payload) : 0
-    const held = since < CLUSTER_VERSION || isRaised ? what : EMPTY
+    const held = since < 4 || isRaised ? what : EMPTY
     isRaised ||= what.type === 'command' && decodeCommand(what.payload).type === 'raiseVersion'
     entries.push({ ...held, index: entries.length + 1, term, stampMs })
   }

@@ -5,6 +5,9 @@ import { namesImage } from '../../model/image-name.js'
 import { prefixOf } from '../../model/name-prefix.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 
+/** The first cluster version with images, Python packages, people and takedowns. */
+const FORMATS_CLUSTER_VERSION = 4
+
 /** Whether an older cluster version refuses a change in this way. Members store and hash their refusals, so those cannot say why. */
 export function isTooNew(error: unknown, change: AccessChange): boolean {
   if (hasReason(error, 'INVALID_NAME'))
@@ -17,16 +20,17 @@ export function isTooNew(error: unknown, change: AccessChange): boolean {
   return ['action', 'arguments.backup', 'arguments.protocol'].includes(error.field ?? '')
 }
 
-/** Returns MEMBERS_OUTDATED if the cluster version is older than that of this client, and otherwise the error itself. */
+/** Returns MEMBERS_OUTDATED if the cluster version is too old for the refused call, and otherwise the error itself. */
 export async function explainedByVersion(caller: RpcClient, error: unknown): Promise<unknown> {
   const status = await caller.read('cluster', 'status', {}).catch(() => undefined)
   // Anonymous callers are not told the members.
-  if (status === undefined || status.nodes.length === 0 || status.clusterVersion >= CLUSTER_VERSION)
-    return error
-  const members = status.nodes.filter((node) => node.clusterVersionMax < CLUSTER_VERSION).map(({ id }) => id)
+  if (status === undefined || status.nodes.length === 0) return error
+  const needed = neededVersion(error, status.clusterVersion)
+  if (status.clusterVersion >= needed) return error
+  const members = status.nodes.filter((node) => node.clusterVersionMax < needed).map(({ id }) => id)
   return new MarketplaceError({
     reason: 'MEMBERS_OUTDATED',
-    message: `this needs cluster version ${CLUSTER_VERSION}, and the cluster has ${status.clusterVersion}: all members must be upgraded first`,
+    message: `this needs cluster version ${needed}, and the cluster has ${status.clusterVersion}: all members must be upgraded first`,
     help:
       members.length === 0
         ? 'they are, and the version rises in a moment: try again'
@@ -34,4 +38,12 @@ export async function explainedByVersion(caller: RpcClient, error: unknown): Pro
     details: { members: members.join(',') },
     cause: error,
   })
+}
+
+/** A cluster that has all formats can only lack a signed action. Its other refusals are about the request, and no upgrade helps. */
+function neededVersion(error: unknown, clusterVersion: number): number {
+  const isUnknownAction = hasReason(error, 'INVALID_ARGUMENT') && error.field === 'action'
+  return isUnknownAction && clusterVersion >= FORMATS_CLUSTER_VERSION
+    ? CLUSTER_VERSION
+    : FORMATS_CLUSTER_VERSION
 }
