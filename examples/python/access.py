@@ -300,6 +300,7 @@ def every_method(calls, hooks, upstreams, known, rules, entries, packages, secre
     proof = proof_of(bob, cluster_id)
     me = calls.WhoAmI(trust.WhoAmIRequest(), **proof)
     assert me.account == "bob" and me.roles[0].scope == "acme/", me
+    calls.CheckPublisher(trust.CheckPublisherRequest(package={"namespace": "acme", "name": "hello"}, public_key=bob.public), **proof)
     accounts = calls.ListAccounts(trust.ListAccountsRequest(**since), **proof).accounts
     assert [each.name for each in accounts] == ["ada", "bob"], accounts
     log = calls.ListAccessChanges(trust.ListAccessChangesRequest(**since), **proof).changes

@@ -123,6 +123,7 @@ export const METHOD_ACCESS = {
   Verify: 'account',
   VerifyIntegrity: 'account',
 
+  CheckPublisher: 'publish',
   Register: 'publish',
   RegisterMany: 'publish',
   Publish: 'publish',

@@ -14,13 +14,18 @@ import { type FoundChain, TrustChains } from '../registry/access/trust-chains.js
 import { inVisibleScopes } from '../registry/access/visible-access.js'
 import { listWrites, type WriteRecord } from '../registry/access/writes.js'
 import type { RegistryContext } from '../registry/context.js'
+import { checkPublisher } from '../registry/publish/admit-version.js'
 import { previewTakedown } from '../registry/takedown/takedown-preview.js'
 import type { TrustServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/TrustService.js'
 import { namedFileToMessage } from '../wire/file-message.js'
 import { required, type Sent } from '../wire/message.js'
 import { toBuffer } from '../wire/metadata-message.js'
 import { keyIdFromMessage } from '../wire/owner-message.js'
-import { packageIdToMessage, packageQueryFromMessage } from '../wire/package-id-message.js'
+import {
+  packageIdToMessage,
+  packageQueryFromMessage,
+  packageRefFromMessage,
+} from '../wire/package-id-message.js'
 import { readDemandFromMessage, requestIdFromMessage } from '../wire/request-options.js'
 import {
   accountToMessage,
@@ -136,6 +141,10 @@ export function trustService(
     ListWrites: unary(api, 'ListWrites', async (request, options) => {
       const page = await listWrites(registry, request, listDemand(request), options)
       return { ...pageToMessage(page, historyId), writes: page.entries.map(writeToMessage) }
+    }),
+    CheckPublisher: unary(api, 'CheckPublisher', async (request, options) => {
+      const ref = packageRefFromMessage(request.package, 'package')
+      return { index: await checkPublisher(registry, ref, request.publicKey, options), historyId }
     }),
     IsRevoked: unary(api, 'IsRevoked', async (request, options) => {
       const keyId = keyIdFromMessage(request.keyId, 'key_id')

@@ -16,6 +16,7 @@ import type { StreamedBody } from './edge/streamed-body.js'
 import type { GatewayParts } from './gateway.js'
 import { badRequest, HttpError } from './gateway-error.js'
 import { GATEWAY_LIMITS } from './gateway-limits.js'
+import { checkPublishRight } from './publish-right.js'
 
 export interface ArchiveToPublish {
   /** Whose manifest counts, and in whose way its names are meant. Default: the manifest of highest precedence. */
@@ -33,7 +34,7 @@ export interface ArchiveToPublish {
 
 /**
  * The archive of a publish request. A small one is held in memory. A large one is inspected and uploaded while it arrives. What it is published
- * as is said afterwards, since npm's JSON can have its fields in any order.
+ * as is said afterwards, since npm's JSON can have its fields in any order. Neither is inspected unless the caller may publish the package.
  */
 export class ReceivedArchive implements AsyncDisposable {
   #held: Uint8Array[] = []
@@ -43,6 +44,7 @@ export class ReceivedArchive implements AsyncDisposable {
 
   constructor(
     private readonly caller: GatewayCaller,
+    private readonly ref: PackageRef,
     private readonly body: StreamedBody,
     private readonly parts: Pick<GatewayParts, 'local' | 'logger' | 'changes'>,
   ) {}
@@ -54,6 +56,7 @@ export class ReceivedArchive implements AsyncDisposable {
       this.#held = chunks
       return
     }
+    await checkPublishRight(this.caller, this.ref)
     this.#upload = new ArchiveUpload(this.caller.client, this.parts)
     this.#contents = await readArchive(this.#upload.send(chunks, this.body.signal))
   }
@@ -73,6 +76,7 @@ export class ReceivedArchive implements AsyncDisposable {
     const { client, requiredSigner } = this.caller
     this.#isPublishing = true
     await using upload = this.#upload
+    if (upload === undefined) await checkPublishRight(this.caller, this.ref)
     const bytes = Buffer.concat(this.#held.splice(0))
     const held = contentOf(bytes, hash('sha256', bytes, 'hex') as Digest)
     const contents = this.#contents ?? (await readArchive(held.read(), held.sha256))

@@ -30,7 +30,12 @@ export class StoredOwners {
     const facts = this.accessFacts()
     const isNew = readPackage(this.reader, ref) === undefined || isHiddenFromSigners(facts, ref, signers)
     const foreign = isNew ? checkNameIsOwn(this.reader, ref) : undefined
-    return foreign ?? checkSigners(this.reader, facts, ref, signers, this.of(ref))
+    return foreign ?? this.signerRefusal(ref, signers)
+  }
+
+  /** The same by owners and roles alone, whether or not an upstream has the name. */
+  signerRefusal(ref: PackageRef, signers: readonly VerifiedKey[]): RefusedResult | undefined {
+    return checkSigners(this.reader, this.accessFacts(), ref, signers, this.of(ref))
   }
 
   /** Why these keys are not enough for a new version; undefined if they are. */

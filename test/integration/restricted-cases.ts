@@ -78,7 +78,7 @@ const CASES = {
     POST /pypi/, POST /pypi/_/oidc/mint-token, POST /pypi/_/oidc/burn-token,
     PUT /v2/:name/manifests/:reference, DELETE /v2/:name/manifests/:reference, DELETE /v2/:name/blobs/:digest, POST /v2/:name/blobs/uploads/,
     PATCH /v2/:name/blobs/uploads/:id, PUT /v2/:name/blobs/uploads/:id, GET /v2/:name/blobs/uploads/:id, DELETE /v2/:name/blobs/uploads/:id,
-    ChangeImage, AppendBlobUpload, GetBlobUpload, CancelBlobUpload,
+    CheckPublisher, ChangeImage, AppendBlobUpload, GetBlobUpload, CancelBlobUpload,
     POST /account, POST /account/sign-out,
     Heal, Restore, AddPeer, PromotePeer, RemovePeer, TransferLeadership, Snapshot, SetQuota, Upload, Delete, CopyTo, Compact, Register,
     RegisterMany, Publish, ChangePackage, UpdateMetadata, Yank, Unyank, AddOwner, RemoveOwner, TransferOwnership, RecordDownload, Rebuild, Optimize,

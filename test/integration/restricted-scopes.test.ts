@@ -221,6 +221,7 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   UpdateMetadata: (client, signer) => client.deprecate(id, 'old', signer),
   Yank: (client, signer) => client.yank(id, undefined, signer),
   Unyank: (client, signer) => client.unyank({ ...id, version: '9.0.0' as never }, signer),
+  CheckPublisher: (client, signer) => client.access.checkPublisher(signer, ref),
   AddOwner: (client, signer) => client.addOwner(ref, reader.publicKey, signer),
   RemoveOwner: (client, signer) => client.removeOwner(ref, member.keyId, signer),
   TransferOwnership: (client, signer) => client.transferOwnership(ref, reader.publicKey, signer),

@@ -9,6 +9,7 @@ import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { ManifestReference, RepositoryRef } from '../../model/image-name.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { ClusterId } from '../../model/node-id.js'
+import type { PackageRef } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { WriteFilter } from '../../model/write-filter.js'
@@ -18,7 +19,11 @@ import { signStatement } from '../../trust/statement.js'
 import { namedFileFromMessage } from '../../wire/file-message.js'
 import { textOrAbsent } from '../../wire/message.js'
 import { toBuffer } from '../../wire/metadata-message.js'
-import { packageIdFromMessage, packageQueryToMessage } from '../../wire/package-id-message.js'
+import {
+  packageIdFromMessage,
+  packageQueryToMessage,
+  packageRefToMessage,
+} from '../../wire/package-id-message.js'
 import { readDemandToMessage, requestIdToMessage } from '../../wire/request-options.js'
 import { statementToMessage } from '../../wire/statement-message.js'
 import {
@@ -29,6 +34,7 @@ import {
   type Scrypt,
   unsealSeed,
 } from '../password.js'
+import { SERVICES } from '../transport/endpoint.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import {
   accountFromMessage,
@@ -326,6 +332,18 @@ export class AccessCalls {
       throw isTooOld ? await explainedByVersion(caller, error) : error
     })
     return pageOf(answer, answer.writes.map(writeFromMessage))
+  }
+
+  /**
+   * Asks whether a key may publish a package, and changes nothing. It waits for a node as long as the publish would.
+   * @throws NOT_ALLOWED, NOT_OWNER, KEY_REVOKED, NAME_NOT_RESERVED; UNSUPPORTED from nodes before 0.2.0
+   */
+  async checkPublisher({ publicKey }: Signer, ref: PackageRef): Promise<void> {
+    const request = { package: packageRefToMessage(ref), publicKey: toBuffer(publicKey) }
+    const caller = await this.cluster()
+    await caller.unary('write', (endpoint, ...more) =>
+      endpoint.client(SERVICES.trust).checkPublisher(request, ...more),
+    )
   }
 
   /** Returns why a key must not be used any more, or undefined if it may be. */

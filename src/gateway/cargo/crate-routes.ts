@@ -37,7 +37,7 @@ export function crateRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const ref = parseCrateName(name)
     checkRegistries(dependencies)
     const id = { ...ref, version: parseVersion(version) }
-    await using archive = new ReceivedArchive(caller, request.body, parts)
+    await using archive = new ReceivedArchive(caller, ref, request.body, parts)
     await archive.receive(crate)
     const hiding = await archive.warningsFor(ref)
     const { resembles } = await inTimeForCargo(

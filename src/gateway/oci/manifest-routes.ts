@@ -16,6 +16,7 @@ import { quoted } from '../../model/quoted.js'
 import { hasTag } from '../document.js'
 import { mediaTypeOf } from '../edge/request-body.js'
 import type { GatewayParts } from '../gateway.js'
+import { checkPublishRight } from '../publish-right.js'
 import { findManifest } from './image-lookup.js'
 import { OciError } from './oci-refusal.js'
 import { createdHeaders, repositoryIn } from './oci-url.js'
@@ -52,7 +53,9 @@ export function manifestRoutes(app: FastifyInstance, parts: GatewayParts): void 
   app.put<ManifestRoute>(PATH, async (request, reply) => {
     const ref = repositoryIn(request)
     const reference = toManifestReference(request.params.reference)
-    const { client, requiredSigner } = parts.callerOf(request)
+    const caller = parts.callerOf(request)
+    const { client, requiredSigner } = caller
+    await checkPublishRight(caller, ref)
     const { body } = request
     if ('digest' in reference) checkDigest(reference.digest, body)
     const parsed = parseManifest(body)

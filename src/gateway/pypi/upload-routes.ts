@@ -7,19 +7,18 @@ import { fileInMemory, type StoredFile } from '../../archive/stored-file.js'
 import { PYPI } from '../../format/pypi.js'
 import { contentOf } from '../../interface/whole-content.js'
 import type { Digest } from '../../model/content-hash.js'
-import { hasReason, unlessRefused } from '../../model/error.js'
+import { unlessRefused } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { normalPypiName, versionsOf } from '../../model/name-prefix.js'
 import { type PackageId, packageKey, parsePackageRef } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import type { FileHead } from '../../model/release-file.js'
 import { ArchiveUpload, holdIfSmall } from '../archive-upload.js'
-import type { GatewayCaller } from '../callers.js'
 import type { StreamedBody } from '../edge/streamed-body.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest, notOffered } from '../gateway-error.js'
-import { GATEWAY_LIMITS } from '../gateway-limits.js'
 import { upTo } from '../package-file.js'
+import { checkPublishRight } from '../publish-right.js'
 import { refuseCrossOriginForm } from '../request-guard.js'
 import { type FormFields, readUploadForm } from './upload-form.js'
 
@@ -44,9 +43,7 @@ export function uploadRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const id = releaseOf(name, fields.name)
     const chunks = await holdIfSmall(content, body, LIMITS.inlineFileBytesMax)
     const isSmall = Array.isArray(chunks)
-    // Without a spool, the nodes store a file before anybody has looked into it.
-    if (!isSmall && (body.announcedBytes || Infinity) > GATEWAY_LIMITS.spoolBytesMax)
-      await checkPublisher(caller, id, name)
+    await checkPublishRight(caller, id)
     await using upload = isSmall ? undefined : new ArchiveUpload(client, parts, LIMITS.largeBlobBytesMax)
     const file = await receive(name, chunks, upload, body.signal)
     await checkDigest(fields, file)
@@ -94,20 +91,6 @@ function releaseOf(fileName: string, project: string | undefined): PackageId {
     'upload NAME-VERSION-PYTHON-ABI-PLATFORM.whl or NAME-VERSION.tar.gz, as `uv build` and `python -m build` write them',
     'content',
   )
-}
-
-/**
- * Asks whether the caller may publish a version, by adding a file that no node can have. A node checks signer and owner before it looks for
- * the blob. What rules say does not count, since they need the real metadata.
- */
-async function checkPublisher({ client, requiredSigner }: GatewayCaller, id: PackageId, name: string) {
-  const none = { authors: [], keywords: [], categories: [], capabilities: [], dependencies: [] }
-  const file = { name, sha256: '0'.repeat(64) as Digest, sizeBytes: 1 }
-  await client
-    .register({ metadata: { id, kind: 'library', ...none }, signers: [requiredSigner], file })
-    .catch((error: unknown) => {
-      if (!hasReason(error, 'BLOB_MISSING', 'PUBLISH_REFUSED')) throw error
-    })
 }
 
 /** @throws UNSUPPORTED */

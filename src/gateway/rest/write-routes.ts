@@ -57,7 +57,7 @@ export const writeRoutes: readonly Route[] = [
           `upload each file to ${parts.url(`/${managerOf(wanted.id)}/`, request)} with its own tool`,
           'name',
         )
-      await using archive = new ReceivedArchive(caller, request.body as StreamedBody, parts)
+      await using archive = new ReceivedArchive(caller, wanted.id, request.body as StreamedBody, parts)
       await archive.receive()
       const receipt = await archive.publish(wanted)
       if (receipt.created) reply.header('location', parts.url(`/api/v1${versionPath(receipt.id)}`, request))

@@ -144,6 +144,9 @@ export class CallerCheck {
     if (this.#hasBackupKey(method, credentials)) return this.#admitBackupKey(method, credentials)
     if (access === undefined || isOpenFor(need, access.mode)) {
       if (this.parts.isReplaying?.()) throw replaying()
+      // Its answer about a restricted scope is only for the key that it asks about.
+      if (method === 'CheckPublisher' && access?.restricted?.length)
+        return this.#identify('WhoAmI', credentials)
       return UPLOADING.has(method) && access !== undefined ? this.#publisher(credentials) : undefined
     }
     // Whoever claims the registry has no role yet, but knows the secret of a node.

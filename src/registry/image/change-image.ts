@@ -14,9 +14,11 @@ import type { ManifestFacts } from '../../model/image.js'
 import { EMPTY_DIGEST, formatDigest } from '../../model/image-name.js'
 import { once } from '../../runtime/streams.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
+import { refusalError } from '../../state/command-result.js'
 import type { RepositoryRows } from '../../state/image/image-rows.js'
 import type { ImageChange } from '../../trust/image-change.js'
 import { proposeFor } from '../access/caller-protocol.js'
+import { Names } from '../access/names.js'
 import { changeRefusal } from '../access/signing-time.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { requireRequestId } from '../package/change.js'
@@ -73,7 +75,7 @@ export async function changeImage(
   }
 }
 
-/** Makes sure that a majority holds the blob that a change brings. A manifest is checked before it is stored. */
+/** Makes sure that a majority holds the blob that a change brings. A manifest is parsed only if the signer may push, and checked before it is stored. */
 async function storeBlob(
   context: RegistryContext,
   { change, signer }: SignedRequest,
@@ -93,6 +95,8 @@ async function storeBlob(
   {
     // The blobs may have come through another node a moment ago.
     await using view = await context.state.view({ deadlineMs: options.deadlineMs })
+    const refusal = view.owners.signerRefusal(change.ref, [signer])
+    if (refusal !== undefined) throw refusalError(new Names(view).inRefusal(refusal))
     facts = factsOf(view.visibleTo(options.caller?.visibility).images.in(change.ref), change, bytes)
     checkChange(view, { change, signer, sizeBytes: bytes.length, manifest: facts })
   }

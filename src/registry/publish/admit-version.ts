@@ -7,10 +7,11 @@ import type { SignedVersion } from '../../model/signed-write.js'
 import { type RefusedResult, refusalError } from '../../state/command-result.js'
 import { checkContentKind } from '../../state/package/register.js'
 import type { StateView } from '../../state/state-view.js'
+import { keyIdOf } from '../../trust/public-key.js'
 import { type PublishVerdict, publishClaims } from '../../trust/signature-check.js'
 import type { KnownCaller } from '../access/caller-check.js'
 import { Names } from '../access/names.js'
-import type { Principal, RegistryContext } from '../context.js'
+import type { CallOptions, Principal, RegistryContext } from '../context.js'
 import { type EvaluationContext, evaluatePolicies } from '../policy/evaluate-policies.js'
 import { checkReadme } from './readme.js'
 
@@ -71,6 +72,45 @@ export async function admitVersion(
     await checkOwnerAndQuota(context, version, verdict.verifiedKeys, sender, sizeBytes, caller?.known)
   const rulesIndex = await evaluatePolicies(context, version, { sizeBytes, visibility: caller?.visibility })
   return { rulesIndex, ...verdict }
+}
+
+/**
+ * Checks only the right to publish a package, which needs none of its content. As in {@link checkOwnerAndQuota}, only an up-to-date view refuses.
+ * @returns the index of the state that allows it
+ * @throws NOT_ALLOWED, NOT_OWNER, KEY_REVOKED, NAME_NOT_RESERVED, INVALID_ARGUMENT
+ */
+export async function checkPublisher(
+  { state }: Pick<RegistryContext, 'state'>,
+  ref: PackageRef,
+  publicKey: Uint8Array,
+  { caller, deadlineMs }: CallOptions,
+): Promise<number> {
+  if (publicKey.length !== 32)
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field: 'public_key',
+      message: `the public key has ${publicKey.length} bytes`,
+      help: 'send the 32 bytes of an Ed25519 key',
+    })
+  const signer: VerifiedKey = { keyId: keyIdOf(publicKey), publicKey }
+  const known = caller?.known
+  // The rights of another key would tell what a restricted scope has.
+  const isHidden = caller?.visibility?.sees(ref) === false
+  if (known === undefined ? isHidden : known.keyId !== signer.keyId)
+    throw new MarketplaceError({
+      reason: 'NOT_ALLOWED',
+      field: 'public_key',
+      message: `only key ${signer.keyId} can ask whether it may publish ${packageKey(ref)}`,
+      help: 'ask about the key that you are logged in with',
+    })
+  {
+    await using view = await state.view({ consistency: 'stale', deadlineMs })
+    if (view.owners.refusal(ref, [signer]) === undefined) return view.appliedIndex
+  }
+  await using newest = await state.view({ deadlineMs })
+  const refusal = newest.owners.refusal(ref, [signer])
+  if (refusal === undefined) return newest.appliedIndex
+  throw refusalError(explained(new Names(newest).inRefusal(refusal), ref, known?.holder.account?.name))
 }
 
 /**

@@ -42,6 +42,8 @@ import type { ChangeImageRequest as ggen_marketplace_v1_ChangeImageRequest, Chan
 import type { ChangeImageResponse as ggen_marketplace_v1_ChangeImageResponse, ChangeImageResponse__Output as ggen_marketplace_v1_ChangeImageResponse__Output } from './ggen/marketplace/v1/ChangeImageResponse.js'
 import type { ChangePackageRequest as ggen_marketplace_v1_ChangePackageRequest, ChangePackageRequest__Output as ggen_marketplace_v1_ChangePackageRequest__Output } from './ggen/marketplace/v1/ChangePackageRequest.js'
 import type { ChangePackageResponse as ggen_marketplace_v1_ChangePackageResponse, ChangePackageResponse__Output as ggen_marketplace_v1_ChangePackageResponse__Output } from './ggen/marketplace/v1/ChangePackageResponse.js'
+import type { CheckPublisherRequest as ggen_marketplace_v1_CheckPublisherRequest, CheckPublisherRequest__Output as ggen_marketplace_v1_CheckPublisherRequest__Output } from './ggen/marketplace/v1/CheckPublisherRequest.js'
+import type { CheckPublisherResponse as ggen_marketplace_v1_CheckPublisherResponse, CheckPublisherResponse__Output as ggen_marketplace_v1_CheckPublisherResponse__Output } from './ggen/marketplace/v1/CheckPublisherResponse.js'
 import type { CheckUpdatesRequest as ggen_marketplace_v1_CheckUpdatesRequest, CheckUpdatesRequest__Output as ggen_marketplace_v1_CheckUpdatesRequest__Output } from './ggen/marketplace/v1/CheckUpdatesRequest.js'
 import type { CheckUpdatesResponse as ggen_marketplace_v1_CheckUpdatesResponse, CheckUpdatesResponse__Output as ggen_marketplace_v1_CheckUpdatesResponse__Output } from './ggen/marketplace/v1/CheckUpdatesResponse.js'
 import type { CheckVersionRequest as ggen_marketplace_v1_CheckVersionRequest, CheckVersionRequest__Output as ggen_marketplace_v1_CheckVersionRequest__Output } from './ggen/marketplace/v1/CheckVersionRequest.js'
@@ -501,6 +503,8 @@ export interface Messages {
   'ggen.marketplace.v1.ChangeImageResponse': { input: ggen_marketplace_v1_ChangeImageResponse; output: ggen_marketplace_v1_ChangeImageResponse__Output }
   'ggen.marketplace.v1.ChangePackageRequest': { input: ggen_marketplace_v1_ChangePackageRequest; output: ggen_marketplace_v1_ChangePackageRequest__Output }
   'ggen.marketplace.v1.ChangePackageResponse': { input: ggen_marketplace_v1_ChangePackageResponse; output: ggen_marketplace_v1_ChangePackageResponse__Output }
+  'ggen.marketplace.v1.CheckPublisherRequest': { input: ggen_marketplace_v1_CheckPublisherRequest; output: ggen_marketplace_v1_CheckPublisherRequest__Output }
+  'ggen.marketplace.v1.CheckPublisherResponse': { input: ggen_marketplace_v1_CheckPublisherResponse; output: ggen_marketplace_v1_CheckPublisherResponse__Output }
   'ggen.marketplace.v1.CheckUpdatesRequest': { input: ggen_marketplace_v1_CheckUpdatesRequest; output: ggen_marketplace_v1_CheckUpdatesRequest__Output }
   'ggen.marketplace.v1.CheckUpdatesResponse': { input: ggen_marketplace_v1_CheckUpdatesResponse; output: ggen_marketplace_v1_CheckUpdatesResponse__Output }
   'ggen.marketplace.v1.CheckVersionRequest': { input: ggen_marketplace_v1_CheckVersionRequest; output: ggen_marketplace_v1_CheckVersionRequest__Output }

@@ -4,6 +4,8 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { ChangeAccessRequest as _ggen_marketplace_v1_ChangeAccessRequest, ChangeAccessRequest__Output as _ggen_marketplace_v1_ChangeAccessRequest__Output } from '../../../ggen/marketplace/v1/ChangeAccessRequest.js';
 import type { ChangeAccessResponse as _ggen_marketplace_v1_ChangeAccessResponse, ChangeAccessResponse__Output as _ggen_marketplace_v1_ChangeAccessResponse__Output } from '../../../ggen/marketplace/v1/ChangeAccessResponse.js';
+import type { CheckPublisherRequest as _ggen_marketplace_v1_CheckPublisherRequest, CheckPublisherRequest__Output as _ggen_marketplace_v1_CheckPublisherRequest__Output } from '../../../ggen/marketplace/v1/CheckPublisherRequest.js';
+import type { CheckPublisherResponse as _ggen_marketplace_v1_CheckPublisherResponse, CheckPublisherResponse__Output as _ggen_marketplace_v1_CheckPublisherResponse__Output } from '../../../ggen/marketplace/v1/CheckPublisherResponse.js';
 import type { FindIdentitiesRequest as _ggen_marketplace_v1_FindIdentitiesRequest, FindIdentitiesRequest__Output as _ggen_marketplace_v1_FindIdentitiesRequest__Output } from '../../../ggen/marketplace/v1/FindIdentitiesRequest.js';
 import type { FindIdentitiesResponse as _ggen_marketplace_v1_FindIdentitiesResponse, FindIdentitiesResponse__Output as _ggen_marketplace_v1_FindIdentitiesResponse__Output } from '../../../ggen/marketplace/v1/FindIdentitiesResponse.js';
 import type { FindLoginRequest as _ggen_marketplace_v1_FindLoginRequest, FindLoginRequest__Output as _ggen_marketplace_v1_FindLoginRequest__Output } from '../../../ggen/marketplace/v1/FindLoginRequest.js';
@@ -48,6 +50,15 @@ export interface TrustServiceClient extends grpc.Client {
   changeAccess(argument: _ggen_marketplace_v1_ChangeAccessRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ChangeAccessResponse__Output>): grpc.ClientUnaryCall;
   changeAccess(argument: _ggen_marketplace_v1_ChangeAccessRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ChangeAccessResponse__Output>): grpc.ClientUnaryCall;
   changeAccess(argument: _ggen_marketplace_v1_ChangeAccessRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ChangeAccessResponse__Output>): grpc.ClientUnaryCall;
+  
+  CheckPublisher(argument: _ggen_marketplace_v1_CheckPublisherRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_CheckPublisherResponse__Output>): grpc.ClientUnaryCall;
+  CheckPublisher(argument: _ggen_marketplace_v1_CheckPublisherRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_CheckPublisherResponse__Output>): grpc.ClientUnaryCall;
+  CheckPublisher(argument: _ggen_marketplace_v1_CheckPublisherRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_CheckPublisherResponse__Output>): grpc.ClientUnaryCall;
+  CheckPublisher(argument: _ggen_marketplace_v1_CheckPublisherRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_CheckPublisherResponse__Output>): grpc.ClientUnaryCall;
+  checkPublisher(argument: _ggen_marketplace_v1_CheckPublisherRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_CheckPublisherResponse__Output>): grpc.ClientUnaryCall;
+  checkPublisher(argument: _ggen_marketplace_v1_CheckPublisherRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_CheckPublisherResponse__Output>): grpc.ClientUnaryCall;
+  checkPublisher(argument: _ggen_marketplace_v1_CheckPublisherRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_CheckPublisherResponse__Output>): grpc.ClientUnaryCall;
+  checkPublisher(argument: _ggen_marketplace_v1_CheckPublisherRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_CheckPublisherResponse__Output>): grpc.ClientUnaryCall;
   
   FindIdentities(argument: _ggen_marketplace_v1_FindIdentitiesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindIdentitiesResponse__Output>): grpc.ClientUnaryCall;
   FindIdentities(argument: _ggen_marketplace_v1_FindIdentitiesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FindIdentitiesResponse__Output>): grpc.ClientUnaryCall;
@@ -207,6 +218,8 @@ export interface TrustServiceClient extends grpc.Client {
 export interface TrustServiceHandlers extends grpc.UntypedServiceImplementation {
   ChangeAccess: grpc.handleUnaryCall<_ggen_marketplace_v1_ChangeAccessRequest__Output, _ggen_marketplace_v1_ChangeAccessResponse>;
   
+  CheckPublisher: grpc.handleUnaryCall<_ggen_marketplace_v1_CheckPublisherRequest__Output, _ggen_marketplace_v1_CheckPublisherResponse>;
+  
   FindIdentities: grpc.handleUnaryCall<_ggen_marketplace_v1_FindIdentitiesRequest__Output, _ggen_marketplace_v1_FindIdentitiesResponse>;
   
   FindLogin: grpc.handleUnaryCall<_ggen_marketplace_v1_FindLoginRequest__Output, _ggen_marketplace_v1_FindLoginResponse>;
@@ -245,6 +258,7 @@ export interface TrustServiceHandlers extends grpc.UntypedServiceImplementation 
 
 export interface TrustServiceDefinition extends grpc.ServiceDefinition {
   ChangeAccess: MethodDefinition<_ggen_marketplace_v1_ChangeAccessRequest, _ggen_marketplace_v1_ChangeAccessResponse, _ggen_marketplace_v1_ChangeAccessRequest__Output, _ggen_marketplace_v1_ChangeAccessResponse__Output>
+  CheckPublisher: MethodDefinition<_ggen_marketplace_v1_CheckPublisherRequest, _ggen_marketplace_v1_CheckPublisherResponse, _ggen_marketplace_v1_CheckPublisherRequest__Output, _ggen_marketplace_v1_CheckPublisherResponse__Output>
   FindIdentities: MethodDefinition<_ggen_marketplace_v1_FindIdentitiesRequest, _ggen_marketplace_v1_FindIdentitiesResponse, _ggen_marketplace_v1_FindIdentitiesRequest__Output, _ggen_marketplace_v1_FindIdentitiesResponse__Output>
   FindLogin: MethodDefinition<_ggen_marketplace_v1_FindLoginRequest, _ggen_marketplace_v1_FindLoginResponse, _ggen_marketplace_v1_FindLoginRequest__Output, _ggen_marketplace_v1_FindLoginResponse__Output>
   FinishLogin: MethodDefinition<_ggen_marketplace_v1_FinishLoginRequest, _ggen_marketplace_v1_FinishLoginResponse, _ggen_marketplace_v1_FinishLoginRequest__Output, _ggen_marketplace_v1_FinishLoginResponse__Output>
