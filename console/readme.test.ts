@@ -112,6 +112,22 @@ describe('the HTML of a readme', () => {
     expect(() => html(`${'[a] '.repeat(500)}\n\n[a]: ${'b'.repeat(9_000)}`)).toThrow('its HTML has more than')
   })
 
+  it.each(['[a] ', '![a] '])('is refused before the references %j are written out', (use) => {
+    // Their HTML would be longer than any string can be.
+    const text = `${use.repeat(12_000)}\n\n[a]: b "${'c'.repeat(60_000)}"`
+    expect(() => html(text)).toThrow('its HTML has more than')
+  })
+
+  it('is refused while tables fill up their rows', () => {
+    const table = `${'|a'.repeat(200)}\n${'|-'.repeat(200)}\n${'b\n'.repeat(200)}\n`
+    expect(() => html(table.repeat(3))).toThrow('more than 150000 tokens')
+  })
+
+  it('is refused while relative links gain a long repository', () => {
+    const repository = `https://github.com/a/${'b'.repeat(1_000)}`
+    expect(() => html('[a](b) '.repeat(5_000), repository)).toThrow('its HTML has more than')
+  })
+
   it('ends also if 128 KB are one nested list', () => {
     const nested = Array.from({ length: 360 }, (_, depth) => `${'  '.repeat(depth)}- item`).join('\n')
     expect(nested.length).toBeGreaterThan(128 * 1024)

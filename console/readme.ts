@@ -11,6 +11,8 @@ import { Listing, type ListingData } from './files/listing.js'
 const NESTING_MAX = 100
 /** References can repeat a long address thousands of times. */
 const HTML_LENGTH_MAX = 4 * 1024 * 1024
+/** Of blocks. A table fills up its short rows, so a few characters can make hundreds of cells, with three tokens each. */
+const TOKENS_MAX = 150_000
 /** In front of the ids in a readme, so that none is one of the page itself. */
 const ID_PREFIX = 'readme-'
 
@@ -18,6 +20,27 @@ const markdown = new MarkdownIt({ html: true, linkify: true })
 markdown.set({ maxNesting: NESTING_MAX })
 // Other words with a dot in them, such as file names, are no addresses.
 markdown.linkify.set({ fuzzyLink: false, fuzzyEmail: false })
+
+const BlockState = markdown.block.State
+markdown.block.State = class extends BlockState {
+  override push(...token: Parameters<InstanceType<typeof BlockState>['push']>) {
+    if (this.tokens.length >= TOKENS_MAX) throw new Error(`its Markdown has more than ${TOKENS_MAX} tokens`)
+    return super.push(...token)
+  }
+}
+
+// The tokens of a reference share its address and title. Only rendering copies them, so they are counted before.
+markdown.core.ruler.push('reference_length', ({ tokens }) => {
+  let length = 0
+  for (const block of tokens)
+    for (const inline of block.children ?? [])
+      for (const [, value] of inline.attrs ?? []) length += String(value).length
+  checkLength(length)
+})
+
+function checkLength(htmlLength: number): void {
+  if (htmlLength > HTML_LENGTH_MAX) throw new Error(`its HTML has more than ${HTML_LENGTH_MAX} characters`)
+}
 
 const TEXT_TAGS = [
   ...[
@@ -98,8 +121,8 @@ export function formatReadme(
   // As in `rust,no_run`.
   markdown.set({ highlight: (code, info) => highlighted(code, info.split(',')[0], untilMs) })
   const rendered = markdown.render(text)
-  if (rendered.length > HTML_LENGTH_MAX)
-    throw new Error(`its HTML has more than ${HTML_LENGTH_MAX} characters`)
+  let length = rendered.length
+  checkLength(length)
   const clean = sanitize(rendered, {
     allowedTags: [...TEXT_TAGS, 'img'],
     allowedAttributes: {
@@ -137,10 +160,12 @@ export function formatReadme(
         return { tagName, attribs: { id, ...(file === undefined ? linkTo(href, files) : { href: file }) } }
       },
       // It runs after the others.
-      '*': (tagName, { id, ...attribs }) => ({
-        tagName,
-        attribs: { ...(id && { id: idOf(id) }), ...attribs },
-      }),
+      '*': (tagName, { id, ...attribs }) => {
+        // Each relative address has gained that of the repository or of the package.
+        length += (attribs.href ?? attribs.src ?? '').length
+        checkLength(length)
+        return { tagName, attribs: { ...(id && { id: idOf(id) }), ...attribs } }
+      },
       img: (tagName, { src = '', alt = '', width = '', height = '' }) => {
         const file = find(src, 'raw')
         if (file === undefined) return { tagName, attribs: { ...(alt && { alt }) } }

@@ -23,7 +23,7 @@ export async function readChartReadme(
   { files, readmes }: { readonly files: VersionFiles; readonly readmes: Readmes },
   images: ImageCalls,
   ref: RepositoryRef,
-  manifest: ParsedManifest,
+  manifest: Pick<ParsedManifest, 'layers'>,
   demand: ReadDemand,
 ): Promise<ChartReadme> {
   const none = { absence: 'This chart has no readme.' }

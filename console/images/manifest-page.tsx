@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
-import { type Annotations, type Descriptor, parseManifest } from '../../src/archive/oci/image-manifest.js'
+import type { Annotations, Descriptor } from '../../src/archive/oci/image-manifest.js'
+import { manifestContents } from '../../src/archive/oci/stored-manifest.js'
 import type { ImageCalls } from '../../src/client/calls/image-calls.js'
 import { describeEach } from '../../src/client/image-overview.js'
 import { formatCount } from '../../src/model/count.js'
@@ -56,7 +57,7 @@ export async function readManifest(
       .describeManifest(ref, { tag: toImageTag(`sha256-${digest}.sig`) }, demand)
       .catch(undefinedOn('VERSION_NOT_FOUND', 'PURGED', 'VERSION_DISTRUSTED')),
   ])
-  const parsed = parseManifest(content)
+  const parsed = manifestContents(content)
   const named = [...parsed.manifests.slice(0, ROWS_SHOWN), ...referrers.entries].map((each) => each.digest)
   const others = await describeEach(images, ref, named, demand)
   return { ref, reference, manifest, parsed, referrers, signature, others, demand }
@@ -87,6 +88,9 @@ export function ManifestPage({
         />
         <div class="beside">
           <div class="sections">
+            {parsed.isOmitted && (
+              <p class="soft">This manifest is too large to show its layers and annotations.</p>
+            )}
             {readme && 'absence' in readme && <p class="soft">{readme.absence}</p>}
             {/* It was sanitised when it was made. */}
             {readme && 'html' in readme && (

@@ -213,6 +213,7 @@ class Contents {
   topFolder: string | undefined
   entryCount = 0
   unpackedBytes = 0
+  #pathsBytes = 0
   /** Folded paths of files and folders, including folders without an entry. */
   readonly #kinds = new Map<string, 'file' | 'folder'>()
 
@@ -225,6 +226,9 @@ class Contents {
     this.unpackedBytes += entry.sizeBytes
     if (this.unpackedBytes > LIMITS.archiveUnpackedBytesMax)
       throw tooMuch(`${LIMITS.archiveUnpackedBytesMax} bytes unpacked`)
+    this.#pathsBytes += Buffer.byteLength(entry.path)
+    if (this.#pathsBytes > LIMITS.archivePathsBytesMax)
+      throw tooMuch(`${LIMITS.archivePathsBytesMax} bytes of paths`)
     const [top, ...segments] = entrySegments(entry.path)
     // `tar -c .` begins with an entry for the folder around the top folder.
     if (top === undefined && entry.kind === 'folder') return undefined

@@ -1,7 +1,8 @@
 import { MarketplaceError } from '../model/error.js'
 import { quoted, startOfText } from '../model/quoted.js'
 
-const PATH_BYTES_MAX = 1_024
+/** A longer path in a manifest names no file. It is not normalized either, which takes quadratic time. */
+export const PATH_BYTES_MAX = 1_024
 const SEGMENT_BYTES_MAX = 255
 const encoder = new TextEncoder()
 

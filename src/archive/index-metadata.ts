@@ -6,9 +6,11 @@ import type {
   NamedText,
   NpmIndexMetadata,
 } from '../model/index-metadata.js'
+import { checkTargets } from './cargo/cargo-toml.js'
+import { PATH_BYTES_MAX } from './entry-path.js'
 import type { ManifestName } from './manifest.js'
 import { decodeManifest, parseJson, parseToml } from './manifest-text.js'
-import { dependencyEntries } from './npm/package-json.js'
+import { checkCommandCount, dependencyEntries } from './npm/package-json.js'
 import { asTable, asText, entryOf, type Table, tableOf, textOf, textsOf } from './plain-value.js'
 
 /** Scripts that npm runs when it installs a package. */
@@ -87,13 +89,15 @@ export function readBundled(root: Table, dependencies: readonly NamedText[]): st
 /**
  * Reads the commands of a package as npm does (`npm-normalize-package-bin`): a text is the file of a command with the name of the package,
  * and neither name nor file can leave its folder.
+ * @throws FILE_INVALID
  */
 export function readBin(value: unknown, packageName: string): NamedText[] {
   const entries: (readonly [name: string, file: unknown])[] = Array.isArray(value)
-    ? value.map((file) => [String(file), file])
+    ? value.map((file) => [typeof file === 'string' ? file : '', file])
     : typeof value === 'string'
       ? [[packageName, value]]
       : Object.entries(asTable(value) ?? {})
+  checkCommandCount(entries.length)
   const commands = new Map<string, string>()
   for (const [name, file] of entries) {
     const command = inside(posix.basename(name.replace(/[\\:]/g, '/')))
@@ -105,10 +109,12 @@ export function readBin(value: unknown, packageName: string): NamedText[] {
 
 /** Returns a path without steps that leave its folder. */
 function inside(path: string): string {
+  if (path.length > PATH_BYTES_MAX) return ''
   return posix.join('/', path.replaceAll('\\', '/')).slice(1)
 }
 
 function cargoIndexMetadata(root: Table): CargoIndexMetadata {
+  checkTargets(root)
   const own = tableOf(root, 'package')
   const features = Object.entries(tableOf(root, 'features') ?? {}).map(([name, enables]) => ({
     name,

@@ -1,9 +1,17 @@
 import { type ParseErrorCode, printParseErrorCode, visit } from 'jsonc-parser'
 import { parse, TomlError } from 'smol-toml'
 import { decodeFileText, markedEncoding } from '../model/file-text.js'
+import { exceededJsonLimit, type JsonLimits } from '../model/json-limits.js'
+import { LIMITS } from '../model/limit.js'
+import { quietly } from '../model/quietly.js'
 import { strayCharacterHelp } from '../model/stray-character.js'
-import type { Table } from './plain-value.js'
-import { manifestInvalid } from './raw-manifest.js'
+import { isWithinDepth, type Table } from './plain-value.js'
+import { manifestInvalid, manifestTooLarge } from './raw-manifest.js'
+
+export const PACKAGE_JSON_LIMITS: JsonLimits = {
+  depthMax: LIMITS.nestingLevelsMax,
+  valuesMax: LIMITS.jsonValuesMax,
+}
 
 /**
  * Returns the text of a manifest, which must be UTF-8. The manifest is part of the package, and npm, cargo and other
@@ -24,6 +32,17 @@ export function decodeManifest(file: string, bytes: Uint8Array): string {
 
 /** @throws FILE_INVALID with the line */
 export function parseToml(file: string, text: string): Table {
+  // Every key, table and list item needs one of these characters. Counting those in strings too needs no second parser.
+  const separator = /[.,=[]/g
+  for (let count = 1; separator.test(text); count++)
+    if (count > LIMITS.tomlValuesMax)
+      throw manifestTooLarge(file, `it has more than ${LIMITS.tomlValuesMax} of the characters . , = [`)
+  const root = parseTomlSyntax(file, text)
+  if (isWithinDepth(root, LIMITS.nestingLevelsMax)) return root
+  throw manifestTooLarge(file, `it is nested more than ${LIMITS.nestingLevelsMax} levels deep`)
+}
+
+function parseTomlSyntax(file: string, text: string): Table {
   try {
     return parse(text)
   } catch (cause) {
@@ -36,6 +55,9 @@ export function parseToml(file: string, text: string): Table {
 
 /** @throws FILE_INVALID with the line */
 export function parseJson(file: string, text: string): unknown {
+  const exceeded = exceededJsonLimit(Buffer.from(text), PACKAGE_JSON_LIMITS)
+  if (exceeded !== undefined)
+    throw manifestTooLarge(file, `it is not JSON that the registry reads: it ${exceeded}`)
   try {
     return JSON.parse(text)
   } catch (cause) {
@@ -63,13 +85,10 @@ function jsonFault(text: string): Fault | undefined {
   let first: Fault | undefined
   const onError = (code: ParseErrorCode, _at: number, _length: number, line: number, column: number) => {
     const words = printParseErrorCode(code).replace(/\B[A-Z]/g, (letter) => ` ${letter}`)
-    first ??= { line: line + 1, column: column + 1, why: `is not JSON: ${words.toLowerCase()}` }
+    first = { line: line + 1, column: column + 1, why: `is not JSON: ${words.toLowerCase()}` }
+    // The parser would go on, and report each of a million further errors.
+    throw new SyntaxError(first.why)
   }
-  try {
-    visit(text, { onError }, { disallowComments: true, allowTrailingComma: false })
-  } catch (error) {
-    // The parser is recursive, and lists may be nested a million levels deep.
-    if (!(error instanceof RangeError)) throw error
-  }
+  quietly(() => visit(text, { onError }, { disallowComments: true, allowTrailingComma: false }))
   return first
 }

@@ -21,7 +21,7 @@ import { readPackageToml } from './ggen/package-toml.js'
 import { MANIFEST_NAMES, type ManifestName } from './manifest-names.js'
 import { decodeManifest, parseToml } from './manifest-text.js'
 import { isPackageManifest, readPackageJson } from './npm/package-json.js'
-import { manifestInvalid, type RawDependency, type RawManifest } from './raw-manifest.js'
+import { manifestInvalid, manifestTooLarge, type RawDependency, type RawManifest } from './raw-manifest.js'
 
 export { MANIFEST_NAMES, type ManifestName }
 
@@ -84,6 +84,8 @@ export function readManifest(
   const file = chosenManifest(files, options)
   if (file === undefined || !files.has(file)) return undefined
   const own = readRaw(file, decodeManifest(file, defined(files.get(file), file)))
+  if (own.dependencies.length > LIMITS.statedDependenciesMax)
+    throw manifestTooLarge(file, `it has more than ${LIMITS.statedDependenciesMax} dependencies`)
   const raw = manager === undefined ? own : asNamedBy(manager, own)
   const keep = options.foreign === 'keep'
   if (raw.inherited.length > 0 && (!keep || raw.version === undefined)) throw inherits(file, raw.inherited)

@@ -33,3 +33,9 @@ export function asText(value: unknown): string | undefined {
   const trimmed = value.trim()
   return trimmed === '' ? undefined : trimmed
 }
+
+/** Whether tables and lists are nested at most `depth` levels deep. */
+export function isWithinDepth(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object' || value === null) return true
+  return depth > 0 && Object.values(value).every((each) => isWithinDepth(each, depth - 1))
+}

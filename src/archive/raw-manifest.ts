@@ -56,3 +56,14 @@ export function manifestInvalid(
     cause,
   })
 }
+
+/** Returns the error for a manifest that would take too much time or memory to read. */
+export function manifestTooLarge(file: string, why: string): MarketplaceError {
+  return manifestInvalid(
+    file,
+    why,
+    undefined,
+    undefined,
+    `shorten ${file}: move data into other files, or split the package`,
+  )
+}

@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import { markedEncoding } from '../model/file-text.js'
 import { LIMITS } from '../model/limit.js'
+import { PATH_BYTES_MAX } from './entry-path.js'
 
 const README = /^readme(\.(md|markdown|txt|rst))?$/i
 
@@ -17,7 +18,7 @@ export function preferredReadme(names: readonly string[]): string | undefined {
 
 /** Returns the path in a package of the readme that its manifest names. Cargo packs one from outside the package into the top folder. */
 export function namedReadme(written: string | undefined): string | undefined {
-  if (written === undefined) return undefined
+  if (written === undefined || written.length > PATH_BYTES_MAX) return undefined
   const path = posix.normalize(written.replaceAll('\\', '/'))
   return path.startsWith('../') || path.startsWith('/') ? posix.basename(path) : path
 }

@@ -48,6 +48,11 @@ export const LIMITS = {
   cleanupRemovalsMax: 100,
   cleanupRowsMax: 4_096,
   manifestBytesMax: 4 * MIB,
+  /** JSON values of an image manifest: 16 for each layer that it can have. */
+  manifestValuesMax: 65_536,
+  /** Annotations of one manifest that a list of referrers shows. If it has more, it is listed without them. */
+  listedAnnotationsMax: 1_024,
+  listedAnnotationsBytesMax: 1 * MIB,
   /** Unfinished uploads of image blobs on one node, and those of one key. Beyond that, the one that has been idle longest ends. */
   blobUploadsMax: 128,
   blobUploadsPerKeyMax: 64,
@@ -163,6 +168,8 @@ export const LIMITS = {
    */
   npmKeysMax: 1_000,
   dependenciesMax: 2_000,
+  /** In a manifest, before repeated and unsupported ones are dropped. */
+  statedDependenciesMax: 4_000,
   versionsPerPackageMax: 10_000,
   /** Apply uses this limit, so it may change only with a new cluster version. */
   tagsPerPackageMax: 256,
@@ -195,6 +202,16 @@ export const LIMITS = {
   similarDefault: 10,
   archiveEntriesMax: 100_000,
   archiveUnpackedBytesMax: 4 * GIB,
+  /** Of all paths in an archive together. */
+  archivePathsBytesMax: 32 * MIB,
+  /** Values of a package.json; keys and values of a manifest in TOML; nesting of any manifest. */
+  jsonValuesMax: 200_000,
+  tomlValuesMax: 50_000,
+  nestingLevelsMax: 256,
+  /** Of a list that repeats other parts of a package: the targets of a crate's dependencies, and the commands in `directories.bin`. */
+  expandedLengthMax: 1 * MIB,
+  /** Commands of an npm package. */
+  commandsMax: 10_000,
   /** A wheel or a Python source archive may unpack to this many bytes, or to this many times its size if that is more. */
   distributionUnpackedBytesMax: 64 * MIB,
   distributionRatioMax: 100,

@@ -9,8 +9,8 @@ export function nearest(given: string, names: readonly string[], editsMax = EDIT
     // A key without its section counts as one edit, however long the section is.
     const last = name.slice(name.lastIndexOf('.') + 1)
     const edits = Math.min(
-      distance(given.toLowerCase(), name.toLowerCase()),
-      1 + distance(tail(given), tail(last)),
+      distance(given.toLowerCase(), name.toLowerCase(), bestEdits),
+      1 + distance(tail(given), tail(last), bestEdits),
     )
     if (edits < bestEdits) {
       best = name
@@ -24,8 +24,9 @@ function tail(key: string): string {
   return key.slice(key.lastIndexOf('.') + 1).toLowerCase()
 }
 
-/** Returns the Levenshtein distance: insertions, deletions and replacements. */
-function distance(a: string, b: string): number {
+/** Returns the Levenshtein distance: insertions, deletions and replacements. Stops as soon as that reaches `editsMax`. */
+function distance(a: string, b: string, editsMax: number): number {
+  if (Math.abs(a.length - b.length) >= editsMax) return editsMax
   let row = Array.from({ length: b.length + 1 }, (_, i) => i)
   for (let i = 1; i <= a.length; i++) {
     const next = [i]
@@ -33,6 +34,7 @@ function distance(a: string, b: string): number {
       const replace = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1)
       next.push(Math.min((next[j - 1] ?? 0) + 1, (row[j] ?? 0) + 1, replace))
     }
+    if (Math.min(...next) >= editsMax) return editsMax
     row = next
   }
   return row[b.length] ?? 0

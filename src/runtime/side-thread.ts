@@ -11,12 +11,13 @@ export interface SideModules {
 }
 
 interface Pending {
+  readonly name: string
+  readonly parameters: readonly unknown[]
   resolve(value: unknown): void
   reject(error: Error): void
 }
 
 interface Answer {
-  readonly id: number
   readonly value?: unknown
   readonly error?: string
 }
@@ -27,36 +28,57 @@ type Result<F> = F extends (...all: never[]) => infer R ? R : never
 
 /** Memory for the largest documents that registries have. */
 const HEAP_MIB_MAX = 1_024
+/** Longest time of one call. All other calls wait for it. */
+const CALL_MS = 60_000
 
 /**
  * Runs functions that take long, such as reading large documents, on a thread of its own, one after another. The node goes on with its heartbeats.
  * The thread gets the functions as text, so it works the same in compiled code, in tests and in a bundle. It starts with the first call.
  */
 export class SideThread<Functions extends Readonly<Record<string, SideFunction>>> implements AsyncDisposable {
-  readonly #pending = new Map<number, Pending>()
+  /** The first one runs. */
+  readonly #pending: Pending[] = []
   #worker: Worker | undefined
-  #lastId = 0
+  #timer: NodeJS.Timeout | undefined
 
   constructor(
     private readonly functions: Functions,
     private readonly library: Table = {},
   ) {}
 
-  /** @throws Error with the message of the function's own error, or if the thread ended */
+  /** @throws Error with the message of the function's own error, or if it takes too much time or memory */
   run<Name extends keyof Functions & string>(
     name: Name,
     ...parameters: Rest<Functions[Name]>
   ): Promise<Result<Functions[Name]>> {
-    this.#worker ??= this.#start()
-    const id = ++this.#lastId
     return new Promise((resolve, reject) => {
-      this.#pending.set(id, { resolve: resolve as Pending['resolve'], reject })
-      this.#worker?.postMessage({ id, name, parameters })
+      this.#pending.push({ name, parameters, resolve: resolve as Pending['resolve'], reject })
+      if (this.#pending.length === 1) this.#runNext()
     })
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#worker?.terminate()
+    const worker = this.#worker
+    this.#worker = undefined
+    clearTimeout(this.#timer)
+    for (const { reject } of this.#pending.splice(0)) reject(new Error('the thread has ended'))
+    await worker?.terminate()
+  }
+
+  #runNext(): void {
+    clearTimeout(this.#timer)
+    const [next] = this.#pending
+    if (next === undefined) return
+    try {
+      this.#worker ??= this.#start()
+      const worker = this.#worker
+      worker.postMessage({ name: next.name, parameters: next.parameters })
+      const onTimeout = () => this.#end(worker, new Error(`it takes more than ${CALL_MS / 1000} seconds`))
+      this.#timer = setTimeout(onTimeout, CALL_MS).unref()
+    } catch (error) {
+      this.#pending.shift()?.reject(error as Error)
+      this.#runNext()
+    }
   }
 
   #start(): Worker {
@@ -68,11 +90,12 @@ export class SideThread<Functions extends Readonly<Record<string, SideFunction>>
       env: {},
       resourceLimits,
     })
-    worker.on('message', ({ id, value, error }: Answer) => {
-      const pending = this.#pending.get(id)
-      this.#pending.delete(id)
+    worker.on('message', ({ value, error }: Answer) => {
+      if (this.#worker !== worker) return
+      const pending = this.#pending.shift()
       if (error === undefined) pending?.resolve(value)
       else pending?.reject(new Error(error))
+      this.#runNext()
     })
     worker.on('error', (error) => this.#end(worker, error))
     worker.on('exit', () => this.#end(worker, new Error('the thread has ended')))
@@ -80,12 +103,13 @@ export class SideThread<Functions extends Readonly<Record<string, SideFunction>>
     return worker
   }
 
-  /** The next call starts another thread. */
+  /** Only the call that runs fails. The next one starts another thread. */
   #end(worker: Worker, error: Error): void {
     if (this.#worker !== worker) return
     this.#worker = undefined
-    for (const { reject } of this.#pending.values()) reject(error)
-    this.#pending.clear()
+    void worker.terminate()
+    this.#pending.shift()?.reject(error)
+    this.#runNext()
   }
 }
 
@@ -96,11 +120,11 @@ function programOf(functions: Table, library: Table): string {
 const { parentPort } = require('node:worker_threads')
 const modules = { zlib: require('node:zlib'), library: ${textOf(library)} }
 const functions = ${textOf(functions)}
-parentPort.on('message', ({ id, name, parameters }) => {
+parentPort.on('message', ({ name, parameters }) => {
   try {
-    parentPort.postMessage({ id, value: functions[name](modules, ...parameters) })
+    parentPort.postMessage({ value: functions[name](modules, ...parameters) })
   } catch (error) {
-    parentPort.postMessage({ id, error: String(error && error.message) })
+    parentPort.postMessage({ error: String(error && error.message) })
   }
 })
 `

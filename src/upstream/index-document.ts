@@ -1,4 +1,5 @@
 import type { SideModules } from '../runtime/side-thread.js'
+import type { DocumentLibrary } from './document-text.js'
 import type { OfferedVersion, ReadDocument, Source } from './npm-document.js'
 
 /**
@@ -6,23 +7,17 @@ import type { OfferedVersion, ReadDocument, Source } from './npm-document.js'
  * outside itself.
  */
 export function readIndexDocument(
-  { zlib }: SideModules,
+  modules: SideModules,
   body: Uint8Array,
   encoding: string,
   name: string,
   textBytesMax: number,
 ): ReadDocument {
-  const limits = { maxOutputLength: textBytesMax }
-  const bytes =
-    encoding === 'gzip'
-      ? zlib.gunzipSync(body, limits)
-      : encoding === 'br'
-        ? zlib.brotliDecompressSync(body, limits)
-        : body
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString()
+  const library = modules.library as DocumentLibrary
+  const text = library.documentText(modules, body, encoding, textBytesMax)
   const lines: string[] = []
   const versions: OfferedVersion[] = []
-  for (const line of text.split('\n')) {
+  for (const [line] of text.matchAll(/[^\n]+/g)) {
     if (line.trim() === '') continue
     let entry: Readonly<Record<string, unknown>> | null
     try {
@@ -32,6 +27,9 @@ export function readIndexDocument(
     }
     if (typeof entry?.name !== 'string' || typeof entry.vers !== 'string' || typeof entry.cksum !== 'string')
       continue
+    // The address of a download can repeat both many times.
+    const fieldLengthMax = 256
+    if (entry.vers.length > fieldLengthMax || entry.cksum.length > fieldLengthMax) continue
     if (entry.name.toLowerCase() !== name.toLowerCase()) throw new Error(`it is not the index of ${name}`)
     lines.push(line)
     const publishedAtMs = Date.parse(String(entry.pubtime))
@@ -44,7 +42,7 @@ export function readIndexDocument(
     })
   }
   // A copy, as in `readNpmDocument`.
-  return { document: new Uint8Array(zlib.gzipSync(`${lines.join('\n')}\n`)), versions }
+  return { document: new Uint8Array(modules.zlib.gzipSync(`${lines.join('\n')}\n`)), versions }
 }
 
 /**

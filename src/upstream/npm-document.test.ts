@@ -2,8 +2,9 @@ import * as zlib from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { SideModules } from '../runtime/side-thread.js'
 import { findNpmSource, readNpmDocument } from './npm-document.js'
+import { DOCUMENT_LIBRARY } from './upstream-documents.js'
 
-const modules = { zlib } as SideModules
+const modules = { zlib, library: DOCUMENT_LIBRARY } as SideModules
 const version = (text: string, fields: object = {}) => ({
   ...{
     name: 'web',

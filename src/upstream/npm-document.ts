@@ -1,4 +1,5 @@
 import type { SideModules } from '../runtime/side-thread.js'
+import type { DocumentLibrary } from './document-text.js'
 
 /** What rules need to know of a version. */
 export interface OfferedVersion {
@@ -36,7 +37,7 @@ export interface Source {
  * @param body as received, compressed as `encoding` says
  */
 export function readNpmDocument(
-  { zlib }: SideModules,
+  modules: SideModules,
   body: Uint8Array,
   encoding: string,
   name: string,
@@ -45,14 +46,8 @@ export function readNpmDocument(
   type Fields = Readonly<Record<string, unknown>>
   const isObject = (value: unknown): value is Fields =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
-  const limits = { maxOutputLength: textBytesMax }
-  const bytes =
-    encoding === 'gzip'
-      ? zlib.gunzipSync(body, limits)
-      : encoding === 'br'
-        ? zlib.brotliDecompressSync(body, limits)
-        : body
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString()
+  const library = modules.library as DocumentLibrary
+  const text = library.documentText(modules, body, encoding, textBytesMax)
   let given: unknown
   try {
     given = JSON.parse(text)
@@ -70,7 +65,7 @@ export function readNpmDocument(
   // Clients choose by the key. Inside, a version can have build metadata, or be spelled as npm once allowed.
   const plain = (version: unknown) =>
     String(version)
-      .replace(/^[v=\s]+|\+.*$/g, '')
+      .replace(/^[v=\s]+|\+.*$/gs, '')
       .replace(/^(\d+\.\d+\.\d+)-?/, '$1-')
   const versions: Record<string, unknown> = Object.create(null)
   const offered: OfferedVersion[] = []
@@ -97,7 +92,7 @@ export function readNpmDocument(
   if (given.name !== name && offered.length === 0) throw new Error(`it is not the document of ${name}`)
   const document = { ...given, versions }
   // A copy: zlib returns a part of a larger buffer, and all of that would be sent and kept.
-  return { document: new Uint8Array(zlib.gzipSync(JSON.stringify(document))), versions: offered }
+  return { document: new Uint8Array(modules.zlib.gzipSync(JSON.stringify(document))), versions: offered }
 }
 
 /** Finds out where a version is. Runs on a side thread, so it uses nothing outside itself. */

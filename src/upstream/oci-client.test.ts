@@ -71,6 +71,7 @@ test.each<[string, Answer]>([
     `more than ${OCI_CLIENT_LIMITS.listBytesMax} bytes`,
     [200, { link: '<?again>; rel="next"' }, '{}'.padEnd(1e6)],
   ],
+  ['more than 524288 values', [200, {}, `{"tags":[${'{},'.repeat(300_000)}1]}`]],
   ['has no tags', [200, {}, '<html>']],
 ])('a registry fails with "%s"', async (why, answer) => {
   await expect(scripted(() => answer, { token: 'secret' }).tags()).rejects.toThrow(why)

@@ -11,6 +11,7 @@ import {
   toImageDigest,
   toImageTag,
 } from '../model/image-name.js'
+import { exceededJsonLimit } from '../model/json-limits.js'
 import { LIMITS } from '../model/limit.js'
 import { quietly } from '../model/quietly.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
@@ -34,6 +35,8 @@ export const OCI_CLIENT_LIMITS = {
   listPagesMax: 1_000,
   /** They fit into one gRPC message. */
   referrersBytesMax: 3 * 1024 * 1024,
+  /** A page of a list may have one JSON value for this many bytes of its size limit. */
+  valueBytes: 32,
 } as const
 
 /** The token specification's default for `expires_in`. */
@@ -221,6 +224,12 @@ export class OciClient {
           const body = await readBody(registry, response, bytesMax)
           bytes += body.length
           if (bytes > bytesMax) throw unusable(`has more than ${bytesMax} bytes`)
+          const limits = {
+            depthMax: LIMITS.nestingLevelsMax,
+            valuesMax: bytesMax / OCI_CLIENT_LIMITS.valueBytes,
+          }
+          const exceeded = exceededJsonLimit(body, limits)
+          if (exceeded !== undefined) throw unusable(exceeded)
           const entries = quietly(() => JSON.parse(body.toString())[field] ?? [])
           if (!Array.isArray(entries)) throw unusable(`has no ${field}`)
           pages.push(entries)

@@ -1,28 +1,22 @@
 import type { UpstreamFile } from '../format/pypi-file.js'
 import type { SideModules } from '../runtime/side-thread.js'
+import type { DocumentLibrary } from './document-text.js'
 import type { OfferedVersion, ReadDocument, Source } from './npm-document.js'
-import type { readSimplePage } from './pypi-page.js'
 
 /**
  * Reads the page of a Python project into a list of {@link UpstreamFile}. Each file is offered by itself, and so is its metadata file. Runs on a
  * side thread, so it uses nothing outside itself.
  */
 export function readPypiDocument(
-  { zlib, library }: SideModules,
+  modules: SideModules,
   body: Uint8Array,
   encoding: string,
   name: string,
   textBytesMax: number,
   page: { readonly url: string; readonly type: string },
 ): ReadDocument {
-  const limits = { maxOutputLength: textBytesMax }
-  const bytes =
-    encoding === 'gzip'
-      ? zlib.gunzipSync(body, limits)
-      : encoding === 'br'
-        ? zlib.brotliDecompressSync(body, limits)
-        : body
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString()
+  const library = modules.library as DocumentLibrary
+  const text = library.documentText(modules, body, encoding, textBytesMax)
   const strongest = (hashes: Readonly<Record<string, string>>) => {
     // SHA-256 comes first, since pages pass it on.
     const algorithm = ['sha256', 'sha512', 'sha384', 'sha1', 'md5'].find((each) => each in hashes)
@@ -30,7 +24,7 @@ export function readPypiDocument(
   }
   const files = new Map<string, UpstreamFile>()
   const versions: OfferedVersion[] = []
-  const read = (library as { readSimplePage: typeof readSimplePage }).readSimplePage
+  const read = library.readSimplePage
   for (const { name: filename, hashes, coreMetadata, ...rest } of read(text, page.type, page.url)) {
     if (!/^[\w.+!-]+\.(whl|tar\.\w+|tgz|zip|egg)$/.test(filename) || files.has(filename)) continue
     const hash = strongest(hashes)
@@ -48,7 +42,7 @@ export function readPypiDocument(
   if (files.size === 0 && !/^\s*\{|links for|repository-version/i.test(text))
     throw new Error(`it is a web page without files of ${name}`)
   // A copy, as in `readNpmDocument`.
-  return { document: new Uint8Array(zlib.gzipSync(JSON.stringify([...files.values()]))), versions }
+  return { document: new Uint8Array(modules.zlib.gzipSync(JSON.stringify([...files.values()]))), versions }
 }
 
 /** Finds out where a file or its metadata file is. Runs on a side thread, so it uses nothing outside itself. */

@@ -27,10 +27,11 @@ export const SIMPLE_ACCEPT =
 export function readSimplePage(text: string, contentType: string, pageUrl: string): SimpleFile[] {
   type Fields = Readonly<Record<string, unknown>>
   const textOf = (value: unknown) => (typeof value === 'string' && value !== '' ? value : undefined)
+  const hashesMax = 16
   const hashesOf = (value: unknown): Record<string, string> =>
     Object.fromEntries(
       (typeof value === 'string'
-        ? value.split('&').map((each) => each.split('='))
+        ? value.split('&', hashesMax).map((each) => each.split('=', 2))
         : Object.entries(Object(value))
       )
         .filter(
@@ -47,7 +48,18 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
     return zoned.replace(/(\.\d{1,6})?Z$/, '') === iso.slice(0, 19) ? zoned : iso
   }
   const files: SimpleFile[] = []
+  const linksMax = 200_000
+  const tagLengthMax = 64 * 1024
+  // Each relative link repeats the base.
+  const basesLengthMax = 16 * 1024 * 1024 + text.length
+  let basesLength = 0
+  const checkCount = (links: number) => {
+    if (links > linksMax) throw new Error(`it has more than ${linksMax} links`)
+  }
   const add = (fields: Fields, base: string) => {
+    basesLength += base.length
+    if (basesLength > basesLengthMax)
+      throw new Error(`its links expand to more than ${basesLengthMax} characters`)
     if (typeof fields.url !== 'string' || !URL.canParse(fields.url, base)) return
     const { href, hash, pathname } = new URL(fields.url, base)
     const last = pathname.slice(pathname.lastIndexOf('/') + 1)
@@ -80,6 +92,7 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
     if (!Array.isArray(page?.files)) throw new Error(`it lists no files, and begins with ${begin}`)
     const version = String(Object(page.meta)['api-version'] ?? '1')
     if (!/^1(\.|$)/.test(version)) throw new Error(`it has version ${version.slice(0, 9)} of the API, not 1`)
+    checkCount(page.files.length)
     for (const each of page.files) add(Object(each), pageUrl)
     return files
   }
@@ -94,6 +107,7 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
   // No alternative fails after it has read far, so the time is linear.
   const tags = /<!--.*?(?:-->|$)|<(a|base)\s((?:=\s*"[^"]*"|=\s*'[^']*'|[^>])*)/gis
   for (const [, tag, inside = ''] of text.matchAll(tags)) {
+    if (inside.length > tagLengthMax) throw new Error(`it has a tag of more than ${tagLengthMax} characters`)
     const fields: Record<string, string> = Object.create(null)
     for (const [, key = '', ...value] of inside.matchAll(
       /([^\s=/]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S*)))?/g,
@@ -104,6 +118,7 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
     if (tag?.toLowerCase() === 'a')
       links.push({ ...fields, url, filename: undefined, size: Number(fields.size) })
     else if (URL.canParse(url, pageUrl)) base ??= new URL(url, pageUrl).href
+    checkCount(links.length)
   }
   for (const link of links) add(link, base ?? pageUrl)
   return files

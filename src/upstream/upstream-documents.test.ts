@@ -14,6 +14,7 @@ import { SideThread } from '../runtime/side-thread.js'
 import { UPSTREAM_LIMITS, UpstreamClient } from './upstream-client.js'
 import {
   DOCUMENT_FUNCTIONS,
+  DOCUMENT_LIBRARY,
   DOCUMENT_LIMITS,
   type FindOptions,
   UpstreamDocuments,
@@ -30,7 +31,7 @@ test('a document is read on the side thread, and asked for once', async () => {
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const outbound = new NodeOutbound()
-  await using thread = new SideThread(DOCUMENT_FUNCTIONS)
+  await using thread = new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY)
   const parts = {
     outbound,
     clock: nodeClock,

@@ -1,7 +1,9 @@
 import { LRUCache } from 'lru-cache'
+import { exceededJsonLimit } from '../model/json-limits.js'
 import type { Clock } from '../runtime/clock.js'
 import type { SideThread } from '../runtime/side-thread.js'
 import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
+import { type DocumentLibrary, documentText } from './document-text.js'
 import { findIndexSource, readIndexDocument } from './index-document.js'
 import { findNpmSource, type ReadDocument, readNpmDocument } from './npm-document.js'
 import { findPypiSource, readPypiDocument } from './pypi-document.js'
@@ -23,7 +25,7 @@ export const DOCUMENT_FUNCTIONS = {
 } as const
 
 /** What those functions call. */
-export const DOCUMENT_LIBRARY = { readSimplePage } as const
+export const DOCUMENT_LIBRARY = { documentText, exceededJsonLimit, readSimplePage } satisfies DocumentLibrary
 
 export const DOCUMENT_LIMITS = {
   /** A document is used for this long before the upstream is asked whether it is still right. */

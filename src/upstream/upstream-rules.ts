@@ -107,9 +107,14 @@ function meets({ demand }: UpstreamRule, { publishedAtMs, license }: OfferedVers
 /** One license, with its exception. */
 const LICENSE = /[^\s()]+(?:\s+WITH\s+[^\s()]+)?/g
 
+/** Each level of brackets takes one pass over an expression. A longer or deeper one counts as no expression. */
+const EXPRESSION_LENGTH_MAX = 2_048
+const EXPRESSION_LEVELS_MAX = 16
+
 /** Whether one can choose a license out of the allowed ones. Texts that are no SPDX expressions must be allowed as they are. */
 export function isLicensed(license: string, allowed: readonly string[]): boolean {
   if (allowed.includes(license)) return true
+  if (license.length > EXPRESSION_LENGTH_MAX) return false
   const readable = allowed.filter((each) => each.match(LICENSE)?.[0] === each && isOneOf(each, [each]))
   const verdicts = new Map([
     ['AND', 'AND'],
@@ -122,8 +127,8 @@ export function isLicensed(license: string, allowed: readonly string[]): boolean
     verdicts.set(one, verdict)
     return verdict
   })
-  for (let before = ''; before !== judged; ) {
-    before = judged
+  for (let level = 0; /\([^()]*\)/.test(judged); level++) {
+    if (level === EXPRESSION_LEVELS_MAX) return false
     judged = judged.replace(/\(([^()]*)\)/g, (_, inner: string) => (isEnough(inner) ? 'yes' : 'no'))
   }
   return isEnough(judged)
@@ -140,5 +145,6 @@ function isEnough(judged: string): boolean {
 }
 
 function isOneOf(license: string, allowed: readonly string[]): boolean {
+  if (allowed.length === 0) return false
   return quietly(() => satisfiesLicenses(license, [...allowed])) ?? false
 }

@@ -117,3 +117,19 @@ test('a gateway that is behind by more changes than fit into a message is told t
   await put(pushes)
   expect(await client.registry.listChanges(index, {})).toMatchObject({ complete: false, changes: [] })
 })
+
+test('a page of referrers has a limited number of annotations, and a manifest with too many is listed without them', async () => {
+  const ref = toRepository('annotated/web')
+  const pushReferrer = (subject: Artifact, count: number, value: string) => {
+    const annotations = Object.fromEntries(Array.from({ length: count }, (_, at) => [`k${at}`, value]))
+    return push('annotated/web', imageOf([], { subject: descriptorOf(subject), annotations }))
+  }
+  const [one, other] = [imageOf(['one']), imageOf(['other'])]
+  await pushReferrer(one, LIMITS.listedAnnotationsMax + 1, '')
+  const { entries } = await client.images.listReferrers(ref, one.sha256, {})
+  expect(entries.map((each) => each.annotations)).toEqual([{}])
+
+  for (let at = 0; at < 11; at++) await pushReferrer(other, LIMITS.listedAnnotationsMax, `${at}`)
+  const page = await client.images.listReferrers(ref, other.sha256, {})
+  expect([page.entries.length, page.hasMore]).toEqual([10, true])
+})

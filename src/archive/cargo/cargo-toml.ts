@@ -1,8 +1,9 @@
+import { LIMITS } from '../../model/limit.js'
 import type { DependencyKind } from '../../model/metadata.js'
 import { startOfText } from '../../model/quoted.js'
 import { parseToml } from '../manifest-text.js'
 import { asTable, entryOf, type Table, tableOf, textOf, textsOf } from '../plain-value.js'
-import { manifestInvalid, type RawDependency, type RawManifest } from '../raw-manifest.js'
+import { manifestInvalid, manifestTooLarge, type RawDependency, type RawManifest } from '../raw-manifest.js'
 import { statedText } from '../stated-text.js'
 import { translateCaretRequirement } from './caret-requirement.js'
 
@@ -22,6 +23,7 @@ export function readCargoToml(text: string): RawManifest {
   const root = parseToml(FILE, text)
   const own = tableOf(root, 'package')
   if (own === undefined) throw manifestInvalid(FILE, 'it has no [package] table', undefined, 'package')
+  checkTargets(root)
   const ggen = tableOf(tableOf(own, 'metadata'), 'ggen')
   return {
     name: statedText(FILE, own, 'name'),
@@ -47,6 +49,19 @@ export function readCargoToml(text: string): RawManifest {
     defaultLanguage: 'rust',
     readmePath: textOf(own, 'readme'),
   }
+}
+
+/** A manifest names a target once, and the index repeats it for each of its dependencies. @throws FILE_INVALID */
+export function checkTargets(root: Table): void {
+  let length = 0
+  for (const [target, tables] of Object.entries(tableOf(root, 'target') ?? {}))
+    for (const dependencies of Object.values(asTable(tables) ?? {}))
+      length += target.length * Object.keys(asTable(dependencies) ?? {}).length
+  if (length > LIMITS.expandedLengthMax)
+    throw manifestTooLarge(
+      FILE,
+      `its targets take ${length} characters in the index, the limit is ${LIMITS.expandedLengthMax}`,
+    )
 }
 
 /**

@@ -24,6 +24,8 @@ const GGEN_TABLES = [
 /** A key that is this close to one of ours is a misspelling. Short keys are close to each other anyway. */
 const MISSPELT_EDITS_MAX = 2
 const SHORT_KEY_LENGTH_MAX = 4
+/** Of one table. Each key is compared with every known one. */
+const SPELLCHECKED_KEYS_MAX = 256
 
 /** Whether a `package.toml` is in ggen's format. Releases refused each such file, so no published version changes its meaning. */
 export function isGgenPackageToml(root: Table): boolean {
@@ -83,7 +85,7 @@ export function readGgenManifest(file: GgenManifestName, root: Table): RawManife
 function refuseMisspelt(file: string, table: Table, known: readonly string[], what: string): void {
   const isClose = (key: string) =>
     nearest(key, known, key.length > SHORT_KEY_LENGTH_MAX ? MISSPELT_EDITS_MAX : 1) !== undefined
-  refuseUnknown(file, Object.keys(table).filter(isClose), known, what)
+  refuseUnknown(file, Object.keys(table).slice(0, SPELLCHECKED_KEYS_MAX).filter(isClose), known, what)
 }
 
 /** Reads a list of dependencies, or a table of them. A table may have the lists `required` and `optional`. */

@@ -1,9 +1,13 @@
 import { posix } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import normalizePackageData from 'normalize-package-data'
+import { exceededJsonLimit } from '../../model/json-limits.js'
+import { LIMITS } from '../../model/limit.js'
 import { quietly } from '../../model/quietly.js'
+import { PATH_BYTES_MAX } from '../entry-path.js'
 import { dependencyTexts, readBin, readBundled } from '../index-metadata.js'
-import { asTable, entryOf, type Table, tableOf, textOf } from '../plain-value.js'
+import { PACKAGE_JSON_LIMITS } from '../manifest-text.js'
+import { asTable, entryOf, isWithinDepth, type Table, tableOf, textOf } from '../plain-value.js'
 import { dependencyEntries } from './package-json.js'
 
 /** Far more than any tool writes, and far less than what `JSON.stringify` can take. */
@@ -30,7 +34,7 @@ const DESCRIBING_FIELDS = ['repository', 'bugs', 'homepage', 'author', 'contribu
  * @param files paths of all files in the package
  * @param requested the version as the publish request or another registry has it, as JSON. It adds fields such as `gitHead`. Where the
  *   archive has a field too, it can only spell the same value in another way. `bin: null` says that the files of `directories.bin` are no commands.
- * @returns undefined if package.json is nested too deeply
+ * @returns undefined if package.json is nested too deeply, or if `directories.bin` expands beyond its limit
  */
 export function npmManifestOf(
   packageJson: Table,
@@ -38,10 +42,14 @@ export function npmManifestOf(
   requested?: string,
 ): string | undefined {
   if (!isWithinDepth(packageJson, DEPTH_MAX)) return undefined
+  const binFiles = filesIn(packageJson, 'bin', files) ?? []
+  const binLength = binFiles.reduce((sum, path) => sum + path.length, 0)
+  const isBinTooLarge = binFiles.length > LIMITS.commandsMax || binLength > LIMITS.expandedLengthMax
+  if (!packageJson.bin && isBinTooLarge) return undefined
   const request = requested === undefined ? undefined : readRequest(requested)
   // Not every tool adds the script for a binding.gyp. Where one has sent the archive's scripts unchanged, adding it would change lock files.
   const isVerbatim = request?.scripts !== undefined && isDeepStrictEqual(request.scripts, packageJson.scripts)
-  const commands = request?.bin === null ? (filesIn(packageJson, 'bin', files) ?? []) : []
+  const commands = request?.bin === null ? binFiles : []
   const ignored = new Set(isVerbatim ? [...commands, 'binding.gyp'] : commands)
   const own = normalized(
     packageJson,
@@ -76,6 +84,7 @@ function meaningOf(manifest: Table, name: string): unknown {
 
 /** A request that cannot be read adds nothing: the archive has all that an install needs. */
 function readRequest(text: string): Table | undefined {
+  if (exceededJsonLimit(Buffer.from(text), PACKAGE_JSON_LIMITS) !== undefined) return undefined
   const request = quietly(() => asTable(JSON.parse(text)))
   return isWithinDepth(request, DEPTH_MAX) ? request : undefined
 }
@@ -114,7 +123,7 @@ function dependenciesIn(given: Table, section: string): Table | undefined {
 /** Returns the files below a folder that `directories` names, without hidden ones. */
 function filesIn(given: Table, kind: string, files: readonly string[]): readonly string[] | undefined {
   const folder = textOf(tableOf(given, 'directories'), kind)
-  if (folder === undefined) return undefined
+  if (folder === undefined || folder.length > PATH_BYTES_MAX) return undefined
   const prefix = posix.join('/', folder.replaceAll('\\', '/'), '/').slice(1)
   return files.filter((path) => path.startsWith(prefix) && !/(^|\/)\./.test(path.slice(prefix.length)))
 }
@@ -122,6 +131,8 @@ function filesIn(given: Table, kind: string, files: readonly string[]): readonly
 function described(given: Table): Table {
   const pick = (from: Table) =>
     Object.fromEntries(DESCRIBING_FIELDS.flatMap((name) => (name in from ? [[name, from[name]]] : [])))
+  // Texts expand to lists, and short addresses to several long ones.
+  if (JSON.stringify(pick(given)).length > LIMITS.npmManifestBytesMax) return {}
   const copy = structuredClone(pick(given))
   try {
     normalizePackageData(copy)
@@ -130,9 +141,4 @@ function described(given: Table): Table {
     return {}
   }
   return pick(copy)
-}
-
-function isWithinDepth(value: unknown, depth: number): boolean {
-  if (typeof value !== 'object' || value === null) return true
-  return depth > 0 && Object.values(value).every((each) => isWithinDepth(each, depth - 1))
 }

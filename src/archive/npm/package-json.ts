@@ -4,7 +4,7 @@ import type { DependencyKind } from '../../model/metadata.js'
 import { startOfText } from '../../model/quoted.js'
 import { decodeManifest, parseJson } from '../manifest-text.js'
 import { asTable, asText, entryOf, type Table, tableOf, textOf, textsOf } from '../plain-value.js'
-import { manifestInvalid, type RawDependency, type RawManifest } from '../raw-manifest.js'
+import { manifestInvalid, manifestTooLarge, type RawDependency, type RawManifest } from '../raw-manifest.js'
 import { statedText } from '../stated-text.js'
 import { translateNpmRange } from './npm-range.js'
 
@@ -18,6 +18,8 @@ const FILE = 'package.json'
 export function readPackageJson(text: string): RawManifest {
   const root = asTable(parseJson(FILE, text))
   if (root === undefined) throw manifestInvalid(FILE, 'it is not a JSON object')
+  const commands = entryOf(root, 'bin')
+  if (typeof commands === 'object') checkCommandCount(Object.keys(commands ?? {}).length)
   const ggen = tableOf(root, 'ggen')
   return {
     name: statedText(FILE, root, 'name'),
@@ -54,6 +56,12 @@ export function isPackageManifest(bytes: Uint8Array): boolean {
   }
 }
 
+/** @throws FILE_INVALID */
+export function checkCommandCount(count: number): void {
+  if (count > LIMITS.commandsMax)
+    throw manifestTooLarge(FILE, `it has more than ${LIMITS.commandsMax} commands`)
+}
+
 /** Like npm, treats every truthy value as private, even the text `"false"`. */
 function readPrivate(value: unknown): string | undefined {
   return value ? `"private": ${startOfText(JSON.stringify(value), 100)}` : undefined
@@ -77,7 +85,10 @@ function withoutZeros(parts: string): string {
 
 function readKeywords(root: Table): readonly string[] {
   const keywords = entryOf(root, 'keywords')
-  return textsOf({ keywords: typeof keywords === 'string' ? keywords.split(/,\s+/) : keywords }, 'keywords')
+  return textsOf(
+    { keywords: typeof keywords === 'string' ? keywords.split(/,\s+/, LIMITS.jsonValuesMax) : keywords },
+    'keywords',
+  )
 }
 
 function readRepository(root: Table): string | undefined {
@@ -123,7 +134,11 @@ function readDependencies(root: Table): readonly RawDependency[] {
 }
 
 function section(root: Table, name: string, kindOf: (name: string) => DependencyKind): RawDependency[] {
-  return dependencyEntries(entryOf(root, name)).map(([dependency, value]) => {
+  const entries = dependencyEntries(entryOf(root, name))
+  // Parsing ranges is slow, and the metadata could not hold these anyway.
+  if (JSON.stringify(entries).length > LIMITS.metadataBytesMax)
+    throw manifestTooLarge(FILE, `its ${name} have more than ${LIMITS.metadataBytesMax} bytes`)
+  return entries.map(([dependency, value]) => {
     const original = typeof value === 'string' ? value.trim() : JSON.stringify(value)
     return {
       name: dependency,
@@ -134,9 +149,12 @@ function section(root: Table, name: string, kindOf: (name: string) => Dependency
   })
 }
 
-/** Returns the entries of a dependency table. Also reads the older forms: a list or a text of `name@range`. */
+/** Returns the entries of a dependency table. Also reads the older forms: a list or a text of `name@range`. @throws FILE_INVALID */
 export function dependencyEntries(value: unknown): (readonly [name: string, range: unknown])[] {
-  const list = typeof value === 'string' ? value.split(/[\s,]+/) : value
+  const list = typeof value === 'string' ? value.split(/[\s,]+/, LIMITS.statedDependenciesMax + 1) : value
+  const { length } = Array.isArray(list) ? list : Object.keys(asTable(list) ?? {})
+  if (length > LIMITS.statedDependenciesMax)
+    throw manifestTooLarge(FILE, `it has more than ${LIMITS.statedDependenciesMax} dependencies`)
   if (!Array.isArray(list)) return Object.entries(asTable(list) ?? {})
   return list
     .map(asText)

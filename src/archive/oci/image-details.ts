@@ -34,7 +34,7 @@ export function kindOf(artifactType: string | undefined): ImageKind {
 }
 
 /** Returns the entries of an index that can run somewhere. */
-export function runnable({ manifests }: ParsedManifest): Descriptor[] {
+export function runnable({ manifests }: Pick<ParsedManifest, 'manifests'>): Descriptor[] {
   return manifests.filter(({ platform }) => platform !== undefined && platform !== NO_PLATFORM)
 }
 

@@ -1,6 +1,7 @@
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { isMediaType, toImageDigest } from '../../model/image-name.js'
+import { exceededJsonLimit, type JsonLimits } from '../../model/json-limits.js'
 import { LIMITS } from '../../model/limit.js'
 import { quoted } from '../../model/quoted.js'
 
@@ -37,6 +38,11 @@ export interface ParsedManifest {
   readonly manifests: readonly Descriptor[]
   readonly subject: Descriptor | undefined
   readonly annotations: Annotations
+}
+
+const MANIFEST_JSON_LIMITS: JsonLimits = {
+  depthMax: LIMITS.nestingLevelsMax,
+  valuesMax: LIMITS.manifestValuesMax,
 }
 
 type Fields = Readonly<Record<string, unknown>>
@@ -84,6 +90,8 @@ export function checkManifestSize(sizeBytes: number): void {
 }
 
 function parsed(bytes: Uint8Array): unknown {
+  const exceeded = exceededJsonLimit(bytes, MANIFEST_JSON_LIMITS)
+  if (exceeded !== undefined) throw manifestInvalid(`it ${exceeded}`, 'put large annotations into a blob')
   try {
     return JSON.parse(new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes))
   } catch {

@@ -30,7 +30,7 @@ const DEPENDENCIES_BYTES_MAX = (LIMITS.metadataBytesMax * 11) / 16
  * @throws ARCHIVE_INVALID, LIMIT_EXCEEDED, INVALID_NAME, INVALID_VERSION
  */
 export function readCoreMetadata(bytes: Uint8Array, path: string): CoreMetadata {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const buffer = withLfEndings(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
   const { fields, body } = splitMessage(buffer.toString(isUtf8(buffer) ? 'utf8' : 'latin1'))
   // distutils wrote UNKNOWN for what the author left out.
   const isStated = (text: string | undefined): text is string => !!text && text !== 'UNKNOWN'
@@ -93,9 +93,23 @@ export function readCoreMetadata(bytes: Uint8Array, path: string): CoreMetadata 
   return { metadata, readme, requiresPython: [oneLine(python)].find(isStated) }
 }
 
+/** Replaces CRLF and CR. A regular expression would need memory for each of millions of lines. */
+function withLfEndings(bytes: Buffer): Buffer {
+  const CR = 0x0d
+  const LF = 0x0a
+  if (!bytes.includes(CR)) return bytes
+  const replaced = Buffer.alloc(bytes.length)
+  let length = 0
+  for (let at = 0; at < bytes.length; at++) {
+    if (bytes[at] !== CR) replaced[length++] = bytes[at] as number
+    else if (bytes[at + 1] !== LF) replaced[length++] = LF
+  }
+  return replaced.subarray(0, length)
+}
+
 /** Splits fields and body like Python's `email` package: the fields end at the first line that is none, and continues none. */
 function splitMessage(whole: string): { fields: ReadonlyMap<string, readonly string[]>; body: string } {
-  const text = whole.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n')
+  const text = whole.replace(/^\ufeff/, '')
   const fields = new Map<string, string[]>()
   const [name, end] = [/[!-9;-~]*:/y, /\n(?![ \t])/g]
   let at = 0
@@ -114,7 +128,8 @@ function splitMessage(whole: string): { fields: ReadonlyMap<string, readonly str
 
 /** Before metadata 2.1, the description is a field whose lines are indented by eight spaces, or by seven and a bar. */
 function unfolded(value: string): string {
-  return value.replace(/\n(?: {7}[ |]|\t)/g, '\n')
+  // At most nine characters become one, so this part fills a readme.
+  return startOfText(value, 9 * LIMITS.readmeBytesMax).replace(/\n(?: {7}[ |]|\t)/g, '\n')
 }
 
 /** Returns a text without line breaks and control characters, cut to the limit. */

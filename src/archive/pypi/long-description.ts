@@ -1,3 +1,5 @@
+import { LIMITS } from '../../model/limit.js'
+
 /**
  * Returns the long description of a distribution as Markdown, in which readmes are stored.
  * @param contentType `Description-Content-Type`. The default is reStructuredText.
@@ -34,14 +36,31 @@ const TARGET = /^\.\. _`?([^:`]+)`?: +(http\S+)$/
 
 const indentOf = (line: string) => line.length - line.trimStart().length
 
+/** The addresses that references such as `name_` stand for. Each reference repeats its address, so their total length has a limit. */
+class LinkTargets {
+  readonly #urls = new Map<string, string>()
+  #writtenLength = 0
+
+  constructor(lines: readonly string[]) {
+    for (const line of lines) {
+      const found = TARGET.exec(line)
+      if (found) this.#urls.set((found[1] as string).toLowerCase(), found[2] as string)
+    }
+  }
+
+  /** Returns undefined once the addresses alone fill a readme. The text from there on is cut off anyway. */
+  resolve(name: string): string | undefined {
+    if (this.#writtenLength > LIMITS.readmeBytesMax) return undefined
+    const url = this.#urls.get(name.toLowerCase())
+    this.#writtenLength += url?.length ?? 0
+    return url
+  }
+}
+
 /** Converts what readmes use of reStructuredText: titles, code, links, notes and tables. Drops images and comments. */
 function fromRst(given: readonly string[]): string[] {
   const lines = given.map((line) => line.trimEnd())
-  const targets = new Map<string, string>()
-  for (const line of lines) {
-    const found = TARGET.exec(line)
-    if (found) targets.set((found[1] as string).toLowerCase(), found[2] as string)
-  }
+  const targets = new LinkTargets(lines)
   const [out, levels]: [string[], string[]] = [[], []]
   let at = 0
   /** Takes the next lines while they pass, and removes their common indent. */
@@ -103,7 +122,7 @@ function fromRst(given: readonly string[]): string[] {
 const INLINE =
   /``(.{1,300}?)``|(?::[\w:]{1,30}:)?`([^`]{1,300})`(_{0,2})|\|[\w-][\w .-]{0,40}(?<! )\|_{0,2}|\b([A-Za-z][\w.-]{0,40})_\b/g
 
-function inline(line: string, targets: ReadonlyMap<string, string>): string {
+function inline(line: string, targets: LinkTargets): string {
   if (!/[`|]|_\b/.test(line)) return line
   return line
     .replaceAll('`\\ ', '`')
@@ -113,8 +132,8 @@ function inline(line: string, targets: ReadonlyMap<string, string>): string {
       if (name === undefined) return ''
       const open = name.endsWith('>') ? name.lastIndexOf('<') : -1
       const [label, written] = open < 0 ? [name] : [name.slice(0, open).trim(), name.slice(open + 1, -1)]
-      const url = written ?? targets.get(name.toLowerCase())
       if (word === undefined && !link) return `\`${label}\``
+      const url = written ?? targets.resolve(name)
       return url === undefined ? (word === undefined ? name : all) : `[${label || url}](${url})`
     })
 }

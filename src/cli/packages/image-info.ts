@@ -1,5 +1,5 @@
 import { runnable } from '../../archive/oci/image-details.js'
-import { parseManifest } from '../../archive/oci/image-manifest.js'
+import { manifestContents } from '../../archive/oci/stored-manifest.js'
 import type { DescribedManifest, ImageCalls } from '../../client/calls/image-calls.js'
 import { type DescribedTag, describeEach, pullLines, readTagPage } from '../../client/image-overview.js'
 import { isLoopback, isUrl } from '../../model/address.js'
@@ -117,7 +117,7 @@ async function showManifest(
     images.getManifest(ref, { digest }, demand),
     images.listReferrers(ref, digest, { ...demand, limit: ROWS_SHOWN }),
   ])
-  const entries = runnable(parseManifest(content)).slice(0, ROWS_SHOWN)
+  const entries = runnable(manifestContents(content)).slice(0, ROWS_SHOWN)
   const found = await describeEach(
     images,
     ref,

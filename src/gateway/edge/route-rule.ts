@@ -1,3 +1,4 @@
+import type { JsonLimits } from '../../model/json-limits.js'
 import type { PackageRef } from '../../model/package-id.js'
 
 /**
@@ -8,14 +9,6 @@ import type { PackageRef } from '../../model/package-id.js'
  * - `publisher`: also one that can change packages.
  */
 export type RouteRole = 'anyone' | 'reader' | 'token' | 'publisher'
-
-/** Limits on a JSON text. They are checked before it is parsed. */
-export interface JsonLimits {
-  /** Objects and lists inside each other. */
-  readonly depthMax: number
-  /** A parsed value takes far more memory than its text. */
-  readonly valuesMax: number
-}
 
 /** The body that a route takes. */
 export interface BodyRule extends JsonLimits {

@@ -1,6 +1,7 @@
 import { LRUCache } from 'lru-cache'
 import { detailsOf, kindOf, NO_DETAILS, runnable } from '../../archive/oci/image-details.js'
-import { parseManifest } from '../../archive/oci/image-manifest.js'
+import { type Annotations, parseManifest } from '../../archive/oci/image-manifest.js'
+import { listedAnnotations } from '../../archive/oci/stored-manifest.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type {
@@ -26,6 +27,7 @@ const WAIT_MS = 2_000
 /** Repositories of one list that are read at the same time. */
 const READS_MAX = 64
 const CACHED_MANIFESTS_MAX = 4_096
+const CACHED_ANNOTATIONS_BYTES_MAX = 8 * 1024 * 1024
 /** Tags and manifests among which one is sought to stand for its repository. */
 const CANDIDATES_MAX = 16
 /** Under such a tag, cosign and older clients store what is about another manifest. */
@@ -40,6 +42,11 @@ interface Described {
 /** Reads what manifests say about themselves, and caches it. What cannot be read is left out. */
 export class ImageDescriber {
   readonly #cached = new LRUCache<string, Described>({ max: CACHED_MANIFESTS_MAX })
+  readonly #annotations = new LRUCache<Digest, Annotations>({
+    max: CACHED_MANIFESTS_MAX,
+    maxSize: CACHED_ANNOTATIONS_BYTES_MAX,
+    sizeCalculation: (annotations) => JSON.stringify(annotations).length,
+  })
 
   constructor(private readonly parts: Pick<RegistryContext, 'blobs'> & { readonly clock: Clock }) {}
 
@@ -50,6 +57,15 @@ export class ImageDescriber {
       return guessedDetails(manifest)
     this.#cached.set(key, found)
     return found.details
+  }
+
+  /** Returns the annotations that a list of referrers shows of a manifest. @throws BLOB_NOT_FOUND, BLOB_CORRUPT, UNREACHABLE */
+  async annotations(digest: Digest): Promise<Annotations> {
+    const cached = this.#annotations.get(digest)
+    if (cached !== undefined) return cached
+    const annotations = listedAnnotations(await readWhole(this.parts, digest))
+    this.#annotations.set(digest, annotations)
+    return annotations
   }
 
   async summary(view: StateView, repository: Repository): Promise<RepositorySummary> {

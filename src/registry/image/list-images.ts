@@ -1,4 +1,4 @@
-import { type Annotations, parseManifest } from '../../archive/oci/image-manifest.js'
+import type { Annotations } from '../../archive/oci/image-manifest.js'
 import type { Digest } from '../../model/content-hash.js'
 import {
   type ImageManifest,
@@ -18,13 +18,13 @@ import { Names } from '../access/names.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
 import { openView } from '../read-view.js'
-import { readWhole } from './manifest-bytes.js'
 import { isListed, manifestRefusal } from './refused-image.js'
 
 /** Tags that a listed manifest shows. */
 export const SHOWN_TAGS_MAX = 16
-/** Annotations in one page of referrers. Those of a single manifest that has more are left out. */
-const ANNOTATION_BYTES_MAX = 1024 * 1024
+/** A page of referrers ends once its manifests have more bytes or more annotations than this. */
+const REFERRERS_BYTES_MAX = 1024 * 1024
+const REFERRERS_ANNOTATIONS_MAX = 10_000
 
 /** OCI's clients name the last entry that they have, so these listings have no page tokens. */
 export interface ImageListDemand<Key> extends ReadDemand {
@@ -122,12 +122,13 @@ export async function listReferrers(
   const page = await pageOf(context, view, demand, read, isWanted)
   const entries = []
   let bytes = 0
+  let annotationCount = 0
   for (const manifest of page.entries) {
-    if (bytes > ANNOTATION_BYTES_MAX) break
-    const { annotations } = parseManifest(await readWhole(context, manifest.digest))
+    if (bytes > REFERRERS_BYTES_MAX || annotationCount > REFERRERS_ANNOTATIONS_MAX) break
+    const annotations = await context.describer.annotations(manifest.digest)
     bytes += manifest.sizeBytes
-    const fits = Buffer.byteLength(JSON.stringify(annotations)) <= ANNOTATION_BYTES_MAX
-    entries.push({ ...manifest, annotations: fits ? annotations : {} })
+    annotationCount += Object.keys(annotations).length
+    entries.push({ ...manifest, annotations })
   }
   return { ...page, entries, hasMore: page.hasMore || entries.length < page.entries.length }
 }

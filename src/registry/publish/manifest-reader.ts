@@ -5,8 +5,8 @@ import { MarketplaceError } from '../../model/error.js'
 import type { RegistryContext } from '../context.js'
 
 const CACHE_BYTES_MAX = 64 * 1024 * 1024
-/** About what a version's index metadata occupies. */
-const INDEX_METADATA_BYTES = 2_048
+/** About what an entry occupies beside its texts. */
+const ENTRY_BYTES = 2_048
 
 /**
  * Reads from archives what the state does not have of their manifests: index metadata of versions from before cluster version 3, the fields of
@@ -15,7 +15,8 @@ const INDEX_METADATA_BYTES = 2_048
 export class ManifestReader {
   readonly #cache = new LRUCache<Digest, PackageManifests>({
     maxSize: CACHE_BYTES_MAX,
-    sizeCalculation: ({ npmManifest = '' }) => INDEX_METADATA_BYTES + npmManifest.length,
+    sizeCalculation: ({ facts, npmManifest = '' }) =>
+      ENTRY_BYTES + JSON.stringify(facts).length + npmManifest.length,
     // A read goes on for those who wait for it, also if the cache has no room.
     ignoreFetchAbort: true,
     fetchMethod: async (sha256) => readManifests((await this.parts.blobs.read(sha256)).body, sha256),

@@ -1,6 +1,6 @@
 import { cachedImageName, remoteName } from '../../access/upstream-image-names.js'
 import { upstreamFor } from '../../access/upstream-names.js'
-import { parseManifest } from '../../archive/oci/image-manifest.js'
+import { listedAnnotations, manifestContents } from '../../archive/oci/stored-manifest.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import {
@@ -209,13 +209,13 @@ export class UpstreamImages {
     for (const { manifest, evicted, sha256, sizeBytes: size } of all) {
       const facts: CachedManifestFacts = JSON.parse(manifest)
       if (evicted || facts.subject !== subject) continue
-      const { artifactType, annotations } = parseManifest(await readWhole(this.context, sha256))
+      const bytes = await readWhole(this.context, sha256)
       referrers.push({
         mediaType: facts.mediaType,
         digest: formatDigest(sha256),
         size,
-        artifactType,
-        annotations,
+        artifactType: manifestContents(bytes).artifactType,
+        annotations: listedAnnotations(bytes),
       })
     }
     return { index, name, referrers }
