@@ -8,6 +8,8 @@ import {
 import { UpstreamFailure, unexpectedStatus } from './upstream-failure.js'
 
 const SETTINGS_BYTES_MAX = 1024 * 1024
+/** Each marker in a template expands to a name, a version or a checksum. */
+const TEMPLATE_LENGTH_MAX = 4_096
 
 /** The `config.json` of a cargo registry (Cargo Book, "Index configuration"). */
 export interface CargoSettings {
@@ -38,5 +40,6 @@ export function readCargoSettings(
 
 function parseSettings(text: string): CargoSettings | undefined {
   const { dl, 'auth-required': required } = quietly(() => JSON.parse(text)) ?? {}
-  return typeof dl === 'string' ? { template: dl, isAuthRequired: required === true } : undefined
+  if (typeof dl !== 'string' || dl.length > TEMPLATE_LENGTH_MAX) return undefined
+  return { template: dl, isAuthRequired: required === true }
 }

@@ -1,8 +1,12 @@
 // Small answers of an upstream that would take a multiple of their size in memory or time.
+
 import * as zlib from 'node:zlib'
 import { expect, test } from 'vitest'
+import { ScriptedUpstream, UPSTREAM } from '../../test/sim/scripted-upstream.js'
 import { SideThread } from '../runtime/side-thread.js'
+import { readCargoSettings } from './cargo-settings.js'
 import { readIndexDocument } from './index-document.js'
+import { readNpmDocument } from './npm-document.js'
 import { readSimplePage } from './pypi-page.js'
 import { DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY, DOCUMENT_LIMITS } from './upstream-documents.js'
 import { isLicensed } from './upstream-rules.js'
@@ -43,4 +47,21 @@ test('a license expression that is too deep or too long allows nothing', () => {
   expect(isLicensed(nested(16), ['MIT'])).toBe(true)
   expect(isLicensed(nested(17), ['MIT'])).toBe(false)
   expect(isLicensed(`${'MIT OR '.repeat(300)}MIT`, ['MIT'])).toBe(false)
+})
+
+test('an npm document loses times and tags that are texts instead of tables', () => {
+  const body = Buffer.from(JSON.stringify({ name: 'a', time: 'xxx', 'dist-tags': 'xxx' }))
+  const { document } = readNpmDocument(
+    { zlib, library: DOCUMENT_LIBRARY },
+    body,
+    'identity',
+    'a',
+    textBytesMax,
+  )
+  expect(JSON.parse(zlib.gunzipSync(document).toString())).toEqual({ name: 'a', versions: {} })
+})
+
+test('a cargo registry is refused if its download template is very long', async () => {
+  const script = new ScriptedUpstream().reply({ body: JSON.stringify({ dl: '{crate}'.repeat(1_000) }) })
+  await expect(script.run(readCargoSettings(script.client, UPSTREAM))).rejects.toThrow('where crates are')
 })

@@ -90,7 +90,9 @@ export function readNpmDocument(
   }
   // Mirrors that ignore case may give a document the name of another package, such as `FileList` for `filelist`.
   if (given.name !== name && offered.length === 0) throw new Error(`it is not the document of ${name}`)
-  const document = { ...given, versions }
+  const document: Record<string, unknown> = { ...given, versions }
+  // Readers list the entries of these, and a text would give one for each character.
+  for (const field of ['time', 'dist-tags']) if (!isObject(document[field])) delete document[field]
   // A copy: zlib returns a part of a larger buffer, and all of that would be sent and kept.
   return { document: new Uint8Array(modules.zlib.gzipSync(JSON.stringify(document))), versions: offered }
 }
