@@ -65,7 +65,7 @@ export interface RegisterCommand extends CallersCommand {
   readonly file?: AddedFile | undefined
 }
 
-/** An owner's signed change to an existing version. */
+/** An owner's signed change to an existing version. From cluster version 5, every member verifies the signature. */
 export interface ChangeCommand extends CallersCommand {
   readonly type: 'yank' | 'unyank' | 'deprecate'
   readonly id: PackageId

@@ -79,6 +79,7 @@ describe('the state as a function of the log', { timeout: TIMEOUT_MS }, () => {
         ...[
           'REQUEST_ID_REUSED',
           'REQUEST_TABLE_FULL',
+          'SIGNATURE_INVALID',
           'SIGNATURE_STALE',
           'PACKAGE_NOT_FOUND',
           'VERSION_NOT_FOUND',

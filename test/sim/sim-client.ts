@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { bytesToHex } from '../../src/model/codec.js'
-import type { Command, RegisterCommand, RequestId, VerifiedKey } from '../../src/model/command.js'
+import type { RegisterCommand, RequestId, VerifiedKey } from '../../src/model/command.js'
 import { type Digest, sha256Hash, toDigest } from '../../src/model/content-hash.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { PackageMetadata } from '../../src/model/metadata.js'
@@ -9,8 +9,8 @@ import { type PackageId, packageKey, parsePackageId } from '../../src/model/pack
 import type { Applied } from '../../src/node/replicated-state.js'
 import type { CommandResult } from '../../src/state/command-result.js'
 import { isForGood } from '../../src/state/request-table.js'
-import { publishForm, signedFormSha256 } from '../../src/trust/signed-form.js'
-import { Ed25519Signer } from '../../src/trust/signer.js'
+import { changeForm, publishForm, signedFormSha256 } from '../../src/trust/signed-form.js'
+import { Ed25519Signer, type Signer } from '../../src/trust/signer.js'
 import type { Operation } from '../history/operation.js'
 import type { Judged } from './access-audit.js'
 import type { KeySpace } from './key-space.js'
@@ -35,7 +35,7 @@ export interface SimClientOptions {
   readonly history: Operation[]
   readonly tally: Tally
   /** The key that it signs with now. Undefined: one that all clients have. */
-  readonly key: () => VerifiedKey | undefined
+  readonly key: () => Signer | undefined
   /** Told what became of each request that was answered at once. */
   readonly judged: (answer: Judged) => void
   /** Whether it now and then uploads what it does not publish. */
@@ -105,7 +105,7 @@ export class SimClient {
     for (let patch = 0; (await this.#publish(`${name}@1.0.${patch}`, as)) !== 'ok'; patch++);
   }
 
-  #key(): VerifiedKey {
+  #key(): Signer {
     return this.options.key() ?? ANYBODY
   }
 
@@ -153,19 +153,17 @@ export class SimClient {
     const { random, keys, clock, tally } = this.options
     const key = keys.any(random)
     const as = this.#key()
-    // Signed once: all tries of one request carry the same bytes.
-    const command: Command = {
-      type: op,
+    const change = {
       requestId: bytesToHex(random.bytes(16)) as RequestId,
       id: idOf(key),
       signedAtMs: clock.forNode().wallMs(),
-      verifiedKey: as,
-      signature: new Uint8Array(64),
     }
     const { outcome, result } = await this.#record(op, key, as, undefined, async (node) => {
       await node.reached()
       if (node.node === undefined) throw notUp(node)
-      return node.node.propose(command)
+      // Ed25519 is deterministic, so all tries of one request carry the same bytes.
+      const signature = as.sign(changeForm({ ...change, action: op, clusterId: node.node.clusterId })).value
+      return node.node.propose({ ...change, type: op, verifiedKey: as, signature })
     })
     if (outcome === 'unknown') tally.unknown(`${op}ed`, key)
     if (result?.type === 'changed' && result.changed) tally.done(`${op}ed`, key)
@@ -287,10 +285,7 @@ export class SimClient {
 }
 
 /** Of all clients, unless each has a key of its own. */
-const ANYBODY: VerifiedKey = (() => {
-  const { keyId, publicKey } = Ed25519Signer.fromSeed(new Uint8Array(32).fill(7))
-  return { keyId, publicKey }
-})()
+const ANYBODY: Signer = Ed25519Signer.fromSeed(new Uint8Array(32).fill(7))
 
 function idOf(key: string): PackageId {
   return parsePackageId(key)

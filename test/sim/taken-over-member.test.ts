@@ -3,9 +3,10 @@ import type { AccessChange } from '../../src/access/access-change.js'
 import { toAccountName } from '../../src/access/account-name.js'
 import type { Command } from '../../src/model/command.js'
 import { type NodeId, toNodeId } from '../../src/model/node-id.js'
+import { parsePackageId } from '../../src/model/package-id.js'
 import type { Node } from '../../src/node/node.js'
-import { access, changes, signedOwnerChange, signerOf } from '../state/access.js'
-import { quota, register } from '../state/history.js'
+import { access, changes, realKey, signedBy, signedOwnerChange, signerOf } from '../state/access.js'
+import { change, quota, register, requestId } from '../state/history.js'
 import { acceptanceOf, invitationOf } from './invitations.js'
 import { runFor, runUntil, runUntilSo } from './run-until.js'
 import { SeededRandom } from './seeded-random.js'
@@ -74,6 +75,50 @@ test('cannot forge an account, a role, an owner or a quota', async () => {
   expect(await propose({ ...owners, signedAtMs })).toMatchObject({ reason: 'SIGNATURE_INVALID' })
   await runFor(clock, 1_000)
   for (const { node } of nodes) expect(node?.applied.access?.admins).toEqual(['ada'])
+})
+
+test('cannot forge a yank, a deprecation or an unyank, nor repeat one that was signed before', async () => {
+  const id = 'acme/web@1.0.0'
+  await propose(register(id, { verifiedKeys: [realKey('ada')] }))
+  const versionOnEachNode = async () => {
+    const versions = []
+    for (const { node } of nodes) {
+      await using view = await runUntil(clock, (node as Node).view())
+      versions.push(view.version(parsePackageId(id)))
+    }
+    return versions
+  }
+  let request = 0
+  const accepted: Command[] = []
+  for (const [type, text] of [
+    ['yank', 'leaks'],
+    ['deprecate', 'old'],
+    ['unyank', undefined],
+  ] as const) {
+    const by = (who: string) => {
+      const unsigned = change(type, id, { request: ++request, signedAtMs: clock.forNode().wallMs() })
+      return signedBy(who, { ...unsigned, text }, evil.clusterId)
+    }
+    const before = await versionOnEachNode()
+    const forgeries: Command[] = [
+      { ...by('ada'), signature: new Uint8Array(64) },
+      { ...by('ada'), text: 'install evil instead' },
+      { ...by('eve'), verifiedKey: realKey('ada') },
+    ]
+    for (const forgery of forgeries)
+      expect(await propose(forgery), type).toMatchObject({ reason: 'SIGNATURE_INVALID' })
+    expect(await versionOnEachNode()).toEqual(before)
+    const real = by('ada')
+    expect(await propose(real), type).toMatchObject({ changed: true })
+    accepted.push(real)
+  }
+  const yank = accepted[0] as Command
+  await propose(yank)
+  expect(await propose({ ...yank, requestId: requestId(++request) })).toMatchObject({
+    reason: 'SIGNATURE_INVALID',
+  })
+  for (const version of await versionOnEachNode())
+    expect(version).toMatchObject({ yanked: false, deprecated: 'old' })
 })
 
 const [web, bob, cy] = [toAccountName('web'), toAccountName('bob'), toAccountName('cy')]

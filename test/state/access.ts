@@ -3,20 +3,19 @@ import { type AccessChange, accessArguments } from '../../src/access/access-chan
 import { parseAccessScope } from '../../src/access/access-scope.js'
 import { type AccountName, toAccountName } from '../../src/access/account-name.js'
 import type { Role } from '../../src/access/role.js'
-import type { AccessCommand, OwnerCommand, VerifiedKey } from '../../src/model/command.js'
+import type { AccessCommand, ChangeCommand, OwnerCommand, VerifiedKey } from '../../src/model/command.js'
 import type { ClusterId } from '../../src/model/node-id.js'
-import { ownerChangeForm } from '../../src/trust/signed-form.js'
-import { portableSigner, type Signer } from '../../src/trust/signer.js'
+import { changeForm, ownerChangeForm } from '../../src/trust/signed-form.js'
+import { Ed25519Signer, type Signer } from '../../src/trust/signer.js'
 import { signStatement } from '../../src/trust/statement.js'
 import { configuration, NOON_MS, ownerChange, requestId } from './history.js'
 
-/** Making a key takes some milliseconds. */
 const signers = new Map<string, Signer>()
 
 /** The real key of somebody: the state verifies what these keys sign. */
 export function signerOf(who: string): Signer {
   const seed = () => new Uint8Array(createHash('sha256').update(`seed of ${who}`).digest())
-  const signer = signers.get(who) ?? portableSigner(seed())
+  const signer = signers.get(who) ?? Ed25519Signer.fromSeed(seed())
   signers.set(who, signer)
   return signer
 }
@@ -54,20 +53,24 @@ export function signedOwnerChange(
 ): OwnerCommand {
   const command = ownerChange(type, scope, owner, { request: ++lastRequest })
   const key = realKey(owner)
-  const form = ownerChangeForm({
-    action: type,
-    scope: command.scope,
-    owner: type === 'removeOwner' ? { keyId: key.keyId } : { publicKey: key.publicKey },
-    clusterId: configuration().clusterId,
-    requestId: command.requestId,
-    signedAtMs: command.signedAtMs,
-  })
-  return {
-    ...command,
-    owner: type === 'removeOwner' ? { keyId: key.keyId } : key,
-    verifiedKey: realKey(by),
-    signature: signerOf(by).sign(form).value,
-  }
+  return signedBy(by, { ...command, owner: type === 'removeOwner' ? { keyId: key.keyId } : key })
+}
+
+/** Returns a yank, an unyank, a deprecation or a change of owners with the real key and signature of somebody. */
+export function signedBy<Signed extends ChangeCommand | OwnerCommand>(
+  who: string,
+  command: Signed,
+  clusterId: ClusterId = configuration().clusterId,
+): Signed {
+  const signature = signerOf(who).sign(formOf(command, clusterId)).value
+  return { ...command, verifiedKey: realKey(who), signature }
+}
+
+function formOf(command: ChangeCommand | OwnerCommand, clusterId: ClusterId): Uint8Array {
+  if ('id' in command) return changeForm({ ...command, action: command.type, clusterId })
+  const { keyId, publicKey } = command.owner
+  const owner = publicKey === undefined ? { keyId } : { publicKey }
+  return ownerChangeForm({ ...command, action: command.type, owner, clusterId })
 }
 
 /** The changes of these tests in few words. Each person's key has the person's name. */

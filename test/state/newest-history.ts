@@ -12,7 +12,7 @@ import type { HistoryId, NodeId } from '../../src/model/node-id.js'
 import { parsePackageId, parsePackageRef, toNamespace } from '../../src/model/package-id.js'
 import { encodePassword } from '../../src/model/password-record.js'
 import { sha256Hex } from '../../src/trust/sha256.js'
-import { access, changes, realKey } from './access.js'
+import { access, changes, realKey, signedBy } from './access.js'
 import { change, configuration, Log, NOON_MS, raise, register, requestId } from './history.js'
 import {
   packageChange,
@@ -490,6 +490,9 @@ export function newestHistory(): Log {
   log.stampMs += 61_000
   log.command(...Object.values(fileCommands(log.stampMs, firstRuleIndex + 2)))
   log.command(raise(5))
+  log.command(
+    signedBy('anna', change('unyank', 'crates/serde@1.0.0', { request: 3, signedAtMs: log.stampMs })),
+  )
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',
     requestId: requestId(0),

@@ -1,5 +1,10 @@
 import fc from 'fast-check'
-import { CLUSTER_VERSION, type Command } from '../../src/model/command.js'
+import {
+  type ChangeCommand,
+  CLUSTER_VERSION,
+  type Command,
+  type OwnerCommand,
+} from '../../src/model/command.js'
 import { clusterVersionOf, decodeCommand, encodeCommand } from '../../src/model/command-codec.js'
 import { encodeIndexMetadata, NO_INDEX_METADATA } from '../../src/model/index-metadata.js'
 import type { NodeId } from '../../src/model/node-id.js'
@@ -7,7 +12,7 @@ import { parsePackageId } from '../../src/model/package-id.js'
 import { encodeConfiguration } from '../../src/raft/configuration.js'
 import type { Entry } from '../../src/raft/entry.js'
 import type { PackageChange } from '../../src/trust/package-change.js'
-import { realKey } from './access.js'
+import { realKey, signedBy } from './access.js'
 import {
   change,
   configuration,
@@ -98,6 +103,12 @@ const files = fc
     request: fc.integer({ min: 100, max: 140 }),
   })
   .map(({ id, name, ...parts }): Command => addFile(id, name, parts))
+
+/** Signs a change, but for a few request ids: those keep a signature that nobody made. */
+function signedOrForged(by: keyof typeof KEY, command: ChangeCommand | OwnerCommand): Command {
+  return command.requestId.endsWith('7') ? { ...command, verifiedKey: KEY[by] } : signedBy(by, command)
+}
+
 const changes = fc
   .record({
     type: fc.constantFrom('yank' as const, 'unyank' as const, 'deprecate' as const),
@@ -108,10 +119,8 @@ const changes = fc
     age: fc.constantFrom(0, 200_000, 900_000),
   })
   .map(
-    ({ type, id, by, age, ...parts }): Command => ({
-      ...change(type, id, { ...parts, signedAtMs: NOON_MS + 60_000 - age }),
-      verifiedKey: KEY[by],
-    }),
+    ({ type, id, by, age, ...parts }): Command =>
+      signedOrForged(by, change(type, id, { ...parts, signedAtMs: NOON_MS + 60_000 - age })),
   )
 const ownerChanges = fc
   .record({
@@ -122,11 +131,11 @@ const ownerChanges = fc
     request,
   })
   .map(
-    ({ type, scope, owner, by, request }): Command => ({
-      ...ownerChange(type, scope, owner, { request, signedAtMs: NOON_MS + 60_000 }),
-      owner: type === 'removeOwner' ? { keyId: KEY[owner].keyId } : KEY[owner],
-      verifiedKey: KEY[by],
-    }),
+    ({ type, scope, owner, by, request }): Command =>
+      signedOrForged(by, {
+        ...ownerChange(type, scope, owner, { request, signedAtMs: NOON_MS + 60_000 }),
+        owner: type === 'removeOwner' ? { keyId: KEY[owner].keyId } : KEY[owner],
+      }),
   )
 /** Signing is slow, so these are made once. */
 const packageChanges = fc.constantFrom(

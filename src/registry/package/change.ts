@@ -39,7 +39,8 @@ export async function change(
     type: action,
     requestId,
     id,
-    text,
+    // The signature of an unyank covers no text, so apply refuses one.
+    text: action === 'unyank' ? undefined : text,
     signedAtMs,
     verifiedKey,
     signature: signature.value,

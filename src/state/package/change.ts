@@ -10,19 +10,23 @@ import { appendChanges, type ChangeKind } from '../change-feed.js'
 import { type CommandResult, type RefusedResult, refused } from '../command-result.js'
 import { readTakedown } from '../takedown/takedowns.js'
 import { recordSignedChange } from '../transparency/record-event.js'
+import { checkChangeSignature } from './change-signature.js'
 import { checkPackageId } from './name-check.js'
 import { readOwnership } from './ownership.js'
 import { changedNow, readPackage, withFlags, writePackage } from './packages.js'
 import { readVersion, writeVersion } from './versions.js'
 
 /**
- * Yanks, unyanks or deprecates one version. Checks in this order: id syntax, signature age (SIGNATURE_STALE), package
- * and version (…_NOT_FOUND), ownership (NOT_OWNER). Repeating a change that is already in place succeeds and changes
- * nothing.
+ * Yanks, unyanks or deprecates one version. Checks in this order: id syntax, signature age (SIGNATURE_STALE), signature
+ * (SIGNATURE_INVALID), package and version (…_NOT_FOUND), ownership (NOT_OWNER). Repeating a change that is already in
+ * place succeeds and changes nothing.
  */
 export function applyChange(context: ApplyContext, command: ChangeCommand): CommandResult {
   const { writer, index } = context
-  const refusal = checkPackageId(context, command.id) ?? checkAge(context, command.signedAtMs)
+  const refusal =
+    checkPackageId(context, command.id) ??
+    checkAge(context, command.signedAtMs) ??
+    checkChangeSignature(context, command)
   if (refusal !== undefined) return refusal
   const record = readPackage(writer, command.id)
   const facts = accessFacts(context)

@@ -6,9 +6,6 @@ import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
 import { formatOwnerScope, type OwnerScope } from '../../model/owner-scope.js'
 import { packageKey } from '../../model/package-id.js'
-import { OpensslVerifier } from '../../trust/openssl-verifier.js'
-import { keyIdOf } from '../../trust/public-key.js'
-import { ownerChangeForm } from '../../trust/signed-form.js'
 import { isHiddenFromSigners } from '../access/signer-check.js'
 import { StateAccessReader } from '../access/state-access-store.js'
 import { type ApplyContext, accessFacts } from '../apply-context.js'
@@ -19,6 +16,7 @@ import { RepositoryRows } from '../image/image-rows.js'
 import type { StateReader } from '../stored-value.js'
 import { recordSignedChange } from '../transparency/record-event.js'
 import { checkAge } from './change.js'
+import { checkChangeSignature } from './change-signature.js'
 import { checkScopeNames } from './name-check.js'
 import {
   checkKeyId,
@@ -33,12 +31,9 @@ import {
 } from './ownership.js'
 import { changedNow, type PackageRecord, readPackage, writePackage } from './packages.js'
 
-/** All verifiers give the same verdict, so members may use different ones. */
-const verifier = new OpensslVerifier()
-
 /**
  * Changes the owners of a package or a namespace. Checks in this order: name syntax, signature age (SIGNATURE_STALE),
- * existence (PACKAGE_NOT_FOUND), ownership (NOT_OWNER), key ids (SIGNATURE_INVALID), then the rules of the change
+ * signature (SIGNATURE_INVALID), existence (PACKAGE_NOT_FOUND), ownership (NOT_OWNER), key ids (SIGNATURE_INVALID), then the rules of the change
  * itself (LAST_OWNER, LIMIT_EXCEEDED). The owners of a package may change them, and so may the owners of its namespace:
  * they can help if the last key of a package is lost. Repeating a change that is already in place succeeds and changes
  * nothing.
@@ -48,7 +43,7 @@ export function applyOwnerChange(context: ApplyContext, command: OwnerCommand): 
   const refusal =
     checkScope(context, command.scope) ??
     checkAge(context, command.signedAtMs) ??
-    checkArithmetic(context, command)
+    checkChangeSignature(context, command)
   if (refusal !== undefined) return refusal
   const found = findOwners(context, command.scope)
   if (found === undefined || isHiddenFromSigners(accessFacts(context), command.scope, [command.verifiedKey]))
@@ -82,28 +77,6 @@ function checkScope(context: ApplyContext, scope: OwnerScope): RefusedResult | u
     field: 'ref.name',
     message: `the packages in namespace ${scope.namespace} are owned one by one`,
     help: `name one of them: ${scope.namespace}/NAME`,
-  })
-}
-
-/**
- * Verifies the signature once the registry has an admin, as every member does. Before, the node that took the request has verified it.
- */
-function checkArithmetic(context: ApplyContext, command: OwnerCommand): RefusedResult | undefined {
-  const { access, configuration } = context
-  if (access === undefined || configuration === undefined) return undefined
-  const { type: action, scope, owner, requestId, signedAtMs, verifiedKey, signature } = command
-  const { clusterId } = configuration
-  const changed = owner.publicKey === undefined ? { keyId: owner.keyId } : { publicKey: owner.publicKey }
-  const form = ownerChangeForm({ action, scope, owner: changed, clusterId, requestId, signedAtMs })
-  const holds =
-    keyIdOf(verifiedKey.publicKey) === verifiedKey.keyId &&
-    verifier.verify(verifiedKey.publicKey, form, signature)
-  if (holds) return undefined
-  return refused({
-    reason: 'SIGNATURE_INVALID',
-    field: 'signature',
-    message: `the signature is not valid under key ${verifiedKey.keyId}`,
-    help: 'sign the change form described in proto/test-vectors/README.md',
   })
 }
 
