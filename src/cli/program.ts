@@ -6,6 +6,7 @@ import { type AddCommand, example } from './add-command.js'
 import type { GlobalOptions, Shell } from './command-context.js'
 import { EXIT, type ExitCode, exitCodeOf, ToldInResult } from './exit-code.js'
 import { asMarketplaceError, Output } from './output.js'
+import { refuseRepeatedFlags } from './repeated-flags.js'
 import { CHANGE_SECONDS_DEFAULT, TIMEOUT_SECONDS_DEFAULT } from './time-limit.js'
 import { visibleLines } from './visible-text.js'
 
@@ -269,7 +270,7 @@ function describe(error: unknown): string {
 }
 
 /** Returns the program with its commands. The ones that `args` do not name have only a name and a summary. */
-async function buildProgram(shell: Shell, json: boolean, args: readonly string[]): Promise<Command> {
+export async function buildProgram(shell: Shell, json: boolean, args: readonly string[]): Promise<Command> {
   // commander would read the exclusion in `search -Vue` as the flags -V, -u and -e.
   const versionFlags = args.some((arg) => /^-V./.test(arg)) ? '--version' : '-V, --version'
   const program = new Command('ggen-market')
@@ -305,6 +306,7 @@ async function buildProgram(shell: Shell, json: boolean, args: readonly string[]
       program.commands.at(-1)?.summary(summary)
     }
   }
+  refuseRepeatedFlags(program)
   // The help command of commander itself would be a second one.
   return program.helpCommand(false)
 }

@@ -39,7 +39,7 @@ export const addTrustCommands: AddCommand = (parent, context) => {
     .option('--branch <name>', 'Only jobs of this branch')
     .option('--person', 'A person, not a CI job')
     .option('--issuer <issuer>', 'github, gitlab, or the address of another issuer')
-    .option('--claim <claim...>', 'NAME=VALUE that the token must contain, such as sub=1234')
+    .option('--claim <name=value...>', 'Claim that the token must contain, such as sub=1234')
     .addHelpText(
       'after',
       example(
