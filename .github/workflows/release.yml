@@ -1,4 +1,4 @@
-# A tag such as v0.1.0 makes a draft release with the files of docs/releases.md. A run by hand only builds and tries them.
+# A tag such as v0.2.0 makes a draft release with the files of docs/releases.md. A run by hand only builds and tries them.
 name: release
 
 on:
