@@ -1,7 +1,7 @@
-// Members of the release and of this build run side by side until the cluster version rises above 3. So up to that version, this build must
-// accept the same commands and write the same bytes. If a test here fails, make the change depend on cluster version 4.
+// Members of a release and of this build run side by side until the cluster version rises above the release's. Until then, this build must
+// accept the same commands and write the same bytes. If a test here fails, make the change depend on the newest cluster version.
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import type { AccessChange } from '../../src/access/access-change.js'
 import { toAccountName } from '../../src/access/account-name.js'
 import { bytesToHex } from '../../src/model/codec.js'
@@ -13,24 +13,25 @@ import type { Entry } from '../../src/raft/entry.js'
 import * as machines from '../../src/state/state-machine.js'
 import { access, changes, realKey } from '../state/access.js'
 import { Log, raise, register, requestId } from '../state/history.js'
+import { cleanupCommands, everyImageCommand } from '../state/image-commands.js'
 import { MemoryKeyValueStore } from '../state/memory-key-value-store.js'
 import { newestHistory } from '../state/newest-history.js'
 import { packageChange, setTag, unpublish } from '../state/package-change.js'
 import { histories } from '../state/random-history.js'
-import { released } from './released-build.js'
+import { CLIENT_RELEASES, clusterVersionOfRelease, released } from './released-build.js'
 
+/** The cluster version of c377fdf. The tests of refusals compare with that release. */
 const RELEASED_VERSION = 3
-const releasedCodec = released<typeof codec>('model/command-codec')
 const releasedMachines = released<typeof machines>('state/state-machine')
 
 /** The log without what needs a later version. It raises the cluster to the released version at most. */
-function releasedPart(entries: readonly Entry[]): Entry[] {
+function releasedPart(releasedVersion: number, entries: readonly Entry[]): Entry[] {
   return entries.map((entry) => {
     if (entry.type !== 'command') return entry
     const command = codec.decodeCommand(entry.payload)
-    if (command.type === 'raiseVersion' && command.version > RELEASED_VERSION)
-      return { ...entry, payload: codec.encodeCommand(raise(RELEASED_VERSION)) }
-    const isReleased = codec.clusterVersionOf(entry.payload) <= RELEASED_VERSION
+    if (command.type === 'raiseVersion' && command.version > releasedVersion)
+      return { ...entry, payload: codec.encodeCommand(raise(releasedVersion)) }
+    const isReleased = codec.clusterVersionOf(entry.payload) <= releasedVersion
     return isReleased ? entry : { ...entry, type: 'empty', payload: new Uint8Array() }
   })
 }
@@ -42,25 +43,52 @@ async function written({ StateMachine }: typeof machines, entries: readonly Entr
   return { version: machine.clusterVersion, chainHash: bytesToHex(machine.chainHash), pairs: store.dump() }
 }
 
-test('every command code needs the cluster version that it had in the release, and a new one a later version', () => {
-  const versions = ({ clusterVersionOf, COMMAND_VERSION }: typeof codec) =>
-    Array.from({ length: 256 }, (_, code) => {
-      try {
-        const version = clusterVersionOf(new Uint8Array(32).fill(code).fill(COMMAND_VERSION, 0, 1))
-        return version > RELEASED_VERSION && version <= CLUSTER_VERSION ? 'later' : version
-      } catch {
-        return 'later'
-      }
-    })
-  expect(versions(codec)).toEqual(versions(releasedCodec))
-  expect(versions(codec)).toContain(RELEASED_VERSION)
-})
+describe.each(CLIENT_RELEASES)('beside release %s', (commit) => {
+  const releasedVersion = clusterVersionOfRelease(commit)
+  const releasedCodec = released<typeof codec>('model/command-codec', commit)
+  const itsMachines = released<typeof machines>('state/state-machine', commit)
 
-test('a log with every kind of command gives the keys and values that the release writes', async () => {
-  const entries = releasedPart(newestHistory().entries)
-  const present = await written(machines, entries)
-  expect(present.version).toBe(RELEASED_VERSION)
-  expect(present).toEqual(await written(releasedMachines, entries))
+  test('every command code needs the cluster version that it had in the release, and a new one a later version', () => {
+    const versions = ({ clusterVersionOf, COMMAND_VERSION }: typeof codec) =>
+      Array.from({ length: 256 }, (_, code) => {
+        try {
+          const version = clusterVersionOf(new Uint8Array(32).fill(code).fill(COMMAND_VERSION, 0, 1))
+          return version > releasedVersion && version <= CLUSTER_VERSION ? 'later' : version
+        } catch {
+          return 'later'
+        }
+      })
+    expect(versions(codec)).toEqual(versions(releasedCodec))
+    expect(versions(codec)).toContain(releasedVersion)
+  })
+
+  test('a log with every kind of command gives the keys and values that the release writes', async () => {
+    const entries = releasedPart(releasedVersion, newestHistory().entries)
+    const present = await written(machines, entries)
+    expect(present.version).toBe(releasedVersion)
+    expect(present).toEqual(await written(itsMachines, entries))
+  })
+
+  test.each([
+    ['changes to images', everyImageCommand],
+    ['cleanup rules', cleanupCommands],
+  ])('%s give the keys and values that the release writes', async (_, commands) => {
+    const log = new Log()
+      .configuration()
+      .command(raise(CLUSTER_VERSION), access(changes.claim('anna'), 'anna'))
+    const entries = releasedPart(releasedVersion, log.command(...Object.values(commands())).entries)
+    expect(await written(machines, entries)).toEqual(await written(itsMachines, entries))
+  })
+
+  test('random logs, with their refusals, give the keys and values that the release writes', async () => {
+    await fc.assert(
+      fc.asyncProperty(histories, async (history) => {
+        const entries = releasedPart(releasedVersion, history)
+        expect(await written(machines, entries)).toEqual(await written(itsMachines, entries))
+      }),
+      { numRuns: 200, seed: 3 },
+    )
+  })
 })
 
 test('namespaces with . or _ are refused as the release refuses them, and accepted at version 4', async () => {
@@ -84,7 +112,7 @@ test('namespaces with . or _ are refused as the release refuses them, and accept
       .apply(logAt(version))
       .results.flatMap(({ result }) => (result?.type === 'refused' ? [result.reason] : []))
   expect(await refusals(RELEASED_VERSION)).toEqual(Array(6).fill('INVALID_NAME'))
-  expect(await refusals(CLUSTER_VERSION)).toEqual([])
+  expect(await refusals(4)).toEqual([])
   const entries = logAt(RELEASED_VERSION)
   expect(await written(machines, entries)).toEqual(await written(releasedMachines, entries))
 })
@@ -163,7 +191,7 @@ test('Python upstreams, their rules and their patterns are refused as the releas
       .apply(logAt(version))
       .results.filter(({ result }) => result?.type === 'refused')
   expect(await refusals(RELEASED_VERSION)).toHaveLength(signed.length)
-  expect(await refusals(CLUSTER_VERSION)).toHaveLength(2)
+  expect(await refusals(4)).toHaveLength(2)
   const entries = logAt(RELEASED_VERSION)
   expect(await written(machines, entries)).toEqual(await written(releasedMachines, entries))
 })
@@ -192,14 +220,4 @@ test('owners, tags and takedowns of a repository are refused as the release refu
     access({ action: 'takedown', target, reason: 'secret' } as never, 'anna', { request: ++request }),
   )
   expect(await written(machines, log.entries)).toEqual(await written(releasedMachines, log.entries))
-})
-
-test('random logs, with their refusals, give the keys and values that the release writes', async () => {
-  await fc.assert(
-    fc.asyncProperty(histories, async (history) => {
-      const entries = releasedPart(history)
-      expect(await written(machines, entries)).toEqual(await written(releasedMachines, entries))
-    }),
-    { numRuns: 200, seed: 3 },
-  )
 })

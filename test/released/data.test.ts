@@ -17,9 +17,10 @@ import { LogLines, startGateway } from '../integration/gateway-fixture.js'
 import { eventually, TestCluster } from '../integration/test-cluster.js'
 import { MemoryKeyValueStore } from '../state/memory-key-value-store.js'
 import { GoldenData } from './golden-data.js'
+import { GoldenFormats } from './golden-formats.js'
 
 /** Soon after the newest data was written, and after its tokens have expired. */
-const [SOON_MS, LATER_MS] = [Date.UTC(2026, 11, 26), Date.UTC(2027, 2, 26)]
+const [SOON_MS, LATER_MS] = [Date.UTC(2026, 11, 30), Date.UTC(2027, 2, 31)]
 let data: GoldenData
 
 beforeEach(() => {
@@ -33,8 +34,8 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-function unpack(commit: string): void {
-  const own = new GoldenData(commit)
+function unpack(commit: string, subfolder?: string): void {
+  const own = new GoldenData(commit, subfolder)
   data = own
   onTestFinished(() => own[Symbol.dispose]())
 }
@@ -68,6 +69,11 @@ async function started(cluster: TestCluster): Promise<TestCluster> {
   await cluster.startNode(0)
   await cluster.ready(0)
   if (data.isPrivate) await market(['login'], cluster.endpoints)
+  await eventually('the cluster version rises', async () => {
+    return (
+      (await market(['cluster', 'status'], cluster.endpoints)).clusterVersion === CLUSTER_VERSION || undefined
+    )
+  })
   return cluster
 }
 
@@ -86,7 +92,7 @@ async function startRestored(): Promise<TestCluster> {
   return started(cluster)
 }
 
-/** Old versions install with their signatures, and the old key publishes a new version. */
+/** Old versions install with their signatures, and the old key publishes and yanks a new version. */
 async function expectServes(endpoints: readonly string[]): Promise<void> {
   const { installed } = await market(['add', 'acme/app'], endpoints)
   expect(installed).toHaveLength(2)
@@ -99,6 +105,7 @@ async function expectServes(endpoints: readonly string[]): Promise<void> {
     '[package]\nname = "acme/web-framework"\nversion = "1.4.0"\nlicense = "MIT"\n',
   )
   expect(await market(['publish', data.path('next')], endpoints)).toMatchObject({ created: true })
+  expect(await market(['yank', 'acme/web-framework@1.4.0'], endpoints)).toMatchObject({ changed: true })
 }
 
 /** A project gets back the packages of its lock file, which stays as it is. */
@@ -111,24 +118,29 @@ async function expectLockHolds(project: string, endpoints: readonly string[]): P
   expect({ locked: locked(), manifest: manifest() }).toMatchObject(before)
 }
 
+async function expectLogGivesBackup(): Promise<void> {
+  const fileSystem = new NodeFileSystem(data.path('cluster/node-1/data'))
+  await using log = await Wal.open({ fileSystem, clock: nodeClock, random: nodeRandom, bootId: 'another' })
+  const [name] = readdirSync(data.path('backup')).filter((each) => each.endsWith('.snapshot'))
+  const saved = readFileSync(data.path(`backup/${name}`))
+  const index = Number(/^index (\d+)$/m.exec(data.text('backup/manifest'))?.[1])
+  const store = new MemoryKeyValueStore()
+  const machine = await StateMachine.open(store)
+  await machine.land(machine.apply(log.recovered.entries.filter((entry) => entry.index <= index)))
+  await using snapshot = store.snapshot()
+  const chunks: Uint8Array[] = []
+  for await (const chunk of writeSnapshot(snapshot)) chunks.push(chunk)
+  expect(decodeSnapshotHeader(chunks[0] as Uint8Array).index).toBe(index)
+  expect(Buffer.concat(chunks).toString('hex')).toBe(saved.toString('hex'))
+}
+
 describe.each(RELEASES)('of release %s', (commit) => {
   beforeEach(() => unpack(commit))
 
-  test('the Raft log, applied by this build, gives the state in the backup byte for byte', async () => {
-    const fileSystem = new NodeFileSystem(data.path('cluster/node-1/data'))
-    await using log = await Wal.open({ fileSystem, clock: nodeClock, random: nodeRandom, bootId: 'another' })
-    const [name] = readdirSync(data.path('backup')).filter((each) => each.endsWith('.snapshot'))
-    const saved = readFileSync(data.path(`backup/${name}`))
-    const index = Number(/^index (\d+)$/m.exec(data.text('backup/manifest'))?.[1])
-    const store = new MemoryKeyValueStore()
-    const machine = await StateMachine.open(store)
-    await machine.land(machine.apply(log.recovered.entries.filter((entry) => entry.index <= index)))
-    await using snapshot = store.snapshot()
-    const chunks: Uint8Array[] = []
-    for await (const chunk of writeSnapshot(snapshot)) chunks.push(chunk)
-    expect(decodeSnapshotHeader(chunks[0] as Uint8Array).index).toBe(index)
-    expect(Buffer.concat(chunks).toString('hex')).toBe(saved.toString('hex'))
-  })
+  test(
+    'the Raft log, applied by this build, gives the state in the backup byte for byte',
+    expectLogGivesBackup,
+  )
 
   test('the embedded registry serves its lock file, and takes a publish', async () => {
     await expectLockHolds('proj', [])
@@ -149,8 +161,8 @@ describe.each(RELEASES)('of release %s', (commit) => {
   })
 })
 
-describe('the private registry of release c377fdf', () => {
-  beforeEach(() => unpack('c377fdf'))
+describe.each(RELEASES.slice(1))('the private registry of release %s', (commit) => {
+  beforeEach(() => unpack(commit))
 
   test('answers commands as it did, keeps its roles, and proves its lock file and transparency log', async () => {
     await using cluster = await startMember()
@@ -181,14 +193,52 @@ describe('the private registry of release c377fdf', () => {
     await market(['log', 'verify'], endpoints, { project: 'proj2' })
   })
 
+  test('serves the lock file of npm and the crate to its tokens, until they expire', async () => {
+    await using cluster = await startMember()
+    await market(['access', 'restored'], cluster.endpoints)
+    await using gateway = await startGateway(cluster.endpoints, new LogLines())
+    const [npm, cargo] = ['home/.npmrc', 'home/.cargo/credentials.toml'].map(
+      (file) => /ggm_\w+/.exec(data.text(file))?.[0] ?? '',
+    )
+    const get = (path: string, authorization = `Bearer ${npm}`) =>
+      fetch(`${gateway.publicUrl}${path}`, { headers: { authorization } })
+    const hashOf = async (answer: Response, algorithm: string, encoding: 'hex' | 'base64') =>
+      createHash(algorithm)
+        .update(Buffer.from(await answer.arrayBuffer()))
+        .digest(encoding)
+
+    const { packages } = JSON.parse(data.text('npmapp/package-lock.json'))
+    for (const name of ['@acme/hello', 'outside']) {
+      const { resolved, integrity } = packages[`node_modules/${name}`]
+      expect(`sha512-${await hashOf(await get(new URL(resolved).pathname), 'sha512', 'base64')}`, name).toBe(
+        integrity,
+      )
+    }
+    const { contentHash } = JSON.parse(data.text('said-info-crates-hello-crate.json'))
+    expect(await (await get('/cargo/index/he/ll/hello-crate', cargo)).json()).toMatchObject({
+      vers: '0.1.0',
+      cksum: contentHash.digest,
+    })
+
+    vi.setSystemTime(LATER_MS)
+    const env = { GGEN_MARKET_TOKEN: npm as string }
+    const { json } = await runCommand(['info', 'acme/hello'], {
+      endpoints: cluster.endpoints,
+      work: data.path('nobody'),
+      env,
+    })
+    expect(json.error).toMatchObject({ reason: 'KEY_REVOKED' })
+  })
+})
+
+describe('a registry from before the right to back up', () => {
+  beforeEach(() => unpack('c377fdf'))
+
   test('lets its accounts and tokens back up until an admin has chosen, and restricts no scope before', async () => {
     await using cluster = await startMember()
     const { endpoints } = cluster
     await market(['access', 'restored'], endpoints)
     await market(['login'], endpoints, { home: 'reader' })
-    await eventually('the cluster version rises', async () => {
-      return (await market(['cluster', 'status'], endpoints)).clusterVersion === CLUSTER_VERSION || undefined
-    })
     const run = async (args: string[], home = 'ggenhome', token = '') =>
       (await runCommand(args, { endpoints, work: data.path(home), env: { GGEN_MARKET_TOKEN: token } })).json
     const [npm, cargo] = ['home/.npmrc', 'home/.cargo/credentials.toml'].map(
@@ -238,41 +288,32 @@ describe('the private registry of release c377fdf', () => {
       { account: 'admin', token: { keyId: npmId }, why: 'allowed' },
     ])
   })
+})
 
-  test('serves the lock file of npm and the crate to its tokens, until they expire', async () => {
-    await using cluster = await startMember()
-    await market(['access', 'restored'], cluster.endpoints)
-    await using gateway = await startGateway(cluster.endpoints, new LogLines())
-    const [npm, cargo] = ['home/.npmrc', 'home/.cargo/credentials.toml'].map(
-      (file) => /ggm_\w+/.exec(data.text(file))?.[0] ?? '',
-    )
-    const get = (path: string, authorization = `Bearer ${npm}`) =>
-      fetch(`${gateway.publicUrl}${path}`, { headers: { authorization } })
-    const hashOf = async (answer: Response, algorithm: string, encoding: 'hex' | 'base64') =>
-      createHash(algorithm)
-        .update(Buffer.from(await answer.arrayBuffer()))
-        .digest(encoding)
+describe('the registry of release 4d5fe09 with all formats', () => {
+  beforeEach(() => unpack('4d5fe09', 'formats'))
 
-    const { packages } = JSON.parse(data.text('npmapp/package-lock.json'))
-    for (const name of ['@acme/hello', 'outside']) {
-      const { resolved, integrity } = packages[`node_modules/${name}`]
-      expect(`sha512-${await hashOf(await get(new URL(resolved).pathname), 'sha512', 'base64')}`, name).toBe(
-        integrity,
-      )
-    }
-    const { contentHash } = JSON.parse(data.text('said-info-crates-hello-crate.json'))
-    expect(await (await get('/cargo/index/he/ll/hello-crate', cargo)).json()).toMatchObject({
-      vers: '0.1.0',
-      cksum: contentHash.digest,
-    })
+  test('has a Raft log that gives the state in the backup byte for byte', expectLogGivesBackup)
 
-    vi.setSystemTime(LATER_MS)
-    const env = { GGEN_MARKET_TOKEN: npm as string }
-    const { json } = await runCommand(['info', 'acme/hello'], {
-      endpoints: cluster.endpoints,
-      work: data.path('nobody'),
-      env,
-    })
-    expect(json.error).toMatchObject({ reason: 'KEY_REVOKED' })
+  test.each([
+    ['the data folder of a member', startMember],
+    ['the backup', startRestored],
+  ])('keeps its files, rules and takedowns in %s', async (_, start) => {
+    await using cluster = await start()
+    const { endpoints } = cluster
+    await market(['access', 'restored'], endpoints)
+    await using gateway = await startGateway(endpoints, new LogLines())
+    const formats = new GoldenFormats(gateway.publicUrl, JSON.parse(data.text('record/record.json')))
+    await formats.expectPackages()
+    await formats.expectImages()
+    await formats.expectCachedFiles()
+    await formats.expectRefusals()
+    await market(['add', 'acme-greeting'], endpoints)
+    expect(data.text('new/.ggen/packages/acme-greeting/templates/hello.tmpl')).toContain('to: hello.txt')
+    expect(JSON.stringify(await market(['team', 'list'], endpoints))).toMatch(/finance.*clerk/)
+    const policies = JSON.stringify(await market(['policy', 'list'], endpoints))
+    for (const rule of ['nightly', 'previews', 'MIT', 'v*']) expect(policies).toContain(rule)
+    expect(await market(['yank', 'pypi:acme-py@1.0.0'], endpoints)).toMatchObject({ changed: true })
+    await market(['cluster', 'verify'], endpoints)
   })
 })

@@ -8,18 +8,22 @@ import { fileURLToPath } from 'node:url'
 export class GoldenData implements Disposable {
   readonly #folder = mkdtempSync(join(tmpdir(), 'ggen-released-'))
 
-  constructor(commit: string) {
+  /** @param subfolder the folder in the archive that paths are relative to; default: its top */
+  constructor(
+    commit: string,
+    private readonly subfolder = '',
+  ) {
     const archive = fileURLToPath(new URL(`golden/${commit}.tar.gz`, import.meta.url))
     execFileSync('tar', ['-xzf', archive, '-C', this.#folder])
   }
 
   /** Whether its cluster needs a login. */
   get isPrivate(): boolean {
-    return existsSync(this.path('reader'))
+    return existsSync(join(this.#folder, 'reader'))
   }
 
   path(name: string): string {
-    return join(this.#folder, name)
+    return join(this.#folder, this.subfolder, name)
   }
 
   text(name: string): string {

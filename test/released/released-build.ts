@@ -2,18 +2,27 @@ import { execFile } from 'node:child_process'
 import { mkdir } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { RELEASES } from '../../proto/releases.mjs'
 import { releaseFolder, releaseOf } from '../chaos/builds.mjs'
 import type { Ran, RunOptions } from '../integration/command-line.js'
 
-/** The release whose client must work with every later node. It is the first with cluster version 3. */
+/** The oldest release whose client must work with every later node. It is the first with cluster version 3. */
 export const RELEASE = 'c377fdf'
+
+/** That release and all later ones. */
+export const CLIENT_RELEASES: readonly string[] = RELEASES.slice(RELEASES.indexOf(RELEASE))
 
 /**
  * Loads a file of the release, such as `model/limit`. Node loads it, so no alias of the tests leads it to the present source.
  * The caller names the present type, which may differ.
  */
-export function released<Module>(path: string): Module {
-  return createRequire(import.meta.url)(join(releaseFolder(RELEASE), 'dist', `${path}.js`))
+export function released<Module>(path: string, commit = RELEASE): Module {
+  return createRequire(import.meta.url)(join(releaseFolder(commit), 'dist', `${path}.js`))
+}
+
+/** Returns the newest cluster version that a release supports. */
+export function clusterVersionOfRelease(commit: string): number {
+  return released<{ CLUSTER_VERSION: number }>('model/command', commit).CLUSTER_VERSION
 }
 
 /** Runs the command line of the release with `--json`. */
