@@ -334,6 +334,8 @@ function judge(result: CommandResult): Operation['result'] {
     case 'PACKAGE_NOT_FOUND':
     case 'VERSION_NOT_FOUND':
       return 'notfound'
+    case 'SIGNATURE_INVALID':
+      throw new Error(`a real signature was refused: ${result.message}`)
     case 'REQUEST_ID_REUSED':
       throw new Error(`two tries of one request differ: ${result.message}`)
     default:
