@@ -164,8 +164,9 @@ upstream: build .build/.stamp ## real packages install the same through a cluste
 monitoring: build ## dashboard and alerts: each query has data of three nodes, and alerts fire in recorded failures; needs prometheus
 	@node test/monitoring/main.mjs
 
-grow-and-shrink: build ## one node to seven and back under load, the leader removed each time, NODES=7; nothing acknowledged may be lost
+grow-and-shrink: build ## one node to seven and back under load, the leader removed each time, NODES=7; nothing acknowledged may be lost; then all members but an absent one are replaced
 	@node test/chaos/members.mjs $(or $(NODES),7)
+	@node test/chaos/absent-member.mjs
 
 chaos: image .build/.stamp ## MINUTES=3 [SEED=n] [TLS=1] [ACCESS=1]: three nodes in containers, process, network, disk and clock failing; needs root and docker
 	@node test/chaos/main.mjs --on containers --image $(or $(IMAGE),ggen-market:dev) --minutes $(or $(MINUTES),3) $(if $(SEED),--seed $(SEED))

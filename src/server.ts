@@ -2,6 +2,7 @@ import type { StoreCopier } from './blob/store-copier.js'
 import type { NodeCore } from './compose/node-core.js'
 import type { ServerConfig } from './config/server-config.js'
 import { foundsOrJoins } from './join/found-or-join.js'
+import { CLUSTER_VERSION } from './model/command.js'
 import type { NodeId } from './model/node-id.js'
 import { MemberList } from './node/identity/member-list.js'
 import { PeerRefusals } from './node/identity/peer-refusals.js'
@@ -84,7 +85,7 @@ async function start(startup: StartupContext): Promise<RunningServer> {
 
   let core: NodeCore | undefined
   let clients: BoundServer | undefined
-  const members = new MemberList(config.nodeId)
+  const members = new MemberList(config.nodeId, CLUSTER_VERSION, folder.keys)
   const refusals = new PeerRefusals(config.nodeId, logger, parts.onWaiting)
   let copier: StoreCopier | undefined
   let mirror: MirrorAge | undefined
@@ -100,6 +101,7 @@ async function start(startup: StartupContext): Promise<RunningServer> {
   let exchange: Exchange | undefined
   core = await openServerNode(startup, folder, members, transport, {
     behind,
+    onUnconfirmed: (advice) => refusals.advise(advice),
     bring: async (digest) => exchange?.bring(digest) ?? false,
   })
   await loadPlugins(startup, core.context)
@@ -110,7 +112,7 @@ async function start(startup: StartupContext): Promise<RunningServer> {
   })
   core.start()
   closers.add('operator services', () => operator.stop())
-  serveInvitations(startup, folder, transport, core, operator.membership)
+  serveInvitations(startup, folder, members, transport, core, operator.membership)
   startWebhooks(startup, core.node)
   startPurger(startup, core.node)
   startEvictor(startup, core.context)

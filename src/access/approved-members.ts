@@ -1,3 +1,4 @@
+import { bytesEqual } from '../model/codec.js'
 import type { NodeId } from '../model/node-id.js'
 
 /** A member as the admins want it. */
@@ -13,6 +14,7 @@ export interface ApprovedMember {
 interface Member {
   readonly id: NodeId
   readonly address: string
+  readonly publicKey?: Uint8Array | undefined
 }
 
 /** The members of a cluster, without those that are about to leave. */
@@ -56,4 +58,23 @@ export function mayMembersChange(
     ) &&
     gone.every(({ id }) => !approved.some((each) => each.id === id))
   )
+}
+
+/**
+ * Whether each member that stays keeps its key, and each invited node gets the key that it joined with. Otherwise a leader could
+ * give the place of a member to another machine, without an admin. The only member of a cluster may have a new key.
+ */
+export function keepsKeys(
+  approved: readonly ApprovedMember[] | undefined,
+  before: Members,
+  next: Members,
+): boolean {
+  const earlier = [...before.voters, ...before.learners]
+  return [...next.voters, ...next.learners].every(({ id, publicKey }) => {
+    const member = earlier.find((each) => each.id === id)
+    if (member !== undefined && earlier.length === 1) return true
+    if (publicKey === undefined) return member?.publicKey === undefined
+    const expected = member?.publicKey ?? approved?.find((each) => each.id === id)?.publicKey
+    return expected === undefined || bytesEqual(expected, publicKey)
+  })
 }

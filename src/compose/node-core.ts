@@ -47,7 +47,7 @@ export interface OpenFolder {
 }
 
 export interface NodeCoreOptions
-  extends Pick<OpenNodeParts, 'beginning' | 'members' | 'stopped'>,
+  extends Pick<OpenNodeParts, 'beginning' | 'members' | 'stopped' | 'onUnconfirmed'>,
     Pick<RegistryContext, 'signForNpm'> {
   readonly nodeId: NodeId
   /** Absolute. */
@@ -223,6 +223,7 @@ async function openConsensus(options: NodeCoreOptions, closers: Closers): Promis
     id: options.nodeId,
     beginning: options.beginning,
     members: options.members,
+    onUnconfirmed: options.onUnconfirmed,
     openLog: (fresh, retryIfFull) =>
       Wal.open({
         fileSystem: logFiles,

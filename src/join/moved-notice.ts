@@ -10,7 +10,7 @@ export interface KnownPlace {
   /** Address at which this node listens for the other members. */
   readonly peerAddress: string
   /** Checks that this node answers at the known address. @throws CLUSTER_MISMATCH, UNREACHABLE, DEADLINE, … */
-  meet(): Promise<void>
+  meet(): Promise<unknown>
   readonly logger: Logger
 }
 
@@ -57,7 +57,7 @@ export function toldOfMove(error: unknown, { nodeId, members }: ServerConfig): u
   })
 }
 
-async function isFound(meet: () => Promise<void>): Promise<boolean> {
+async function isFound(meet: () => Promise<unknown>): Promise<boolean> {
   try {
     await meet()
     return true

@@ -1,5 +1,5 @@
 import type { NodeId } from '../model/node-id.js'
-import type { Member } from '../raft/configuration.js'
+import { decodeConfiguration, type Member } from '../raft/configuration.js'
 import type { RaftStatus } from '../raft/raft.js'
 import type { Timer } from '../runtime/clock.js'
 import { Introductions } from './identity/introduction.js'
@@ -26,6 +26,10 @@ export class MemberConnections {
     const { raft, members, transport, onMembers } = this.parts
     const before = members.others
     const { configuration, configurationIndex, commit, peers } = raft.status()
+    if (configurationIndex > commit) {
+      const { configuration: bytes } = raft.markAt(commit)
+      if (bytes.length > 0) members.follow(decodeConfiguration(bytes), commit, true)
+    }
     members.follow(configuration, configurationIndex, configurationIndex <= commit)
     const gone = before.filter(({ id }) => !members.others.some((member) => member.id === id))
     const leaving = [...this.#leaving.filter(({ id }) => !gone.some((member) => member.id === id)), ...gone]
@@ -33,7 +37,7 @@ export class MemberConnections {
     this.#leaving = leaving.filter(
       ({ id }) => (!committed || isPeer(id, peers)) && !members.others.some((member) => member.id === id),
     )
-    transport.setPeers([...this.#leaving, ...members.others])
+    transport.setPeers([...this.#leaving, ...members.peers])
     onMembers?.()
     this.#introductions.follow()
   }

@@ -20,6 +20,7 @@ import { CoreLoop } from './core-loop.js'
 import { FlushWatch } from './flush-watch.js'
 import { FullPeers } from './full-peers.js'
 import { handOver } from './hand-over.js'
+import { changeWithKeys, recordKeys } from './identity/key-recorder.js'
 import { removed } from './identity/member-list.js'
 import { Inbox } from './inbox.js'
 import { LogCompactor } from './log-compactor.js'
@@ -75,13 +76,13 @@ export class Node implements ReplicatedState {
       tickMs: options.tickMs,
       isHalted: () => this.#isStill,
       flush: () => {
+        recordKeys(parts)
         this.#proposals.flush()
         this.#reads.flush()
       },
       carryOut: (effect) => this.#carryOut(effect),
     })
     const schedule = () => this.#loop.schedule()
-    parts.members.version.follow(() => parts.holder.machine)
     this.#proposals = new ProposalQueue(
       {
         self: parts.id,
@@ -150,12 +151,9 @@ export class Node implements ReplicatedState {
       isOutOfSpace(error) || this.#fail('the log could not be compacted', error)
     this.compactor = new LogCompactor(parts, uncut, () => this.#gossip.isUndecided)
     this.#installer = new StateInstaller({
-      raft,
-      log: parts.log,
-      holder: parts.holder,
+      ...parts,
       applier: this.#applier,
       compactor: this.compactor,
-      logger: parts.logger,
       halted: () => this.#fault ?? (this.#stopped ? stopping() : undefined),
       onInstalled: (index) => this.#flushWatch.advance(index),
       onFault: (error) => this.#fail('a received snapshot could not be installed', error),
@@ -230,7 +228,7 @@ export class Node implements ReplicatedState {
 
   /** Asks the core for a membership change. It is done once the configuration in force holds it, is committed and is not joint. */
   changeMembership(changes: readonly MembershipChange[]): ChangeResult {
-    const result = coreStep(() => this.#parts.raft.changeMembership(changes))
+    const result = coreStep(() => changeWithKeys(this.#parts, changes))
     this.#loop.schedule()
     return result
   }

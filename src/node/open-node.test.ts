@@ -6,9 +6,10 @@ import { SimClock } from '../../test/sim/sim-clock.js'
 import { SimDisk } from '../../test/sim/sim-disk.js'
 import { SimStateDisk } from '../../test/sim/sim-key-value-store.js'
 import { SimNetwork } from '../../test/sim/sim-network.js'
+import { simKeys } from '../../test/sim/sim-trust.js'
 import { register } from '../../test/state/history.js'
 import type { MarketplaceError } from '../model/error.js'
-import { type HistoryId, toNodeId } from '../model/node-id.js'
+import { type HistoryId, type Incarnation, toNodeId } from '../model/node-id.js'
 import { bootstrapConfiguration, bootstrapState } from '../raft/bootstrap.js'
 import type { SnapshotMark } from '../raft/entry.js'
 import { silentLogger } from '../runtime/logger.js'
@@ -20,6 +21,7 @@ import { decodeSegmentHeader, seedOf } from '../storage/wal/segment-header.js'
 import { scanRecords } from '../storage/wal/segment-scan.js'
 import { Wal } from '../storage/wal/wal.js'
 import { MemberList } from './identity/member-list.js'
+import { PeerGate } from './identity/peer-gate.js'
 import { NODE_DEFAULTS } from './node-options.js'
 import { type OpenedNode, type OpenNodeParts, openNode } from './open-node.js'
 import { StateHolder } from './state-holder.js'
@@ -259,9 +261,11 @@ test('while the log is read nobody is let in or turned away for good; then whoev
     readOn = resolve
   })
   const members = new MemberList(id)
+  const gate = new PeerGate(members, simKeys(id), { knownPeer: () => undefined })
+  const shown = { incarnation: 'ab'.repeat(16) as Incarnation, startMarks: [], publicKey: undefined }
   const verdict = (peer: string, shownIndex: number) => {
     try {
-      members.check(toNodeId(peer), shownIndex)
+      gate.admit({ ...shown, nodeId: toNodeId(peer), configurationIndex: shownIndex })
       return 'let in'
     } catch (error) {
       return (error as MarketplaceError).reason
@@ -282,7 +286,7 @@ test('while the log is read nobody is let in or turned away for good; then whoev
   expect([verdict('node-9', 1), verdict('node-9', 2)]).toEqual(['UNREACHABLE', 'UNREACHABLE'])
   readOn()
   const { log, holder } = await machine.settle(opening)
-  expect([verdict('node-9', 1), verdict('node-9', 2)]).toEqual(['MEMBER_REMOVED', 'let in'])
+  expect([verdict('node-9', 1), verdict('node-9', 2)]).toEqual(['MEMBER_REMOVED', 'NOT_A_MEMBER'])
   await machine.settle(Promise.all([log[Symbol.asyncDispose](), holder.close()]))
 })
 

@@ -1,4 +1,4 @@
-import { mayMembersChange } from '../access/approved-members.js'
+import { keepsKeys, mayMembersChange } from '../access/approved-members.js'
 import { assert } from '../model/assert.js'
 import { isAccessChange } from '../model/command-codec.js'
 import { hasReason, MarketplaceError } from '../model/error.js'
@@ -20,7 +20,7 @@ import { DiskWait } from './disk-wait.js'
 import { FolderAdmission } from './identity/folder-admission.js'
 import { type IdentityFolder, IncarnationRegistry } from './identity/incarnation-registry.js'
 import { awaitIntroduction } from './identity/introduction.js'
-import { type KnownMember, type MemberList, removed } from './identity/member-list.js'
+import { type KnownMember, type MemberList, membersOf, removed } from './identity/member-list.js'
 import { LeaseClock, readLeaseMs } from './lease-clock.js'
 import { checkHistory } from './log-history.js'
 import { Node } from './node.js'
@@ -70,6 +70,8 @@ export interface OpenNodeParts extends Runtime {
   readonly onFault?: (fault: MarketplaceError) => void
   /** Called repeatedly while the members do not count this node as one of them. */
   readonly onNotAMember?: () => void
+  /** Called repeatedly, with advice for the operator, while too few members confirm this start. */
+  readonly onUnconfirmed?: ((advice: string) => void) | undefined
   /** Whether to give up: ends the waits of an opening that is no longer wanted. */
   readonly stopped: () => boolean
 }
@@ -103,10 +105,11 @@ export async function openNode(parts: OpenNodeParts): Promise<OpenedNode> {
     awaitIntroduction({ transport, members, admission })
     const origin = await firstMembers(parts, log)
     await admission.begin(members.others)
-    transport.setPeers(members.others)
-    if (origin !== undefined) askOn(parts, admission)
+    transport.setPeers(members.peers)
+    if (members.configurationIndex === 0) askOn(parts, admission)
+    if (members.heard.length > 0 && parts.identity.admitted) admission.introduce(members.heard)
     admission.onNotAMember(() => parts.onNotAMember?.())
-    await admission.admit(parts.stopped)
+    await admission.admit(parts.stopped, parts.onUnconfirmed)
     const holder = await openState(parts, log, disk)
     try {
       const recovered = await inStep(log, holder, parts.folders)
@@ -141,7 +144,12 @@ async function firstMembers(parts: OpenNodeParts, log: LogStore): Promise<KnownC
   for (const { index, bytes } of held)
     members.follow(decodeConfiguration(bytes), index, index <= Math.max(hardState.commit, mark.index))
   if (members.leftOut) throw removed(id, id, members.configurationIndex)
-  if (held.length > 0) return undefined
+  const newest = held.at(-1)
+  if (newest !== undefined) {
+    // This matters only if the node stopped before its log had the entry that adds it.
+    members.introduce(membersOf(decodeConfiguration(newest.bytes)))
+    return undefined
+  }
   assert(parts.beginning.type === 'join', 'the log of a founding member begins with a configuration')
   const cluster = await askUntilTold(parts, parts.beginning)
   members.introduce(cluster.members)
@@ -179,18 +187,19 @@ function clusterToJoin(cluster: KnownCluster): KnownCluster {
   })
 }
 
-/** Keeps asking for the members while this node waits to be added, because they may change. */
+/** Keeps asking for the members until the log names this node, because they may change. */
 function askOn(parts: OpenNodeParts, admission: FolderAdmission): void {
-  const { beginning, members, transport, clock, logger, identity, stopped } = parts
+  const { beginning, members, transport, clock, logger, stopped } = parts
+  const isOver = () => members.configurationIndex > 0 || stopped() || admission.over
   clock.after(ASK_AGAIN_MS, () => {
-    if (beginning.type !== 'join' || identity.admitted || stopped() || admission.over) return
+    if (beginning.type !== 'join' || isOver()) return
     beginning
       .ask()
       .then((cluster) => {
+        if (isOver()) return
         members.introduce(clusterToJoin(cluster).members)
-        if (identity.admitted || admission.over) return
         admission.follow(members.others)
-        transport.setPeers(members.others)
+        transport.setPeers(members.peers)
       })
       .catch((error: unknown) =>
         logger.debug({ error: String(error) }, 'the cluster to join does not answer'),
@@ -217,11 +226,21 @@ function makeNode(
       priority: options.priority,
       lease: options.readLease ? new LeaseClock(clock, readLeaseMs(options), isTroubled) : undefined,
       random: (limit) => parts.random.below(limit),
-      mayMembersChange: (before, next) => mayMembersChange(holder.machine.access?.members, before, next),
+      mayMembersChange: (before, next) => {
+        const approved = holder.machine.access?.members
+        // A recovery begins a new history, whose keys are recorded anew.
+        if (before.historyId === next.historyId && !keepsKeys(approved, before, next)) return false
+        return mayMembersChange(approved, before, next)
+      },
       decidesMembers: isAccessChange,
     },
     recovered,
   )
+  members.version.follow(() => holder.machine)
+  members.followState({
+    commitIndex: () => raft.status().commit,
+    invitedKey: (peer) => holder.machine.access?.members.find((member) => member.id === peer)?.publicKey,
+  })
   const node: Node = new Node({
     id,
     raft,
@@ -273,8 +292,7 @@ async function openState(parts: OpenNodeParts, log: LogStore, disk: DiskWait): P
 
 /** @throws STATE_CORRUPT if there is no other member */
 async function fetchState(parts: OpenNodeParts, mark: SnapshotMark, trouble: string): Promise<void> {
-  const others = parts.members.others.map((member) => member.id)
-  if (others.length === 0) throw onlyState(trouble)
+  if (parts.members.peers.length === 0) throw onlyState(trouble)
   const { transport, folders, logger, clock, options } = parts
   const transfer = new SnapshotTransfer(
     {
@@ -289,7 +307,7 @@ async function fetchState(parts: OpenNodeParts, mark: SnapshotMark, trouble: str
     options.snapshots,
   )
   for (let round = 0; !parts.stopped(); round++) {
-    for (const peer of others) {
+    for (const { id: peer } of parts.members.peers) {
       try {
         const fetched = await transfer.pull(peer, mark.index)
         logger.info({ from: peer, index: fetched.index }, 'fetched the state from a member')

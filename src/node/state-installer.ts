@@ -6,7 +6,8 @@ import type { Applier } from './applier.js'
 import type { LogCompactor } from './log-compactor.js'
 import type { NodeParts } from './node-parts.js'
 
-export interface StateInstallerParts extends Pick<NodeParts, 'raft' | 'log' | 'holder' | 'logger'> {
+export interface StateInstallerParts
+  extends Pick<NodeParts, 'raft' | 'members' | 'log' | 'holder' | 'logger'> {
   readonly applier: Applier
   readonly compactor: LogCompactor
 
@@ -28,6 +29,8 @@ export class StateInstaller {
   received(from: NodeId, term: number, mark: SnapshotMark): Promise<boolean> {
     const halted = this.parts.halted()
     if (halted !== undefined) return Promise.reject(halted)
+    // A transfer can take long, and its sender may have been removed meanwhile.
+    if (this.parts.members.roleOf(from) === undefined) return Promise.resolve(false)
     return new Promise((resolve) => {
       this.#waiting = { mark, decided: resolve }
       this.parts.raft.snapshotReceived(from, term, mark)

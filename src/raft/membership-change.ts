@@ -12,6 +12,13 @@ export type MembershipChange =
   | { readonly type: 'remove'; readonly id: NodeId }
   /** Changes the address of a member's peer service. */
   | { readonly type: 'move'; readonly member: Member }
+  /** The only change that writes a key into the configuration. */
+  | {
+      readonly type: 'record-key'
+      readonly id: NodeId
+      readonly publicKey: Uint8Array
+      readonly proof: Uint8Array
+    }
 
 /** Why a membership change is not possible. */
 export interface ChangeRefusal {
@@ -41,7 +48,7 @@ export function changedConfiguration(
   const holderOf = ({ id, address }: Member) =>
     [...voters, ...learners].find((member) => member.address === address && member.id !== id)
   for (const change of changes) {
-    const id = change.type === 'promote' || change.type === 'remove' ? change.id : change.member.id
+    const id = 'id' in change ? change.id : change.member.id
     const isVoter = voters.some((member) => member.id === id)
     const learner = learners.find((member) => member.id === id)
     const holder =
@@ -49,7 +56,7 @@ export function changedConfiguration(
     if (holder !== undefined) return { reason: 'address-taken', id: holder.id }
     if (change.type === 'add-learner') {
       if (isVoter || learner !== undefined) return { reason: 'is-member', id }
-      learners = [...learners, change.member]
+      learners = [...learners, { id, address: change.member.address }]
       continue
     }
     if (!isVoter && learner === undefined) return { reason: 'unknown-member', id }
@@ -64,14 +71,21 @@ export function changedConfiguration(
         learners = without(learners, id)
         break
       case 'move':
-        voters = moved(voters, change.member)
-        learners = moved(learners, change.member)
+        voters = updated(voters, id, { address: change.member.address })
+        learners = updated(learners, id, { address: change.member.address })
         break
+      case 'record-key': {
+        const key = { publicKey: change.publicKey, proof: change.proof }
+        voters = updated(voters, id, key)
+        learners = updated(learners, id, key)
+        break
+      }
     }
   }
   if (voters.length === 0) return { reason: 'no-voter-left', id: undefined }
   if (voters.length + learners.length > MEMBERS_MAX) return { reason: 'too-many-members', id: undefined }
-  if (sameMembers(before.voters, voters) && sameMembers(before.learners, learners))
+  const recordsKey = changes.some(({ type }) => type === 'record-key')
+  if (!recordsKey && sameMembers(before.voters, voters) && sameMembers(before.learners, learners))
     return { reason: 'no-change', id: undefined }
   return { ...before, voters, outgoing: sameNames(before.voters, voters) ? [] : before.voters, learners }
 }
@@ -89,8 +103,8 @@ function without(members: readonly Member[], id: NodeId): readonly Member[] {
   return members.filter((member) => member.id !== id)
 }
 
-function moved(members: readonly Member[], to: Member): readonly Member[] {
-  return members.map((member) => (member.id === to.id ? to : member))
+function updated(members: readonly Member[], id: NodeId, fields: Partial<Member>): readonly Member[] {
+  return members.map((member) => (member.id === id ? { ...member, ...fields } : member))
 }
 
 function sameNames(a: readonly Member[], b: readonly Member[]): boolean {

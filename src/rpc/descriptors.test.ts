@@ -62,7 +62,7 @@ describe('against the proto files of the released commits', () => {
       (text) => text.replace('  string incarnation = 4;\n', '  reserved 4;\n'),
       'incarnation',
     ],
-    ['a renumbered field', (text) => text.replace('incarnation = 4;', 'incarnation = 14;'), 'incarnation'],
+    ['a renumbered field', (text) => text.replace('incarnation = 4;', 'incarnation = 99;'), 'incarnation'],
     [
       'a number used for another field',
       (text) => text.replace('string incarnation = 4;', 'bytes fingerprint = 4;'),

@@ -11,10 +11,11 @@ import type { GrpcTransportOptions } from './grpc-transport.js'
 import { deliverBatch, MessageQueue } from './message-queue.js'
 import { peerCertificate } from './peer-certificate.js'
 import { createPeerChannel } from './peer-channel.js'
-import { errorToSend, refusalFrom, toFailure } from './peer-failure.js'
+import { errorToSend, fromFailure, refusalFrom, toFailure } from './peer-failure.js'
 import { acceptHello, toHello } from './peer-hello.js'
 import { helloMsMax, type PeerTiming } from './peer-timing.js'
 import type { Lane, MessageHandler } from './peer-transport.js'
+import type { RefusalLog } from './refusal-log.js'
 
 /** Time that a refused peer has to close the connection after it was sent the reason. */
 const PARTING_MS = 500
@@ -27,6 +28,7 @@ export interface PeerParts
     > {
   /** Called with each message of an admitted peer, whichever side opened the connection. */
   readonly deliver: MessageHandler
+  readonly refusals: RefusalLog
   readonly tracer: Tracer | undefined
   readonly timing: PeerTiming
 }
@@ -67,6 +69,18 @@ export class ExchangeLink {
     else MessageQueue.drop(this.context.metrics, this.peer, this.lane, 1)
   }
 
+  /** Ends the connection if the peer's key is known by now, and the other side has not shown it. */
+  review(): void {
+    const attempt = this.#attempt
+    if (attempt?.connected !== true) return
+    try {
+      this.context.security.recognise(this.peer, attempt.certificate)
+    } catch (error) {
+      if (!(error instanceof MarketplaceError)) throw error
+      this.#lost(attempt, error)
+    }
+  }
+
   close(): void {
     this.#redial?.cancel()
     this.#part()
@@ -103,7 +117,10 @@ export class ExchangeLink {
     if (this.#attempt !== attempt) return
     const certificate = peerCertificate(attempt.stream)
     if (frame.failure)
-      return this.#lost(attempt, refusalFrom(this.context.security, this.peer, frame.failure, certificate))
+      return this.#lost(
+        attempt,
+        refusalFrom(this.context.security, this.peer, fromFailure(frame.failure), certificate),
+      )
     if (attempt.connected && frame.batch) {
       return deliverBatch(frame.batch, this.peer, this.lane, this.context.deliver)
     }
@@ -115,6 +132,7 @@ export class ExchangeLink {
       return this.#lost(attempt, error, error)
     }
     attempt.connected = true
+    attempt.certificate = certificate
     attempt.giveUp.cancel()
     this.#failures = 0
     this.#timeouts = 0
@@ -203,4 +221,5 @@ interface Attempt {
   readonly queue: MessageQueue
   readonly giveUp: Timer
   connected: boolean
+  certificate?: Uint8Array | undefined
 }

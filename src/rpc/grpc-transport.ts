@@ -11,7 +11,7 @@ import type { JoinHandler } from './join-call.js'
 import { MessageQueue } from './message-queue.js'
 import { PeerCaller } from './peer-caller.js'
 import { FRAME_BYTES_MAX } from './peer-channel.js'
-import { shuttingDown, unreachable } from './peer-failure.js'
+import { laneRefused, plainTextRefused, shuttingDown, unreachable } from './peer-failure.js'
 import type { Admit, PeerHello } from './peer-hello.js'
 import type { PeerSecurity } from './peer-security.js'
 import { PeerService } from './peer-service.js'
@@ -24,6 +24,7 @@ import type {
   PeerReply,
   PeerTransport,
 } from './peer-transport.js'
+import { RefusalLog } from './refusal-log.js'
 
 export interface GrpcTransportOptions extends Runtime {
   /** Identity that this node sends to its peers. */
@@ -38,6 +39,8 @@ export interface GrpcTransportOptions extends Runtime {
   readonly admit: Admit
   /** Throws why an admitted peer may not call a procedure. Default: it may call all. */
   readonly checkCall?: (from: NodeId, procedure: string) => void
+  /** Whether to deliver a message of an admitted peer. Default: always. */
+  readonly maySend?: (from: NodeId, lane: Lane) => boolean
   /** Checks admitted peers again at every `setPeers`. Default: no peer is disconnected. */
   readonly review?: Admit
   /**
@@ -46,8 +49,7 @@ export interface GrpcTransportOptions extends Runtime {
    */
   readonly onRefused?: (refusal: MarketplaceError) => void
   /**
-   * Called if a peer that this node admitted refuses this node, and again at each retry. Neither the reason nor the
-   * identity of the peer is proven.
+   * Called if a peer that this node admitted refuses this node, and again at each retry. The reason is not proven.
    */
   readonly onRefusalReport?: (from: NodeId, refusal: MarketplaceError) => void
   /** Records the calls between members. Absent if the node records no traces. */
@@ -92,10 +94,13 @@ export class GrpcTransport implements PeerTransport {
     const onRefused = options.onRefused ?? (() => {})
     const onRefusalReport = options.onRefusalReport ?? (() => {})
     const handlers: MessageHandler[] = []
+    const refusals = new RefusalLog(options)
     const deliver: MessageHandler = (from, lane, message, traceparent) => {
+      if (options.maySend?.(from, lane) === false)
+        return refusals.add(from, laneRefused(self.nodeId, from, lane))
       for (const handler of handlers) coreStep(() => handler(from, lane, message, traceparent))
     }
-    const said = { onRefused, onRefusalReport, deliver }
+    const said = { onRefused, onRefusalReport, refusals, deliver }
     const parts = { clock, random, logger, metrics, tracer, timing }
     const context = { self, security, admit, review, ...said, ...parts }
     const service = new PeerService(context, options.checkCall)
@@ -112,7 +117,8 @@ export class GrpcTransport implements PeerTransport {
       Join: (call: Parameters<PeerService['join']>[0], answer: sendUnaryData<unknown>) =>
         void service.join(call).then((response) => answer(null, response)),
     })
-    const bound = await bindGrpcServer(server, security.port, options.listen, 'peer service', 'listen.peer')
+    const port = { ...security.port, onRefused: (from = '') => refusals.add(from, plainTextRefused()) }
+    const bound = await bindGrpcServer(server, port, options.listen, 'peer service', 'listen.peer')
     return new GrpcTransport(context, service, handlers, bound, options.isFar === true)
   }
 
@@ -149,20 +155,25 @@ export class GrpcTransport implements PeerTransport {
 
   /**
    * Checks that a node answers at an address, which need not belong to a peer.
+   * @returns the certificate of another node; undefined for plain text, and for this node itself
    * @throws CLUSTER_MISMATCH if another node answers; UNREACHABLE; SHUTTING_DOWN if this transport is closed meanwhile; or
    *   the reason why the node refuses this one
    */
-  async meet({ id, address }: { id: NodeId; address: string }, deadlineMs: number): Promise<void> {
+  async meet(
+    { id, address }: { id: NodeId; address: string },
+    deadlineMs: number,
+  ): Promise<Uint8Array | undefined> {
     const caller = new PeerCaller(this.#context, id, address)
     this.#meetings.add(caller)
     try {
-      await caller.meet(deadlineMs)
+      return await caller.meet(deadlineMs)
     } catch (error) {
       if (this.#closed) throw shuttingDown()
       // A node refuses callers that use its own id, with a CLUSTER_MISMATCH without `found`. So if this node calls its
       // own id and gets that answer, the address leads to this node itself.
       const isSelf = id === this.#context.self.nodeId && error instanceof MarketplaceError
       if (!isSelf || error.reason !== 'CLUSTER_MISMATCH' || error.details.found !== undefined) throw error
+      return undefined
     } finally {
       this.#meetings.delete(caller)
       caller.close()
@@ -191,6 +202,7 @@ export class GrpcTransport implements PeerTransport {
     for (const [id, address] of wanted) {
       if (!this.#peers.has(id)) this.#peers.set(id, this.#open(id, address))
     }
+    for (const peer of this.#peers.values()) peer.review()
     this.#service.review()
   }
 
@@ -248,6 +260,11 @@ class Peer {
   send(lane: Lane, message: Uint8Array, traceparent: string | undefined): void {
     const link = lane === 'raft' ? this.#raft : this.#forward
     link?.send(message, traceparent)
+  }
+
+  review(): void {
+    this.#raft.review()
+    this.#forward?.review()
   }
 
   close(): void {

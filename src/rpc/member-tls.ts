@@ -11,7 +11,7 @@ export interface MemberTlsOptions {
   /** Whether peers that speak plain text are refused. Otherwise they are taken for an older release. */
   readonly requireTls: boolean
   readonly recognise: PeerSecurity['recognise']
-  /** Called if a peer speaks only plain text. */
+  /** Called if a peer speaks only plain text. If it throws, nothing is sent. */
   readonly onPlainText: (peer: NodeId) => void
 }
 

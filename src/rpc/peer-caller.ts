@@ -80,9 +80,10 @@ export class PeerCaller {
 
   /**
    * Checks which node answers, without calling a procedure.
+   * @returns its certificate; undefined for plain text
    * @throws UNREACHABLE; CLUSTER_MISMATCH if another node answers; or the reason why the node refuses this one
    */
-  async meet(deadlineMs: number): Promise<void> {
+  async meet(deadlineMs: number): Promise<Uint8Array | undefined> {
     const { self, clock, security } = this.context
     const channel = this.#connection()
     const stream = new CallStream(channel.call(), clock, deadlineMs)
@@ -90,9 +91,11 @@ export class PeerCaller {
     try {
       await stream.write({ hello: toHello(self, this.peer) })
       const frame = await stream.next(deadlineMs)
-      if (frame.failure) throw refusalFrom(security, this.peer, frame.failure, stream.certificate)
+      if (frame.failure)
+        throw refusalFrom(security, this.peer, fromFailure(frame.failure), stream.certificate)
       if (!frame.hello) throw new Error('unexpected frame')
       acceptHello(frame.hello, self, this.peer)
+      return stream.certificate
     } catch (error) {
       throw error instanceof MarketplaceError ? error : this.#explain(error, 'hello', undefined)
     } finally {
@@ -115,8 +118,10 @@ export class PeerCaller {
     const { self, admit, security } = this.context
     await stream.write({ hello: toHello(self, this.peer) })
     const frame = await stream.next(limitMs)
-    if (frame.failure) throw refusalFrom(security, this.peer, frame.failure, stream.certificate)
+    if (frame.failure) throw refusalFrom(security, this.peer, fromFailure(frame.failure), stream.certificate)
     if (!frame.hello) throw new Error('unexpected frame')
+    // A hello of another history ends a start, so the key comes first.
+    security.recognise(this.peer, stream.certificate)
     admit({ ...acceptHello(frame.hello, self, this.peer), certificate: stream.certificate })
   }
 

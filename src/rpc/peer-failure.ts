@@ -30,19 +30,18 @@ export function fromFailure(failure: Failure__Output): MarketplaceError {
 }
 
 /**
- * Returns why a peer refuses this node. A refusal can stop a node, so it counts only from the peer itself. But whoever answers at a wrong
- * address may say who it is.
+ * Returns why a handshake with a peer failed. A refusal can stop a node, so it counts only from the peer itself. But whoever answers at a
+ * wrong address may say who it is.
  */
 export function refusalFrom(
   security: PeerSecurity,
   peer: NodeId,
-  failure: Failure__Output,
+  refusal: MarketplaceError,
   certificate: Uint8Array | undefined,
 ): MarketplaceError {
-  const refusal = fromFailure(failure)
   if (refusal.reason === 'CLUSTER_MISMATCH') return refusal
   try {
-    security.recognise(peer, certificate)
+    security.recognise(peer, certificate, refusal)
     return refusal
   } catch (error) {
     if (error instanceof MarketplaceError) return error
@@ -89,5 +88,17 @@ export function shuttingDown(): MarketplaceError {
     reason: 'SHUTTING_DOWN',
     message: 'this node is shutting down',
     help: 'ask another node',
+  })
+}
+
+export function laneRefused(self: NodeId, peer: NodeId, lane: string): MarketplaceError {
+  return unreachable(self, `${peer} is no member as far as it knows, and may not use the lane ${lane}`)
+}
+
+export function plainTextRefused(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'NOT_A_MEMBER',
+    message: 'a caller uses plain text, but members prove their keys with TLS',
+    help: 'this port is only for members of the cluster; clients use the address in listen.client',
   })
 }

@@ -11,6 +11,9 @@ export const PEER_PROTOCOL = 1
 /** Format of incarnations and start marks. */
 const HEX_ID = /^[0-9a-f]{32}$/
 
+/** Enough for the longest host name and a port. */
+const HELLO_TEXT_CHARS_MAX = 300
+
 /** Identity of the node at the other end of a connection. */
 export interface PeerHello extends ShownIdentity {
   readonly protocol: number
@@ -28,6 +31,10 @@ export interface PeerHello extends ShownIdentity {
   readonly clusterVersionMax?: number | undefined
   /** Where the node can be reached. Told only by a node that waits to be added. */
   readonly peerAddress?: string | undefined
+  /** See `membership_proof` in the proto. */
+  readonly membershipProof?: Uint8Array | undefined
+  /** Whether this node opened the connection. */
+  readonly isDialed?: boolean | undefined
   /** The certificate (DER) that the node showed. Undefined on a connection in plain text. */
   readonly certificate?: Uint8Array | undefined
 }
@@ -51,6 +58,7 @@ export function toHello(self: Omit<PeerHello, 'protocol'>, to: NodeId, lane?: La
     readLeaseMs: readLeaseMs ?? 0,
     clusterVersionMax: clusterVersionMax ?? 0,
     peerAddress: peerAddress ?? '',
+    membershipProof: self.membershipProof ?? new Uint8Array(),
     toNodeId: to,
     lane: lane === undefined ? 'LANE_UNSPECIFIED' : LANE_NAME[lane],
   }
@@ -79,6 +87,7 @@ export function acceptHello(
   self: Omit<PeerHello, 'protocol'>,
   expected: NodeId | undefined,
 ): PeerHello {
+  checkTexts(hello)
   if (hello.protocol !== PEER_PROTOCOL) {
     throw new MarketplaceError({
       reason: 'VERSION_UNSUPPORTED',
@@ -132,7 +141,20 @@ export function acceptHello(
     readLeaseMs: hello.readLeaseMs,
     clusterVersionMax: hello.clusterVersionMax,
     peerAddress: isAddress(hello.peerAddress) ? hello.peerAddress : undefined,
+    membershipProof: hello.membershipProof,
+    isDialed: expected !== undefined,
   }
+}
+
+/** The texts of a hello come from anybody, and go into log lines and into the list of waiting nodes. @throws INVALID_ARGUMENT */
+function checkTexts({ nodeId, toNodeId, clusterId, historyId, peerAddress }: Hello__Output): void {
+  const texts = [nodeId, toNodeId, clusterId, historyId, peerAddress]
+  if (texts.every((text) => text.length <= HELLO_TEXT_CHARS_MAX && !/\p{Cc}/u.test(text))) return
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    message: `a hello has an id or address with control characters, or of more than ${HELLO_TEXT_CHARS_MAX} characters`,
+    help: 'this port is only for members of the cluster; clients use the address in listen.client',
+  })
 }
 
 function otherReads(hello: Hello__Output, self: Omit<PeerHello, 'protocol'>): MarketplaceError {

@@ -1,4 +1,5 @@
 import { ChannelCredentials } from '@grpc/grpc-js'
+import type { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
 import { PLAIN_TEXT, type PortSecurity } from './secure-port.js'
 
@@ -9,10 +10,11 @@ export interface PeerSecurity {
   /** For a connection that this node opens to a peer. */
   readonly channelTo: (peer: NodeId) => ChannelCredentials
   /**
-   * Checks that a peer is not known with another key. Throws IDENTITY_LOST if it is.
+   * Checks that the node at a peer's address can be that peer. Throws if the peer is known with another key, or must show one.
    * @param certificate as DER. Undefined on a connection in plain text.
+   * @param refusal the node's answer, if it refused this node
    */
-  readonly recognise: (peer: NodeId, certificate: Uint8Array | undefined) => void
+  readonly recognise: (peer: NodeId, certificate: Uint8Array | undefined, refusal?: MarketplaceError) => void
 }
 
 /** No encryption and no authentication, for clients. Use it only on loopback, or in a network of trusted machines. */

@@ -1,5 +1,4 @@
 import type { ServerUnaryCall } from '@grpc/grpc-js'
-import { LRUCache } from 'lru-cache'
 import { AssertionFailure, assert } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
@@ -20,17 +19,12 @@ import type { JoinHandler } from './join-call.js'
 import { deliverBatch } from './message-queue.js'
 import { peerCertificate } from './peer-certificate.js'
 import { errorToSend, fromFailure, toFailure, unreachable } from './peer-failure.js'
-import { type Admit, acceptHello, laneOf, type PeerHello, toHello } from './peer-hello.js'
+import { acceptHello, laneOf, type PeerHello, toHello } from './peer-hello.js'
 import { helloMsMax } from './peer-timing.js'
 import type { CallHandler, Lane, PeerCall, PeerReply } from './peer-transport.js'
 
-/** Maximum number of peers whose last refusal is remembered, so that it is logged only once. */
-const REFUSALS_KEPT_MAX = 64
-
 /** Handles the streams and calls that other members open to this node. */
 export class PeerService {
-  /** The message of the last refusal, per peer. */
-  readonly #refusals = new LRUCache<string, string>({ max: REFUSALS_KEPT_MAX })
   readonly #procedures = new Map<string, CallHandler>()
   /** One callback per incoming message stream. It ends the stream if its peer is no longer admitted. */
   readonly #reviews = new Set<() => void>()
@@ -108,7 +102,7 @@ export class PeerService {
       giveUp.cancel()
       from = welcome.nodeId
       review = () => {
-        const refusal = this.#judged(welcome, this.context.review)
+        const refusal = this.#reviewed(welcome)
         if (refusal !== undefined) end(refusal)
       }
       this.#reviews.add(review)
@@ -138,10 +132,10 @@ export class PeerService {
       let frame: CallFrame__Output | undefined = await stream.next()
       while (frame !== undefined) {
         if (!frame.header) throw badFrame('call without header')
-        frame = (await this.#answer(stream, from, frame.header)) ? await stream.nextOrEnd() : undefined
         // The members may have changed since the hello.
-        const refusal = frame && this.#judged(welcome, this.context.review)
+        const refusal = this.#reviewed(welcome)
         if (refusal !== undefined) throw refusal
+        frame = (await this.#answer(stream, from, frame.header)) ? await stream.nextOrEnd() : undefined
       }
       stream.end()
     } catch (error) {
@@ -154,7 +148,9 @@ export class PeerService {
       if (this.onJoin === undefined) throw unreachable(this.context.self.nodeId, 'it is still starting')
       return await this.onJoin(call.request, peerCertificate(call))
     } catch (error) {
-      return { failure: toFailure(errorToSend(error, 'Join', this.context.logger)) }
+      const refusal = errorToSend(error, 'Join', this.context.logger)
+      this.context.refusals.add('a joining node', refusal)
+      return { failure: toFailure(refusal) }
     }
   }
 
@@ -168,7 +164,8 @@ export class PeerService {
     const labels = { procedure: handler === undefined ? 'unknown' : procedure }
     this.context.metrics.counter('peer_calls_total', 'Calls that peers made here.', 1, labels)
     if (handler === undefined) throw unknownProcedure(procedure)
-    this.checkCall(from, procedure)
+    const refusal = this.#judged(from, () => this.checkCall(from, procedure))
+    if (refusal !== undefined) throw refusal
     const body = hasBody ? this.#requestBody(stream, from, procedure) : undefined
     const call = body === undefined ? { header } : { header, body }
     const { tracer } = this.context
@@ -211,37 +208,31 @@ export class PeerService {
   #welcome(hello: Hello__Output, certificate: Uint8Array | undefined): PeerHello | MarketplaceError {
     try {
       const accepted = { ...acceptHello(hello, this.context.self, undefined), certificate }
-      return this.#judged(accepted, this.context.admit) ?? accepted
+      return this.#judged(accepted.nodeId, () => this.context.admit(accepted)) ?? accepted
     } catch (error) {
       if (!(error instanceof MarketplaceError)) throw error
       const { nodeId, startMarks } = this.context.self
       // A node can check an address and find itself there. Do not log that. A copy of its data folder has other marks.
       const isSelf = hello.nodeId === nodeId && hello.startMarks.at(-1) === startMarks.at(-1)
-      if (!isSelf) this.#tellRefusal(hello.nodeId.slice(0, 64), error)
+      if (!isSelf) this.context.refusals.add(hello.nodeId.slice(0, 64), error)
       return error
     }
   }
 
-  #judged(hello: PeerHello, judge: Admit): MarketplaceError | undefined {
+  #reviewed(hello: PeerHello): MarketplaceError | undefined {
+    return this.#judged(hello.nodeId, () => this.context.review(hello))
+  }
+
+  /** Returns the refusal that a check throws, once it is logged and counted. */
+  #judged(peer: NodeId, check: () => void): MarketplaceError | undefined {
     try {
-      judge(hello)
+      check()
       return undefined
     } catch (error) {
       if (!(error instanceof MarketplaceError)) throw error
-      this.#tellRefusal(hello.nodeId, error)
+      this.context.refusals.add(peer, error)
       return error
     }
-  }
-
-  /**
-   * Logs a refusal once per peer and reason, since the peer keeps retrying. UNREACHABLE is not logged: it only means
-   * that this node is still starting.
-   */
-  #tellRefusal(peer: string, refusal: MarketplaceError): void {
-    if (refusal.reason === 'UNREACHABLE') return
-    if (this.#refusals.get(peer) === refusal.message) return
-    this.#refusals.set(peer, refusal.message)
-    this.context.logger.warn({ peer, cause: refusal }, 'refused a peer')
   }
 
   /** Ends a call with an error, if the caller can still receive it. */

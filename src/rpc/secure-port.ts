@@ -18,6 +18,8 @@ export interface PortSecurity {
   readonly tls?: PortTls | undefined
   /** Whether plain connections are refused. Their calls get an answer that says so. Default false. */
   readonly requireTls?: boolean
+  /** Called with the address of each plain connection that is refused. */
+  readonly onRefused?: (from: string | undefined) => void
 }
 
 export interface PortTls {
@@ -138,10 +140,15 @@ export class SecurePort {
       if (first === null) return socket.destroy()
       socket.unshift(first)
       if (first[0] === TLS_HANDSHAKE) this.#encrypt(socket)
-      // The timer ends the connection of a client that does not leave after the refusal.
-      else if (this.security.requireTls === true) refusingServer().emit('connection', socket)
+      else if (this.security.requireTls === true) this.#refuse(socket)
       else this.#carry(socket, this.#plainText)
     })
+  }
+
+  /** The timer of the greeting ends the connection of a client that does not leave after the refusal. */
+  #refuse(socket: Socket): void {
+    this.security.onRefused?.(socket.remoteAddress)
+    refusingServer().emit('connection', socket)
   }
 
   #encrypt(socket: Socket): void {

@@ -57,7 +57,7 @@ export async function openFolder({ config, closers, logger }: StartupContext): P
   return {
     ...folder,
     beginning,
-    keys: new NodeKeys(nodeId, keyFile, logger),
+    keys: new NodeKeys(keyFile, logger),
     signForNpm: npmSigner(keyFile.seed),
   }
 }

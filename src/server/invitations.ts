@@ -8,7 +8,7 @@ import type { RequestId, SignedStatement } from '../model/command.js'
 import { isoTime } from '../model/duration.js'
 import { MarketplaceError } from '../model/error.js'
 import type { NodeId } from '../model/node-id.js'
-import { membersOf } from '../node/identity/member-list.js'
+import { type MemberList, membersOf } from '../node/identity/member-list.js'
 import { Autopilot } from '../node/operator/autopilot.js'
 import type { MembershipChanger } from '../node/operator/membership-changer.js'
 import { changeAccess, checkStatementSize } from '../registry/access/access.js'
@@ -24,12 +24,12 @@ const ADD_MS = 3_000
 /** Lets nodes join by invitation, and makes them members whenever this node leads. */
 export function serveInvitations(
   { config, logger, closers }: StartupContext,
-  { keys, identity }: ServerFolder,
+  { identity }: ServerFolder,
+  memberList: MemberList,
   transport: GrpcTransport,
   { node, context }: NodeCore,
   membership: MembershipChanger,
 ): void {
-  keys.pinBy((id) => node.applied.access?.members.find((member) => member.id === id)?.publicKey)
   closers.use('autopilot', new Autopilot({ node, membership, clock: nodeClock, logger })).start()
 
   /** Apply decides again. This only keeps callers without an invitation out of the log, and tells them why. */
@@ -60,7 +60,7 @@ export function serveInvitations(
     if (caller === undefined) throw notThisNode()
     await admit(caller, statement)
     const members = membersOf(node.status().raft.configuration).map(({ id, address, voter }) => {
-      const publicKey = id === config.nodeId ? keys.publicKey : keys.peerKey(id)
+      const publicKey = memberList.keyOf(id)
       return { id, peerAddress: address, voter, ...(publicKey && { publicKey }) }
     })
     return { clusterId: node.clusterId, historyId: node.historyId, members, settings: sharedSettings(config) }

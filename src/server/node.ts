@@ -30,7 +30,7 @@ export function openServerNode(
   folder: ServerFolder,
   members: MemberList,
   transport: GrpcTransport,
-  { behind, bring }: Pick<NodeCoreOptions, 'behind' | 'bring'>,
+  { behind, bring, onUnconfirmed }: Pick<NodeCoreOptions, 'behind' | 'bring' | 'onUnconfirmed'>,
 ): Promise<NodeCore> {
   const { nodeId, dataFolder, search } = config
   const waiting = new JoinNotice(config, transport.address, logger, parts.onWaiting)
@@ -50,9 +50,14 @@ export function openServerNode(
       members,
       // The leader adds an invited node by itself.
       onNotAMember: () => isInvitation(config.joinToken) || waiting.tell(),
+      onUnconfirmed,
       stopped: () => parts.signal?.aborted === true,
       transport,
-      keys: folder.keys,
+      keys: {
+        publicKey: folder.keys.publicKey,
+        sign: (message) => folder.keys.sign(message),
+        peerKey: (id) => members.keyOf(id),
+      },
       witnesses: config.witnesses.map(({ url, key, private: mayBePrivate }) => ({
         ...parseWitnessKey(key),
         url,

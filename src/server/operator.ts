@@ -23,7 +23,7 @@ import type { StartupContext } from './startup.js'
 /** Opens status, membership, verification, healing, export and restore, and answers the other members' questions about them. */
 export function openOperatorServices(
   { config, parts, logger }: StartupContext,
-  { identity }: ServerFolder,
+  { identity, keys }: ServerFolder,
   { members, waiting }: Pick<KnownNodes, 'members' | 'waiting'>,
   transport: GrpcTransport,
   core: NodeCore,
@@ -65,7 +65,7 @@ export function openOperatorServices(
     clock: nodeClock,
     logger,
     report: (id, index) => status.report(id, index),
-    meet: (member, deadlineMs) => transport.meet(member, deadlineMs),
+    meet: async (member, deadlineMs) => keys.keyIn(member.id, await transport.meet(member, deadlineMs)),
     isRemembered,
   })
   membership.serve()

@@ -37,7 +37,7 @@ export interface MemberKeys {
   readonly publicKey: Uint8Array
   /** Signs with it. Returns 64 bytes. */
   sign(message: Uint8Array): Uint8Array
-  /** Returns the key that a member showed first; undefined if it showed none yet. */
+  /** Returns the key of a member; undefined if none is known yet. */
   peerKey(id: NodeId): Uint8Array | undefined
 }
 

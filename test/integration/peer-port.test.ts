@@ -1,13 +1,18 @@
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { credentials } from '@grpc/grpc-js'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { type ChannelCredentials, credentials } from '@grpc/grpc-js'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { CLUSTER_VERSION } from '../../src/model/command.js'
 import type { NodeId } from '../../src/model/node-id.js'
+import { PEER_ACCESS } from '../../src/node/identity/peer-access.js'
+import { peerServiceDefinition } from '../../src/rpc/exchange-method.js'
 import type { Hello } from '../../src/rpc/gen/ggen/raft/v1/Hello.js'
+import { GrpcTransport } from '../../src/rpc/grpc-transport.js'
+import { pinnedTls } from '../../src/rpc/member-tls.js'
 import { encodeMessage } from '../../src/rpc/raft-codec.js'
 import { createServiceClient } from '../../src/rpc/services.js'
+import { nodeCertificate } from '../../src/trust/node-certificate.js'
 import { newSigner, packageFixture } from './package-fixture.js'
 import { eventually, TestCluster } from './test-cluster.js'
 
@@ -17,9 +22,14 @@ const OTHER = 'ef'.repeat(16)
 let cluster: TestCluster
 const signer = newSigner()
 let published = 0
+let served: string[]
 
 beforeAll(async () => {
+  const serve = vi.spyOn(GrpcTransport.prototype, 'serve')
   cluster = await TestCluster.start(3)
+  served = serve.mock.calls.map(([procedure]) => procedure)
+  serve.mockRestore()
+  await goesOn()
 })
 
 afterAll(async () => await cluster[Symbol.asyncDispose]())
@@ -41,6 +51,24 @@ async function helloOf(id: string): Promise<Hello> {
     lane: 'LANE_RAFT',
     clusterVersionMax: CLUSTER_VERSION,
   }
+}
+
+const newKey = () => pinnedTls(nodeCertificate(new Uint8Array(32).fill(9)), () => true)
+
+/** The key of a member, read from its data folder. */
+async function keyOf(id: string) {
+  const { dataFolder } = cluster.node(Number(id.slice(-1)) - 1).config
+  const seed = /^own (\w+)$/m.exec(await readFile(join(dataFolder, 'node-keys'), 'utf8'))?.[1] ?? ''
+  return pinnedTls(nodeCertificate(Buffer.from(seed, 'hex')), () => true)
+}
+
+function connect(key: ChannelCredentials) {
+  return createServiceClient('ggen.raft.v1.PeerService', cluster.node(0).config.listen.peer, key)
+}
+
+async function refusalCount(reason: string): Promise<number> {
+  const metrics = await (await fetch(`http://${cluster.node(0).config.listen.http}/metrics`)).text()
+  return Number(new RegExp(`peer_refusals_total\\{[^}]*${reason}[^}]*\\} (\\d+)`).exec(metrics)?.[1] ?? 0)
 }
 
 type Answer = { hello?: unknown; failure?: { reason: string; message: string } }
@@ -65,9 +93,8 @@ function firstAnswer(stream: PeerStream, hello: Hello): Promise<Answer> {
 }
 
 /** The first frame that node-1 answers on a stream of messages, and on a call. */
-async function answers(hello: Hello): Promise<Answer[]> {
-  const address = cluster.node(0).config.listen.peer
-  const client = createServiceClient('ggen.raft.v1.PeerService', address, credentials.createInsecure())
+async function answers(hello: Hello, key?: ChannelCredentials): Promise<Answer[]> {
+  const client = connect(key ?? (await keyOf('node-2')))
   try {
     return await Promise.all([firstAnswer(client.exchange(), hello), firstAnswer(client.call(), hello)])
   } finally {
@@ -90,27 +117,40 @@ describe('the peer port', () => {
     await goesOn()
   })
 
-  test.each(['snapshot.pull', 'blob.fetch', 'blob.info'])(
-    'does not answer %s for a node that only claims to be a later member',
-    async (procedure) => {
-      const hello = { ...(await helloOf('node-2')), nodeId: 'unknown', configurationIndex: 1_000_000 }
-      const address = cluster.node(0).config.listen.peer
-      const client = createServiceClient('ggen.raft.v1.PeerService', address, credentials.createInsecure())
-      const stream = client.call().on('error', () => {})
-      stream.write({ hello: { ...hello, lane: 'LANE_UNSPECIFIED' } })
-      stream.write({ header: { procedure } })
-      const answer = await new Promise<Answer>((resolve) =>
-        stream.on('data', (frame) => frame.hello || resolve(frame)),
-      )
-      stream.cancel()
-      client.close()
-      expect(answer.failure?.message).toContain('unknown is no member')
-    },
-  )
+  test('has a row in the access table for each method and procedure, and no other', () => {
+    expect(Object.keys(PEER_ACCESS.methods).sort()).toEqual(Object.keys(peerServiceDefinition()).sort())
+    expect([...PEER_ACCESS.procedures.keys()].sort()).toEqual([...new Set(served)].sort())
+  })
+
+  test.each([
+    ['a new key that claims a later configuration', 'unknown', newKey, 'NOT_A_MEMBER'],
+    ['a new key with the name and folder of a member', 'node-2', newKey, 'IDENTITY_LOST'],
+    ['plain text with the name and folder of a member', 'node-2', credentials.createInsecure, 'NOT_A_MEMBER'],
+  ])('refuses and counts %s', async (_, nodeId, key, reason) => {
+    const before = await refusalCount(reason)
+    const found = await answers(
+      { ...(await helloOf('node-2')), nodeId, configurationIndex: 1_000_000 },
+      key(),
+    )
+    expect(found.map(({ failure }) => failure?.reason)).toEqual([reason, reason])
+    expect(await refusalCount(reason)).toBe(before + 2)
+    await goesOn()
+  })
+
+  test('refuses plain text after a restart, while the node is alone and its state is not open', async () => {
+    for (const i of [0, 1, 2]) await cluster.stopNode(i)
+    const started = cluster.startNode(0)
+    const refusal = await eventually('the log is read', async () => {
+      const [answer] = await answers(await helloOf('node-2'), credentials.createInsecure()).catch(() => [])
+      return answer?.failure?.message.includes('is starting') ? undefined : answer
+    })
+    expect(refusal.failure?.message).toContain('node-2 uses plain text')
+    await Promise.all([started, cluster.startNode(1), cluster.startNode(2)])
+    await Promise.all([0, 1, 2].map((i) => cluster.ready(i)))
+  })
 
   test('hears a refusal from whoever it let in, and goes on: a word alone ends nobody’s part', async () => {
-    const address = cluster.node(0).config.listen.peer
-    const client = createServiceClient('ggen.raft.v1.PeerService', address, credentials.createInsecure())
+    const client = connect(await keyOf('node-2'))
     for (const reason of ['MEMBER_REMOVED', 'IDENTITY_LOST', 'HISTORY_MISMATCH']) {
       const stream = client.exchange()
       stream.on('error', () => {})
@@ -156,6 +196,7 @@ describe('the peer port', () => {
       /commands of version \d, but the build of node-2 supports 0 at most/,
     ],
     ['an incarnation that is none', { incarnation: 'zz' }, 'INVALID_ARGUMENT', /32 hex digits/],
+    ['a name that is too long', { nodeId: 'n'.repeat(301) }, 'INVALID_ARGUMENT', /more than 300 characters/],
     ['marks that are none', { startMarks: [''] }, 'INVALID_ARGUMENT', /32 hex digits/],
   ]
   test.each(strangers)(
@@ -177,8 +218,7 @@ describe('a member that lies', () => {
     const { leader, nodes } = await client.clusterStatus()
     const term = nodes.find((node) => node.id === leader)?.term ?? 0
     const from = (leader === 'node-2' ? 'node-3' : 'node-2') as NodeId
-    const address = cluster.node(0).config.listen.peer
-    const service = createServiceClient('ggen.raft.v1.PeerService', address, credentials.createInsecure())
+    const service = connect(await keyOf(from))
     const stream = service.exchange()
     stream.on('error', () => {})
     await new Promise((resolve) => {

@@ -743,4 +743,43 @@ export const FAULTS = [
     find: 'if (size > view.tree.size || bytesToHex(view.tree.root(size)) !== bytesToHex(root))',
     replace: 'if (size > view.tree.size)',
   },
+  {
+    name: 'admission believes a claimed later configuration',
+    file: 'src/node/identity/peer-gate.ts',
+    find: '    if (members.isEmpty) throw starting(members.self)',
+    replace:
+      '    if (members.isEmpty) throw starting(members.self)\n    if (peer.configurationIndex > members.configurationIndex) return',
+  },
+  {
+    name: 'admission goes by the name of a member, not by its key',
+    file: 'src/node/identity/peer-gate.ts',
+    find: 'known !== undefined && !bytesEqual(known, publicKey)',
+    replace: 'false',
+  },
+  {
+    name: 'admission takes the first key of a member from a caller',
+    file: 'src/node/identity/peer-gate.ts',
+    find: '!isKnown && !peer.isDialed',
+    replace: 'false',
+  },
+  {
+    name: 'admission does not verify the signatures of a proof',
+    file: 'src/node/identity/membership-proof.ts',
+    find: '!verifier.verify(link.issuer, signedBytes(scope, link), link.signature)',
+    replace: 'false',
+  },
+  {
+    name: 'admission takes the old proof of a removed member',
+    drawing: 'replace',
+    file: 'src/node/identity/member-list.ts',
+    find: '    if (index <= this.#knownIndex) return false',
+    replace: '',
+  },
+  {
+    name: 'admission lasts as long as a connection is open',
+    drawing: 'replace',
+    file: 'src/node/identity/peer-gate.ts',
+    find: 'return this.#isAmong(from, PEER_ACCESS.lanes[lane])',
+    replace: 'return true',
+  },
 ]

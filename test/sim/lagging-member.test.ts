@@ -175,6 +175,26 @@ test('a running member that heard nothing while everybody else was replaced answ
   cluster.end()
 })
 
+test('the state gets the key of each member, also of one that starts after it was added, and no leader can swap one', async () => {
+  const cluster = new Cluster()
+  await cluster.lead(one)
+  await cluster.add(four)
+  cluster.start(four)
+  await cluster.until(() => cluster.applied(four) > 0, 'node-4 holds something')
+  await runFor(cluster.clock, 1_000)
+  const node = defined(cluster.leader?.node, 'a leader')
+  const recorded = membersOf(node.status().raft.configuration).map(({ publicKey }) => publicKey)
+  expect(recorded).toEqual([...cluster.nodes.values()].map(({ keys }) => Uint8Array.from(keys.publicKey)))
+  const swap = {
+    type: 'record-key',
+    id: two,
+    publicKey: new Uint8Array(32),
+    proof: new Uint8Array(),
+  } as const
+  expect(node.changeMembership([swap])).toMatchObject({ ok: false, reason: 'not-approved' })
+  cluster.end()
+})
+
 test('a newcomer that asked a node which knows no members itself asks on, and is let in', async () => {
   const cluster = new Cluster()
   await cluster.lead(one)

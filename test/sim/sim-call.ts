@@ -93,6 +93,7 @@ export class SimCall {
     try {
       this.caller.greet(callee)
       if (handler === undefined) throw this.#error('UNSUPPORTED', 'serves no such procedure')
+      callee.checkCall(this.caller, this.procedure)
       const body = this.#request?.body()
       reply = await handler(this.caller.id, body === undefined ? { header } : { header, body })
     } catch (error) {

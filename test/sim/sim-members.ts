@@ -2,8 +2,9 @@ import type { BlobRepair } from '../../src/blob/blob-repair.js'
 import type { MarketplaceError } from '../../src/model/error.js'
 import type { NodeId } from '../../src/model/node-id.js'
 import { FolderTestimonies } from '../../src/node/identity/folder-testimony.js'
-import { checkIdentity } from '../../src/node/identity/incarnation-registry.js'
 import type { MemberList } from '../../src/node/identity/member-list.js'
+import type { NodeKeyStore } from '../../src/node/identity/node-key-store.js'
+import { PeerGate } from '../../src/node/identity/peer-gate.js'
 import type { Node } from '../../src/node/node.js'
 import { type ClusterStatusOwn, ClusterStatusReader } from '../../src/node/operator/cluster-status.js'
 import { MembershipChanger } from '../../src/node/operator/membership-changer.js'
@@ -18,10 +19,18 @@ export function greetingOf(
   id: NodeId,
   identity: FolderIdentity,
   members: MemberList,
+  keys: NodeKeyStore,
   halt: (refusal: MarketplaceError) => void,
 ): Greeting {
   return {
     shown: {
+      nodeId: id,
+      clusterId: identity.clusterId,
+      historyId: identity.historyId,
+      publicKey: keys.publicKey,
+      get membershipProof() {
+        return members.ownProof
+      },
       incarnation: identity.incarnation,
       get startMarks() {
         return identity.startMarks
@@ -31,12 +40,7 @@ export function greetingOf(
       },
       clusterVersionMax: members.version.own,
     },
-    admit: (peer, shown) => {
-      members.check(peer, shown.configurationIndex ?? 0)
-      checkIdentity(id, identity, peer, shown)
-      members.version.heard(peer, shown.clusterVersionMax ?? 0)
-    },
-    review: (peer, shown) => members.check(peer, shown.configurationIndex ?? 0),
+    gate: new PeerGate(members, keys, identity),
     onRefused: (refusal) => {
       if (refusal.reason === 'MEMBER_REMOVED' && refusal.details.node === id) halt(refusal)
     },

@@ -1,7 +1,10 @@
 import { assert } from '../../src/model/assert.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { NodeId } from '../../src/model/node-id.js'
-import type { ShownIdentity } from '../../src/model/start-mark.js'
+import { quietly } from '../../src/model/quietly.js'
+import { type ConnectedPeer, isKeyUnknown, type PeerGate } from '../../src/node/identity/peer-gate.js'
+import type { Hello__Output } from '../../src/rpc/gen/ggen/raft/v1/Hello.js'
+import { acceptHello, type PeerHello, toHello } from '../../src/rpc/peer-hello.js'
 import type { CallHandler, Lane, PeerCall, PeerReply, PeerTransport } from '../../src/rpc/peer-transport.js'
 import type { Clock } from '../../src/runtime/clock.js'
 import type { Random } from '../../src/runtime/random.js'
@@ -51,22 +54,30 @@ export interface SimNetworkOptions {
   readonly trace?: (line: string) => void
 }
 
-export interface ShownMembers {
-  /** Of the configuration that it has in force. Default: 0, it knows none. */
-  readonly configurationIndex?: number
-  /** The newest cluster version that its build knows. Default: 0, it does not say. */
-  readonly clusterVersionMax?: number
-}
+/** What a node says in its hello, and the key that TLS proves. */
+export type SimHello = Omit<PeerHello, 'protocol'> & Pick<ConnectedPeer, 'publicKey'>
 
 /** What a node shows at the other end of a connection, and whom it lets in by what they show. */
 export interface Greeting {
-  readonly shown: ShownIdentity & ShownMembers
-  /** @throws why not */
-  admit(peer: NodeId, shown: ShownIdentity & ShownMembers): void
-  /** The same, of somebody who was let in before. */
-  review?(peer: NodeId, shown: ShownMembers): void
+  readonly shown: SimHello
+  readonly gate: Pick<PeerGate, keyof PeerGate>
   /** Another did not let this node in. */
   onRefused?(refusal: MarketplaceError): void
+}
+
+export const ADMITS_ALL: Greeting['gate'] = {
+  admit() {},
+  review() {},
+  checkKey() {},
+  onRefusedBy() {},
+  checkCall() {},
+  maySend: () => true,
+}
+
+/** Returns a hello as its receiver reads it. @throws if it is of another cluster or history */
+function received(from: SimHello, to: SimHello, isDialed: boolean): ConnectedPeer {
+  const hello = toHello(from, to.nodeId) as Hello__Output
+  return { ...acceptHello(hello, to, isDialed ? from.nodeId : undefined), publicKey: from.publicKey }
 }
 
 /** The wires between simulated nodes. Same clock, same random, same calls: same behaviour. */
@@ -263,7 +274,7 @@ export class SimNetwork {
     target.due(() => {
       const met = caller.meets(caller === from ? target : from)
       this.#trace(`${met ? 'arrive' : 'refused'} ${what}`)
-      if (met) target.receive(from.id, lane, message)
+      if (met) target.receive(from, lane, message)
     })
   }
 
@@ -293,6 +304,8 @@ function link(from: NodeId, to: NodeId): string {
 /** One life of one node on the network. */
 export class SimEndpoint implements PeerTransport {
   alive = true
+  /** Called if a message or call of this endpoint has passed the checks of another. */
+  onAdmitted: ((by: NodeId, what: string) => void) | undefined
   readonly #handlers = new Map<string, CallHandler>()
   readonly #lastArrivalMs = new Map<string, number>()
   readonly #connected = new Map<NodeId, boolean>()
@@ -321,17 +334,41 @@ export class SimEndpoint implements PeerTransport {
   }
 
   /** Both ends look at what the other shows, as at the beginning of every call. @throws what one of them has against the other */
-  greet(other: SimEndpoint): void {
-    if (this.greeting === undefined || other.greeting === undefined) return
-    this.#heard(() => other.greeting?.admit(this.id, this.greeting?.shown as Greeting['shown']))
-    this.greeting.admit(other.id, other.greeting.shown)
+  greet(other: SimEndpoint, mayDialBack = true): void {
+    const [own, theirs] = [this.greeting, other.greeting]
+    if (own === undefined || theirs === undefined) return
+    try {
+      this.#heard(other, () => theirs.gate.admit(received(own.shown, theirs.shown, false)))
+    } catch (error) {
+      // A real transport keeps dialing its peers. Here a connection is made only when it is needed.
+      const dialsBack = mayDialBack && other.knows(this.id) && this.network.connected(other.id, this.id)
+      if (!dialsBack || !(error instanceof MarketplaceError) || !isKeyUnknown(error)) throw error
+      quietly(() => other.greet(this, false))
+      return this.greet(other, false)
+    }
+    own.gate.admit(received(theirs.shown, own.shown, this.knows(other.id)))
+  }
+
+  /** @throws if the caller may not call this procedure */
+  checkCall(from: SimEndpoint, procedure: string): void {
+    this.greeting?.gate.checkCall(from.name, procedure)
+    from.onAdmitted?.(this.id, procedure)
+  }
+
+  get hello(): SimHello | undefined {
+    return this.greeting?.shown
+  }
+
+  /** The node id in its hello. An intruder can claim any. */
+  get name(): NodeId {
+    return this.greeting?.shown.nodeId ?? this.id
   }
 
   /** Whether messages get through to it: the connection for them is made once, and lasts. */
   meets(other: SimEndpoint): boolean {
     try {
       if (!this.#met.has(other)) this.greet(other)
-      else this.#heard(() => other.greeting?.review?.(this.id, this.greeting?.shown as Greeting['shown']))
+      else this.#heard(other, () => this.greeting && other.greeting?.gate.review(this.greeting.shown))
     } catch (error) {
       this.#met.delete(other)
       if (error instanceof MarketplaceError) return false
@@ -342,11 +379,15 @@ export class SimEndpoint implements PeerTransport {
   }
 
   /** A judgement of the other about this node, which hears of it where it is bad. */
-  #heard(judge: () => void): void {
+  #heard(other: SimEndpoint, judge: () => void): void {
     try {
       judge()
     } catch (error) {
-      if (error instanceof MarketplaceError) this.greeting?.onRefused?.(error)
+      if (!(error instanceof MarketplaceError)) throw error
+      const publicKey = other.greeting?.shown.publicKey
+      this.greeting?.gate.checkKey(other.id, publicKey)
+      this.greeting?.gate.onRefusedBy(other.id, publicKey, error)
+      this.greeting?.onRefused?.(error)
       throw error
     }
   }
@@ -377,10 +418,17 @@ export class SimEndpoint implements PeerTransport {
   }
 
   /** Whether that node is found at that address. @throws UNREACHABLE */
-  async meet({ id, address }: { readonly id: NodeId; readonly address: string }): Promise<void> {
+  async meet({
+    id,
+    address,
+  }: {
+    readonly id: NodeId
+    readonly address: string
+  }): Promise<Uint8Array | undefined> {
     const other = this.network.find(id)
     const isThere = other !== undefined && (other.address ?? address) === address
-    if (isThere && !this.network.isBlocked(this.id, id) && !this.network.isBlocked(id, this.id)) return
+    if (isThere && !this.network.isBlocked(this.id, id) && !this.network.isBlocked(id, this.id))
+      return other.greeting?.shown.publicKey
     throw new MarketplaceError({
       reason: 'UNREACHABLE',
       message: `nobody answers at ${address}`,
@@ -417,8 +465,10 @@ export class SimEndpoint implements PeerTransport {
     return this.#handlers.get(procedure)
   }
 
-  receive(from: NodeId, lane: Lane, message: Uint8Array): void {
-    for (const handler of this.#onMessage) handler(from, lane, message)
+  receive(from: SimEndpoint, lane: Lane, message: Uint8Array): void {
+    if (this.greeting?.gate.maySend(from.name, lane) === false) return
+    from.onAdmitted?.(this.id, `the lane ${lane}`)
+    for (const handler of this.#onMessage) handler(from.name, lane, message)
   }
 
   /** When something sent now may arrive at the earliest without overtaking what was sent before it. */

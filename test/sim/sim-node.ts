@@ -11,6 +11,7 @@ import { type ErrorReason, MarketplaceError } from '../../src/model/error.js'
 import type { NodeId } from '../../src/model/node-id.js'
 import { FOLDER_ADMISSION_DEFAULTS } from '../../src/node/identity/folder-admission.js'
 import { MemberList } from '../../src/node/identity/member-list.js'
+import type { NodeKeyStore } from '../../src/node/identity/node-key-store.js'
 import type { Node } from '../../src/node/node.js'
 import { NODE_DEFAULTS, type NodeOptions } from '../../src/node/node-options.js'
 import { type KnownCluster, openNode } from '../../src/node/open-node.js'
@@ -27,8 +28,7 @@ import { type MetricsCollector, silentMetrics } from '../../src/runtime/metrics.
 import { FolderIdentity } from '../../src/storage/folder-identity.js'
 import { Wal } from '../../src/storage/wal/wal.js'
 import { LogDuties } from '../../src/transparency/log-duties.js'
-import { type MemberKeys, TransparencyLog } from '../../src/transparency/transparency-log.js'
-import { signerOf } from '../state/access.js'
+import { TransparencyLog } from '../../src/transparency/transparency-log.js'
 import { blobPath } from './copy-count.js'
 import { ProcessGate } from './process-gate.js'
 import type { SeededRandom } from './seeded-random.js'
@@ -37,7 +37,7 @@ import { SimDisk } from './sim-disk.js'
 import { SimStateDisk, type StatesCopy } from './sim-key-value-store.js'
 import { greetingOf, serveMembership } from './sim-members.js'
 import type { SimNetwork } from './sim-network.js'
-import { SIM_VERIFIER, simSignature } from './sim-trust.js'
+import { SIM_VERIFIER, simKeys } from './sim-trust.js'
 
 /** Small enough that compaction, segments and snapshots happen within a minute. */
 export const SIM_NODE_OPTIONS: NodeOptions = {
@@ -132,6 +132,7 @@ export class SimNode {
   readonly id: NodeId
   readonly disk: SimDisk
   readonly states: SimStateDisk
+  readonly keys: NodeKeyStore
   #life: Life | undefined
   #lives = 0
   /** Whether it has ever taken part: from then on its folder holds promises. */
@@ -161,6 +162,7 @@ export class SimNode {
 
   constructor(private readonly options: SimNodeOptions) {
     this.id = options.id
+    this.keys = simKeys(options.id)
     this.address = `${options.id}:7500`
     const { random, syncMsMax } = options
     this.#gate = new ProcessGate(options.clock)
@@ -343,11 +345,11 @@ export class SimNode {
     const { clusterId, historyId } = bootstrapConfiguration(seed)
     const origin = { clusterId, historyId, nodeId: id }
     const identity = await FolderIdentity.open(fileSystem, origin, nodeRandom)
-    const members = new MemberList(id, this.clusterVersionMax)
+    const members = new MemberList(id, this.clusterVersionMax, this.keys)
     const transport = network.endpoint(id, {
       clock: life.clock,
       address: this.address,
-      greeting: greetingOf(id, identity, members, (refusal) =>
+      greeting: greetingOf(id, identity, members, this.keys, (refusal) =>
         this.#gate.pass('outside', () => life.node?.halt(refusal)),
       ),
       pass: (callback) => this.#gate.pass('outside', callback),
@@ -437,7 +439,11 @@ export class SimNode {
     if (this.options.signsLog) {
       const parts = { clock: life.clock, logger, metrics: silentMetrics }
       life.log = new TransparencyLog({
-        ...{ state: node, transport, keys: keysOf(id), verifier: SIM_VERIFIER, ...parts },
+        state: node,
+        transport,
+        keys: { ...this.keys, peerKey: (peer) => members.keyOf(peer) },
+        verifier: SIM_VERIFIER,
+        ...parts,
       })
       life.log.serve()
       new LogDuties({
@@ -575,14 +581,4 @@ function describe(error: unknown): string {
 /** Whether a node stopped because nobody can tell whose state is right. */
 function isUndecided(fault: MarketplaceError): boolean {
   return fault.help.startsWith('no majority')
-}
-
-/** Each member has a key of its own, which all others know. */
-function keysOf(id: NodeId): MemberKeys {
-  const { publicKey } = signerOf(id)
-  return {
-    publicKey,
-    sign: (message) => simSignature(publicKey, message),
-    peerKey: (peer) => signerOf(peer).publicKey,
-  }
 }

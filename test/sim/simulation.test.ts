@@ -21,6 +21,16 @@ test('the same seed gives the same trace, and another seed another', async () =>
   expect(other.traceHash).not.toBe(first.traceHash)
 })
 
+test('nodes that are no members change no message, leader or answer, also while members are replaced', async () => {
+  const attacked = await runSimulation(17, {})
+  const alone = await runSimulation(17, { intruders: false })
+  expect(attacked.violations).toEqual([])
+  for (const kind of ['an outsider', 'an impostor', 'a removed member', 'a node of another cluster'])
+    expect(attacked.seen[`${kind} at the peer port`], kind).toBeGreaterThan(0)
+  expect(attacked.traceHash).toBe(alone.traceHash)
+  expect(attacked.history).toEqual(alone.history)
+})
+
 test('real clocks, timers and chance throw while a simulation runs, and work again afterwards', async () => {
   const uses: Record<string, () => unknown> = {
     'Date.now': () => Date.now(),

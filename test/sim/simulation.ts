@@ -16,6 +16,7 @@ import { FileLedger, findSecret } from './file-ledger.js'
 import { forbidRealWorld, quiet, turn } from './forbidden-globals.js'
 import { isHeldWhole, lacksOf } from './held-content.js'
 import { ImagePusher } from './image-pusher.js'
+import { Intruders } from './intruders.js'
 import { KeySpace } from './key-space.js'
 import { LogFollower } from './log-follower.js'
 import { Nemesis } from './nemesis.js'
@@ -53,6 +54,8 @@ export interface SimulationOptions {
   readonly story?: (line: string) => void
   /** Only a part of what the seed has drawn. */
   readonly variant?: Variant
+  /** Whether nodes that are no members send messages. Default true. */
+  readonly intruders?: boolean
 }
 
 export interface SimulationResult {
@@ -92,6 +95,7 @@ class Simulation {
   readonly #nodes: SimNode[]
   readonly #network: SimNetwork
   readonly #observer: Observer
+  readonly #intruders: Intruders
   readonly #history: Operation[] = []
   readonly #tally = new Tally()
   readonly #drawn: FaultPlan
@@ -225,6 +229,13 @@ class Simulation {
         ...{ administrator: this.#administrator, copies: this.#copies, trace },
         violate: (text) => this.#violate(text),
       })
+    this.#intruders = new Intruders({
+      nodes: this.#nodes,
+      network: this.#network,
+      random: new SeededRandom(seed).fork('intruders'),
+      violate: (text) => this.#violate(text),
+      saw: (kind) => this.#sightings.saw(`${kind} at the peer port`),
+    })
     this.#observer = new Observer(this.#nodes, (text) => this.#violate(text))
   }
 
@@ -560,6 +571,7 @@ class Simulation {
       this.#events++
       await quiet()
       this.#observer.look()
+      if (this.options.intruders !== false) this.#intruders.act()
       if (this.#isBroken) throw new Over()
     }
   }

@@ -2,9 +2,15 @@ import { describe, expect, test } from 'vitest'
 import { drainMicrotasks, runUntil } from '../../../test/sim/run-until.js'
 import { SeededRandom } from '../../../test/sim/seeded-random.js'
 import { SimClock } from '../../../test/sim/sim-clock.js'
-import { SimNetwork } from '../../../test/sim/sim-network.js'
+import { ADMITS_ALL, SimNetwork } from '../../../test/sim/sim-network.js'
 import type { MarketplaceError } from '../../model/error.js'
-import { type Incarnation, type NodeId, toNodeId } from '../../model/node-id.js'
+import {
+  type ClusterId,
+  type HistoryId,
+  type Incarnation,
+  type NodeId,
+  toNodeId,
+} from '../../model/node-id.js'
 import {
   afterTold,
   type FolderTestimony,
@@ -19,6 +25,7 @@ import { silentLogger } from '../../runtime/logger.js'
 import { FOLDER_ADMISSION_DEFAULTS, FolderAdmission, UNNAMED_MARKS_KEPT } from './folder-admission.js'
 import { checkIdentity, type IdentityFolder, IncarnationRegistry } from './incarnation-registry.js'
 import { starting } from './member-list.js'
+import type { ConnectedPeer } from './peer-gate.js'
 
 const RENEW_MS = 60_000
 const MARKS_MAX = 20
@@ -131,10 +138,23 @@ class Machine {
     const folder = new MemoryFolder(this, world.random.fork(`${id} ${++this.#starts}`))
     this.#folder = folder
     const greeting = {
-      shown: folder,
-      admit: (peer: NodeId, shown: ShownIdentity) => {
-        if (this.readsLog) throw starting(id)
-        checkIdentity(id, folder, peer, shown)
+      shown: {
+        nodeId: id,
+        clusterId: 'c1'.repeat(16) as ClusterId,
+        historyId: 'd2'.repeat(16) as HistoryId,
+        publicKey: undefined,
+        configurationIndex: 1,
+        incarnation: folder.incarnation,
+        get startMarks() {
+          return folder.startMarks
+        },
+      },
+      gate: {
+        ...ADMITS_ALL,
+        admit: (peer: ConnectedPeer) => {
+          if (this.readsLog) throw starting(id)
+          checkIdentity(id, folder, peer.nodeId, peer)
+        },
       },
     }
     const transport = world.network.endpoint(id, { greeting })

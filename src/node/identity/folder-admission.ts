@@ -149,10 +149,11 @@ export class FolderAdmission {
 
   /**
    * Resolves once this folder may vote.
+   * @param onUnconfirmed gets advice for the operator, if a folder that was in use before has to wait for long
    * @throws IDENTITY_LOST if this folder was emptied or is an older copy; HISTORY_MISMATCH if a member was recovered or
    *   restored without this one; SHUTTING_DOWN
    */
-  async admit(stopped: () => boolean): Promise<void> {
+  async admit(stopped: () => boolean, onUnconfirmed: (advice: string) => void = () => {}): Promise<void> {
     this.#showing = true
     for (const peer of this.#witnesses.keys()) void this.#show(peer)
     this.#graceEndMs = this.clock.monotonicMs() + this.options.graceMs
@@ -161,7 +162,7 @@ export class FolderAdmission {
         this.stop()
         throw stoppedWaiting()
       }
-      if (round % 100 === 99) this.#tellWhoIsMissing()
+      if (round % 100 === 99) this.#tellWhoIsMissing(onUnconfirmed)
       await this.#news()
       if (this.#refusal !== undefined) throw this.#refusal
     }
@@ -242,7 +243,8 @@ export class FolderAdmission {
           this.#refused(error)
         witness.away = isAway(error)
         if (hasReason(error, 'NOT_A_MEMBER')) {
-          this.#onNotAMember?.()
+          // A member that lags behind may want a proof. This node need not be added for that.
+          if (error.details.unproven === undefined) this.#onNotAMember?.()
           pauseMs = this.options.laterRetryMs
         }
       }
@@ -308,7 +310,7 @@ export class FolderAdmission {
     })
   }
 
-  #tellWhoIsMissing(): void {
+  #tellWhoIsMissing(onUnconfirmed: (advice: string) => void): void {
     const firstStart = !this.folder.admitted
     const voters = this.#laterVoters() ?? this.#namedVoters()
     const missing = [...this.#witnesses].flatMap(([id, witness]) =>
@@ -322,6 +324,11 @@ export class FolderAdmission {
         : 'waiting for other members to confirm this start: start them too. If they were replaced, a majority of the current members ' +
             'can confirm it as soon as they reach this node: make sure that they find it at its peer address. If they refuse it, the log says so. If most members have new addresses, keep the old ones ' +
             'leading to them until `ggen-market cluster add ID=HOST:PORT --move` has told each',
+    )
+    if (firstStart) return
+    onUnconfirmed(
+      `${missing.join(', ')} did not confirm this start: start them too. If they are gone for good and the cluster runs without ` +
+        'them, start this machine with an empty data folder, a new id and --join. Then `ggen-market cluster replace` puts it in the place of this node',
     )
   }
 }

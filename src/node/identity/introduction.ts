@@ -80,9 +80,8 @@ export interface IntroducedParts {
 }
 
 /**
- * Accepts a later configuration than this node's log has, from any peer that may connect. The members in it are shown
- * this folder too. This applies only while a folder that was in use before waits for confirmation. From then on the
- * log says who is a member.
+ * Accepts a later configuration than this node's log has, from a member that it knows or that has a proof. Its members may then
+ * connect. If a folder that was in use before waits for confirmation, they are shown it too.
  */
 export function awaitIntroduction({ transport, members, admission }: IntroducedParts): void {
   transport.serve(PROCEDURE, async (from, call) => {
@@ -90,9 +89,9 @@ export function awaitIntroduction({ transport, members, admission }: IntroducedP
       index: input.uint(),
       configuration: decodeConfiguration(input.bytes()),
     }))
-    if (admission.waits && members.hear(from, configuration, index)) {
-      transport.setPeers(members.others)
-      admission.introduce(members.heard)
+    if (!admission.over && !members.leftOut && members.hear(from, configuration, index)) {
+      transport.setPeers(members.peers)
+      if (admission.waits) admission.introduce(members.heard)
     }
     return { header: new Uint8Array() }
   })

@@ -11,8 +11,8 @@ const TEXT_LENGTH_MAX = 600
  * none of them: all members that its log names may have been replaced while it was off, and then no node
  * that it asks can answer.
  *
- * A refusal is shown to the operator and has no other effect. Its sender has proved only that it knows the cluster's
- * ids, which are not secret. So it must not stop a node whose start the known members confirm.
+ * A refusal is shown to the operator and has no other effect. Its sender may have been removed since it got
+ * its proof. So it must not stop a node whose start the known members confirm.
  */
 export class PeerRefusals {
   readonly #texts = new Map<NodeId, string>()
@@ -36,6 +36,14 @@ export class PeerRefusals {
       'a member refuses this node',
     )
     this.listener(text)
+  }
+
+  /** Takes advice for a start that too few members confirm. */
+  advise(advice: string): void {
+    if (this.#texts.get(this.self) === advice) return
+    this.#texts.set(this.self, advice)
+    this.logger.warn({ advice }, 'this node cannot take part yet')
+    this.listener(advice)
   }
 
   /** The last refusal of each peer, to show why this node does not serve yet. */

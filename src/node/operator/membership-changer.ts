@@ -39,11 +39,11 @@ const SEEN_HERE_MS = 2_000
 export interface MembershipParts extends ReadinessParts, Pick<NodeParts, 'transport' | 'clock' | 'logger'> {
   readonly node: Pick<Node, 'nodeId' | 'status' | 'changeMembership' | 'transferLeadership'>
   /**
-   * Resolves if the member answers at its address.
+   * Resolves to the key that the member shows at its address; undefined for plain text.
    * @throws CLUSTER_MISMATCH if another node answers; UNREACHABLE or DEADLINE if none does; the member's own error if it
    *   refuses this node
    */
-  meet(member: Member, deadlineMs: number): Promise<void>
+  meet(member: Member, deadlineMs: number): Promise<Uint8Array | undefined>
   /** Whether this node has ever known a node with this id. */
   isRemembered(id: NodeId): boolean
 }
@@ -142,7 +142,8 @@ export class MembershipChanger {
 
   // — on the leader —
 
-  async #change(request: MembershipRequest, endMs: number): Promise<MembershipOutcome> {
+  async #change(asked: MembershipRequest, endMs: number): Promise<MembershipOutcome> {
+    let request = asked
     // The end of the log, not the commit index: that of a newly elected leader may lag behind what was acknowledged.
     let atIndex = this.#leading().lastIndex
     let begun = false
@@ -161,7 +162,8 @@ export class MembershipChanger {
         if (changes.length === 0) return outcome(status, false)
         this.#refuseUsedName(request, configuration)
         if (request.type === 'add' && !met) {
-          await this.#until(endMs, checkAddress(this.parts, request), undefined)
+          const publicKey = await this.#until(endMs, checkAddress(this.parts, request), undefined)
+          request = { ...request, member: { ...request.member, publicKey } }
           met = true
           continue
         }

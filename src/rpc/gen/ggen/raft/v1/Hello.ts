@@ -17,6 +17,7 @@ export interface Hello {
   'takesAnswers'?: (boolean);
   'clusterVersionMax'?: (number);
   'peerAddress'?: (string);
+  'membershipProof'?: (Buffer | Uint8Array | string);
 }
 
 export interface Hello__Output {
@@ -33,4 +34,5 @@ export interface Hello__Output {
   'takesAnswers': (boolean);
   'clusterVersionMax': (number);
   'peerAddress': (string);
+  'membershipProof': (Buffer);
 }
