@@ -8,8 +8,9 @@ import type {
 } from '@grpc/grpc-js'
 import { type ApiMethod, METHOD_ACCESS } from '../access/method-access.js'
 import { PROTOCOL_HEADER, parseClientProtocol } from '../model/client-protocol.js'
-import { OwnDiskFull } from '../model/disk-full.js'
-import { type ErrorReason, MarketplaceError } from '../model/error.js'
+import { isDiskFull, OwnDiskFull } from '../model/disk-full.js'
+import { type ErrorReason, hasReason, MarketplaceError } from '../model/error.js'
+import { outOfService } from '../model/out-of-service.js'
 import type { CallerCheck, Credentials } from '../registry/access/caller-check.js'
 import type { CallOptions, Principal } from '../registry/context.js'
 import type { Clock, Timer } from '../runtime/clock.js'
@@ -27,6 +28,8 @@ import type { ReadableCall } from './upload.js'
 export interface ApiContext extends Omit<Runtime, 'random'> {
   /** For refusals that name this node. */
   readonly nodeId?: string | undefined
+  /** Returns why this node takes no part in the cluster, if it does not. */
+  readonly fault?: (() => MarketplaceError | undefined) | undefined
   /** Absent if the node records no traces. */
   readonly tracer?: Tracer | undefined
   /** Decides who may make which call. Absent: everybody may. */
@@ -131,8 +134,7 @@ function pass<Result>(
       end(undefined, readableBy(call.metadata, method, await work(streamOptions(call, caller, clock))))
       return undefined
     } catch (error) {
-      const named = error instanceof OwnDiskFull && context.nodeId ? error.of(context.nodeId) : error
-      const failure = toCallFailure(named, method, logger, caller)
+      const failure = toCallFailure(withNodeState(context, error), method, logger, caller)
       end(failure)
       tracer?.fail(failure.reason)
       return failure.reason
@@ -147,6 +149,15 @@ function pass<Result>(
   }
   const answered = tracer === undefined ? answer() : traced(tracer, method, call, answer)
   answered.then(observe).catch((error: unknown) => logger.error({ error, method }, 'failed to end a call'))
+}
+
+/** If an error is about this node and not about the request, the result says so. */
+function withNodeState({ nodeId, fault }: ApiContext, error: unknown): unknown {
+  if (error instanceof OwnDiskFull && nodeId) return error.of(nodeId)
+  // A node with a full disk still serves stale reads, and recovers by itself.
+  if (isDiskFull(error)) return error
+  const reason = fault?.()?.reason
+  return reason !== undefined && hasReason(error, reason) ? outOfService(error) : error
 }
 
 /** Calls that say nothing about packages, last as long as their client likes, or only carry other calls. */

@@ -1,5 +1,6 @@
 import { Metadata, type ServiceError, type StatusObject, type status } from '@grpc/grpc-js'
 import { type ErrorReason, MarketplaceError } from '../model/error.js'
+import { responseCodeOf } from '../model/out-of-service.js'
 import { startOfText } from '../model/quoted.js'
 import type { Principal } from '../registry/context.js'
 import { messageType } from '../rpc/services.js'
@@ -36,7 +37,7 @@ export function toCallFailure(
   caller?: Principal,
 ): CallFailure {
   const known = error instanceof MarketplaceError ? error : unexpected(error, method, logger, caller)
-  const code = known instanceof PrescribedStatus ? known.prescribed : STATUS_NUMBER[known.code]
+  const code = known instanceof PrescribedStatus ? known.prescribed : STATUS_NUMBER[responseCodeOf(known)]
   for (const lengthMax of TEXT_LENGTHS_MAX) {
     const failure = failureOf(shortened(known, lengthMax), code)
     if (headerBytes(failure) <= HEADER_BYTES_MAX) return failure

@@ -1,4 +1,5 @@
 import { hasReason, MarketplaceError, type StatusCode } from '../model/error.js'
+import { responseCodeOf } from '../model/out-of-service.js'
 
 /** HTTP status for each code. */
 const STATUS: Readonly<Partial<Record<StatusCode, number>>> = {
@@ -30,7 +31,7 @@ export class HttpError extends MarketplaceError {
 export function httpStatusOf(error: MarketplaceError): number {
   if (error instanceof HttpError) return error.status
   if (error.details.takenDownAt !== undefined) return 410
-  return STATUS[error.code] ?? 500
+  return STATUS[responseCodeOf(error)] ?? 500
 }
 
 /** The body of a refusal. npm prints `error`, and cargo the `detail` of each entry in `errors`. */
@@ -59,6 +60,12 @@ export function notOffered(message: string, help: string): HttpError {
 /** Whether an error says that the caller may not do something, as opposed to a failure or a wrong request. */
 export function isAccessRefusal(error: unknown): error is MarketplaceError {
   return hasReason(error, 'CALLER_UNKNOWN', 'KEY_REVOKED', 'NOT_ALLOWED')
+}
+
+/** Whether the node could not serve a request that another node may serve. */
+export function isNodeUnavailable(error: unknown): error is MarketplaceError {
+  if (!(error instanceof MarketplaceError) || error.reason === 'UPSTREAM_FAILED') return false
+  return responseCodeOf(error) === 'UNAVAILABLE'
 }
 
 /**

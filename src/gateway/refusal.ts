@@ -53,10 +53,16 @@ function isUnanswered({ reason, cause }: MarketplaceError): boolean {
 }
 
 /** The addresses of nodes concern only those who run them, so they stay in the log. */
-function unanswered(error: MarketplaceError, { id }: FastifyRequest, logger: Logger): MarketplaceError {
+function unanswered(
+  error: MarketplaceError,
+  { id, headers }: FastifyRequest,
+  logger: Logger,
+): MarketplaceError {
   logger.warn({ error, request: id }, 'no node answered')
   const { reason } = error
-  return new MarketplaceError({
+  // Load balancers pass on a 504. That is right only if the caller has set the deadline.
+  const isOwnDeadline = reason === 'DEADLINE' && headers['connect-timeout-ms'] !== undefined
+  return new HttpError(isOwnDeadline ? 504 : 503, {
     reason,
     message:
       reason === 'DEADLINE' ? 'the registry did not answer in time' : 'the gateway cannot reach the registry',

@@ -8,20 +8,27 @@ import type { CallOptions, RegistryContext } from './context.js'
 /** Longest wait of {@link tryCatchUp}. */
 const CATCH_UP_MS_MAX = 2_000
 
+interface CatchUpContext {
+  readonly state: Pick<RegistryContext['state'], 'status' | 'view'>
+  readonly isMirror?: boolean | undefined
+}
+
 /**
  * Lets the next stale view show every acknowledged write, for answers that must also work without a majority. Does nothing on a mirror or
  * without a leader, and gives up after {@link CATCH_UP_MS_MAX}.
  */
-export async function tryCatchUp(context: {
-  readonly state: Pick<RegistryContext['state'], 'status' | 'view'>
-  readonly isMirror?: boolean | undefined
-}): Promise<void> {
-  const { state, isMirror } = context
-  if (isMirror === true || !state.status().hasQuorum) return
+export async function tryCatchUp(context: CatchUpContext): Promise<void> {
+  await using _ = await tryNewestView(context)
+}
+
+/** Opens a linearizable view. Returns undefined if {@link tryCatchUp} would do nothing, or give up. */
+export async function tryNewestView({ state, isMirror }: CatchUpContext): Promise<StateView | undefined> {
+  if (isMirror === true || !state.status().hasQuorum) return undefined
   try {
-    await using _ = await state.view({ deadlineMs: CATCH_UP_MS_MAX })
+    return await state.view({ deadlineMs: CATCH_UP_MS_MAX })
   } catch (error) {
-    if (!(error instanceof MarketplaceError)) throw error
+    if (error instanceof MarketplaceError) return undefined
+    throw error
   }
 }
 

@@ -62,7 +62,18 @@ export async function serveClients(
     certificates: () => certificates?.fingerprints ?? NONE,
     callsPerSecond: config.access.callsPerSecond,
   })
-  const api = { nodeId: config.nodeId, clock: nodeClock, logger, metrics, tracer, callers, claimSecret }
+  closers.use('contact with a majority', callers.watchContact())
+  const fault = () => node.status().fault
+  const api = {
+    nodeId: config.nodeId,
+    fault,
+    clock: nodeClock,
+    logger,
+    metrics,
+    tracer,
+    callers,
+    claimSecret,
+  }
   const calls = addServices(server, context, operator, api)
   const health = new HealthService(SERVICES, () => node.status().hasQuorum)
   health.addTo(server, api)

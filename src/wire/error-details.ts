@@ -1,4 +1,5 @@
 import { type ErrorReason, isErrorReason, MarketplaceError, type StatusCode } from '../model/error.js'
+import { responseCodeOf } from '../model/out-of-service.js'
 import type { Messages } from '../rpc/gen/names.js'
 import type { Received, Sent } from './message.js'
 
@@ -97,7 +98,7 @@ export function errorToMessage(error: MarketplaceError): Sent<'Error'> {
     message: error.message,
     field: error.field ?? '',
     help: error.help,
-    code: STATUS_NUMBER[error.code],
+    code: STATUS_NUMBER[responseCodeOf(error)],
     facts: Object.entries(error.details).map(([name, value]) => ({ name, value })),
   }
 }

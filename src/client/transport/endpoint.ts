@@ -6,7 +6,7 @@ import {
   InterceptingCall,
   type Interceptor,
 } from '@grpc/grpc-js'
-import { isLoopback, isSocketFile } from '../../model/address.js'
+import { isLoopback, isSocketFile, isUrl } from '../../model/address.js'
 import { CLUSTER_VERSION } from '../../model/command.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { NAMES_HEADER } from '../../model/names-header.js'
@@ -241,6 +241,11 @@ export class EndpointPool {
 
   get size(): number {
     return this.#endpoints.length
+  }
+
+  /** Whether an endpoint is a URL, which can stand for several nodes. */
+  get hasUrl(): boolean {
+    return this.#endpoints.some(({ address }) => isUrl(address))
   }
 
   get current(): Endpoint {

@@ -1,6 +1,7 @@
 import { assert } from '../../model/assert.js'
 import { isDiskFull } from '../../model/disk-full.js'
 import { type ErrorReason, MarketplaceError } from '../../model/error.js'
+import { isOutOfService } from '../../model/out-of-service.js'
 import { type Clock, pause } from '../../runtime/clock.js'
 import type { Random } from '../../runtime/random.js'
 
@@ -33,11 +34,8 @@ const CURABLE: ReadonlySet<ErrorReason> = new Set([
   'RULES_CHANGED',
 ])
 
-/** Reasons for which only another node can succeed: this one will never take part again. */
-const CURABLE_ELSEWHERE: ReadonlySet<ErrorReason> = new Set(['MEMBER_REMOVED', 'IDENTITY_LOST'])
-
 export function isCurable(error: MarketplaceError): boolean {
-  return CURABLE.has(error.reason) || CURABLE_ELSEWHERE.has(error.reason)
+  return CURABLE.has(error.reason) || isOutOfService(error)
 }
 
 /** Upper bound of the wait before a retry; `attempt` is 1 for the first retry. */
@@ -50,6 +48,8 @@ export interface RetryOptions {
   readonly random: Random
   /** Number of nodes. After an unreachable node the next one is tried at once, until all have been tried. */
   readonly nodes: number
+  /** Whether the next attempt at the same address can reach another node, as behind a load balancer. Default: false. */
+  readonly mayBeBalanced?: boolean
   /** No attempt starts after this time. */
   readonly totalMs: number
   /** Up to this much of the longest attempt does not count towards `totalMs`. Default 0. */
@@ -91,10 +91,11 @@ export async function withRetry<T>(
     } catch (error) {
       trouble = error instanceof NothingSent ? error.reason : asTrouble(error)
       const isLasting = error instanceof NothingSent && error.isLasting
-      out = isLasting || CURABLE_ELSEWHERE.has(trouble.reason) ? out + 1 : 0
+      const isNodeOut = isOutOfService(trouble) && options.mayBeBalanced !== true
+      out = isLasting || isNodeOut ? out + 1 : 0
       if (!isCurable(trouble) || out >= options.nodes) {
-        // This attempt sent nothing, but one before it may have.
-        throw isLasting && maybeDone && options.kind === 'write' ? givenUp(trouble, attempts, true) : trouble
+        // This attempt changed nothing, but one before it may have.
+        throw out > 0 && maybeDone && options.kind === 'write' ? givenUp(trouble, attempts, true) : trouble
       }
       maybeDone ||=
         !(error instanceof NothingSent) && trouble.reason !== 'NOT_PROPOSED' && mayHaveActed(trouble)

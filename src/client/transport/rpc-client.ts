@@ -156,8 +156,10 @@ export class RpcClient {
     const uncountedMsMax = use === 'upload' ? this.#forRetries(totalMs + LIMITS.retryMs) - totalMs : 0
     const wanted = this.proof?.certificate
     let named = wanted === undefined ? undefined : await pool.showing(wanted, times.connectMs)
+    const { size: nodes, hasUrl: mayBeBalanced } = pool
+    const options = { clock, random, nodes, mayBeBalanced, totalMs, uncountedMsMax, kind } as const
     try {
-      return await withRetry({ clock, random, nodes: pool.size, totalMs, uncountedMsMax, kind }, async () => {
+      return await withRetry(options, async () => {
         const endpoint = named ?? pool.current
         named = undefined
         try {

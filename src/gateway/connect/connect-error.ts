@@ -1,4 +1,5 @@
 import type { MarketplaceError, StatusCode } from '../../model/error.js'
+import { responseCodeOf } from '../../model/out-of-service.js'
 import { messageType } from '../../rpc/services.js'
 import { errorInfoOf } from '../../wire/error-details.js'
 import { HttpError, httpStatusOf } from '../gateway-error.js'
@@ -24,7 +25,7 @@ const CODES = {
 
 export function connectStatusOf(error: MarketplaceError): number {
   const hasOwnStatus = error instanceof HttpError || error.details.takenDownAt !== undefined
-  return hasOwnStatus ? httpStatusOf(error) : CODES[error.code][1]
+  return hasOwnStatus ? httpStatusOf(error) : CODES[responseCodeOf(error)][1]
 }
 
 /** Returns an error as Connect writes it: with the same details as over gRPC. */
@@ -32,7 +33,7 @@ export function connectError(error: MarketplaceError): object {
   const info = errorInfoOf(error)
   const value = messageType('google.rpc.ErrorInfo').serialize(info).toString('base64').replace(/=+$/, '')
   return {
-    code: CODES[error.code][0],
+    code: CODES[responseCodeOf(error)][0],
     message: error.message,
     details: [{ type: 'google.rpc.ErrorInfo', value, debug: info }],
   }

@@ -6,9 +6,9 @@ import { MarketplaceError } from '../../model/error.js'
 import type { Consistency } from '../../model/read-demand.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
-import type { Callers, GatewayCaller } from '../callers.js'
+import { type Callers, type GatewayCaller, tokenMissing } from '../callers.js'
 import { forwardedProofIn } from '../forwarded-proof.js'
-import { HttpError, isAccessRefusal } from '../gateway-error.js'
+import { HttpError, isAccessRefusal, isNodeUnavailable } from '../gateway-error.js'
 import { BODY_BUDGET_BYTES, GATEWAY_LIMITS } from '../gateway-limits.js'
 import type { PublicUrls } from '../public-urls.js'
 import { refuseCrossOrigin, refuseOtherAudience } from '../request-guard.js'
@@ -143,10 +143,12 @@ export class Edge {
         if (!isAccessRefusal(error)) throw error
       })
     if (rule.role === 'anyone' || state.proof !== undefined) return
+    if (rule.alwaysChallenges && request.headers.authorization === undefined) throw tokenMissing()
     if (rule.role !== 'reader') state.caller().requiredSigner
     try {
       state.grant = await this.#authorize(request, state)
     } catch (error) {
+      if (isNodeUnavailable(error)) throw error
       // What the gateway itself has found wrong, such as a mistyped token, is about the whole request.
       if (rule.refusesInParts && error instanceof MarketplaceError && !(error instanceof HttpError)) {
         state.refusal = error
@@ -287,7 +289,10 @@ export class Edge {
     // Such a body may never come, or never end.
     const isHopeless = this.#expecting.has(raw) || reply.statusCode === 408 || reply.statusCode === 413
     const staysOpen = !isUnread || (this.#throttle.discard(raw) && !isHopeless)
-    if (!staysOpen || this.parts.connections.stopping.aborted) reply.header('connection', 'close')
+    // A load balancer that works on TCP chooses another node only for a new connection.
+    const isUnavailable = reply.statusCode === 503 && !isUnread
+    if (!staysOpen || isUnavailable || this.parts.connections.stopping.aborted)
+      reply.header('connection', 'close')
     if (!isUnread) raw.resume()
   }
 }

@@ -48,6 +48,8 @@ export interface RouteRule {
   readonly isHealthCheck?: boolean
   /** Whether the handler also runs for a caller who was refused, and refuses each part of its answer by itself. */
   readonly refusesInParts?: boolean
+  /** Whether a request without credentials gets 401 in every registry. No node is asked. */
+  readonly alwaysChallenges?: boolean
   /** Whether clients come here after a 401 to a request without credentials. If they have an account, the throttle forgets that request. */
   readonly followsChallenge?: boolean
   /** Returns the package that the path names. */

@@ -169,7 +169,8 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'POST /pypi/_/oidc/burn-token': { ...ANYONE, body: BODIES.bytes },
 
   // Their handlers also refuse a token that does not count.
-  'GET /v2/': READ,
+  // After a 200, docker and podman would never send their credentials.
+  'GET /v2/': { ...READ, alwaysChallenges: true },
   'GET /v2/token': { ...READ, followsChallenge: true },
   'POST /v2/token': ANYONE,
   'GET /v2/_catalog': PACKAGE_READ,

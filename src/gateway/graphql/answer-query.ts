@@ -1,7 +1,8 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { ExecutionArgs } from 'graphql'
-import { createHandler } from 'graphql-http/lib/use/fastify'
+import { createHandler } from 'graphql-http'
 import type { GatewayParts } from '../gateway.js'
+import { isNodeUnavailable } from '../gateway-error.js'
 import { nameState } from '../rest/json-answer.js'
 import { readDemandIn } from '../rest/read-demand.js'
 import { formatErrorJson } from './graphql-error.js'
@@ -23,7 +24,8 @@ export async function answerQuery(
   const { refusal } = parts.stateOf(request)
   const reads = new RequestReads(parts.callerOf(request), readDemandIn(request.headers), isGone, refusal)
   reply.header('cache-control', 'no-store')
-  const handle = createHandler({
+  let unavailable = false
+  const handle = createHandler<FastifyRequest, undefined>({
     onSubscribe({ method }, given) {
       const checked = checkQuery(schema, given)
       if ('refused' in checked) {
@@ -37,12 +39,16 @@ export async function answerQuery(
       const task: ExecutionArgs = { schema, document: checked.document, operationName, variableValues }
       return { ...task, contextValue: reads as never }
     },
-    onOperation() {
+    onOperation(_request, _task, { errors = [] }) {
+      if (errors.some(({ originalError }) => isNodeUnavailable(originalError))) unavailable = true
       if (reads.reflected !== undefined) nameState(reply, reads.reflected)
     },
     formatError: (error) => formatErrorJson(error, request, parts.logger),
   })
-  request.body &&= String(request.body)
-  await handle.call(request.server, request, reply)
-  return reply
+  const { url, method, headers } = request
+  const body = request.body ? String(request.body) : null
+  const [text, init] = await handle({ url, method, headers, body, raw: request, context: undefined })
+  // Load balancers read only the status.
+  reply.code(unavailable ? 503 : init.status)
+  return reply.headers(init.headers ?? {}).send(text ?? undefined)
 }

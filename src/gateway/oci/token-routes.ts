@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { tokenMissing, tokenOf } from '../callers.js'
+import { tokenOf } from '../callers.js'
 import type { GatewayParts } from '../gateway.js'
 import { HttpError } from '../gateway-error.js'
 import { ANONYMOUS_TOKEN } from './oci-challenge.js'
@@ -11,8 +11,6 @@ const EXPIRES_SECONDS = 3_600
 /** Docker's token authentication. The gateway signs with the key of its caller, so the bearer token is the registry token itself. */
 export function tokenRoutes(app: FastifyInstance, parts: GatewayParts): void {
   app.get('/', { prefixTrailingSlash: 'slash' }, async (request) => {
-    // After a 200, docker and podman would never send their credentials.
-    if (request.headers.authorization === undefined) throw tokenMissing()
     checkToken(request, parts)
     return {}
   })

@@ -23,6 +23,8 @@ let check: CallerCheck
 let simulated: SimClock
 let hasQuorum: boolean
 let isReplaying: boolean
+/** Whether linearizable reads fail, although the node still knows a leader. */
+let isCutOff: boolean
 
 const run = (change: AccessChange, by = 'ada') => replica.apply(access(change, by))
 const nowMs = () => NOON_MS + simulated.now
@@ -34,6 +36,7 @@ beforeEach(async () => {
   const sim = simulated.forNode()
   hasQuorum = true
   isReplaying = false
+  isCutOff = false
   for (const change of [claim('ada'), add('bob'), grant('bob', 'reader'), mode('private')]) await run(change)
   check = new CallerCheck({
     state: {
@@ -42,7 +45,11 @@ beforeEach(async () => {
         return seen.machine
       },
       status: () => ({ hasQuorum }) as never,
-      view: async ({ consistency } = {}) => (consistency === 'stale' ? seen : replica).view(),
+      view: async ({ consistency } = {}) => {
+        if (consistency === 'stale') return seen.view()
+        if (isCutOff) throw new MarketplaceError({ reason: 'NO_LEADER', message: 'cut off', help: '' })
+        return replica.view()
+      },
     },
     isReplaying: () => isReplaying,
     backupKey: signerOf('claim secret').publicKey,
@@ -237,4 +244,24 @@ test('the key of the claim secret backs up without a majority, and does nothing 
   expect(await admitted('Backup', credentials('ada'))).toBe('NO_QUORUM')
   const forged = node.authorization.replace(/(?<=^.{80})./, (letter) => (letter === 'A' ? 'B' : 'A'))
   expect(await admitted('Backup', { ...node, authorization: forged })).toBe('SIGNATURE_INVALID')
+})
+
+test('a node that does not know yet that it is cut off asks an anonymous caller to log in', async () => {
+  isCutOff = true
+  expect(await admitted('Get', silent)).toBe('CALLER_UNKNOWN')
+})
+
+test('the ten minutes count from the last contact, also if the node had no calls', async () => {
+  await using _ = check.watchContact()
+  await runFor(simulated, 11 * 60_000)
+  hasQuorum = false
+  expect(await admitted('Get', silent)).toBe('CALLER_UNKNOWN')
+  expect(await admitted('Get', credentials('bob'))).toBe('bob')
+})
+
+test('a node that replays the log does not say that a key has no account', async () => {
+  seen = await Replica.open()
+  isReplaying = true
+  expect(await admitted('WhoAmI', credentials('bob'))).toBe('NOT_CAUGHT_UP')
+  expect(await admitted('WhoAmI', silent)).toBe('nobody')
 })

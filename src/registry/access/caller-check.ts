@@ -12,13 +12,13 @@ import type { KeyId } from '../../model/metadata.js'
 import type { Namespace } from '../../model/package-id.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import { CallRate } from '../../runtime/call-rate.js'
-import type { Clock } from '../../runtime/clock.js'
+import type { Clock, Timer } from '../../runtime/clock.js'
 import { entriesAtMost } from '../../runtime/lru-limit.js'
 import { type Authorization, readAuthorization } from '../../trust/authorization.js'
 import { canonicalJson, type Json } from '../../trust/canonical-json.js'
 import { keyIdOf, type SignatureVerifier } from '../../trust/public-key.js'
 import { verifyStatement } from '../../trust/statement.js'
-import { tryCatchUp } from '../read-view.js'
+import { tryCatchUp, tryNewestView } from '../read-view.js'
 import type { KeyUses } from './key-uses.js'
 import { anonymousRights, type ReadRights, readRightsOf, UNRESTRICTED } from './read-rights.js'
 
@@ -91,6 +91,9 @@ const TELLING_APART: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['WhoAmI', 'Sta
 /** Methods that take larger blobs from a publisher. */
 const UPLOADING: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['Upload', 'AppendBlobUpload', 'ChangeImage'])
 
+/** How often a node without calls notes that it has contact with a majority. */
+const CONTACT_MS = 1_000
+
 /** Callers whose verdicts are cached. */
 const KNOWN_MAX = 10_000
 
@@ -117,6 +120,17 @@ export class CallerCheck {
     return this.parts.state.applied.access?.changedIndex ?? 0
   }
 
+  /** Notes contact with a majority also between calls. Otherwise an idle node would refuse all readers as soon as it is cut off. */
+  watchContact(): AsyncDisposable {
+    let timer: Timer
+    const note = (): void => {
+      this.#noteContact()
+      timer = this.parts.clock.after(CONTACT_MS, note)
+    }
+    note()
+    return { [Symbol.asyncDispose]: async () => timer.cancel() }
+  }
+
   /** Counts a call of a key, or of a machine, and notes the use of the key. @throws OVERLOADED */
   count(known: KnownCaller | undefined, machine: string, protocol: ClientProtocol = 'grpc'): void {
     this.#calls?.take(known === undefined ? machine : `key ${known.keyId}`)
@@ -140,8 +154,14 @@ export class CallerCheck {
   #admit(method: ApiMethod, credentials: Credentials): ReturnType<CallerCheck['admit']> {
     const { access } = this.parts.state.applied
     const need = METHOD_ACCESS[method]
+    if (method === 'WhoAmI' && credentials.authorization !== undefined) {
+      // Otherwise an old state would say that a good key has no account.
+      this.#checkAccepted()
+      if (this.parts.isReplaying?.()) throw replaying()
+    }
     if (need === 'nothing') return TELLING_APART.has(method) ? this.#identify(method, credentials) : undefined
     if (this.#hasBackupKey(method, credentials)) return this.#admitBackupKey(method, credentials)
+    this.#checkAccepted()
     if (access === undefined || isOpenFor(need, access.mode)) {
       if (this.parts.isReplaying?.()) throw replaying()
       // Its answer about a restricted scope is only for the key that it asks about.
@@ -209,9 +229,11 @@ export class CallerCheck {
   /** The registry may have been opened a moment ago, and this node may not have applied that yet. @throws CALLER_UNKNOWN */
   async #admitAnonymous(need: Need): Promise<undefined> {
     const { state } = this.parts
-    if (!isOpenFor(need, 'open') || !state.status().hasQuorum) throw notLoggedIn()
-    await using view = await state.view()
-    if (isOpenFor(need, view.accessFacts().book.settings?.mode ?? 'open')) return undefined
+    if (!isOpenFor(need, 'open')) throw notLoggedIn()
+    // Many clients send their credentials only after this refusal, so it must not depend on a majority.
+    await using newest = await tryNewestView(this.parts)
+    const settings = newest === undefined ? state.applied.access : newest.accessFacts().book.settings
+    if (isOpenFor(need, settings?.mode ?? 'open')) return undefined
     throw notLoggedIn()
   }
 
@@ -346,12 +368,21 @@ export class CallerCheck {
     return changedIndex === this.changedIndex && this.parts.clock.wallMs() < untilMs
   }
 
+  /** The state of a node that the members refuse only grows older, so it serves no stale reads either. @throws the refusal */
+  #checkAccepted(): void {
+    const { fault } = this.parts.state.status()
+    if (hasReason(fault, 'MEMBER_REMOVED', 'IDENTITY_LOST', 'HISTORY_MISMATCH')) throw fault
+  }
+
+  #noteContact(): void {
+    const { state, clock } = this.parts
+    if (state.status().hasQuorum) this.#contactMs = clock.monotonicMs()
+  }
+
   /** A node that is cut off does not learn of revoked keys. @throws NO_QUORUM */
   #checkContact(): void {
-    const { state, clock } = this.parts
-    const nowMs = clock.monotonicMs()
-    if (state.status().hasQuorum) this.#contactMs = nowMs
-    if (nowMs - this.#contactMs <= LIMITS.accessStaleMs) return
+    this.#noteContact()
+    if (this.parts.clock.monotonicMs() - this.#contactMs <= LIMITS.accessStaleMs) return
     throw new MarketplaceError({
       reason: 'NO_QUORUM',
       message: 'this node has had no contact with a majority for too long to know who may read',
