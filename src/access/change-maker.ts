@@ -138,10 +138,15 @@ export class ChangeMaker {
   }
 
   revokeKey(keyId: KeyId): boolean {
+    if (this.store.key(keyId)?.revoked !== undefined) return false
+    this.#checkAdminsLeft({ keyId })
+    return this.revokeUnchecked(keyId)
+  }
+
+  /** Revokes a key that no admin depends on, such as a token. It is never refused. */
+  revokeUnchecked(keyId: KeyId): true {
     const { store, at } = this
     const key = store.key(keyId) ?? this.#newKey(keyId)
-    if (key.revoked !== undefined) return false
-    this.#checkAdminsLeft({ keyId })
     store.writeKey({ ...key, revoked: { index: at.index, atMs: at.logTimeMs } })
     const account = key.account === undefined ? undefined : store.account(key.account)
     if (account !== undefined) {

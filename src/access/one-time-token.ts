@@ -52,6 +52,28 @@ export function checkOneTime(context: AccessContext, holder: KeyHolder, change: 
     })
 }
 
+/** The first cluster version in which apply refuses invited nodes of an open registry. */
+const INVITED_NODE_CLUSTER_VERSION = 5
+
+/** Apply must give the same verdict in every release, so this does not use the URL parser. */
+const LOOPBACK = /^((.+\.)?localhost|127\.[\d.]+|\[::1\]):\d+$/
+
+/** An invited node serves its whole network, so an open registry takes one only on the same machine. @throws NOT_ALLOWED */
+export function checkInvitedNode(
+  { book }: AccessContext,
+  holder: KeyHolder,
+  change: AccessChange,
+  clusterVersion: number,
+): void {
+  if (clusterVersion < INVITED_NODE_CLUSTER_VERSION || book.settings?.mode !== 'open') return
+  const address = change.action === 'changeMembers' && isOneTime(holder) ? change.add?.address : undefined
+  if (address === undefined || LOOPBACK.test(address)) return
+  throw notAllowed(
+    `the registry is open, so everybody who reaches the new node at ${address} could publish`,
+    'first run `ggen-market access mode private`, or `guarded` to let everybody read',
+  )
+}
+
 const NO_MEMBERS: Partial<Extract<AccessChange, { action: 'changeMembers' }>> = {}
 
 /** The account counts, not the key that signed: that of a browser may last only for hours. @throws NOT_ALLOWED */

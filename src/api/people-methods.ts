@@ -44,6 +44,7 @@ export function peopleMethods(
       )
       return {
         ...{ ...found, historyId, teams: [...teams], packages: [...packages] },
+        ownedByKey: [...found.ownedByKey],
         serviceTokens: serviceTokens.map(({ account = '', keyId, untilMs = 0 }) => ({
           account,
           keyId,

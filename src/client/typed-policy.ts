@@ -1,12 +1,9 @@
-import satisfiesLicenses from 'spdx-satisfies'
 import { checkPatterns } from '../access/image-rules.js'
 import type { PolicyChange } from '../access/policy-change.js'
 import { REQUIRABLE, type Requirable, toNameRule } from '../access/publish-rules.js'
-import { VAGUE_LICENSE } from '../archive/pypi/license.js'
+import { checkLicenseId } from '../archive/license-id.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
-import { quietly } from '../model/quietly.js'
-import { quoted } from '../model/quoted.js'
 
 /** Removes a rule. */
 export const OFF = 'off'
@@ -85,14 +82,9 @@ function parseSigners(text: string): number {
   })
 }
 
-/** Takes an SPDX identifier, or a family such as `BSD`: many packages say no more. @throws INVALID_ARGUMENT */
+/** Reads an entry of `--licenses`. @throws INVALID_ARGUMENT */
 export function checkedLicense(text: string): string {
   const license = text.trim()
-  if (VAGUE_LICENSE.test(license) || quietly(() => satisfiesLicenses(license, [license]))) return license
-  throw new MarketplaceError({
-    reason: 'INVALID_ARGUMENT',
-    field: '--licenses',
-    message: `${quoted(license)} is not the identifier of a license`,
-    help: 'use those of https://spdx.org/licenses, such as MIT or Apache-2.0; capital letters count',
-  })
+  checkLicenseId(license, '--licenses')
+  return license
 }

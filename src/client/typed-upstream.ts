@@ -1,4 +1,3 @@
-import validRange from 'semver/ranges/valid.js'
 import {
   type CacheLimit,
   type NamePattern,
@@ -11,15 +10,14 @@ import {
   type UpstreamRule,
 } from '../access/upstream.js'
 import { DOCKER_HUB_URL, isDockerHub } from '../access/upstream-image-names.js'
+import { checkUpstreamRule, protocolOfRule } from '../access/upstream-rule-check.js'
 import { FORMATS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { withoutCredentials } from '../model/address.js'
 import { parseByteSize } from '../model/byte-size.js'
 import { MarketplaceError } from '../model/error.js'
 import { isImageName, OCI_PREFIX } from '../model/image-name.js'
 import { prefixOf } from '../model/name-prefix.js'
-import { ruleSpecifiers } from '../model/pep440-specifier.js'
 import { normalPattern } from '../model/prefix-scope.js'
-import { quoted } from '../model/quoted.js'
 import { typedNamespace } from '../model/typed-namespace.js'
 import { UPSTREAM_PROTOCOLS, type UpstreamProtocol } from '../model/upstream-package.js'
 import { checkedLicense } from './typed-policy.js'
@@ -89,23 +87,16 @@ export function readUpstreamRule(name: string, options: RuleOptions): UpstreamRu
       ? undefined
       : flagged(options, UPSTREAM_PROTOCOLS)
   const { packages, versions } = options
-  const format = protocol ?? (isImageName(packages) ? 'oci' : managerOf({ name: packages }))
-  const demand = demandOf(options)
-  if (format === 'oci' && demand.kind !== 'block' && demand.kind !== 'allow')
-    throw new MarketplaceError({
-      reason: 'INVALID_ARGUMENT',
-      field: '--oci',
-      message: 'registries do not say when an image was published, or under which license',
-      help: 'use --block or --allow',
-    })
-  return {
+  const rule = {
     rule: toUpstreamName(name, 'NAME'),
     protocol,
-    packages: patternOf(format, packages),
-    versions: versions && checkedRange(versions, format),
-    demand,
+    packages: patternOf(protocolOfRule(protocol, packages), packages),
+    versions,
+    demand: demandOf(options),
     comment: options.comment,
   }
+  checkUpstreamRule(rule, { protocol: '--oci', versions: '--versions' })
+  return rule
 }
 
 /** Returns the limits that were typed; `none` becomes undefined. @throws INVALID_ARGUMENT */
@@ -198,36 +189,6 @@ function demandOf({ minAge, licenses, block, allow }: RuleOptions): UpstreamDema
     field: '--min-age',
     message: `the rule has ${demands.length === 0 ? 'no demand' : `${demands.length} demands`}`,
     help: 'use one of --min-age, --licenses, --block and --allow',
-  })
-}
-
-const SEMVER_RANGE = {
-  isRange: (text: string) => validRange(text, { includePrerelease: true, loose: true }) !== null,
-  help: "use one such as '<1.2.3', or several versions such as '1.0.0 || 1.0.1'. For Python versions, add --pypi",
-}
-const RANGES: Readonly<Record<UpstreamProtocol, typeof SEMVER_RANGE>> = {
-  npm: SEMVER_RANGE,
-  cargo: SEMVER_RANGE,
-  pypi: {
-    isRange: (text) => ruleSpecifiers(text) !== undefined,
-    help: "use one such as '>=1.2,<2', or several versions such as '1.0 || 1.0.post1'",
-  },
-  oci: {
-    isRange: (text) =>
-      text.split('||').every((each) => /^(\*|\w[\w.-]*\*?|sha256:[0-9a-f]{64})$/.test(each.trim())),
-    help: "use tags, their start with a star, or digests, such as 'latest || 1.2.* || sha256:…'",
-  },
-}
-
-/** A range that nobody can read would hold back everything. @throws INVALID_REQUIREMENT */
-function checkedRange(text: string, protocol: UpstreamProtocol): string {
-  const { isRange, help } = RANGES[protocol]
-  if (isRange(text)) return text
-  throw new MarketplaceError({
-    reason: 'INVALID_REQUIREMENT',
-    field: '--versions',
-    message: `--versions ${quoted(text)} is not a range of versions`,
-    help,
   })
 }
 

@@ -137,6 +137,7 @@ const ACCESS = {
   usedToken: 13,
   sso: 14,
   invitation: 15,
+  newestInvitation: 16,
 } as const
 
 const decoder = new TextDecoder()
@@ -258,6 +259,9 @@ export const keys = {
   /** An invitation that was neither used nor revoked. */
   invitation: (keyId: KeyId) =>
     builder.of(TABLE.access).byte(ACCESS.invitation).raw(hexToBytes(keyId)).finish(),
+  /** When the newest invitation for a name was made. */
+  newestInvitation: (name: string) =>
+    builder.of(TABLE.access).byte(ACCESS.newestInvitation).text(name).finish(),
   accessChange: (index: number) => builder.of(TABLE.access).byte(ACCESS.change).number(index).finish(),
   /** Log index of the newest signed change to access. */
   newestAccessChange: () => builder.of(TABLE.access).byte(ACCESS.newestChange).finish(),

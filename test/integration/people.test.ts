@@ -2,6 +2,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { readAccessChange } from '../../src/access/access-change.js'
 import { signerOfToken } from '../../src/cli/command-context.js'
 import type { ShownIdentity } from '../../src/client/calls/access-answers.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
@@ -181,4 +182,49 @@ test('a node signs in only what the token and the rule allow', async () => {
   await expect(signIn({ ...eve, sub: 'r', preferred_username: 'other' })).rejects.toMatchObject({
     message: 'your account rita was deleted',
   })
+})
+
+test('team remove lists what the person keeps, and each command that it names ends one right', async () => {
+  const key = Buffer.from(newKey().publicKey).toString('hex')
+  const other = Buffer.from(newKey().publicKey).toString('hex')
+  for (const line of [
+    `access grant lee publisher @pay --key ${key}`,
+    'team create leads',
+    'team create docs',
+    'access grant leads owner @plans',
+    'access grant docs publisher @docs',
+    'team add leads lee',
+    'team add docs lee',
+    'access backups allow lee',
+    `publish ${await packageFolder('slips')}`,
+    `owner add slips ${key}`,
+    `owner add slips ${other}`,
+  ])
+    await done('ada', line)
+  const { out } = await run('ada', 'team remove leads lee', {}, false)
+  const listed = [...out.matchAll(/^ {2}(.+): ggen-market (.+)$/gm)]
+  expect(listed.map(([, right]) => right)).toEqual([
+    'publisher in pay/',
+    'publisher in docs/ (team docs)',
+    'owner of slips by key',
+    'the right to take backups',
+  ])
+  for (const [, , command = ''] of listed) await done('ada', command.replaceAll("'", ''))
+  expect((await run('ada', 'team remove leads lee', {}, false)).out).toContain('lee keeps no role')
+})
+
+test('the node refuses the rules that commands and forms refuse', async () => {
+  const key = newKey()
+  await done('ada', `access grant program admin --key ${Buffer.from(key.publicKey).toString('hex')}`)
+  await using client = clientOf(key)
+  const rule = { rule: 'one', packages: '*' }
+  for (const [action, given, field] of [
+    ['setPolicy', { namespace: 'acme', licenses: 'mit' }, 'licenses'],
+    ['setUpstreamRule', { ...rule, licenses: 'mit' }, 'licenses'],
+    ['setUpstreamRule', { ...rule, verdict: 'block', versions: 'newest' }, 'versions'],
+    ['setUpstreamRule', { ...rule, protocol: 'oci', minimumAgeDays: 3 }, 'protocol'],
+  ] as const)
+    await expect(client.access.change(key, readAccessChange(action, given))).rejects.toMatchObject({
+      field: `arguments.${field}`,
+    })
 })

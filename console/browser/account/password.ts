@@ -61,6 +61,7 @@ export async function setPassword(
     { action: 'setPassword', name, recordSha256: sha256Hex(record) },
     { password: bytesToBase64(record) },
   )
+  // From cluster version 5, the node has revoked them already.
   for (const keyId of replaces.match(/\w+/g) ?? [])
     await calls.change({ action: 'revokeKey', keyId: keyId as KeyId })
 }

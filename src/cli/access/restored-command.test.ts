@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest'
-import { narrowed, revocationsOf } from './restored-command.js'
+import { changes as made } from '../../../test/state/access.js'
+import { people } from '../../../test/state/people.js'
+import { type AccessChange, accessArguments } from '../../access/access-change.js'
+import { narrowed, replacedKeys, revocationsOf } from './restored-command.js'
 
 const logged = (action: string, fields: object) => ({ statement: { action, arguments: fields } })
 const scope = '*'
@@ -52,4 +55,23 @@ test('a retention rule that was changed since the backup is removed', () => {
     logged('removeRetentionRule', named),
   ]
   expect(revocationsOf(changes)).toEqual(changes.map(() => ({ action: 'removeRetentionRule', ...named })))
+})
+
+test('the links and login tokens that were replaced after the backup are revoked', () => {
+  const entry = (change: AccessChange) =>
+    logged(change.action, JSON.parse(JSON.stringify(accessArguments(change))))
+  const login = (name: string) =>
+    ({ ...made.token(name, `login of ${name}`), purpose: 'login' }) as AccessChange
+  const inBackup = [
+    people.invite('bob'),
+    people.invite('carl'),
+    login('ada'),
+    login('eve'),
+    made.token('ada', 'ci'),
+  ]
+  const lost = [entry(people.invite('bob', {}, 'again')), logged('setPassword', { name: 'ada' })]
+  expect(replacedKeys(inBackup.map(entry), lost)).toEqual([
+    made.revoke('to bob'),
+    made.revoke('login of ada'),
+  ])
 })

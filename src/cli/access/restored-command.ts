@@ -60,7 +60,8 @@ async function restored(context: CommandContext, { log }: { readonly log?: strin
       context.output.note(
         `not repeated, because a stolen key signed it: takedown ${JSON.stringify(statement.arguments)}`,
       )
-    for (const each of revocationsOf(lost)) {
+    const inBackup = logged.filter((each) => known.has(each.signature ?? ''))
+    for (const each of [...revocationsOf(lost), ...replacedKeys(inBackup, lost)]) {
       const change = each.action === 'setSsoRule' ? narrowed((await people.settings()).ssoRules, each) : each
       if (change !== undefined && (await repeat(change))) repeated++
     }
@@ -106,6 +107,28 @@ export function revocationsOf(changes: readonly LoggedChange[]): AccessChange[] 
     } else if (change.action !== 'removeWebhook' || !readded.has(change.webhook)) found.push(change)
   }
   return found.reverse()
+}
+
+/** A new invitation or password revokes the key of the earlier one, and the log has no entry for that. Returns these revocations. */
+export function replacedKeys(
+  inBackup: readonly LoggedChange[],
+  lost: readonly LoggedChange[],
+): AccessChange[] {
+  const read = (changes: readonly LoggedChange[], action: string): AccessChange[] =>
+    changes.flatMap(({ statement }) =>
+      statement.action === action ? [readAccessChange(action, statement.arguments)] : [],
+    )
+  const namesIn = (action: string): Set<string> =>
+    new Set(read(lost, action).flatMap((change) => ('name' in change ? [change.name] : [])))
+  const invited = namesIn('invite')
+  const withOtherPassword = namesIn('setPassword')
+  const publicKeys: Uint8Array[] = []
+  for (const change of [...read(inBackup, 'invite'), ...read(inBackup, 'createToken')]) {
+    if (change.action === 'invite' && invited.has(change.name)) publicKeys.push(change.publicKey)
+    if (change.action === 'createToken' && change.purpose === 'login' && withOtherPassword.has(change.name))
+      publicKeys.push(change.publicKey)
+  }
+  return publicKeys.map((publicKey) => ({ action: 'revokeKey', keyId: keyIdOf(publicKey) }))
 }
 
 /** A restore is the only way back from a takedown, so those of a stolen key must not be repeated. */

@@ -1,5 +1,6 @@
 import { formatAccessScope } from '../../access/access-scope.js'
 import { type AccountName, isAccountName, toAccountName } from '../../access/account-name.js'
+import { isSelfGrant } from '../../access/self-grant.js'
 import type { PackageAnswer } from '../../client/marketplace-client.js'
 import { allEntries } from '../../client/pages.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -52,7 +53,11 @@ export class Maintainers {
         continue
       }
       const change = { action: 'grantRole', name: toAccountName(account), role: 'owner', scope: ref } as const
-      const { changed } = await client.access.change(signer, change)
+      const { changed } = await client.access.change(signer, change).catch((error: unknown) => {
+        // Whoever imports owns the package through another role already.
+        if (isSelfGrant(error)) return { changed: false }
+        throw error
+      })
       if (changed) this.#given.push({ package: scope, account })
     }
   }

@@ -82,10 +82,12 @@ async function invite(
       const seed = randomBytes(32)
       const { keyId, publicKey } = Ed25519Signer.fromSeed(seed)
       await client.access.change(signer, { action: 'invite', name, publicKey, ...terms })
-      for (const each of earlier)
-        if (each.name === name) await client.access.change(signer, { action: 'revokeKey', keyId: each.keyId })
       made.push({ name, keyId, link: `${url}/account#invitation=${formatToken(seed)}` })
     }
+    // Before cluster version 5, the earlier links are still open.
+    for (const { name, keyId } of await client.people.invitations())
+      if (made.some((each) => each.name === name) && earlier.some((each) => each.keyId === keyId))
+        await client.access.change(signer, { action: 'revokeKey', keyId })
     return made
   })
   const shown = { ...terms, scope: formatAccessScope(terms.scope), existing: terms.existing === true }

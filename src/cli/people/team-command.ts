@@ -1,10 +1,12 @@
 import { toAccountName } from '../../access/account-name.js'
 import type { ShownTeam } from '../../client/calls/people-calls.js'
+import { MarketplaceError } from '../../model/error.js'
 import { formatRoles } from '../access/format-role.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { deleteAccount } from './delete-account.js'
 import { explainInvited } from './invited-name.js'
+import { type RemainingAccess, readRemainingAccess, remainingLines } from './remaining-access.js'
 
 /** `ggen-market team …` */
 export const teamCommand: AddCommand = (parent, context) => {
@@ -24,7 +26,7 @@ export const teamCommand: AddCommand = (parent, context) => {
     .action((name, _, command) => list(context(command), name))
   for (const [verb, action, description] of [
     ['add', 'addTeamMember', 'Add accounts to a team'],
-    ['remove', 'removeTeamMember', 'Remove accounts from a team. Their tokens lose its roles too'],
+    ['remove', 'removeTeamMember', 'Remove accounts from a team, and list what they keep'],
   ] as const)
     team
       .command(verb)
@@ -91,18 +93,29 @@ async function setMembers(
         explainInvited(context, error, name, `wait until it is accepted, or replace it: ${invite}`),
       )
   }
-  const members = await context.withCluster(async ({ access }) => {
-    const done = []
+  const members = await context.withCluster(async (client) => {
+    const done: { name: string; changed: boolean; keeps?: RemainingAccess | undefined }[] = []
     for (const name of names) {
-      const { changed } = await access.change(signer, { action, team, name })
+      const { changed } = await client.access.change(signer, { action, team, name })
       done.push({ name, changed })
     }
+    if (action === 'addTeamMember') return done
+    for (const member of done)
+      member.keeps = await readRemainingAccess(client, member.name).catch((error: unknown) => {
+        // The removal is made. An admin who has removed themselves cannot read this any more.
+        if (!(error instanceof MarketplaceError)) throw error
+        context.output.note(`warning: cannot list what ${member.name} keeps: ${error.message}`)
+        return undefined
+      })
     return done
   })
   const [now, before] =
     action === 'addTeamMember' ? ['is now in', 'is already in'] : ['has left', 'is not in']
   context.output.result(
     { team, members },
-    members.map(({ name, changed }) => `${name} ${changed ? now : before} ${team}`),
+    members.flatMap(({ name, changed, keeps }) => [
+      `${name} ${changed ? now : before} ${team}`,
+      ...(keeps === undefined ? [] : remainingLines(name, keeps)),
+    ]),
   )
 }

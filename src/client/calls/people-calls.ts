@@ -44,6 +44,8 @@ export interface DeletionPreview {
   /** Those that it owns, and nobody else but admins. At most 1000. */
   readonly packages: readonly string[]
   readonly packageCount: number
+  /** The packages and namespaces that its keys own. At most 1000. */
+  readonly ownedByKey: readonly { readonly scope: string; readonly keyId: string }[]
   /** Those that it made, and that still work. */
   readonly serviceTokens: readonly {
     readonly account: string
@@ -97,8 +99,8 @@ export class PeopleCalls {
   /** Only admins can call it. @throws ACCOUNT_UNKNOWN, DEADLINE */
   async previewDeletion(name: string): Promise<DeletionPreview> {
     const answer = await (await this.cluster()).read('trust', 'previewDeletion', { name })
-    const { teams, packages, packageCount, serviceTokens } = answer
-    return { teams, packages, packageCount, serviceTokens }
+    const { teams, packages, packageCount, serviceTokens, ownedByKey } = answer
+    return { teams, packages, packageCount, serviceTokens, ownedByKey }
   }
 
   /**

@@ -27,6 +27,7 @@ import type { ListDemand } from '../package/listing.js'
 import { numberPlace, type Page, type PlaceCodec, requestedPage } from '../page.js'
 import { openView } from '../read-view.js'
 import { accountIndexOf } from './account-index.js'
+import { admitChange } from './admit-change.js'
 import { proposeFor } from './caller-protocol.js'
 import { changeRefusal } from './signing-time.js'
 import { inVisibleScopes, isVisibleChange, visibleAccount } from './visible-access.js'
@@ -53,6 +54,7 @@ export async function changeAccess(
   checkStatementSize(statement)
   // The members verify it again. This only keeps what cannot be valid out of the log.
   verifyStatement('change', statement, verifier)
+  admitChange(statement.text)
   const command = { type: 'access', requestId, statement, password, attachment, usedToken } as const
   const { result } = await proposeFor(state, command, options)
   if (result.type === 'refused' && result.reason === 'SIGNATURE_STALE')

@@ -1,4 +1,4 @@
-import { type AccessScope, coversScope } from '../../access/access-scope.js'
+import { type AccessScope, coversScope, formatAccessScope } from '../../access/access-scope.js'
 import type { AccessContext, Account, AccountKey } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
 import { accountUntilMs, isTeam, membershipsOf, rolesOf } from '../../access/people/membership.js'
@@ -20,6 +20,13 @@ export interface DeletionPreview {
   readonly packageCount: number
   /** Those that it made, and that still work. */
   readonly serviceTokens: readonly AccountKey[]
+  /** The packages and namespaces that its keys own. Not more than a page has. */
+  readonly ownedByKey: readonly KeyOwnership[]
+}
+
+interface KeyOwnership {
+  readonly scope: string
+  readonly keyId: KeyId
 }
 
 /** Reads all accounts and packages. @throws ACCOUNT_UNKNOWN, DEADLINE, CANCELLED */
@@ -53,17 +60,31 @@ export async function previewDeletion(
   const work = new LongWork(context.clock, 'the search for its packages', LIMITS.matchMs, options)
   const packages: string[] = []
   let packageCount = 0
+  const ownedByKey = new Map<string, KeyOwnership>()
+  const noteOwners = (owned: AccessScope, keyIds: readonly KeyId[] = []): void => {
+    for (const keyId of keyIds) {
+      if (book.key(keyId)?.account !== name || ownedByKey.size >= LIMITS.pageEntriesMax) continue
+      const scope = formatAccessScope(owned)
+      ownedByKey.set(`${scope} ${keyId}`, { scope, keyId })
+    }
+  }
   for await (const { ref } of view.records()) {
     await work.step()
     const above = ref.namespace === undefined ? undefined : book.owners({ namespace: ref.namespace })
-    const keyIds = [...(book.owners(ref) ?? []), ...(above ?? [])]
+    const direct = book.owners(ref)
+    noteOwners({ namespace: ref.namespace }, above)
+    noteOwners(ref, direct)
+    const keyIds = [...(direct ?? []), ...(above ?? [])]
     const covers = (scope: AccessScope) => coversScope(scope, ref)
     if (!own.some(covers) && !keyIds.some((keyId) => book.key(keyId)?.account === name)) continue
     if (others.some(covers) || keyIds.some(keyStays)) continue
     if (packageCount++ < LIMITS.pageEntriesMax) packages.push(packageKey(ref))
   }
   return {
-    ...{ index: view.appliedIndex, packages, packageCount },
+    index: view.appliedIndex,
+    packages,
+    packageCount,
+    ownedByKey: [...ownedByKey.values()],
     teams: membershipsOf(facts, leaving).flatMap(({ team }) => (isTeam(book.account(team)) ? [team] : [])),
     serviceTokens: tokens.filter(({ token, untilMs = 0 }) => token?.createdBy === name && untilMs > nowMs),
   }

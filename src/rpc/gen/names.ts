@@ -150,6 +150,7 @@ import type { KeptDigest as ggen_marketplace_v1_KeptDigest, KeptDigest__Output a
 import type { KeptImages as ggen_marketplace_v1_KeptImages, KeptImages__Output as ggen_marketplace_v1_KeptImages__Output } from './ggen/marketplace/v1/KeptImages.js'
 import type { KeptVersion as ggen_marketplace_v1_KeptVersion, KeptVersion__Output as ggen_marketplace_v1_KeptVersion__Output } from './ggen/marketplace/v1/KeptVersion.js'
 import type { KeptVersions as ggen_marketplace_v1_KeptVersions, KeptVersions__Output as ggen_marketplace_v1_KeptVersions__Output } from './ggen/marketplace/v1/KeptVersions.js'
+import type { KeyOwnership as ggen_marketplace_v1_KeyOwnership, KeyOwnership__Output as ggen_marketplace_v1_KeyOwnership__Output } from './ggen/marketplace/v1/KeyOwnership.js'
 import type { LeafProof as ggen_marketplace_v1_LeafProof, LeafProof__Output as ggen_marketplace_v1_LeafProof__Output } from './ggen/marketplace/v1/LeafProof.js'
 import type { ListAccessChangesRequest as ggen_marketplace_v1_ListAccessChangesRequest, ListAccessChangesRequest__Output as ggen_marketplace_v1_ListAccessChangesRequest__Output } from './ggen/marketplace/v1/ListAccessChangesRequest.js'
 import type { ListAccessChangesResponse as ggen_marketplace_v1_ListAccessChangesResponse, ListAccessChangesResponse__Output as ggen_marketplace_v1_ListAccessChangesResponse__Output } from './ggen/marketplace/v1/ListAccessChangesResponse.js'
@@ -609,6 +610,7 @@ export interface Messages {
   'ggen.marketplace.v1.KeptImages': { input: ggen_marketplace_v1_KeptImages; output: ggen_marketplace_v1_KeptImages__Output }
   'ggen.marketplace.v1.KeptVersion': { input: ggen_marketplace_v1_KeptVersion; output: ggen_marketplace_v1_KeptVersion__Output }
   'ggen.marketplace.v1.KeptVersions': { input: ggen_marketplace_v1_KeptVersions; output: ggen_marketplace_v1_KeptVersions__Output }
+  'ggen.marketplace.v1.KeyOwnership': { input: ggen_marketplace_v1_KeyOwnership; output: ggen_marketplace_v1_KeyOwnership__Output }
   'ggen.marketplace.v1.LeafProof': { input: ggen_marketplace_v1_LeafProof; output: ggen_marketplace_v1_LeafProof__Output }
   'ggen.marketplace.v1.ListAccessChangesRequest': { input: ggen_marketplace_v1_ListAccessChangesRequest; output: ggen_marketplace_v1_ListAccessChangesRequest__Output }
   'ggen.marketplace.v1.ListAccessChangesResponse': { input: ggen_marketplace_v1_ListAccessChangesResponse; output: ggen_marketplace_v1_ListAccessChangesResponse__Output }

@@ -5,10 +5,12 @@ import { holderOf, type KeyHolder, roleOfAccount } from '../../access/authority.
 import { notAllowed } from '../../access/change-refusal.js'
 import { makeChange } from '../../access/make-change.js'
 import { isMoveChange, MOVE_ACTIONS } from '../../access/move-change.js'
+import { checkInvitedNode } from '../../access/one-time-token.js'
 import { checkTeams } from '../../access/people/apply-people-change.js'
 import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/people-change.js'
 import { isPluginChange } from '../../access/plugin-change.js'
 import { isRetentionChange } from '../../access/policy-retention.js'
+import { checkSelfGrant, isPermanentAdmin, SELF_GRANT_CLUSTER_VERSION } from '../../access/self-grant.js'
 import { isUpstreamChange } from '../../access/upstream-change.js'
 import type { AccessCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -28,6 +30,7 @@ import { changeMove, MOVES_CLUSTER_VERSION } from '../upstream/moved-packages.js
 import { changeUpstreams } from '../upstream/upstream-settings.js'
 import { accessReader } from './change-readers.js'
 import { distrustKey } from './distrusted-keys.js'
+import { replaceInvitations } from './newest-invitation.js'
 import { changePassword, removePassword } from './passwords.js'
 import { keepStatement } from './recorded-change.js'
 import { checkToken, rememberSignIn } from './sign-ins.js'
@@ -80,6 +83,8 @@ function makeSigned(
   const facts = accessFacts(context)
   const holder = holderOf(facts, keyIdOf(publicKey))
   checkMay(facts, holder, change)
+  if (context.clusterVersion >= SELF_GRANT_CLUSTER_VERSION) checkSelfGrant(facts, holder, change)
+  checkInvitedNode(facts, holder, change, context.clusterVersion)
   const taken = checkKeyId(writer, { keyId: holder.keyId, publicKey }, 'signature')
   if (taken !== undefined) throw new MarketplaceError(taken)
   const { action } = change
@@ -105,8 +110,7 @@ function makeSigned(
   }
   if (change.action === 'acceptInvitation') verifyAcceptance(change, publicKey, verifier)
   if (isPeopleChange(change)) checkTeams((name) => store.account(name), change)
-  if (change.action === 'addKey' || change.action === 'createToken')
-    checkOwnKey(context, holder, change.publicKey)
+  if (change.action === 'addKey' || change.action === 'createToken') checkOwnKey(context, holder, change)
   const at = { index, logTimeMs: counters.logTimeMs, clusterVersion: context.clusterVersion }
   const changed = makeChange(
     store,
@@ -116,6 +120,7 @@ function makeSigned(
     keyIdOf,
     configuration === undefined ? [] : approvalOf(configuration),
   )
+  if (change.action === 'invite') replaceInvitations(context, change.name)
   if (change.action === 'endAccount') removePassword(writer, change.name)
   if (changed) store.keepPublicKey(publicKey)
   if (token !== undefined) rememberSignIn(context, token, holder.keyId)
@@ -126,12 +131,17 @@ function makeSigned(
  * An account owns what its keys own, and public keys are no secret. So only an admin adds a key that has signed or owned something
  * outside of all accounts. @throws NOT_ALLOWED
  */
-function checkOwnKey(context: ApplyContext, holder: KeyHolder, publicKey: Uint8Array): void {
+function checkOwnKey(
+  context: ApplyContext,
+  holder: KeyHolder,
+  { name, publicKey }: Extract<AccessChange, { action: 'addKey' | 'createToken' }>,
+): void {
   if (context.clusterVersion < PEOPLE_CLUSTER_VERSION) return
   const facts = accessFacts(context)
   const keyId = keyIdOf(publicKey)
   if (readKey(context.writer, keyId) === undefined || facts.book.key(keyId) !== undefined) return
-  if (roleOfAccount(facts, holder, {}) === 'admin') return
+  const isSelfGrant = context.clusterVersion >= SELF_GRANT_CLUSTER_VERSION && name === holder.account?.name
+  if (isSelfGrant ? isPermanentAdmin(holder) : roleOfAccount(facts, holder, {}) === 'admin') return
   throw notAllowed(
     `key ${keyId} was used here without an account, and may own packages`,
     `if it is yours, an admin can add it: ggen-market keys add PUBLIC_KEY --account ${holder.account?.name}`,

@@ -87,3 +87,23 @@ it('a password ends with its account, and waits after a restore as tokens do', a
   await replica.apply(access(changes.end('bob'), 'ada'))
   expect(await password()).toBeUndefined()
 })
+
+it.each([
+  [4, 'accessChanged'],
+  [5, 'refused'],
+])(
+  'in cluster version %i, the login token of a replaced or removed password gets %s',
+  async (version, outcome) => {
+    const { replica } = await withAccounts()
+    await replica.apply(raise(version))
+    const logIn = async (by: string): Promise<string> =>
+      (await replica.apply(access(changes.token('bob', `npm of ${by}`), by))).type
+    for (const [fill, name] of ['old', 'new'].entries()) {
+      await replica.apply(access({ ...changes.token('bob', name), purpose: 'login' } as AccessChange, 'bob'))
+      await replica.apply(setPassword(record(fill)))
+    }
+    expect([await logIn('old'), await logIn('new')]).toEqual([outcome, 'accessChanged'])
+    await replica.apply(access(removal, 'ada'))
+    expect(await logIn('new')).toBe(outcome)
+  },
+)

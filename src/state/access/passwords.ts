@@ -1,13 +1,18 @@
 import type { AccessChange } from '../../access/access-change.js'
 import type { AccountName } from '../../access/account-name.js'
+import { ChangeMaker } from '../../access/change-maker.js'
 import { bytesEqual, bytesToHex } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodePassword, type PasswordRecord } from '../../model/password-record.js'
+import { keyIdOf } from '../../trust/public-key.js'
 import type { ApplyContext } from '../apply-context.js'
 import { sha256 } from '../chain-hash.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
-import { readAccessSettings, writeAccessSettings } from './state-access-store.js'
+import { readAccessSettings, StateAccessStore, writeAccessSettings } from './state-access-store.js'
+
+/** The first cluster version in which a password takes its login token with it. */
+const LOGIN_TOKENS_CLUSTER_VERSION = 5
 
 type PasswordChange = Extract<AccessChange, { action: 'setPassword' }>
 
@@ -29,10 +34,11 @@ export function readPassword(reader: StateReader, name: AccountName): PasswordRe
  * @throws INVALID_ARGUMENT
  */
 export function changePassword(
-  { writer, access, index }: ApplyContext,
+  context: ApplyContext,
   { name, recordSha256 }: PasswordChange,
   record: Uint8Array | undefined,
 ): boolean {
+  const { writer, access, index } = context
   const before = readStored(writer, name)
   if (recordSha256 === undefined) {
     if (before === undefined) return false
@@ -43,9 +49,27 @@ export function changePassword(
     if (before !== undefined && bytesEqual(before.record, record)) return false
     writer.put(keys.password(name), bodyEncoder().uint(index).bytes(record).view())
   }
+  if (context.clusterVersion >= LOGIN_TOKENS_CLUSTER_VERSION)
+    revokeLoginTokens(context, name, recordSha256 !== undefined)
   // Nodes forget what they decided about callers.
   if (access !== undefined) writeAccessSettings(writer, { ...access, changedIndex: index })
   return true
+}
+
+/**
+ * Whoever knew an earlier password may have kept the token that it unsealed.
+ * @param keepsNewest whether there is a new password. Its token was made just before it was set.
+ */
+function revokeLoginTokens(context: ApplyContext, name: AccountName, keepsNewest: boolean): void {
+  const store = new StateAccessStore(context)
+  const maker = new ChangeMaker(
+    store,
+    { index: context.index, logTimeMs: context.counters.logTimeMs },
+    keyIdOf,
+  )
+  const tokenIds = store.account(name)?.tokenIds ?? []
+  const logins = tokenIds.filter((keyId) => store.key(keyId)?.token?.purpose === 'login')
+  for (const keyId of keepsNewest ? logins.slice(0, -1) : logins) maker.revokeUnchecked(keyId)
 }
 
 /** An account that has ended has no password any more. */

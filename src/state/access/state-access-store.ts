@@ -30,6 +30,7 @@ import {
   stateCorrupt,
 } from '../stored-value.js'
 import { decodeIdentities, decodeIssuers, encodeIdentities, encodeIssuers } from './identity-codec.js'
+import { revokedIfReplaced } from './newest-invitation.js'
 import {
   decodeAccountTail,
   decodeSettingsTail,
@@ -223,10 +224,11 @@ export function readAccessSettings(reader: StateReader): AccessSettings | undefi
 
 /** A key or token with its account. Undefined if the key is unknown here, as those of packages are. */
 export function readAccountKey(reader: StateReader, keyId: KeyId): AccountKey | undefined {
-  return readShared(reader, keys.accountKey(keyId), (input) => {
+  const stored = readShared(reader, keys.accountKey(keyId), (input) => {
     const key = decodeKey(input, keyId)
     return input.remaining === 0 ? key : withKeyTail(input, key)
   })
+  return stored && revokedIfReplaced(reader, stored)
 }
 
 export function readSsoAccount(

@@ -41,13 +41,14 @@ export class StoredAccess {
     return readSsoAccount(this.reader, issuer, subject)
   }
 
-  /** The keys of the invitations that were neither used nor revoked. Some may have expired. */
+  /** The keys of the invitations that were not used, revoked or replaced. Some may have expired. */
   async listInvitations(): Promise<AccountKey[]> {
     const decodeKeyId = (input: Decoder) => input.hex(8) as KeyId
     const found = await this.ranges.list(ranges.invitations(), (key, body) =>
       decodeBody(key, body, decodeKeyId),
     )
-    return found.flatMap((keyId) => readAccountKey(this.reader, keyId) ?? [])
+    const invitations = found.flatMap((keyId) => readAccountKey(this.reader, keyId) ?? [])
+    return invitations.filter(({ revoked }) => revoked === undefined)
   }
 
   /** The account that a key or token belongs to. */

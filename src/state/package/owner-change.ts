@@ -1,4 +1,5 @@
 import { governs, holderOf } from '../../access/authority.js'
+import { checkNewOwner, SELF_GRANT_CLUSTER_VERSION } from '../../access/self-grant.js'
 import { assert, assertNever } from '../../model/assert.js'
 import type { OwnerCommand, VerifiedKey } from '../../model/command.js'
 import { isImageName, type RepositoryRef } from '../../model/image-name.js'
@@ -54,6 +55,8 @@ export function applyOwnerChange(context: ApplyContext, command: OwnerCommand): 
   const after = ownersAfter(scope, before.keyIds, command)
   if ('type' in after) return after
   if (after.keyIds === before.keyIds) return { type: 'ownersChanged', changed: false, index }
+  const selfGrant = checkOwnRole(context, scope, before, command)
+  if (selfGrant !== undefined) return selfGrant
   const at = { index, logTimeMs: counters.logTimeMs }
   keepKey(writer, command.verifiedKey, at)
   const { keyId, publicKey } = command.owner
@@ -130,6 +133,18 @@ function checkSigner(
   if (ended !== undefined || isAllowed) return ended
   if (before.keyIds.length === 0) return nothingThere(scope)
   return notOwner(before, [signer], 'sign with a key that owns it, or ask an owner')
+}
+
+function checkOwnRole(
+  context: ApplyContext,
+  scope: OwnerScope,
+  before: Ownership,
+  { owner, verifiedKey }: OwnerCommand,
+): RefusedResult | undefined {
+  if (context.clusterVersion < SELF_GRANT_CLUSTER_VERSION || before.keyIds.includes(owner.keyId))
+    return undefined
+  const facts = accessFacts(context)
+  return refusalOf(() => checkNewOwner(facts, holderOf(facts, verifiedKey.keyId), scope, owner.keyId))
 }
 
 function checkNewKey(reader: StateReader, { owner }: OwnerCommand): RefusedResult | undefined {

@@ -1,0 +1,47 @@
+import type { ShownRole } from '../../client/calls/access-answers.js'
+import type { DeletionPreview } from '../../client/calls/people-calls.js'
+import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { formatDay, formatRoles } from '../access/format-role.js'
+
+/** What an account has after it has left a team. */
+export interface RemainingAccess extends Pick<DeletionPreview, 'ownedByKey' | 'serviceTokens'> {
+  /** Its own roles, and those of its other teams. */
+  readonly roles: readonly ShownRole[]
+  /** Whether it may take backups, whatever its roles are. */
+  readonly backup: boolean
+}
+
+/** Reads all packages, and needs an admin. */
+export async function readRemainingAccess(
+  { access, people }: MarketplaceClient,
+  name: string,
+): Promise<RemainingAccess> {
+  const account = await access.account(name)
+  const { ownedByKey, serviceTokens } = await people.previewDeletion(name)
+  const roles = [...account.roles, ...account.teamRoles].filter(
+    ({ untilMs }) => untilMs === undefined || untilMs > Date.now(),
+  )
+  const backup = account.backup !== undefined && account.backup !== 'admin'
+  return { roles, ownedByKey, serviceTokens, backup }
+}
+
+/** Returns a line for each right, with the command that ends it. */
+export function remainingLines(name: string, remaining: RemainingAccess): string[] {
+  const lines: string[] = []
+  const add = (right: string, command: string): void => void lines.push(`  ${right}: ggen-market ${command}`)
+  for (const role of remaining.roles) {
+    const { team, scope } = role
+    add(
+      formatRoles([role]),
+      team === undefined ? `access revoke ${name} '${scope}'` : `team remove ${team} ${name}`,
+    )
+  }
+  for (const { scope, keyId } of remaining.ownedByKey)
+    add(`owner of ${scope} by key`, `owner remove ${scope} ${keyId}`)
+  for (const { account, keyId, untilMs } of remaining.serviceTokens)
+    add(`a token that they made for ${account}, until ${formatDay(untilMs)}`, `token revoke ${keyId}`)
+  if (remaining.backup) add('the right to take backups', `access backups deny ${name}`)
+  return lines.length === 0
+    ? [`${name} keeps no role`]
+    : [`${name} keeps these. Each command ends one:`, ...lines]
+}
