@@ -91,3 +91,12 @@ test('below cluster version 4, all of this is refused in the words of the older 
   expect(await run(oneTime('link'))).toMatchObject({ message: 'arguments.purpose is "link", not login' })
   expect(await run(join())).toMatchObject({ message: 'arguments.nodeKey is not known to this release' })
 })
+
+test('from cluster version 5, an open registry takes an invited node only on the same machine', async () => {
+  const { run } = await opened(5)
+  for (const key of ['near', 'far']) await run(oneTime('invitation', 'ada', key))
+  expect(await run(join('near', '127.0.0.1:7599'), 'near')).toMatchObject({ changed: true })
+  expect(await run(join(), 'far')).toMatchObject({ message: expect.stringContaining('the registry is open') })
+  await run(changes.mode('guarded'))
+  expect(await run(join(), 'far')).toMatchObject({ changed: true })
+})

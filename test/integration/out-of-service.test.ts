@@ -4,10 +4,13 @@ import type { AddressInfo } from 'node:net'
 import { credentials, status } from '@grpc/grpc-js'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
+import { GATEWAY_TIMES } from '../../src/gateway/callers.js'
 import { routeTable } from '../../src/gateway/edge/route-table.js'
+import { THROTTLE_LIMITS } from '../../src/gateway/edge/throttle.js'
 import type { Gateway } from '../../src/gateway/gateway.js'
 import { createServiceClient } from '../../src/rpc/services.js'
 import { silentLogger } from '../../src/runtime/logger.js'
+import { nodeClock } from '../../src/runtime/node-clock.js'
 import { startGateway } from './gateway-fixture.js'
 import { PrivateRegistry, pathOf, publishSamples, type TestToken } from './private-registry.js'
 import { eventually } from './test-cluster.js'
@@ -30,7 +33,7 @@ async function ask({ publicUrl }: Gateway, path: string, init: RequestInit = {})
 beforeAll(async () => {
   registry = await PrivateRegistry.start(3)
   const { endpoints } = registry.cluster
-  member = await startGateway(endpoints.slice(0, 1), silentLogger)
+  member = await startGateway(endpoints.slice(0, 1), silentLogger, GATEWAY_TIMES)
   removed = await startGateway(endpoints.slice(2), silentLogger)
   token = await registry.token('publisher')
   await publishSamples(removed.publicUrl, token)
@@ -61,6 +64,14 @@ test('a removed node answers 503 on every route that reads or changes the regist
 test('it fails the stale health check, and ends the connection for balancers that work on TCP', async () => {
   const answer = await ask(removed, '/readyz?consistency=stale')
   expect([answer.status, answer.headers.get('connection')]).toEqual([503, 'close'])
+})
+
+test('it does not throttle the callers that it cannot serve', async () => {
+  // Time stands still: the rate limit never recovers, and a delayed request never goes on.
+  const clock = { ...nodeClock, wallMs: Date.now, monotonicMs: () => 0, after: () => ({ cancel() {} }) }
+  await using still = await startGateway(registry.cluster.endpoints.slice(2), silentLogger, {}, { clock })
+  for (let cost = 0; cost <= THROTTLE_LIMITS.burst; cost += THROTTLE_LIMITS.newTokenRequests)
+    expect((await ask(still, '/npm/web')).status).toBe(503)
 })
 
 test('over gRPC it is UNAVAILABLE', async () => {

@@ -1,6 +1,6 @@
 import { formatAccessScope } from '../../access/access-scope.js'
 import { type AccountName, isAccountName, toAccountName } from '../../access/account-name.js'
-import { isSelfGrant } from '../../access/self-grant.js'
+import { isSelfGrant } from '../../access/people/self-grant.js'
 import type { PackageAnswer } from '../../client/marketplace-client.js'
 import { allEntries } from '../../client/pages.js'
 import { MarketplaceError } from '../../model/error.js'

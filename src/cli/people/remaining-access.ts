@@ -7,7 +7,7 @@ import { formatDay, formatRoles } from '../access/format-role.js'
 export interface RemainingAccess extends Pick<DeletionPreview, 'ownedByKey' | 'serviceTokens'> {
   /** Its own roles, and those of its other teams. */
   readonly roles: readonly ShownRole[]
-  /** Whether it may take backups, whatever its roles are. */
+  /** Whether it may take backups without being an admin. */
   readonly backup: boolean
 }
 
@@ -21,7 +21,7 @@ export async function readRemainingAccess(
   const roles = [...account.roles, ...account.teamRoles].filter(
     ({ untilMs }) => untilMs === undefined || untilMs > Date.now(),
   )
-  const backup = account.backup !== undefined && account.backup !== 'admin'
+  const backup = account.backup !== undefined && !roles.some(({ role }) => role === 'admin')
   return { roles, ownedByKey, serviceTokens, backup }
 }
 

@@ -3,6 +3,7 @@ import { Readable } from 'node:stream'
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteHandlerMethod } from 'fastify'
 import { assert, defined } from '../../model/assert.js'
 import { MarketplaceError } from '../../model/error.js'
+import { isOutOfService } from '../../model/out-of-service.js'
 import type { Consistency } from '../../model/read-demand.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
@@ -148,6 +149,8 @@ export class Edge {
     try {
       state.grant = await this.#authorize(request, state)
     } catch (error) {
+      // Such a node confirms no token. Good callers would soon get 429, which load balancers pass on.
+      if (!isKnown && error instanceof MarketplaceError && isOutOfService(error)) this.#refund(request)
       if (isNodeUnavailable(error)) throw error
       // What the gateway itself has found wrong, such as a mistyped token, is about the whole request.
       if (rule.refusesInParts && error instanceof MarketplaceError && !(error instanceof HttpError)) {
@@ -165,8 +168,12 @@ export class Edge {
     if (isKnown) return
     connections.trust(request.socket)
     const { account, mode } = state.grant
-    if (account !== undefined || mode === 'open')
-      this.#throttle.charge(request.ip, -1 - THROTTLE_LIMITS.newTokenRequests)
+    if (account !== undefined || mode === 'open') this.#refund(request)
+  }
+
+  /** Takes back what the throttle has charged for a request with a new token. */
+  #refund({ ip }: FastifyRequest): void {
+    this.#throttle.charge(ip, -1 - THROTTLE_LIMITS.newTokenRequests)
   }
 
   async #authorize(request: FastifyRequest, state: RequestState): Promise<Grant> {

@@ -8,9 +8,13 @@ import { isMoveChange, MOVE_ACTIONS } from '../../access/move-change.js'
 import { checkInvitedNode } from '../../access/one-time-token.js'
 import { checkTeams } from '../../access/people/apply-people-change.js'
 import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/people-change.js'
+import {
+  checkSelfGrant,
+  isPermanentAdmin,
+  SELF_GRANT_CLUSTER_VERSION,
+} from '../../access/people/self-grant.js'
 import { isPluginChange } from '../../access/plugin-change.js'
 import { isRetentionChange } from '../../access/policy-retention.js'
-import { checkSelfGrant, isPermanentAdmin, SELF_GRANT_CLUSTER_VERSION } from '../../access/self-grant.js'
 import { isUpstreamChange } from '../../access/upstream-change.js'
 import type { AccessCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'

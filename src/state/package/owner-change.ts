@@ -1,5 +1,5 @@
 import { governs, holderOf } from '../../access/authority.js'
-import { checkNewOwner, SELF_GRANT_CLUSTER_VERSION } from '../../access/self-grant.js'
+import { checkNewOwner, SELF_GRANT_CLUSTER_VERSION } from '../../access/people/self-grant.js'
 import { assert, assertNever } from '../../model/assert.js'
 import type { OwnerCommand, VerifiedKey } from '../../model/command.js'
 import { isImageName, type RepositoryRef } from '../../model/image-name.js'

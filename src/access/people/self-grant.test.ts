@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { changes, signedOwnerChange } from '../../test/state/access.js'
-import { NOON_MS } from '../../test/state/history.js'
-import { DAY_MS, PeopleReplica, people } from '../../test/state/people.js'
-import type { AccessChange } from './access-change.js'
-import { toAccountName } from './account-name.js'
+import { changes, signedOwnerChange } from '../../../test/state/access.js'
+import { NOON_MS } from '../../../test/state/history.js'
+import { DAY_MS, PeopleReplica, people } from '../../../test/state/people.js'
+import type { AccessChange } from '../access-change.js'
+import { toAccountName } from '../account-name.js'
 
 const { add, grant, key } = changes
 const { join, service, team } = people

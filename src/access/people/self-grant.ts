@@ -1,13 +1,13 @@
-import { isoTime } from '../model/duration.js'
-import { MarketplaceError } from '../model/error.js'
-import type { KeyId } from '../model/metadata.js'
-import type { AccessChange } from './access-change.js'
-import { type AccessScope, formatAccessScope, sameScope } from './access-scope.js'
-import type { AccessContext, Account, GrantedRole } from './access-store.js'
-import type { AccountName } from './account-name.js'
-import { governs, isAdmin, type KeyHolder } from './authority.js'
-import { membershipsOf } from './people/membership.js'
-import { includesRole } from './role.js'
+import { isoTime } from '../../model/duration.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { KeyId } from '../../model/metadata.js'
+import type { AccessChange } from '../access-change.js'
+import { type AccessScope, formatAccessScope, sameScope } from '../access-scope.js'
+import type { AccessContext, Account, GrantedRole } from '../access-store.js'
+import type { AccountName } from '../account-name.js'
+import { governs, isAdmin, type KeyHolder } from '../authority.js'
+import { includesRole } from '../role.js'
+import { membershipsOf } from './membership.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
