@@ -93,8 +93,7 @@ it('the command of each form about a package has the effect of the form, also fo
       const { metadata, content } = await packageFixture(`${name}@${version}`)
       await client.publish({ metadata, signers: [signer] }, content)
     }
-    for (const { publicKey } of [signer, other])
-      await client.addOwner(parsePackageRef(name), publicKey, signer)
+    for (const { publicKey } of [signer, other]) await run(['owner', 'add', name, bytesToHex(publicKey)])
   }
   const stateOf = async (name: string) => {
     const { versions, tags, owners } = await client.getPackage(parsePackageRef(name))
