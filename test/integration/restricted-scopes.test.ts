@@ -410,7 +410,7 @@ test('while its scope is open, a package shows in the answers, which warms the c
   await change({ action: 'reserveNames', packages: '@payroll/*' })
   await mia.publish({ metadata: ARCHIVE.metadata, signers: [member] }, ARCHIVE.content)
   await mia.register({ metadata: SECRET, readme: README, signers: [member] })
-  await mia.addOwner(ref, member.publicKey, member)
+  await clientOf(ada).addOwner(ref, member.publicKey, ada)
   await change(changes.grant('finance', 'owner', PREFIX))
   await change(changes.grant('mia', 'publisher', wheel.name))
   await mia.access.change(member, changes.token('mia', 'token for wheels', PREFIX, Date.now() + 3_600_000))
