@@ -1,22 +1,30 @@
 import { MarketplaceError } from '../model/error.js'
 import type { HistoryId } from '../model/node-id.js'
-import { decodeConfiguration } from '../raft/configuration.js'
+import { type Configuration, decodeConfiguration } from '../raft/configuration.js'
 import type { RecoveredLog } from '../storage/log-store.js'
 
-/** Returns the history of a log, as its newest configuration names it; undefined if the log is empty. */
-export function historyOf(log: RecoveredLog): HistoryId | undefined {
-  const newest = log.entries.findLast((entry) => entry.type === 'configuration')?.payload
-  const bytes = newest ?? (log.mark.index > 0 ? log.mark.configuration : undefined)
-  return bytes === undefined ? undefined : decodeConfiguration(bytes).historyId
+/** Returns the configurations in a log, oldest first. */
+export function configurationsOf({
+  mark,
+  entries,
+}: RecoveredLog): { index: number; configuration: Configuration }[] {
+  const appended = entries
+    .filter(({ type }) => type === 'configuration')
+    .map(({ index, payload }) => ({ index, configuration: decodeConfiguration(payload) }))
+  if (mark.index === 0) return appended
+  return [{ index: mark.index, configuration: decodeConfiguration(mark.configuration) }, ...appended]
 }
 
 /**
  * Checks that the log belongs to the history in the folder's `identity` file, which this node shows to other members.
+ * @param joins whether the node joins a cluster. If that was recovered, the log may not have reached the folder's history yet
  * @throws STORAGE_CORRUPT if they differ, because a recovery was interrupted before it had changed both
  */
-export function checkHistory(log: RecoveredLog, historyId: HistoryId): void {
-  const found = historyOf(log)
+export function checkHistory(log: RecoveredLog, historyId: HistoryId, joins: boolean): void {
+  const histories = configurationsOf(log).map(({ configuration }) => configuration.historyId)
+  const found = histories.at(-1)
   if (found === undefined || found === historyId) return
+  if (joins && !histories.includes(historyId)) return
   throw new MarketplaceError({
     reason: 'STORAGE_CORRUPT',
     message: `the log belongs to history ${found}, but the file identity in the data folder names ${historyId}: a recovery was interrupted`,

@@ -28,7 +28,7 @@ export interface NodeParts extends Omit<Runtime, 'random'> {
   readonly members: MemberList
   /** Called after each change of that list. */
   readonly onMembers?: () => void
-  /** Ids of the cluster that this node joins, for as long as its own log is empty. */
+  /** Ids of the cluster that this node joins. Its own log is empty at first, and may begin in an earlier history. */
   readonly origin?: { readonly clusterId: ClusterId; readonly historyId: HistoryId }
   /** Called once, with the fault that ends this node's part in the cluster. */
   readonly onFault?: (fault: MarketplaceError) => void

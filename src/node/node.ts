@@ -197,7 +197,8 @@ export class Node implements ReplicatedState {
 
   get #origin(): { readonly clusterId: ClusterId; readonly historyId: HistoryId } {
     const { configuration, configurationIndex } = this.#parts.raft.status()
-    return configurationIndex === 0 ? defined(this.#parts.origin, 'the cluster to join') : configuration
+    const ofLog = configurationIndex === 0 ? undefined : configuration
+    return defined(this.#parts.origin ?? ofLog, 'the cluster to join')
   }
 
   /** Starts taking part in the cluster. */

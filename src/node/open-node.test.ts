@@ -11,6 +11,7 @@ import { register } from '../../test/state/history.js'
 import type { MarketplaceError } from '../model/error.js'
 import { type HistoryId, type Incarnation, toNodeId } from '../model/node-id.js'
 import { bootstrapConfiguration, bootstrapState } from '../raft/bootstrap.js'
+import { type Configuration, encodeConfiguration } from '../raft/configuration.js'
 import type { SnapshotMark } from '../raft/entry.js'
 import { silentLogger } from '../runtime/logger.js'
 import { silentMetrics } from '../runtime/metrics.js'
@@ -323,4 +324,71 @@ test('a node that meets a command that its build does not know applies nothing m
   })
   await machine.settle(opened.node.stop())
   await machine.settle(Promise.all([opened.log[Symbol.asyncDispose](), opened.holder.close()]))
+})
+
+describe('a node that joins a recovered cluster under its old id', () => {
+  const lost = bootstrapConfiguration(seed)
+  const survivor = { id: toNodeId('node-2'), address: 'node-2:1' }
+  const recovered = { ...lost, historyId: 'a0'.repeat(16) as HistoryId, voters: [survivor] }
+
+  /** Starts the node again after it has received only entries from before the recovery. */
+  async function restart() {
+    const machine = new Machine(11)
+    await machine.live(1)
+    const owner = { clusterId: lost.clusterId, historyId: lost.historyId, nodeId: id }
+    const files = machine.disk.fileSystem()
+    const identity = await machine.settle(FolderIdentity.open(files, owner, machine.random))
+    await machine.settle(identity.beginHistory(recovered.historyId))
+    const members = new MemberList(id)
+    // As a learner, the survivor need not confirm this start.
+    const ask = async () => ({ ...recovered, members: [{ ...survivor, voter: false }] })
+    const opened = await machine.settle(machine.begin({ members, beginning: { type: 'join', ask } }))
+    return { ...opened, members }
+  }
+
+  /** Returns whether the node appends this configuration if the survivor sends it. */
+  function appends({ raft }: OpenedNode, configuration: Configuration): boolean {
+    const { lastIndex, term } = raft.status()
+    const payload = encodeConfiguration(configuration)
+    raft.step({
+      type: 'append',
+      from: survivor.id,
+      to: id,
+      term: term + 1,
+      prevIndex: lastIndex,
+      prevTerm: term,
+      commit: 0,
+      entries: [{ type: 'configuration', index: lastIndex + 1, term: term + 1, stampMs: 0, payload }],
+    })
+    return raft.status().lastIndex > lastIndex
+  }
+
+  test('goes by the members that the cluster reports, also after a restart', async () => {
+    const { node, members } = await restart()
+    members.follow(lost, 1, true)
+    expect(members.roleOf(survivor.id)).toBe('member')
+    members.follow(recovered, 9, true)
+    expect(members.leftOut).toBe(false)
+    expect(node.historyId).toBe(recovered.historyId)
+  })
+
+  test('ignores the approvals and invited keys from before the recovery', async () => {
+    const opened = await restart()
+    const members = [{ id, address: 'node-1:1', voter: true, publicKey: simKeys(id).publicKey }]
+    Object.defineProperty(opened.holder.machine, 'access', { value: { members } })
+    expect(opened.members.invitedKey(id)).toBeUndefined()
+    expect(appends(opened, recovered)).toBe(true)
+  })
+
+  test('does not campaign, although those entries make it the only voter', async () => {
+    const { raft } = await restart()
+    raft.campaign()
+    expect(raft.status().role).toBe('follower')
+  })
+
+  test('lets no leader leave the history of its folder', async () => {
+    const opened = await restart()
+    expect(appends(opened, recovered)).toBe(true)
+    expect(appends(opened, { ...recovered, historyId: lost.historyId })).toBe(false)
+  })
 })

@@ -4,7 +4,7 @@ import { isAccessChange } from '../model/command-codec.js'
 import { hasReason, MarketplaceError } from '../model/error.js'
 import type { ClusterId, HistoryId, NodeId } from '../model/node-id.js'
 import { bootstrapState, type ClusterSeed, EMPTY_MARK } from '../raft/bootstrap.js'
-import { decodeConfiguration, encodeConfiguration } from '../raft/configuration.js'
+import { encodeConfiguration } from '../raft/configuration.js'
 import type { SnapshotMark } from '../raft/entry.js'
 import type { RecoveredState } from '../raft/log.js'
 import { Raft } from '../raft/raft.js'
@@ -22,7 +22,7 @@ import { type IdentityFolder, IncarnationRegistry } from './identity/incarnation
 import { awaitIntroduction } from './identity/introduction.js'
 import { type KnownMember, type MemberList, membersOf, removed } from './identity/member-list.js'
 import { LeaseClock, readLeaseMs } from './lease-clock.js'
-import { checkHistory } from './log-history.js'
+import { checkHistory, configurationsOf } from './log-history.js'
 import { Node } from './node.js'
 import type { NodeOptions } from './node-options.js'
 import type { NodeParts } from './node-parts.js'
@@ -100,7 +100,8 @@ export async function openNode(parts: OpenNodeParts): Promise<OpenedNode> {
   const registry = new IncarnationRegistry(id, parts.identity, transport)
   const admission = new FolderAdmission(parts.identity, registry, clock, logger, options.admission)
   try {
-    checkHistory(log.recovered, parts.identity.historyId)
+    checkHistory(log.recovered, parts.identity.historyId, beginning.type === 'join')
+    members.followHistory(parts.identity.historyId)
     registry.serve()
     awaitIntroduction({ transport, members, admission })
     const origin = await firstMembers(parts, log)
@@ -128,26 +129,21 @@ export async function openNode(parts: OpenNodeParts): Promise<OpenedNode> {
 }
 
 /**
- * Fills the member list from the log. If the log names no members, asks the cluster to join.
+ * Fills the member list from the log. If the log names no members of this folder's history, asks the cluster to join.
  * @returns the answer of the cluster, if it was asked
  * @throws MEMBER_REMOVED if the log says that this node is no longer a member; CLUSTER_MISMATCH, SHUTTING_DOWN
  */
 async function firstMembers(parts: OpenNodeParts, log: LogStore): Promise<KnownCluster | undefined> {
   const { members, id } = parts
-  const { entries, mark, hardState } = log.recovered
-  const held = [
-    ...(mark.index > 0 ? [{ index: mark.index, bytes: mark.configuration }] : []),
-    ...entries
-      .filter((entry) => entry.type === 'configuration')
-      .map(({ index, payload }) => ({ index, bytes: payload })),
-  ]
-  for (const { index, bytes } of held)
-    members.follow(decodeConfiguration(bytes), index, index <= Math.max(hardState.commit, mark.index))
+  const { mark, hardState } = log.recovered
+  const held = configurationsOf(log.recovered)
+  for (const { index, configuration } of held)
+    members.follow(configuration, index, index <= Math.max(hardState.commit, mark.index))
   if (members.leftOut) throw removed(id, id, members.configurationIndex)
-  const newest = held.at(-1)
-  if (newest !== undefined) {
+  const newest = held.at(-1)?.configuration
+  if (newest?.historyId === parts.identity.historyId) {
     // This matters only if the node stopped before its log had the entry that adds it.
-    members.introduce(membersOf(decodeConfiguration(newest.bytes)))
+    members.introduce(membersOf(newest))
     return undefined
   }
   assert(parts.beginning.type === 'join', 'the log of a founding member begins with a configuration')
@@ -217,6 +213,7 @@ function makeNode(
 ): Pick<OpenedNode, 'node' | 'raft'> {
   const { id, members, transport, folders, clock, logger } = parts
   const { options } = parts
+  const { historyId } = parts.identity
   const isTroubled = () => node.isClockAlone
   const raft = new Raft(
     {
@@ -227,19 +224,28 @@ function makeNode(
       lease: options.readLease ? new LeaseClock(clock, readLeaseMs(options), isTroubled) : undefined,
       random: (limit) => parts.random.below(limit),
       mayMembersChange: (before, next) => {
+        // A joining node receives the entries up to a recovery, which no admin has approved.
+        if (before.historyId !== historyId) return true
+        // A running node never changes its history.
+        if (next.historyId !== historyId) return false
         const approved = holder.machine.access?.members
-        // A recovery begins a new history, whose keys are recorded anew.
-        if (before.historyId === next.historyId && !keepsKeys(approved, before, next)) return false
-        return mayMembersChange(approved, before, next)
+        return keepsKeys(approved, before, next) && mayMembersChange(approved, before, next)
       },
       decidesMembers: isAccessChange,
+      // Before a recovery, a lost member with the same id may have been the only voter.
+      mayCampaign: (configuration) => configuration.historyId === historyId,
     },
     recovered,
   )
   members.version.follow(() => holder.machine)
   members.followState({
     commitIndex: () => raft.status().commit,
-    invitedKey: (peer) => holder.machine.access?.members.find((member) => member.id === peer)?.publicKey,
+    invitedKey: (peer) => {
+      const { configuration, access } = holder.machine
+      // After a recovery, a lost member may come back with its id and a new key.
+      if (configuration?.historyId !== historyId) return undefined
+      return access?.members.find((member) => member.id === peer)?.publicKey
+    },
   })
   const node: Node = new Node({
     id,

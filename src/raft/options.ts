@@ -72,6 +72,8 @@ export interface RaftOptions {
    * log: the other members may have applied them already, and would never append the change. Default: none does.
    */
   readonly decidesMembers?: (command: Uint8Array) => boolean
+  /** Whether this member may start an election while this configuration is in force. Default: always. */
+  readonly mayCampaign?: (configuration: Configuration) => boolean
 }
 
 export type CompleteRaftOptions = Required<Omit<RaftOptions, 'lease'>> & Pick<RaftOptions, 'lease'>
@@ -92,6 +94,7 @@ const DEFAULTS = {
   promotionLagEntriesMax: 1_000,
   mayMembersChange: () => true,
   decidesMembers: () => false,
+  mayCampaign: () => true,
 } as const
 
 const WHOLE_NUMBERS = [

@@ -445,7 +445,8 @@ export class Raft {
   }
 
   #mayLead(): boolean {
-    const { id, term, log } = this.#member
+    const { id, term, log, options } = this.#member
+    if (!options.mayCampaign(log.membership.current)) return false
     return this.#installing === undefined && term < TERM_MAX && log.membership.mayStand(id, log.commit)
   }
 

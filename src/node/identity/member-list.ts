@@ -1,6 +1,6 @@
 import { bytesEqual } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { NodeId } from '../../model/node-id.js'
+import type { HistoryId, NodeId } from '../../model/node-id.js'
 import type { Configuration, Member } from '../../raft/configuration.js'
 import { MEMBERS_MAX } from '../../raft/membership-change.js'
 import { ClusterVersion } from './cluster-version.js'
@@ -45,6 +45,7 @@ export class MemberList {
   #committedIndex = 0
   /** Whether a committed configuration has named this node. A joining node first reads entries from before it was added. */
   #wasMember = false
+  #historyId: HistoryId | undefined
   #scope: ProofScope | undefined
   #introduction: Introduction | undefined
   /** The verified proofs of later members. */
@@ -141,6 +142,14 @@ export class MemberList {
     return this.#state?.invitedKey(id)
   }
 
+  /**
+   * Ignores the configurations of other histories from now on. A node that joins a recovered cluster first receives the entries from
+   * before the recovery. They name lost members, and one of those may have had this node's id.
+   */
+  followHistory(historyId: HistoryId): void {
+    this.#historyId = historyId
+  }
+
   followState(state: OpenState): void {
     this.#state = state
   }
@@ -153,6 +162,7 @@ export class MemberList {
   /** Takes a configuration from this node's log. The committed one comes first, then any later one. */
   follow(configuration: Configuration, index: number, committed: boolean): void {
     if (index === 0) return
+    if (this.#historyId !== undefined && configuration.historyId !== this.#historyId) return
     this.#scope = configuration
     const members = membersOf(configuration)
     const hasSelf = find(members, this.self) !== undefined
