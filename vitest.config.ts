@@ -7,9 +7,9 @@ import { LongestFirst, RecordTimes, SLOW_FILES } from './test/test-times.js'
 
 /** `make test-unit`. */
 const isQuick = process.env.QUICK_TESTS === '1'
-/** These replace the tracer or the clock of their process, or count its open handles or uncaught errors. */
+/** These replace the tracer, the clock or the file system calls of their process, or count its open handles or uncaught errors. */
 const ISOLATED = [
-  'test/integration/{tracing,tracing-trouble,odd-answers,odd-requests}.test.ts',
+  'test/integration/{tracing,tracing-trouble,odd-answers,odd-requests,backup-interruption}.test.ts',
   'test/released/data.test.ts',
   'test/sim/simulation.test.ts',
 ]

@@ -1,5 +1,6 @@
 import type { ShownAccount, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ClusterStatus } from '../../src/client/cluster/cluster-status.js'
+import { BACKUP_AGE_MS_MAX, lastBackupMs } from '../../src/client/cluster/last-backup.js'
 import {
   areOnSharedStores,
   diskTrouble,
@@ -14,7 +15,6 @@ import { rightsOf } from '../rights.js'
 const DAY_MS = 86_400_000
 /** Both as in the alerts of docs/metrics.md. */
 export const EXPIRES_SOON_MS = 14 * DAY_MS
-const BACKUP_AGE_MS_MAX = 2 * DAY_MS
 /** A node knows its growth only after three days. */
 const FREE_SHARE_MIN = 0.05
 
@@ -96,7 +96,7 @@ export function checklist(facts: Facts): Check[] {
     answering.some(({ startedMs }) => startedMs !== undefined) && {
       title: 'A recent backup',
       troubles: backupTrouble(facts),
-      help: 'run `ggen-market cluster backup FOLDER` every night',
+      help: '`ggen-market systemd --backup FOLDER` sets up nightly backups',
       manual: 'backup',
     },
     facts.backupsConfirmed !== undefined && {
@@ -153,15 +153,10 @@ export function checklist(facts: Facts): Check[] {
   return checks.filter((check) => check !== false)
 }
 
-/** A node forgets its last backup when it stops. So only the time for which all nodes have run is known. */
 function backupTrouble({ status: { nodes }, nowMs }: Facts): string[] {
-  const lastMs = Math.max(0, ...nodes.map(({ backupMs = 0 }) => backupMs))
-  if (lastMs > 0)
-    return when(nowMs - lastMs > BACKUP_AGE_MS_MAX, `the last known one was ${formatAge(lastMs, nowMs)}`)
-  const startedMs = Math.max(...nodes.map(({ startedMs = 0 }) => startedMs))
-  return [
-    `none is known. A node remembers only those since its start, and the last start was ${formatAge(startedMs, nowMs)}`,
-  ]
+  const lastMs = lastBackupMs(nodes)
+  if (lastMs === undefined) return ['none is known']
+  return when(nowMs - lastMs > BACKUP_AGE_MS_MAX, `the last known one was ${formatAge(lastMs, nowMs)}`)
 }
 
 /** Lists the tokens of service accounts, each with the name of its account. */

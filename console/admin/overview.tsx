@@ -1,6 +1,8 @@
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
+import { lastBackupMs } from '../../src/client/cluster/last-backup.js'
 import { allEntries } from '../../src/client/pages.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
+import { formatAge } from '../../src/model/age.js'
 import { ifThere } from '../pages/package-data.js'
 import { Count, Link, Prose } from '../parts.js'
 import { useSite } from '../site.js'
@@ -35,6 +37,7 @@ export function OverviewPage({
   const open = checks.filter(({ troubles }) => troubles.length > 0)
   const accounts = facts.accounts.filter(({ ended }) => !ended)
   const teams = accounts.filter(({ hasMembers }) => hasMembers).length
+  const backupMs = lastBackupMs(facts.status.nodes)
   const figures = [
     ['/packages', stats.packages, 'package'],
     ['/admin/storage', stats.versions, 'version'],
@@ -79,6 +82,9 @@ export function OverviewPage({
         <ul class="passed">
           {checks.map(({ title, troubles }) => troubles.length === 0 && <li>{title}</li>)}
         </ul>
+        {backupMs !== undefined && (
+          <p class="soft">The last whole backup was {formatAge(backupMs, nowMs)}.</p>
+        )}
         <p class="soft">
           <code>ggen-market doctor</code> also checks the machine of a node.
         </p>

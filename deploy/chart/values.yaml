@@ -114,7 +114,7 @@ backup:
   enabled: false
   # In the time zone of the cluster's controllers, usually UTC.
   schedule: "15 3 * * *"
-  # Backups to keep. They share the files of unchanged packages.
+  # Daily backups to keep, beside four weekly ones. They share the files of unchanged packages.
   keep: 7
   # Claim to use. Without one, the chart makes one and leaves it behind when you uninstall.
   claim: ""

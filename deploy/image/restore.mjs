@@ -4,7 +4,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 
 const [data, backup, history] = process.argv.slice(2)
-if (existsSync(join(data, 'identity'))) console.log(`${data} is in use: nothing is restored`)
+const isInUse = existsSync(join(data, 'identity')) && !existsSync(join(data, 'RESTORE-UNFINISHED'))
+if (isInUse) console.log(`${data} is in use: nothing is restored`)
 else {
   const args = ['cluster', 'restore', backup, '--data', data, '--history', history]
   const { error, status } = spawnSync('ggen-market', args, { stdio: 'inherit' })

@@ -148,6 +148,8 @@ export interface AccessContext {
   readonly nowMs: number
   /** How long before that time an upload may have begun. The key of a build counts if it was in force then. Absent: there is none. */
   readonly uploadMs?: number | undefined
+  /** Set in apply, which stores refusals. Their texts must stay those of the release with this cluster version. */
+  readonly storedAtVersion?: number | undefined
 }
 
 /** Whether somebody can become the first admin. */

@@ -36,6 +36,7 @@ export function holderOf(context: AccessContext, keyId: KeyId): KeyHolder {
     throw keyEnded(
       key,
       'is suspended: the registry was restored from a backup, and no admin has confirmed the tokens',
+      suspendedHelp(context),
     )
   if (!isInForce(key, key.signedIn === 'build' ? nowMs - uploadMs : nowMs))
     throw keyEnded(
@@ -227,6 +228,14 @@ export function hasLastingAdmin(
     const hasEnd = account?.endedIndex !== undefined || accountUntilMs(account) !== undefined
     return isLasting === true && hasKey === true && !hasEnd
   })
+}
+
+/** Before this cluster version, apply stores the usual help of a revoked token. */
+const SUSPENDED_HELP_CLUSTER_VERSION = 5
+
+function suspendedHelp({ storedAtVersion }: AccessContext): string | undefined {
+  if (storedAtVersion !== undefined && storedAtVersion < SUSPENDED_HELP_CLUSTER_VERSION) return undefined
+  return 'an admin can do that: ggen-market access restored'
 }
 
 function keyEnded(

@@ -27,7 +27,11 @@ import { type NodeRestorer, restoreMethod } from './restore-method.js'
 
 /** The parts of a node that know the other members. */
 export interface ClusterParts {
-  readonly status: { read(): Promise<ClusterStatus>; noteBackup?(): void }
+  readonly status: {
+    read(): Promise<ClusterStatus>
+    noteBackup?(): void
+    readonly backupMs?: number | undefined
+  }
   readonly membership: Pick<MembershipChanger, 'change' | 'transfer'>
   readonly export: Pick<StateExport, 'open'>
   readonly verifier: Pick<ClusterVerifier, 'run'>
@@ -48,10 +52,10 @@ export function clusterService(
   const backedUp = (wallMs: number) =>
     api.metrics.gauge(
       'backup_timestamp_seconds',
-      'When this node last sent its whole state to a backup, in seconds since the epoch; 0 if not since its start.',
+      'When this node was last told that a backup is whole, in seconds since the epoch; 0 if never.',
       wallMs / 1_000,
     )
-  backedUp(0)
+  backedUp(cluster.backupMs ?? 0)
   const change = async (request: MembershipRequest, { deadlineMs }: CallOptions) => {
     const { changed, index, members } = await membership.change(request, deadlineMs)
     return {
@@ -93,9 +97,10 @@ export function clusterService(
       api,
       'Backup',
       async function* (request, options) {
-        yield* sendState(state, exported, request, options)
+        if (!request.completed) return yield* sendState(state, exported, request, options)
         backedUp(api.clock.wallMs())
         cluster.noteBackup?.()
+        yield { header: { clusterId: state.clusterId, historyId: state.historyId, nodeId: state.nodeId } }
       },
       (message: Sent<'BackupResponse'>) => (message.chunk instanceof Uint8Array ? message.chunk.length : 256),
       limits.backups,

@@ -1,34 +1,45 @@
-import { createHash } from 'node:crypto'
-import { createReadStream } from 'node:fs'
-import { type FileHandle, open, readdir, readFile, rename, rm } from 'node:fs/promises'
-import { join } from 'node:path'
+import { readdir, rename } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
-import type { HistoryId } from '../model/node-id.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
 import { makeFolder } from '../runtime/make-folder.js'
 import { once } from '../runtime/streams.js'
-import { syncWhole } from '../runtime/sync-file.js'
 import { syncFolder } from '../runtime/sync-folder.js'
+import {
+  hashOf,
+  type KeptFile,
+  onDisk,
+  PARTIAL,
+  piecesOf,
+  readIfThere,
+  removeFile,
+  writeWhole,
+} from './backup-files.js'
+import { LOCK_FILE } from './backup-lock.js'
 import { type BackupManifest, decodeManifest, encodeManifest } from './backup-manifest.js'
+import type { Generation } from './generations.js'
 import { statOf, unreadablePath } from './unreadable-path.js'
 import { isOfVolume } from './volume-entry.js'
 
-const MANIFEST = 'manifest'
+export const MANIFEST = 'manifest'
+/** Names the newest generation. */
+export const LATEST = 'latest'
 const BLOBS = 'blobs'
-const PARTIAL = '.partial'
-const OURS = /^(manifest(\.partial)?|blobs|state-[0-9a-f]{8}-\d{1,16}\.snapshot(\.partial)?)$/
+/** A state that is being received. */
+const INCOMING = 'incoming.snapshot'
+const TIME = String.raw`\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ`
+const GENERATION_FILE = new RegExp(`^(${TIME})[.]manifest$`)
+/** The job of charts up to 0.2.0 kept each generation in a folder of its own. */
+export const CHART_FOLDER = new RegExp(`^(${TIME}|${LATEST}|unfinished)$`)
+const STATE_FILE = /^state-[0-9a-f]{8}-\d{1,16}\.snapshot$/
+const ACCESS_LOG_FILE = /^access-log-[0-9a-f]{8}$/
 const SHARD = /^[0-9a-f]{2}$/
-const READ_BYTES = 256 * 1024
-
-/** Size and hash of a complete file in the backup. */
-export interface KeptFile {
-  readonly sizeBytes: number
-  readonly sha256: string
-}
+const BLOB_FILE = /^[0-9a-f]{62}(\.partial)?$/
 
 /**
- * A backup in a local folder. It consists of the file `manifest`, the state file that the manifest names, and the blobs
- * as `blobs/ab/cdef…`, named by their hashes. The manifest is written last: until then, the previous backup stays valid.
+ * A local folder with generations of a backup. Each is a file `TIME.manifest` and the state file that it names. All share the
+ * blobs in `blobs/ab/cdef…`, named by their hashes. The file `manifest` is a copy of the newest one. Manifests are written last, and
+ * no file that one names is ever given other content.
  */
 export class BackupFolder {
   private constructor(
@@ -40,16 +51,27 @@ export class BackupFolder {
   ) {}
 
   /**
-   * Opens a complete backup.
+   * Opens a complete backup: the newest of a folder, or `FOLDER/TIME`.
    * @throws FILE_INVALID if the folder does not exist, cannot be read or holds no complete backup;
    *   VERIFICATION_FAILED; VERSION_UNSUPPORTED
    */
   static async open(path: string, called = path): Promise<WholeBackup> {
+    const name = basename(path).replace(/\.manifest$/, '')
+    if (CHART_FOLDER.test(name) && (await statOf(join(dirname(path), name, MANIFEST))) === undefined) {
+      const named = await readManifest(dirname(path), name === LATEST ? MANIFEST : `${name}.manifest`)
+      if (named !== undefined) return new BackupFolder(dirname(path), named, called) as WholeBackup
+    }
     const names = await namesIn(path)
     if (names === undefined) throw noBackup(path, `there is no folder ${path}`)
-    const manifest = await readManifest(path)
+    const newest = names
+      .filter((each) => GENERATION_FILE.test(each))
+      .sort()
+      .at(-1)
+    if (!names.includes(MANIFEST) && names.includes(LATEST))
+      return BackupFolder.open(join(path, LATEST), called)
+    const manifest = await readManifest(path, names.includes(MANIFEST) ? MANIFEST : newest)
     if (manifest === undefined) {
-      throw names.length > 0 && names.every((name) => OURS.test(name))
+      throw names.length > 0 && names.every(isOurs)
         ? unfinished(path)
         : noBackup(path, `${path} holds no backup: it contains no file named manifest`)
     }
@@ -61,7 +83,7 @@ export class BackupFolder {
    * @throws FILE_INVALID if it contains other files; otherwise as {@link open}
    */
   static async openOrMake(path: string): Promise<BackupFolder> {
-    const foreign = (await namesIn(path))?.find((name) => !OURS.test(name))
+    const foreign = (await namesIn(path))?.find((name) => !isOurs(name))
     if (foreign !== undefined) {
       throw new MarketplaceError({
         reason: 'FILE_INVALID',
@@ -97,19 +119,25 @@ export class BackupFolder {
     return await hashOf(join(this.path, file))
   }
 
+  /** Whether the state file of a manifest is there, and intact. */
+  async hasState({ state }: BackupManifest): Promise<boolean> {
+    return (await this.stateFile(state.file))?.sha256 === state.sha256
+  }
+
   /**
-   * Writes the state file of a new backup.
+   * Writes the state file of a new backup. Its name has a part of its hash, because two registries can have the same ids and index.
    * @param check verifies the written bytes before the file gets its final name
    * @throws FILE_INVALID if the disk is full or the file cannot be written; errors of `source` and `check`
    */
   async writeState(
-    historyId: HistoryId,
     index: number,
     source: AsyncIterable<Uint8Array>,
-    check: (written: AsyncIterable<Uint8Array>) => Promise<void>,
+    check?: (written: AsyncIterable<Uint8Array>) => Promise<void>,
   ): Promise<BackupManifest['state']> {
-    const file = `state-${historyId.slice(0, 8)}-${index}.snapshot`
-    const kept = await writeWhole(join(this.path, file), source, check)
+    const incoming = join(this.path, INCOMING)
+    const kept = await writeWhole(incoming, source, check)
+    const file = `state-${kept.sha256.slice(0, 8)}-${index}.snapshot`
+    await onDisk(incoming, () => rename(incoming, join(this.path, file)))
     return { file, ...kept }
   }
 
@@ -120,25 +148,75 @@ export class BackupFolder {
     return await writeWhole(path, source)
   }
 
-  /** Removes a blob, and what an interrupted run has left of it. */
-  async removeBlob(digest: Digest): Promise<void> {
-    const path = this.blobPath(digest)
-    for (const each of [path, path + PARTIAL]) await onDisk(each, () => rm(each, { force: true }))
+  /** Returns the generations, oldest first, and the files of those whose manifest is damaged. */
+  async generations(): Promise<{ readonly intact: Generation[]; readonly damaged: string[] }> {
+    const intact: Generation[] = []
+    const damaged: string[] = []
+    for (const file of (await readdir(this.path)).sort()) {
+      const name = GENERATION_FILE.exec(file)?.[1]
+      if (name === undefined) continue
+      try {
+        const manifest = await readManifest(this.path, file)
+        if (manifest !== undefined) intact.push({ name, manifest })
+      } catch (error) {
+        if (!hasReason(error, 'VERIFICATION_FAILED')) throw error
+        damaged.push(file)
+      }
+    }
+    return { intact, damaged }
   }
 
-  /** Writes the manifest, which makes this backup valid, then removes the state file of the previous backup. */
-  async complete(manifest: BackupManifest): Promise<void> {
-    // Some network shares cannot sync folders. That is acceptable: each file is synced, and hashes reveal missing files.
-    const blobs = join(this.path, BLOBS)
-    const shards = (await readdir(blobs)).filter((name) => SHARD.test(name))
-    for (const path of [...shards.map((name) => join(blobs, name)), blobs, this.path])
-      await onDisk(path, () => syncFolder(path))
-    await writeWhole(join(this.path, MANIFEST), once(encodeManifest(manifest)))
+  /** Makes a generation valid, once all its files are written. */
+  async addGeneration({ name, manifest }: Generation): Promise<void> {
+    await this.#syncFolders()
+    await this.writeFile(`${name}.manifest`, encodeManifest(manifest))
+  }
+
+  async removeGeneration({ name }: Generation): Promise<void> {
+    await removeFile(join(this.path, `${name}.manifest`))
     await onDisk(this.path, () => syncFolder(this.path))
+  }
+
+  /** Makes a backup the one that the folder's own path names. */
+  async complete(manifest: BackupManifest): Promise<void> {
+    await this.writeFile(MANIFEST, encodeManifest(manifest))
+  }
+
+  /** Replaces a small file, atomically and durably. */
+  async writeFile(name: string, bytes: Uint8Array): Promise<void> {
+    await writeWhole(join(this.path, name), once(bytes))
+    await onDisk(this.path, () => syncFolder(this.path))
+  }
+
+  /** Removes the state files that none of these generations names, and what interrupted runs have left beside them. */
+  async removeOtherStates(generations: readonly Generation[]): Promise<void> {
+    const named = new Set(generations.map(({ manifest }) => manifest.state.file))
     for (const name of await readdir(this.path)) {
-      if (OURS.test(name) && ![manifest.state.file, MANIFEST, BLOBS].includes(name))
-        await rm(join(this.path, name), { force: true })
+      const isLeftOver = name === INCOMING || (isOurs(name) && name.endsWith(PARTIAL))
+      if (isLeftOver || (STATE_FILE.test(name) && !named.has(name))) await removeFile(join(this.path, name))
     }
+  }
+
+  /** Removes the blobs that are not needed, and what interrupted runs have left of others. */
+  async removeBlobs(isNeeded: (digest: Digest) => boolean): Promise<void> {
+    for (const shard of await this.#shards()) {
+      for (const name of await readdir(shard)) {
+        if (!BLOB_FILE.test(name)) continue
+        const digest = (basename(shard) + name) as Digest
+        if (name.endsWith(PARTIAL) || !isNeeded(digest)) await removeFile(join(shard, name))
+      }
+    }
+  }
+
+  /** Some network shares cannot sync folders. That is acceptable: each file is synced, and hashes reveal missing files. */
+  async #syncFolders(): Promise<void> {
+    for (const path of [...(await this.#shards()), join(this.path, BLOBS), this.path])
+      await onDisk(path, () => syncFolder(path))
+  }
+
+  async #shards(): Promise<string[]> {
+    const names = await readdir(join(this.path, BLOBS))
+    return names.filter((name) => SHARD.test(name)).map((name) => join(this.path, BLOBS, name))
   }
 }
 
@@ -159,88 +237,16 @@ async function namesIn(path: string): Promise<string[] | undefined> {
   return names.filter((name) => !isOfVolume(name))
 }
 
-async function readManifest(path: string): Promise<BackupManifest | undefined> {
-  const file = join(path, MANIFEST)
-  const bytes = await readFile(file).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return undefined
-    throw unreadablePath(file, error)
-  })
+async function readManifest(path: string, name = MANIFEST): Promise<BackupManifest | undefined> {
+  const file = join(path, name)
+  const bytes = await readIfThere(file)
   return bytes === undefined ? undefined : decodeManifest(bytes, file)
 }
 
-/** Writes and syncs a temporary file, then renames it. So a file under its final name is always complete. */
-async function writeWhole(
-  path: string,
-  source: AsyncIterable<Uint8Array>,
-  check?: (written: AsyncIterable<Uint8Array>) => Promise<void>,
-): Promise<KeptFile> {
-  const beside = path + PARTIAL
-  const file = await onDisk(path, () => open(beside, 'w', 0o600))
-  const hash = createHash('sha256')
-  let sizeBytes = 0
-  try {
-    for await (const piece of source) {
-      hash.update(piece)
-      sizeBytes += piece.length
-      await onDisk(path, () => writeAll(file, piece))
-    }
-    await onDisk(path, () => syncWhole(file.fd))
-    await file.close()
-    await check?.(piecesOf(beside))
-    await onDisk(path, () => rename(beside, path))
-  } catch (error) {
-    await file.close().catch(() => {})
-    await rm(beside, { force: true })
-    throw error
-  }
-  return { sizeBytes, sha256: hash.digest('hex') }
-}
-
-async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
-  for (let at = 0; at < bytes.length; ) at += (await file.write(bytes, at)).bytesWritten
-}
-
-async function hashOf(path: string): Promise<KeptFile | undefined> {
-  const hash = createHash('sha256')
-  let sizeBytes = 0
-  try {
-    for await (const piece of piecesOf(path)) {
-      hash.update(piece)
-      sizeBytes += piece.length
-    }
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw unreadablePath(path, error as Error)
-  }
-  return { sizeBytes, sha256: hash.digest('hex') }
-}
-
-/** Reads a file in chunks. It is opened at the first read and closed at the end. */
-async function* piecesOf(path: string): AsyncGenerator<Uint8Array> {
-  yield* createReadStream(path, { highWaterMark: READ_BYTES }) as AsyncIterable<Uint8Array>
-}
-
-/** Turns the errors of writes into errors that tell the user what to do. */
-async function onDisk<T>(path: string, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work()
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException
-    if (typeof code !== 'string') throw error
-    throw new MarketplaceError({
-      reason: 'FILE_INVALID',
-      field: path,
-      message:
-        code === 'ENOSPC' || code === 'EDQUOT'
-          ? `there is not enough free space to write ${path}`
-          : `${path} cannot be written: ${message}`,
-      help:
-        code === 'ENOSPC' || code === 'EDQUOT'
-          ? 'free space on that disk, then run the command again: blobs that are already in the backup are not fetched again'
-          : 'name a folder in which this user may write',
-      cause: error,
-    })
-  }
+function isOurs(name: string): boolean {
+  const whole = name.endsWith(PARTIAL) ? name.slice(0, -PARTIAL.length) : name
+  const patterns = [STATE_FILE, GENERATION_FILE, ACCESS_LOG_FILE, LOCK_FILE, CHART_FOLDER]
+  return [MANIFEST, BLOBS, INCOMING].includes(whole) || patterns.some((pattern) => pattern.test(whole))
 }
 
 function noBackup(

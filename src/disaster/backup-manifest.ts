@@ -1,4 +1,5 @@
 import { DecodeError } from '../model/codec.js'
+import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
 import type { ClusterId, HistoryId } from '../model/node-id.js'
 import { sealText, unsealText } from '../storage/sealed-text.js'
@@ -26,11 +27,18 @@ export interface BackupManifest {
   readonly logTimeMs: number
   readonly state: { readonly file: string; readonly sizeBytes: number; readonly sha256: string }
   readonly blobs: { readonly count: number; readonly bytes: number }
+  /** Eight hex digits that all backups of one registry share, also across restores. Releases up to 0.1.0 wrote none. */
+  readonly founding?: string | undefined
+  /** The newest record of the state that every later state has too. Absent if nothing was ever published or changed. */
+  readonly lastEvent?: string | undefined
+  /** The blobs that no node had. */
+  readonly lost?: readonly Digest[] | undefined
 }
 
 /** Encodes the manifest as text with one value per line. The last line is a checksum of all lines before it. */
 export function encodeManifest(manifest: BackupManifest): Uint8Array {
   const { clusterId, historyId, index, term, logTimeMs, state, blobs } = manifest
+  const { founding, lastEvent, lost = [] } = manifest
   return sealText([
     `${FIRST_LINE} ${VERSION}`,
     `cluster ${clusterId}`,
@@ -40,6 +48,10 @@ export function encodeManifest(manifest: BackupManifest): Uint8Array {
     `log-time ${logTimeMs}`,
     `state ${state.file} ${state.sizeBytes} ${state.sha256}`,
     `blobs ${blobs.count} ${blobs.bytes}`,
+    // Older releases ignore further lines.
+    ...(founding === undefined ? [] : [`founding ${founding}`]),
+    ...(lastEvent === undefined ? [] : [`last-event ${lastEvent}`]),
+    ...lost.map((digest) => `lost ${digest}`),
   ])
 }
 
@@ -55,6 +67,8 @@ export function decodeManifest(bytes: Uint8Array, path: string): BackupManifest 
     const [cluster, history, index, term, logTime, state, blobs] = LINES.map(([name, pattern], at) =>
       fields(rest[at], name, pattern),
     )
+    const all = (pattern: RegExp): string[] => rest.flatMap((line) => pattern.exec(line)?.[1] ?? [])
+    const lost = all(/^lost ([0-9a-f]{64})$/) as Digest[]
     return {
       clusterId: text(cluster, 0) as ClusterId,
       historyId: text(history, 0) as HistoryId,
@@ -63,6 +77,9 @@ export function decodeManifest(bytes: Uint8Array, path: string): BackupManifest 
       logTimeMs: Number(text(logTime, 0)),
       state: { file: text(state, 0), sizeBytes: Number(text(state, 1)), sha256: text(state, 2) },
       blobs: { count: Number(text(blobs, 0)), bytes: Number(text(blobs, 1)) },
+      founding: all(/^founding ([0-9a-f]{8})$/)[0],
+      lastEvent: all(/^last-event ([0-9a-f]+ [0-9a-f]{64})$/)[0],
+      lost: lost.length > 0 ? lost : undefined,
     }
   } catch (error) {
     if (error instanceof DecodeError) throw damaged(path, error.message)
@@ -86,7 +103,7 @@ function damaged(path: string, why: string): MarketplaceError {
     field: path,
     message: `${path} is damaged: ${why}`,
     help:
-      'use another copy of this backup. To take a new backup in this folder, remove the file manifest first: ' +
+      'use a generation of this folder as FOLDER/TIME, or another copy. To take a new backup in this folder, remove the file manifest first: ' +
       'undamaged blobs are not fetched again',
   })
 }

@@ -1,5 +1,6 @@
 import { hasReason } from '../model/error.js'
 import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
+import { readAccessLog } from './backup-access-log.js'
 import { BackupFolder } from './backup-folder.js'
 import type { BackupManifest } from './backup-manifest.js'
 
@@ -12,6 +13,8 @@ export interface BackupDamage {
 export interface BackupCheck {
   readonly manifest: BackupManifest
   readonly blobs: { readonly count: number; readonly bytes: number }
+  /** The names of all generations in the folder, oldest first. */
+  readonly generations: readonly string[]
   /** Empty if every byte is still as it was backed up. */
   readonly damaged: readonly BackupDamage[]
 }
@@ -26,6 +29,7 @@ export async function checkBackup(
 ): Promise<BackupCheck> {
   const folder = await BackupFolder.open(path)
   const { manifest } = folder
+  const generations = (await folder.generations()).intact.map(({ name }) => name)
   const damaged: BackupDamage[] = []
   const blobs = { count: 0, bytes: 0 }
   const { file, sha256, sizeBytes } = manifest.state
@@ -35,12 +39,18 @@ export async function checkBackup(
     damaged.push({ file, what: `it has ${state.sizeBytes} bytes instead of ${sizeBytes}` })
   else if (state.sha256 !== sha256)
     damaged.push({ file, what: `it hashes to ${state.sha256} instead of ${sha256}` })
-  if (damaged.length > 0) return { manifest, blobs, damaged }
+  if (damaged.length > 0) return { manifest, blobs, generations, damaged }
+  const { removed } = await readAccessLog(folder, manifest.founding)
+  const lost = new Set(manifest.lost)
   try {
     for await (const blob of blobsInSnapshot(folder.readState(file))) {
+      if (removed.has(blob.digest)) continue
       const kept = await folder.blobFile(blob.digest)
       const name = `blobs/${blob.digest.slice(0, 2)}/${blob.digest.slice(2)}`
-      if (kept === undefined) damaged.push({ file: name, what: 'it is missing' })
+      const missing = lost.has(blob.digest)
+        ? 'no node had it; all other files can be restored'
+        : 'it is missing'
+      if (kept === undefined) damaged.push({ file: name, what: missing })
       else if (kept.sha256 !== blob.digest)
         damaged.push({ file: name, what: `its ${kept.sizeBytes} bytes hash to ${kept.sha256}` })
       blobs.count++
@@ -51,5 +61,5 @@ export async function checkBackup(
     if (!hasReason(error, 'STATE_CORRUPT')) throw error
     damaged.push({ file, what: error.message })
   }
-  return { manifest, blobs, damaged }
+  return { manifest, blobs, generations, damaged }
 }

@@ -13,13 +13,14 @@ import { folderLocked } from '../storage/data-folder.js'
 import { LevelFolderLock } from '../storage/level/level-folder-lock.js'
 import { LevelStateFolders } from '../storage/level/level-state-folders.js'
 import { LOCAL_NODE, localSeed, registrySecret } from '../storage/registry-secret.js'
+import { beginRestore, finishRestore, RESTORE_MARKER } from '../storage/unfinished-restore.js'
 import type { MigrationTarget } from './migration.js'
 import { beginLog, makeState } from './new-folder.js'
 import { statOf } from './unreadable-path.js'
 import { isOfVolume } from './volume-entry.js'
 
 /** What a move that was interrupted near its end leaves beside the packages. */
-const UNFINISHED = /^(wal|peers|CURRENT|INSTALLING|state-\d+)$/
+const UNFINISHED = /^(wal|identity|peers|CURRENT|INSTALLING|state-\d+)$/
 
 /**
  * Makes the folder of an embedded registry for a registry that moves in.
@@ -33,7 +34,7 @@ export async function folderTarget(path: string, closers: Closers): Promise<Migr
   const held = await new LevelFolderLock(join(path, 'lock')).tryAcquire()
   if (held === undefined) throw await folderLocked(path, files)
   closers.use('lock', held)
-  // Written first: it shows that the rest is ours if this is interrupted.
+  await beginRestore(files)
   const secret = await registrySecret(files, nodeRandom)
   assert(secret !== undefined, 'a folder without an identity')
   const store = closers.use('files of packages', await FileBlobStore.open({ files }))
@@ -47,6 +48,7 @@ export async function folderTarget(path: string, closers: Closers): Promise<Migr
       const folders = new LevelStateFolders({ root: path, fileSystem: files })
       const mark = await makeState(folders, configuration, (next) => readSnapshot(state, next))
       await beginLog(files, folders, mark, configuration, LOCAL_NODE)
+      await finishRestore(files)
     },
   }
 }
@@ -57,8 +59,11 @@ async function checkFree(path: string): Promise<void> {
   if (found === undefined) return
   if (!found.isDirectory()) throw notFree(path, 'it is a file')
   const names = (await readdir(path)).filter((name) => !isOfVolume(name))
+  if (names.includes(RESTORE_MARKER) && names.includes('registry')) return
   if (names.includes('identity')) throw notFree(path, 'it holds a registry already')
-  const [first] = names.includes('registry') ? [] : names.filter((name) => name !== 'lock')
+  const [first] = names.includes('registry')
+    ? []
+    : names.filter((name) => name !== 'lock' && name !== RESTORE_MARKER)
   if (first !== undefined) throw notFree(path, `it contains ${first}`)
 }
 

@@ -86,7 +86,7 @@ async function withState<T>(
   try {
     const folder = await BackupFolder.openOrMake(path)
     await using stream = await source.stateStream()
-    const { file } = await folder.writeState(stream.historyId, stream.index, stream.body, (written) =>
+    const { file } = await folder.writeState(stream.index, stream.body, (written) =>
       checkState(written, stream),
     )
     return await use(stream, () => folder.readState(file))

@@ -54,6 +54,5 @@ export async function beginLog(
   })
   await log[Symbol.asyncDispose]()
   await folders.installed()
-  // The identity comes last: until it is there, a node refuses the folder, so a partial one is never started.
   await FolderIdentity.place(files, { clusterId, historyId, nodeId }, nodeRandom)
 }

@@ -120,7 +120,7 @@ export class NodeRestorer {
 async function receive({ header, state, blobs }: SentBackup, path: string): Promise<void> {
   const folder = await BackupFolder.openOrMake(path)
   const { clusterId, historyId, index, term, logTimeMs } = header
-  const kept = await folder.writeState(historyId, index, state, (written) => checkState(written, header))
+  const kept = await folder.writeState(index, state, (written) => checkState(written, header))
   const all = { count: 0, bytes: 0 }
   for await (const { digest, body } of blobs) {
     const { sha256, sizeBytes } = await folder.writeBlob(digest, body)

@@ -12,7 +12,7 @@ const WHOLE = 'restored'
 const MOVING = 'restored-alone'
 /** Files and folders of a node. Anything else in the data folder belongs to the user and is never removed. */
 export const OF_A_NODE =
-  /^((identity|peers|CURRENT|INSTALLING|CONDEMNED)(\.new)?|wal|blobs|search|state-\d+)$/
+  /^((identity|peers|CURRENT|INSTALLING|CONDEMNED)(\.new)?|wal|blobs|search|last-backup|state-\d+)$/
 /** Locks of a running process. They are not part of the data. */
 const LOCK = /^(lock|lock-holder)$/
 

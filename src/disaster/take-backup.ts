@@ -3,9 +3,23 @@ import type { MarketplaceClient } from '../client/marketplace-client.js'
 import type { Digest } from '../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../model/error.js'
 import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
-import type { ReferencedBlob } from '../state/state-view.js'
+import { historyInSnapshot, type SnapshotHistory } from '../state/snapshot/snapshot-history.js'
+import { extendAccessLog } from './backup-access-log.js'
 import { BackupFolder } from './backup-folder.js'
+import { BackupLock } from './backup-lock.js'
 import type { BackupManifest } from './backup-manifest.js'
+import {
+  continues,
+  foundingOf,
+  type Generation,
+  KEEP_DEFAULTS,
+  type KeepRule,
+  lastEventsOf,
+  type NewState,
+  nextName,
+} from './generations.js'
+import { adoptOlderBackups } from './older-layouts.js'
+import { type KeptGenerations, pruneBackups } from './prune-backups.js'
 
 /** Blobs fetched at the same time. This keeps the node's disk and the local disk busy together; more would not help. */
 const FETCHES_MAX = 4
@@ -17,6 +31,10 @@ const BACKUP_TRIES_MAX = 3
 export interface BackupOptions {
   /** Whether to read without a quorum. The backup may then lack the newest writes. Default false. */
   readonly stale?: boolean
+  /** Which generations stay. Default: {@link KEEP_DEFAULTS}. */
+  readonly keep?: KeepRule
+  /** Whether to back up a state that does not continue those of the folder. Default false. */
+  readonly acceptsOther?: boolean
   readonly onProgress?: (progress: BackupProgress) => void
 }
 
@@ -27,70 +45,142 @@ export interface BackupProgress {
   readonly blobs: number
 }
 
-export interface BackupSummary extends BackupManifest {
+export interface BackupSummary extends BackupManifest, KeptGenerations {
   /** Blobs that were fetched because the folder did not hold them, or held a damaged copy. */
   readonly fetched: { readonly count: number; readonly bytes: number }
 }
 
+type BackupClient = Pick<MarketplaceClient, 'stateStream' | 'download'>
+
+/** One run, over all its attempts. */
+interface Run {
+  readonly client: BackupClient
+  readonly folder: BackupFolder
+  readonly options: BackupOptions
+  readonly generations: readonly Generation[]
+  /** The sizes of the blobs whose hashes this run has checked. */
+  readonly verified: Map<Digest, number>
+  readonly fetched: { count: number; bytes: number }
+}
+
+interface Attempt {
+  readonly manifest: BackupManifest & { readonly founding: string }
+  readonly history: SnapshotHistory
+  readonly referenced: ReadonlySet<Digest>
+}
+
 /**
- * Takes a consistent backup of a running cluster: the state at one log index, and every blob that it refers to. Undamaged blobs
- * from an earlier or interrupted backup are not fetched again. The hash of every blob is checked, old or new. Files that were
- * taken down are removed from the folder.
- * @throws CLUSTER_MISMATCH if the folder holds a backup of another cluster; FILE_INVALID; errors of the cluster
+ * Adds a generation to a folder: the state of a running cluster at one log index, and every blob that it refers to. Undamaged blobs
+ * from an earlier or interrupted backup are not fetched again. The hash of every blob is checked, old or new. Blobs that no node
+ * has are listed in `lost`. Nothing of earlier generations is removed before the new one is complete.
+ * @throws CLUSTER_MISMATCH if the state does not continue those of the folder; FOLDER_LOCKED, FILE_INVALID; errors of the cluster
  */
 export async function takeBackup(
-  client: Pick<MarketplaceClient, 'stateStream' | 'download'>,
+  client: BackupClient,
   path: string,
   options: BackupOptions = {},
 ): Promise<BackupSummary> {
   const folder = await BackupFolder.openOrMake(path)
-  for (let attempt = 1; ; attempt++)
-    try {
-      return await takeOnce(client, folder, options)
-    } catch (error) {
-      // A takedown removes files at once. A newer state no longer refers to them.
-      if (!hasReason(error, 'PURGED', 'BLOB_NOT_FOUND')) throw error
-      if (attempt === BACKUP_TRIES_MAX) throw lacksFile(error)
-    }
+  await using lock = await BackupLock.acquire(path)
+  const damagedFolders = await adoptOlderBackups(folder)
+  const { intact: generations, damaged } = await folder.generations()
+  // The user may have removed the generation that the file `manifest` is a copy of.
+  const newest = generations.at(-1)
+  if (damaged.length === 0 && newest !== undefined) {
+    await folder.complete(newest.manifest)
+    // Runs that fail night after night must not fill the disk with states.
+    await folder.removeOtherStates(generations)
+  }
+  const run: Run = {
+    client,
+    folder,
+    options,
+    generations,
+    verified: new Map(),
+    fetched: { count: 0, bytes: 0 },
+  }
+  let attempt = await fetchAll(run)
+  // A takedown removes files at once. A newer state no longer refers to them.
+  for (let tries = 1; attempt.manifest.lost !== undefined && tries < BACKUP_TRIES_MAX; tries++)
+    attempt = await fetchAll(run)
+
+  const { manifest, history, referenced } = attempt
+  await lock.renew()
+  await extendAccessLog(folder, manifest.founding, history, referenced)
+  await folder.addGeneration({ name: nextName(generations, Date.now()), manifest })
+  await folder.complete(manifest)
+  const kept = await pruneBackups(folder, lock, { ...manifest, ...history }, options.keep ?? KEEP_DEFAULTS)
+  return { ...manifest, ...kept, damaged: [...kept.damaged, ...damagedFolders], fetched: run.fetched }
 }
 
-async function takeOnce(
-  client: Pick<MarketplaceClient, 'stateStream' | 'download'>,
-  folder: BackupFolder,
-  options: BackupOptions,
-): Promise<BackupSummary> {
+async function fetchAll(run: Run): Promise<Attempt> {
+  const { client, folder, options, generations } = run
   const { header, state } = await fetchState(client, folder, options)
-  const blobs = { count: 0, bytes: 0 }
-  const fetched = { count: 0, bytes: 0 }
-  const take = async (blob: ReferencedBlob) => {
-    let kept = await folder.blobFile(blob.digest)
-    if (kept?.sha256 !== blob.digest) {
-      const body = client.download({
-        sha256: blob.digest,
-        withDistrusted: true,
-        ...(options.stale && { demand: STALE }),
-      })
-      kept = await folder.writeBlob(blob.digest, body)
-      fetched.count++
-      fetched.bytes += kept.sizeBytes
-    }
-    blobs.count++
-    blobs.bytes += kept.sizeBytes
-    options.onProgress?.({ phase: 'blobs', bytes: blobs.bytes, blobs: blobs.count })
-  }
-  const takenDown = new Set<Digest>()
-  await forEach(
-    blobsInSnapshot(folder.readState(state.file), (digest) => takenDown.add(digest)),
-    take,
-  )
-  if (takenDown.size > 0)
-    for await (const { digest } of blobsInSnapshot(folder.readState(state.file))) takenDown.delete(digest)
   const { clusterId, historyId, index, term, logTimeMs } = header
-  const manifest: BackupManifest = { clusterId, historyId, index, term, logTimeMs, state, blobs }
-  await folder.complete(manifest)
-  // Only now: the previous backup needed them.
-  for (const digest of takenDown) await folder.removeBlob(digest)
-  return { ...manifest, fetched }
+  // The file `manifest` also counts if its generation is damaged or was removed.
+  const known =
+    generations.length === 0 && folder.manifest
+      ? [{ name: 'manifest', manifest: folder.manifest }]
+      : generations
+  const history = await historyInSnapshot(folder.readState(state.file), lastEventsOf(known))
+  const next: NewState = { clusterId, historyId, index, sharedEvents: history.sharedEvents }
+  const newest = known.at(-1)
+  if (newest !== undefined && !continues(next, known) && options.acceptsOther !== true)
+    throw notContinued(folder.path, newest.manifest, next)
+
+  const blobs = { count: 0, bytes: 0 }
+  const referenced = new Set<Digest>()
+  const lost: Digest[] = []
+  await forEach(blobsInSnapshot(folder.readState(state.file)), async ({ digest }) => {
+    referenced.add(digest)
+    const sizeBytes = run.verified.get(digest) ?? (await fetchBlob(run, digest))
+    if (sizeBytes === undefined) {
+      lost.push(digest)
+      return
+    }
+    run.verified.set(digest, sizeBytes)
+    blobs.count++
+    blobs.bytes += sizeBytes
+    options.onProgress?.({ phase: 'blobs', bytes: blobs.bytes, blobs: blobs.count })
+  })
+  const manifest = {
+    clusterId,
+    historyId,
+    index,
+    term,
+    logTimeMs,
+    state,
+    blobs,
+    founding: foundingOf(next, state.sha256, known),
+    lastEvent: history.lastEvent,
+    lost: lost.length > 0 ? lost.sort() : undefined,
+  }
+  return { manifest, history, referenced }
+}
+
+/** Returns the size of a blob once the folder has it intact. Undefined if no node has it intact either. */
+async function fetchBlob(
+  { client, folder, options, fetched }: Run,
+  digest: Digest,
+): Promise<number | undefined> {
+  const kept = await folder.blobFile(digest)
+  if (kept?.sha256 === digest) return kept.sizeBytes
+  try {
+    const body = client.download({
+      sha256: digest,
+      withDistrusted: true,
+      ...(options.stale && { demand: STALE }),
+    })
+    const { sizeBytes } = await folder.writeBlob(digest, body)
+    fetched.count++
+    fetched.bytes += sizeBytes
+    return sizeBytes
+  } catch (error) {
+    const isDamaged = error instanceof MarketplaceError && error.code === 'DATA_LOSS'
+    if (isDamaged || hasReason(error, 'PURGED', 'BLOB_NOT_FOUND', 'HASH_MISMATCH', 'SIZE_MISMATCH'))
+      return undefined
+    throw error
+  }
 }
 
 const STALE = { consistency: 'stale' } as const
@@ -102,14 +192,9 @@ async function fetchState(
 ): Promise<{ readonly header: StateStream; readonly state: BackupManifest['state'] }> {
   for (let attempt = 1; ; attempt++) {
     await using stream = await client.stateStream(options.stale === true ? STALE : {})
-    const known = folder.manifest
-    if (known !== undefined && known.clusterId !== stream.clusterId)
-      throw ofAnotherCluster(folder.path, known, stream)
     try {
       const body = counted(stream.body, (bytes) => options.onProgress?.({ phase: 'state', bytes, blobs: 0 }))
-      const state = await folder.writeState(stream.historyId, stream.index, body, (written) =>
-        checkState(written, stream),
-      )
+      const state = await folder.writeState(stream.index, body, (written) => checkState(written, stream))
       return { header: stream, state }
     } catch (error) {
       if (attempt === STATE_TRIES_MAX || !hasReason(error, 'UNREACHABLE', 'DEADLINE', 'SHUTTING_DOWN'))
@@ -186,18 +271,16 @@ async function* counted(
   }
 }
 
-function lacksFile({ reason, message, details }: MarketplaceError): MarketplaceError {
-  const help =
-    'if versions were taken down meanwhile, run the backup again. Otherwise run `ggen-market cluster verify`'
-  return new MarketplaceError({ reason, message: `the backup is not complete: ${message}`, help, details })
-}
-
-function ofAnotherCluster(path: string, known: BackupManifest, stream: StateStream): MarketplaceError {
+function notContinued(path: string, newest: BackupManifest, state: NewState): MarketplaceError {
+  const message =
+    newest.clusterId === state.clusterId
+      ? `this registry, at log index ${state.index}, lacks changes that the backup in ${path} has, at log index ${newest.index}: it was founded again, or this node is behind`
+      : `${path} holds a backup of cluster ${newest.clusterId}, but this is cluster ${state.clusterId}, which was not restored from it`
   return new MarketplaceError({
     reason: 'CLUSTER_MISMATCH',
     field: path,
-    message: `${path} holds a backup of cluster ${known.clusterId}, but this is cluster ${stream.clusterId}`,
-    help: 'use a separate backup folder for each cluster',
-    details: { theirs: stream.clusterId, ours: known.clusterId },
+    message,
+    help: 'no backup was changed. If the registry lost its data, restore it from this folder. Otherwise use another folder, or add --yes: the earlier generations then stay',
+    details: { theirs: state.clusterId, ours: newest.clusterId },
   })
 }

@@ -6,6 +6,7 @@ import { NodeFileSystem } from '../runtime/node-file-system.js'
 import { syncFolder } from '../runtime/sync-folder.js'
 import { type FolderOwner, forgetIdentity, readFolderOwner } from '../storage/folder-identity.js'
 import { LevelFolderLock } from '../storage/level/level-folder-lock.js'
+import { RESTORE_MARKER, refuseUnfinishedRestore } from '../storage/unfinished-restore.js'
 import { OF_A_NODE } from './restored-folder.js'
 
 /** `node-keys` belongs to the node id, unlike after a restore. */
@@ -20,7 +21,10 @@ export interface FoundOwner extends FolderOwner {
 /** Returns undefined if the folder is missing or has no node. @throws STORAGE_CORRUPT */
 export async function ownerOfFolder(dataFolder: string): Promise<FoundOwner | undefined> {
   const has = (name: string) => existsSync(join(dataFolder, name))
-  const owner = has('identity') ? await readFolderOwner(new NodeFileSystem(dataFolder)) : undefined
+  const owner =
+    has('identity') && !has(RESTORE_MARKER)
+      ? await readFolderOwner(new NodeFileSystem(dataFolder))
+      : undefined
   return owner && { ...owner, hasData: owner.admitted || has('CURRENT') }
 }
 
@@ -42,4 +46,10 @@ export async function emptyUnusedFolder(dataFolder: string): Promise<boolean> {
   await syncFolder(dataFolder)
   await forgetIdentity(files)
   return true
+}
+
+/** @throws RESTORE_REFUSED if a restore into this folder has begun and not finished */
+export async function checkNotRestoring(dataFolder: string): Promise<void> {
+  if (existsSync(join(dataFolder, RESTORE_MARKER)))
+    await refuseUnfinishedRestore(new NodeFileSystem(dataFolder), dataFolder)
 }

@@ -21,12 +21,19 @@ async function* text(content: string) {
 /** Writes a backup of the state at `index`, without blobs. */
 async function takeBackup(index: number): Promise<void> {
   const folder = await BackupFolder.openOrMake(disk)
-  const state = await folder.writeState(historyId, index, text(`state ${index}`), async () => {})
+  const state = await folder.writeState(index, text(`state ${index}`))
   const clusterId = 'c1'.repeat(16) as ClusterId
-  await folder.complete({
-    ...{ clusterId, historyId, index, term: 1, logTimeMs: 1, state },
+  const manifest = {
+    clusterId,
+    historyId,
+    index,
+    term: 1,
+    logTimeMs: 1,
+    state,
     blobs: { count: 0, bytes: 0 },
-  })
+  }
+  await folder.complete(manifest)
+  await folder.removeOtherStates([{ name: 'latest', manifest }])
 }
 
 test('a backup ignores the files and folders of the volume, and does not remove them', async () => {
@@ -36,7 +43,7 @@ test('a backup ignores the files and folders of the volume, and does not remove 
   await takeBackup(1)
   await takeBackup(2)
   expect((await readdir(disk)).sort()).toEqual(
-    [...kept, '.DS_Store', 'blobs', 'manifest', 'state-e1e1e1e1-2.snapshot'].sort(),
+    [...kept, '.DS_Store', 'blobs', 'manifest', 'state-a130a9a4-2.snapshot'].sort(),
   )
   expect((await BackupFolder.open(disk)).manifest.index).toBe(2)
 })

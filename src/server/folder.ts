@@ -16,6 +16,7 @@ import { nodeRandom } from '../runtime/node-random.js'
 import { folderFailed } from '../storage/data-folder.js'
 import { readFolderOwner } from '../storage/folder-identity.js'
 import { NodeKeyFile } from '../storage/node-key-file.js'
+import { refuseUnfinishedRestore } from '../storage/unfinished-restore.js'
 import { isInvitation, parseInvitation } from '../trust/invitation-text.js'
 import { acceptInvitation, checkInvitation, type InvitedNode } from './invited-node.js'
 import { NodeKeys } from './node-keys.js'
@@ -41,6 +42,7 @@ export async function openFolder({ config, closers, logger }: StartupContext): P
   const known = await readFolderOwner(files).catch((error: unknown) => {
     throw error instanceof FileError ? folderFailed(dataFolder, error) : error
   })
+  await refuseUnfinishedRestore(files, dataFolder)
   // An invitation is used up only once this node has its folder, its key and its port.
   let opened: Pick<InvitedNode, 'clusterId' | 'keys'> | undefined
   const { beginning, clusterId, historyId } = await beginningOf(config, known, () =>

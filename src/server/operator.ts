@@ -16,6 +16,7 @@ import type { GrpcTransport } from '../rpc/grpc-transport.js'
 import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
 import type { ServerFolder } from './folder.js'
+import { lastBackupIn } from './last-backup.js'
 import { memberOf } from './node.js'
 import type { KnownNodes } from './peers.js'
 import type { StartupContext } from './startup.js'
@@ -46,6 +47,7 @@ export function openOperatorServices(
     waiting: () => waiting.all.filter(({ id }) => !isRemembered(id)),
     clients: () => (config.tls.mode === 'off' ? undefined : clients()),
     ...known,
+    lastBackup: lastBackupIn(config.dataFolder),
     isMirror: config.mirror !== undefined,
   }
   const status = new ClusterStatusReader(node, transport, own, nodeClock)

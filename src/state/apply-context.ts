@@ -25,6 +25,10 @@ export interface ApplyContext {
 }
 
 /** What decisions about access depend on, at this index. */
-export function accessFacts({ writer, access, counters }: ApplyContext): AccessContext {
-  return { book: new StateAccessReader(writer, access), nowMs: counters.logTimeMs }
+export function accessFacts({ writer, access, counters, clusterVersion }: ApplyContext): AccessContext {
+  return {
+    book: new StateAccessReader(writer, access),
+    nowMs: counters.logTimeMs,
+    storedAtVersion: clusterVersion,
+  }
 }

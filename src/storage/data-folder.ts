@@ -3,6 +3,7 @@ import { DISK_CURES, FileError, type FileSystem } from '../runtime/file-system.j
 import type { Random } from '../runtime/random.js'
 import { FolderIdentity, type FolderOrigin, readFolderOwner } from './folder-identity.js'
 import type { FolderLock } from './folder-lock.js'
+import { refuseUnfinishedRestore } from './unfinished-restore.js'
 
 const HOLDER_FILE = 'lock-holder'
 
@@ -36,6 +37,7 @@ export class DataFolder implements AsyncDisposable {
     const held = await lock.tryAcquire()
     if (held === undefined) throw await folderLocked(displayPath, fileSystem, processSpace, lock.isHeldHere)
     try {
+      await refuseUnfinishedRestore(fileSystem, displayPath)
       await writeHolder(
         fileSystem,
         processSpace === undefined ? `${processId}` : `${processId} ${processSpace}`,

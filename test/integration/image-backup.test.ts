@@ -48,10 +48,11 @@ async function script(name: string, args: readonly string[], env: Record<string,
 }
 
 test('the newest backups are kept, and an empty data folder is filled from one of them', async () => {
-  for (const time of ['2026-01-02T00-00-00Z', '2026-01-01T00-00-00Z']) await mkdir(join(backups, time))
-  await script('backup.mjs', [backups, '2'], { GGEN_MARKET_ENDPOINTS: cluster.endpoints.join() })
-  const [older, newest = '', ...others] = (await readdir(backups)).sort()
-  expect([older, ...others]).toEqual(['2026-01-02T00-00-00Z', 'latest'])
+  for (let night = 0; night < 3; night++)
+    await script('backup.mjs', [backups, '2'], { GGEN_MARKET_ENDPOINTS: cluster.endpoints.join() })
+  const times = (await readdir(backups)).sort().flatMap((name) => /^(.+)\.manifest$/.exec(name)?.[1] ?? [])
+  expect(times).toHaveLength(2)
+  const [, newest = ''] = times
 
   const { nodeId, dataFolder, clusterToken, members } = restored.node(0).config
   const restore = () =>

@@ -24,7 +24,7 @@ spec:
           containers:
             - name: backup
               {{- include "ggen-market.container" $ | nindent 14 }}
-              command: [node, /opt/ggen-market/deploy/backup.mjs, /backup, {{ .keep | quote }}]
+              command: [ggen-market, cluster, backup, /backup, --keep, {{ .keep | quote }}]
               env:
                 {{- include "ggen-market.client-env" $ | nindent 16 }}
                 {{- with $.Values.access.tokenSecret }}

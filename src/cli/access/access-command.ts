@@ -10,6 +10,7 @@ import { allEntries } from '../../client/pages.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { prefixOf } from '../../model/name-prefix.js'
 import { absent } from '../../runtime/absent.js'
+import { toLoggedChange } from '../../trust/later-revocations.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -267,13 +268,7 @@ function accountLines(account: ShownAccount): string[] {
 
 async function log(context: CommandContext): Promise<void> {
   const changes = await context.withCluster(({ access }) => allEntries((page) => access.changes(page)))
-  const shown = changes.map(({ index, changedAtMs, text, publicKey, signature }) => ({
-    index,
-    changedAt: new Date(changedAtMs).toISOString(),
-    keyId: keyIdOf(publicKey),
-    statement: JSON.parse(text),
-    signature: Buffer.from(signature).toString('hex'),
-  }))
+  const shown = changes.map(toLoggedChange)
   context.output.result(
     { changes: shown },
     shown.map(({ index, changedAt, keyId, statement }) => {

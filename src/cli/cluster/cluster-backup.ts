@@ -1,18 +1,26 @@
 import { readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { KEEP_DEFAULTS } from '../../disaster/generations.js'
+import { counted } from '../../model/count.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { formatBytes } from '../../model/size.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
+import { numberOption } from '../number-option.js'
 import { startCount } from '../progress.js'
 
 interface BackupCommandOptions {
   readonly check?: boolean
   readonly stale?: boolean
   readonly data?: string
+  readonly keep?: string
+  readonly keepWeekly?: string
+  readonly yes?: boolean
 }
+
+const KEPT_GENERATIONS_MAX = 10_000
 
 /** `ggen-market cluster backup DIR` takes a backup, or checks one with `--check`. */
 export const clusterBackupCommand: AddCommand = (parent, context) => {
@@ -21,12 +29,21 @@ export const clusterBackupCommand: AddCommand = (parent, context) => {
     .summary('Back up the registry to a folder')
     .description(
       'Back up the registry to a folder on this machine, while it keeps serving. ' +
-        'The next backup into the same folder fetches only what is new.',
+        'Each backup adds a generation to the folder, and fetches only what is new.',
     )
     .argument('<folder>', 'Folder of the backup')
-    .option('--check', 'Read an existing backup and check every byte; needs no cluster')
+    .option('--check', 'Check every byte of the newest generation, or of FOLDER/TIME; needs no cluster')
     .option('--stale', 'Back up what one node has; works without a majority')
     .option('--data <folder>', 'Data folder of a node. Its claim secret allows the backup, without a login')
+    .option(
+      '--keep <count>',
+      `Keep this many newest generations, and the last of as many days (default: ${KEEP_DEFAULTS.daily})`,
+    )
+    .option(
+      '--keep-weekly <count>',
+      `Also keep the last generation of this many weeks (default: ${KEEP_DEFAULTS.weekly})`,
+    )
+    .option('--yes', 'Back up a registry that lacks what the folder has; the earlier generations stay')
     .addHelpText(
       'after',
       example('cluster backup /mnt/backup/registry', 'cluster backup --check /mnt/backup/registry'),
@@ -47,8 +64,17 @@ async function take(context: CommandContext, path: string, options: BackupComman
   const { takeBackup } = await import('../../disaster/take-backup.js')
   const { output } = context
   const tell = startCount(output)
-  const backup = await withRight(context, options.data, (client) =>
-    takeBackup(client, path, {
+  const keep = {
+    daily: numberOption(options.keep, '--keep', KEPT_GENERATIONS_MAX, KEEP_DEFAULTS.daily),
+    weekly:
+      options.keepWeekly === '0'
+        ? 0
+        : numberOption(options.keepWeekly, '--keep-weekly', KEPT_GENERATIONS_MAX, KEEP_DEFAULTS.weekly),
+  }
+  const backup = await withRight(context, options.data, async (client) => {
+    const taken = await takeBackup(client, path, {
+      keep,
+      acceptsOther: options.yes === true,
       stale: options.stale === true,
       onProgress: ({ phase, bytes, blobs }) =>
         tell(() =>
@@ -56,8 +82,18 @@ async function take(context: CommandContext, path: string, options: BackupComman
             ? `state: ${formatBytes(bytes)}`
             : `packages: ${blobs} files, ${formatBytes(bytes)}`,
         ),
-    }),
-  )
+    })
+    if (taken.lost === undefined)
+      await client
+        .reportBackup()
+        .catch((error: Error) =>
+          output.note(`the backup is whole, but no node could be told: ${error.message}`),
+        )
+    return taken
+  })
+  const { lostPackages } = await import('../../disaster/lost-files.js')
+  const lost = backup.lost === undefined ? [] : await lostPackages(path)
+  const { generations, diverged, damaged } = backup
   const { clusterId, historyId, index, term, logTimeMs, state, blobs, fetched } = backup
   output.result(
     {
@@ -70,13 +106,33 @@ async function take(context: CommandContext, path: string, options: BackupComman
       stateBytes: state.sizeBytes,
       blobs,
       fetched,
+      generations,
+      diverged,
+      damaged,
+      lost,
     },
     [
       `backup of cluster ${clusterId}, history ${historyId}, as of log index ${index} (log time ${new Date(logTimeMs).toISOString()})`,
       `state ${formatBytes(state.sizeBytes)}; ${blobs.count} package files, ${formatBytes(blobs.bytes)}, of which ${fetched.count} are new (${formatBytes(fetched.bytes)})`,
       `all hashes were checked; the backup is in ${path}`,
+      `kept as ${generations.at(-1)}; the folder has ${counted(generations.length, 'generation')}`,
+      ...diverged.map(
+        (name) => `${name} has changes that this registry lacks, and stays until you delete ${name}.manifest`,
+      ),
+      ...damaged.map((name) => `${name} is damaged, and its files stay until you delete it`),
+      ...lostLines(lost),
     ],
   )
+  if (backup.lost !== undefined) throw new ToldInResult(EXIT.verification)
+}
+
+function lostLines(packages: readonly string[]): string[] {
+  if (packages.length === 0) return []
+  return [
+    'THE BACKUP IS NOT WHOLE. No node has the files of:',
+    ...packages.map((name) => `  ${name}`),
+    'Everything else can be restored. Publish or push the same bytes again, or take these versions down.',
+  ]
 }
 
 /** Runs an action as the user, or by the claim secret in a data folder. That counts only at its own node, so each node is asked. */
@@ -114,7 +170,7 @@ async function check(context: CommandContext, path: string): Promise<void> {
   const { checkBackup } = await import('../../disaster/check-backup.js')
   const { output } = context
   const tell = startCount(output)
-  const { manifest, blobs, damaged } = await checkBackup(path, ({ count, bytes }) =>
+  const { manifest, blobs, generations, damaged } = await checkBackup(path, ({ count, bytes }) =>
     tell(() => `${count} files, ${formatBytes(bytes)}`),
   )
   const { clusterId, historyId, index, term, logTimeMs } = manifest
@@ -129,11 +185,13 @@ async function check(context: CommandContext, path: string): Promise<void> {
       term,
       logTime: new Date(logTimeMs).toISOString(),
       blobs,
+      generations,
       damaged,
     },
     ok
       ? [
           `the backup is intact: cluster ${clusterId}, history ${historyId}, log index ${index}, ${blobs.count} package files, ${formatBytes(blobs.bytes)}`,
+          ...(generations.length > 1 ? [`generations in this folder: ${generations.join(' ')}`] : []),
         ]
       : [
           `THE BACKUP IS DAMAGED (cluster ${clusterId}, log index ${index}):`,

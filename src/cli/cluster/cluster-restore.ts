@@ -6,6 +6,7 @@ import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { startCount } from '../progress.js'
 import { type ServeOptions, serverConfigOf, settingOption } from '../server-options.js'
+import { restoreNotes, TOKENS_SUSPENDED } from './restore-notes.js'
 
 /** `ggen-market cluster restore BACKUP` creates the data folder of one member. */
 export const clusterRestoreCommand: AddCommand = (parent, context) => {
@@ -16,7 +17,7 @@ export const clusterRestoreCommand: AddCommand = (parent, context) => {
       'Create the data folder of one node of a new cluster from a backup.\n\n' +
         'Run this once for each member, with the same backup and the settings that the node gets in `ggen-market serve`.',
     )
-    .argument('<folder>', 'Folder of the backup')
+    .argument('<folder>', 'Folder of the backup, or FOLDER/TIME for an earlier generation')
     .option('--history <id>', 'History id that the first restore printed; required for all other members')
     .option(
       '--without-admin',
@@ -57,12 +58,24 @@ async function clusterRestore(context: CommandContext, folder: string, options: 
     },
     ({ count, bytes }) => tell(() => `${count} files, ${formatBytes(bytes)}`),
   )
-  const { historyId, clusterId, index, blobs } = restored
+  const { historyId, clusterId, index, blobs, repeated, notRepeated, lost } = restored
   const others = members.filter(({ id }) => id !== nodeId).map(({ id }) => id)
   output.result(
-    { nodeId, dataFolder, clusterId, historyId, index, blobs, members: members.map(({ id }) => id) },
+    {
+      nodeId,
+      dataFolder,
+      clusterId,
+      historyId,
+      index,
+      blobs,
+      repeated,
+      notRepeated,
+      lost,
+      members: members.map(({ id }) => id),
+    },
     [
       `${dataFolder} contains node ${nodeId} of cluster ${clusterId}: ${blobs.count} package files, ${formatBytes(blobs.bytes)}, log index ${index}`,
+      ...restoreNotes(restored),
       ...(given !== undefined || others.length === 0
         ? []
         : [
@@ -72,6 +85,7 @@ async function clusterRestore(context: CommandContext, folder: string, options: 
       others.length === 0
         ? 'Then start it: `ggen-market serve` with the same settings.'
         : 'Then start all members: `ggen-market serve` with the same settings. The first start needs all of them at once.',
+      TOKENS_SUSPENDED,
     ],
   )
 }

@@ -2,7 +2,7 @@ import { isUrl } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
 import { EXIT, exitCodeOf } from '../exit-code.js'
-import { checkBackupRights } from './backup-check.js'
+import { checkBackupAge, checkBackupRights } from './backup-check.js'
 import { checkShownCertificates } from './certificate-check.js'
 import { judgeClocks } from './clock-check.js'
 import { type Finding, ok, problem } from './finding.js'
@@ -37,6 +37,7 @@ export async function checkCluster(
     return [
       ...judgeMembers(status),
       ...judgeSpace(status),
+      ...checkBackupAge(status, askedAt.nowMs),
       // Without a leader, that read would only wait.
       ...(status.leader ? await context.withCluster(checkBackupRights, TIMEOUT_SECONDS, endpoints) : []),
       ...judgeClocks(status, askedAt),

@@ -6,13 +6,19 @@ import { isWildcard, portOf } from '../../config/advertised-address.js'
 import { CONFIG_FILE_NAME } from '../../config/config-file.js'
 import { loadServerConfig, readSettings, type ServerConfig } from '../../config/server-config.js'
 import { type ServerKey, variableOf } from '../../config/server-settings.js'
-import { emptyUnusedFolder, type FoundOwner, ownerOfFolder } from '../../disaster/unused-folder.js'
+import {
+  checkNotRestoring,
+  emptyUnusedFolder,
+  type FoundOwner,
+  ownerOfFolder,
+} from '../../disaster/unused-folder.js'
 import { isLoopback, splitAddress } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import { successorId } from '../../model/node-id.js'
 import { listenError } from '../../runtime/listen-error.js'
 import { checkInvitation, type InvitingCluster } from '../../server/invited-node.js'
 import { formatInvitation, isInvitation } from '../../trust/invitation-text.js'
+import { restoreNotes } from '../cluster/restore-notes.js'
 import type { CommandContext } from '../command-context.js'
 import { findNodeHere } from '../doctor/node-here.js'
 import { editFile } from '../setup/settings-file.js'
@@ -57,7 +63,10 @@ export interface StartPlan {
  * Merges the flags into the remembered settings, and saves them. Whatever can be checked is checked before anything is written.
  * @throws CONFIG_INVALID, FOLDER_FOREIGN, FOLDER_LOCKED, PORT_IN_USE; and why an invitation is refused
  */
-export async function prepareStart({ shell }: CommandContext, options: StartOptions): Promise<StartPlan> {
+export async function prepareStart(
+  { shell, output }: CommandContext,
+  options: StartOptions,
+): Promise<StartPlan> {
   const flags = readFlags(options)
   const folder = startFolder(shell, options)
   const file = join(folder, CONFIG_FILE_NAME)
@@ -69,6 +78,7 @@ export async function prepareStart({ shell }: CommandContext, options: StartOpti
     const env = { ...shell.env, ...Object.fromEntries(variables) }
     return loadServerConfig({ ...sources, env, flags: { '--data': options.data ?? folder } }).config
   }
+  if (options.restore === undefined) await checkNotRestoring(folder)
   const owner = await ownerOfFolder(folder)
   const isOurs = readSettings({ ...sources, env: {} }).get('node.id')?.value !== undefined
   if (owner !== undefined && !isOurs) throw notOurs(folder, owner)
@@ -113,7 +123,10 @@ export async function prepareStart({ shell }: CommandContext, options: StartOpti
   if (owner && (isFirst || (cluster && cluster.clusterId !== owner.clusterId)))
     await emptyUnusedFolder(folder)
   await mkdir(folder, { recursive: true, mode: 0o700 })
-  if (options.restore !== undefined) await restoreInto(founding, resolve(shell.workFolder, options.restore))
+  if (options.restore !== undefined) {
+    const restored = await restoreInto(founding, resolve(shell.workFolder, options.restore))
+    for (const line of restoreNotes(restored)) output.note(line)
+  }
   const welcomeFile = join(folder, WELCOME_FILE)
   if (isFirst) await writeFile(welcomeFile, '')
   await save(file, settings)
@@ -192,7 +205,7 @@ async function restoreInto({ nodeId, dataFolder, clusterToken, listen }: ServerC
   const { restore } = await import('../../disaster/restore.js')
   const { drawHistoryId } = await import('../../disaster/survivor.js')
   const seed = { clusterToken, members: [{ id: nodeId, address: listen.peer }] }
-  await restore(backup, { nodeId, dataFolder, seed, historyId: drawHistoryId() })
+  return restore(backup, { nodeId, dataFolder, seed, historyId: drawHistoryId() })
 }
 
 /** The user may have added other settings, which stay. @throws CONFIG_INVALID */

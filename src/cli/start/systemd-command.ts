@@ -1,7 +1,9 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { userInfo } from 'node:os'
-import { join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
+import { reachableAddress } from '../../config/advertised-address.js'
 import { CONFIG_FILE_NAME } from '../../config/config-file.js'
+import { loadServerConfig } from '../../config/server-config.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -16,13 +18,28 @@ export const systemdCommand: AddCommand = (parent, context) => {
     )
     .option(...DATA_OPTION)
     .option('--user <name>', 'User who runs it (default: you)')
-    .addHelpText('after', example('systemd | sudo tee /etc/systemd/system/ggen-market.service'))
+    .option(
+      '--backup <folder>',
+      'Print a script instead, which installs a timer for nightly backups to this folder',
+    )
+    .addHelpText(
+      'after',
+      example(
+        'systemd | sudo tee /etc/systemd/system/ggen-market.service',
+        'systemd --backup /mnt/backup/registry | sudo sh',
+      ),
+    )
     .action((options, command) =>
       print(context(command), { ...options, config: command.optsWithGlobals().config }),
     )
 }
 
-function print({ shell, output }: CommandContext, options: StartOptions & { readonly user?: string }): void {
+interface SystemdOptions extends StartOptions {
+  readonly user?: string
+  readonly backup?: string
+}
+
+function print({ shell, output }: CommandContext, options: SystemdOptions): void {
   const { config, user = userInfo().username } = options
   const folder = startFolder(shell, options)
   const file = config === undefined ? join(folder, CONFIG_FILE_NAME) : resolve(shell.workFolder, config)
@@ -37,6 +54,11 @@ function print({ shell, output }: CommandContext, options: StartOptions & { read
           : 'check the path',
     })
   const program = [process.execPath, realpathSync(process.argv[1] ?? '')]
+  if (options.backup !== undefined) {
+    const target = resolve(shell.workFolder, options.backup)
+    const script = backupScript([...program, ...backupCommand(file, target)], user, target)
+    return output.result({ script: `${script.join('\n')}\n` }, script)
+  }
   const command = config === undefined ? ['start', '--data', folder] : ['serve', '--config', file]
   const lines = unitLines([...program, ...command], user)
   output.result({ unit: `${lines.join('\n')}\n` }, lines)
@@ -62,6 +84,53 @@ export function unitLines(command: readonly string[], user: string): string[] {
     '',
     '[Install]',
     'WantedBy=multi-user.target',
+  ]
+}
+
+/** The node's own secret allows this backup, so the job has no token that could expire. */
+function backupCommand(file: string, target: string): string[] {
+  const { dataFolder, listen, advertise, tls } = loadServerConfig({
+    configFile: file,
+    workFolder: dirname(file),
+    env: {},
+    flags: {},
+  }).config
+  const endpoint = advertise.client ?? reachableAddress(listen.client, ['127.0.0.1:1']) ?? listen.client
+  const authority = tls.mode === 'require' ? (tls.authority ?? 'system') : 'off'
+  return ['cluster', 'backup', target, '--data', dataFolder, '--endpoint', endpoint, '--ca', authority]
+}
+
+/** A timer needs two unit files. The script also takes the first backup, so that a wrong setting shows at once. */
+export function backupScript(command: readonly string[], user: string, target: string): string[] {
+  return [
+    'set -e',
+    "cat > /etc/systemd/system/ggen-market-backup.service <<'UNIT'",
+    '[Unit]',
+    'Description=Backup of the ggen-marketplace registry',
+    'After=ggen-market.service',
+    `RequiresMountsFor=${JSON.stringify(target.replaceAll('%', '%%'))}`,
+    '',
+    '[Service]',
+    'Type=oneshot',
+    `User=${user}`,
+    `ExecStart=${command.map(unitWord).join(' ')}`,
+    'NoNewPrivileges=yes',
+    'UNIT',
+    "cat > /etc/systemd/system/ggen-market-backup.timer <<'UNIT'",
+    '[Unit]',
+    'Description=Nightly backup of the ggen-marketplace registry',
+    '',
+    '[Timer]',
+    'OnCalendar=03:15',
+    'RandomizedDelaySec=15min',
+    'Persistent=true',
+    '',
+    '[Install]',
+    'WantedBy=timers.target',
+    'UNIT',
+    'systemctl daemon-reload',
+    'systemctl enable --now ggen-market-backup.timer',
+    'systemctl start ggen-market-backup.service',
   ]
 }
 

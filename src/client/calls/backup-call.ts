@@ -30,12 +30,22 @@ export function openStateStream(caller: RpcClient, demand: ReadDemand | undefine
   return caller.attempts('read', (endpoint) => open(caller, endpoint, demand))
 }
 
+/** Tells a node that a backup is whole. A node of an older release sends its state instead, which is dropped. */
+export async function reportBackup(caller: RpcClient): Promise<void> {
+  const stream = await caller.attempts('read', (endpoint) =>
+    open(caller, endpoint, { consistency: 'stale' }, true),
+  )
+  await stream[Symbol.asyncDispose]()
+}
+
 async function open(
   caller: RpcClient,
   endpoint: Endpoint,
   demand: ReadDemand | undefined,
+  completed = false,
 ): Promise<StateStream> {
-  const call = endpoint.cluster.backup(readDemandToMessage(caller.session.demand(demand)), new Metadata())
+  const request = { ...readDemandToMessage(caller.session.demand(demand)), completed }
+  const call = endpoint.cluster.backup(request, new Metadata())
   const stream = new MessageStream<Received<'BackupResponse'>>(caller, endpoint, call)
   const next = async () => {
     try {

@@ -5,7 +5,7 @@ import { type RegistryUsage, USAGE_MS_MAX } from '../../model/registry-usage.js'
 import { type Received, textOrAbsent } from '../../wire/message.js'
 import { AccessCalls } from '../calls/access-calls.js'
 import { AdvisoryCalls } from '../calls/advisory-calls.js'
-import { openStateStream, type StateStream } from '../calls/backup-call.js'
+import { openStateStream, reportBackup, type StateStream } from '../calls/backup-call.js'
 import { BlobCalls } from '../calls/blob-calls.js'
 import { ImageCalls } from '../calls/image-calls.js'
 import { LogCalls } from '../calls/log-calls.js'
@@ -191,6 +191,11 @@ export abstract class ClusterAdministration {
    */
   async stateStream(demand?: ReadDemand): Promise<StateStream> {
     return openStateStream(await this.cluster(), demand)
+  }
+
+  /** Tells the registry that a backup is stored with all its blobs. Only then does it count for metrics and `doctor`. */
+  async reportBackup(): Promise<void> {
+    await reportBackup(await this.cluster())
   }
 
   /**

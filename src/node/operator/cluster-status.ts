@@ -65,7 +65,7 @@ export interface MemberReport {
   readonly isMirror: boolean
   /** When it started, by its wall clock; undefined if its release does not report it. */
   readonly startedMs?: number | undefined
-  /** When it last sent a backup; undefined if not since its start. */
+  /** When it was last told that a backup is whole; undefined if never. */
   readonly backupMs?: number | undefined
   /** When its certificate for clients expires. */
   readonly certificateUntilMs?: number | undefined
@@ -127,6 +127,8 @@ export interface ClusterStatusOwn {
   disk(): DiskUse | undefined
   /** See {@link MemberReport.certificateUntilMs}. */
   certificateUntilMs?(): number | undefined
+  /** Keeps {@link MemberReport.backupMs} across restarts. */
+  readonly lastBackup?: { readonly atMs: number | undefined; save(atMs: number): void }
   readonly isMirror: boolean
   /** See {@link ClusterStatus.waiting}. */
   waiting(): readonly WaitingNode[]
@@ -144,11 +146,17 @@ export class ClusterStatusReader {
     private readonly clock: Pick<Clock, 'wallMs'>,
   ) {
     this.#startedMs = Math.floor(clock.wallMs())
+    this.#backupMs = own.lastBackup?.atMs
   }
 
-  /** Notes that this node has sent a backup. */
+  get backupMs(): number | undefined {
+    return this.#backupMs
+  }
+
+  /** Notes that a caller has stored a whole backup. */
   noteBackup(): void {
     this.#backupMs = Math.floor(this.clock.wallMs())
+    this.own.lastBackup?.save(this.#backupMs)
   }
 
   serve(): void {

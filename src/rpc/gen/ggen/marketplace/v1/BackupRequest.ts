@@ -4,12 +4,14 @@ import type { Consistency as _ggen_marketplace_v1_Consistency, Consistency__Outp
 import type { Long } from '@grpc/proto-loader';
 
 export interface BackupRequest {
+  'completed'?: (boolean);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
 }
 
 export interface BackupRequest__Output {
+  'completed': (boolean);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

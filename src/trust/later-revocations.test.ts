@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { changes as made } from '../../../test/state/access.js'
-import { people } from '../../../test/state/people.js'
-import { type AccessChange, accessArguments } from '../../access/access-change.js'
-import { narrowed, replacedKeys, revocationsOf } from './restored-command.js'
+import { changes as made } from '../../test/state/access.js'
+import { people } from '../../test/state/people.js'
+import { type AccessChange, accessArguments } from '../access/access-change.js'
+import { narrowed, replacedKeys, revocationsOf } from './later-revocations.js'
 
 const logged = (action: string, fields: object) => ({ statement: { action, arguments: fields } })
 const scope = '*'
