@@ -59,7 +59,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
   },
   join: { code: ['client', 'config', 'model', 'trust', 'raft/bootstrap'], types: ['node', 'runtime'] },
   disaster: {
-    code: ['client', 'model', 'runtime', 'raft', 'state', 'storage', 'blob'],
+    code: ['client', 'model', 'trust', 'runtime', 'raft', 'state', 'storage', 'blob'],
     types: ['config'],
   },
   install: { code: ['client', 'model', 'trust', 'archive', 'runtime'] },
@@ -126,7 +126,9 @@ const WAITING_FILES = [
     'state/snapshot/snapshot.ts',
     'state/snapshot/snapshot-blobs.ts',
     'state/snapshot/snapshot-digest.ts',
+    'state/snapshot/snapshot-history.ts',
     'state/access/lost-admin.ts',
+    'state/access/repeat-revocations.ts',
   ],
 ]
 const CLOCK_OR_CHANCE =

@@ -153,7 +153,7 @@ function Preview({
             <li>
               Publish a clean version with a higher number, and update the projects that locked this one.
             </li>
-            <li>Take a new backup, and delete older ones.</li>
+            <li>Take a new backup, and delete copies of the backup folder.</li>
             <li>Clear the caches of clients, CI and proxies.</li>
           </ol>
           <p class="actions">

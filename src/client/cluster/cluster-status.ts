@@ -44,7 +44,7 @@ interface NodeReport {
   readonly mirror?: true | undefined
   /** When it started, in milliseconds since the epoch. Absent if the node does not report it. */
   readonly startedMs?: number | undefined
-  /** When it last sent a backup. Absent if not since its start. */
+  /** When it was last told that a backup is whole. Absent if never. */
   readonly backupMs?: number | undefined
   /** When its certificate for clients expires. */
   readonly certificateUntilMs?: number | undefined
