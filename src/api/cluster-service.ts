@@ -1,4 +1,4 @@
-import { isAddress } from '../model/address.js'
+import { isAddress, isWildcard } from '../model/address.js'
 import type { DiskUse } from '../model/disk-use.js'
 import { MarketplaceError } from '../model/error.js'
 import { type NodeId, toNodeId } from '../model/node-id.js'
@@ -231,11 +231,12 @@ function toMemberId(id: string, field: string): NodeId {
 
 /** @throws INVALID_ARGUMENT */
 function toPeerAddress(address: string): string {
-  if (isAddress(address)) return address
+  if (isAddress(address) && !isWildcard(address)) return address
+  const why = isAddress(address) ? 'an address to listen on, which other nodes cannot reach' : 'not host:port'
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: 'peer_address',
-    message: `${quoted(address)} is not host:port`,
+    message: `${quoted(address)} is ${why}`,
     help: 'use the address on which the node listens for other members, such as 10.0.0.4:7501 or [fd00::4]:7501',
   })
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { isWildcard, reachableAddress } from './advertised-address.js'
+import { isWildcard } from '../model/address.js'
+import { reachableAddress } from './advertised-address.js'
 
 test.each([
   ['0.0.0.0:7401', true],

@@ -1,7 +1,4 @@
-/** Returns whether an address means all addresses of a machine (0.0.0.0, [::]). A node can listen on it, but nothing can connect to it. */
-export function isWildcard(address: string): boolean {
-  return /^(0\.0\.0\.0|\[[0:]+\])$/.test(hostOf(address))
-}
+import { isWildcard } from '../model/address.js'
 
 /**
  * Returns the address at which others reach a server that listens on `listen`. For a wildcard it is the same port on the first known host.

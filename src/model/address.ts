@@ -108,3 +108,8 @@ export function isLoopback(address: string): boolean {
 export function withoutCredentials(text: string): string {
   return text.replace(/:\/\/[^\s"]{1,2000}@/g, '://[redacted]@')
 }
+
+/** Returns whether an address means all addresses of a machine (0.0.0.0, [::]). A node can listen on it, but nothing can connect to it. */
+export function isWildcard(address: string): boolean {
+  return /^(0\.0\.0\.0|\[[0:]+\]):\d+$/.test(address)
+}

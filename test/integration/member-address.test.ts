@@ -51,6 +51,12 @@ test('a new member at the address of a member is refused, and so is one that mov
   expect((await client.clusterStatus()).nodes).toHaveLength(3)
 })
 
+test('the node refuses a wildcard address, whatever client sends it', async () => {
+  expect((await errorOf(client.addPeer('node-9', '0.0.0.0:7509'))).message).toContain(
+    'an address to listen on',
+  )
+})
+
 test('a new member at an address where another node answers is refused by both names; under its own name it is let in', async () => {
   const { peer, started } = await cluster.join('node-5')
   await listening(peer)

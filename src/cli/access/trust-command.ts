@@ -98,13 +98,20 @@ async function provenBy(context: CommandContext, options: TrustOptions) {
   const issuer = issuerOf(named)
   const found = path === undefined ? {} : await repositoryClaims(forge, path, issuer, context.shell.env)
   const isGitlab = found.project_id !== undefined || issuer === issuerOf('gitlab')
-  const claims = {
-    ...found,
+  const ofFlags: Record<string, string> = {
     ...(environment !== undefined && { environment }),
     ...(branch !== undefined &&
       (isGitlab ? { ref: branch, ref_type: 'branch' } : { ref: `refs/heads/${branch}` })),
-    ...Object.fromEntries(claim.map(parseClaim)),
   }
+  const named = claim.map(parseClaim)
+  for (const [name, value] of named)
+    if (Object.hasOwn(ofFlags, name) && ofFlags[name] !== value)
+      throw invalid(
+        '--claim',
+        `--claim ${name}=${value} contradicts --branch or --environment`,
+        'use one of them',
+      )
+  const claims = { ...found, ...ofFlags, ...Object.fromEntries(named) }
   const sorted = Object.entries(claims).sort(([one], [other]) => (one < other ? -1 : 1))
   return { issuer, claims: Object.fromEntries(sorted) }
 }

@@ -1,7 +1,6 @@
 import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
 import { toleranceOf } from '../../client/cluster/member-standing.js'
-import { isWildcard } from '../../config/advertised-address.js'
-import { isAddress } from '../../model/address.js'
+import { isAddress, isWildcard } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type NodeId, toNodeId } from '../../model/node-id.js'
 import { type AddCommand, example } from '../add-command.js'

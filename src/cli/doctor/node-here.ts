@@ -1,5 +1,6 @@
-import { isWildcard, portOf } from '../../config/advertised-address.js'
+import { portOf } from '../../config/advertised-address.js'
 import type { ServerConfig } from '../../config/server-config.js'
+import { isWildcard } from '../../model/address.js'
 import { holderOfPort } from '../../runtime/port-holder.js'
 import { type Finding, ok, problem, warning } from './finding.js'
 

@@ -2,7 +2,7 @@ import { randomBytes, randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { isWildcard, portOf } from '../../config/advertised-address.js'
+import { portOf } from '../../config/advertised-address.js'
 import { CONFIG_FILE_NAME } from '../../config/config-file.js'
 import { loadServerConfig, readSettings, type ServerConfig } from '../../config/server-config.js'
 import { type ServerKey, variableOf } from '../../config/server-settings.js'
@@ -12,7 +12,7 @@ import {
   type FoundOwner,
   ownerOfFolder,
 } from '../../disaster/unused-folder.js'
-import { isLoopback, splitAddress } from '../../model/address.js'
+import { isLoopback, isWildcard, splitAddress } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import { successorId } from '../../model/node-id.js'
 import { listenError } from '../../runtime/listen-error.js'
