@@ -103,15 +103,15 @@ async function provenBy(context: CommandContext, options: TrustOptions) {
     ...(branch !== undefined &&
       (isGitlab ? { ref: branch, ref_type: 'branch' } : { ref: `refs/heads/${branch}` })),
   }
-  const named = claim.map(parseClaim)
-  for (const [name, value] of named)
+  const given = claim.map(parseClaim)
+  for (const [name, value] of given)
     if (Object.hasOwn(ofFlags, name) && ofFlags[name] !== value)
       throw invalid(
         '--claim',
         `--claim ${name}=${value} contradicts --branch or --environment`,
         'use one of them',
       )
-  const claims = { ...found, ...ofFlags, ...Object.fromEntries(named) }
+  const claims = { ...found, ...ofFlags, ...Object.fromEntries(given) }
   const sorted = Object.entries(claims).sort(([one], [other]) => (one < other ? -1 : 1))
   return { issuer, claims: Object.fromEntries(sorted) }
 }
