@@ -61,6 +61,13 @@ export function readAccessLogIfIntact(
   })
 }
 
+/** Returns the file name of a backup's log if the folder has lost it. Backups of release 0.1.0 never had one. */
+export async function missingAccessLog({ path, manifest }: WholeBackup): Promise<string | undefined> {
+  if (manifest.founding === undefined) return undefined
+  const file = fileOf(manifest.founding)
+  return (await statOf(join(path, file))) === undefined ? file : undefined
+}
+
 /**
  * Adds what a state knows. Nothing is forgotten: a registry that was restored lacks the changes after its generation.
  * @param referenced the blobs of that state

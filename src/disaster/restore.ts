@@ -17,7 +17,7 @@ import { StateView } from '../state/state-view.js'
 import { LevelFolderLock } from '../storage/level/level-folder-lock.js'
 import { LevelStateFolders } from '../storage/level/level-state-folders.js'
 import { beginRestore, finishRestore, RESTORE_MARKER } from '../storage/unfinished-restore.js'
-import { newestAccessLog } from './backup-access-log.js'
+import { missingAccessLog, newestAccessLog } from './backup-access-log.js'
 import { BackupFolder, type WholeBackup } from './backup-folder.js'
 import { packagesOf } from './lost-files.js'
 import { beginLog, makeState } from './new-folder.js'
@@ -108,11 +108,15 @@ async function fill(
     const header = await readSnapshot(source.readState(source.manifest.state.file), store)
     checkHeader(source, header)
     const revocations = await repeatRevocations(store, log.changes)
+    const notRepeated = [...revocations.notRepeated]
+    const missingLog = await missingAccessLog(source)
+    if (missingLog !== undefined)
+      notRepeated.push(`any later revocation or takedown, because the backup folder lacks ${missingLog}`)
     if (withoutAdmin) await releaseClaim(store)
     await using view = StateView.open(store)
     const mayLack = new Set([...log.removed, ...(source.manifest.lost ?? [])])
     const { blobs, missing } = await restoreBlobs(source, files, view, mayLack, onProgress)
-    restored = { ...revocations, blobs, lost: await packagesOf(view, missing) }
+    restored = { ...revocations, notRepeated, blobs, lost: await packagesOf(view, missing) }
     return { index: revocations.index, term: header.term }
   })
   await beginLog(files, folders, mark, configuration, nodeId)

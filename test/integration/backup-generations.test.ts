@@ -128,3 +128,17 @@ test('an earlier generation restores with later takedowns, revocations and lower
   expect((await backUp(cluster)).code).toBe(0)
   expect(await loseDisk(cluster, 'latest')).toMatchObject({ repeated: 0 })
 })
+
+test('a missing access log fails the check, a restore names it, and the next backup writes it again', async () => {
+  await using cluster = await TestCluster.start(1)
+  await publish(cluster, 'acme/web@1.0.0')
+  await backUp(cluster)
+  const [file = ''] = (await readdir(folderOf(cluster))).filter((name) => name.startsWith('access-log-'))
+  await rm(join(folderOf(cluster), file))
+
+  const { code, json } = await backUp(cluster, '--check')
+  expect([code, json.damaged]).toEqual([6, [{ file, what: 'it is missing' }]])
+  expect((await loseDisk(cluster, 'latest'))?.notRepeated).toEqual([expect.stringContaining(file)])
+  await backUp(cluster)
+  expect((await backUp(cluster, '--check')).json.ok).toBe(true)
+})
