@@ -44,6 +44,7 @@ export function imageService(
         statement: required(request.statement, 'statement'),
         requestId: requestIdFromMessage(request.requestId),
         manifest: request.manifest,
+        createdAtMs: toCount(request.createdAtMs, 'created_at_ms') || undefined,
         dryRunBytes: request.dryRun ? toCount(request.sizeBytes, 'size_bytes') : undefined,
         upload: request.upload ? uploadFromMessage(request.upload) : undefined,
       }

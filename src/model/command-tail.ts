@@ -1,5 +1,5 @@
 import { DecodeError, Decoder, Encoder } from './codec.js'
-import type { Command, DownloadsCommand, RegisterCommand, UpstreamCommand } from './command.js'
+import type { Command, DownloadsCommand, ImageCommand, RegisterCommand, UpstreamCommand } from './command.js'
 import type { Digest } from './content-hash.js'
 import { decodeAddedFile, encodeAddedFile } from './release-file.js'
 import { decodeUpstreamTag, encodeUpstreamTag } from './upstream-image.js'
@@ -81,6 +81,14 @@ const TAIL_FIELDS: readonly TailField[] = [
     sinceClusterVersion: 4,
     write: encodeUpstreamTag,
     read: decodeUpstreamTag,
+  },
+  {
+    tag: 8,
+    types: ['imageChange'],
+    name: 'createdAtMs' satisfies keyof ImageCommand,
+    sinceClusterVersion: 5,
+    write: (out, ms: number) => out.uint(ms),
+    read: (input) => input.uint(),
   },
 ]
 

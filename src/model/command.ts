@@ -179,6 +179,8 @@ export interface ImageCommand extends CallersCommand, Pick<RegisterCommand, 'hol
   readonly sizeBytes: number
   /** Only for `putManifest`. */
   readonly manifest?: ManifestFacts | undefined
+  /** Only for the `putManifest` of an import: when the image was built. From cluster version 5 on. */
+  readonly createdAtMs?: number | undefined
 }
 
 /** Cleans up a repository of images. The leader proposes it by itself. Apply leaves out all that must stay, so a repeated command changes nothing. */

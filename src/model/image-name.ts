@@ -8,6 +8,8 @@ import { quoted } from './quoted.js'
 
 /** The first cluster version with images. */
 export const IMAGES_CLUSTER_VERSION = 4
+/** The first cluster version that stores when imported images were built, and which tags cleanup has removed. */
+export const IMAGE_IMPORT_CLUSTER_VERSION = 5
 
 export const OCI_PREFIX = 'oci:'
 

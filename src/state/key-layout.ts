@@ -74,6 +74,7 @@ export const TABLE = {
   referrer: 0x3b,
   blobNamespaces: 0x3c,
   blobRepository: 0x41,
+  tagTombstone: 0x42,
 } as const
 
 export type Table = (typeof TABLE)[keyof typeof TABLE]

@@ -29,6 +29,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.repository:
       case TABLE.manifest:
       case TABLE.imageTag:
+      case TABLE.tagTombstone:
       case TABLE.manifestTag:
       case TABLE.blobLink:
       case TABLE.referrer:

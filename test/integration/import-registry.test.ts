@@ -291,3 +291,19 @@ serde = "1"`
   await run('upstream', 'alias', OLD, '--remove')
   expect(await indexOf('optics')).toEqual(before)
 })
+
+test('a version that was removed here is neither fetched again nor a difference', async () => {
+  await using cluster = await TestCluster.start(1)
+  const { server, url, fetched } = await serve('@acme/web', ['2.0.0', '1.0.0'])
+  try {
+    const run = (...args: string[]) => runCommand(args, { work, endpoints: cluster.endpoints })
+    await run('import', 'registry', url, '@acme/web')
+    expect(await run('unpublish', 'acme/web@1.0.0', '--yes')).toMatchObject({ code: 0 })
+    fetched.length = 0
+    const again = await run('import', 'registry', url, '@acme/web')
+    expect(again).toMatchObject({ code: 0, json: { skipped: 1, refused: [], differences: [] } })
+    expect(fetched).toEqual([])
+  } finally {
+    server.close()
+  }
+})

@@ -435,6 +435,35 @@ test('an import moves tags, indexes and referrers, mounts shared blobs, and repe
   expect(await digestAt('moved/web/manifests/latest')).toBe(next.digest)
 })
 
+test('cleanup ranks imported images by when they were built, and the next import skips what it removed', async () => {
+  using source = await new ScriptedOci().start()
+  const name = 'moved/ordered'
+  const annotated = (created: string) =>
+    imageOf([created], { annotations: { 'org.opencontainers.image.created': created } })
+  const config = blobOf('{"created":"2023-01-01T00:00:00Z"}', 'application/vnd.oci.image.config.v1+json')
+  const configured = { ...imageOf([], { config: descriptorOf(config) }), blobs: [config] }
+  source.offer(name, indexOf([configured]), 'a')
+  source.offer(name, annotated('2022-01-01T00:00:00Z'), 'b')
+  source.offer(name, annotated('2021-01-01T00:00:00Z'), 'c')
+  source.offer(name, annotated('no time'), 'd')
+  const keptTags = () =>
+    eventually('three tags are left', async () => {
+      const { entries } = await client.images.listTags(toRepository(name))
+      return entries.length === 3 ? entries.map(({ tag }) => tag) : undefined
+    })
+  await pushImage(client, ada, name, imageOf(['only here']), 'own')
+  const line = `import registry ${source.url()} --oci`
+  await command(line)
+  await command('policy cleanup moved last --repositories ordered --keep-last 3 --yes')
+  expect(await keptTags()).toEqual(['a', 'b', 'own'])
+
+  expect(await run(line)).toMatchObject({ code: 0, json: { published: 0, skipped: 2 } })
+  expect(await run(`${line} --check`)).toMatchObject({ code: 0, json: { skipped: 2 } })
+  source.offer(name, annotated('2024-01-01T00:00:00Z'), 'c')
+  expect(await command(line)).toMatchObject({ published: 1, skipped: 1 })
+  expect(await keptTags()).toEqual(['a', 'c', 'own'])
+})
+
 test('the limit evicts what the upstream still has and no pin covers, and a pull fetches it again', async () => {
   const [image, gone] = [
     hub.offer('lru/web', imageOf(['lru']), '1'),

@@ -66,6 +66,16 @@ export function detailsOf(manifest: ParsedManifest, inner?: Uint8Array | ImageDe
   }
 }
 
+/** Returns when an image was built, or 0. Of annotation and config the later counts: one may be inherited, or fixed for reproducible builds. */
+export function createdAtMsOf(manifest: Pick<ParsedManifest, 'annotations'>, config?: Uint8Array): number {
+  const stated = [
+    at(manifest.annotations, 'org.opencontainers.image.created'),
+    at(config && parsed(config), 'created'),
+  ]
+  const times = stated.filter((each) => typeof each === 'string').map((text) => Date.parse(text))
+  return Math.max(0, ...times.filter(Number.isFinite))
+}
+
 function parsed(bytes: Uint8Array): unknown {
   return quietly(() => JSON.parse(new TextDecoder().decode(bytes)))
 }

@@ -117,18 +117,22 @@ async function importRegistry(
       await forEach(context, 'importing', names, concurrency, (name) => movePackage(move, name))
     }
     const onLeftBehind = (left: LeftBehind) => report.leftBehind.push(left)
+    const onSkipped = (versions: number) => {
+      report.skipped += versions
+    }
     await forEach(context, 'comparing', names, concurrency, async (name) => {
-      report.add(await comparePackage({ ...parts, onLeftBehind }, name))
+      report.add(await comparePackage({ ...parts, onLeftBehind, onSkipped }, name))
     })
     return { index: client.written.index, owners: maintainers, hiding }
   })
   const refused = report.refused.map(shownRefusal)
-  const { published, differences, leftBehind } = report
+  const { published, skipped, differences, leftBehind } = report
   const missingOwners = owners?.missing ?? []
   output.result(
     {
       packages: names.length,
       ...(options.check !== true && { published, newOwners: owners?.given ?? [], missingOwners, index }),
+      ...(skipped > 0 && { skipped }),
       refused,
       differences,
       leftBehind,
@@ -138,6 +142,7 @@ async function importRegistry(
       ...shortened(report.refused.map(refusalLine)),
       ...shortened(differenceLines(report.told)),
       ...shortened(leftBehind.map(leftBehindLine)),
+      ...(skipped > 0 ? [`skipped ${counted(skipped, 'version')} purged or unpublished here`] : []),
       ...missingOwners.map(
         ({ name, packages, command }) =>
           `${name} has no account here, and maintained ${packages.length === 1 ? packages[0] : `${packages.length} packages`}: ${command}`,
@@ -164,10 +169,12 @@ async function importImages(
   const refused: Refused[] = []
   const differences: ImageDifference[] = []
   let published = 0
+  let skipped = 0
   const index = await context.withClient(async (client) => {
     const move = {
       ...{ client, source, signer, slots: new Semaphore(concurrency), holders: new Map() },
       onPublished: () => published++,
+      onSkipped: () => skipped++,
       onRefused: (each: Refused) => refused.push(each),
       onDifference: (each: ImageDifference) => differences.push(each),
     }
@@ -186,12 +193,14 @@ async function importImages(
     {
       packages: names.length,
       ...(!isCheck && { published, index }),
+      ...(skipped > 0 && { skipped }),
       refused: refused.map(shownRefusal),
       differences,
     },
     [
       ...shortened(refused.map(refusalLine)),
       ...shortened(differences.map(lineOf)),
+      ...(skipped > 0 ? [`skipped ${counted(skipped, 'tag')} that cleanup has removed here`] : []),
       `${names.length} ${names.length === 1 ? 'repository' : 'repositories'}: ${isCheck ? '' : `${counted(published, 'manifest')} pushed, `}${refused.length} refused, ${counted(differences.length, 'difference')}`,
     ],
   )
@@ -211,6 +220,7 @@ function refusalLine({ package: name, version, file, error: { message, help } }:
 /** What came of an import. */
 class Report {
   published = 0
+  skipped = 0
   readonly differences: Difference[] = []
   readonly leftBehind: LeftBehind[] = []
   readonly #refused = new Map<string, Refused>()

@@ -37,9 +37,11 @@ export interface Move extends Destination {
 export async function movePackage(move: Move, name: string): Promise<void> {
   const { source, slots } = move
   await attempt(move, { package: name }, async () => {
-    const there = await source.read(name)
+    const offered = await source.read(name)
+    const before = await findPackage(move, offered.ref)
+    const there = await withoutPurged(move, offered, before)
     const missing = new Set(
-      differencesOf(there, await findPackage(move, there.ref)).flatMap(({ what, there: wanted }) =>
+      differencesOf(there, before).flatMap(({ what, there: wanted }) =>
         (what === 'version' || what === 'file') && wanted !== undefined ? [wanted] : [],
       ),
     )
@@ -143,6 +145,8 @@ export function portions(times: readonly OriginTime[]): OriginTime[][] {
 export async function comparePackage(
   parts: Pick<Move, 'client' | 'source' | 'onRefused'> & {
     readonly onLeftBehind: (left: LeftBehind) => void
+    /** Gets the number of versions that are left out because they were removed here. */
+    readonly onSkipped: (versions: number) => void
   },
   name: string,
 ): Promise<readonly Difference[]> {
@@ -152,12 +156,40 @@ export async function comparePackage(
     for (const refused of there.refused) parts.onRefused(refused)
     for (const left of leftBehindOf(there)) parts.onLeftBehind(left)
     const here = await findPackage(parts, there.ref)
-    for (const each of differencesOf(there, here)) found.push(each)
+    const wanted = await withoutPurged(parts, there, here)
+    parts.onSkipped(there.versions.length - wanted.versions.length)
+    for (const each of differencesOf(wanted, here)) found.push(each)
     for (const needed of here === undefined ? [] : neededCratesOf(there, here))
       if ((await findPackage(parts, parts.source.refOf(needed))) === undefined)
         found.push({ package: name, what: 'dependency', there: needed })
   })
   return found
+}
+
+/** Leaves out the versions that were purged or unpublished here, with their tags. A version that was taken down stays, and is reported. */
+async function withoutPurged(
+  { client }: Pick<Move, 'client'>,
+  there: SourcePackage,
+  here: PackageAnswer | undefined,
+): Promise<SourcePackage> {
+  if (here === undefined) return there
+  const { identity } = versionsOf(there.ref)
+  const listed = new Set(here.versions.map(({ version }) => identity(version.metadata.id.version)))
+  const purged = new Set<string>()
+  for (const { version } of there.versions) {
+    if (listed.has(identity(version))) continue
+    try {
+      await client.get({ ...there.ref, version })
+    } catch (error) {
+      if (!hasReason(error, 'PURGED', 'VERSION_NOT_FOUND')) throw error
+      if (error.reason === 'PURGED' && error.details.takenDownAt === undefined) purged.add(identity(version))
+    }
+  }
+  return {
+    ...there,
+    versions: there.versions.filter(({ version }) => !purged.has(identity(version))),
+    tags: new Map([...there.tags].filter(([, version]) => !purged.has(identity(version)))),
+  }
 }
 
 /** Spellings such as `MD5` and `md5` are one name here, but two packages in the source. One must not get the tags and owners of the other. */

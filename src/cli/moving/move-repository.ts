@@ -1,3 +1,4 @@
+import { createdAtMsOf, kindOf, runnable } from '../../archive/oci/image-details.js'
 import {
   type Descriptor,
   MANIFEST_TYPES,
@@ -25,6 +26,27 @@ import type { OciSource } from './oci-source.js'
 import type { Refused } from './source.js'
 import { SourceTrouble } from './source-server.js'
 
+/** A larger config is not read for its time. */
+const CONFIG_BYTES_MAX = 1024 * 1024
+/** Manifests of one repository that stay in memory between ordering and copying. Registries limit how many may be fetched. */
+const CACHED_BYTES_MAX = 16 * 1024 * 1024
+/** An image that states no time counts as the oldest, so that it pushes out nothing that exists only here. */
+const UNKNOWN_TIME_MS = 1
+/** Puts 1.9 before 1.10. */
+const TAG_ORDER = new Intl.Collator('en', { numeric: true })
+
+/** A tag that the import sets. */
+interface WantedTag {
+  readonly tag: ImageTag
+  readonly digest: Digest
+  readonly createdAtMs: number
+}
+
+interface ManifestBytes {
+  readonly bytes: Uint8Array
+  readonly mediaType: string
+}
+
 /** A tag or a referrer of the source that is missing here, or a tag that has another manifest here. */
 export interface ImageDifference {
   readonly package: string
@@ -46,11 +68,13 @@ export interface ImageMove {
   /** Where this import puts blobs; undefined if that failed. Other repositories mount them. */
   readonly holders: Map<Digest, Promise<RepositoryRef | undefined>>
   onPublished(): void
+  /** Called for each tag that is left out because cleanup has removed it here. */
+  onSkipped(): void
   onRefused(refused: Refused): void
   onDifference(difference: ImageDifference): void
 }
 
-/** Copies all tags of a repository, with their manifests, blobs and referrers. It fetches only what is missing, and removes nothing. */
+/** Copies the tags of a repository, oldest first, with their manifests, blobs and referrers. It fetches only what is missing, and removes nothing. */
 export async function moveRepository(move: ImageMove, name: string): Promise<void> {
   await attempt(move, { package: name }, () => new RepositoryMove(move, name).run())
 }
@@ -77,6 +101,8 @@ class RepositoryMove {
   readonly #here = new Set<Digest>()
   /** Those of them that the source has, in the order in which they were met. */
   readonly #shared = new Set<Digest>()
+  readonly #cached = new Map<Digest, ManifestBytes>()
+  #cachedBytes = 0
 
   constructor(
     private readonly move: ImageMove,
@@ -99,10 +125,15 @@ class RepositoryMove {
       client.images.listTags(this.#ref, { after: last?.tag }),
     )
     const digests = new Map(tagged.map(({ tag, digest }) => [tag, digest]))
+    const wanted: WantedTag[] = []
     for (const tag of tags)
-      await attempt(move, { package: name, version: tag }, () =>
-        this.#moveTag(toImageTag(tag), digests.get(tag)),
-      )
+      await attempt(move, { package: name, version: tag }, async () => {
+        const found = await this.#compareTag(toImageTag(tag), digests.get(tag))
+        if (found !== undefined) wanted.push(found)
+      })
+    wanted.sort((a, b) => a.createdAtMs - b.createdAtMs || TAG_ORDER.compare(a.tag, b.tag))
+    for (const each of wanted)
+      await attempt(move, { package: name, version: each.tag }, () => this.#copy(each.digest, each))
     // The set grows meanwhile, since a referrer may have referrers.
     for (const subject of this.#shared)
       await attempt(move, { package: name, version: formatDigest(subject) }, () =>
@@ -110,19 +141,27 @@ class RepositoryMove {
       )
   }
 
-  async #moveTag(tag: ImageTag, here: Digest | undefined): Promise<void> {
+  /** Returns the tag if it is to be set. */
+  async #compareTag(tag: ImageTag, here: Digest | undefined): Promise<WantedTag | undefined> {
     const { source, signer, onDifference } = this.move
     const { client, registry } = source
     const what = `${this.name}:${tag}`
     const there =
       this.#present(await client.head(registry, this.#remote, `manifests/${tag}`), what).digest ??
       this.#present(await client.manifest(registry, this.#remote, { tag }), what).digest
-    if (there === here) return this.#copy(there)
+    if (there === here) {
+      await this.#copy(there)
+      return undefined
+    }
+    if (here === undefined && (await this.#wasCleanedUp(tag, there))) {
+      this.move.onSkipped()
+      return undefined
+    }
     // A tag stays on a manifest that was pushed only here.
     const isOnlyHere = async (digest: Digest) =>
       typeof (await client.head(registry, this.#remote, `manifests/${formatDigest(digest)}`)) === 'string'
     if (signer !== undefined && (here === undefined || !(await isOnlyHere(here))))
-      return this.#copy(there, [tag])
+      return { tag, digest: there, createdAtMs: await this.#createdAtMs(there) }
     onDifference({
       package: this.name,
       what: 'tag',
@@ -130,6 +169,69 @@ class RepositoryMove {
       there: formatDigest(there),
       here: here && formatDigest(here),
     })
+    return undefined
+  }
+
+  async #wasCleanedUp(tag: ImageTag, digest: Digest): Promise<boolean> {
+    try {
+      await this.move.client.images.getManifest(this.#ref, { tag })
+      return false
+    } catch (error) {
+      if (!hasReason(error, 'VERSION_NOT_FOUND', 'PURGED', 'VERSION_DISTRUSTED')) throw error
+      return error.details.removedDigest === formatDigest(digest)
+    }
+  }
+
+  /** An index is at least as new as its first image. */
+  async #createdAtMs(digest: Digest, depth = 0): Promise<number> {
+    const manifest = parseManifest((await this.#fetch(digest)).bytes)
+    const isImage = kindOf(manifest.artifactType) === 'image'
+    const config = isImage && manifest.config ? await this.#fetchConfig(manifest.config) : undefined
+    const ownMs = Math.max(UNKNOWN_TIME_MS, createdAtMsOf(manifest, config))
+    const first = runnable(manifest)[0] ?? manifest.manifests[0]
+    if (first === undefined || depth >= LIMITS.manifestDepthMax) return ownMs
+    if (!(await this.#isManifest(first, false))) return ownMs
+    return Math.max(ownMs, await this.#createdAtMs(first.digest, depth + 1))
+  }
+
+  async #fetchConfig({ digest, sizeBytes }: Descriptor): Promise<Uint8Array | undefined> {
+    if (sizeBytes === 0 || sizeBytes > CONFIG_BYTES_MAX) return undefined
+    const { client, registry } = this.move.source
+    const found = await client.blob(registry, this.#remote, digest, async (body) => {
+      const chunks: Uint8Array[] = []
+      let readBytes = 0
+      for await (const chunk of body) {
+        readBytes += chunk.length
+        if (readBytes <= sizeBytes) chunks.push(chunk)
+      }
+      return Buffer.concat(chunks)
+    })
+    return typeof found === 'string' ? undefined : found
+  }
+
+  async #fetch(digest: Digest): Promise<ManifestBytes> {
+    const cached = this.#cached.get(digest)
+    if (cached !== undefined) return cached
+    const { client, registry } = this.move.source
+    const found = this.#present(
+      await client.manifest(registry, this.#remote, { digest }),
+      this.#named(digest),
+    )
+    this.#cachedBytes += found.bytes.length
+    if (this.#cachedBytes <= CACHED_BYTES_MAX) this.#cached.set(digest, found)
+    return found
+  }
+
+  /** Undefined if the manifest is not here. Cleanup may have removed it since the import began. */
+  async #readHere(digest: Digest): Promise<ManifestBytes | undefined> {
+    if (!this.#here.has(digest)) return undefined
+    try {
+      const { content, manifest } = await this.move.client.images.getManifest(this.#ref, { digest })
+      return { bytes: content, mediaType: manifest.mediaType }
+    } catch (error) {
+      if (hasReason(error, 'VERSION_NOT_FOUND')) return undefined
+      throw error
+    }
   }
 
   async #moveReferrers(subject: Digest): Promise<void> {
@@ -142,29 +244,28 @@ class RepositoryMove {
       const digest = toImageDigest(there)
       if (move.signer === undefined && !this.#here.has(digest))
         move.onDifference({ package: name, what: 'referrer', there })
-      else await attempt(move, { package: name, version: there }, () => this.#copy(digest))
+      // No rule for tags would remove the referrer of an image that cleanup has removed meanwhile.
+      else if ((await this.#readHere(subject)) !== undefined)
+        await attempt(move, { package: name, version: there }, () => this.#copy(digest))
     }
   }
 
   /** Makes sure that a manifest is here with all that it names. It writes nothing if it is, and there are no tags. */
-  async #copy(digest: Digest, tags: readonly ImageTag[] = [], depth = 0): Promise<void> {
-    const { client, source, signer, onPublished } = this.move
+  async #copy(digest: Digest, wanted?: WantedTag, depth = 0): Promise<void> {
+    const { client, signer, onPublished } = this.move
+    const tags = wanted === undefined ? [] : [wanted.tag]
     if (this.#shared.has(digest) && tags.length === 0) return
     if (depth > LIMITS.manifestDepthMax)
       throw manifestInvalid(`it is nested in more than ${LIMITS.manifestDepthMax} levels`)
-    const isHere = this.#here.has(digest)
-    const { bytes, mediaType } = isHere
-      ? await client.images
-          .getManifest(this.#ref, { digest })
-          .then(({ content, manifest }) => ({ ...manifest, bytes: content }))
-      : this.#present(
-          await source.client.manifest(source.registry, this.#remote, { digest }),
-          this.#named(digest),
-        )
+    const local = await this.#readHere(digest)
+    const isHere = local !== undefined
+    // What cleanup has just removed comes back only for a new tag.
+    if (!isHere && this.#here.has(digest) && wanted === undefined) return
+    const { bytes, mediaType } = local ?? (await this.#fetch(digest))
     const { config, layers, manifests } = parseManifest(bytes)
     const blobs = new Map([...(config ? [config] : []), ...layers].map((each) => [each.digest, each]))
     for (const child of manifests)
-      if (await this.#isManifest(child, isHere)) await this.#copy(child.digest, [], depth + 1)
+      if (await this.#isManifest(child, isHere)) await this.#copy(child.digest, undefined, depth + 1)
       else blobs.set(child.digest, child)
     if (signer !== undefined && !isHere) {
       const copied = await Promise.allSettled(
@@ -173,7 +274,11 @@ class RepositoryMove {
       for (const each of copied) if (each.status === 'rejected') throw each.reason
     }
     if (signer !== undefined && (!isHere || tags.length > 0))
-      await client.images.putManifest(signer, this.#ref, bytes, { mediaType, tags })
+      await client.images.putManifest(signer, this.#ref, bytes, {
+        mediaType,
+        tags,
+        createdAtMs: wanted?.createdAtMs,
+      })
     if (!isHere) onPublished()
     this.#here.add(digest)
     this.#shared.add(digest)

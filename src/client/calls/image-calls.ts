@@ -76,6 +76,13 @@ export interface ImagePage<Entry> extends Reflected {
   readonly hasMore: boolean
 }
 
+interface PutManifestOptions {
+  readonly mediaType: string
+  readonly tags?: readonly ImageTag[]
+  /** For an import: when the image was built, from 1. `keepLast` of a cleanup rule ranks the tags by it, instead of by this push. */
+  readonly createdAtMs?: number | undefined
+}
+
 export type ImageReceipt = Reflected & { readonly changed: boolean }
 
 /** Container images, Helm charts and other OCI artifacts. Available as `client.images`. */
@@ -157,12 +164,13 @@ export class ImageCalls {
     signer: Signer,
     ref: RepositoryRef,
     bytes: Uint8Array,
-    { mediaType, tags = [] }: { readonly mediaType: string; readonly tags?: readonly ImageTag[] },
+    { mediaType, tags = [], createdAtMs = 0 }: PutManifestOptions,
   ): Promise<ImageReceipt & { readonly digest: Digest }> {
     const isInline = bytes.length <= LIMITS.inlineFileBytesMax
     const digest = isInline ? (sha256Hex(bytes) as Digest) : await this.#upload(bytes)
     const change = { action: 'putManifest', ref, digest, mediaType, tags } as const
-    return { digest, ...(await this.#send(signer, change, isInline ? { manifest: toBuffer(bytes) } : {})) }
+    const request = { createdAtMs, ...(isInline && { manifest: toBuffer(bytes) }) }
+    return { digest, ...(await this.#send(signer, change, request)) }
   }
 
   /**

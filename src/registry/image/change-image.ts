@@ -11,7 +11,7 @@ import type { RequestId, SignedStatement } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { ManifestFacts } from '../../model/image.js'
-import { EMPTY_DIGEST, formatDigest } from '../../model/image-name.js'
+import { EMPTY_DIGEST, formatDigest, IMAGE_IMPORT_CLUSTER_VERSION } from '../../model/image-name.js'
 import { once } from '../../runtime/streams.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
 import { refusalError } from '../../state/command-result.js'
@@ -38,6 +38,8 @@ export interface SignedImageChange {
   readonly dryRunBytes?: number | undefined
   /** The upload that `linkBlob` finishes. */
   readonly upload?: UploadState | undefined
+  /** For the `putManifest` of an import: when the image was built. An older cluster version does without it. */
+  readonly createdAtMs?: number | undefined
 }
 
 /**
@@ -58,7 +60,9 @@ export async function changeImage(
   const { blob, facts } = upload
     ? { blob: await finishUpload(context, { change, signer }, upload, options) }
     : await storeBlob(context, { change, signer }, manifest, options)
-  const command = { type: 'imageChange', requestId, statement, manifest: facts } as const
+  const createdAtMs =
+    state.applied.clusterVersion >= IMAGE_IMPORT_CLUSTER_VERSION ? given.createdAtMs : undefined
+  const command = { type: 'imageChange', requestId, statement, manifest: facts, createdAtMs } as const
   for (let tries = 1; ; tries++) {
     const copies = blob && (tries > 1 ? await context.blobs.ensure(blob.digest) : blob)
     const held = { holders: copies?.holders ?? [], leaseEndMs: copies?.leaseEndMs ?? 0 }

@@ -1,10 +1,16 @@
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { BlobLink, ImageDetails, ImageManifest } from '../../model/image.js'
-import { formatDigest, type ManifestReference, type RepositoryRef } from '../../model/image-name.js'
+import {
+  formatDigest,
+  formatImage,
+  type ManifestReference,
+  type RepositoryRef,
+} from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { linkNotFound, manifestNotFound } from '../../state/image/image-refusals.js'
+import type { RepositoryRows } from '../../state/image/image-rows.js'
 import type { StateView } from '../../state/state-view.js'
 import { Names } from '../access/names.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -71,9 +77,21 @@ export function findManifest(
   const tag = 'tag' in reference ? rows.tag(reference.tag) : undefined
   const digest = 'tag' in reference ? tag?.digest : reference.digest
   const manifest = digest && rows.manifest(digest)
-  if (!manifest) throw manifestNotFound(ref, reference)
+  if (!manifest) throw removedByCleanup(rows, reference) ?? manifestNotFound(ref, reference)
   refuse(manifestRefusal(view, ref, manifest) ?? (tag && view.distrusted.pushRefusal(ref, reference, tag)))
   return manifest
+}
+
+function removedByCleanup(rows: RepositoryRows, reference: ManifestReference): MarketplaceError | undefined {
+  const tombstone = 'tag' in reference ? rows.tombstone(reference.tag) : undefined
+  if (tombstone === undefined) return undefined
+  return new MarketplaceError({
+    reason: 'VERSION_NOT_FOUND',
+    field: 'reference',
+    message: `there is no manifest ${formatImage(rows.ref, reference)}: the cleanup rule ${tombstone.rule} has removed it`,
+    help: 'use another tag, or push the image again',
+    details: { cleanupRule: tombstone.rule, removedDigest: formatDigest(tombstone.digest) },
+  })
 }
 
 /**

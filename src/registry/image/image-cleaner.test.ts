@@ -120,6 +120,17 @@ describe('the leader', () => {
     clock = startLeader()
   })
 
+  test('ranks an import from the future as pushed now, and a new push clears its tombstone', async () => {
+    await apply(raise(5))
+    await apply({ ...web.put('ahead', { tags: ['ahead'] }), createdAtMs: nowMs() + DAY_MS })
+    await pushTagged('own')
+    await clean({ keepLast: 1 })
+    expect(await tags()).toBe('own')
+    expect(rows().tombstone('ahead' as ImageTag)).toEqual({ digest: sha256('ahead'), rule: 'old' })
+    await pushTagged('ahead')
+    expect(rows().tombstone('ahead' as ImageTag)).toBeUndefined()
+  })
+
   test('has no timer in a registry without images', async () => {
     await clean({ keepLast: 1 })
     expect([clock.pending, proposed]).toEqual([0, []])

@@ -56,7 +56,7 @@ function removeByRule(
     if (!check.allows(removal)) continue
     const { digest, tag } = removal
     if (tag !== undefined) {
-      rows.removeTag(existing(rows.tag(tag), `tag ${tag}`))
+      rows.expireTag(existing(rows.tag(tag), `tag ${tag}`), rule.rule)
       record(context, rule, { action: 'deleteTag', ref, digest, tags: [tag] })
     }
     const manifest = existing(rows.manifest(digest), `manifest ${digest}`)

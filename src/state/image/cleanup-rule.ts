@@ -57,18 +57,22 @@ export function rowsOf({ blobs, manifests }: ImageManifest): number {
   return 1 + blobs.length + manifests.length
 }
 
+/** An imported tag ranks by when its image was built. Log time never goes back, so all other tags keep the order of the log. */
+function newestFirst(a: TagRow, b: TagRow): number {
+  const timeOf = (row: TagRow): number => row.createdAtMs ?? row.touchedAtMs
+  return timeOf(b) - timeOf(a) || b.touchedIndex - a.touchedIndex
+}
+
 /** Decides what one rule removes from one repository, by point reads. Preview, leader and apply all use it. */
 export class CleanupCheck {
-  /** Tags that were pushed before this log index are beyond the last ones. */
-  #keptFromIndex: number
+  /** The oldest of the last tags. Undefined while they are fewer than the rule keeps. */
+  #oldestKept: TagRow | undefined
 
   constructor(
     private readonly rule: CleanupRule,
     private readonly rows: Pick<RepositoryRows, 'storedManifest' | 'tag'>,
     private readonly facts: CleanupFacts,
-  ) {
-    this.#keptFromIndex = rule.keepLast === 0 ? Number.POSITIVE_INFINITY : 0
-  }
+  ) {}
 
   /**
    * Finds the last tags among some of the repository, and returns them. Call it first. A tag that is left out can only make the rule keep more,
@@ -78,8 +82,8 @@ export class CleanupCheck {
     const { keepLast } = this.rule
     if (keepLast === 0) return []
     const counted = tags.filter((row) => this.#exempt(row.tag) === undefined && !this.facts.isRefused(row))
-    const last = counted.sort((a, b) => b.touchedIndex - a.touchedIndex).slice(0, keepLast)
-    this.#keptFromIndex = last[keepLast - 1]?.touchedIndex ?? 0
+    const last = counted.sort(newestFirst).slice(0, keepLast)
+    this.#oldestKept = last[keepLast - 1]
     return last
   }
 
@@ -97,7 +101,7 @@ export class CleanupCheck {
   keepsTag(row: TagRow): CleanupKept | undefined {
     const exempt = this.#exempt(row.tag)
     if (exempt !== undefined) return exempt
-    if (row.touchedIndex >= this.#keptFromIndex) return 'keepLast'
+    if (this.#isAmongLast(row)) return 'keepLast'
     return this.#recent(row, row.digest)
   }
 
@@ -111,6 +115,11 @@ export class CleanupCheck {
   /** Whether a manifest goes with the tag that it has just lost. One that was pushed by its digest since may be waiting for another. */
   goesWithTag(manifest: ImageManifest): boolean {
     return this.#isUnused(manifest) && manifest.untaggedIndex === undefined
+  }
+
+  #isAmongLast(row: TagRow): boolean {
+    if (this.rule.keepLast === 0) return false
+    return this.#oldestKept === undefined || newestFirst(row, this.#oldestKept) <= 0
   }
 
   /** A manifest of an index goes with it, and a referrer with its subject. What was pushed later belongs to another push. */

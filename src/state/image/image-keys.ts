@@ -9,6 +9,7 @@ export const imageKeys = {
   manifest: (ref: RepositoryRef, digest: Digest) =>
     refKey(TABLE.manifest, ref).raw(hexToBytes(digest)).finish(),
   tag: (ref: RepositoryRef, tag: string) => refKey(TABLE.imageTag, ref).text(tag).finish(),
+  tombstone: (ref: RepositoryRef, tag: string) => refKey(TABLE.tagTombstone, ref).text(tag).finish(),
   /** The tags of a manifest are numbered from 0 without gaps, because apply cannot list a range. */
   manifestTag: (ref: RepositoryRef, digest: Digest, position: number) =>
     refKey(TABLE.manifestTag, ref).raw(hexToBytes(digest)).number(position).finish(),

@@ -32,7 +32,8 @@ import { immutableIn } from './tag-patterns.js'
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
 /** A change with all that its checks depend on. */
-export interface ImageRequest<Change = ImageChange> extends Pick<ImageCommand, 'sizeBytes' | 'manifest'> {
+export interface ImageRequest<Change = ImageChange>
+  extends Pick<ImageCommand, 'sizeBytes' | 'manifest' | 'createdAtMs'> {
   readonly change: Change
   readonly signer: VerifiedKey
 }
@@ -113,7 +114,7 @@ function planLink(
 function planManifest(
   reader: StateReader,
   rows: RepositoryRows,
-  { change, signer: { keyId }, sizeBytes, manifest }: RequestFor<'putManifest'>,
+  { change, signer: { keyId }, sizeBytes, manifest, createdAtMs }: RequestFor<'putManifest'>,
 ): ImagePlan {
   const { action, ref, digest, mediaType, tags } = change
   if (manifest === undefined) throw referenceMissing(ref, digest)
@@ -130,7 +131,7 @@ function planManifest(
     write(writer) {
       for (const each of added) writer.addManifest(each, keyId)
       if (isHere) writer.touchManifest(digest, keyId)
-      for (const tag of tags) writer.setTag(tag, digest, keyId)
+      for (const tag of tags) writer.setTag(tag, digest, keyId, createdAtMs)
     },
   }
 }

@@ -20,6 +20,14 @@ export interface TagRow extends TaggedImage {
   readonly position: number
   /** Log index of its last push. It orders tags, because log time can stand still. */
   readonly touchedIndex: number
+  /** When its image was built, if its last push was an import. */
+  readonly createdAtMs?: number | undefined
+}
+
+/** What is left of a tag that cleanup has removed, until it is pushed again. */
+export interface TagTombstone {
+  readonly digest: Digest
+  readonly rule: string
 }
 
 /** Reads the rows of one repository, by point reads. */
@@ -45,6 +53,10 @@ export class RepositoryRows {
 
   tag(tag: ImageTag): TagRow | undefined {
     return readBody(this.reader, imageKeys.tag(this.ref, tag), decodeTag)
+  }
+
+  tombstone(tag: ImageTag): TagTombstone | undefined {
+    return readBody(this.reader, imageKeys.tombstone(this.ref, tag), decodeTombstone)
   }
 
   /** In no order that means anything. */
@@ -112,9 +124,10 @@ export function decodeManifest(input: Decoder): ImageManifest {
 }
 
 export function encodeTag(row: TagRow): Uint8Array {
-  return encodePushed(bodyEncoder().text(row.tag).hex(row.digest, 32).uint(row.position), row)
-    .uint(row.touchedIndex)
-    .view()
+  const out = bodyEncoder().text(row.tag).hex(row.digest, 32).uint(row.position)
+  encodePushed(out, row).uint(row.touchedIndex)
+  if (row.createdAtMs !== undefined) out.uint(row.createdAtMs)
+  return out.view()
 }
 
 export function decodeTag(input: Decoder): TagRow {
@@ -122,7 +135,16 @@ export function decodeTag(input: Decoder): TagRow {
     ...{ tag: input.text() as ImageTag, digest: input.hex(32) as Digest, position: input.uint() },
     ...decodePushed(input),
     touchedIndex: input.uint(),
+    createdAtMs: input.remaining > 0 ? input.uint() : undefined,
   }
+}
+
+export function encodeTombstone({ digest, rule }: TagTombstone): Uint8Array {
+  return bodyEncoder().hex(digest, 32).text(rule).view()
+}
+
+function decodeTombstone(input: Decoder): TagTombstone {
+  return { digest: input.hex(32) as Digest, rule: input.text() }
 }
 
 export function encodeLink(row: BlobLink): Uint8Array {

@@ -1,7 +1,12 @@
 import { assert } from '../../model/assert.js'
 import type { Digest } from '../../model/content-hash.js'
 import type { BlobLink, ImageManifest, Pushed, Repository } from '../../model/image.js'
-import { EMPTY_DIGEST, type ImageTag, type RepositoryRef } from '../../model/image-name.js'
+import {
+  EMPTY_DIGEST,
+  IMAGE_IMPORT_CLUSTER_VERSION,
+  type ImageTag,
+  type RepositoryRef,
+} from '../../model/image-name.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { RepositoryChange } from '../../model/watched-change.js'
 import type { ApplyContext } from '../apply-context.js'
@@ -16,6 +21,7 @@ import {
   encodeManifest,
   encodeRepository,
   encodeTag,
+  encodeTombstone,
   existing,
   RepositoryRows,
   type TagRow,
@@ -165,16 +171,26 @@ export class RepositoryWriter extends RepositoryRows {
     this.#note('blobUnlinked', digest)
   }
 
-  /** Sets a tag to a manifest that is here, or moves it there. */
-  setTag(tag: ImageTag, digest: Digest, keyId: KeyId): void {
+  /** Sets a tag to a manifest that is here, or moves it there. @param builtAtMs only for an import */
+  setTag(tag: ImageTag, digest: Digest, keyId: KeyId, builtAtMs?: number): void {
     const before = this.tag(tag)
+    // A time in the future would rank the tag above later pushes.
+    const createdAtMs = builtAtMs === undefined ? undefined : Math.min(builtAtMs, this.#nowMs)
     const touchedIndex = this.context.index
     this.#markNamed(digest)
     if (before?.digest === digest && !this.#isDistrusted(before))
-      return this.#writeTag({ ...before, touchedAtMs: this.#nowMs, touchedIndex })
+      return this.#writeTag({ ...before, touchedAtMs: this.#nowMs, touchedIndex, createdAtMs })
     if (before !== undefined) this.#dropTag(before)
+    if (this.tombstone(tag) !== undefined) this.context.writer.delete(imageKeys.tombstone(this.ref, tag))
     const { tagCount } = this.#changeManifest(digest, (row) => ({ tagCount: row.tagCount + 1 }))
-    this.#placeTag({ tag, digest, position: tagCount - 1, touchedIndex, ...this.#pushedBy(keyId) })
+    this.#placeTag({
+      tag,
+      digest,
+      position: tagCount - 1,
+      touchedIndex,
+      createdAtMs,
+      ...this.#pushedBy(keyId),
+    })
     this.#row.tags++
     this.#row.lastTag = tag
     // A push with tags has no change without one.
@@ -186,6 +202,14 @@ export class RepositoryWriter extends RepositoryRows {
   removeTag(row: TagRow): void {
     this.#dropTag(row)
     this.#note('tagDeleted', row.digest, row.tag)
+  }
+
+  /** Removes a tag for a cleanup rule. Its tombstone tells an import not to bring it back. */
+  expireTag(row: TagRow, rule: string): void {
+    const { writer, clusterVersion } = this.context
+    this.removeTag(row)
+    if (clusterVersion >= IMAGE_IMPORT_CLUSTER_VERSION)
+      writer.put(imageKeys.tombstone(this.ref, row.tag), encodeTombstone({ digest: row.digest, rule }))
   }
 
   /** Writes the counts. The caller appends {@link changes} to the change feed, once for its entry. */

@@ -9,6 +9,7 @@ export interface ChangeImageRequest {
   'manifest'?: (Buffer | Uint8Array | string);
   'dryRun'?: (boolean);
   'sizeBytes'?: (number | string | Long);
+  'createdAtMs'?: (number | string | Long);
   'upload'?: (_ggen_marketplace_v1_BlobUpload | null);
   'requestId'?: (Buffer | Uint8Array | string);
 }
@@ -18,6 +19,7 @@ export interface ChangeImageRequest__Output {
   'manifest': (Buffer);
   'dryRun': (boolean);
   'sizeBytes': (number);
+  'createdAtMs': (number);
   'upload': (_ggen_marketplace_v1_BlobUpload__Output | null);
   'requestId': (Buffer);
 }
