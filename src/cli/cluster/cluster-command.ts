@@ -41,7 +41,7 @@ const COMMANDS: readonly AddCommand[] = [
 
 const EXIT_CODES = `
 Exit codes (\`ggen-market --help\` lists the others):
-  4  the change was refused, and nothing was changed
+  4  the change was refused; \`scale\` and \`replace\` name the steps made before
   5  no answer, no majority, or \`verify\` could not compare all members
   6  \`verify\` or \`backup --check\` found damage`
 

@@ -9,7 +9,7 @@ import type { CommandContext } from '../command-context.js'
 import { numberOption } from '../number-option.js'
 import { CHANGE_SECONDS_DEFAULT } from '../time-limit.js'
 import { agreeToRemoval } from './cluster-members.js'
-import { changed, refused, votersLine } from './member-change.js'
+import { afterSteps, changed, refused, votersLine } from './member-change.js'
 import {
   lostMember,
   type MemberStep,
@@ -54,7 +54,13 @@ async function clusterScale(context: CommandContext, text: string, options: YesO
     )
   }
   const yes = options.yes === true || (await agreesToCount(context, count))
-  await follow(context, { yes }, (status) => stepToCount(status, count), lacking)
+  await follow(
+    context,
+    { yes },
+    (status) => stepToCount(status, count),
+    lacking,
+    () => `cluster scale ${count}`,
+  )
 }
 
 /**
@@ -120,7 +126,8 @@ async function clusterReplace(
         ? 'start it with an empty data folder and --join'
         : `name the new one: ggen-market cluster replace ${given} NEW`,
     )
-  await follow(context, options, next, lacking)
+  // A node that was added waits no more, so the next run must be told its name.
+  await follow(context, options, next, lacking, () => `cluster replace ${lost} ${newcomer}`)
 }
 
 /** Makes one step after another until all is done. Each step is safe to repeat, and so is the whole. */
@@ -129,21 +136,30 @@ async function follow(
   options: YesOption,
   next: (status: ClusterStatus) => NextStep,
   lacking: (status: ClusterStatus) => MarketplaceError,
+  commandToContinue: () => string,
 ): Promise<void> {
   const endMs = performance.now() + context.timeoutMs(CHANGE_SECONDS_DEFAULT)
   const steps: MemberStep[] = []
-  for (;;) {
-    const status = await context.withCluster((client) => client.clusterStatus())
-    const step = next(status)
-    if (step === 'done') return told(context, status, steps)
-    if (step === 'wait') {
-      if (performance.now() >= endMs) throw lacking(status)
-      await pause(LOOK_MS)
-      continue
+  const line = context.output.waitingLine()
+  try {
+    for (;;) {
+      const status = await context.withCluster((client) => client.clusterStatus())
+      const step = next(status)
+      if (step === 'wait') {
+        if (performance.now() >= endMs) throw lacking(status)
+        line.show('waiting for a new node that was started with --join')
+        await pause(LOOK_MS)
+        continue
+      }
+      line.end()
+      if (step === 'done') return told(context, status, steps)
+      await take(context, step, options)
+      steps.push(step)
+      context.output.note(doneLine(step))
     }
-    await take(context, step, options)
-    steps.push(step)
-    context.output.note(doneLine(step))
+  } catch (error) {
+    line.end()
+    throw afterSteps(error, steps.map(doneLine), commandToContinue())
   }
 }
 

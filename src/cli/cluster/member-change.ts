@@ -73,3 +73,22 @@ export function refused(why: string, help = ''): MarketplaceError {
     help,
   })
 }
+
+/**
+ * Returns the error of a command that has made changes before it failed. Nodes, also released ones, speak only of the step that failed, so
+ * their words for "unchanged" are corrected.
+ */
+export function afterSteps(error: unknown, done: readonly string[], command: string): unknown {
+  if (done.length === 0 || !(error instanceof MarketplaceError)) return error
+  const { reason, field, details } = error
+  const why = error.message.replace(/^the members (were not changed|stay as they are( for now)?): /, '')
+  const help = error.help.replace('nothing was changed', 'that step was not made')
+  return new MarketplaceError({
+    reason,
+    field,
+    message: `${done.join('; ')}; but the next step is not done: ${why}`,
+    help: [help, `to continue, run: ggen-market ${command}`].filter((each) => each !== '').join('; '),
+    details: { ...details, done: done.join('; ') },
+    cause: error,
+  })
+}
