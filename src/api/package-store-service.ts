@@ -99,9 +99,13 @@ export function packageStoreService(
           : await copyBlobToStore(registry, hash, request.store)
       return { index, historyId, sizeBytes: info.sizeBytes }
     }),
-    Compact: unary(api, 'Compact', async (request) => {
+    Compact: unary(api, 'Compact', async (request, options) => {
       requestIdFromMessage(request.requestId)
-      const { index, examined, removed, removedBytes, leased } = await compactBlobs(registry)
+      const { index, examined, removed, removedBytes, leased } = await compactBlobs(
+        registry,
+        request.endLeases,
+        options,
+      )
       const { nodeId } = registry.state
       return { index, historyId, nodeId, examined, removed, removedBytes, leased }
     }),

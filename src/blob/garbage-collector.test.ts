@@ -108,6 +108,39 @@ describe('garbage', () => {
     expect(await run(cluster, 3)).toMatchObject({ removed: 1 })
   })
 
+  test('goes once the log has ended its lease', async () => {
+    const cluster = await uploaded()
+    cluster.leasesEndedUntilMs = cluster.logTimeMs + LIMITS.blobLeaseMs - 1
+    expect(await run(cluster, 1)).toMatchObject({ leased: 1, removed: 0 })
+    cluster.leasesEndedUntilMs += 1
+    expect(await run(cluster, 1)).toMatchObject({ leased: 0, removed: 1 })
+  })
+
+  test.each([
+    [6, 0],
+    [7, 1],
+  ])(
+    'without any record goes on request only by a state that has the request; at index %i',
+    async (index, removed) => {
+      const cluster = await uploaded()
+      const { ownDisk, garbage } = cluster.node(3)
+      await cluster.settle(ownDisk.write(streamOf(other)))
+      cluster.appliedIndex = index
+      expect(await cluster.settle(garbage.run(7))).toMatchObject({ removed })
+    },
+  )
+
+  test('does not pass for a recent push by the lease that a run gave it', async () => {
+    const cluster = await SimBlobCluster.start(3)
+    const { ownDisk, clock } = cluster.node(3)
+    await run(cluster, 3)
+    cluster.logTimeMs = Math.max(cluster.logTimeMs, Math.floor(clock.wallMs())) + LIMITS.blobLeaseMs
+    await cluster.settle(ownDisk.write(streamOf(other)))
+    expect(await run(cluster, 3)).toMatchObject({ leased: 1 })
+    cluster.leasesEndedUntilMs = cluster.logTimeMs - LIMITS.recentPushMs + LIMITS.blobLeaseMs
+    expect(await run(cluster, 3)).toMatchObject({ removed: 1 })
+  })
+
   test('gets a full lease if a lease record cannot be read, unless it was taken down', async () => {
     const cluster = await uploaded()
     await cluster.close(2)

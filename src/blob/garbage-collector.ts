@@ -38,10 +38,13 @@ const PAGE_DIGESTS = 200
 /** A frozen view of the state, reduced to what garbage collection needs. */
 export interface Referrer extends AsyncDisposable {
   readonly logTimeMs: number
+  readonly appliedIndex?: number
   readonly blobs: {
     isReferenced(digest: Digest): boolean
     /** For a blob that was taken down: leases that end by this log time do not count. No later version can rely on them. */
     leasesVoidUntilMs?(digest: Digest): number | undefined
+    /** The same for all blobs, after an admin has ended leases. */
+    leasesEndedUntilMs?(): number
   }
 }
 
@@ -96,6 +99,8 @@ export class GarbageCollector implements AsyncDisposable {
   #promised: Promise<Map<Digest, number>> | undefined
   /** If a lease record could not be read, every blob counts as leased until this log time. */
   #floorMs = -1
+  /** When the first run began. A lease whose record was lost is older than this. */
+  #firstRunMs: number | undefined
   #looking: Promise<unknown> = Promise.resolve()
 
   constructor(private readonly options: GarbageCollectorOptions) {
@@ -113,9 +118,12 @@ export class GarbageCollector implements AsyncDisposable {
     this.#scope.run(() => this.#forEver())
   }
 
-  /** Checks all blobs on this node now, after any run that is already in progress. */
-  run(): Promise<GarbageReport> {
-    const mine = this.#looking.then(() => this.#look())
+  /**
+   * Checks all blobs on this node now, after any run that is already in progress.
+   * @param endedIndex the log entry that has just ended leases. Blobs without a lease record then get no new one
+   */
+  run(endedIndex = Number.POSITIVE_INFINITY): Promise<GarbageReport> {
+    const mine = this.#looking.then(() => this.#look(endedIndex))
     this.#looking = mine.catch(() => {})
     return mine
   }
@@ -199,7 +207,7 @@ export class GarbageCollector implements AsyncDisposable {
     await this.#scope.orClosed(this.run())
   }
 
-  async #look(): Promise<GarbageReport> {
+  async #look(endedIndex: number): Promise<GarbageReport> {
     const { ownDisk } = this.options
     const promised = await this.#promises()
     let [examined, leased, removed, removedBytes] = [0, 0, 0, 0]
@@ -212,9 +220,12 @@ export class GarbageCollector implements AsyncDisposable {
       {
         await using state = await this.options.referrer()
         if (logTimeMs < 0) logTimeMs = state.logTimeMs
+        this.#firstRunMs ??= this.#nowMs(state)
+        // An older state, such as one that is being rebuilt, may lack references.
+        const grantsLease = (state.appliedIndex ?? 0) < endedIndex
         for (const digest of page) {
           examined++
-          const { collected, bytes } = await this.#judge(digest, promised, state)
+          const { collected, bytes } = await this.#judge(digest, promised, state, grantsLease)
           if (collected.state === 'leased') {
             leased++
             nextMs = Math.min(nextMs ?? collected.untilMs, collected.untilMs)
@@ -239,6 +250,7 @@ export class GarbageCollector implements AsyncDisposable {
     digest: Digest,
     promised: Map<Digest, number>,
     given?: Referrer,
+    grantsLease = true,
   ): Promise<{ readonly collected: Collected; readonly bytes: number }> {
     const { ownDisk } = this.options
     const state = given ?? (await this.options.referrer())
@@ -250,9 +262,10 @@ export class GarbageCollector implements AsyncDisposable {
       // An unreadable record must not delay a takedown. A torn one was never acknowledged, and a rotten one costs only this copy.
       const floorMs = voidUntilMs === undefined ? this.#floorMs : -1
       const known = Math.max(promised.get(digest) ?? -1, ownDisk.promisedUntil(digest) ?? -1, floorMs)
-      if (info !== undefined && known < 0 && voidUntilMs === undefined)
+      if (grantsLease && info !== undefined && known < 0 && voidUntilMs === undefined)
         return { collected: await this.#promise(digest, state), bytes: 0 }
-      const fromMs = Math.max(state.logTimeMs, (voidUntilMs ?? -1) + 1)
+      const endedUntilMs = state.blobs.leasesEndedUntilMs?.() ?? -1
+      const fromMs = Math.max(state.logTimeMs, endedUntilMs + 1, (voidUntilMs ?? -1) + 1)
       if (known >= fromMs) return { collected: { state: 'leased', untilMs: known }, bytes: 0 }
       if (!(await ownDisk.collect(digest, fromMs))) {
         const untilMs = ownDisk.promisedUntil(digest) ?? known
@@ -275,10 +288,13 @@ export class GarbageCollector implements AsyncDisposable {
     this.options.ownDisk.shortenLeases?.(digest, untilMs)
   }
 
-  /** Takes out a full lease for a blob that has no lease record. The lease is durable, so it also counts after a restart. */
+  /** Takes out a lease for a blob that has no lease record. The lease is durable, so it also counts after a restart. */
   async #promise(digest: Digest, state: Referrer): Promise<Collected> {
     // No second view: it would wait for a snapshot to be installed, and the snapshot waits for the first view to close.
-    const untilMs = this.#nowMs(state) + this.#leaseMs
+    const nowMs = this.#nowMs(state)
+    // The lease is backdated, so that it does not pass for that of a recent push. It still outlasts any whose record was lost.
+    const runningMs = Math.max(0, nowMs - (this.#firstRunMs ?? nowMs))
+    const untilMs = nowMs - Math.min(runningMs, LIMITS.recentPushMs) + this.#leaseMs
     const held = await this.options.ownDisk.keep(digest, untilMs)
     return held === undefined ? { state: 'gone' } : { state: 'leased', untilMs }
   }

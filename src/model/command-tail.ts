@@ -1,5 +1,13 @@
 import { DecodeError, Decoder, Encoder } from './codec.js'
-import type { Command, DownloadsCommand, ImageCommand, RegisterCommand, UpstreamCommand } from './command.js'
+import type {
+  CleanupCommand,
+  Command,
+  DownloadsCommand,
+  ImageCommand,
+  RegisterCommand,
+  TickCommand,
+  UpstreamCommand,
+} from './command.js'
 import type { Digest } from './content-hash.js'
 import { decodeAddedFile, encodeAddedFile } from './release-file.js'
 import { decodeUpstreamTag, encodeUpstreamTag } from './upstream-image.js'
@@ -86,6 +94,22 @@ const TAIL_FIELDS: readonly TailField[] = [
     tag: 8,
     types: ['imageChange'],
     name: 'createdAtMs' satisfies keyof ImageCommand,
+    sinceClusterVersion: 5,
+    write: (out, ms: number) => out.uint(ms),
+    read: (input) => input.uint(),
+  },
+  {
+    tag: 9,
+    types: ['cleanup'],
+    name: 'idleLinks' satisfies keyof CleanupCommand,
+    sinceClusterVersion: 5,
+    write: (out, digests: readonly Digest[]) => out.list(digests, (digest) => out.hex(digest, 32)),
+    read: (input) => input.list(() => input.hex(32)),
+  },
+  {
+    tag: 10,
+    types: ['tick'],
+    name: 'endLeasesUntilMs' satisfies keyof TickCommand,
     sinceClusterVersion: 5,
     write: (out, ms: number) => out.uint(ms),
     read: (input) => input.uint(),

@@ -104,10 +104,12 @@ export interface DownloadsCommand {
   readonly digests?: readonly Digest[] | undefined
 }
 
-/** Advances log time and lets remembered requests expire. Changes nothing else. */
+/** Advances log time and lets remembered requests expire. */
 export interface TickCommand {
   readonly type: 'tick'
   readonly requestId: RequestId
+  /** Ends the leases of blobs that would last up to this log time (`state/blob/ended-leases.ts`). From cluster version 5 on. */
+  readonly endLeasesUntilMs?: number | undefined
 }
 
 /** Marks an index at which all members freeze their states for a byte-by-byte comparison. Changes nothing itself. */
@@ -196,6 +198,8 @@ export interface CleanupCommand {
   /** Expired manifests and unused blobs whose time is over. They need no rule. */
   readonly expired: readonly Digest[]
   readonly links: readonly Digest[]
+  /** Unused blobs that go before their time, unless a recent push has used them. From cluster version 5 on. */
+  readonly idleLinks?: readonly Digest[] | undefined
 }
 
 /**

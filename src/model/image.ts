@@ -73,6 +73,8 @@ export interface BlobLink {
   readonly touchedAtMs: number
   /** Whether quotas count it: from its upload until it loses its last manifest. */
   readonly isCounted: boolean
+  /** When a push last used it, as noted when it last lost a manifest. From cluster version 5 on. */
+  readonly pushedAtMs?: number | undefined
 }
 
 export interface Repository {

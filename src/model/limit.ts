@@ -38,6 +38,8 @@ export const LIMITS = {
   indexReferencesMax: 65_536,
   /** How long a repository keeps a blob that no manifest names, in log time. Apply uses it too. */
   unusedLinkMs: 24 * 60 * 60_000,
+  /** Garbage collection on request keeps what a push has used within this much log time. Apply uses it too. */
+  recentPushMs: 60 * 60_000,
   /** Cleanup of images. Apply uses these limits too. How long a manifest without a tag may wait for its index, in log time. */
   untaggedManifestMs: 60 * 60_000,
   /** The largest `keepLast`. */

@@ -38,6 +38,6 @@ export interface RegistryUsage {
   readonly cacheLimit?: Removable | undefined
   /** The answering node. */
   readonly nodeId: string
-  /** Its files that nothing refers to. They are removed when their leases end. */
+  /** Its files that nothing needs, also the layers of removed images. They are removed when their leases end. */
   readonly garbageBytes: number
 }

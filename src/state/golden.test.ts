@@ -12,7 +12,11 @@ import {
   requestId,
   sha256,
 } from '../../test/state/history.js'
-import { cleanupCommands, everyImageCommand } from '../../test/state/image-commands.js'
+import {
+  cleanupCommands,
+  everyImageCommand,
+  importAndCollectCommands,
+} from '../../test/state/image-commands.js'
 import { MemoryKeyValueStore } from '../../test/state/memory-key-value-store.js'
 import {
   ADVISORY_COMMANDS,
@@ -243,6 +247,16 @@ describe('golden files of format 1', () => {
       'the cleanup and the tags of images',
       'cleanup',
       { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...cleanupCommands() },
+    ],
+    [
+      'imported images and ended leases',
+      'ended-leases',
+      {
+        'raise-version-to-5': raise(5),
+        claim: AUDITED_COMMANDS.claim as Command,
+        ...cleanupCommands(),
+        ...importAndCollectCommands(),
+      },
     ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(

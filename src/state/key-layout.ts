@@ -92,6 +92,7 @@ const META = {
   npmKeys: 9,
   logHead: 11,
   witnessedCheckpoint: 12,
+  endedLeases: 13,
 } as const
 const LOCAL = { markersFrom: 1, marker: 2, pieces: 3, piece: 4, place: 5 } as const
 
@@ -178,6 +179,7 @@ export const keys = {
   logHead: () => builder.of(TABLE.meta).byte(META.logHead).finish(),
   /** The newest checkpoint that outside witnesses have signed too. */
   witnessedCheckpoint: () => builder.of(TABLE.meta).byte(META.witnessedCheckpoint).finish(),
+  endedLeases: () => builder.of(TABLE.meta).byte(META.endedLeases).finish(),
   npmKeys: () => builder.of(TABLE.meta).byte(META.npmKeys).finish(),
   markersFrom: () => builder.of(TABLE.local).byte(LOCAL.markersFrom).finish(),
   marker: (first: number) => builder.of(TABLE.local).byte(LOCAL.marker).number(first).finish(),

@@ -19,6 +19,7 @@ import { recordWrite } from './access/write-record.js'
 import type { ApplyContext } from './apply-context.js'
 import { applyDeduplicated } from './apply-deduplicated.js'
 import { applyIdempotent } from './apply-idempotent.js'
+import { applyTick } from './blob/ended-leases.js'
 import { firstChainHash, keepChainHash, nextChainHash, readChainHash } from './chain-hash.js'
 import type { AppliedChanges } from './change-feed.js'
 import type { CommandResult } from './command-result.js'
@@ -382,7 +383,8 @@ export class StateMachine {
   #run(command: Command, index: number): CommandResult {
     const writer = this.#working
     const counters = this.#counters
-    if (command.type === 'tick' || command.type === 'checkpoint') return { type: 'ticked' }
+    if (command.type === 'tick') return applyTick(writer, command, counters.logTimeMs)
+    if (command.type === 'checkpoint') return { type: 'ticked' }
     if (command.type === 'raiseVersion') return this.#raise(command, index)
     if (command.type === 'backfillTree') {
       this.#backfillFrom = applyBackfill(writer, this.#tree, command)

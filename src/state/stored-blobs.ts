@@ -7,6 +7,7 @@ import {
   type ReferencedBlob,
   readBlobReference,
 } from './blob/blob-references.js'
+import { readLeasesEndedUntilMs } from './blob/ended-leases.js'
 import { listLeft, readUnused, type Unused } from './blob/shared-garbage.js'
 import { keys, ranges, successor, TABLE } from './key-layout.js'
 import type { RangeReader } from './range-reader.js'
@@ -32,6 +33,11 @@ export class StoredBlobs {
   /** Set for a blob that was taken down: see {@link readLeasesVoidUntilMs}. */
   leasesVoidUntilMs(digest: Digest): number | undefined {
     return readLeasesVoidUntilMs(this.reader, digest, this.logTimeMs)
+  }
+
+  /** See {@link readLeasesEndedUntilMs}. */
+  leasesEndedUntilMs(): number {
+    return readLeasesEndedUntilMs(this.reader)
   }
 
   /** See {@link Unused}. Undefined for a blob that is in use, or that nobody has looked at. */

@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { toAccountName } from '../../src/access/account-name.js'
 import { inspectArchive } from '../../src/archive/inspect.js'
 import { toMetadata } from '../../src/archive/manifest.js'
 import { packTarGz } from '../../src/archive/tar-writer.js'
@@ -297,8 +298,15 @@ test('a version that was removed here is neither fetched again nor a difference'
   const { server, url, fetched } = await serve('@acme/web', ['2.0.0', '1.0.0'])
   try {
     const run = (...args: string[]) => runCommand(args, { work, endpoints: cluster.endpoints })
+    const ada = newSigner()
+    await using client = new MarketplaceBuilder().withCluster(cluster.endpoints).withIdentity(ada).build()
+    const secret = await readFile(join(cluster.node(0).config.dataFolder, 'claim-secret'), 'utf8')
+    await client.access.change(ada, changes.claim('ada'), secret.trim())
+    const publicKey = Buffer.from((await run('keys', 'generate')).json.publicKey, 'hex')
+    await client.access.change(ada, { action: 'addKey', name: toAccountName('ada'), publicKey })
+    await run('login')
     await run('import', 'registry', url, '@acme/web')
-    expect(await run('unpublish', 'acme/web@1.0.0', '--yes')).toMatchObject({ code: 0 })
+    await client.changePackage({ action: 'unpublish', id: parsePackageId('acme/web@1.0.0') }, ada)
     fetched.length = 0
     const again = await run('import', 'registry', url, '@acme/web')
     expect(again).toMatchObject({ code: 0, json: { skipped: 1, refused: [], differences: [] } })

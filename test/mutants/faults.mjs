@@ -252,6 +252,13 @@ export const FAULTS = [
     replace: 'return undefined',
   },
   {
+    name: 'a version may rely on a lease that an admin has ended',
+    drawing: 'collected',
+    file: 'src/state/blob/holders.ts',
+    find: 'command.leaseEndMs <= readLeasesEndedUntilMs(writer)',
+    replace: 'false',
+  },
+  {
     name: 'a takedown removes a file that another version refers to',
     drawing: 'swept',
     file: 'src/registry/takedown/takedown-sweeper.ts',

@@ -168,6 +168,7 @@ export class ImagePusher {
     const command: Command = {
       ...{ type: 'cleanup', requestId: this.#requestId(), ref, rule: 'last' },
       ...{ lastTags, removals, expired: digests, links: this.#layers.slice(-8) },
+      idleLinks: this.#layers.slice(-8),
     }
     await this.#ask((node) => node.propose(command))
   }

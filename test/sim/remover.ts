@@ -43,6 +43,8 @@ export const REMOVAL_RACES = [
   'file beside others: VERSION_EXISTS',
   'file amid a takedown: stored',
   'file amid a takedown: VERSION_EXISTS',
+  'publish amid the end of its lease: stored',
+  'publish amid the end of its lease: LEASE_EXPIRED',
 ]
 
 export interface RemoverParts {
@@ -77,7 +79,7 @@ export class Remover {
     await administrator.byAdmin({ action: 'setUpstreamCacheLimit', sizeBytesMax: 1 })
     const stories = [this.#takeDownAmidPublishes, this.#takeDownAmidPublishes, this.#evictAmidFetches]
     await Promise.all(
-      [...stories, this.#evictAmidFetches, this.#addFiles].map(async (story) => {
+      [...stories, this.#evictAmidFetches, this.#addFiles, this.#endLeaseAmidPublish].map(async (story) => {
         while (!this.#stopped) await story.call(this)
       }),
     )
@@ -145,6 +147,28 @@ export class Remover {
     for (const other of others) if (random.chance(300)) await this.#takeDown(other)
   }
 
+  /** An admin collects garbage between an upload and its version. Where leases are as long as real ones, apply must leave them. */
+  async #endLeaseAmidPublish(): Promise<void> {
+    const { nodes, random, saw } = this.parts
+    await this.#pause(PAUSE_MS * 3)
+    const entry = this.#newVersion()
+    const collect = async (endLeasesUntilMs: number): Promise<void> => {
+      await this.#pause(DAWDLE_MS)
+      const { index } = await this.#send(entry, 'end the lease of', (node, requestId) =>
+        node.propose({ type: 'tick', requestId, endLeasesUntilMs }),
+      )
+      await this.#pause(DAWDLE_MS / 4)
+      for (const node of nodes) if (random.chance(800)) node.collectGarbage?.(index)
+    }
+    let collecting: Promise<void> | undefined
+    const outcome = await this.#publish(entry, ({ leaseEndMs }) => {
+      // The leases of the holders differ a little.
+      collecting ??= collect(leaseEndMs + random.below(DAWDLE_MS / 4))
+    })
+    await collecting
+    saw(`publish amid the end of its lease: ${outcome}`)
+  }
+
   async #evictAmidFetches(): Promise<void> {
     const { random, ledger, saw } = this.parts
     const cached = (archive: MarkedFile) => ledger.add(npmVersion(`cached-${this.#made++}`), archive)
@@ -193,7 +217,7 @@ export class Remover {
   }
 
   /** @returns `stored`, or the reason of the refusal */
-  async #publish(entry: LedgerEntry): Promise<string> {
+  async #publish(entry: LedgerEntry, onHeld?: (held: Holding) => void): Promise<string> {
     const { administrator, tally } = this.parts
     const key = formatTarget(entry.target)
     const signer = administrator.admin?.signer
@@ -202,7 +226,7 @@ export class Remover {
     tally.unknown('published', key)
     const { fileName } = entry
     if (fileName !== undefined) tally.unknown('fileAdded', key)
-    return this.#store(entry, (requestId, held) => {
+    const commandOf = (requestId: RequestId, held: Holding): Command => {
       const command = registerCommand(
         key,
         signer,
@@ -215,7 +239,8 @@ export class Remover {
       return fileName === undefined
         ? command
         : withFile(command, signer, { name: fileName, sha256: digest, sizeBytes: bytes.length })
-    })
+    }
+    return this.#store(entry, commandOf, onHeld)
   }
 
   async #fetch(entry: LedgerEntry): Promise<void> {
@@ -229,7 +254,11 @@ export class Remover {
   }
 
   /** Uploads the files of a version, and proposes the command that refers to them. */
-  async #store(entry: LedgerEntry, commandOf: (id: RequestId, held: Holding) => Command): Promise<string> {
+  async #store(
+    entry: LedgerEntry,
+    commandOf: (id: RequestId, held: Holding) => Command,
+    onHeld?: (held: Holding) => void,
+  ): Promise<string> {
     const files = filesOf(entry)
     const { result, index } = await this.#send(entry, 'store', async (node, requestId, simNode) => {
       const { blobs } = simNode
@@ -238,6 +267,7 @@ export class Remover {
         files.map(({ bytes, digest }) => blobs.write(once(bytes), { digest, sizeBytes: bytes.length })),
       )
       const { holders, leaseEndMs } = await blobs.findCommonHolders(written)
+      onHeld?.({ holders, leaseEndMs })
       await this.#pause(DAWDLE_MS)
       if (simNode.node !== node) throw notUp(simNode)
       return node.propose(commandOf(requestId, { holders, leaseEndMs }))

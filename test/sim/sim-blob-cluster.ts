@@ -44,6 +44,8 @@ export class SimBlobCluster {
   readonly copied = new Set<Digest>()
   /** Of blobs that were taken down. */
   readonly leasesVoidUntilMs = new Map<Digest, number>()
+  leasesEndedUntilMs = -1
+  appliedIndex = 0
   logTimeMs = 1_000_000
   /** Entries proposed to move log time on. */
   ticks = 0
@@ -139,7 +141,9 @@ export class SimBlobCluster {
         const referenced = new Set(this.referenced)
         return {
           logTimeMs: this.logTimeMs,
+          appliedIndex: this.appliedIndex,
           blobs: {
+            leasesEndedUntilMs: () => this.leasesEndedUntilMs,
             isReferenced: (digest) => referenced.has(digest),
             leasesVoidUntilMs: (digest) => this.leasesVoidUntilMs.get(digest),
           },

@@ -157,6 +157,8 @@ export class SimNode {
   readonly #gate: ProcessGate
   /** Called when its process is about to remove a blob. */
   beforeCollect: ((digest: Digest) => void) | undefined
+  /** Starts a garbage collection, as an admin does after leases were ended. */
+  collectGarbage: ((endedIndex: number) => void) | undefined
   /** Errors of an opening that no injected fault explains. */
   readonly unexpected: string[] = []
 
@@ -431,6 +433,10 @@ export class SimNode {
     })
     const garbage = this.#garbageCollector(life, node, ownDisk, transport)
     if (leaseMs !== undefined) garbage.start()
+    this.collectGarbage = (endedIndex) => {
+      // A fault of the disk, or a crash, ends the run.
+      if (this.#life === life) garbage.run(endedIndex).catch(() => {})
+    }
     node.start()
     const remove = (digest: Digest) => garbage.collect(digest)
     if (this.options.sweeps) new TakedownSweeper({ state: node, remove, clock: life.clock, logger }).start()

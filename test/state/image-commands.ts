@@ -1,9 +1,9 @@
 // Commands for images in few words. A blob or manifest is named by a text: its digest is the hash of that, and its size the length.
 import type { AccessChange } from '../../src/access/access-change.js'
 import { MANIFEST_TYPES } from '../../src/archive/oci/image-manifest.js'
-import type { Command, ImageCommand } from '../../src/model/command.js'
+import type { CleanupCommand, Command, ImageCommand } from '../../src/model/command.js'
 import type { Digest } from '../../src/model/content-hash.js'
-import { type ImageTag, toRepository } from '../../src/model/image-name.js'
+import { type ImageTag, type RepositoryRef, toRepository } from '../../src/model/image-name.js'
 import { LIMITS } from '../../src/model/limit.js'
 import type { NodeId } from '../../src/model/node-id.js'
 import { toNamespace } from '../../src/model/package-id.js'
@@ -130,6 +130,36 @@ export function cleanupCommands(): Readonly<Record<string, Command>> {
     },
     'upstream-tag': tagged('1', sha256('cached')),
     'upstream-tag-gone': tagged('2'),
+  }
+}
+
+export function unlinkIdle(ref: RepositoryRef, blobs: readonly string[]): CleanupCommand {
+  const idleLinks = blobs.map(sha256)
+  return {
+    type: 'cleanup',
+    requestId: requestId(0),
+    ref,
+    rule: '',
+    lastTags: [],
+    removals: [],
+    expired: [],
+    links: [],
+    idleLinks,
+  }
+}
+
+/** An import, and garbage collection on request, from cluster version 5. Golden files hold their bytes. */
+export function importAndCollectCommands(signedAtMs = NOON_MS): Readonly<Record<string, Command>> {
+  const web = imageCommands(
+    'images/web',
+    'anna',
+    () => signedAtMs,
+    () => 0x4800_0000,
+  )
+  return {
+    'put-imported': { ...web.put('imported', { tags: ['0'] }), createdAtMs: 1_600_000_000_000 },
+    'unlink-idle': unlinkIdle(web.ref, ['layer']),
+    'end-leases': { type: 'tick', requestId: requestId(0), endLeasesUntilMs: signedAtMs + 1 },
   }
 }
 

@@ -493,6 +493,7 @@ export function newestHistory(): Log {
   log.command(
     signedBy('anna', change('unyank', 'crates/serde@1.0.0', { request: 3, signedAtMs: log.stampMs })),
   )
+  log.command({ type: 'tick', requestId: requestId(0), endLeasesUntilMs: log.stampMs + 1 })
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',
     requestId: requestId(0),

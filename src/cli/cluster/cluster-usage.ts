@@ -7,6 +7,7 @@ import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { judgeSpace } from '../doctor/space-check.js'
 import { alignedLines } from './cluster-table.js'
+import { collectGarbage } from './collect-garbage.js'
 
 /** Namespaces and rules in the text. `--json` has more. */
 const ROWS_MAX = 20
@@ -19,8 +20,9 @@ export const clusterUsageCommand: AddCommand = (parent, context) => {
     .description(
       'Show the bytes of each namespace, format and upstream, what rules would free, and when each disk is full. For admins.',
     )
-    .addHelpText('after', example('cluster usage', 'cluster usage --json'))
-    .action((_, command) => clusterUsage(context(command)))
+    .option('--collect', 'Collect garbage now: free removed content that no push has used for an hour')
+    .addHelpText('after', example('cluster usage', 'cluster usage --json', 'cluster usage --collect'))
+    .action((options, command) => (options.collect ? collectGarbage : clusterUsage)(context(command)))
 }
 
 async function clusterUsage(context: CommandContext): Promise<void> {
@@ -51,6 +53,7 @@ function usageLines(usage: RegistryUsage): readonly string[] {
   return [
     `${formatBytes(usage.bytes)} in the archives of ${counted(usage.versions, 'version')}`,
     `${formatBytes(usage.garbageBytes)} more wait for garbage collection on ${usage.nodeId}`,
+    ...(usage.garbageBytes > 0 ? ['to collect it now, run: ggen-market cluster usage --collect'] : []),
     ...groups('NAMESPACE', namespaces.slice(0, ROWS_MAX)),
     ...more(namespaceCount),
     ...groups('FORMAT', usage.formats),

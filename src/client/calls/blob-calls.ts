@@ -1,6 +1,8 @@
 import type { Reflected } from '../../interface/answer.js'
 import type { CompactReport } from '../../interface/package-store.js'
 import type { ContentHash } from '../../model/content-hash.js'
+import { USAGE_MS_MAX } from '../../model/registry-usage.js'
+import type { Received } from '../../wire/message.js'
 import { contentHashToMessage } from '../../wire/package-id-message.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import { type UploadOptions, type UploadReceipt, uploadOnce } from './upload-call.js'
@@ -46,9 +48,17 @@ export class BlobCalls {
     return { index, historyId, sizeBytes }
   }
 
-  /** Deletes unreferenced blobs from the node that answers. */
-  async compact(): Promise<CompactReceipt> {
-    const answer = await (await this.cluster()).write('store', 'compact', {})
+  /**
+   * Deletes unreferenced blobs from the node that answers.
+   * @param options.endLeases also those whose time is not over, unless a push has used them in the last hour
+   */
+  async compact({ endLeases = false }: { readonly endLeases?: boolean } = {}): Promise<CompactReceipt> {
+    const caller = await this.cluster()
+    const answer = await caller.unary<Received<'CompactResponse'>>(
+      'write',
+      (endpoint, ...more) => endpoint.store.compact({ endLeases }, ...more),
+      endLeases ? USAGE_MS_MAX : 0,
+    )
     const { index, historyId, nodeId, examined, removed, removedBytes, leased } = answer
     return { index, historyId, nodeId, examined, removed, removedBytes, leased }
   }

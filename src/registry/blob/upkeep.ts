@@ -7,6 +7,7 @@ import { quoted } from '../../model/quoted.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { requireBlob } from '../publish/content.js'
 import { openView } from '../read-view.js'
+import { endIdleLeases } from './end-leases.js'
 
 /**
  * Removes a blob that no version refers to and whose lease has ended, from this node and all
@@ -67,11 +68,14 @@ export async function copyBlobToStore(
   return { index: state.status().appliedIndex, info }
 }
 
-/** Removes all blobs from this node that no version refers to and whose lease has ended. */
+/** Removes all blobs from this node that no version refers to and whose lease has ended. @param endLeases see {@link endIdleLeases} */
 export async function compactBlobs(
   context: RegistryContext,
+  endLeases = false,
+  options: CallOptions = {},
 ): Promise<GarbageReport & { readonly index: number }> {
-  const report = await context.garbage.run()
+  const endedIndex = endLeases ? await endIdleLeases(context, options) : undefined
+  const report = await context.garbage.run(endedIndex)
   return { ...report, index: context.state.status().appliedIndex }
 }
 

@@ -1,4 +1,5 @@
 import { FORMAT_IDS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
+import type { Digest } from '../../model/content-hash.js'
 import { LIMITS } from '../../model/limit.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import { namespacesOf } from '../../model/prefix-scope.js'
@@ -60,13 +61,17 @@ export async function registryUsage(
         })
     }
 
+  /** For each blob, the references that are left of removed images. */
+  const removedLinks = new Map<Digest, number>()
   for await (const { ref } of view.images.allRepositories())
     for (const rows of [view.images.allManifests(ref), view.images.allLinks(ref)])
       for await (const row of rows) {
         await work.step()
         const content = { sha256: row.digest, sizeBytes: row.sizeBytes, isLaterFile: !('mediaType' in row) }
-        if (view.images.hasBytes(ref, row.digest))
-          add(namespaces, formatQuotaScope(ref.namespace), 'oci', content)
+        if (!view.images.hasBytes(ref, row.digest)) continue
+        const isRemoved = 'isCounted' in row && !row.isCounted
+        if (isRemoved) removedLinks.set(row.digest, (removedLinks.get(row.digest) ?? 0) + 1)
+        else add(namespaces, formatQuotaScope(ref.namespace), 'oci', content)
       }
 
   const cached = await cacheEntries(view, nowMs)
@@ -89,7 +94,8 @@ export async function registryUsage(
   let garbageBytes = 0
   for await (const { digest, sizeBytes } of context.blobs.list()) {
     await work.step()
-    if (!view.blobs.isReferenced(digest)) garbageBytes += sizeBytes
+    const references = view.blobs.reference(digest)?.references ?? 0
+    if (references === (removedLinks.get(digest) ?? 0)) garbageBytes += sizeBytes
   }
 
   const { versions = 0, bytes = 0 } = all.list()[0] ?? {}

@@ -3,6 +3,7 @@ import type { NodeId } from '../../model/node-id.js'
 import type { Member } from '../../raft/configuration.js'
 import type { ApplyContext } from '../apply-context.js'
 import { type CommandResult, type RefusedResult, refused } from '../command-result.js'
+import { readLeasesEndedUntilMs } from './ended-leases.js'
 
 /** Where blobs are. */
 type Copies = Pick<RegisterCommand, 'holders' | 'leaseEndMs'>
@@ -13,7 +14,7 @@ type Copies = Pick<RegisterCommand, 'holders' | 'leaseEndMs'>
  * collected them.
  */
 export function checkHolders(
-  { configuration, counters }: Pick<ApplyContext, 'configuration' | 'counters'>,
+  { configuration, counters, writer }: Pick<ApplyContext, 'configuration' | 'counters' | 'writer'>,
   command: Copies,
 ): RefusedResult | undefined {
   const halves = configuration === undefined ? [] : [configuration.voters, configuration.outgoing]
@@ -32,6 +33,13 @@ export function checkHolders(
       details: { holders: command.holders.join(', ') },
     })
   }
+  if (command.leaseEndMs <= readLeasesEndedUntilMs(writer))
+    return refused({
+      reason: 'LEASE_EXPIRED',
+      field: 'lease_end',
+      message: 'the lease of the uploaded files was ended early, because an admin collected garbage',
+      help: 'upload the package again',
+    })
   if (command.leaseEndMs > counters.logTimeMs) return undefined
   return refused({
     reason: 'LEASE_EXPIRED',

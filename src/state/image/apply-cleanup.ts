@@ -14,6 +14,7 @@ import {
   cleanupFacts,
   coversRepository,
   isAbandoned,
+  isIdle,
   isLongExpired,
   rowsOf,
 } from './cleanup-rule.js'
@@ -35,6 +36,10 @@ export function applyCleanup(context: ApplyContext, command: CleanupCommand): Co
   for (const digest of command.links.slice(0, LIMITS.cleanupRemovalsMax)) {
     const link = rows.link(digest)
     if (link && isAbandoned(link, counters.logTimeMs)) rows.unlinkBlob(link)
+  }
+  for (const digest of command.idleLinks?.slice(0, LIMITS.cleanupRemovalsMax) ?? []) {
+    const link = rows.link(digest)
+    if (link && isIdle(link, counters.logTimeMs)) rows.unlinkBlob(link)
   }
   rows.finish()
   if (rows.changes.length > 0) appendChanges(context, rows.changes)

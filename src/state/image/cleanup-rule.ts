@@ -47,6 +47,12 @@ export function isAbandoned(link: BlobLink, nowMs: number): boolean {
   return link.manifests === 0 && nowMs - link.touchedAtMs > LIMITS.unusedLinkMs
 }
 
+/** Whether no manifest names a blob, and no recent push has used it. Losing a manifest is no use. */
+export function isIdle({ manifests, isCounted, touchedAtMs, pushedAtMs }: BlobLink, nowMs: number): boolean {
+  const usedAtMs = isCounted ? touchedAtMs : (pushedAtMs ?? touchedAtMs)
+  return manifests === 0 && nowMs - usedAtMs > LIMITS.recentPushMs
+}
+
 /** Whether the time is over in which an index brings an expired manifest back. */
 export function isLongExpired({ expiredAtMs }: ImageManifest, nowMs: number): boolean {
   return expiredAtMs !== undefined && nowMs - expiredAtMs > LIMITS.unusedLinkMs

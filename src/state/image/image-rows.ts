@@ -149,13 +149,16 @@ function decodeTombstone(input: Decoder): TagTombstone {
 
 export function encodeLink(row: BlobLink): Uint8Array {
   const out = bodyEncoder().hex(row.digest, 32).uint(row.sizeBytes).uint(row.manifests)
-  return out.uint(row.touchedAtMs).bool(row.isCounted).view()
+  out.uint(row.touchedAtMs).bool(row.isCounted)
+  if (row.pushedAtMs !== undefined) out.uint(row.pushedAtMs)
+  return out.view()
 }
 
 export function decodeLink(input: Decoder): BlobLink {
   return {
     ...{ digest: input.hex(32) as Digest, sizeBytes: input.uint(), manifests: input.uint() },
     ...{ touchedAtMs: input.uint(), isCounted: input.bool() },
+    pushedAtMs: input.remaining > 0 ? input.uint() : undefined,
   }
 }
 

@@ -10,6 +10,7 @@ import {
 import type { KeyId } from '../../model/metadata.js'
 import type { RepositoryChange } from '../../model/watched-change.js'
 import type { ApplyContext } from '../apply-context.js'
+import { END_LEASES_CLUSTER_VERSION } from '../blob/ended-leases.js'
 import { DistrustedVersions } from '../package/distrusted-versions.js'
 import { countUse } from '../policy/quota.js'
 import { bodyEncoder } from '../stored-value.js'
@@ -230,10 +231,13 @@ export class RepositoryWriter extends RepositoryRows {
     const { writer } = this.context
     const { digest, subject } = manifest
     const touchedAtMs = this.#nowMs
+    const notesPush = this.context.clusterVersion >= END_LEASES_CLUSTER_VERSION
     for (const blob of manifest.blobs) {
       const link = existing(this.link(blob), `blob ${blob}`)
       const manifests = link.manifests - 1
-      this.#writeLink(link, manifests > 0 ? { manifests } : { manifests, touchedAtMs, isCounted: false })
+      const lastPushMs = Math.max(link.pushedAtMs ?? 0, link.touchedAtMs, manifest.pushedAtMs)
+      const change = { manifests, pushedAtMs: notesPush ? lastPushMs : undefined }
+      this.#writeLink(link, manifests > 0 ? change : { ...change, touchedAtMs, isCounted: false })
     }
     for (const child of manifest.manifests)
       this.#changeManifest(child, ({ parents }) => ({ parents: parents - 1, touchedAtMs }))

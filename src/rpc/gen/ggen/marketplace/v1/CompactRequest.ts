@@ -2,9 +2,11 @@
 
 
 export interface CompactRequest {
+  'endLeases'?: (boolean);
   'requestId'?: (Buffer | Uint8Array | string);
 }
 
 export interface CompactRequest__Output {
+  'endLeases': (boolean);
   'requestId': (Buffer);
 }
