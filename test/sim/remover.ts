@@ -161,9 +161,11 @@ export class Remover {
       for (const node of nodes) if (random.chance(800)) node.collectGarbage?.(index)
     }
     let collecting: Promise<void> | undefined
-    const outcome = await this.#publish(entry, ({ leaseEndMs }) => {
+    const outcome = await this.#publish(entry, async ({ leaseEndMs }) => {
       // The leases of the holders differ a little.
       collecting ??= collect(leaseEndMs + random.below(DAWDLE_MS / 4))
+      // The files may then be gone before the version is proposed.
+      if (random.chance(600)) await collecting
     })
     await collecting
     saw(`publish amid the end of its lease: ${outcome}`)
@@ -217,7 +219,7 @@ export class Remover {
   }
 
   /** @returns `stored`, or the reason of the refusal */
-  async #publish(entry: LedgerEntry, onHeld?: (held: Holding) => void): Promise<string> {
+  async #publish(entry: LedgerEntry, onHeld?: (held: Holding) => Promise<void>): Promise<string> {
     const { administrator, tally } = this.parts
     const key = formatTarget(entry.target)
     const signer = administrator.admin?.signer
@@ -257,7 +259,7 @@ export class Remover {
   async #store(
     entry: LedgerEntry,
     commandOf: (id: RequestId, held: Holding) => Command,
-    onHeld?: (held: Holding) => void,
+    onHeld?: (held: Holding) => Promise<void>,
   ): Promise<string> {
     const files = filesOf(entry)
     const { result, index } = await this.#send(entry, 'store', async (node, requestId, simNode) => {
@@ -267,7 +269,7 @@ export class Remover {
         files.map(({ bytes, digest }) => blobs.write(once(bytes), { digest, sizeBytes: bytes.length })),
       )
       const { holders, leaseEndMs } = await blobs.findCommonHolders(written)
-      onHeld?.({ holders, leaseEndMs })
+      await onHeld?.({ holders, leaseEndMs })
       await this.#pause(DAWDLE_MS)
       if (simNode.node !== node) throw notUp(simNode)
       return node.propose(commandOf(requestId, { holders, leaseEndMs }))
