@@ -113,6 +113,7 @@ const WAITING_FILES = [
   ...[
     'state/image/stored-images.ts',
     'state/package/dependents.ts',
+    'state/blob/blob-users.ts',
     'state/blob/shared-garbage.ts',
     'state/policy/policies.ts',
     'state/policy/quota.ts',

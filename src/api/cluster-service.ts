@@ -13,6 +13,7 @@ import type { MembershipRequest } from '../node/operator/membership-request.js'
 import type { StateExport } from '../node/operator/state-export.js'
 import type { MemberVerification } from '../node/operator/verification.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
+import { LostPackages } from '../registry/blob/lost-packages.js'
 import type { CallOptions, RegistryContext } from '../registry/context.js'
 import { checkHistory } from '../registry/read-view.js'
 import { registryUsage } from '../registry/usage/registry-usage.js'
@@ -56,6 +57,7 @@ export function clusterService(
       wallMs / 1_000,
     )
   backedUp(cluster.backupMs ?? 0)
+  const lostPackages = new LostPackages(registry)
   const change = async (request: MembershipRequest, { deadlineMs }: CallOptions) => {
     const { changed, index, members } = await membership.change(request, deadlineMs)
     return {
@@ -80,6 +82,7 @@ export function clusterService(
       if (isAnonymous && state.applied.access?.mode === 'private')
         return { historyId: state.historyId, clusterId: state.clusterId, configuration: {} }
       const status = await cluster.read()
+      const lost = status.nodes.flatMap(({ report }) => report?.blobsLost?.first ?? [])
       return {
         index: state.status().appliedIndex,
         historyId: state.historyId,
@@ -90,6 +93,7 @@ export function clusterService(
         configuration: status.configuration,
         clusterVersion: status.version,
         clockMs: status.clockMs,
+        lostPackages: await lostPackages.names(lost, isAnonymous ? undefined : caller?.known?.holder),
         waiting: status.waiting.map(({ id, address }) => ({ id, peerAddress: address ?? '' })),
       }
     }),
@@ -264,6 +268,7 @@ function memberToMessage(member: MemberStatus, hashIndex: number): Sent<'NodeSta
     stateHash: stateHash === undefined ? null : { index: hashIndex, hash: stateHash },
     blobsMissing: report.blobsMissing,
     blobsCounted: report.blobsCounted,
+    blobsLost: report.blobsLost?.count ?? 0,
     fault: report.fault ?? '',
     clusterVersionMax: report.build?.versionMax ?? 0,
     build: report.build?.name ?? '',

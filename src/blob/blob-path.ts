@@ -8,7 +8,7 @@ export const SHARDS: readonly Shard[] = Array.from(
   (_, value) => value.toString(16).padStart(2, '0') as Shard,
 )
 
-/** Suffix of a file whose bytes do not hash to its name. It is kept for inspection, and never served or listed. */
+/** Suffix of a file whose bytes do not hash to its name. It is kept until a good copy is here, and never served or listed. */
 const DAMAGED_SUFFIX = '.damaged'
 /** Suffix of a file that could not be read. Its bytes may be intact, so it is restored if no other node has the blob. */
 const UNREAD_SUFFIX = '.unread'
@@ -50,4 +50,10 @@ export function shardOf(digest: Digest): Shard {
 /** Returns the digest of a file in a shard, or undefined if the file is no blob: it was set aside, or is not ours. */
 export function digestOfFile(shard: Shard, name: string): Digest | undefined {
   return /^[0-9a-f]{62}$/.test(name) ? ((shard + name) as Digest) : undefined
+}
+
+/** Returns the digest of a file that was set aside, or undefined for any other file. */
+export function digestOfAsideFile(shard: Shard, name: string): Digest | undefined {
+  const suffix = [DAMAGED_SUFFIX, UNREAD_SUFFIX].find((each) => name.endsWith(each))
+  return suffix === undefined ? undefined : digestOfFile(shard, name.slice(0, -suffix.length))
 }

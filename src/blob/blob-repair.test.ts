@@ -221,29 +221,32 @@ describe('blob repair', () => {
     const { repair, ownDisk } = cluster.node(2)
     repair.start()
     await cluster.run(60_000)
-    expect((await cluster.settle(ownDisk.info(victim)))?.sizeBytes).toBeGreaterThan(0)
-    expect(
-      cluster
-        .disk(2)
-        .files()
-        .some(({ path }) => path.endsWith('.damaged')),
-    ).toBe(false)
+    const isIntact = () => digestOf(cluster.disk(2).durable(pathOf(victim)) as Uint8Array) === victim
+    expect(isIntact()).toBe(false)
     // Ten blobs of 1 kB at 10 bytes per millisecond take about a second.
     await cluster.run(300)
-    expect(
-      cluster
-        .disk(2)
-        .files()
-        .some(({ path }) => path.endsWith('.damaged')),
-    ).toBe(false)
+    expect(isIntact()).toBe(false)
     await cluster.run(5000)
-    expect(
-      cluster
-        .disk(2)
-        .files()
-        .some(({ path }) => path.endsWith('.damaged')),
-    ).toBe(true)
+    expect(isIntact()).toBe(true)
+    expect(cluster.disk(2).durable(`${pathOf(victim)}.damaged`)).toBeUndefined()
     expect(await cluster.settle(ownDisk.verify(victim))).toBe(true)
+  })
+
+  test('the damaged file of a lost blob stays until nothing refers to the blob', async () => {
+    const cluster = await SimBlobCluster.start(1)
+    const [victim] = (await referencedEverywhere(cluster, 1)) as [Digest]
+    cluster.disk(1).flipBit(pathOf(victim), 3, 3)
+    const { repair, store } = cluster.node(1)
+    await cluster.settle(store.verify(victim))
+    repair.start()
+    await cluster.run(5000)
+    expect(repair.lost()).toEqual({ count: 1, first: [victim] })
+    expect(cluster.disk(1).durable(`${pathOf(victim)}.damaged`)).toBeDefined()
+    cluster.referenced.delete(victim)
+    repair.scrubSoon()
+    await cluster.run(5000)
+    expect(repair.lost().count).toBe(0)
+    expect(cluster.disk(1).durable(`${pathOf(victim)}.damaged`)).toBeUndefined()
   })
 
   test('what nobody holds stays counted and is tried less and less often; no longer referenced, it is forgotten', async () => {

@@ -1,5 +1,6 @@
 import type { Digest } from '../model/content-hash.js'
-import { MarketplaceError } from '../model/error.js'
+import { hasReason, MarketplaceError } from '../model/error.js'
+import type { LostBlobs } from '../model/missing-blob.js'
 import type { Clock, Timer } from '../runtime/clock.js'
 import { type Logger, silentLogger } from '../runtime/logger.js'
 import { type MetricsCollector, silentMetrics } from '../runtime/metrics.js'
@@ -40,6 +41,8 @@ export const REPAIR_LIMITS: RepairLimits = {
 
 /** Digests read from the state at once, so that no view of it stays open for long. */
 const PAGE_DIGESTS = 500
+/** Lost blobs that a node reports by their digests. */
+const LOST_DIGESTS_MAX = 100
 
 export interface ReferencedBlob {
   readonly digest: Digest
@@ -95,6 +98,10 @@ export class BlobRepair implements AsyncDisposable {
     this.#pauseMs = this.#limits.retryMinMs
     this.#scrubNow = this.#scope.signal()
     options.store.onMissing((digest) => this.wanted([digest]))
+    // A publish may bring a lost blob long before the next retry.
+    options.ownDisk.onStored?.((digest) => {
+      if (this.#queue.isUnavailable(digest)) this.wanted([digest])
+    })
   }
 
   /** Starts to look for missing blobs and to fetch them. */
@@ -140,6 +147,17 @@ export class BlobRepair implements AsyncDisposable {
   /** Returns the number of referenced blobs that this node is known not to hold. */
   missing(): number {
     return this.#queue.missing
+  }
+
+  /** Returns those of the missing blobs that no other voter has either, nor tiered storage. */
+  lost(): LostBlobs {
+    const { lost } = this.#queue
+    return { count: lost.size, first: [...lost].slice(0, LOST_DIGESTS_MAX) }
+  }
+
+  /** Whether this node should hold a referenced blob. */
+  needs({ isCopied }: Pick<ReferencedBlob, 'isCopied'>): boolean {
+    return !(this.options.leavesCopied && isCopied)
   }
 
   /**
@@ -198,11 +216,12 @@ export class BlobRepair implements AsyncDisposable {
           this.#metrics.counter('blob_repairs_total', 'Missing or damaged blobs fetched from peers.')
         }
       }
+      if (ownDisk.aside?.has(digest)) await ownDisk.dropAside?.(digest)
       this.#pauseMs = this.#limits.retryMinMs
       this.#queue.held(digest)
     } catch (error) {
       if (this.#scope.closed) return
-      this.#queue.failed(digest)
+      this.#queue.failed(digest, { isLost: hasReason(error, 'BLOB_NOT_FOUND') })
       this.#metrics.counter('blob_repair_failures_total', 'Fetches of missing blobs that failed.', 1, {
         reason: error instanceof MarketplaceError ? error.reason : 'INTERNAL',
       })
@@ -255,18 +274,29 @@ export class BlobRepair implements AsyncDisposable {
           if (!this.scrubbed && sizeBytes !== undefined) await this.#checkSize(digest, sizeBytes)
           continue
         }
-        if (this.options.leavesCopied && isCopied) continue
+        if (!this.needs({ isCopied })) continue
         this.#queue.add(digest, 0)
         this.#queue.foundMissing(digest, scrub)
         this.#pump()
         while (this.#queue.missing >= this.#limits.missingMax && !this.#scope.closed)
           await this.#scope.sleep(this.#limits.retryMinMs)
       }
+      // The rest of the listing finds the remaining files that were set aside.
+      while (next.done !== true && !this.#scope.closed) next = await held.next()
     } finally {
       await held.return?.()
     }
     if (this.#scope.closed) return
     this.#queue.forgetUnseen(scrub)
+    await this.#dropNeedlessAside()
+  }
+
+  /** Removes files that were set aside, except those of blobs that are still looked for: somebody may want to salvage them. */
+  async #dropNeedlessAside(): Promise<void> {
+    const { ownDisk } = this.options
+    for (const digest of [...(ownDisk.aside ?? [])]) {
+      if (!this.#queue.has(digest)) await ownDisk.dropAside?.(digest)
+    }
   }
 
   /** Sets a file that was truncated while this node was down aside now, before a client reads it. */
@@ -294,7 +324,7 @@ export class BlobRepair implements AsyncDisposable {
   async #verify({ digest, isCopied }: ReferencedBlob): Promise<void> {
     const { ownDisk, store } = this.options
     const info = await ownDisk.info(digest)
-    if (info === undefined) return this.options.leavesCopied && isCopied ? undefined : this.wanted([digest])
+    if (info === undefined) return this.needs({ isCopied }) ? this.wanted([digest]) : undefined
     try {
       await this.#scope.orClosed(store.verify(digest))
     } catch (error) {

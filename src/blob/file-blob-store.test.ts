@@ -248,6 +248,26 @@ describe('damaged bytes', () => {
     await settle(store.delete(digest))
   })
 
+  test('a blob that is collected leaves no damaged file', async () => {
+    const { disk, settle, store, digest } = await damaged(1_000)
+    await settle(store.verify(digest))
+    await settle(store.collect(digest, 0))
+    expect(disk.files().filter(({ path }) => path.startsWith(pathOf(digest)))).toEqual([])
+  })
+
+  test('a damaged file of an earlier process is found by the listing, and can be dropped', async () => {
+    const { disk, settle, open, store, bytes, digest } = await damaged(1_000)
+    await settle(store.verify(digest))
+    await settle(store.write(streamOf(bytes)))
+    disk.crash()
+    const again = await open()
+    await settle(again.digests().next())
+    expect([...again.aside]).toEqual([digest])
+    await settle(again.dropAside(digest))
+    expect(disk.durable(`${pathOf(digest)}.damaged`)).toBeUndefined()
+    expect(await settle(again.verify(digest))).toBe(true)
+  })
+
   test('a blob that rotted unseen is made whole by the next write of its bytes', async () => {
     const { settle, store, bytes, digest } = await damaged(300_000)
     await settle(store.stats())

@@ -1,14 +1,13 @@
 import { createHash } from 'node:crypto'
 import type { Digest } from '../model/content-hash.js'
-import type { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { FileError, type FileHandle, type FileSystem } from '../runtime/file-system.js'
 import { type Logger, silentLogger } from '../runtime/logger.js'
 import { type MetricsCollector, silentMetrics } from '../runtime/metrics.js'
 import { type Placed, type PlaceFile, placeInSteps } from '../runtime/place-file.js'
 import { Semaphore } from '../runtime/semaphore.js'
+import { AsideFiles } from './aside-files.js'
 import {
-  blobCorrupt,
   blobNotFound,
   boundsOf,
   checkArrived,
@@ -17,7 +16,7 @@ import {
   storageFailure,
 } from './blob-error.js'
 import { BlobFileReader } from './blob-file-reader.js'
-import { BlobPaths, digestOfFile, SHARDS, shardOf } from './blob-path.js'
+import { BlobPaths, digestOfAsideFile, digestOfFile, SHARDS, shardOf } from './blob-path.js'
 import { BlobShards } from './blob-shards.js'
 import type { BlobInfo, BlobRange, OpenedBlob } from './blob-store.js'
 import { leavingReserve } from './disk-reserve.js'
@@ -57,6 +56,8 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   readonly #promises = new Map<Digest, number>()
   /** Blobs that one write has created, and that nothing else relies on yet. */
   readonly #sole = new Set<Digest>()
+  readonly #aside: AsideFiles
+  readonly #storedHandlers: ((digest: Digest) => void)[] = []
   #closed = false
   readonly #sliceBytes: number
   readonly #placeFile: PlaceFile
@@ -72,6 +73,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   ) {
     this.#sliceBytes = options.sliceBytes ?? 512 * 1024
     this.#placeFile = files.place ?? placeInSteps(files)
+    this.#aside = new AsideFiles(files, paths, reader, shards, this.#logger, options.metrics ?? silentMetrics)
   }
 
   /** Opens the store, creates missing folders, and removes the temporary files of unfinished writes. */
@@ -111,9 +113,11 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     const temporary = `${this.paths.temporary}/${this.#temporary++}`
     const isSmall = expect.sizeBytes !== undefined && expect.sizeBytes <= this.#sliceBytes
     try {
-      return isSmall
+      const info = isSmall
         ? await this.#writeWhole(source, expect, temporary, options.keepUntilMs)
         : await this.#writeInSlices(source, expect, temporary, options.keepUntilMs)
+      for (const handler of this.#storedHandlers) handler(info.digest)
+      return info
     } catch (error) {
       throw storageFailure(error)
     }
@@ -128,7 +132,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     const info = await this.info(digest)
     if (info === undefined) throw blobNotFound(digest)
     const { start, end } = boundsOf(range, info.sizeBytes)
-    return { info, body: this.reader.body(info, start, end, (what) => this.#damaged(info, what)) }
+    return { info, body: this.reader.body(info, start, end, (what) => this.#aside.setAside(info, what)) }
   }
 
   async delete(digest: Digest): Promise<void> {
@@ -181,6 +185,10 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
         return this.shards.names(shard)
       })
       for (const name of names) {
+        const aside = digestOfAsideFile(shard, name)
+        if (aside !== undefined) this.#aside.digests.add(aside)
+      }
+      for (const name of names) {
         const digest = digestOfFile(shard, name)
         if (digest !== undefined && (after === undefined || digest > after)) yield digest
       }
@@ -217,29 +225,21 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
     return this.info(digest)
   }
 
-  async takeBack(digest: Digest): Promise<boolean> {
-    const { files, paths } = this
-    try {
-      return await this.shards.exclusive(shardOf(digest), async () => {
-        if ((await files.stat(paths.blob(digest))) !== undefined) return true
-        const aside = await files.stat(paths.unread(digest))
-        if (aside === undefined) return false
-        const found = await this.reader.hashOf(paths.unread(digest))
-        if (found === undefined) return false
-        const good = found === digest
-        await files.rename(paths.unread(digest), good ? paths.blob(digest) : paths.damaged(digest))
-        if (good) this.shards.changed(shardOf(digest), 1, aside.sizeBytes)
-        // If this sync fails, a crash may restore the old name. The file is not lost.
-        await files.syncFolder(paths.shard(shardOf(digest)))
-        this.#logger.warn(
-          { digest },
-          good ? 'an unreadable blob can be read again' : 'an unreadable blob turned out to be damaged',
-        )
-        return good
-      })
-    } catch (error) {
-      throw storageFailure(error)
-    }
+  takeBack(digest: Digest): Promise<boolean> {
+    return this.#aside.takeBack(digest)
+  }
+
+  get aside(): ReadonlySet<Digest> {
+    return this.#aside.digests
+  }
+
+  dropAside(digest: Digest): Promise<void> {
+    // Without the file that was set aside, `withdraw` could not tell that a version needs the new one.
+    return this.#aside.drop(digest, () => this.#sole.delete(digest))
+  }
+
+  onStored(handler: (digest: Digest) => void): void {
+    this.#storedHandlers.push(handler)
   }
 
   leases(): AsyncIterable<Lease | 'unreadable'> {
@@ -396,37 +396,6 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   async #settle(digest: Digest): Promise<void> {
     await this.shards.make(shardOf(digest))
     await this.slots.run(() => this.files.syncFolder(this.paths.shard(shardOf(digest))))
-  }
-
-  /** Sets a damaged file aside and returns the error to throw. */
-  async #damaged(info: BlobInfo, what: string): Promise<MarketplaceError> {
-    try {
-      await this.shards.exclusive(shardOf(info.digest), async () => {
-        const there = await this.files.stat(this.paths.blob(info.digest))
-        if (there === undefined) return
-        const found = await this.reader.hashOf(this.paths.blob(info.digest))
-        // Another reader may have set the file aside already, and repair may have replaced it with good bytes.
-        if (found === info.digest) return
-        // A failed read does not prove that the bytes are wrong. They may be the last good copy.
-        const aside = found === undefined ? this.paths.unread(info.digest) : this.paths.damaged(info.digest)
-        await this.#moveAside(info.digest, aside, there.sizeBytes, what)
-      })
-    } catch (error) {
-      this.#logger.error(
-        { digest: info.digest, error: String(error) },
-        'a damaged blob could not be set aside',
-      )
-    }
-    return blobCorrupt(info.digest, what)
-  }
-
-  async #moveAside(digest: Digest, aside: string, sizeBytes: number, what: string): Promise<void> {
-    await this.files.rename(this.paths.blob(digest), aside)
-    this.shards.changed(shardOf(digest), -1, -sizeBytes)
-    await this.files.syncFolder(this.paths.shard(shardOf(digest)))
-    this.#logger.warn({ digest, what }, 'a damaged blob was set aside')
-    const metrics = this.options.metrics ?? silentMetrics
-    metrics.counter('blob_damaged_total', 'Blobs whose bytes were found damaged and set aside.')
   }
 
   get #logger(): Logger {

@@ -39,6 +39,12 @@ export interface KeptBlobStore extends BlobStore {
    * @throws STORAGE_FAILED
    */
   takeBack(digest: Digest): Promise<boolean>
+  /** The blobs that have a file which was set aside. Those of an earlier process are known once `digests` has passed them. */
+  readonly aside?: ReadonlySet<Digest>
+  /** Removes the damaged file of a blob. An unreadable file is removed only if a good one is here. @throws STORAGE_FAILED */
+  dropAside?(digest: Digest): Promise<void>
+  /** Registers a handler that is called with each blob that a write has put on the disk. */
+  onStored?(handler: (digest: Digest) => void): void
   /**
    * Lists all leases that were not dropped, including several for one blob. `unreadable` stands for a record that a crash
    * or the disk damaged. Garbage collection must then treat every blob as leased for the full duration.

@@ -56,6 +56,7 @@ export class PeerRead {
     const hash = start === 0 && end === sizeBytes ? createHash('sha256') : undefined
     const silent: Source[] = []
     let offset = start
+    if (sizeBytes === 0 && hash?.digest('hex') !== digest) throw blobCorrupt(digest, 'is empty')
     if (offset === end) return
     for (const peer of this.#order(first)) {
       try {

@@ -15,7 +15,7 @@ import { BlobService } from './blob-service.js'
 import type { BlobInfo, BlobRange, BlobStore, OpenedBlob } from './blob-store.js'
 import { ByteChannel } from './byte-channel.js'
 import type { KeptBlobStore } from './kept-blob-store.js'
-import { type BEHIND, firstDefined, PeerRead, silentIn } from './peer-read.js'
+import { BEHIND, firstDefined, PeerRead, silentIn } from './peer-read.js'
 import { QUORUM_LIMITS, type QuorumLimits } from './quorum-limits.js'
 import { QuorumWrite } from './quorum-write.js'
 import { type HeldBlob, type Holding, Replication } from './replication.js'
@@ -197,6 +197,20 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
     if (held !== undefined) return held
     const found = await this.#locate(digest)
     return found === undefined ? undefined : { digest, sizeBytes: found.sizeBytes }
+  }
+
+  /** Whether no node in reach has a blob that the state refers to, and a majority says so. Repair is told of it. */
+  async isLost(digest: Digest): Promise<boolean> {
+    try {
+      if ((await this.info(digest)) !== undefined) return false
+    } catch (error) {
+      const silent = silentIn(error)
+      if (silent === undefined) throw error
+      if (silent.includes(BEHIND)) return false
+      if (!isMajority(this.#voters(), (voter) => !silent.includes(voter))) return false
+    }
+    this.#isMissing(digest)
+    return true
   }
 
   /**

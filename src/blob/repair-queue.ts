@@ -36,6 +36,7 @@ export class RepairQueue {
     deferred: new Set(),
   }
   #missing = 0
+  readonly #lost = new Set<Digest>()
 
   /** Blobs that wait to be looked for, including those that join the queue when their current fetch ends. */
   get waiting(): number {
@@ -50,6 +51,11 @@ export class RepairQueue {
   /** Blobs known to be missing. */
   get missing(): number {
     return this.#missing
+  }
+
+  /** Blobs that all other members have said they lack too, in the order in which that was found. */
+  get lost(): ReadonlySet<Digest> {
+    return this.#lost
   }
 
   /**
@@ -95,7 +101,8 @@ export class RepairQueue {
   }
 
   /** Ends the fetch with a failure. The blob counts as unavailable until a fetch succeeds. */
-  failed(digest: Digest): void {
+  failed(digest: Digest, { isLost = false } = {}): void {
+    if (isLost) this.#lost.add(digest)
     this.#entry(digest).unavailable = true
     this.defer(digest)
   }
@@ -145,6 +152,7 @@ export class RepairQueue {
   #remove(digest: Digest, entry: Entry): void {
     this.#stages[entry.stage].delete(digest)
     this.#entries.delete(digest)
+    this.#lost.delete(digest)
     if (entry.missingInScrub !== undefined) this.#missing--
   }
 }

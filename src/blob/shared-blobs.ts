@@ -54,6 +54,10 @@ export class SharedBlobs implements BlobStore {
     return this.parts.store.info(digest)
   }
 
+  async isLost(digest: Digest): Promise<boolean> {
+    return (await this.info(digest)) === undefined
+  }
+
   read(digest: Digest, range?: BlobRange) {
     return this.parts.store.read(digest, range)
   }

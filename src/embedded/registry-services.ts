@@ -43,6 +43,7 @@ function clusterParts({ core, members }: ServedRegistry): ClusterParts {
     noPeers,
     {
       blobsMissing: () => repair.missing(),
+      blobsLost: () => repair.lost(),
       blobsMissingAt: (index) => (blobFeed.toldIndex < index ? undefined : repair.missingAt(index)),
       remembers: () => [],
       clientAddressOf: () => undefined,

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
@@ -10,14 +11,15 @@ test.each([
   { sizeBytes: 2_000_000, sentBytes: 0, comesAlong: false },
   { sizeBytes: 2_000_000, sentBytes: 1_000, comesAlong: false },
   { sizeBytes: 2_000_000, sentBytes: 1_000, comesAlong: true },
+  { sizeBytes: 2_000_000, sentBytes: 2_000, comesAlong: false, isDamaged: true },
 ])(
   'an archive of $sizeBytes bytes that is removed after $sentBytes is fetched again',
-  async ({ sizeBytes, sentBytes, comesAlong }) => {
+  async ({ sizeBytes, sentBytes, comesAlong, isDamaged }) => {
     const bytes = Buffer.alloc(sizeBytes, 'archive')
     let isStored = false
     async function* download({ offset }: { readonly offset: number }): AsyncGenerator<Buffer, void, void> {
       if (isStored) return yield bytes.subarray(offset)
-      if (offset < sentBytes) yield bytes.subarray(offset, sentBytes)
+      if (offset < sentBytes) yield isDamaged ? Buffer.alloc(sentBytes) : bytes.subarray(offset, sentBytes)
       throw new MarketplaceError({ reason: 'BLOB_NOT_FOUND', message: 'removed', help: '' })
     }
     async function refetch() {
@@ -35,9 +37,11 @@ test.each([
     await sendArchive(
       parts as never,
       caller as never,
-      { sha256: 'a' as never, sizeBytes, refetch },
+      { sha256: hash('sha256', bytes) as never, sizeBytes, refetch },
       reply as never,
     )
-    expect((await buffer(Readable.from(body))).equals(bytes)).toBe(true)
+    const received = buffer(Readable.from(body))
+    if (isDamaged) await expect(received).rejects.toMatchObject({ reason: 'VERIFICATION_FAILED' })
+    else expect((await received).equals(bytes)).toBe(true)
   },
 )

@@ -1,6 +1,8 @@
+import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import type { StoredFile } from '../archive/stored-file.js'
+import { wrongBytes } from '../client/calls/download-call.js'
 import type { PackageAnswer } from '../interface/registry.js'
 import type { Digest } from '../model/content-hash.js'
 import { hasReason } from '../model/error.js'
@@ -40,6 +42,8 @@ async function filesOf({ versions, restricted }: PackageAnswer): Promise<Package
 
 /** An archive up to this size is kept for the next who asks. */
 const CACHED_BYTES_MAX = 1024 * 1024
+/** Copies of such an archive that one request tries. */
+const COPIES_MAX = 3
 
 /** How an archive is sent. */
 interface SentAs {
@@ -158,26 +162,32 @@ async function bytesOf(
   { sha256, sizeBytes, counted: id, repository, needsNode, stale = false, restricted, refetch }: Archive,
   { from, to }: ByteRange,
 ): Promise<Buffer | Readable> {
-  const found = needsNode ? undefined : await copyOf(parts, { sha256, sizeBytes }, { from, to })
+  // The hash says which bytes are right, so they can come from a node that has lost the majority.
+  const demand = stale ? ({ consistency: 'stale' } as const) : undefined
+  const fromNode = (offset: number, countedAs?: PackageId) =>
+    repository === undefined
+      ? client.download({ sha256, id: countedAs, offset, demand })
+      : client.images.download(repository, sha256, { offset, ...(demand && { demand }) })
+  // A node checks a file that it sends whole. It sets a damaged one aside, counts it and repairs it.
+  const reportDamage = async (): Promise<void> => {
+    for await (const _ of fromNode(0));
+  }
+  const found = needsNode ? undefined : await copyOf(parts, { sha256, sizeBytes }, { from, to }, reportDamage)
   // A download that goes on was counted when it began.
   const counted = from === 0 ? id : undefined
   if (found !== undefined) {
     count({ client }, counted)
     return found
   }
-  // The hash says which bytes are right, so they can come from a node that has lost the majority.
-  const demand = stale ? ({ consistency: 'stale' } as const) : undefined
-  const download = (offset: number) =>
-    repository === undefined
-      ? client.download({ sha256, id: counted, offset, demand })
-      : client.images.download(repository, sha256, { offset, ...(demand && { demand }) })
+  const download = (start: number) =>
+    orRefetched((offset) => fromNode(offset, counted), start, { sha256, sizeBytes, refetch })
   if (sizeBytes <= CACHED_BYTES_MAX) {
-    const archive = await whole(orRefetched(download, 0, refetch))
+    const archive = await firstIntact(() => download(0))
     parts.archives.put(sha256, archive, { restricted })
     return archive.subarray(from, to)
   }
   // The first chunk comes before the answer begins, so that an error still has its own status.
-  const chunks = upTo(to - from, orRefetched(download, from, refetch))
+  const chunks = upTo(to - from, download(from))
   const first = await chunks.next()
   if (first.done === true) return Buffer.alloc(0)
   return Readable.from(withFirst(first.value, chunks), { objectMode: false })
@@ -188,10 +198,11 @@ async function copyOf(
   { local, archives }: Pick<GatewayParts, 'local' | 'archives'>,
   { sha256, sizeBytes }: Archive,
   { from, to }: ByteRange,
+  reportDamage: () => Promise<void>,
 ): Promise<Buffer | Readable | undefined> {
   const kept = archives.get(sha256)?.subarray(from, to)
   if (kept !== undefined) return kept
-  const beside = await local?.read(sha256, sizeBytes, { from, to })
+  const beside = await local?.read(sha256, sizeBytes, { from, to }, reportDamage)
   if (Buffer.isBuffer(beside) && beside.length === sizeBytes) archives.readAgain(sha256, beside)
   return beside ?? (await archives.findShared(sha256, sizeBytes))?.subarray(from, to)
 }
@@ -205,18 +216,26 @@ function count({ client }: Pick<GatewayCaller, 'client'>, id: PackageId | undefi
 async function* orRefetched(
   download: (offset: number) => AsyncIterable<Uint8Array>,
   from: number,
-  refetch: Archive['refetch'],
+  { sha256, sizeBytes, refetch }: Archive,
 ): AsyncIterable<Uint8Array> {
+  if (refetch === undefined) return yield* download(from)
+  // The first copy may be gone because it was damaged. Only a hash over both parts shows that.
+  const hash = from === 0 ? createHash('sha256') : undefined
   let offset = from
+  const checked = (chunk: Uint8Array): Uint8Array => {
+    offset += chunk.length
+    hash?.update(chunk)
+    const actual = offset >= sizeBytes ? hash?.digest('hex') : undefined
+    if (actual !== undefined && actual !== sha256) throw wrongBytes(sha256, actual)
+    return chunk
+  }
   try {
-    for await (const chunk of download(offset)) {
-      offset += chunk.length
-      yield chunk
-    }
+    for await (const chunk of download(offset)) yield checked(chunk)
   } catch (error) {
-    if (refetch === undefined || !hasReason(error, 'BLOB_NOT_FOUND')) throw error
+    if (!hasReason(error, 'BLOB_NOT_FOUND')) throw error
     const bytes = await refetch()
-    yield* bytes === undefined ? download(offset) : [bytes.subarray(offset)]
+    const rest = bytes === undefined ? download(offset) : [bytes.subarray(offset)]
+    for await (const chunk of rest) yield checked(chunk)
   }
 }
 
@@ -235,12 +254,23 @@ export async function* upTo(
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let left = lengthBytes
-  // At the end of the file, one more read counts the download and checks its hash.
+  // At the end of the file, one more read counts the download.
   for await (const chunk of chunks) {
     if (left === 0) return
     yield chunk.subarray(0, left)
     if (chunk.length > left) return
     left -= chunk.length
+  }
+}
+
+/** Collects an archive. A read that meets a damaged copy makes the node set it aside, so the next read gets another one. */
+async function firstIntact(download: () => AsyncIterable<Uint8Array>): Promise<Buffer> {
+  for (let copies = 1; ; copies++) {
+    try {
+      return await whole(download())
+    } catch (error) {
+      if (copies === COPIES_MAX || !hasReason(error, 'BLOB_CORRUPT', 'VERIFICATION_FAILED')) throw error
+    }
   }
 }
 

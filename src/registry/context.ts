@@ -66,6 +66,8 @@ export interface ReplicatedBlobs extends BlobStore {
    */
   findCommonHolders(blobs: readonly ReplicatedBlob[]): Promise<Pick<ReplicatedBlob, 'holders' | 'leaseEndMs'>>
   read(digest: Digest, range?: BlobRange): Promise<OpenedBlob>
+  /** Whether a blob that the state refers to is gone. False if too few holders answer to tell. */
+  isLost(digest: Digest): Promise<boolean>
   /**
    * Copies a blob to a member, unless it has the blob already.
    * @throws BLOB_NOT_FOUND, UNREACHABLE

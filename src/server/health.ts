@@ -7,6 +7,7 @@ import { MarketplaceError } from '../model/error.js'
 import type { PeerRefusals } from '../node/identity/peer-refusals.js'
 import { observeNode, observeOpening } from '../node/operator/node-gauges.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
+import { LostPackages } from '../registry/blob/lost-packages.js'
 import type { PrometheusMetrics } from '../runtime/prometheus-metrics.js'
 import { observeDisk } from './disk-gauges.js'
 import type { ServerFolder } from './folder.js'
@@ -49,11 +50,16 @@ export async function serveHealth(
   }
   const heapBytesMax = getHeapStatistics().heap_size_limit
   metrics.gauge('heap_limit_bytes', 'The process ends if its heap needs more.', heapBytesMax)
+  let lostPackages: LostPackages | undefined
   const collect = async () => {
     observeDisk(metrics, more.disk())
     const opened = core()
     if (opened === undefined) observeOpening(metrics)
-    else await observe(metrics, opened)
+    else {
+      lostPackages ??= new LostPackages(opened.context)
+      await observe(metrics, opened)
+      await observeLosses(metrics, opened, lostPackages)
+    }
     observeCopies(metrics, more.copier())
     observeAge(metrics, more.mirror())
   }
@@ -92,6 +98,21 @@ async function observe(metrics: PrometheusMetrics, { node, repair, context }: No
     // A damaged state has no numbers, but the other metrics say that it is damaged.
     if (!(error instanceof MarketplaceError)) throw error
   }
+}
+
+/** This port asks nobody for a key, so it names only packages that anybody may read. */
+async function observeLosses(
+  metrics: PrometheusMetrics,
+  { node, repair }: NodeCore,
+  lostPackages: LostPackages,
+): Promise<void> {
+  const { count, first } = repair.lost()
+  metrics.gauge('blobs_lost', 'Package files that this node lacks, and no other voter has.', count)
+  const hasNames = count > 0 && node.applied.access?.mode !== 'private'
+  const names = hasNames ? await lostPackages.names(first, undefined) : []
+  metrics.keepOnly('package_lost', 'package', names)
+  for (const name of names)
+    metrics.gauge('package_lost', 'A version or an image that needs a lost file.', 1, { package: name })
 }
 
 function observeCopies(metrics: PrometheusMetrics, copier: StoreCopier | undefined): void {

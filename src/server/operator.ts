@@ -34,6 +34,7 @@ export function openOperatorServices(
   const isRemembered = (id: NodeId) => identity.knownPeer(id) !== undefined
   const own: ClusterStatusOwn = {
     blobsMissing: () => repair.missing(),
+    blobsLost: () => repair.lost(),
     blobsMissingAt: (index) => {
       // It fetches packages when they are asked for, so it lacks none, and never counts them.
       if (config.mirror === 'asked') return 0
@@ -78,6 +79,8 @@ export function openOperatorServices(
     blobs: {
       list: () => context.blobs.list(),
       holds: async (digest) => (await core.blobFiles.info(digest)) !== undefined,
+      needs: (blob) => repair.needs(blob),
+      repair: (digest) => repair.wanted([digest]),
       isComing: (digest) => repair.isComing(digest),
       verify: (digest) => context.blobs.verify(digest),
     },

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { readFile, writeFile } from 'node:fs/promises'
+import { readFile, rm, writeFile } from 'node:fs/promises'
 import type { ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
@@ -137,6 +137,14 @@ test('an index is fetched once with one token, its tag is checked with HEAD, and
   expect(await said('library/web/tags/list')).toBe('200 {"name":"library/web","tags":["1"]}')
   expect(await said('library/web/manifests/2')).toMatch(/^503 .*the upstream registry hub/)
   expect(hub.leaked).toEqual([])
+})
+
+test('a cached manifest and layer whose files are lost are fetched again', async () => {
+  const image = hub.offer('library/lost', imageOf([randomBytes(1_100_000)]), '1')
+  await pull('library/lost', image, '1')
+  for (const { sha256 } of [image, layerOf(image)])
+    await rm(join(cluster.node(0).config.dataFolder, 'blobs', sha256.slice(0, 2), sha256.slice(2)))
+  await pull('library/lost', image, '1')
 })
 
 test('a tag moves and goes with the upstream, but not within its TTL or while the upstream throttles', async () => {

@@ -295,7 +295,7 @@ export const FAULTS = [
   },
   {
     name: 'a takedown leaves a damaged copy',
-    drawing: 'swept',
+    runner: ['vitest', 'run', 'src/blob/file-blob-store.test.ts'],
     file: 'src/blob/file-blob-store.ts',
     find: '[paths.damaged(digest), paths.unread(digest), paths.blob(digest)]',
     replace: '[paths.blob(digest)]',
@@ -401,6 +401,13 @@ export const FAULTS = [
         continue
       }
       if (last === undefined || last < next) {`,
+  },
+  {
+    name: 'a gateway trusts a file that was intact once',
+    runner: ['vitest', 'run', 'src/gateway/cache/local-packages.test.ts'],
+    file: 'src/gateway/cache/file-checksums.ts',
+    find: 'return checksum === known',
+    replace: 'return true',
   },
   {
     name: 'a blob that rotted counts as held',

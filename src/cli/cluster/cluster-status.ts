@@ -28,7 +28,7 @@ async function clusterStatus(context: CommandContext): Promise<void> {
 }
 
 function formatStatus(status: ClusterStatus): Record<string, unknown> {
-  const { leader, nodes, waiting, clusterId, historyId, configuration, clusterVersion } = status
+  const { leader, nodes, waiting, clusterId, historyId, configuration, clusterVersion, lostPackages } = status
   const committed = committedIndex(status)
   const idsOf = (voter: boolean) => nodes.filter((node) => node.voter === voter).map((node) => node.id)
   return {
@@ -39,6 +39,7 @@ function formatStatus(status: ClusterStatus): Record<string, unknown> {
     historyId,
     ...(clusterVersion !== undefined && { clusterVersion }),
     ...(waiting.length > 0 && { waiting }),
+    ...(lostPackages !== undefined && { lostPackages }),
   }
 }
 

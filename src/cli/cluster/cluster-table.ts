@@ -4,9 +4,11 @@ import {
   committedIndex,
   lackOf,
   lossOf,
+  lostFilesText,
   toleranceOf,
 } from '../../client/cluster/member-standing.js'
 import { counted, formatCount } from '../../model/count.js'
+import { LOST_FILE_REMEDY } from '../../model/missing-blob.js'
 
 /** Returns the status of a cluster as text: the leader, how many voters it can lose, a line for each member, then the problems. */
 export function clusterLines(status: ClusterStatus): readonly string[] {
@@ -19,6 +21,7 @@ export function clusterLines(status: ClusterStatus): readonly string[] {
     ...waitingLines(status),
     ...plainTextLines(status),
     ...troubleLines(status),
+    ...lostLines(status),
   ]
 }
 
@@ -140,6 +143,11 @@ function plainTextLines({ nodes }: ClusterStatus): readonly string[] {
       `${id}: ${of} with clients in plain text; in the last day they came from ${plainTextFrom.join(', ')}`,
     ]
   })
+}
+
+function lostLines(status: ClusterStatus): readonly string[] {
+  const lost = lostFilesText(status)
+  return lost === undefined ? [] : [lost, `  try: ${LOST_FILE_REMEDY}`]
 }
 
 function troubleLines({ nodes }: ClusterStatus): readonly string[] {

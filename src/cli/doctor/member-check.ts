@@ -1,6 +1,13 @@
 import type { ClusterStatus, NodeState } from '../../client/cluster/cluster-status.js'
-import { committedIndex, entriesBehind, lossOf, toleranceOf } from '../../client/cluster/member-standing.js'
+import {
+  committedIndex,
+  entriesBehind,
+  lossOf,
+  lostFilesText,
+  toleranceOf,
+} from '../../client/cluster/member-standing.js'
 import { counted, formatCount } from '../../model/count.js'
+import { LOST_FILE_REMEDY } from '../../model/missing-blob.js'
 import { type Finding, ok, problem, warning } from './finding.js'
 
 /** A member may lack as many entries and still become a voter. */
@@ -131,12 +138,17 @@ function judgeData(status: ClusterStatus): readonly Finding[] {
         ]
       : []
   const behind = status.nodes.flatMap((node) => (node.reachable ? judgeLack(node, committed) : []))
-  if (differ.length + behind.length > 0) return [...differ, ...behind]
+  const findings = [...differ, ...behind]
+  const lost = lostFilesText(status)
+  if (lost !== undefined) findings.push(problem('data', lost, LOST_FILE_REMEDY))
+  if (findings.length > 0) return findings
   return [ok('data', 'the states are equal, and no member lacks packages')]
 }
 
 function judgeLack(node: NodeState & { reachable: true }, committed: number): readonly Finding[] {
-  const { id, blobsMissing, blobsCounted } = node
+  const { id, blobsCounted, blobsLost = 0 } = node
+  // Waiting does not bring a lost file, so those have a finding of their own.
+  const blobsMissing = node.blobsMissing - blobsLost
   const entries = entriesBehind(node, committed)
   const help = 'wait: it fetches them. If the number does not fall, read the log of the node'
   return [

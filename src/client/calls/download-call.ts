@@ -37,7 +37,7 @@ const FRUITLESS_MIN = 3
 /**
  * Downloads a blob. If a node fails in the middle, another one continues from the byte where it stopped. A download
  * from offset 0 is verified against its hash.
- * @throws VERIFICATION_FAILED if a node sends more than it announced or, at the end, if the hash does not match
+ * @throws VERIFICATION_FAILED if a node sends more than it announced or, before the last chunk, if the hash does not match
  */
 export async function* downloadBlob(
   caller: RpcClient,
@@ -46,6 +46,10 @@ export async function* downloadBlob(
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const { offset: first = 0 } = request
   const hash = createHash('sha256')
+  const checkHash = (): void => {
+    const actual = hash.digest('hex')
+    if (first === 0 && actual !== request.sha256) throw wrongBytes(request.sha256, actual)
+  }
   let at = first
   let sizeBytes: number | undefined
   let breaks = 0
@@ -60,6 +64,8 @@ export async function* downloadBlob(
         if (at + chunk.length > sizeBytes) throw tooMuch(open.endpoint.address, sizeBytes)
         hash.update(chunk)
         at += chunk.length
+        // A reader that knows the size takes the last chunk for success, and may pass it on.
+        if (at === sizeBytes) checkHash()
         onProgress(at, sizeBytes)
         yield chunk
       }
@@ -67,7 +73,7 @@ export async function* downloadBlob(
     } catch (error) {
       const trouble = fromCallError(error, open.endpoint.address)
       if (trouble.reason === 'VERIFICATION_FAILED') throw trouble
-      // If the stream broke after its last byte, the download may be complete: the hash decides.
+      // If the stream broke after its last byte, the download is complete.
       if (at === sizeBytes) break
       caller.pool.leave(open.endpoint)
       fruitless = at > before ? 0 : fruitless + 1
@@ -79,8 +85,8 @@ export async function* downloadBlob(
     }
     if (fruitless > 0) await caller.backOff(fruitless)
   }
-  const actual = hash.digest('hex')
-  if (first === 0 && actual !== request.sha256) throw wrongBytes(request.sha256, actual)
+  // No chunk has come.
+  if (at === first) checkHash()
 }
 
 /** Yields the chunks after the header. A message without bytes does not reset the stall timer. */

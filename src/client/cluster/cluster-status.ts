@@ -28,6 +28,8 @@ interface NodeReport {
   readonly blobsMissing: number
   /** Whether `blobsMissing` is complete. False while a node that has just started is still counting. */
   readonly blobsCounted: boolean
+  /** Those of the missing blobs that no other voter has either. Absent if there are none. */
+  readonly blobsLost?: number | undefined
   /** Why the node has stopped taking part, if it has. */
   readonly fault?: string | undefined
   /** The newest cluster version that the node's release supports. Absent if the node does not report it. */
@@ -78,6 +80,8 @@ export interface ClusterStatus {
   readonly nodes: readonly NodeState[]
   /** Nodes that run and could be added, as far as the answering node has heard of them. */
   readonly waiting: readonly WaitingNode[]
+  /** Up to 100 versions and images whose files are lost, of those that the caller may read. Absent if there are none. */
+  readonly lostPackages?: readonly string[] | undefined
   readonly configuration: ConfigurationState
   /**
    * Determines which kinds of writes are accepted. It rises by itself once every member runs a release that supports a
@@ -124,6 +128,7 @@ export function clusterStatusFromMessage(message: Received<'StatusResponse'>): C
     configuration: required(message.configuration, 'configuration'),
     clusterVersion: message.clusterVersion || undefined,
     clockMs: message.clockMs ?? undefined,
+    lostPackages: message.lostPackages.length > 0 ? message.lostPackages : undefined,
   }
 }
 
@@ -141,6 +146,7 @@ function nodeFromMessage(message: Received<'NodeStatus'>): NodeState {
     stateHash: stateHash ? { index: stateHash.index, hash: stateHash.hash } : undefined,
     blobsMissing: message.blobsMissing,
     blobsCounted: message.blobsCounted,
+    blobsLost: message.blobsLost || undefined,
     fault: textOrAbsent(message.fault),
     clusterVersionMax: message.clusterVersionMax || undefined,
     build: textOrAbsent(message.build),

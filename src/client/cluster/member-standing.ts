@@ -33,6 +33,14 @@ export function lackOf(node: NodeState & { reachable: true }, committed: number)
   return { text: parts.join(' and '), counting: !blobsCounted }
 }
 
+/** Says which packages have lost files, if any have. */
+export function lostFilesText({ nodes, lostPackages }: ClusterStatus): string | undefined {
+  const count = Math.max(0, ...nodes.map((node) => node.blobsLost ?? 0))
+  if (count === 0) return undefined
+  const names = lostPackages?.join(', ') ?? 'an admin gets the names from `ggen-market cluster verify`'
+  return `${counted(count, 'package file')} ${count === 1 ? 'is' : 'are'} lost, and no member has a copy: ${names}`
+}
+
 /** How many voters a cluster has and can lose. */
 export interface Tolerance {
   readonly voters: number

@@ -47,7 +47,7 @@ export class ArchiveCache {
   /** Keeps an archive of the disk beside if it was read before: most are wanted once. */
   readAgain(sha256: Digest, archive: Buffer): void {
     if (!this.#read.delete(sha256)) this.#read.set(sha256, true)
-    // Nobody has checked what the disk gives.
+    // Nothing checks an archive again once it is in memory.
     else if (hash('sha256', archive, 'hex') === sha256) this.#archives.set(sha256, archive)
   }
 

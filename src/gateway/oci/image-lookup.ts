@@ -46,7 +46,11 @@ async function findOwnBlob(
   ref: RepositoryRef,
   sha256: Digest,
 ): Promise<Archive> {
-  const { sizeBytes, isNamed } = await parts.images.blob(parts.callerOf(request), ref, sha256)
+  const caller = parts.callerOf(request)
+  const { sizeBytes, isNamed } = await parts.images.blob(caller, ref, sha256)
+  // A push skips what HEAD finds, and the cache does not learn that a file is lost. A node refuses a lost one.
+  if (request.method === 'HEAD' && !(await parts.local?.has(sha256, sizeBytes)))
+    await caller.client.images.getBlob(ref, sha256, parts.changes.demand)
   // A blob without a manifest may be one of an image that was taken down, and pushed again.
   const needsNode = !isNamed
   // The answer does not say whether the repository is restricted, so no blob enters the shared cache.

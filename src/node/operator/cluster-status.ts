@@ -1,7 +1,9 @@
 import { bytesToHex, DecodeError, Decoder, Encoder } from '../../model/codec.js'
+import type { Digest } from '../../model/content-hash.js'
 import type { DiskUse } from '../../model/disk-use.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodeMemberMessage } from '../../model/member-message.js'
+import type { LostBlobs } from '../../model/missing-blob.js'
 import type { NodeId } from '../../model/node-id.js'
 import type { Role } from '../../raft/effect.js'
 import type { PeerTransport } from '../../rpc/peer-transport.js'
@@ -48,6 +50,8 @@ export interface MemberReport {
   readonly blobsCounted: boolean
   /** How many of the blobs referenced at the requested index it does not hold; undefined while it cannot say. */
   readonly blobsMissingAt: number | undefined
+  /** Those of the missing blobs that it found nowhere; undefined if its release does not report them. */
+  readonly blobsLost?: LostBlobs | undefined
   /** Members whose data folder it would recognise: see FolderAdmission. */
   readonly remembers: readonly NodeId[]
   readonly clientAddress: string
@@ -112,6 +116,8 @@ export interface ConfigurationState {
 /** The parts of a member's report that come from outside of `Node`. */
 export interface ClusterStatusOwn {
   blobsMissing(): number
+  /** See {@link MemberReport.blobsLost}. */
+  blobsLost?(): LostBlobs
   /** See {@link MemberReport.blobsMissingAt}. */
   blobsMissingAt(index: number): number | undefined
   /** See {@link MemberReport.remembers}. */
@@ -236,6 +242,7 @@ export class ClusterStatusReader {
       blobsMissing: this.own.blobsMissing(),
       blobsCounted: this.own.blobsMissingAt(0) !== undefined,
       blobsMissingAt: this.own.blobsMissingAt(index),
+      blobsLost: this.own.blobsLost?.(),
       remembers: this.own.remembers(),
       clientAddress: this.own.clientAddressOf(this.node.nodeId) ?? '',
       fault: status.fault?.message,
@@ -294,6 +301,9 @@ function encodeReport(report: MemberReport, hash: Uint8Array | undefined): Uint8
   out.optional(report.disk?.growthBytesPerDay, (bytes) => out.uint(bytes))
   for (const ms of [report.startedMs, report.backupMs, report.certificateUntilMs])
     out.optional(ms, (known) => out.uint(Math.max(0, known)))
+  out.optional(report.blobsLost, ({ count, first }) => {
+    out.uint(count).list(first, (digest) => out.hex(digest, 32))
+  })
   return out.finish()
 }
 
@@ -323,8 +333,13 @@ function decodeReport(bytes: Uint8Array): { report: MemberReport; hash: string |
   const later = () => (input.remaining === 0 ? undefined : input.optional(() => input.uint()))
   const [reserveBytes, growthBytesPerDay] = [later(), later()]
   const times = { startedMs: later(), backupMs: later(), certificateUntilMs: later() }
+  const blobsLost = input.remaining === 0 ? undefined : input.optional(() => lostBlobsOf(input))
   const disk = space && { ...space, reserveBytes, growthBytesPerDay }
-  return { report: { ...report, build, clients, clockMs, disk, isMirror, ...times }, hash }
+  return { report: { ...report, build, clients, clockMs, disk, isMirror, blobsLost, ...times }, hash }
+}
+
+function lostBlobsOf(input: Decoder): LostBlobs {
+  return { count: input.uint(), first: input.list(() => input.hex(32) as Digest) }
 }
 
 function diskOf(input: Decoder): DiskUse {

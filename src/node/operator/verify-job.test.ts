@@ -23,7 +23,12 @@ async function setUp() {
   await machine.land(machine.apply(log.entries))
   const checkpoints = new CheckpointKeeper(clock, async () => store.snapshot())
   const node = { appliedIndex: 12, searchIndex: 12, fault: undefined as MarketplaceError | undefined }
-  const blobs = { referenced: [] as Digest[], held: new Set<Digest>(), coming: new Set<Digest>() }
+  const blobs = {
+    referenced: [] as Digest[],
+    held: new Set<Digest>(),
+    coming: new Set<Digest>(),
+    tiered: new Set<Digest>(),
+  }
   const verify = async (index: number): Promise<NodeReport> => {
     const job = new VerifyJob(
       { jobId: 'ab'.repeat(16), index, bytesPerMs: 1e9 },
@@ -34,6 +39,7 @@ async function setUp() {
           view: async () =>
             ({
               blobs: {
+                isReferenced: () => false,
                 list: async (after: Digest | undefined) =>
                   blobs.referenced.flatMap((digest) =>
                     after === undefined || digest > after ? [{ digest }] : [],
@@ -48,6 +54,8 @@ async function setUp() {
         blobs: {
           list: async function* () {},
           holds: async (digest) => blobs.held.has(digest),
+          needs: ({ digest }) => !blobs.tiered.has(digest),
+          repair: (digest) => blobs.coming.add(digest),
           isComing: (digest) => blobs.coming.has(digest),
           verify: async () => true,
         },
@@ -156,6 +164,15 @@ describe('a blob that a package refers to and this node does not hold', () => {
       findings: [],
       behind: 'it is still fetching 2 blobs that packages refer to',
     })
+  })
+
+  test('is no damage, and is not fetched, if the node leaves it to tiered storage', async () => {
+    const { checkpoints, blobs, verify } = await setUp()
+    checkpoints.freeze(12)
+    blobs.referenced = [one, two]
+    blobs.tiered.add(one)
+    expect(await verify(12)).toMatchObject({ findingsInAll: 1 })
+    expect([...blobs.coming]).toEqual([two])
   })
 
   test('that comes while it is waited for is as good as held', async () => {

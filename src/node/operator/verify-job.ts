@@ -1,8 +1,11 @@
 import type { Digest } from '../../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
+import { LOST_FILE_REMEDY } from '../../model/missing-blob.js'
 import type { NodeId } from '../../model/node-id.js'
 import { type Clock, pause } from '../../runtime/clock.js'
+import { findBlobUsers, namesOfUsers } from '../../state/blob/blob-users.js'
 import { digestOfState } from '../../state/snapshot/snapshot-digest.js'
+import type { ReferencedBlob } from '../../state/state-view.js'
 import type { LogStore } from '../../storage/log-store.js'
 import type { CheckpointState } from '../checkpoint-keeper.js'
 import type { Node } from '../node.js'
@@ -21,11 +24,17 @@ const UNASKED_MS = 30_000
 const COME_MS = 10_000
 const LOOK_AGAIN_MS = 200
 const PAGE_DIGESTS = 1_000
+/** Packages that one finding names. A base layer may be in thousands of images. */
+const NAMES_MAX = 5
 
 /** The functions of this node's blob store that a verification uses. */
 export interface VerifiedBlobs {
   list(): AsyncIterable<{ readonly digest: Digest; readonly sizeBytes: number }>
   holds(digest: Digest): Promise<boolean>
+  /** Whether this node should hold a blob. With a limit for its disk, it leaves some to tiered storage. */
+  needs(blob: ReferencedBlob): boolean
+  /** Lets the node fetch a blob that it lacks. From then on, status and metrics count it. */
+  repair(digest: Digest): void
   /** Whether a blob that is not held may still arrive: the node is fetching it, or has not tried to yet. */
   isComing(digest: Digest): boolean
   /** Returns false if the content is wrong. Its file is then set aside, and the blob is fetched from the other members. */
@@ -58,6 +67,8 @@ export class VerifyJob {
   #askedMs: number
   /** Failures already reported. A fault of the node fails every check of its state, but is one finding. */
   readonly #told = new Set<string>()
+  /** The blobs that findings are about, by their files. */
+  readonly #damagedBlobs = new Map<string, Digest>()
 
   constructor(
     readonly order: VerifyOrder,
@@ -91,6 +102,7 @@ export class VerifyJob {
       ['state', () => this.#checkState()],
       ['log', () => this.#checkLog()],
       ['blobs', () => this.#checkBlobs()],
+      ['blobs', () => this.#namePackages()],
       ['search', () => this.#checkSearch()],
     ] as const
     for (const [area, check] of checks) {
@@ -163,22 +175,23 @@ export class VerifyJob {
       }
       const what =
         'its content does not match its digest (the file was set aside as ….damaged) or cannot be read (….unread)'
-      this.#found({ area: 'blobs', file: blobFile(digest), what, remedy: BLOB_REMEDY })
+      this.#foundInBlob(digest, what)
     }
     let coming = 0
     for (let after: Digest | undefined; ; ) {
       const page = await this.#referenced(after)
-      for (const digest of page) {
+      for (const { digest } of page.filter((blob) => blobs.needs(blob))) {
         await this.#read(0)
         if (await this.#comes(digest, coming > 0)) continue
         if (blobs.isComing(digest)) {
           coming++
           continue
         }
+        blobs.repair(digest)
         const what = 'a package refers to it, but this node does not hold it and could not fetch it yet'
-        this.#found({ area: 'blobs', file: blobFile(digest), what, remedy: BLOB_REMEDY })
+        this.#foundInBlob(digest, what)
       }
-      after = page.at(-1)
+      after = page.at(-1)?.digest
       if (page.length < PAGE_DIGESTS) break
     }
     if (coming > 0)
@@ -187,10 +200,35 @@ export class VerifyJob {
       )
   }
 
-  async #referenced(after: Digest | undefined): Promise<Digest[]> {
+  #foundInBlob(digest: Digest, what: string): void {
+    const file = blobFile(digest)
+    if (this.#damagedBlobs.size < FINDINGS_MAX) this.#damagedBlobs.set(file, digest)
+    this.#found({ area: 'blobs', file, what, remedy: BLOB_REMEDY })
+  }
+
+  /** Adds to each finding about a blob which packages need it. One pass over the state serves all findings. */
+  async #namePackages(): Promise<void> {
+    if (this.#damagedBlobs.size === 0) return
+    await using view = await this.parts.node.view({ consistency: 'stale' })
+    const users = await findBlobUsers(view, this.#damagedBlobs.values())
+    const findings = this.#report.findings.map((finding) => {
+      const digest = this.#damagedBlobs.get(finding.file)
+      const found = digest && users.get(digest)
+      if (!found) return finding
+      const names = namesOfUsers([found])
+      const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : ''
+      return {
+        ...finding,
+        what: `${finding.what}. It belongs to ${names.slice(0, NAMES_MAX).join(', ')}${more}`,
+      }
+    })
+    this.#note({ findings })
+  }
+
+  async #referenced(after: Digest | undefined): Promise<ReferencedBlob[]> {
     // Stale: the job checks this node against its own state, also without a majority.
     await using view = await this.parts.node.view({ consistency: 'stale' })
-    return (await view.blobs.list(after, PAGE_DIGESTS)).map(({ digest }) => digest)
+    return await view.blobs.list(after, PAGE_DIGESTS)
   }
 
   /**
@@ -286,7 +324,8 @@ const LOG_REMEDY =
   'this node may have lost entries that it acknowledged. Stop it, put its data folder aside, and let it join again with an empty one ' +
   '(`ggen-market cluster add`, under a new node id). Then remove the old member'
 const BLOB_REMEDY =
-  'the node fetches it from the other members by itself. Verify again; if it is still missing, check that a member that holds it is up'
+  'the node fetches it from the other members by itself. Verify again; if it is still missing, check that a member that holds it is up. ' +
+  `If none has it, ${LOST_FILE_REMEDY}`
 
 /** Whether a check failed only because this node is behind. This is not damage. */
 function isLag(error: unknown): boolean {

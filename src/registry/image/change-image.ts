@@ -12,6 +12,7 @@ import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { ManifestFacts } from '../../model/image.js'
 import { EMPTY_DIGEST, formatDigest, IMAGE_IMPORT_CLUSTER_VERSION } from '../../model/image-name.js'
+import { blobLost } from '../../model/missing-blob.js'
 import { once } from '../../runtime/streams.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
 import { refusalError } from '../../state/command-result.js'
@@ -20,6 +21,7 @@ import type { ImageChange } from '../../trust/image-change.js'
 import { proposeFor } from '../access/caller-protocol.js'
 import { Names } from '../access/names.js'
 import { changeRefusal } from '../access/signing-time.js'
+import { isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { requireRequestId } from '../package/change.js'
 import { ensureBlob } from '../publish/uploaded-blob.js'
@@ -89,6 +91,11 @@ async function storeBlob(
   const uploaded = (digest: Digest) => ensureBlob(context, digest, options, 'file')
   if (change.action === 'linkBlob' && change.from === undefined && change.digest !== EMPTY_DIGEST)
     return { blob: await uploaded(change.digest) }
+  if (change.action === 'linkBlob' && (await isLost(context, change.digest))) {
+    // Only a signer that may mount the blob learns that it is lost. Its client then uploads it.
+    await checkBlob(context, { change, signer }, 0, options)
+    throw blobLost(change.digest)
+  }
   if (change.action !== 'putManifest') return {}
   const { digest } = change
   const before = given.length === 0 ? await uploaded(digest) : undefined

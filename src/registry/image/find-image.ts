@@ -8,11 +8,13 @@ import {
   type RepositoryRef,
 } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
+import { blobLost } from '../../model/missing-blob.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { linkNotFound, manifestNotFound } from '../../state/image/image-refusals.js'
 import type { RepositoryRows } from '../../state/image/image-rows.js'
 import type { StateView } from '../../state/state-view.js'
 import { Names } from '../access/names.js'
+import { isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
 import { SHOWN_TAGS_MAX } from './list-images.js'
@@ -96,7 +98,7 @@ function removedByCleanup(rows: RepositoryRows, reference: ManifestReference): M
 
 /**
  * @param named undefined for any repository that the caller may read
- * @throws BLOB_NOT_FOUND, PURGED
+ * @throws BLOB_NOT_FOUND, also if its file is lost, so that a push sends it again; PURGED
  */
 export async function getImageBlob(
   context: RegistryContext,
@@ -104,7 +106,25 @@ export async function getImageBlob(
   digest: Digest,
   demand: ReadDemand,
   options: CallOptions = {},
-): Promise<{ readonly index: number; readonly ref: RepositoryRef; readonly link: BlobLink }> {
+): Promise<FoundLink> {
+  const found = await findLink(context, named, digest, demand, options)
+  if (await isLost(context, digest)) throw blobLost(digest)
+  return found
+}
+
+interface FoundLink {
+  readonly index: number
+  readonly ref: RepositoryRef
+  readonly link: BlobLink
+}
+
+async function findLink(
+  context: RegistryContext,
+  named: RepositoryRef | undefined,
+  digest: Digest,
+  demand: ReadDemand,
+  options: CallOptions,
+): Promise<FoundLink> {
   await using view = await openView(context, demand, options)
   const ref = named ?? repositoryWith(view, digest)
   const link = view.images.in(ref).link(digest)

@@ -7,6 +7,7 @@ import { formatPackageId } from '../../model/package-id.js'
 import type { AddedFile } from '../../model/release-file.js'
 import type { SignedFile, SignedVersion } from '../../model/signed-write.js'
 import { once } from '../../runtime/streams.js'
+import { isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { storeReadme } from './readme.js'
 import { ensureBlob } from './uploaded-blob.js'
@@ -42,12 +43,25 @@ export async function storeFile(
   if (content !== undefined) await context.uploads.check(options.caller, sizeBytes)
   const blobs = await Promise.all([
     uploaded ?? context.blobs.write(once(content as Uint8Array), { digest, sizeBytes }),
-    (await isNew(context, metadata)) ? storeReadme(context, metadata, readme, options) : undefined,
+    (await needsReadme(context, metadata, readme))
+      ? storeReadme(context, metadata, readme, options)
+      : undefined,
   ])
   return { file: { ...signed, identity, pypi }, blobs: blobs.filter((blob) => blob !== undefined) }
 }
 
-/** Only the first file brings the readme. A version that a stale view has is there for ever. */
+/** Only the first file brings the readme, unless the stored one is lost. */
+async function needsReadme(
+  context: RegistryContext,
+  metadata: PackageMetadata,
+  readme: Uint8Array,
+): Promise<boolean> {
+  if (await isNew(context, metadata)) return true
+  const { readmeSha256 } = metadata
+  return readme.length > 0 && readmeSha256 !== undefined && (await isLost(context, readmeSha256))
+}
+
+/** A version that a stale view has is there for ever. */
 async function isNew({ state }: RegistryContext, { id }: PackageMetadata): Promise<boolean> {
   await using view = await state.view({ consistency: 'stale' })
   return view.shownVersion(id) === undefined

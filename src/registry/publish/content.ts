@@ -2,12 +2,14 @@ import type { BlobInfo, BlobStore } from '../../blob/blob-store.js'
 import { type ContentHash, type Digest, sha256Hash } from '../../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import type { RepositoryRef } from '../../model/image-name.js'
+import { blobLost } from '../../model/missing-blob.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import type { PackageId } from '../../model/package-id.js'
 import { formatPackageId } from '../../model/package-id.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { BlobUsage, StateView } from '../../state/state-view.js'
+import { findCopy, isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { checkInRepository } from '../image/find-image.js'
 import type { ListDemand } from '../package/listing.js'
@@ -58,8 +60,9 @@ export async function download(
     locateAtUpstream(context, demand, options, error),
   )
   const { blobs = context.blobs } = target
-  const info = await blobs.info(target.digest)
-  if (info === undefined) throw blobNotFound(target.digest)
+  const info = await findCopy(blobs, target.digest, target.sizeBytes)
+  if (info === undefined)
+    throw (await isLost(context, target.digest)) ? blobLost(target.digest) : blobNotFound(target.digest)
   const end = demand.length === 0 ? info.sizeBytes : demand.offset + demand.length
   if (demand.offset > info.sizeBytes || end > info.sizeBytes) throw outside(demand, info)
   const whole = demand.offset === 0 && end === info.sizeBytes
@@ -85,6 +88,8 @@ export async function download(
 
 interface Target extends Pick<Download, 'index' | 'yanked' | 'yankReason'> {
   readonly digest: Digest
+  /** What the state says; 0 if it does not know. */
+  readonly sizeBytes: number
   readonly id?: PackageId | undefined
   /** Set if the blob is still being fetched. */
   readonly blobs?: Pick<BlobStore, 'info' | 'read'> | undefined
@@ -100,15 +105,16 @@ async function locateAtUpstream(
   const { repository: ref, contentHash } = demand
   if (ref === undefined || contentHash === undefined || !hasReason(absence, 'BLOB_NOT_FOUND')) throw absence
   const { digest } = contentHash
-  const { index, fetch } = await context.upstreamImages
+  const { index, sizeBytes, fetch } = await context.upstreamImages
     .blob({ ref, demand, options }, digest, 'read')
     .catch((error: unknown) => Promise.reject(hasReason(error, 'PACKAGE_NOT_FOUND') ? absence : error))
-  return { index, digest, yanked: false, blobs: fetch }
+  return { index, digest, sizeBytes, yanked: false, blobs: fetch }
 }
 
 async function locate(context: RegistryContext, demand: DownloadDemand, options: CallOptions) {
   await using view = await openView(context, demand, options)
   const index = view.appliedIndex
+  const sizeOf = (digest: Digest): number => view.blobs.reference(digest)?.sizeBytes ?? 0
   // A backup reads everything, which is no use.
   const use = (digest: Digest) => {
     if (!demand.withDistrusted && view.downloads.isUnrecorded(digest, context.clock.wallMs()))
@@ -119,7 +125,7 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     const { digest } = demand.contentHash
     if (demand.repository !== undefined) {
       checkInRepository(view, demand.repository, digest)
-      return { index, digest, yanked: false }
+      return { index, digest, sizeBytes: sizeOf(digest), yanked: false }
     }
     if (options.caller?.backsUp !== true && (await isHiddenBlob(context, view, digest, options)))
       throw context.isMirror && !demand.withDistrusted ? unreferenced(digest) : blobNotFound(digest)
@@ -131,7 +137,7 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     if (context.isMirror && !demand.withDistrusted && !view.blobs.isReferenced(digest))
       throw unreferenced(digest)
     use(digest)
-    return { index, digest, yanked: false }
+    return { index, digest, sizeBytes: sizeOf(digest), yanked: false }
   }
   const version = findVersion(view, demand.id)
   refuseGone(view, version)
@@ -149,7 +155,14 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     })
   }
   use(digest)
-  return { index, digest, id, yanked: version.yanked, yankReason: version.yankReason }
+  return {
+    index,
+    digest,
+    sizeBytes: sizeOf(digest),
+    id,
+    yanked: version.yanked,
+    yankReason: version.yankReason,
+  }
 }
 
 /** @throws INVALID_ARGUMENT unless the hash is that of one of the version's files; VERSION_DISTRUSTED */

@@ -1,7 +1,9 @@
 import type { Digest } from '../../model/content-hash.js'
+import { LIMITS } from '../../model/limit.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
 import { blobMissing } from '../../model/missing-blob.js'
 import type { StateView } from '../../state/state-view.js'
+import { checkCopy, referenceTo } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { openView } from '../read-view.js'
 
@@ -29,6 +31,9 @@ export async function ensureBlob(
     await using view = await openView(context, {}, options)
     if (await isHiddenBlob(context, view, digest, options)) throw blobMissing(digest)
   }
+  // An old copy may have rotted. If it was the last one, the caller is asked for the bytes. A huge one takes too long for one call.
+  const storedBytes = (await referenceTo(context, digest))?.sizeBytes ?? 0
+  if (storedBytes > 0 && storedBytes <= LIMITS.blobBytesMax) await checkCopy(context.blobs, digest)
   const blob = await context.blobs.ensure(digest)
   // A file may be as large as its upload was allowed to be.
   if (kind === 'archive' && blob.sizeBytes > 0) checkBlobSize(blob.sizeBytes)

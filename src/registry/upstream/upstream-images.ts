@@ -146,7 +146,7 @@ export class UpstreamImages {
       return blob ?? manifest
     })
     const { index, name } = place
-    if (cached !== undefined) {
+    if (cached !== undefined && !(await this.context.blobs.isLost(digest))) {
       if (purpose === 'read') this.context.upstreamUses.note(cached)
       return { index, name, sizeBytes: cached.sizeBytes, isCached: true }
     }
@@ -315,11 +315,11 @@ export class UpstreamImages {
       const { mediaType }: CachedManifestFacts = JSON.parse(row.manifest)
       return { digest, mediaType, bytes: await readWhole(this.context, digest) }
     }
-    if (cached !== undefined) return read(cached)
+    if (cached !== undefined && !(await this.context.blobs.isLost(digest))) return read(cached)
     const { upstream, name } = withUpstream(place)
     const outcome = await this.#manifests.get(`${name} ${digest}`, async () => {
       const newest = await this.#newest(cachedImageKey(name, 'manifests', digest))
-      if (newest !== undefined) return read(newest)
+      if (newest !== undefined && !(await this.context.blobs.isLost(digest))) return read(newest)
       return this.#store(
         name,
         await this.context.ociClient.manifest(upstream, remoteName(upstream, name), { digest }, patience),
@@ -348,7 +348,8 @@ export class UpstreamImages {
     let isNew = false
     const fetch = new LayerFetch(this.context, digest, async (watch) => {
       const newest = await this.#newest(id)
-      if (newest !== undefined) return { digest, sizeBytes: newest.sizeBytes }
+      if (newest !== undefined && !(await blobs.isLost(digest)))
+        return { digest, sizeBytes: newest.sizeBytes }
       const download = () =>
         ociClient.blob(upstream, remoteName(upstream, name), digest, (body, sizeBytes) =>
           blobs.hold(watch(body, sizeBytes), sizeBytes === undefined ? {} : { sizeBytes }),

@@ -184,7 +184,11 @@ export class UpstreamPackages {
 
   async #fetch(id: UpstreamVersionId, minIndex: number): Promise<FetchedVersion> {
     const { settings, kept } = await this.#look(id, async (view) => view.upstreams.version(id), minIndex)
-    if (kept !== undefined && !kept.evicted) return this.#use(settings, kept)
+    if (kept !== undefined && !kept.evicted) {
+      // A gateway names an index for each download, and asks again without one if the file was not found.
+      const isLost = minIndex === 0 && (await this.context.blobs.isLost(kept.sha256))
+      if (!isLost) return this.#use(settings, kept)
+    }
     // No rule or takedown could tell the version of such a file.
     if (FORMATS[id.protocol].files !== undefined && releaseOf(id) === id.version) throw versionMissing(id)
     let outcome = await this.#ask(settings, id)

@@ -1,6 +1,6 @@
 import type { Digest } from '../../model/content-hash.js'
 import { formatImage, type RepositoryRef, repositoryName } from '../../model/image-name.js'
-import { formatPackageId } from '../../model/package-id.js'
+import { formatPackageId, type PackageRef } from '../../model/package-id.js'
 import type { StateView } from '../state-view.js'
 
 /** Something that refers to a blob. */
@@ -9,6 +9,8 @@ export interface BlobUser {
   readonly kind: 'content' | 'readme' | 'image' | 'cached' | 'plugin'
   /** For people: `acme/web@1.0.0`, `acme/web@1.0.0 (readme)`, `shop/api:v1`, `left-pad@1.3.0 (npm upstream)`. */
   readonly name: string
+  /** The package or repository, which may be restricted. Absent for what is cached. */
+  readonly ref?: PackageRef
 }
 
 type Use = readonly [digest: Digest | undefined, user: BlobUser]
@@ -50,10 +52,10 @@ async function* usesByVersions(view: StateView): AsyncIterable<Use> {
       if (version === undefined || version.unpublished !== undefined) continue
       const { id, readmeSha256 } = version.metadata
       const name = formatPackageId(id)
-      yield [version.content?.sha256, { kind: 'content', name }]
-      yield [readmeSha256, { kind: 'readme', name: `${name} (readme)` }]
+      yield [version.content?.sha256, { kind: 'content', ref, name }]
+      yield [readmeSha256, { kind: 'readme', ref, name: `${name} (readme)` }]
       for (const file of view.storedFiles(id))
-        yield [file.sha256, { kind: 'content', name: `${name} (${file.name})` }]
+        yield [file.sha256, { kind: 'content', ref, name: `${name} (${file.name})` }]
     }
   }
 }
@@ -65,7 +67,7 @@ async function* usesByImages(view: StateView, digests: Iterable<Digest>): AsyncI
       if (!view.visibility.sees(ref)) continue
       const parents = parentsByRepository.get(repositoryName(ref)) ?? (await readParents(view, ref))
       parentsByRepository.set(repositoryName(ref), parents)
-      for (const name of imagesWith(view, ref, parents, digest)) yield [digest, { kind: 'image', name }]
+      for (const name of imagesWith(view, ref, parents, digest)) yield [digest, { kind: 'image', ref, name }]
     }
   }
 }
@@ -109,6 +111,6 @@ async function* usesByCache(view: StateView): AsyncIterable<Use> {
 }
 
 function* usesByPlugins(view: StateView): Iterable<Use> {
-  for (const { plugin, packageSha256 } of view.policies.plugins)
-    yield [packageSha256, { kind: 'plugin', name: `${plugin} (plugin)` }]
+  for (const { plugin, package: ref, packageSha256 } of view.policies.plugins)
+    yield [packageSha256, { kind: 'plugin', ref, name: `${plugin} (plugin)` }]
 }

@@ -31,6 +31,7 @@ export interface NodeStatus {
   'startedMs'?: (number | string | Long);
   'backupMs'?: (number | string | Long);
   'certificateUntilMs'?: (number | string | Long);
+  'blobsLost'?: (number | string | Long);
   '_clockAheadMs'?: "clockAheadMs";
 }
 
@@ -59,5 +60,6 @@ export interface NodeStatus__Output {
   'startedMs': (number);
   'backupMs': (number);
   'certificateUntilMs': (number);
+  'blobsLost': (number);
   '_clockAheadMs'?: "clockAheadMs";
 }

@@ -16,6 +16,7 @@ export interface StatusResponse {
   'clusterVersion'?: (number);
   'waiting'?: (_ggen_marketplace_v1_WaitingNode)[];
   'clockMs'?: (number | string | Long);
+  'lostPackages'?: (string)[];
   '_clockMs'?: "clockMs";
 }
 
@@ -30,5 +31,6 @@ export interface StatusResponse__Output {
   'clusterVersion': (number);
   'waiting': (_ggen_marketplace_v1_WaitingNode__Output)[];
   'clockMs'?: (number);
+  'lostPackages': (string)[];
   '_clockMs'?: "clockMs";
 }
