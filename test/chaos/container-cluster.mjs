@@ -34,16 +34,17 @@ export class ContainerCluster {
   /** @param library the fault library; `settings` are GGEN_MARKET_… variables */
   static async make({ image, library, count = 3, settings = {} }) {
     const folder = mkdtempSync(join(tmpdir(), 'ggen-market-chaos-'))
-    const ports = await freePorts(count * 2)
+    const ports = await freePorts(count * 3)
     mkdirSync(join(folder, 'control'))
     const nodes = Array.from({ length: count }, (_, i) => {
       const id = `node-${i + 1}`
-      const [client, http] = [ports[i * 2], ports[i * 2 + 1]]
+      const [client, http, gateway] = ports.slice(i * 3)
       return {
         id,
-        ports: { client, http },
+        ports: { client, http, gateway },
         client: `127.0.0.1:${client}`,
         http: `127.0.0.1:${http}`,
+        gateway: `127.0.0.1:${gateway}`,
         volume: LoopVolume.make(folder, id, { owner: NODE_USER }),
         control: new FaultControl(join(folder, 'control', id)),
         container: undefined,
@@ -106,6 +107,7 @@ export class ContainerCluster {
       .withExposedPorts(
         { container: 7401, host: node.ports.client },
         { container: 7601, host: node.ports.http },
+        { container: 7701, host: node.ports.gateway },
       )
       .withEnvironment({
         ...this.settings,
@@ -113,6 +115,8 @@ export class ContainerCluster {
         GGEN_MARKET_DATA_FOLDER: '/disk/node',
         GGEN_MARKET_CLUSTER_TOKEN: 'a cluster in containers',
         GGEN_MARKET_CLUSTER_MEMBERS: members,
+        GGEN_MARKET_LISTEN_GATEWAY: '0.0.0.0:7701',
+        GGEN_MARKET_GATEWAY_PUBLIC_URL: `${encryption === undefined ? 'http' : 'https'}://${node.gateway}`,
         LD_PRELOAD: '/faults/node-faults.so',
         NODE_FAULTS: '/faults/page',
       })

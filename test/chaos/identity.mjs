@@ -1,12 +1,17 @@
 // With ACCESS=1 in the environment, the registry of a test is private: an admin looks after it, and its clients have the role of a publisher.
+
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Ed25519Signer } from '../../dist/trust/signer.js'
+import { formatToken } from '../../dist/trust/token-text.js'
 
 const isPrivate = process.env.ACCESS === '1'
 export const admin = isPrivate ? Ed25519Signer.fromSeed(randomBytes(32)) : undefined
-export const publisher = isPrivate ? Ed25519Signer.fromSeed(randomBytes(32)) : undefined
+const publisherSeed = randomBytes(32)
+export const publisher = isPrivate ? Ed25519Signer.fromSeed(publisherSeed) : undefined
+/** The same key, for a gateway. */
+export const publisherToken = isPrivate ? formatToken(publisherSeed) : undefined
 /** The admin, also of a registry that a test claims and leaves open. */
 export const operator = admin ?? Ed25519Signer.fromSeed(randomBytes(32))
 

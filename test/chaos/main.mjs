@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { SeededRandom } from '../../.build/test/sim/seeded-random.js'
 import { requireEngine } from '../../deploy/image/engine.mjs'
+import { BitFlipper } from './bit-flipper.mjs'
 import { faultyBuild } from './builds.mjs'
 import { ChaosClient, KeySpace } from './chaos-client.mjs'
 import { ChaosRemover } from './chaos-remover.mjs'
@@ -67,6 +68,7 @@ async function processes() {
     settings,
     library: buildFaultLibrary(work),
     proxied: true,
+    gateways: true,
   })
   if (given.faulty) cluster.program = faultyBuild()
   return { cluster, kinds: ['call', 'process', 'control', 'sockets'] }
@@ -95,6 +97,7 @@ setTimeout(() => {
   void closeCluster().finally(() => process.exit(1))
 }, minutesMax * 60_000)
 const remover = new ChaosRemover({ cluster, random: random.fork('remover'), recorder })
+const flipper = new BitFlipper({ cluster, random: random.fork('flipper'), recorder })
 try {
   await cluster.start()
   await remover.start()
@@ -124,12 +127,17 @@ try {
   })
   // The first publish claims the namespace. The remover is an admin and needs no claim, but would lock the clients out.
   await nemesis.recover()
-  const working = Promise.all([...clients, remover].map((client) => client.run()))
+  await flipper.start(signer)
+  const working = Promise.all([...clients, remover, flipper].map((client) => client.run()))
   // A client that throws ends the run at once.
-  await Promise.race([nemesis.run(Date.now() + Number(given.minutes) * 60_000), working])
-  for (const client of [...clients, remover]) client.stop()
+  await Promise.race([
+    nemesis.run(Date.now() + Number(given.minutes) * 60_000, () => flipper.flip()),
+    working,
+  ])
+  for (const client of [...clients, remover, flipper]) client.stop()
   await working
   await witness.client.close()
+  console.log(await flipper.judge())
   const { checked, status } = await judge({
     cluster,
     recorder,
@@ -150,6 +158,7 @@ try {
   console.error(error)
 } finally {
   await remover.close()
+  await flipper.close()
   await recorder.close()
   await closeCluster()
 }

@@ -23,8 +23,10 @@ export class Nemesis {
     this.write = write
   }
 
-  async run(untilMs) {
+  /** @param beforeFault is called while all nodes serve */
+  async run(untilMs, beforeFault = () => {}) {
     while (Date.now() < untilMs) {
+      beforeFault()
       const faults = [this.#deal(() => true)]
       if (this.random.chance(400))
         faults.push(this.#deal((fault) => !faults.some(takesProcesses) || !takesProcesses(fault)))
