@@ -142,3 +142,23 @@ test('a missing access log fails the check, a restore names it, and the next bac
   await backUp(cluster)
   expect((await backUp(cluster, '--check')).json.ok).toBe(true)
 })
+
+test('a job warns before its token expires, and after a restore the refusal names the cure', async () => {
+  await using site = await TakedownSite.start(await TestCluster.start(1))
+  const { cluster } = site
+  const jobFor = async (days: number) => {
+    const { token } = await site.must(`token create job${days} --service --backup --until ${days}`)
+    const options = {
+      work: join(cluster.folder, 'job'),
+      endpoints: cluster.endpoints,
+      env: { GGEN_MARKET_TOKEN: token },
+      json: false,
+    }
+    return () => runCommand(['cluster', 'backup', folderOf(cluster)], options)
+  }
+  const [soon, late] = [await jobFor(13), await jobFor(15)]
+  expect(await soon()).toMatchObject({ code: 0, err: expect.stringContaining('expires at') })
+  expect(await late()).toMatchObject({ code: 0, err: expect.not.stringContaining('expires at') })
+  await loseDisk(cluster, 'latest')
+  expect((await late()).err).toContain('ggen-market access restored')
+})

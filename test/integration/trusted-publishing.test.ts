@@ -212,3 +212,9 @@ test('what an account trusts is listed, and can be taken back', async () => {
   await expectDone(asAda('access', 'issuer', 'remove', issuer.address))
   expect((await expectDone(asAda('access', 'issuer', 'list'))).issuers).toEqual([])
 })
+
+test('a claim cannot silently replace --branch', async () => {
+  const flags = ['--issuer', 'github', '--branch', 'main', '--claim', 'ref=refs/heads/other']
+  const { json } = await asAda('access', 'trust', 'ada', 'acme/', ...flags)
+  expect(json.error.message).toContain('contradicts --branch')
+})

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { KEEP_DEFAULTS } from '../../disaster/generations.js'
 import { counted } from '../../model/count.js'
+import { isoTime } from '../../model/duration.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { formatBytes } from '../../model/size.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -21,6 +22,7 @@ interface BackupCommandOptions {
 }
 
 const KEPT_GENERATIONS_MAX = 10_000
+const EXPIRY_WARNING_MS = 14 * 86_400_000
 
 /** `ggen-market cluster backup DIR` takes a backup, or checks one with `--check`. */
 export const clusterBackupCommand: AddCommand = (parent, context) => {
@@ -89,6 +91,7 @@ async function take(context: CommandContext, path: string, options: BackupComman
         .catch((error: Error) =>
           output.note(`the backup is whole, but no node could be told: ${error.message}`),
         )
+    if (options.data === undefined && options.stale !== true) await warnOfExpiry(context, client)
     return taken
   })
   const { lostPackages } = await import('../../disaster/lost-files.js')
@@ -124,6 +127,17 @@ async function take(context: CommandContext, path: string, options: BackupComman
     ],
   )
   if (backup.lost !== undefined) throw new ToldInResult(EXIT.verification)
+}
+
+/** A nightly job runs unattended, so each run says in time that its token will expire. */
+async function warnOfExpiry({ output }: CommandContext, client: MarketplaceClient): Promise<void> {
+  // The backup is done, whatever becomes of this call.
+  const caller = await client.access.whoAmI().catch(() => undefined)
+  const untilMs = caller?.keyUntilMs
+  if (untilMs === undefined || untilMs - Date.now() > EXPIRY_WARNING_MS) return
+  output.note(
+    `the token or key of this backup expires at ${isoTime(untilMs)}: replace it with \`ggen-market token create NAME --service --backup\``,
+  )
 }
 
 function lostLines(packages: readonly string[]): string[] {
