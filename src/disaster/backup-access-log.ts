@@ -45,7 +45,7 @@ export async function readAccessLog(
       reason: 'VERIFICATION_FAILED',
       field: path,
       message: `${path} is damaged: ${error.message}`,
-      help: 'the next backup writes it again. Or remove it: a restore then repeats no revocation or takedown from after its generation',
+      help: 'the next backup writes it again. Or move it away: a restore then repeats no later revocation, and generations from before a takedown do not restore',
     })
   }
 }

@@ -226,13 +226,18 @@ describe('reads with --stale', () => {
     const three = await TestCluster.start(3)
     try {
       const folder = join(work, 'sources/alpha@1.0.0')
-      const at = (i: number) => ['--timeout', '10', '--endpoint', three.node(i).config.listen.client]
+      const at = (i: number, seconds = '10') => [
+        '--timeout',
+        seconds,
+        '--endpoint',
+        three.node(i).config.listen.client,
+      ]
       expect((await cli(['publish', folder, ...at(0)])).code).toBe(0)
       // Reads that wait for it: the node asked below has it, and its search index too.
       expect((await cli(['info', 'acme/alpha', ...at(2)])).code).toBe(0)
       expect((await cli(['search', 'alpha', ...at(2)])).out).toContain('acme/alpha')
       await Promise.all([three.stopNode(0), three.stopNode(1)])
-      expect((await cli(['info', 'acme/alpha', ...at(2), '--timeout', '1'])).code).toBe(5)
+      expect((await cli(['info', 'acme/alpha', ...at(2, '1')])).code).toBe(5)
       for (const command of [
         ['info', 'acme/alpha'],
         ['info', 'acme/alpha', '--versions'],

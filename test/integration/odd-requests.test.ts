@@ -133,7 +133,7 @@ test('whatever a message holds, each method answers with a status and its reason
   )
   // These walk all folders of the store, in hundreds of turns of the event loop. Beside the others, each turn is long.
   const walks = ({ method }: { method: DescribedMethod }) =>
-    Number(/StoreService\/(Stats|Compact|List)$/.test(method.path))
+    Number(/(StoreService\/(Stats|Compact|List)|GetUsage)$/.test(method.path))
   await inTurns(
     calls.flat().sort((a, b) => walks(a) - walks(b)),
     async ({ method, round }) => {

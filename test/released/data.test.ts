@@ -259,7 +259,9 @@ describe('a registry from before the right to back up', () => {
     expect(await refusals()).toEqual([undefined, undefined, undefined, allowFresh])
 
     const warnings = async () =>
-      (await run(['doctor'])).findings.filter(({ check }: { check: string }) => check === 'backups')
+      (await run(['doctor'])).findings.filter(
+        ({ check, level }: { check: string; level: string }) => check === 'backups' && level !== 'ok',
+      )
     expect(await warnings()).toMatchObject([
       {
         message: expect.stringContaining(

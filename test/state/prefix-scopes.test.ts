@@ -97,7 +97,7 @@ test('a role reaches no restricted prefix inside its own, and one inside a restr
     const listed = (await seenBy(view, who).listPackages({ limit: 9 })).map(({ ref }) => ref.name.slice(5))
     expect(listed, who).toEqual([...new Set(['acme', ...(published[who] ?? [])])])
   }
-  const grant = (scope: string) => outcome(access(changes.grant('all', 'publisher', scope), 'all'))
+  const grant = (scope: string) => outcome(access(changes.grant('one', 'publisher', scope), 'all'))
   expect([await grant('pypi:acme-kit-*'), await grant('pypi:other-*')]).toEqual(['NOT_ALLOWED', 'ok'])
 })
 

@@ -92,7 +92,10 @@ async function login(context: CommandContext, options: LoginOptions, isNewDefaul
   const signer = ofKey?.key.signer ?? signerOfToken(token ?? '', 'token')
   let me = ofKey?.me ?? (await whoIs(context, signer))
   await context.logins.add(endpoints, {
-    ...{ clusterId: me.clusterId, key: ofKey?.key.path, token },
+    clusterId: me.clusterId,
+    // Later commands run in other folders.
+    key: ofKey && resolve(context.shell.workFolder, ofKey.key.path),
+    token,
     untilMs: build?.untilMs,
   })
   const notes = isNewDefault ? await remember(context, endpoints) : []

@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
-import { KEEP_DEFAULTS } from '../../disaster/generations.js'
 import { counted } from '../../model/count.js'
 import { isoTime } from '../../model/duration.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
@@ -37,14 +36,8 @@ export const clusterBackupCommand: AddCommand = (parent, context) => {
     .option('--check', 'Check every byte of the newest generation, or of FOLDER/TIME; needs no cluster')
     .option('--stale', 'Back up what one node has; works without a majority')
     .option('--data <folder>', 'Data folder of a node. Its claim secret allows the backup, without a login')
-    .option(
-      '--keep <count>',
-      `Keep this many newest generations, and the last of as many days (default: ${KEEP_DEFAULTS.daily})`,
-    )
-    .option(
-      '--keep-weekly <count>',
-      `Also keep the last generation of this many weeks (default: ${KEEP_DEFAULTS.weekly})`,
-    )
+    .option('--keep <count>', 'Keep this many newest generations, and the last of as many days (default: 7)')
+    .option('--keep-weekly <count>', 'Also keep the last generation of this many weeks (default: 4)')
     .option('--yes', 'Back up a registry that lacks what the folder has; the earlier generations stay')
     .addHelpText(
       'after',
@@ -63,6 +56,7 @@ async function clusterBackup(
 }
 
 async function take(context: CommandContext, path: string, options: BackupCommandOptions): Promise<void> {
+  const { KEEP_DEFAULTS } = await import('../../disaster/generations.js')
   const { takeBackup } = await import('../../disaster/take-backup.js')
   const { output } = context
   const tell = startCount(output)

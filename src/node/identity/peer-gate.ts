@@ -137,7 +137,7 @@ function notAdded(self: NodeId, peer: NodeId): MarketplaceError {
 function unproven(self: NodeId, peer: NodeId): MarketplaceError {
   return new MarketplaceError({
     reason: 'NOT_A_MEMBER',
-    message: `${peer} is no member as far as ${self} knows, and has no proof that it was added later`,
+    message: `${peer} is not a member as far as ${self} knows, and has no proof that it was added later`,
     help:
       `if ${peer} is a member, start one that ${self} knows. If all of those are gone, start a node with an empty data ` +
       `folder, and run \`ggen-market cluster replace ${self}\``,
