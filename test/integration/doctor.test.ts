@@ -238,7 +238,7 @@ describe('doctor of a cluster', () => {
     })
   })
 
-  test('packages that nobody has any more are missed', async () => {
+  test('packages that nobody has any more are named', async () => {
     cluster = await TestCluster.start(1)
     await publish(cluster)
     await cluster.stopNode(0)
@@ -246,9 +246,9 @@ describe('doctor of a cluster', () => {
     await cluster.startNode(0)
     const finding = await eventually('the node counts', async () => {
       const { json } = await examine([], cluster?.endpoints)
-      return levelOf(json, 'data')[0]
+      return levelOf(json, 'data').find(({ level }) => level === 'problem')
     })
-    expect(finding.message).toMatch(/^node-1 lacks \d packages?/)
+    expect(finding.message).toMatch(/\S+@\d+\.\d+\.\d+/)
   })
 
   test('members with different builds are named', async () => {

@@ -48,6 +48,8 @@ export const REMOVAL_RACES = [
 ]
 
 export interface RemoverParts {
+  /** Set if leases are shorter than real ones. */
+  readonly leaseMs: number | undefined
   readonly nodes: readonly SimNode[]
   readonly clock: SimClock
   readonly random: SeededRandom
@@ -149,14 +151,16 @@ export class Remover {
 
   /** An admin collects garbage between an upload and its version. Where leases are as long as real ones, apply must leave them. */
   async #endLeaseAmidPublish(): Promise<void> {
-    const { nodes, random, saw } = this.parts
+    const { nodes, random, saw, leaseMs = Number.POSITIVE_INFINITY } = this.parts
     await this.#pause(PAUSE_MS * 3)
     const entry = this.#newVersion()
-    const collect = async (endLeasesUntilMs: number): Promise<void> => {
+    const collect = async (wantedMs: number): Promise<void> => {
       await this.#pause(DAWDLE_MS)
-      const { index } = await this.#send(entry, 'end the lease of', (node, requestId) =>
-        node.propose({ type: 'tick', requestId, endLeasesUntilMs }),
-      )
+      const { index } = await this.#send(entry, 'end the lease of', (node, requestId) => {
+        // Apply never ends a real lease that begins now. Short ones need the same bound, or no publish succeeds while log time stands still.
+        const endLeasesUntilMs = Math.min(wantedMs, node.applied.logTimeMs + leaseMs - 1)
+        return node.propose({ type: 'tick', requestId, endLeasesUntilMs })
+      })
       await this.#pause(DAWDLE_MS / 4)
       for (const node of nodes) if (random.chance(800)) node.collectGarbage?.(index)
     }

@@ -219,6 +219,7 @@ class Simulation {
         random: this.#random.fork('remover'),
         administrator: this.#administrator,
         ledger: this.#ledger,
+        leaseMs: this.#collectsGarbage ? EVICTION_LEASE_MS : undefined,
         tally: this.#tally,
         trace,
         saw: (what) => this.#sightings.saw(what),
