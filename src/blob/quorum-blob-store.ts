@@ -408,7 +408,8 @@ export class QuorumBlobStore implements BlobStore, AsyncDisposable {
       }
       if (info.sizeBytes === 0) keeper.end()
     } finally {
-      if (given < info.sizeBytes) keeper.fail(new Error('the read ended early'))
+      // A copy that was cut to zero bytes has its size without any piece. A channel that has ended ignores this.
+      if (given !== info.sizeBytes || given === 0) keeper.fail(new Error('the read ended early'))
     }
   }
 
