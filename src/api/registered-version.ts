@@ -24,6 +24,7 @@ export function versionFromMessage(
     readme: message.readme,
     tagging: message.tagging ?? undefined,
     npmManifest: textOrAbsent(message.npmManifest),
+    importRank: message.importRank === 0 ? undefined : message.importRank,
     ...('file' in message && message.file !== null && { file: signedFileFromMessage(message.file) }),
     requestId: requestIdFromMessage(message.requestId),
   }

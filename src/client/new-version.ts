@@ -15,6 +15,8 @@ export interface NewVersion {
   readonly tag?: TagName | undefined
   /** The version as npm's publish request has it, as JSON. The registry keeps the fields that the archive lacks, such as `gitHead`. */
   readonly npmManifest?: string | undefined
+  /** For an import: a positive integer, higher for a version that the source published later. Retention rules go by it. */
+  readonly importRank?: number | undefined
   /** For `register`, if the package has files instead of archives. `addFile` sets it, and uploads a large one. */
   readonly file?: Omit<SignedFile, 'signatures'> | undefined
   /** Default: a new id. Within 15 minutes, a second call with the same id counts as a retry of the same write. */

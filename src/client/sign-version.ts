@@ -10,7 +10,7 @@ const NO_BYTES = new Uint8Array(0)
 
 /** Signs a version with all its signers. */
 export function signVersion(
-  { metadata, readme = NO_BYTES, signers, npmManifest, file }: NewVersion,
+  { metadata, readme = NO_BYTES, signers, npmManifest, importRank, file }: NewVersion,
   contentHash: ContentHash | undefined,
   requestId: RequestId,
 ): SignedVersion {
@@ -24,6 +24,7 @@ export function signVersion(
     readme,
     // A larger one would not be stored, and may not fit into a message.
     ...(npmManifest !== undefined && npmManifest.length <= LIMITS.npmManifestBytesMax && { npmManifest }),
+    ...(importRank !== undefined && { importRank }),
     ...(file && {
       file: { ...file, signatures: signers.map((signer) => signer.sign(fileForm(metadata.id, file))) },
     }),

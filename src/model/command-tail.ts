@@ -114,6 +114,14 @@ const TAIL_FIELDS: readonly TailField[] = [
     write: (out, ms: number) => out.uint(ms),
     read: (input) => input.uint(),
   },
+  {
+    tag: 11,
+    types: ['register'],
+    name: 'importRank' satisfies keyof RegisterCommand,
+    sinceClusterVersion: 5,
+    write: (out, rank: number) => out.uint(rank),
+    read: (input) => input.uint(),
+  },
 ]
 
 function fieldsOf(command: Command): readonly TailField[] {

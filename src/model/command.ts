@@ -58,6 +58,8 @@ export interface RegisterCommand extends CallersCommand {
   readonly rulesIndex?: number | undefined
   /** The fields of the version in npm's documents, as JSON (`archive/npm/npm-manifest.ts`). Since cluster version 4. */
   readonly npmManifest?: string | undefined
+  /** Set by an import: a version that its source published later has a higher one. Since cluster version 5. */
+  readonly importRank?: number | undefined
   /**
    * Makes this the command `addFile`: the version has files instead of content, and gains this one. The rest creates the version if it is
    * new, so the first file takes one entry. Since cluster version 4.

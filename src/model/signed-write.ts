@@ -29,6 +29,8 @@ export interface SignedVersion {
   readonly tagging?: SignedStatement | undefined
   /** The version as npm's publish request has it, as JSON. It is not signed, so it only adds fields such as `gitHead`. */
   readonly npmManifest?: string | undefined
+  /** Set by an import: a version that its source published later has a higher one. Only retention rules read it. */
+  readonly importRank?: number | undefined
   /** Instead of a content hash, for a package such as `pypi:requests`. If the version exists, it gains the file and keeps its metadata. */
   readonly file?: SignedFile | undefined
   /** Absent: the registry makes one for the call, so a second call is another request. */

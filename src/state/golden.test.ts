@@ -23,6 +23,7 @@ import {
   AUDITED_COMMANDS,
   COLLECT_COMMANDS,
   COPIED_COMMANDS,
+  IMPORT_COMMANDS,
   LOG_COMMANDS,
   MANIFEST_COMMANDS,
   MOVE_COMMANDS,
@@ -227,6 +228,7 @@ describe('golden files of format 1', () => {
     ['the signers of the log', 'log', { 'raise-version-to-3': raise(3), ...LOG_COMMANDS }],
     ['witnesses of the log', 'witness', { 'raise-version-to-3': raise(3), ...WITNESS_COMMANDS }],
     ['versions of other registries', 'origin', { 'raise-version-to-3': raise(3), ...ORIGIN_COMMANDS }],
+    ['imported versions', 'import', { 'raise-version-to-5': raise(5), ...IMPORT_COMMANDS }],
     ["npm's documents", 'manifest', { 'raise-version-to-4': raise(4), ...MANIFEST_COMMANDS }],
     [
       'retention rules',

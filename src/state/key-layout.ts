@@ -75,6 +75,7 @@ export const TABLE = {
   blobNamespaces: 0x3c,
   blobRepository: 0x41,
   tagTombstone: 0x42,
+  importRank: 0x43,
 } as const
 
 export type Table = (typeof TABLE)[keyof typeof TABLE]
@@ -198,6 +199,7 @@ export const keys = {
   recentFile: (index: number) => builder.of(TABLE.recentFile).number(index).finish(),
   /** When a version was first published, if that was in another registry. */
   origin: (ref: PackageRef, version: Version) => versionKey(TABLE.origin, ref, version),
+  importRank: (ref: PackageRef, version: Version) => versionKey(TABLE.importRank, ref, version),
   namespaceOwner: (namespace: string) => builder.of(TABLE.owner).byte(1).text(namespace).finish(),
   nameOwner: (name: string) => builder.of(TABLE.owner).byte(2).text(foldName(name)).finish(),
   /** The separate owners of a package inside a namespace. */

@@ -24,6 +24,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.npmManifest:
       case TABLE.files:
       case TABLE.origin:
+      case TABLE.importRank:
       case TABLE.downloads:
       case TABLE.namespaceUse:
       case TABLE.repository:

@@ -450,6 +450,15 @@ export const MOVE_COMMANDS: Readonly<Record<string, Command>> = {
   ...moveCommands(NOON_MS),
 }
 
+/** A version with an import rank, from cluster version 5. Golden files hold its bytes. */
+export const IMPORT_COMMANDS = {
+  'register-imported': register('kept/imported@1.0.0', {
+    ...anna,
+    leaseEndMs: NOON_MS * 2,
+    importRank: 1_600_000_000_000,
+  }),
+} satisfies Record<string, Command>
+
 /** A log with all of them and a password, which begins with the first cluster version and ends with a restore. */
 export function newestHistory(): Log {
   const log = new Log().configuration()
@@ -490,6 +499,7 @@ export function newestHistory(): Log {
   log.stampMs += 61_000
   log.command(...Object.values(fileCommands(log.stampMs, firstRuleIndex + 2)))
   log.command(raise(5))
+  log.command({ ...IMPORT_COMMANDS['register-imported'], rulesIndex: firstRuleIndex + 2 })
   log.command(
     signedBy('anna', change('unyank', 'crates/serde@1.0.0', { request: 3, signedAtMs: log.stampMs })),
   )

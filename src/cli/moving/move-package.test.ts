@@ -4,7 +4,7 @@ import { parsePackageRef } from '../../model/package-id.js'
 import { parseVersion } from '../../model/version.js'
 import { canonicalJson } from '../../trust/canonical-json.js'
 import { packageChangeArguments } from '../../trust/package-change.js'
-import { portions } from './move-package.js'
+import { importRanks, portions } from './move-package.js'
 
 it('the times of many versions are split into changes that can be signed', () => {
   const times = Array.from({ length: 300 }, (_, at) => ({
@@ -18,4 +18,10 @@ it('the times of many versions are split into changes that can be signed', () =>
     expect(canonicalJson(packageChangeArguments(change)).length).toBeLessThan(LIMITS.statementLengthMax - 800)
     expect(some.length).toBeLessThanOrEqual(LIMITS.originTimesMax)
   }
+})
+
+it('import ranks go by time, and by the order of the source if times are equal or missing', () => {
+  const versions = [undefined, 20, 10, 10, undefined].map((publishedAtMs, at) => ({ publishedAtMs, at }))
+  const ranks = importRanks(versions, 90).map(({ version, rank }) => `${version.at}:${rank}`)
+  expect(ranks).toEqual(['2:10', '3:11', '1:20', '0:90', '4:91'])
 })

@@ -45,18 +45,21 @@ export async function movePackage(move: Move, name: string): Promise<void> {
         (what === 'version' || what === 'file') && wanted !== undefined ? [wanted] : [],
       ),
     )
-    const moveOne = async (each: SourceVersion) => {
+    const moveOne = async (each: SourceVersion, rank: number) => {
       const { version, files } = each
       const lacking = files?.filter((file) => missing.has(version) || missing.has(file.name))
       let hasMoved = false
       for (const file of lacking ?? (missing.has(version) ? [undefined] : []))
         await attempt(move, { package: name, version, ...(file && { file: file.name }) }, async () => {
-          await (file ? moveFile(move, source.server, file) : moveVersion(move, source.server, there, each))
+          await (file
+            ? moveFile(move, source.server, file, rank)
+            : moveVersion(move, source.server, there, each, rank))
           hasMoved = true
         })
       if (hasMoved) move.onPublished()
     }
-    await Promise.all(there.versions.map((version) => slots.run(() => moveOne(version))))
+    const ranked = importRanks(there.versions, Date.now())
+    await Promise.all(ranked.map(({ version, rank }) => slots.run(() => moveOne(version, rank))))
     const here = await findPackage(move, there.ref)
     if (here === undefined) return
     await attempt(move, { package: name }, () => recordOldIndexes(move, there, here))
@@ -65,6 +68,24 @@ export async function movePackage(move: Move, name: string): Promise<void> {
       move.maintainers.makeOwners(move, there.ref, there.maintainers, here.owners),
     )
   })
+}
+
+/**
+ * Gives versions ascending ranks, oldest first. A rank is close to the time in the source, so that those of two runs can be compared.
+ * Versions without a time count as published now. Equal times keep the order of the source, which for cargo is that of the publishes.
+ */
+export function importRanks<V extends Pick<SourceVersion, 'publishedAtMs'>>(
+  versions: readonly V[],
+  nowMs: number,
+): { readonly version: V; readonly rank: number }[] {
+  const timeOf = ({ publishedAtMs }: V): number => publishedAtMs ?? nowMs
+  let rank = 0
+  return versions
+    .toSorted((a, b) => timeOf(a) - timeOf(b))
+    .map((version) => {
+      rank = Math.max(rank + 1, timeOf(version))
+      return { version, rank }
+    })
 }
 
 /** Lets the dependencies of a crate on others of its old registry come from here. */

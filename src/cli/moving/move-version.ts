@@ -33,6 +33,7 @@ export async function moveVersion(
   server: SourceServer,
   { ref, manager }: SourcePackage,
   version: SourceVersion,
+  importRank: number,
 ): Promise<void> {
   if (version.hash === undefined) throw noHash(version.archiveUrl)
   await withArchive(server, version, LIMITS.blobBytesMax, async (path) => {
@@ -49,7 +50,10 @@ export async function moveVersion(
     const metadata = toMetadata(report.manifest, readme && sha256Hex(readme))
     const { sizeBytes, sha256 } = report.digests
     const { npmManifest } = version
-    await client.publish({ metadata, readme, signers: [signer], npmManifest }, { sha256, sizeBytes, read })
+    await client.publish(
+      { metadata, readme, signers: [signer], npmManifest, importRank },
+      { sha256, sizeBytes, read },
+    )
   })
 }
 
@@ -58,10 +62,11 @@ export function moveFile(
   { client, signer }: Destination,
   server: SourceServer,
   file: SourceFile,
+  importRank: number,
 ): Promise<void> {
   return withArchive(server, file, LIMITS.largeBlobBytesMax, async (path) => {
     const { metadata, readme, content } = await readDistribution(path, file.name)
-    await client.addFile({ metadata, readme, signers: [signer] }, file.name, content)
+    await client.addFile({ metadata, readme, signers: [signer], importRank }, file.name, content)
   })
 }
 

@@ -361,6 +361,7 @@ function versionToMessage(version: SignedVersion, requestId: RequestId) {
     readme: toBuffer(readme),
     tagging: version.tagging === undefined ? null : statementToMessage(version.tagging),
     npmManifest: version.npmManifest ?? '',
+    importRank: version.importRank ?? 0,
     ...(version.file && { file: signedFileToMessage(version.file) }),
     requestId: requestIdToMessage(requestId),
   } satisfies Sent<'RegisterRequest'>

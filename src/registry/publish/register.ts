@@ -1,7 +1,7 @@
 import { type InspectedPackage, inspectPackage } from '../../archive/inspect-package.js'
 import type { PublishReceipt } from '../../interface/registry.js'
 import { assert } from '../../model/assert.js'
-import { unlessRefused } from '../../model/error.js'
+import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import { LIMITS } from '../../model/limit.js'
 import type { NpmSignature } from '../../model/npm-signature.js'
@@ -16,6 +16,7 @@ import {
   INDEX_METADATA_CLUSTER_VERSION,
   NPM_MANIFEST_CLUSTER_VERSION,
 } from '../../state/package/index-metadata.js'
+import { PUBLISH_ORDER_CLUSTER_VERSION } from '../../state/package/publish-order.js'
 import { isAboutRules } from '../../state/policy/rules-index.js'
 import { npmSignedText } from '../../trust/npm-signature.js'
 import { proposeFor } from '../access/caller-protocol.js'
@@ -101,6 +102,7 @@ export async function proposeVersion(
     content: inspected?.digests,
     tagging: version.tagging,
     file,
+    importRank: storedImportRank(context, version),
     facts: inspected && storedIndexMetadata(context, inspected),
     npmManifest: inspected && storedNpmManifest(context, inspected),
     npmSignature: inspected && npmSignatureOf(context, version.metadata.id, inspected),
@@ -167,6 +169,22 @@ function storedNpmManifest(
   if (npmManifest === undefined || state.applied.clusterVersion < NPM_MANIFEST_CLUSTER_VERSION)
     return undefined
   return Buffer.byteLength(npmManifest) <= LIMITS.npmManifestBytesMax ? npmManifest : undefined
+}
+
+/** An older cluster version does without it. @throws INVALID_ARGUMENT */
+function storedImportRank(
+  { state }: Pick<RegistryContext, 'state'>,
+  { importRank }: SignedVersion,
+): number | undefined {
+  if (importRank === undefined) return undefined
+  if (!Number.isSafeInteger(importRank) || importRank < 1)
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field: 'import_rank',
+      message: `the import rank ${importRank} is not an integer from 1 to ${Number.MAX_SAFE_INTEGER}`,
+      help: 'give the time of the publish in the source in milliseconds, or leave it out',
+    })
+  return state.applied.clusterVersion >= PUBLISH_ORDER_CLUSTER_VERSION ? importRank : undefined
 }
 
 /** Signs a version that npm can install. */

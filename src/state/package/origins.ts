@@ -21,8 +21,8 @@ export function readOrigin(reader: StateReader, id: PackageId): number | undefin
 }
 
 export function removeOrigin(writer: StateWriter, id: PackageId): void {
-  const key = keys.origin(id, id.version)
-  if (writer.get(key) !== undefined) writer.delete(key)
+  for (const key of [keys.origin(id, id.version), keys.importRank(id, id.version)])
+    if (writer.get(key) !== undefined) writer.delete(key)
 }
 
 /** Everything that has the time of a publish. */

@@ -35,6 +35,7 @@ import {
   withVersion,
   writePackage,
 } from './packages.js'
+import { writeImportRank } from './publish-order.js'
 import { indexRecent } from './recent.js'
 import { readVersion, writeVersion } from './versions.js'
 
@@ -226,6 +227,7 @@ function store(
   if (command.facts !== undefined) writeIndexMetadata(writer, id, command.facts)
   if (command.npmManifest !== undefined) writeNpmManifest(writer, id, command.npmManifest)
   if (command.npmSignature !== undefined) writeNpmSignature(writer, id, command.npmSignature)
+  if (command.importRank !== undefined) writeImportRank(writer, id, command.importRank)
   writePackage(writer, record)
   for (const key of command.verifiedKeys) keepKey(writer, key, { index, logTimeMs: publishedAtMs })
   indexAuthors(writer, id, metadata.authors, isNew)

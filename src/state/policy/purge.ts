@@ -10,13 +10,14 @@ import { appendChanges } from '../change-feed.js'
 import type { CommandResult } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { changedNow, readPackage, writePackage } from '../package/packages.js'
+import { arrivalOrders, PUBLISH_ORDER_CLUSTER_VERSION } from '../package/publish-order.js'
 import { withoutContent } from '../package/unpublish.js'
 import { readVersion, writeVersion } from '../package/versions.js'
 import { retentionFacts } from '../statistics/last-downloads.js'
 import { readBody, type StateReader } from '../stored-value.js'
 import { recordPurge } from '../transparency/record-event.js'
 import { isSuspended, readPolicy, retentionRulesOf } from './policies.js'
-import { keptBy } from './retention.js'
+import { keptBy, type RetentionFacts } from './retention.js'
 
 /**
  * Log entries since the state in which a leader found what to purge. Apply reads each of them, so it does nothing if there were more, and
@@ -35,7 +36,8 @@ export function applyPurge(context: ApplyContext, { seenIndex, ids }: PurgeComma
   const { writer, index } = context
   if (index - seenIndex <= SEEN_ENTRIES_MAX) {
     const wanted = dependedOnSince(writer, seenIndex, index)
-    const purged = ids.filter((id) => !wanted.has(foldedKey(id)) && purge(context, id))
+    const facts = factsOf(context)
+    const purged = ids.filter((id) => !wanted.has(foldedKey(id)) && purge(context, facts, id))
     if (purged.length > 0)
       appendChanges(
         context,
@@ -45,14 +47,19 @@ export function applyPurge(context: ApplyContext, { seenIndex, ids }: PurgeComma
   return { type: 'ticked' }
 }
 
+/** The leader goes by the first publish in every cluster version. So in an earlier one, a version stays if either order keeps it. */
+function factsOf({ writer, counters, clusterVersion }: ApplyContext): RetentionFacts {
+  const facts = retentionFacts(writer, counters.logTimeMs)
+  return clusterVersion >= PUBLISH_ORDER_CLUSTER_VERSION ? facts : { ...facts, publishOrders: arrivalOrders }
+}
+
 /** Returns whether the version was purged now. */
-function purge(context: ApplyContext, id: PackageId): boolean {
+function purge(context: ApplyContext, facts: RetentionFacts, id: PackageId): boolean {
   const { writer, counters, index } = context
   const record = readPackage(writer, id)
   const identity = versionsOf(id).identity(id.version)
   const listing = record?.versions.find(({ version }) => versionsOf(id).identity(version) === identity)
   if (record === undefined || listing === undefined || listing.unpublished) return false
-  const facts = retentionFacts(writer, counters.logTimeMs)
   const rules = retentionScopesOf({ settings: context.access }, id).flatMap((scope) =>
     retentionRulesOf(readPolicy(writer, scope)),
   )

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { access, changes, realKey } from '../../../test/state/access.js'
 import { configuration, NOON_MS, raise, register, requestId } from '../../../test/state/history.js'
+import { packageChange, recordOrigin } from '../../../test/state/package-change.js'
 import { Replica } from '../../../test/state/replica.js'
 import { downloadsOf, removeRule, setRule } from '../../../test/state/retention.js'
 import type { AccessChange } from '../../access/access-change.js'
@@ -11,6 +12,7 @@ import { parsePackageId, parsePackageRef } from '../../model/package-id.js'
 import type { Version } from '../../model/version.js'
 import { decodeEvent } from '../../trust/transparency/registry-event.js'
 import { type PackageRecord, withVersion } from '../package/packages.js'
+import { arrivalOrders } from '../package/publish-order.js'
 import { DAY_MS } from '../statistics/download-days.js'
 import { keptBy } from './retention.js'
 
@@ -29,6 +31,7 @@ function purged(conditions: Partial<RetentionConditions>, published: string, nam
     recordedSinceDay: 0,
     lastDownloadDay: () => undefined,
     lastFileAtMs: () => undefined,
+    publishOrders: arrivalOrders,
   }
   const judge = keptBy({ ...NO_CONDITIONS, ...conditions }, record, facts)
   return record.versions.flatMap((each) => (judge(each) ? [] : [each.version])).join(' ')
@@ -92,8 +95,8 @@ describe('apply', () => {
     replica.log.stampMs = NOON_MS + day * DAY_MS
   }
   /** Proposes all old versions, and returns those that are gone. */
-  async function purge(): Promise<string[]> {
-    const ids = old.map((id) => parsePackageId(id))
+  async function purge(proposed = old): Promise<string[]> {
+    const ids = proposed.map((id) => parsePackageId(id))
     await replica.apply({
       type: 'purge',
       requestId: requestId(1),
@@ -131,6 +134,26 @@ describe('apply', () => {
     expect(await purge()).toEqual(['1.0.0'])
     onDay(161)
     expect(await purge()).toHaveLength(3)
+  })
+
+  it.each([
+    [4, ['1.0.0', '1.0.1', '1.0.2']],
+    [5, ['1.0.0', '1.0.1']],
+  ])('with the recorded times of a backport, cluster version %i purges %j', async (version, expected) => {
+    await replica.apply(raise(version))
+    const times = { '1.0.0': 1, '1.0.1': 2, '1.1.0': 3, '1.0.2': 4 }
+    await replica.apply(packageChange(recordOrigin('acme/web', times), 'ada'))
+    await sign(setRule('last', { keepLast: 1, releases: true }))
+    expect(await purge()).toEqual(expected)
+  })
+
+  it('an unfinished import goes by its ranks, and pushes out no version that was published here', async () => {
+    await replica.apply(raise(5))
+    const ranks = { 'acme/web@1.0.4': 3, 'acme/web@1.0.3': 1, 'acme/web@1.2.0': 2 }
+    for (const [id, importRank] of Object.entries(ranks))
+      await replica.apply(register(id, { verifiedKeys: [realKey('anna')], importRank }))
+    await sign(setRule('last', { keepLast: 1, releases: true }))
+    expect(await purge(['acme/web@1.1.0', ...Object.keys(ranks)])).toEqual(['1.0.3'])
   })
 
   describe('from cluster version 4 on', () => {

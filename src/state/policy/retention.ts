@@ -2,6 +2,7 @@ import type { RetentionConditions } from '../../access/policy-retention.js'
 import { hasFiles, prefixOf, versionsOf } from '../../model/name-prefix.js'
 import { foldName, type PackageId } from '../../model/package-id.js'
 import type { PackageRecord, VersionListing } from '../package/packages.js'
+import type { PublishOrder } from '../package/publish-order.js'
 import { tagsOf } from '../package/tags.js'
 import { DAY_MS, dayOf } from '../statistics/download-days.js'
 
@@ -19,6 +20,8 @@ export interface RetentionFacts {
   lastDownloadDay(id: PackageId): number | undefined
   /** When a version gained its newest file. Undefined if it has an archive instead. */
   lastFileAtMs(id: PackageId): number | undefined
+  /** Each version is in one of these orders. A rule keeps the last published versions of each order. */
+  publishOrders(record: PackageRecord): readonly PublishOrder[]
 }
 
 /**
@@ -38,18 +41,19 @@ export function keptBy(
   const fits = ({ version }: VersionListing) =>
     fitsAny(rule.versions, hasFiles(ref) ? version : identity(version))
   const there = record.versions.filter(({ unpublished }) => !unpublished)
-  const lastIndex = there.reduce((max, { publishedIndex }) => Math.max(max, publishedIndex), 0)
+  const orders = facts.publishOrders(record)
+  const newest = new Set(inEachOrder(there, orders).map((versions) => versions.at(-1)))
   const tagged = new Set(tagsOf(record).map(({ version }) => identity(version)))
   const releases = rule.releases ? there.filter(({ version }) => !isPrerelease(version)) : []
   const majors = new Map(releases.filter(({ yanked }) => !yanked).map((each) => [majorOf(each), each]))
   const kinds = rule.keepLast === 0 ? [] : [releases, there.filter(({ version }) => isPrerelease(version))]
-  const last = new Set(kinds.flatMap((kind) => lastOf(kind.filter(fits), rule.keepLast)))
+  const last = new Set(kinds.flatMap((kind) => lastOf(kind.filter(fits), orders, rule.keepLast)))
   return (listing) => {
     const { version } = listing
     if (!fits(listing)) return 'pattern'
     if (!rule.releases && !isPrerelease(version)) return 'release'
     if (tagged.has(identity(version))) return 'tagged'
-    if (listing === there.at(-1) || listing.publishedIndex === lastIndex) return 'newest'
+    if (newest.has(listing)) return 'newest'
     if (last.has(listing)) return 'keepLast'
     // The builds of one release, such as 2.0+cpu and 2.0+gpu, do not replace each other.
     if (majors.get(majorOf(listing))?.version.split('+')[0] === version.split('+')[0]) return 'newestOfMajor'
@@ -67,12 +71,24 @@ export function keptBy(
 }
 
 /** The highest versions, and the last published ones, so that a backport stays. Yanked ones among them take no place. */
-function lastOf(ascending: readonly VersionListing[], count: number): readonly VersionListing[] {
-  const byTime = ascending.toSorted((a, b) => a.publishedIndex - b.publishedIndex)
-  return [ascending, byTime].flatMap((versions) => {
+function lastOf(
+  ascending: readonly VersionListing[],
+  orders: readonly PublishOrder[],
+  count: number,
+): readonly VersionListing[] {
+  return inEachOrder(ascending, orders).flatMap((versions) => {
     const first = versions.filter(({ yanked }) => !yanked).at(-count)
     return first === undefined ? versions : versions.slice(versions.indexOf(first))
   })
+}
+
+/** Returns the versions by number, and then those of each order in that order. */
+function inEachOrder(
+  ascending: readonly VersionListing[],
+  orders: readonly PublishOrder[],
+): (readonly VersionListing[])[] {
+  const byIndex = new Map(ascending.map((listing) => [listing.publishedIndex, listing]))
+  return [ascending, ...orders.map((order) => order.flatMap((index) => byIndex.get(index) ?? []))]
 }
 
 /** `2` for 2.1.0. Below 1.0.0, each minor version is incompatible with the others, so `0.3` for 0.3.1. An epoch stays: `1!2`. */

@@ -1,10 +1,11 @@
 import { RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
 import type { Digest } from '../../model/content-hash.js'
-import type { PackageId } from '../../model/package-id.js'
+import { type PackageId, packageKey } from '../../model/package-id.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
 import { encodeNumber, readConfiguration, readNumber } from '../meta.js'
 import { readContents, readFiles } from '../package/files.js'
+import { type PublishOrder, publishOrders } from '../package/publish-order.js'
 import type { RetentionFacts } from '../policy/retention.js'
 import { bodyEncoder, readBody, type StateReader } from '../stored-value.js'
 import { dayOf } from './download-days.js'
@@ -37,6 +38,8 @@ export function isUnrecorded(reader: StateReader, digest: Digest, day: number): 
 }
 
 export function retentionFacts(reader: StateReader, nowMs: number): RetentionFacts {
+  // Ordering reads all versions of a package, and a purge asks once for each version and rule.
+  const ordersByPackage = new Map<string, readonly PublishOrder[]>()
   return {
     nowMs,
     recordedSinceDay: readRecordedSinceDay(reader),
@@ -45,6 +48,12 @@ export function retentionFacts(reader: StateReader, nowMs: number): RetentionFac
       return days.length === 0 ? undefined : Math.max(...days)
     },
     lastFileAtMs: (id) => readFiles(reader, id).at(-1)?.addedAtMs,
+    publishOrders(record) {
+      const key = packageKey(record.ref)
+      const orders = ordersByPackage.get(key) ?? publishOrders(reader, record)
+      ordersByPackage.set(key, orders)
+      return orders
+    },
   }
 }
 

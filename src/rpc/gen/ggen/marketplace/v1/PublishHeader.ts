@@ -15,6 +15,7 @@ export interface PublishHeader {
   'readme'?: (Buffer | Uint8Array | string);
   'tagging'?: (_ggen_marketplace_v1_SignedStatement | null);
   'npmManifest'?: (string);
+  'importRank'?: (number | string | Long);
   'requestId'?: (Buffer | Uint8Array | string);
 }
 
@@ -27,5 +28,6 @@ export interface PublishHeader__Output {
   'readme': (Buffer);
   'tagging': (_ggen_marketplace_v1_SignedStatement__Output | null);
   'npmManifest': (string);
+  'importRank': (number);
   'requestId': (Buffer);
 }

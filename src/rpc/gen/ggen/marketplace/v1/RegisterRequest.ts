@@ -5,6 +5,7 @@ import type { ContentHash as _ggen_marketplace_v1_ContentHash, ContentHash__Outp
 import type { Signature as _ggen_marketplace_v1_Signature, Signature__Output as _ggen_marketplace_v1_Signature__Output } from '../../../ggen/marketplace/v1/Signature.js';
 import type { SignedStatement as _ggen_marketplace_v1_SignedStatement, SignedStatement__Output as _ggen_marketplace_v1_SignedStatement__Output } from '../../../ggen/marketplace/v1/SignedStatement.js';
 import type { SignedFile as _ggen_marketplace_v1_SignedFile, SignedFile__Output as _ggen_marketplace_v1_SignedFile__Output } from '../../../ggen/marketplace/v1/SignedFile.js';
+import type { Long } from '@grpc/proto-loader';
 
 export interface RegisterRequest {
   'metadata'?: (_ggen_marketplace_v1_PackageMetadata | null);
@@ -16,6 +17,7 @@ export interface RegisterRequest {
   'npmManifest'?: (string);
   'file'?: (_ggen_marketplace_v1_SignedFile | null);
   'content'?: (Buffer | Uint8Array | string);
+  'importRank'?: (number | string | Long);
   'requestId'?: (Buffer | Uint8Array | string);
 }
 
@@ -29,5 +31,6 @@ export interface RegisterRequest__Output {
   'npmManifest': (string);
   'file': (_ggen_marketplace_v1_SignedFile__Output | null);
   'content': (Buffer);
+  'importRank': (number);
   'requestId': (Buffer);
 }
