@@ -211,3 +211,10 @@ describe('Applier', () => {
     expect(applied).toEqual([1, 2])
   })
 })
+
+test('a checkpoint is applied at once, although no caller of this node waits for it', async () => {
+  const { applied, giveAll, waiters } = await setUp()
+  waiters.are = false
+  giveAll([{ type: 'checkpoint', requestId: requestId(1) }])
+  expect(applied).toEqual([1, 2])
+})

@@ -68,7 +68,8 @@ export class Applier {
   enqueue(entries: readonly Entry[]): void {
     this.parts.traces?.committed(entries)
     for (const entry of entries) this.#queue.push(entry)
-    if (this.parts.isAwaited()) this.#pump()
+    // A verification at another member waits for this node to reach its checkpoint.
+    if (this.parts.isAwaited() || entries.some(isCheckpointEntry)) this.#pump()
     else this.#gather()
   }
 
@@ -189,7 +190,7 @@ export class Applier {
       if (!fits && !isFirst) break
       this.#openBytes = bytes
       count++
-      if (entry.type === 'command' && isCheckpoint(entry.payload)) break
+      if (isCheckpointEntry(entry)) break
     }
     return this.#queue.splice(0, count)
   }
@@ -204,5 +205,9 @@ export class Applier {
 
 function endsInCheckpoint(entries: readonly Entry[]): boolean {
   const last = entries.at(-1)
-  return last?.type === 'command' && isCheckpoint(last.payload)
+  return last !== undefined && isCheckpointEntry(last)
+}
+
+function isCheckpointEntry(entry: Entry): boolean {
+  return entry.type === 'command' && isCheckpoint(entry.payload)
 }

@@ -13,9 +13,20 @@ export interface Clock {
   after(delayMs: number, callback: () => void): Timer
 }
 
-/** Resolves after delayMs. */
-export function pause(clock: Clock, delayMs: number): Promise<void> {
-  return new Promise((resolve) => clock.after(delayMs, resolve))
+/** Resolves after delayMs, or as soon as `signal` is aborted. */
+export function pause(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
+  if (signal?.aborted) return Promise.resolve()
+  return new Promise((resolve) => {
+    const abort = () => {
+      timer.cancel()
+      resolve()
+    }
+    signal?.addEventListener('abort', abort, { once: true })
+    const timer = clock.after(delayMs, () => {
+      signal?.removeEventListener('abort', abort)
+      resolve()
+    })
+  })
 }
 
 /** The longest delay of a JavaScript timer, a signed 32-bit number. A longer one fires immediately. */

@@ -31,3 +31,11 @@ test('a new mirror is filling until it has everything once', async () => {
 test('a mirror that was there before serves what it has, though it has not heard of the cluster since', () => {
   expect(mirrorWith(7).age.isFilling).toBe(false)
 })
+
+test('it stops without waiting for its next question', async () => {
+  const { age, answer } = mirrorWith(0)
+  answer()
+  await expect.poll(() => age.isFilling).toBe(false)
+  // No timer of this clock ever fires.
+  await expect(age[Symbol.asyncDispose]()).resolves.toBeUndefined()
+})

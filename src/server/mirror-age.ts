@@ -9,7 +9,7 @@ const ASK_MS = 2_000
 /** Knows how old the answers of a mirror can be: since then, it has heard of everything that the cluster accepted. */
 export class MirrorAge implements AsyncDisposable {
   #currentMs: number | undefined
-  #stopped = false
+  readonly #stop = new AbortController()
   #asking: Promise<void> = Promise.resolve()
   readonly #beganEmpty: boolean
 
@@ -35,12 +35,12 @@ export class MirrorAge implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#stopped = true
+    this.#stop.abort()
     await this.#asking
   }
 
   async #askForEver(): Promise<void> {
-    while (!this.#stopped) {
+    while (!this.#stop.signal.aborted) {
       const askedMs = this.clock.monotonicMs()
       try {
         await using _ = await this.state.view({ deadlineMs: ASK_MS })
@@ -48,7 +48,7 @@ export class MirrorAge implements AsyncDisposable {
       } catch {
         // It is cut off. The age says so.
       }
-      await pause(this.clock, ASK_MS)
+      await pause(this.clock, ASK_MS, this.#stop.signal)
     }
   }
 }

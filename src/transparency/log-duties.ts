@@ -33,7 +33,7 @@ export class LogDuties implements AsyncDisposable {
   /** Since when a change of members waits for the signatures of the old ones. */
   #changedMs: number | undefined
   #expectedUntilMs = 0
-  #stopped = false
+  readonly #stop = new AbortController()
   #running: Promise<void> = Promise.resolve()
   #witnessing: Promise<void> | undefined
 
@@ -66,7 +66,7 @@ export class LogDuties implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#stopped = true
+    this.#stop.abort()
     this.parts.witnesses?.close()
     await this.#running
     await this.#witnessing
@@ -75,9 +75,9 @@ export class LogDuties implements AsyncDisposable {
   async #forEver(): Promise<void> {
     const { clock, state, logger } = this.parts
     let trouble = ''
-    while (!this.#stopped) {
-      await pause(clock, DUTY_MS)
-      if (this.#stopped || state.status().role !== 'leader') continue
+    while (!this.#stop.signal.aborted) {
+      await pause(clock, DUTY_MS, this.#stop.signal)
+      if (this.#stop.signal.aborted || state.status().role !== 'leader') continue
       try {
         await this.#run()
         trouble = ''

@@ -208,3 +208,7 @@ test('a node that was restarted alone still has the last checkpoint that was sto
   expect((await settle(log.checkpoint(1))).note).toContain('node-1')
   await expect(settle(log.checkpoint())).rejects.toMatchObject({ reason: 'NO_QUORUM' })
 })
+
+test('a node stops while the clock stands still, without waiting for its next round of duties', async () => {
+  await expect(node(2).duties[Symbol.asyncDispose]()).resolves.toBeUndefined()
+})

@@ -24,7 +24,9 @@ import { VerifyJob, type VerifyParts } from './verify-job.js'
 const PROCEDURE = 'cluster.verify'
 const VERDICT = 'cluster.verify.verdict'
 const ASK_MS = 3_000
-const ASK_AGAIN_MS = 500
+/** The pause between two questions about progress doubles from the first value to the second. */
+const ASK_AGAIN_MS_MIN = 50
+const ASK_AGAIN_MS_MAX = 500
 /** A member that does not answer for this long is no longer asked. */
 const AWAY_MS = 8_000
 const CHECKPOINT_MS = 10_000
@@ -80,6 +82,7 @@ export class ClusterVerifier {
       ]),
     )
     const verification = (): MemberVerification[] => [...asked].map(([id, { answer }]) => ({ id, ...answer }))
+    let pauseMs = ASK_AGAIN_MS_MIN
     for (;;) {
       checkNotRemoved(this.parts.node.status())
       await Promise.all(
@@ -104,7 +107,8 @@ export class ClusterVerifier {
         return yield result
       }
       yield { index, done: false, ok: false, members: verification() }
-      await pause(clock, ASK_AGAIN_MS)
+      await pause(clock, pauseMs)
+      pauseMs = Math.min(2 * pauseMs, ASK_AGAIN_MS_MAX)
       if (this.#stopped) throw stopping()
     }
   }
