@@ -1,24 +1,30 @@
 // What nodes tell of themselves over HTTP.
+import { randomInt } from 'node:crypto'
 import { createServer } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 
 const READY_MS = 60_000
 
+/** Below the ephemeral ports, which any connection may take while a node is down, and below those of `TestCluster`. */
+const PORTS = { first: 11_000, count: 9_000 }
+let portsTried = randomInt(PORTS.count)
+
+/** Ports that were free a moment ago. They are given out in order, so that a process gets none twice. */
 export async function freePorts(count) {
-  const servers = await Promise.all(
-    Array.from(
-      { length: count },
-      () =>
-        new Promise((resolve, reject) => {
-          const server = createServer()
-          server.once('error', reject)
-          server.listen(0, '127.0.0.1', () => resolve(server))
-        }),
-    ),
-  )
-  const ports = servers.map((server) => server.address().port)
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))))
+  const ports = []
+  while (ports.length < count) {
+    const port = PORTS.first + (portsTried++ % PORTS.count)
+    if (await isFree(port)) ports.push(port)
+  }
   return ports
+}
+
+function isFree(port) {
+  return new Promise((resolve, reject) => {
+    const server = createServer()
+    server.once('error', (error) => (error.code === 'EADDRINUSE' ? resolve(false) : reject(error)))
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
+  })
 }
 
 /** What `/readyz` says, or undefined where nobody answers. */
