@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients python images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients python images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -72,16 +72,19 @@ backends: build ## test the packages of plugins/ with real servers (one: BACKEND
 	@node plugins/build.mjs $(BACKEND)
 	@npx --no-install vitest run --config plugins/vitest.config.ts $(BACKEND:%=plugins/%/)
 
-test-unit: native ## the quick tests beside the source, in under a minute
-	@QUICK_TESTS=1 npx vitest run --project unit
+check: .build/.stamp ## every check that has not passed at this commit [or SINCE=commit]; ONLY='lint chart': these; LIST=1: show them; INSTALL=1: install what they need
+	@node .build/test/checks/main.js $(if $(LIST),--list) $(if $(INSTALL),--install) $(if $(SINCE),--since $(SINCE)) $(ONLY)
 
-test: build ## unit, scenario, conformance and integration tests; RECORD=1: write the time of each file to test/test-times.json
+test-unit: native ## the quick tests beside the source, in under a minute
+	@TEST_SUITE=default QUICK_TESTS=1 npx vitest run --project unit
+
+test: build ## unit tests, scenarios, conformance suites and each format through a cluster; RECORD=1: write the time of each file to test/test-times.json
 	@deploy/check-tools.sh --rust
 	@npm run --silent native:test
-	@SHORT_TESTS=1 npx vitest run
+	@TEST_SUITE=default npx vitest run
 
-test-long: build ## the slow tests that `make test` leaves out or shortens (PART=1/3: every third file)
-	@LONG_TESTS=1 PART=$(PART) npx vitest run --project long --passWithNoTests
+test-long: build ## the suites that `make test` leaves out (one: SUITE=access; PART=1/3: every third file)
+	@TEST_SUITE=$(or $(SUITE),long) TEST_PART=$(PART) npx vitest run --passWithNoTests
 
 pages: build ## try every command, flag and program of README.md and docs/ (one: PAGE=docs/tour.md; PART=1/3: every third)
 	@PART=$(PART) node test/pages/main.mjs $(PAGE)
@@ -93,12 +96,15 @@ fuzz: build ## REQUESTS=100000 odd HTTP requests, schemathesis (needs python3), 
 	@node test/fuzz/schemathesis.mjs $(if $(QUICK),20,200)
 	@FUZZ_MINUTES=$(or $(MINUTES),$(if $(QUICK),1,10)) npx vitest run src/search/query-text-fuzz.test.ts
 
-lint: node_modules/.package-lock.json ## format, style, types and the proto's promises
+lint: node_modules/.package-lock.json ## format, style and types of TypeScript and Rust, and the proto's promises
 	@npx biome check .
-	@npx tsc -p tsconfig.json
+	@npm run --silent typecheck
 	@npm run --silent proto:check
+	@deploy/check-tools.sh --rust
+	@cargo fmt --manifest-path native/Cargo.toml --all --check
+	@cargo clippy --manifest-path native/Cargo.toml --locked --workspace --all-targets --quiet -- --deny warnings
 
-verify: lint test test-long ## lint, types, tests, 500 simulated clusters, deliberate faults, kill -9 of all nodes (CI adds other clients and Nodes)
+verify: lint test test-long ## lint, types, tests, 500 simulated clusters, deliberate faults, kill -9 of all nodes; `make check` has these and all others
 	@$(MAKE) --no-print-directory simulate SEEDS=$(if $(filter command line,$(origin SEEDS)),$(SEEDS),500)
 	@$(MAKE) --no-print-directory mutants
 	@$(MAKE) --no-print-directory kill-test
@@ -114,8 +120,8 @@ endif
 check-history: .build/.stamp ## HISTORY=file: whether a recorded history (one JSON object a line) is linearizable
 	@node .build/test/history/main.js $(HISTORY)
 
-mutants: .build/.stamp ## plant each deliberate fault in turn (PART=1/3: every third); the simulation must catch it
-	@PART=$(PART) node test/mutants/main.mjs
+mutants: build .build/.stamp ## plant each deliberate fault in turn (FOLDERS=src/raft: those there; PART=1/3: every third); each must be caught
+	@PART=$(PART) FOLDERS='$(FOLDERS)' node test/mutants/main.mjs
 
 kill-test: build .build/.stamp ## kill -9 of all three nodes at once under load, ROUNDS=20 times in a row, then other faults on processes; [ACCESS=1]: in a private registry
 	@node test/chaos/kill-all.mjs $(or $(ROUNDS),20)
@@ -125,14 +131,18 @@ kill-test: build .build/.stamp ## kill -9 of all three nodes at once under load,
 rolling-restart: build ## SIGTERM and start of each node in turn under load, ROUNDS=5 times; no call of a client may fail
 	@node test/chaos/rolling-restart.mjs $(or $(ROUNDS),5)
 
-# Each released commit in turn, unless FROM names some.
-FROM ?= $(shell node --input-type=module --eval 'console.log(...(await import("./proto/releases.mjs")).RELEASES)')
+# Each released commit in turn, unless FROM names some. `newest` stands for the last release, and `older` for the others.
+RELEASES = $(shell node --input-type=module --eval 'console.log(...(await import("./proto/releases.mjs")).RELEASES)')
+RELEASES_newest = $(lastword $(RELEASES))
+RELEASES_older = $(filter-out $(RELEASES_newest),$(RELEASES))
+FROM ?= $(RELEASES)
+FROM_COMMITS = $(foreach name,$(FROM),$(or $(RELEASES_$(name)),$(name)))
 
 rolling-upgrade: build ## from each release (one: FROM=c377fdf) to this build, then to one with the next cluster version; no call of a client may fail
-	@for commit in $(FROM); do node test/chaos/rolling-restart.mjs --upgrade $$commit || exit; done
+	@for commit in $(FROM_COMMITS); do node test/chaos/rolling-restart.mjs --upgrade $$commit || exit; done
 
 rolling-tls: build ## from each release (one: FROM=c377fdf) to this build, while encryption for clients is turned on, required and turned off; no call of a client may fail
-	@for commit in $(FROM); do node test/chaos/rolling-restart.mjs --tls $$commit || exit; done
+	@for commit in $(FROM_COMMITS); do node test/chaos/rolling-restart.mjs --tls $$commit || exit; done
 
 clients: build ## npm, pnpm, bun, yarn and cargo through the gateway of each node, then while the leader is killed every 20 s; [QUICK=1]: through one
 	@node test/clients/main.mjs $(if $(QUICK),--quick)

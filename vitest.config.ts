@@ -1,20 +1,28 @@
 import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
-import { defaultExclude, defineConfig } from 'vitest/config'
+import { defineConfig } from 'vitest/config'
 import { FailedTests } from './test/failed-tests.js'
-import { IS_LONG, LONG_FILES, longFiles } from './test/long-tests.js'
+import { SkippedTests } from './test/skipped-tests.js'
+import { selectFiles } from './test/suites.js'
 import { LongestFirst, RecordTimes, SLOW_FILES } from './test/test-times.js'
 
 /** `make test-unit`. */
 const isQuick = process.env.QUICK_TESTS === '1'
 /** These replace the tracer, the clock or the file system calls of their process, or count its open handles or uncaught errors. */
 const ISOLATED = [
-  'test/integration/{tracing,tracing-trouble,odd-answers,odd-requests,backup-interruption}.test.ts',
+  'test/integration/tracing.test.ts',
+  'test/integration/tracing-trouble.test.ts',
+  'test/integration/odd-answers.test.ts',
+  'test/integration/odd-requests.test.ts',
+  'test/integration/backup-interruption.test.ts',
   'test/released/data.test.ts',
   'test/sim/simulation.test.ts',
 ]
-/** `make test` sets this. Without it, a long file can be run by its name. */
-const leftOut = process.env.SHORT_TESTS === '1' || isQuick ? LONG_FILES : []
+
+const files = selectFiles(process.env.TEST_SUITE, process.env.TEST_PART)
+const isolated = files.filter((file) => ISOLATED.includes(file))
+const system = files.filter((file) => !file.startsWith('src/') && !ISOLATED.includes(file))
+const unit = files.filter((file) => file.startsWith('src/') && !(isQuick && SLOW_FILES.includes(file)))
 
 export default defineConfig({
   // `await using` is lowered: Node 20 does not parse it.
@@ -31,7 +39,12 @@ export default defineConfig({
     ],
   },
   test: {
-    reporters: ['default', new FailedTests(), ...(process.env.RECORD === '1' ? [new RecordTimes()] : [])],
+    reporters: [
+      'default',
+      new SkippedTests(),
+      new FailedTests(),
+      ...(process.env.RECORD === '1' ? [new RecordTimes()] : []),
+    ],
     sequence: { sequencer: LongestFirst },
     pool: 'forks',
     // Tests of clusters often wait for a timeout, and leave their core free. There are port ranges for 16 workers.
@@ -39,31 +52,12 @@ export default defineConfig({
     // Only for tests that hang: machines differ in speed.
     testTimeout: 180_000,
     hookTimeout: 300_000,
+    expect: { poll: { timeout: 60_000 } },
     // Files that are not isolated share their processes and what those have imported. So each undoes what it changes in its process.
     projects: [
-      { extends: true, test: { name: 'isolated', include: ISOLATED, exclude: leftOut } },
-      {
-        extends: true,
-        test: {
-          name: 'system',
-          include: ['{test,console,examples,bench}/**/*.test.ts'],
-          exclude: [...defaultExclude, ...ISOLATED, ...leftOut],
-          isolate: false,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'unit',
-          include: ['src/**/*.test.ts'],
-          exclude: [...(isQuick ? SLOW_FILES : []), ...leftOut],
-          isolate: false,
-        },
-      },
-      {
-        extends: true,
-        test: { name: 'long', include: IS_LONG ? longFiles(process.env.PART || undefined) : [] },
-      },
+      { extends: true, test: { name: 'isolated', include: isolated } },
+      { extends: true, test: { name: 'system', include: system, isolate: false } },
+      { extends: true, test: { name: 'unit', include: unit, isolate: false } },
     ],
   },
 })

@@ -1,5 +1,5 @@
-// The seconds that each test file took when `make test RECORD=1` last ran. They order the files, and choose those of `make test-unit`.
-import { readFileSync, writeFileSync } from 'node:fs'
+// The seconds that each test file took when it last ran with RECORD=1. They order the files, and choose those of `make test-unit`.
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { BaseSequencer, type Reporter, type TestModule, type TestSpecification } from 'vitest/node'
 
@@ -24,9 +24,11 @@ export class LongestFirst extends BaseSequencer {
 
 export class RecordTimes implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
-    const times = modules
-      .map((module) => [module.relativeModuleId, Math.round(module.diagnostic().duration / 100) / 10])
-      .sort()
-    writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(times), undefined, 2)}\n`)
+    // A run has one suite, so the times of the others stay.
+    const times = new Map(Object.entries(SECONDS).filter(([file]) => existsSync(file)))
+    for (const module of modules)
+      times.set(module.relativeModuleId, Math.round(module.diagnostic().duration / 100) / 10)
+    const sorted = Object.fromEntries([...times].sort())
+    writeFileSync(FILE, `${JSON.stringify(sorted, undefined, 2)}\n`)
   }
 }

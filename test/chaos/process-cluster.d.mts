@@ -14,6 +14,7 @@ export declare class ProcessCluster {
   program: string | undefined
   dataFolder(node: NodeProcess): string
   start(): Promise<void>
+  leader(): Promise<NodeProcess>
   launch(node: NodeProcess): void
   ready(node: NodeProcess): Promise<void>
   kill(node: NodeProcess, signal?: NodeJS.Signals): Promise<number | null | undefined>

@@ -29,7 +29,7 @@ import { plainChannel } from '../../src/rpc/peer-security.js'
 import { LogLines, startGateway } from '../integration/gateway-fixture.js'
 import { newSigner } from '../integration/package-fixture.js'
 import { TestCluster } from '../integration/test-cluster.js'
-import { IS_LONG } from '../long-tests.js'
+import { IS_LONG } from '../suites.js'
 
 /** What all four suites of a registry work with. */
 type MarketHarness = RegistryHarness & SearchEngineHarness & ReplicationHarness & { close(): Promise<void> }

@@ -18,7 +18,8 @@ export function findPrograms() {
   const found = NAMES.map((name) => {
     const wanted = process.env[name.toUpperCase()] || name
     const path = spawnSync('sh', ['-c', 'command -v "$0"', wanted], { encoding: 'utf8' }).stdout.trim()
-    if (path === '') throw new Error(`${wanted} is missing. On Debian, with micromamba: bash .ci/images`)
+    if (path === '')
+      throw new Error(`${wanted} is missing. On Debian, with micromamba: make check ONLY=images INSTALL=1`)
     return [name, path]
   })
   return { ...Object.fromEntries(found), conformance: process.env.CONFORMANCE || buildSuite() }

@@ -4,8 +4,8 @@ import type { RouteRole, RouteRule } from '../../src/gateway/edge/route-rule.js'
 import { routeTable } from '../../src/gateway/edge/route-table.js'
 import { nodeClock } from '../../src/runtime/node-clock.js'
 import { ConsoleSite } from '../console/console-site.js'
-import { IS_LONG } from '../long-tests.js'
 import { changes } from '../state/access.js'
+import { IS_LONG } from '../suites.js'
 import { newToken, startGateway } from './gateway-fixture.js'
 import {
   PrivateRegistry,

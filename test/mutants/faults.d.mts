@@ -5,6 +5,8 @@ export interface Fault {
   /** Stands exactly once in the file. */
   readonly find: string
   readonly replace: string
+  /** The command of vitest that catches it. Without one, the simulation does. */
+  readonly runner?: readonly string[]
   /** Further changes of the same fault. */
   readonly also?: readonly Pick<Fault, 'file' | 'find' | 'replace'>[]
 }

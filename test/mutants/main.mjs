@@ -1,5 +1,5 @@
 // Plants each deliberate fault in a copy of the source, runs the simulation (or the runner that the fault names) on it, and
-// expects a failure. `node test/mutants/main.mjs [PATTERN]` (of names); in the environment SEEDS_MAX, and PART=2/3 for every third fault,
+// expects a failure. `node test/mutants/main.mjs [PATTERN]` (of names); in the environment SEEDS_MAX, FOLDERS, and PART=2/3 for every third fault,
 // beginning with the second. The simulation looks for each fault from several first seeds; how many seeds that took, and their median, is
 // printed.
 import { spawn } from 'node:child_process'
@@ -19,7 +19,10 @@ const patienceMs = 6_000
 const wanted = process.argv[2]
 const [part, parts] = (process.env.PART || '1/1').split('/').map(Number)
 if (!(part >= 1 && part <= parts)) throw new Error(`PART=${process.env.PART} must be like 2/3`)
-const faults = FAULTS.filter(
+const folders = (process.env.FOLDERS || 'src').split(' ')
+const inFolders = FAULTS.filter(({ file }) => folders.some((folder) => file.startsWith(`${folder}/`)))
+if (inFolders.length === 0) throw new Error(`no deliberate fault is in ${folders.join(', ')}`)
+const faults = inFolders.filter(
   ({ name }, at) => at % parts === part - 1 && (wanted === undefined || new RegExp(wanted).test(name)),
 )
 

@@ -63,6 +63,7 @@ function runScript(page, blocks) {
       UV_CACHE_DIR: join(work, 'uv'),
       NPM_CONFIG_USERCONFIG: join(work, 'npmrc'),
       CARGO_HOME: join(work, 'cargo'),
+      CARGO_TARGET_DIR: undefined,
       WORK: work,
     },
     timeout: PAGE_MS_MAX,

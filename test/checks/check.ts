@@ -1,0 +1,32 @@
+import type { NeedName } from './needs.js'
+
+export interface Check {
+  readonly name: string
+  /** What a pass shows. */
+  readonly proves: string
+  /** Runs in bash, in the root of a built checkout. */
+  readonly command: string
+  /** What it needs beyond the tools of the build. */
+  readonly needs: readonly NeedName[]
+  /** How long it takes on two slow cores. */
+  readonly seconds: number
+  /** Folders and files. After a change in one of them, the check is due. */
+  readonly guards: readonly string[]
+  /** Whether every run of CI has it. */
+  readonly always?: true
+}
+
+/** The last run of a check. A skipped check has not run. */
+export interface CheckRun {
+  readonly outcome: 'passed' | 'failed'
+  readonly commit: string
+  /** Hash of the command and of the guarded files. Unlike the commit, it survives a rebase. */
+  readonly guardedHash: string
+  readonly endedMs: number
+  readonly seconds: number
+}
+
+/** Whether a change of the file at `path` makes the check due. */
+export function guards(check: Check, path: string): boolean {
+  return check.guards.some((guarded) => guarded === '.' || `${path}/`.startsWith(`${guarded}/`))
+}

@@ -1,0 +1,78 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { FAULTS } from '../mutants/faults.mjs'
+import { SUITES, selectFiles } from '../suites.js'
+import { guards } from './check.js'
+import { CHECKS } from './list.js'
+import { wrapperOf } from './needs.js'
+
+const read = (path: string) => readFileSync(path, 'utf8')
+
+/** Each target that `make help` lists, with its prerequisites. */
+const TARGETS = new Map(
+  [...read('Makefile').matchAll(/^([a-z-]+):(.*?)## /gm)].map(([, name = '', needs = '']) => [
+    name,
+    needs.split(' '),
+  ]),
+)
+
+/** Commands and the scripts of .ci that they call, without comments and messages. */
+function withScripts(commands: string): string {
+  const text = commands.replace(/^\s*(#|echo ).*$/gm, '')
+  const scripts = new Set(text.match(/\.ci\/[a-z-]+/g))
+  return [text, ...[...scripts].map((script) => withScripts(read(script)))].join('\n')
+}
+
+const COMMANDS = withScripts(CHECKS.map(({ needs, command }) => `${wrapperOf(needs)} ${command}`).join('\n'))
+
+test('checks run every make target, except the ones that run checks or remove the build', () => {
+  const words = [...COMMANDS.matchAll(/\bmake((?: +[\w./=-]+)+)/g)].flatMap(([, all = '']) => all.split(' '))
+  const made = new Set(words.filter((word) => TARGETS.has(word)))
+  for (const target of made) for (const need of TARGETS.get(target) ?? []) made.add(need)
+  expect([...TARGETS.keys()].filter((target) => !made.has(target))).toEqual(['check', 'clean'])
+})
+
+test('checks use every file of .ci', () => {
+  expect(readdirSync('.ci').filter((name) => !COMMANDS.includes(`.ci/${name}`))).toEqual(['run'])
+})
+
+test('checks run every suite, and the tests of every package of plugins/', () => {
+  const plugins = readdirSync('plugins', { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')
+    .map(({ name }) => `BACKEND=${name} `)
+  const suites = Object.keys(SUITES).map((name) => `SUITE=${name} `)
+  expect(plugins).toContain('BACKEND=redis ')
+  expect([...plugins, ...suites].filter((word) => !COMMANDS.includes(word))).toEqual([])
+})
+
+test('each test file is in `make test` or in exactly one suite', () => {
+  const inSuites = Object.values(SUITES).flatMap(({ files }) => files)
+  expect([...selectFiles('default'), ...inSuites].sort()).toEqual(selectFiles(undefined).sort())
+})
+
+test('no file of `make test` opens a browser or builds a release', () => {
+  const needsMore = /^import .*(\bopenBrowser\b|\bbrowserPath\b|released-build|builds\.mjs)/m
+  expect(selectFiles('default').filter((file) => needsMore.test(read(file)))).toEqual([])
+})
+
+test('names are unique, and all that is guarded exists', () => {
+  expect(new Set(CHECKS.map(({ name }) => name)).size).toBe(CHECKS.length)
+  expect(CHECKS.flatMap((check) => check.guards).filter((path) => !existsSync(path))).toEqual([])
+})
+
+test('each deliberate fault is planted by one check', () => {
+  const planting = CHECKS.filter(({ command }) => command.startsWith('make mutants'))
+  const wrong = FAULTS.filter(({ file }) => planting.filter((check) => guards(check, file)).length !== 1)
+  expect(wrong.map(({ name }) => name)).toEqual([])
+})
+
+test('what catches a deliberate fault belongs to a check that guards the changed file', () => {
+  const suiteOf = (path: string) =>
+    Object.entries(SUITES).find(([, { files }]) => files.some((file) => file.startsWith(path)))?.[0]
+  const wrong = FAULTS.filter(({ file, runner }) => {
+    const paths = runner?.filter((word) => existsSync(word))
+    const catching = paths?.map((path) => suiteOf(path) ?? 'test') ?? ['simulate']
+    return !CHECKS.some((check) => catching.includes(check.name) && guards(check, file))
+  })
+  expect(wrong.map(({ name }) => name)).toEqual([])
+})
