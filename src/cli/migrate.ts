@@ -5,7 +5,7 @@ import { formatBytes } from '../model/size.js'
 import { Closers } from '../runtime/closers.js'
 import { silentLogger } from '../runtime/logger.js'
 import { type AddCommand, example } from './add-command.js'
-import { TOKENS_SUSPENDED } from './cluster/restore-notes.js'
+import { LOG_REFUSED, TOKENS_SUSPENDED } from './cluster/restore-notes.js'
 import type { CommandContext } from './command-context.js'
 import { startCount } from './progress.js'
 
@@ -47,6 +47,7 @@ async function migratePlaces(context: CommandContext, from: string, to: string):
     `moved the registry as of log index ${index}: ${packages.count} package files, ${formatBytes(packages.bytes)}`,
     `copied ${copied.count} of them now (${formatBytes(copied.bytes)}); every hash was checked`,
     TOKENS_SUSPENDED,
+    LOG_REFUSED,
   ])
 }
 

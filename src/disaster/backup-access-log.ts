@@ -1,12 +1,15 @@
 import { basename, dirname, join } from 'node:path'
 import { DecodeError } from '../model/codec.js'
 import type { Digest } from '../model/content-hash.js'
-import { hasReason, MarketplaceError } from '../model/error.js'
+import { MarketplaceError } from '../model/error.js'
+import type { LoggedOwnerRemoval } from '../state/package/owner-removal.js'
+import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
 import { historyInSnapshot, type SnapshotHistory } from '../state/snapshot/snapshot-history.js'
 import { sealText, unsealText } from '../storage/sealed-text.js'
 import { type LoggedChange, toLoggedChange } from '../trust/later-revocations.js'
 import { readIfThere } from './backup-files.js'
 import { BackupFolder, CHART_FOLDER, LATEST, MANIFEST, type WholeBackup } from './backup-folder.js'
+import type { BackupManifest } from './backup-manifest.js'
 import { statOf } from './unreadable-path.js'
 
 const FIRST_LINE = 'ggen-marketplace access log 1'
@@ -15,57 +18,56 @@ const FIRST_LINE = 'ggen-marketplace access log 1'
 export interface BackupAccessLog {
   /** Oldest first. */
   readonly changes: readonly LoggedChange[]
+  /** Oldest first. */
+  readonly ownerRemovals: readonly LoggedOwnerRemoval[]
   /** Files that were taken down, and that the folder therefore lacks. */
   readonly removed: ReadonlySet<Digest>
+  /** Set if the log's file is missing or damaged. The log then has only what the states in the folder know. */
+  readonly damage?: { readonly file: string; readonly what: string }
 }
 
-const EMPTY: BackupAccessLog = { changes: [], removed: new Set() }
+const EMPTY: BackupAccessLog = { changes: [], ownerRemovals: [], removed: new Set() }
 
-/** @throws VERIFICATION_FAILED if the file is damaged */
+/** Reads the log of a registry, or rebuilds it from its generations. Backups of release 0.1.0 have no founding and no log. */
 export async function readAccessLog(
   folder: BackupFolder,
   founding: string | undefined,
 ): Promise<BackupAccessLog> {
   if (founding === undefined) return EMPTY
-  const path = join(folder.path, fileOf(founding))
-  const bytes = await readIfThere(path)
-  if (bytes === undefined) return EMPTY
+  const file = fileOf(founding)
+  const bytes = await readIfThere(join(folder.path, file))
   try {
-    const [first, ...lines] = unsealText(bytes)
-    if (first !== FIRST_LINE) throw new DecodeError(`it does not start with "${FIRST_LINE}"`)
-    const values = (prefix: string): string[] =>
-      lines.filter((line) => line.startsWith(prefix)).map((line) => line.slice(prefix.length))
-    return {
-      changes: values('change ').map((json) => JSON.parse(json) as LoggedChange),
-      removed: new Set(values('removed ') as Digest[]),
-    }
+    if (bytes === undefined) throw new DecodeError('it is missing')
+    return decodeLog(bytes)
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
-    throw new MarketplaceError({
-      reason: 'VERIFICATION_FAILED',
-      field: path,
-      message: `${path} is damaged: ${error.message}`,
-      help: 'the next backup writes it again. Or move it away: a restore then repeats no later revocation, and generations from before a takedown do not restore',
-    })
+    return { ...(await rebuildLog(folder, founding)), damage: { file, what: error.message } }
   }
 }
 
-/** The same, but a damaged log counts as empty. */
-export function readAccessLogIfIntact(
-  folder: BackupFolder,
-  founding: string | undefined,
-): Promise<BackupAccessLog> {
-  return readAccessLog(folder, founding).catch((error: unknown) => {
-    if (hasReason(error, 'VERIFICATION_FAILED')) return EMPTY
-    throw error
-  })
+function decodeLog(bytes: Uint8Array): BackupAccessLog {
+  const [first, ...lines] = unsealText(bytes)
+  if (first !== FIRST_LINE) throw new DecodeError(`it does not start with "${FIRST_LINE}"`)
+  const values = (prefix: string): string[] =>
+    lines.filter((line) => line.startsWith(prefix)).map((line) => line.slice(prefix.length))
+  return {
+    changes: values('change ').map((json) => JSON.parse(json) as LoggedChange),
+    ownerRemovals: values('owner ').map((json) => JSON.parse(json) as LoggedOwnerRemoval),
+    removed: new Set(values('removed ') as Digest[]),
+  }
 }
 
-/** Returns the file name of a backup's log if the folder has lost it. Backups of release 0.1.0 never had one. */
-export async function missingAccessLog({ path, manifest }: WholeBackup): Promise<string | undefined> {
-  if (manifest.founding === undefined) return undefined
-  const file = fileOf(manifest.founding)
-  return (await statOf(join(path, file))) === undefined ? file : undefined
+async function rebuildLog(folder: BackupFolder, founding: string): Promise<BackupAccessLog> {
+  let log = EMPTY
+  for (const { manifest } of (await folder.generations()).intact) {
+    if (manifest.founding !== founding || !(await folder.hasState(manifest))) continue
+    const history = await historyInSnapshot(folder.readState(manifest.state.file))
+    const referenced = new Set<Digest>()
+    for await (const { digest } of blobsInSnapshot(folder.readState(manifest.state.file)))
+      referenced.add(digest)
+    log = extended(log, manifest.logTimeMs, history, referenced)
+  }
+  return log
 }
 
 /**
@@ -74,21 +76,34 @@ export async function missingAccessLog({ path, manifest }: WholeBackup): Promise
  */
 export async function extendAccessLog(
   folder: BackupFolder,
-  founding: string,
+  { founding, logTimeMs }: BackupManifest & { readonly founding: string },
   history: SnapshotHistory,
   referenced: ReadonlySet<Digest>,
 ): Promise<void> {
-  const before = await readAccessLogIfIntact(folder, founding)
-  const all = [...before.changes, ...changesOf(history)]
-  const changes = new Map(all.map((change) => [change.signature, change]))
-  const takenDown = new Set([...before.removed, ...history.takenDown])
-  const removed = [...takenDown].filter((digest) => !referenced.has(digest))
+  const log = extended(await readAccessLog(folder, founding), logTimeMs, history, referenced)
   const lines = [
     FIRST_LINE,
-    ...[...changes.values()].map((change) => `change ${JSON.stringify(change)}`),
-    ...removed.map((digest) => `removed ${digest}`),
+    ...log.changes.map((change) => `change ${JSON.stringify(change)}`),
+    ...log.ownerRemovals.map((removal) => `owner ${JSON.stringify(removal)}`),
+    ...[...log.removed].map((digest) => `removed ${digest}`),
   ]
   await folder.writeFile(fileOf(founding), sealText(lines))
+}
+
+function extended(
+  log: BackupAccessLog,
+  backedUpAtMs: number,
+  history: SnapshotHistory,
+  referenced: ReadonlySet<Digest>,
+): BackupAccessLog {
+  const known = new Set([...log.changes, ...log.ownerRemovals].map(({ signature }) => signature))
+  const changes = changesOf(history).filter(({ signature }) => !known.has(signature))
+  const removals = history.ownerRemovals.filter(({ signature }) => !known.has(signature))
+  return {
+    changes: [...log.changes, ...changes],
+    ownerRemovals: [...log.ownerRemovals, ...removals.map((removal) => ({ ...removal, backedUpAtMs }))],
+    removed: new Set([...log.removed, ...history.takenDown].filter((digest) => !referenced.has(digest))),
+  }
 }
 
 /** Returns the log for a restore. In the folder of an older chart, that is the one in the state of `latest`. @throws VERIFICATION_FAILED */
@@ -101,7 +116,8 @@ export async function newestAccessLog(backup: WholeBackup): Promise<BackupAccess
   try {
     const latest = await BackupFolder.open(path)
     const history = await historyInSnapshot(latest.readState(latest.manifest.state.file))
-    return { ...EMPTY, changes: changesOf(history) }
+    // Each of these folders has its own files, so takedowns have removed none.
+    return extended(EMPTY, latest.manifest.logTimeMs, { ...history, takenDown: [] }, new Set())
   } catch (cause) {
     throw new MarketplaceError({
       reason: 'VERIFICATION_FAILED',

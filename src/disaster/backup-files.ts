@@ -7,6 +7,7 @@ import { unreadablePath } from './unreadable-path.js'
 
 /** The suffix of a file while it is written. */
 export const PARTIAL = '.partial'
+const NO_SPACE: readonly unknown[] = ['ENOSPC', 'EDQUOT']
 const READ_BYTES = 256 * 1024
 
 /** Size and hash of a complete file in the backup. */
@@ -89,15 +90,21 @@ export async function onDisk<T>(path: string, work: () => Promise<T>): Promise<T
     throw new MarketplaceError({
       reason: 'FILE_INVALID',
       field: path,
-      message:
-        code === 'ENOSPC' || code === 'EDQUOT'
-          ? `there is not enough free space to write ${path}`
-          : `${path} cannot be written: ${message}`,
-      help:
-        code === 'ENOSPC' || code === 'EDQUOT'
-          ? 'free space on that disk, then run the command again: blobs that are already in the backup are not fetched again'
-          : 'name a folder in which this user may write',
+      message: NO_SPACE.includes(code)
+        ? `there is not enough free space to write ${path}`
+        : `${path} cannot be written: ${message}`,
+      help: NO_SPACE.includes(code)
+        ? 'free space on that disk, then run the command again: blobs that are already in the backup are not fetched again'
+        : 'name a folder in which this user may write',
       cause: error,
     })
   }
+}
+
+/** Whether {@link onDisk} failed for lack of space. */
+export function isDiskFull(error: unknown): error is MarketplaceError {
+  return (
+    error instanceof MarketplaceError &&
+    NO_SPACE.includes((error.cause as NodeJS.ErrnoException | undefined)?.code)
+  )
 }

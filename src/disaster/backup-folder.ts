@@ -1,4 +1,4 @@
-import { readdir, rename } from 'node:fs/promises'
+import { readdir, rename, rm, rmdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Digest } from '../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../model/error.js'
@@ -17,7 +17,7 @@ import {
 } from './backup-files.js'
 import { LOCK_FILE } from './backup-lock.js'
 import { type BackupManifest, decodeManifest, encodeManifest } from './backup-manifest.js'
-import type { Generation } from './generations.js'
+import { type Generation, nextName } from './generations.js'
 import { statOf, unreadablePath } from './unreadable-path.js'
 import { isOfVolume } from './volume-entry.js'
 
@@ -31,6 +31,7 @@ const TIME = String.raw`\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ`
 const GENERATION_FILE = new RegExp(`^(${TIME})[.]manifest$`)
 /** The job of charts up to 0.2.0 kept each generation in a folder of its own. */
 export const CHART_FOLDER = new RegExp(`^(${TIME}|${LATEST}|unfinished)$`)
+const TIME_FOLDER = new RegExp(`^(${TIME})$`)
 const STATE_FILE = /^state-[0-9a-f]{8}-\d{1,16}\.snapshot$/
 const ACCESS_LOG_FILE = /^access-log-[0-9a-f]{8}$/
 const SHARD = /^[0-9a-f]{2}$/
@@ -44,7 +45,7 @@ const BLOB_FILE = /^[0-9a-f]{62}(\.partial)?$/
 export class BackupFolder {
   private constructor(
     readonly path: string,
-    /** Manifest of the last complete backup; undefined if there is none yet. */
+    /** Manifest of the last complete backup; undefined if there is none yet, or if it is damaged. */
     readonly manifest: BackupManifest | undefined,
     /** How messages name this backup: `the backup ${called} …`. */
     readonly called: string = path,
@@ -57,19 +58,18 @@ export class BackupFolder {
    */
   static async open(path: string, called = path): Promise<WholeBackup> {
     const name = basename(path).replace(/\.manifest$/, '')
-    if (CHART_FOLDER.test(name) && (await statOf(join(dirname(path), name, MANIFEST))) === undefined) {
-      const named = await readManifest(dirname(path), name === LATEST ? MANIFEST : `${name}.manifest`)
-      if (named !== undefined) return new BackupFolder(dirname(path), named, called) as WholeBackup
+    if (CHART_FOLDER.test(name) && !(await hasManifest(join(dirname(path), name)))) {
+      const parent = dirname(path)
+      const named = await (name === LATEST
+        ? newestManifest(parent)
+        : readManifest(parent, `${name}.manifest`))
+      if (named !== undefined) return new BackupFolder(parent, named, called) as WholeBackup
     }
     const names = await namesIn(path)
-    if (names === undefined) throw noBackup(path, `there is no folder ${path}`)
-    const newest = names
-      .filter((each) => GENERATION_FILE.test(each))
-      .sort()
-      .at(-1)
-    if (!names.includes(MANIFEST) && names.includes(LATEST))
+    if (names === undefined) throw await notFound(path)
+    if (!names.includes(MANIFEST) && (await hasManifest(join(path, LATEST))))
       return BackupFolder.open(join(path, LATEST), called)
-    const manifest = await readManifest(path, names.includes(MANIFEST) ? MANIFEST : newest)
+    const manifest = await newestManifest(path)
     if (manifest === undefined) {
       throw names.length > 0 && names.every(isOurs)
         ? unfinished(path)
@@ -80,11 +80,15 @@ export class BackupFolder {
 
   /**
    * Opens the folder for a new backup, and creates it if it is missing.
-   * @throws FILE_INVALID if it contains other files; otherwise as {@link open}
+   * @throws FILE_INVALID if it contains other files and no backup; VERSION_UNSUPPORTED
    */
   static async openOrMake(path: string): Promise<BackupFolder> {
-    const foreign = (await namesIn(path))?.find((name) => !isOurs(name))
-    if (foreign !== undefined) {
+    const names = (await namesIn(path)) ?? []
+    const hasBackup =
+      names.some((name) => STATE_FILE.test(name) || GENERATION_FILE.test(name)) ||
+      (await hasManifest(join(path, LATEST)))
+    const foreign = names.find((name) => !isOurs(name))
+    if (foreign !== undefined && !hasBackup) {
       throw new MarketplaceError({
         reason: 'FILE_INVALID',
         field: path,
@@ -92,7 +96,10 @@ export class BackupFolder {
         help: `name a folder that does not exist yet, such as ${join(path, 'backup')}, or the folder of an earlier backup of this cluster`,
       })
     }
-    const manifest = await readManifest(path)
+    const manifest = await readManifest(path).catch((error: unknown) => {
+      if (hasBackup && hasReason(error, 'VERIFICATION_FAILED')) return undefined
+      throw error
+    })
     await onDisk(path, () => makeFolder(join(path, BLOBS)))
     return new BackupFolder(path, manifest)
   }
@@ -149,21 +156,18 @@ export class BackupFolder {
   }
 
   /** Returns the generations, oldest first, and the files of those whose manifest is damaged. */
-  async generations(): Promise<{ readonly intact: Generation[]; readonly damaged: string[] }> {
-    const intact: Generation[] = []
-    const damaged: string[] = []
-    for (const file of (await readdir(this.path)).sort()) {
-      const name = GENERATION_FILE.exec(file)?.[1]
-      if (name === undefined) continue
-      try {
-        const manifest = await readManifest(this.path, file)
-        if (manifest !== undefined) intact.push({ name, manifest })
-      } catch (error) {
-        if (!hasReason(error, 'VERIFICATION_FAILED')) throw error
-        damaged.push(file)
-      }
-    }
-    return { intact, damaged }
+  generations(): Promise<FolderGenerations> {
+    return generationsIn(this.path)
+  }
+
+  /** Turns a damaged file `manifest` that is no copy of a generation into a damaged generation, so that its files stay. */
+  async keepDamagedManifest(): Promise<void> {
+    const { intact, damaged } = await this.generations()
+    const path = join(this.path, MANIFEST)
+    if (this.manifest !== undefined || intact.length + damaged.length > 0) return
+    // Its time is unknown, and no other generation gets this name.
+    const target = join(this.path, `${nextName([], 0)}.manifest`)
+    if (await hasManifest(this.path)) await onDisk(path, () => rename(path, target))
   }
 
   /** Makes a generation valid, once all its files are written. */
@@ -180,6 +184,25 @@ export class BackupFolder {
   /** Makes a backup the one that the folder's own path names. */
   async complete(manifest: BackupManifest): Promise<void> {
     await this.writeFile(MANIFEST, encodeManifest(manifest))
+  }
+
+  /** Makes the folder's own path name its newest generation, without a write: it removes a file `manifest` that names another. */
+  async removeStaleManifest(newest: Generation): Promise<void> {
+    const path = join(this.path, MANIFEST)
+    const bytes = await readIfThere(path)
+    if (bytes === undefined || Buffer.compare(bytes, encodeManifest(newest.manifest)) === 0) return
+    await removeFile(path)
+    await onDisk(this.path, () => syncFolder(this.path))
+  }
+
+  /** Removes the backup in a subfolder. Other files stay. */
+  async removeSubfolder(name: string): Promise<void> {
+    const path = join(this.path, name)
+    await onDisk(path, async () => {
+      const entries = await readdir(path)
+      for (const entry of entries.filter(isOurs)) await rm(join(path, entry), { recursive: true })
+      if (entries.every(isOurs)) await rmdir(path)
+    })
   }
 
   /** Replaces a small file, atomically and durably. */
@@ -215,8 +238,9 @@ export class BackupFolder {
   }
 
   async #shards(): Promise<string[]> {
-    const names = await readdir(join(this.path, BLOBS))
-    return names.filter((name) => SHARD.test(name)).map((name) => join(this.path, BLOBS, name))
+    const entries = await readdir(join(this.path, BLOBS), { withFileTypes: true })
+    const shards = entries.filter((entry) => SHARD.test(entry.name) && !entry.isFile())
+    return shards.map(({ name }) => join(this.path, BLOBS, name))
   }
 }
 
@@ -241,6 +265,56 @@ async function readManifest(path: string, name = MANIFEST): Promise<BackupManife
   const file = join(path, name)
   const bytes = await readIfThere(file)
   return bytes === undefined ? undefined : decodeManifest(bytes, file)
+}
+
+interface FolderGenerations {
+  readonly intact: Generation[]
+  readonly damaged: string[]
+}
+
+async function generationsIn(path: string): Promise<FolderGenerations> {
+  const intact: Generation[] = []
+  const damaged: string[] = []
+  for (const file of ((await namesIn(path)) ?? []).sort()) {
+    const name = GENERATION_FILE.exec(file)?.[1]
+    if (name === undefined) continue
+    try {
+      const manifest = await readManifest(path, file)
+      if (manifest !== undefined) intact.push({ name, manifest })
+    } catch (error) {
+      if (!hasReason(error, 'VERIFICATION_FAILED')) throw error
+      damaged.push(file)
+    }
+  }
+  intact.sort((a, b) => (a.manifest.sequence ?? 0) - (b.manifest.sequence ?? 0))
+  return { intact, damaged }
+}
+
+/** @throws VERIFICATION_FAILED if the newest manifest is damaged: an older one must not pass for it */
+async function newestManifest(path: string): Promise<BackupManifest | undefined> {
+  if (await hasManifest(path)) return readManifest(path)
+  const { intact, damaged } = await generationsIn(path)
+  const newest = intact.at(-1)
+  const newer = damaged.findLast((file) => file > (newest?.name ?? ''))
+  return newer === undefined ? newest?.manifest : readManifest(path, newer)
+}
+
+async function hasManifest(path: string): Promise<boolean> {
+  return (await statOf(path))?.isDirectory() === true && (await statOf(join(path, MANIFEST))) !== undefined
+}
+
+async function notFound(path: string): Promise<MarketplaceError> {
+  const parent = dirname(path)
+  const entries = await readdir(parent).catch(() => [])
+  const names = entries.flatMap(
+    (entry) => (GENERATION_FILE.exec(entry) ?? TIME_FOLDER.exec(entry))?.[1] ?? [],
+  )
+  if (names.length === 0) return noBackup(path, `there is no folder ${path}`)
+  return noBackup(
+    path,
+    `${parent} has no generation ${basename(path)}`,
+    `name one of these: ${names.sort().join(' ')}`,
+  )
 }
 
 function isOurs(name: string): boolean {

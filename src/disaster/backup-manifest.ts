@@ -31,6 +31,8 @@ export interface BackupManifest {
   readonly founding?: string | undefined
   /** The newest record of the state that every later state has too. Absent if nothing was ever published or changed. */
   readonly lastEvent?: string | undefined
+  /** Orders the generations of a folder, whatever the clock said. Those without one come first, by name. */
+  readonly sequence?: number | undefined
   /** The blobs that no node had. */
   readonly lost?: readonly Digest[] | undefined
 }
@@ -38,7 +40,7 @@ export interface BackupManifest {
 /** Encodes the manifest as text with one value per line. The last line is a checksum of all lines before it. */
 export function encodeManifest(manifest: BackupManifest): Uint8Array {
   const { clusterId, historyId, index, term, logTimeMs, state, blobs } = manifest
-  const { founding, lastEvent, lost = [] } = manifest
+  const { founding, lastEvent, sequence, lost = [] } = manifest
   return sealText([
     `${FIRST_LINE} ${VERSION}`,
     `cluster ${clusterId}`,
@@ -51,6 +53,7 @@ export function encodeManifest(manifest: BackupManifest): Uint8Array {
     // Older releases ignore further lines.
     ...(founding === undefined ? [] : [`founding ${founding}`]),
     ...(lastEvent === undefined ? [] : [`last-event ${lastEvent}`]),
+    ...(sequence === undefined ? [] : [`sequence ${sequence}`]),
     ...lost.map((digest) => `lost ${digest}`),
   ])
 }
@@ -79,6 +82,7 @@ export function decodeManifest(bytes: Uint8Array, path: string): BackupManifest 
       blobs: { count: Number(text(blobs, 0)), bytes: Number(text(blobs, 1)) },
       founding: all(/^founding ([0-9a-f]{8})$/)[0],
       lastEvent: all(/^last-event ([0-9a-f]+ [0-9a-f]{64})$/)[0],
+      sequence: all(/^sequence (\d{1,15})$/).map(Number)[0],
       lost: lost.length > 0 ? lost : undefined,
     }
   } catch (error) {
@@ -102,9 +106,7 @@ function damaged(path: string, why: string): MarketplaceError {
     reason: 'VERIFICATION_FAILED',
     field: path,
     message: `${path} is damaged: ${why}`,
-    help:
-      'use a generation of this folder as FOLDER/TIME, or another copy. To take a new backup in this folder, remove the file manifest first: ' +
-      'undamaged blobs are not fetched again',
+    help: 'name another generation as FOLDER/TIME: each has a file TIME.manifest. Or take a new backup into this folder',
   })
 }
 

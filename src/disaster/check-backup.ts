@@ -1,6 +1,6 @@
 import { hasReason } from '../model/error.js'
 import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
-import { missingAccessLog, readAccessLog } from './backup-access-log.js'
+import { readAccessLog } from './backup-access-log.js'
 import { BackupFolder } from './backup-folder.js'
 import type { BackupManifest } from './backup-manifest.js'
 
@@ -40,9 +40,8 @@ export async function checkBackup(
   else if (state.sha256 !== sha256)
     damaged.push({ file, what: `it hashes to ${state.sha256} instead of ${sha256}` })
   if (damaged.length > 0) return { manifest, blobs, generations, damaged }
-  const missingLog = await missingAccessLog(folder)
-  if (missingLog !== undefined) damaged.push({ file: missingLog, what: 'it is missing' })
-  const { removed } = await readAccessLog(folder, manifest.founding)
+  const { removed, damage } = await readAccessLog(folder, manifest.founding)
+  if (damage !== undefined) damaged.push(damage)
   const lost = new Set(manifest.lost)
   try {
     for await (const blob of blobsInSnapshot(folder.readState(file))) {

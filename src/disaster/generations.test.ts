@@ -34,7 +34,17 @@ test('the last whole backup outlasts any number with lost files', () => {
   expect(keptAfter(nights(60), 24)[0]).toBe('11-02T03')
 })
 
-test('a backup after the clock was set back is still the newest', () => {
-  const before = [{ name: '2026-11-02T03-15-00Z', manifest: {} as BackupManifest }]
-  expect(nextName(before, 0)).toBe('2026-11-02T03-15-01Z')
+test.each([24 * 4000, -24 * 4000])(
+  'one backup with a clock that is %i hours off ages out like any other',
+  (hour) => {
+    expect(keptAfter([-24, hour, ...nights(35)])).toEqual(keptAfter(nights(35)))
+  },
+)
+
+test('backups within one second get rising names, and never the same', () => {
+  const all: Generation[] = []
+  for (let count = 0; count < 100; count++)
+    all.push({ name: nextName(all, START_MS), manifest: {} as BackupManifest })
+  expect(all.at(-1)?.name).toBe('2026-11-02T03-16-39Z')
+  expect(nextName(all.slice(1, 2), START_MS)).toBe('2026-11-02T03-15-02Z')
 })

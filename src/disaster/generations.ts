@@ -1,6 +1,8 @@
 import type { BackupManifest } from './backup-manifest.js'
 
 const DAY_MS = 86_400_000
+/** Backups in quick succession get names a little ahead of the clock. A name further ahead comes from a wrong clock. */
+const NAME_AHEAD_MS_MAX = 60_000
 /** The epoch was a Thursday, and weeks begin on Monday. */
 const MONDAY_OFFSET_DAYS = 3
 
@@ -27,9 +29,17 @@ export interface NewState extends Pick<BackupManifest, 'clusterId' | 'historyId'
   readonly sharedEvents: ReadonlySet<string>
 }
 
-/** Returns the name of a new generation. It sorts after all others, even if the clock was set back. */
+/** Returns the sequence number of a new generation. @param generations oldest first */
+export function nextSequence(generations: readonly Generation[]): number {
+  return (generations.at(-1)?.manifest.sequence ?? 0) + 1
+}
+
+/** Returns an unused name for a new generation. Generations that are dated in the future do not move it. */
 export function nextName(generations: readonly Generation[], nowMs: number): string {
-  const atMs = Math.max(nowMs, ...generations.map((each) => takenMs(each) + 1_000))
+  const times = generations.map(takenMs)
+  const plausible = times.filter((timeMs) => timeMs < nowMs + NAME_AHEAD_MS_MAX)
+  let atMs = Math.max(nowMs - (nowMs % 1_000), ...plausible)
+  while (times.includes(atMs)) atMs += 1_000
   return `${new Date(atMs).toISOString().slice(0, 19).replaceAll(':', '-')}Z`
 }
 

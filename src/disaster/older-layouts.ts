@@ -1,4 +1,4 @@
-import { link, readdir, rm } from 'node:fs/promises'
+import { link, readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Digest } from '../model/content-hash.js'
 import { hasReason } from '../model/error.js'
@@ -9,7 +9,7 @@ import { extendAccessLog } from './backup-access-log.js'
 import { onDisk, removeFile } from './backup-files.js'
 import { BackupFolder, CHART_FOLDER, LATEST, MANIFEST, type WholeBackup } from './backup-folder.js'
 import type { BackupManifest } from './backup-manifest.js'
-import { foundingOf, lastEventsOf, nextName } from './generations.js'
+import { foundingOf, lastEventsOf, nextName, nextSequence } from './generations.js'
 import { statOf } from './unreadable-path.js'
 
 /**
@@ -19,13 +19,16 @@ import { statOf } from './unreadable-path.js'
  */
 export async function adoptOlderBackups(folder: BackupFolder): Promise<string[]> {
   const damaged: string[] = []
+  await folder.keepDamagedManifest()
   if (folder.manifest !== undefined && folder.manifest.founding === undefined) {
     // Another run may have changed the manifest before this one got the lock.
     const single = await BackupFolder.open(folder.path)
     if (single.manifest.founding === undefined) await adopt(folder, single, LATEST, new Set())
   }
   const copied = new Set<Digest>()
-  for (const name of (await readdir(folder.path)).filter((each) => CHART_FOLDER.test(each)).sort()) {
+  const entries = await readdir(folder.path, { withFileTypes: true })
+  const subfolders = entries.filter((entry) => entry.isDirectory() && CHART_FOLDER.test(entry.name))
+  for (const name of subfolders.map((entry) => entry.name).sort()) {
     const path = join(folder.path, name)
     if (name !== 'unfinished' && (await statOf(join(path, MANIFEST))) !== undefined) {
       const source = await openIfIntact(path)
@@ -36,9 +39,7 @@ export async function adoptOlderBackups(folder: BackupFolder): Promise<string[]>
       await adopt(folder, source, name, copied)
       await removeFile(join(path, MANIFEST))
     }
-    // This throws if the subfolder has files of the user.
-    await BackupFolder.openOrMake(path)
-    await onDisk(path, () => rm(path, { recursive: true }))
+    await folder.removeSubfolder(name)
   }
   return damaged
 }
@@ -67,8 +68,9 @@ async function adopt(
   const isKnown = intact.some((each) => each.manifest.state.sha256 === manifest.state.sha256)
   if (name !== LATEST) return folder.addGeneration({ name, manifest })
   const writtenMs = (await statOf(join(source.path, MANIFEST)))?.mtimeMs ?? manifest.logTimeMs
-  if (!isKnown) await folder.addGeneration({ name: nextName(intact, writtenMs), manifest })
-  await folder.complete(manifest)
+  const newest = { ...manifest, sequence: nextSequence(intact) }
+  if (!isKnown) await folder.addGeneration({ name: nextName(intact, writtenMs), manifest: newest })
+  await folder.complete(newest)
 }
 
 /** Brings the files of a backup into the folder, and returns its manifest with the lines that older releases did not write. */
@@ -89,7 +91,7 @@ async function convert(
   }
   const history = await historyInSnapshot(read(), lastEventsOf(intact))
   const founding = foundingOf({ ...manifest, ...history }, manifest.state.sha256, intact)
-  await extendAccessLog(folder, founding, history, referenced)
+  await extendAccessLog(folder, { ...manifest, founding }, history, referenced)
   const state = isInPlace ? manifest.state : await folder.writeState(manifest.index, read())
   return { ...manifest, state, founding, lastEvent: history.lastEvent }
 }

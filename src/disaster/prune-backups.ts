@@ -1,9 +1,12 @@
+import { join } from 'node:path'
 import type { Digest } from '../model/content-hash.js'
 import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
-import { readAccessLogIfIntact } from './backup-access-log.js'
+import { historyInSnapshot } from '../state/snapshot/snapshot-history.js'
+import { readAccessLog } from './backup-access-log.js'
 import type { BackupFolder } from './backup-folder.js'
 import type { BackupLock } from './backup-lock.js'
-import { descendsFrom, expired, type KeepRule, type NewState } from './generations.js'
+import { checkBackup } from './check-backup.js'
+import { descendsFrom, expired, type KeepRule, lastEventsOf, type NewState } from './generations.js'
 
 /** The generations of a folder by name, oldest first. */
 export interface KeptGenerations {
@@ -41,7 +44,7 @@ export async function pruneBackups(
       damaged.push(`${name}.manifest`)
       continue
     }
-    const { removed } = await readAccessLogIfIntact(folder, manifest.founding)
+    const { removed } = await readAccessLog(folder, manifest.founding)
     for (const digest of removed) takenDown.add(digest)
     for await (const { digest } of blobsInSnapshot(folder.readState(manifest.state.file)))
       if (!removed.has(digest)) needed.add(digest)
@@ -50,4 +53,34 @@ export async function pruneBackups(
   if (damaged.length === 0) await folder.removeOtherStates(kept)
   await folder.removeBlobs((digest) => needed.has(digest) || (damaged.length > 0 && !takenDown.has(digest)))
   return { generations: kept.map(({ name }) => name), diverged: diverged.map(({ name }) => name), damaged }
+}
+
+/**
+ * Prunes a folder that has no room for a new generation, and writes nothing. No fresh backup replaces what goes, so it first checks
+ * every byte of the newest whole generation.
+ * @returns the manifests of damaged generations, which keep it from freeing space
+ */
+export async function pruneFullFolder(
+  folder: BackupFolder,
+  lock: BackupLock,
+  rule: KeepRule,
+): Promise<readonly string[]> {
+  const { intact, damaged } = await folder.generations()
+  const newest = intact.at(-1)
+  if (newest === undefined || damaged.length > 0) return damaged
+  if (!(await folder.hasState(newest.manifest))) return [`${newest.name}.manifest`]
+  const history = await historyInSnapshot(folder.readState(newest.manifest.state.file), lastEventsOf(intact))
+  const state = { ...newest.manifest, ...history }
+  const whole = intact.findLast(
+    ({ manifest }) => manifest.lost === undefined && descendsFrom(state, manifest),
+  )
+  if (whole !== undefined) {
+    const check = await checkBackup(join(folder.path, whole.name))
+    // A generation restores without the file of the access log.
+    const log = await readAccessLog(folder, whole.manifest.founding)
+    if (check.damaged.some(({ file }) => file !== log.damage?.file)) return [`${whole.name}.manifest`]
+  }
+  await lock.renew()
+  await folder.removeStaleManifest(newest)
+  return (await pruneBackups(folder, lock, state, rule)).damaged
 }

@@ -17,7 +17,7 @@ import { StateView } from '../state/state-view.js'
 import { LevelFolderLock } from '../storage/level/level-folder-lock.js'
 import { LevelStateFolders } from '../storage/level/level-state-folders.js'
 import { beginRestore, finishRestore, RESTORE_MARKER } from '../storage/unfinished-restore.js'
-import { missingAccessLog, newestAccessLog } from './backup-access-log.js'
+import { newestAccessLog } from './backup-access-log.js'
 import { BackupFolder, type WholeBackup } from './backup-folder.js'
 import { packagesOf } from './lost-files.js'
 import { beginLog, makeState } from './new-folder.js'
@@ -44,7 +44,7 @@ export interface Restored extends Omit<RepeatedRevocations, 'index'> {
   /** First log index of the new history: after that of the backup, and those of repeated revocations. */
   readonly index: number
   readonly blobs: { readonly count: number; readonly bytes: number }
-  /** The packages whose files the backup lacks, because no node had them. */
+  /** The packages whose files the backup lacks, because no node had them or a takedown removed them. */
   readonly lost: readonly string[]
 }
 
@@ -107,14 +107,17 @@ async function fill(
   const mark = await makeState(folders, configuration, async (store) => {
     const header = await readSnapshot(source.readState(source.manifest.state.file), store)
     checkHeader(source, header)
-    const revocations = await repeatRevocations(store, log.changes)
+    const revocations = await repeatRevocations(store, log.changes, log.ownerRemovals)
     const notRepeated = [...revocations.notRepeated]
-    const missingLog = await missingAccessLog(source)
-    if (missingLog !== undefined)
-      notRepeated.push(`any later revocation or takedown, because the backup folder lacks ${missingLog}`)
+    if (log.damage !== undefined)
+      notRepeated.push(
+        `any revocation or takedown that only deleted or damaged generations had (${log.damage.file}: ${log.damage.what})`,
+      )
     if (withoutAdmin) await releaseClaim(store)
     await using view = StateView.open(store)
-    const mayLack = new Set([...log.removed, ...(source.manifest.lost ?? [])])
+    const absent = new Set([...log.removed, ...(source.manifest.lost ?? [])])
+    // Without the log's file, a takedown may have removed any blob.
+    const mayLack = (digest: Digest): boolean => log.damage !== undefined || absent.has(digest)
     const { blobs, missing } = await restoreBlobs(source, files, view, mayLack, onProgress)
     restored = { ...revocations, notRepeated, blobs, lost: await packagesOf(view, missing) }
     return { index: revocations.index, term: header.term }
@@ -145,12 +148,12 @@ function checkHeader(source: WholeBackup, header: SnapshotHeader): void {
   if (!same) throw damaged(source, state.file, 'it does not match the manifest')
 }
 
-/** @param mayLack blobs that the folder is known to lack. Any other that is missing is damage */
+/** @param mayLack whether the folder has a reason to lack a blob. Any other that is missing is damage */
 async function restoreBlobs(
   source: WholeBackup,
   files: NodeFileSystem,
   view: StateView,
-  mayLack: ReadonlySet<Digest>,
+  mayLack: (digest: Digest) => boolean,
   onProgress: (blobs: Restored['blobs']) => void,
 ): Promise<{ readonly blobs: Restored['blobs']; readonly missing: readonly Digest[] }> {
   await using store = await FileBlobStore.open({ files })
@@ -159,7 +162,7 @@ async function restoreBlobs(
   for await (const { digest } of blobsInSnapshot(source.readState(source.manifest.state.file))) {
     // A repeated takedown has removed the last version with this file.
     if (!view.blobs.isReferenced(digest)) continue
-    if (mayLack.has(digest) && (await source.blobFile(digest))?.sha256 !== digest) {
+    if (mayLack(digest) && (await source.blobFile(digest))?.sha256 !== digest) {
       missing.push(digest)
       continue
     }

@@ -5,6 +5,7 @@ import { hasReason, MarketplaceError } from '../model/error.js'
 import { blobsInSnapshot } from '../state/snapshot/snapshot-blobs.js'
 import { historyInSnapshot, type SnapshotHistory } from '../state/snapshot/snapshot-history.js'
 import { extendAccessLog } from './backup-access-log.js'
+import { isDiskFull } from './backup-files.js'
 import { BackupFolder } from './backup-folder.js'
 import { BackupLock } from './backup-lock.js'
 import type { BackupManifest } from './backup-manifest.js'
@@ -17,9 +18,10 @@ import {
   lastEventsOf,
   type NewState,
   nextName,
+  nextSequence,
 } from './generations.js'
 import { adoptOlderBackups } from './older-layouts.js'
-import { type KeptGenerations, pruneBackups } from './prune-backups.js'
+import { type KeptGenerations, pruneBackups, pruneFullFolder } from './prune-backups.js'
 
 /** Blobs fetched at the same time. This keeps the node's disk and the local disk busy together; more would not help. */
 const FETCHES_MAX = 4
@@ -72,7 +74,7 @@ interface Attempt {
 /**
  * Adds a generation to a folder: the state of a running cluster at one log index, and every blob that it refers to. Undamaged blobs
  * from an earlier or interrupted backup are not fetched again. The hash of every blob is checked, old or new. Blobs that no node
- * has are listed in `lost`. Nothing of earlier generations is removed before the new one is complete.
+ * has are listed in `lost`. Earlier generations expire once the new one is complete, or before that if the disk is full.
  * @throws CLUSTER_MISMATCH if the state does not continue those of the folder; FOLDER_LOCKED, FILE_INVALID; errors of the cluster
  */
 export async function takeBackup(
@@ -83,6 +85,25 @@ export async function takeBackup(
   const folder = await BackupFolder.openOrMake(path)
   await using lock = await BackupLock.acquire(path)
   const damagedFolders = await adoptOlderBackups(folder)
+  for (let isPruned = false; ; isPruned = true) {
+    try {
+      const summary = await addBackup(client, folder, lock, options)
+      return { ...summary, damaged: [...summary.damaged, ...damagedFolders] }
+    } catch (error) {
+      if (!isDiskFull(error)) throw error
+      if (isPruned) throw diskFull(error, [])
+      const damaged = await pruneFullFolder(folder, lock, options.keep ?? KEEP_DEFAULTS)
+      if (damaged.length > 0) throw diskFull(error, damaged)
+    }
+  }
+}
+
+async function addBackup(
+  client: BackupClient,
+  folder: BackupFolder,
+  lock: BackupLock,
+  options: BackupOptions,
+): Promise<BackupSummary> {
   const { intact: generations, damaged } = await folder.generations()
   // The user may have removed the generation that the file `manifest` is a copy of.
   const newest = generations.at(-1)
@@ -100,17 +121,17 @@ export async function takeBackup(
     fetched: { count: 0, bytes: 0 },
   }
   let attempt = await fetchAll(run)
-  // A takedown removes files at once. A newer state no longer refers to them.
+  // Takedowns and `cluster usage --collect` remove files at once. A newer state no longer refers to them.
   for (let tries = 1; attempt.manifest.lost !== undefined && tries < BACKUP_TRIES_MAX; tries++)
     attempt = await fetchAll(run)
 
   const { manifest, history, referenced } = attempt
   await lock.renew()
-  await extendAccessLog(folder, manifest.founding, history, referenced)
+  await extendAccessLog(folder, manifest, history, referenced)
   await folder.addGeneration({ name: nextName(generations, Date.now()), manifest })
   await folder.complete(manifest)
   const kept = await pruneBackups(folder, lock, { ...manifest, ...history }, options.keep ?? KEEP_DEFAULTS)
-  return { ...manifest, ...kept, damaged: [...kept.damaged, ...damagedFolders], fetched: run.fetched }
+  return { ...manifest, ...kept, fetched: run.fetched }
 }
 
 async function fetchAll(run: Run): Promise<Attempt> {
@@ -153,6 +174,7 @@ async function fetchAll(run: Run): Promise<Attempt> {
     blobs,
     founding: foundingOf(next, state.sha256, known),
     lastEvent: history.lastEvent,
+    sequence: nextSequence(generations),
     lost: lost.length > 0 ? lost.sort() : undefined,
   }
   return { manifest, history, referenced }
@@ -282,5 +304,21 @@ function notContinued(path: string, newest: BackupManifest, state: NewState): Ma
     message,
     help: 'no backup was changed. If the registry lost its data, restore it from this folder. Otherwise use another folder, or add --yes: the earlier generations then stay',
     details: { theirs: state.clusterId, ours: newest.clusterId },
+  })
+}
+
+function diskFull(cause: MarketplaceError, damaged: readonly string[]): MarketplaceError {
+  const { reason, field, message } = cause
+  if (damaged.length === 0) {
+    const help =
+      'free space on that disk, or keep fewer generations: `--keep 1 --keep-weekly 0` frees the most'
+    return new MarketplaceError({ reason, field, message, help, cause })
+  }
+  return new MarketplaceError({
+    reason,
+    field,
+    message: `${message}, and none is freed while a generation is damaged: ${damaged.join(', ')}`,
+    help: 'free space on that disk. Or find an intact generation with `--check FOLDER/TIME`, and delete the manifests of the damaged ones',
+    cause,
   })
 }

@@ -58,36 +58,39 @@ export function writeAudit(writer: StateWriter, index: number, command: ChangeCo
 
 /** The signed change that was accepted at a log index. */
 export function readAudit(reader: StateReader, index: number): AuditRecord | undefined {
-  return readBody(reader, keys.audit(index), (input) => {
-    const action = ACTIONS[input.byte()]
-    const requestId = input.hex(16)
-    switch (action) {
-      case 'yank':
-      case 'unyank':
-      case 'deprecate':
-        return {
-          action,
-          requestId,
-          id: decodePackageId(input),
-          text: input.optional(() => input.text()),
-          ...signedPart(input),
-        }
-      case 'addOwner':
-      case 'removeOwner':
-      case 'transferOwnership':
-        return {
-          action,
-          requestId,
-          scope: decodeOwnerScope(input),
-          owner: input.hex(8) as KeyId,
-          ...signedPart(input),
-        }
-      case undefined:
-        throw new DecodeError('audited action')
-      default:
-        return assertNever(action, 'audited action')
-    }
-  })
+  return readBody(reader, keys.audit(index), decodeAudit)
+}
+
+/** @throws DecodeError */
+export function decodeAudit(input: Decoder): AuditRecord {
+  const action = ACTIONS[input.byte()]
+  const requestId = input.hex(16)
+  switch (action) {
+    case 'yank':
+    case 'unyank':
+    case 'deprecate':
+      return {
+        action,
+        requestId,
+        id: decodePackageId(input),
+        text: input.optional(() => input.text()),
+        ...signedPart(input),
+      }
+    case 'addOwner':
+    case 'removeOwner':
+    case 'transferOwnership':
+      return {
+        action,
+        requestId,
+        scope: decodeOwnerScope(input),
+        owner: input.hex(8) as KeyId,
+        ...signedPart(input),
+      }
+    case undefined:
+      throw new DecodeError('audited action')
+    default:
+      return assertNever(action, 'audited action')
+  }
 }
 
 function signedPart(input: Decoder): Omit<Signed, 'requestId'> {

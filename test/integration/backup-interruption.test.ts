@@ -134,6 +134,41 @@ test('a folder restores after its disk fills up at any file', async () => {
   expect(failures).toBeGreaterThan(6)
 })
 
+/** Returns a folder with two generations, and a backup for which the disk is full until the older state is removed. */
+async function fullFolder() {
+  const folder = copyOf(yesterday)
+  const older = await BackupFolder.open(folder)
+  const newer = await takeBackup(client, folder)
+  const killed: string[] = []
+  const fill = (call: string) => {
+    if (call === 'rm') killed.push(copyOf(folder))
+    if (call === 'open' && existsSync(join(folder, older.manifest.state.file)))
+      throw Object.assign(new Error('full'), { code: 'ENOSPC' })
+  }
+  const backUp = (options = {}) => watching(folder, fill, () => takeBackup(client, folder, options))
+  return { folder, older, newer, killed, backUp }
+}
+
+test('keeping fewer generations frees a full disk, and the folder restores at every step', async () => {
+  const { folder, older, newer, killed, backUp } = await fullFolder()
+  await expect(backUp()).rejects.toMatchObject({ help: expect.stringContaining('--keep 1') })
+  expect((await checkBackup(folder)).generations).toEqual(newer.generations)
+  // The disk filled up just before the last write of the newer backup.
+  await older.complete(older.manifest)
+  await backUp(KEEP)
+  for (const copy of [...killed, folder]) await expectRestorable(copy)
+})
+
+test.each(['state', 'blob'])('a full disk costs no generation if the newest lacks a %s', async (kind) => {
+  const { folder, newer, backUp } = await fullFolder()
+  const added = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
+    (name) => name.startsWith(kind) && !existsSync(join(yesterday, name)),
+  )
+  for (const name of added) rmSync(join(folder, name), { recursive: true, force: true })
+  await expect(backUp(KEEP)).rejects.toThrow(`${newer.generations[1]}.manifest`)
+  expect((await restoreInto(join(folder, newer.generations[0] ?? ''))).lost).toEqual([])
+})
+
 test('no node serves from a restore that was killed at any write, and the restore can be repeated', async () => {
   const folder = newFolder()
   const killed: string[] = []

@@ -244,6 +244,7 @@ test('restored without admins, the command for the other members says so too', a
       0,
       expect.stringMatching(/cluster restore \S+ --history [0-9a-f]{32} --without-admin …/),
     ])
+    expect(out).toContain('ggen-market log accept')
   } finally {
     await target[Symbol.asyncDispose]()
   }

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import type { ChannelCredentials } from '@grpc/grpc-js'
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
@@ -36,8 +36,8 @@ async function machine() {
     GGEN_MARKET_LISTEN_PEER: `127.0.0.1:${peer}`,
     GGEN_MARKET_LISTEN_HTTP: `127.0.0.1:${http}`,
   }
-  const launch = (args: readonly string[], nodeFlags: readonly string[] = []) => {
-    const child = spawn(process.execPath, [...nodeFlags, COMMAND, ...args], { env, cwd: home })
+  const launch = (args: readonly string[], nodeFlags: readonly string[] = [], cwd = home) => {
+    const child = spawn(process.execPath, [...nodeFlags, COMMAND, ...args], { env, cwd })
     const said = { out: '', err: '' }
     child.stdout.on('data', (text) => (said.out += text))
     child.stderr.on('data', (text) => (said.err += text))
@@ -115,6 +115,16 @@ describe('ggen-market start', () => {
     expect(existsSync(join(home, '.ggen/registry'))).toBe(false)
   })
 
+  test('a login with a relative key path works from another folder', async () => {
+    const { start, launch, json, port } = await machine()
+    const { out } = await (await start(port)).stop()
+    const path = /Back up your key: (.+)/.exec(out)?.[1] ?? ''
+    await start(port)
+    const login = launch(['login', '--key', basename(path)], [], dirname(path))
+    expect(await login.ended).toMatchObject({ code: 0 })
+    expect(await json('whoami')).toMatchObject({ account: 'ada' })
+  })
+
   test('begins with a backup, and never takes a restored folder for an unfinished start', async () => {
     const { start, run, json, port, home, data } = await machine()
     const first = await start(port)
@@ -128,7 +138,7 @@ describe('ggen-market start', () => {
     rmSync(data, { recursive: true })
     const second = await start([...port, '--restore', 'backup'])
     expect(await json('whoami')).toMatchObject({ account: 'ada', mode: 'guarded' })
-    await second.stop()
+    expect((await second.stop()).out).toContain('ggen-market log accept')
 
     rmSync(data, { recursive: true })
     const [, id = ''] = /id = "(.*)"/.exec(settings) ?? []

@@ -3,7 +3,7 @@ import type { Survey } from '../../disaster/survivor.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { TOKENS_SUSPENDED } from './restore-notes.js'
+import { LOG_REFUSED, TOKENS_SUSPENDED } from './restore-notes.js'
 
 interface RecoverOptions {
   readonly data: string
@@ -63,6 +63,7 @@ async function clusterRecover(context: CommandContext, options: RecoverOptions):
     'Start it as before. It refuses the old data of the other members: if you find one again, move its data folder away and let it',
     'join as a new node, with `ggen-market serve --join HOST:PORT` and `ggen-market cluster add`.',
     TOKENS_SUSPENDED,
+    LOG_REFUSED,
   ])
 }
 

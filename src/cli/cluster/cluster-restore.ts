@@ -6,7 +6,7 @@ import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { startCount } from '../progress.js'
 import { type ServeOptions, serverConfigOf, settingOption } from '../server-options.js'
-import { restoreNotes, TOKENS_SUSPENDED } from './restore-notes.js'
+import { LOG_REFUSED, restoreNotes, TOKENS_SUSPENDED } from './restore-notes.js'
 
 /** `ggen-market cluster restore BACKUP` creates the data folder of one member. */
 export const clusterRestoreCommand: AddCommand = (parent, context) => {
@@ -86,6 +86,7 @@ async function clusterRestore(context: CommandContext, folder: string, options: 
         ? 'Then start it: `ggen-market serve` with the same settings.'
         : 'Then start all members: `ggen-market serve` with the same settings. The first start needs all of them at once.',
       TOKENS_SUSPENDED,
+      LOG_REFUSED,
     ],
   )
 }

@@ -5,6 +5,10 @@ import { counted } from '../../model/count.js'
 export const TOKENS_SUSPENDED =
   'If the registry has an admin, all tokens, invitations and sign-ins are suspended until an admin runs: ggen-market access restored'
 
+/** Clients remember the transparency log, and a restore or recovery does not continue it. */
+export const LOG_REFUSED =
+  'If `ggen-market add` refuses the log on a machine that used the registry before, run there: ggen-market log accept'
+
 /** Returns the lines that say how a restored registry differs from its backup. */
 export function restoreNotes({ repeated, notRepeated, lost }: Restored): string[] {
   const lines = notRepeated.map((change) => `NOT repeated: ${change}`)

@@ -1,4 +1,5 @@
 import { isLoopback } from '../../model/address.js'
+import { LOG_REFUSED } from '../cluster/restore-notes.js'
 import { defaultRegistryLines } from '../default-registry.js'
 import { LINK_MS, type Provisioned } from './provision.js'
 import type { StartPlan } from './start-settings.js'
@@ -37,6 +38,7 @@ export function greeting(plan: StartPlan, done: Provisioned): [Record<string, un
           'It was restored, so everybody logs in again. Tokens work again once an admin confirms them:',
           ...(admin ? [] : [`  ggen-market login ${localUrl} --key FILE_OF_AN_ADMIN_KEY`]),
           '  ggen-market access restored',
+          LOG_REFUSED,
         ]
       : [],
     admin ? [`You are its admin, ${admin.name}, and logged in. Back up your key: ${admin.keyPath}`] : [],

@@ -7,6 +7,7 @@ import { bytesToHex } from '../../model/codec.js'
 import { CLUSTER_VERSION, type RequestId } from '../../model/command.js'
 import { encodeCommand } from '../../model/command-codec.js'
 import { MarketplaceError } from '../../model/error.js'
+import { formatOwnerScope } from '../../model/owner-scope.js'
 import type { Entry } from '../../raft/entry.js'
 import {
   isNotInBackup,
@@ -21,6 +22,8 @@ import { keyIdOf } from '../../trust/public-key.js'
 import type { ApplyContext } from '../apply-context.js'
 import type { KeyValueStore } from '../key-value-store.js'
 import { readCounters, writeCounters } from '../meta.js'
+import { isAfterState, type LoggedOwnerRemoval, repeatOwnerRemoval } from '../package/owner-removal.js'
+import { readOwners } from '../package/ownership.js'
 import { changeRetention } from '../policy/policies.js'
 import { StateMachine } from '../state-machine.js'
 import { takeDown } from '../takedown/apply-takedown.js'
@@ -47,10 +50,12 @@ export interface RepeatedRevocations {
  * Repeats on a restored state what was taken away after its backup, before any node serves from it. Nothing is given again. The same
  * state and log give the same result on each member.
  * @param log all known changes to access, oldest first
+ * @param ownerRemovals all known removals of owners, oldest first
  */
 export async function repeatRevocations(
   store: KeyValueStore,
   log: readonly LoggedChange[],
+  ownerRemovals: readonly LoggedOwnerRemoval[],
 ): Promise<RepeatedRevocations> {
   const machine = await StateMachine.open(store)
   const later = changesAfter(store, machine.logTimeMs, log)
@@ -63,7 +68,11 @@ export async function repeatRevocations(
     ...revocationsOf(later.filter((each) => !stolen.includes(each))),
     ...replacedKeys(earlier, later),
   ]
-  if (changes.length === 0) return { index: machine.appliedIndex, repeated: 0, notRepeated }
+  const removals = ownerRemovals.filter((each) =>
+    isAfterState(new WorkingSet(store), machine.logTimeMs, each),
+  )
+  if (changes.length === 0 && removals.length === 0)
+    return { index: machine.appliedIndex, repeated: 0, notRepeated }
 
   // The backup may be from before the cluster version that has these changes.
   const raise = encodeCommand({
@@ -73,9 +82,18 @@ export async function repeatRevocations(
   })
   await append(machine, 'command', raise)
   let repeated = 0
+  for (const removal of removals) {
+    if (!(await repeatAsEntry(store, (context) => repeatOwnerRemoval(context, removal)))) continue
+    repeated++
+    if (readOwners(new WorkingSet(store), removal.scope)?.keyIds.length !== 0) continue
+    const scope = formatOwnerScope(removal.scope)
+    notRepeated.push(
+      `the new owners of ${scope}, so no key owns it. An admin runs: ggen-market owner add ${scope} KEY`,
+    )
+  }
   for (const change of changes) {
     try {
-      if (await repeatAsEntry(store, change)) repeated++
+      if (await repeatAsEntry(store, (context) => repeat(context, change))) repeated++
     } catch (error) {
       if (
         !(error instanceof MarketplaceError) ||
@@ -100,7 +118,10 @@ function changesAfter(store: KeyValueStore, logTimeMs: number, log: readonly Log
 }
 
 /** Writes a change, and then an empty entry for its log index. Returns false, and writes nothing, if it changes nothing. */
-async function repeatAsEntry(store: KeyValueStore, change: AccessChange): Promise<boolean> {
+async function repeatAsEntry(
+  store: KeyValueStore,
+  write: (context: ApplyContext) => boolean,
+): Promise<boolean> {
   const { settings, configuration, appliedIndex, clusterVersion } = await StateMachine.open(store)
   const writer = new WorkingSet(store)
   const context: ApplyContext = {
@@ -114,7 +135,7 @@ async function repeatAsEntry(store: KeyValueStore, change: AccessChange): Promis
     tree: new TreeAppender(writer),
     changes: [],
   }
-  if (!repeat(context, change)) return false
+  if (!write(context)) return false
   writeCounters(writer, context.counters)
   writer.endEntry()
   await store.write(writer.endGroup().operations, { sync: false })

@@ -62,6 +62,7 @@ export function applyOwnerChange(context: ApplyContext, command: OwnerCommand): 
   const { keyId, publicKey } = command.owner
   if (publicKey !== undefined) keepKey(writer, { keyId, publicKey }, at)
   const inherited = before.scope.name === undefined && scope.name !== undefined
+  assert(after.keyIds.length > 0, 'a change leaves at least one owner')
   writeOwners(writer, scope, after.keyIds, inherited ? index : before.claimedIndex)
   const noted = record && changedNow(context, record)
   if (noted !== undefined && noted !== record) writePackage(writer, noted)
@@ -84,7 +85,7 @@ function checkScope(context: ApplyContext, scope: OwnerScope): RefusedResult | u
 }
 
 /** The scope as it was first spelled, and its current owners; undefined if it does not exist. */
-function findOwners(
+export function findOwners(
   { writer, access }: ApplyContext,
   scope: OwnerScope,
 ): { readonly scope: OwnerScope; readonly before: Ownership; readonly record?: PackageRecord } | undefined {

@@ -1,6 +1,5 @@
 import { CARGO, CRATES_NAMESPACE } from '../../format/cargo.js'
 import { FORMATS, managerOf } from '../../format/format.js'
-import { assert } from '../../model/assert.js'
 import { bytesEqual } from '../../model/codec.js'
 import type { VerifiedKey } from '../../model/command.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -19,7 +18,7 @@ import { readKey, writeKey } from './signing-keys.js'
  * to the namespace's owners until it gets separate owners (owner-change.ts); then it belongs to these alone.
  */
 export interface Ownership {
-  /** In the order in which they were added; never empty. */
+  /** In the order in which they were added. Empty only if a restore has removed them all: the name then stays taken. */
   readonly keyIds: readonly KeyId[]
   /** Log index of the claim, or of the change that gave the package separate owners. */
   readonly claimedIndex: number
@@ -53,7 +52,6 @@ export function writeOwners(
   keyIds: readonly KeyId[],
   claimedIndex: number,
 ): void {
-  assert(keyIds.length > 0, 'a scope needs at least one owner')
   const out = bodyEncoder()
   out.list(keyIds, (keyId) => out.hex(keyId, 8)).uint(claimedIndex)
   writer.put(scopeKey(scope), out.view())
@@ -73,11 +71,12 @@ export function checkKeyId(reader: StateReader, key: VerifiedKey, field: string)
 
 export function notOwner(ownership: Ownership, signers: readonly VerifiedKey[], help: string): RefusedResult {
   const owners = ownership.keyIds.join(', ')
+  const holder = owners === '' ? 'no key since a restore' : `key ${owners}`
   const signed = signers.map((signer) => signer.keyId).join(', ')
   return refused({
     reason: 'NOT_OWNER',
     field: 'signatures',
-    message: `${describeScope(ownership.scope)} belongs to key ${owners}; this was signed by ${signed}`,
+    message: `${describeScope(ownership.scope)} belongs to ${holder}; this was signed by ${signed}`,
     help,
     details: { owners, signers: signed },
   })

@@ -1,8 +1,10 @@
 import { bytesToHex } from '../../model/codec.js'
 import type { Digest } from '../../model/content-hash.js'
 import { decodeRecordedChange, type RecordedChange } from '../access/recorded-change.js'
+import { decodeAudit } from '../audit.js'
 import { sha256 } from '../chain-hash.js'
 import { ranges, TABLE } from '../key-layout.js'
+import { type OwnerRemoval, toOwnerRemoval } from '../package/owner-removal.js'
 import { decodeBody, unseal } from '../stored-value.js'
 import { checkedPairs } from './snapshot.js'
 
@@ -17,6 +19,8 @@ export interface SnapshotHistory {
   readonly sharedEvents: ReadonlySet<string>
   /** Oldest first. */
   readonly accessChanges: readonly RecordedChange[]
+  /** Oldest first. */
+  readonly ownerRemovals: readonly OwnerRemoval[]
   /** The files of takedowns. Other versions may refer to some of them. */
   readonly takenDown: readonly Digest[]
 }
@@ -34,6 +38,7 @@ export async function historyInSnapshot(
   const changePrefix = ranges.accessChanges().from
   const sharedEvents = new Set<string>()
   const accessChanges: RecordedChange[] = []
+  const ownerRemovals: OwnerRemoval[] = []
   const takenDown: Digest[] = []
   const newest = new Map<number, Pair>()
   for await (const batch of checkedPairs(chunks)) {
@@ -45,13 +50,18 @@ export async function historyInSnapshot(
       if (startsWith(key, changePrefix))
         accessChanges.push(decodeBody(key, unseal(key, value), decodeRecordedChange))
       const table = key[0]
+      if (table === TABLE.audit) {
+        const index = Number(Buffer.from(key).readBigUInt64BE(1))
+        const removal = toOwnerRemoval(index, decodeBody(key, unseal(key, value), decodeAudit))
+        if (removal !== undefined) ownerRemovals.push(removal)
+      }
       if (table !== TABLE.leaf && table !== TABLE.recent) continue
       newest.set(table, pair)
       if (wantedKeys.has(bytesToHex(key)) && events.includes(eventOf(pair))) sharedEvents.add(eventOf(pair))
     }
   }
   const last = newest.get(TABLE.leaf) ?? newest.get(TABLE.recent)
-  return { lastEvent: last && eventOf(last), sharedEvents, accessChanges, takenDown }
+  return { lastEvent: last && eventOf(last), sharedEvents, accessChanges, ownerRemovals, takenDown }
 }
 
 interface Pair {
