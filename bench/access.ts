@@ -20,7 +20,12 @@ export async function access(bed: Bed): Promise<Figure[]> {
       const register = () => {
         const id = parsePackageId(`bench/access-${made++}@1.0.0`)
         const metadata = {
-          ...{ id, kind: 'library', authors: [], keywords: [], categories: [], capabilities: [] },
+          id,
+          kind: 'library',
+          authors: [],
+          keywords: [],
+          categories: [],
+          capabilities: [],
           dependencies: [],
         }
         return client.register({ metadata, signers: [benchSigner] })

@@ -54,11 +54,9 @@ export function drawRatios(
         max: Math.ceil(Math.max(0, ...powers) + 0.8),
         interval: 1,
         axisLabel: { formatter: axisText },
-        ...{
-          name: 'times the other program: left of 1 is worse, right of 1 is better',
-          nameLocation: 'middle',
-          nameGap: 30,
-        },
+        name: 'times the other program: left of 1 is worse, right of 1 is better',
+        nameLocation: 'middle',
+        nameGap: 30,
       },
       yAxis: {
         type: 'category',

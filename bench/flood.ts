@@ -32,12 +32,13 @@ export async function flood(bed: Bed): Promise<Figure[]> {
     await admin.access.change(benchSigner, { action: 'setAccessMode', mode: 'private' })
     const seed = randomBytes(32)
     await admin.access.change(benchSigner, {
-      ...{
-        action: 'createToken',
-        name: toAccountName('bench'),
-        publicKey: Ed25519Signer.fromSeed(seed).publicKey,
-      },
-      ...{ role: 'reader', scope: {}, label: 'reader', untilMs: Date.now() + 3_600_000 },
+      action: 'createToken',
+      name: toAccountName('bench'),
+      publicKey: Ed25519Signer.fromSeed(seed).publicKey,
+      role: 'reader',
+      scope: {},
+      label: 'reader',
+      untilMs: Date.now() + 3_600_000,
     })
     const headers = { authorization: `Bearer ${formatToken(seed)}` }
     const read = () =>

@@ -171,7 +171,8 @@ export async function growthOfPackages(bed: Bed): Promise<(Figure | Chart)[]> {
     valueFigure('a search in it, p50', last('search'), 'ms'),
     {
       title: 'Memory of a node with more packages',
-      ...{ x, y: { name: 'memory', unit: 'MiB' } },
+      x,
+      y: { name: 'memory', unit: 'MiB' },
       lines: [
         { name: 'resident', points: points.memory },
         { name: 'without mapped files', points: points.allocated },
@@ -179,7 +180,8 @@ export async function growthOfPackages(bed: Bed): Promise<(Figure | Chart)[]> {
     },
     {
       title: 'Time of a call with more packages',
-      ...{ x, y: { name: 'median', unit: 'ms' } },
+      x,
+      y: { name: 'median', unit: 'ms' },
       lines: [
         { name: 'read', points: points.read },
         { name: 'search', points: points.search },

@@ -177,12 +177,13 @@ export async function* largeLayer(bed: Bed): AsyncIterable<Figure> {
 async function claimed(cluster: NodeCluster) {
   const admin = await claim(await cluster.leader())
   await admin.access.change(benchSigner, {
-    ...{
-      action: 'createToken',
-      name: toAccountName('bench'),
-      publicKey: Ed25519Signer.fromSeed(SEED).publicKey,
-    },
-    ...{ role: 'publisher', scope: {}, label: 'docker', untilMs: Date.now() + 3_600_000 },
+    action: 'createToken',
+    name: toAccountName('bench'),
+    publicKey: Ed25519Signer.fromSeed(SEED).publicKey,
+    role: 'publisher',
+    scope: {},
+    label: 'docker',
+    untilMs: Date.now() + 3_600_000,
   })
   const { address, pid, stop } = await startGateway(cluster)
   const scopes = [REPOSITORY, 'acme/many', 'acme/few'].map((each) => `scope=repository:${each}:pull,push`)
@@ -190,7 +191,10 @@ async function claimed(cluster: NodeCluster) {
   const granted = await fetch(`${address}/v2/token?${scopes.join('&')}`, { headers })
   const { token } = (await granted.json()) as { token: string }
   return {
-    ...{ address, token, pid, admin },
+    address,
+    token,
+    pid,
+    admin,
     async [Symbol.asyncDispose]() {
       stop()
       await admin[Symbol.asyncDispose]()

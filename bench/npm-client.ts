@@ -79,7 +79,11 @@ export class NpmClient {
       length: archive.length,
     }
     const body = {
-      ...{ _id: name, name, description: DESCRIPTION, 'dist-tags': { latest: version }, access: null },
+      _id: name,
+      name,
+      description: DESCRIPTION,
+      'dist-tags': { latest: version },
+      access: null,
       versions: { [version]: manifest },
       _attachments: { [file]: attachment },
     }

@@ -130,8 +130,13 @@ interface UploadForm {
 function formOf(options: DistributionOptions): UploadForm {
   const { name, bytes } = wheelOf(options)
   const fields = {
-    ...{ ':action': 'file_upload', protocol_version: '1', metadata_version: '2.4' },
-    ...{ name: options.name, version: options.version, filetype: 'bdist_wheel', pyversion: 'py3' },
+    ':action': 'file_upload',
+    protocol_version: '1',
+    metadata_version: '2.4',
+    name: options.name,
+    version: options.version,
+    filetype: 'bdist_wheel',
+    pyversion: 'py3',
     sha256_digest: hash('sha256', bytes, 'hex'),
   }
   const boundary = fields.sha256_digest
@@ -187,8 +192,13 @@ export async function largeWheel(bed: Bed): Promise<Figure[]> {
   await using admin = await claim(await cluster.leader())
   const { publicKey } = Ed25519Signer.fromSeed(SEED)
   await admin.access.change(benchSigner, {
-    ...{ action: 'createToken', name: toAccountName('bench'), publicKey },
-    ...{ role: 'publisher', scope: {}, label: 'uv', untilMs: Date.now() + 3_600_000 },
+    action: 'createToken',
+    name: toAccountName('bench'),
+    publicKey,
+    role: 'publisher',
+    scope: {},
+    label: 'uv',
+    untilMs: Date.now() + 3_600_000,
   })
   const front = await startGateway(cluster)
   try {

@@ -46,7 +46,9 @@ export async function startVerdaccio(options: VerdaccioOptions = {}): Promise<Ve
     uplinks: options.uplink === undefined ? {} : { first: { url: options.uplink, agent_options: AGENT } },
     packages: {
       '**': {
-        ...{ access: '$all', publish: '$all', unpublish: '$all' },
+        access: '$all',
+        publish: '$all',
+        unpublish: '$all',
         ...(options.uplink !== undefined && { proxy: 'first' }),
       },
     },

@@ -13,8 +13,14 @@ const compress = promisify(gzip)
 export const PAGE_HEADERS = {
   'content-security-policy': [
     "default-src 'none'",
-    ...["script-src 'self'", "style-src 'self'", "font-src 'self'", "img-src 'self'", "connect-src 'self'"],
-    ...["form-action 'self'", "frame-ancestors 'none'", "base-uri 'none'"],
+    "script-src 'self'",
+    "style-src 'self'",
+    "font-src 'self'",
+    "img-src 'self'",
+    "connect-src 'self'",
+    "form-action 'self'",
+    "frame-ancestors 'none'",
+    "base-uri 'none'",
   ].join('; '),
   // Without any referrer, browsers would not say either that a form comes from this gateway.
   'referrer-policy': 'same-origin',

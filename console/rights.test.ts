@@ -13,7 +13,11 @@ it('an admin decides about everything, until the role ends', () => {
 it('an owner decides about its scope, and only an admin about the whole registry', () => {
   const owner = rightsOf([{ role: 'owner', scope: 'acme/' }], nowMs)
   expect(['acme/', 'acme/web', 'other/', 'zlib', '*'].map(owner.governs)).toEqual([
-    ...[true, true, false, false, false],
+    true,
+    true,
+    false,
+    false,
+    false,
   ])
   expect(rightsOf([{ role: 'owner', scope: '*' }], nowMs).governs('*')).toBe(false)
 })

@@ -116,7 +116,8 @@ export class ThreadPool implements AsyncDisposable {
     const worker = new Worker(this.program, {
       name: 'web UI',
       // It needs none of what the process was started with.
-      ...{ execArgv: [], env: {} },
+      execArgv: [],
+      env: {},
       resourceLimits: { maxOldGenerationSizeMb: this.limits.heapMibMax ?? 256 },
     })
     this.#all.add(worker)

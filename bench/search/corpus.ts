@@ -42,7 +42,11 @@ function dependencies(depends: string): string[] {
 /** By name. They are not in the index itself, but in the files of its translations. */
 function longDescriptions(): Map<string, string> {
   const files = output('apt-get', [
-    ...['-o', 'Acquire::Languages=en', 'indextargets', '--format', '$(FILENAME)'],
+    '-o',
+    'Acquire::Languages=en',
+    'indextargets',
+    '--format',
+    '$(FILENAME)',
     'Created-By: Translations',
   ])
   const text = files === '' ? '' : output('/usr/lib/apt/apt-helper', ['cat-file', ...files.split('\n')])

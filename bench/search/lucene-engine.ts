@@ -22,13 +22,11 @@ export function luceneEngine(packages: readonly CorpusPackage[], folder: string)
       execFileSync(
         'mvn',
         [
-          ...[
-            '--batch-mode',
-            '--quiet',
-            '-Dstyle.color=never',
-            'dependency:copy',
-            `-DoutputDirectory=${folder}`,
-          ],
+          '--batch-mode',
+          '--quiet',
+          '-Dstyle.color=never',
+          'dependency:copy',
+          `-DoutputDirectory=${folder}`,
           `-Dartifact=org.apache.lucene:${JARS[at]}:${VERSION}`,
         ],
         { stdio: ['ignore', 'ignore', 'inherit'] },

@@ -21,15 +21,15 @@ function checked({
   ...more
 }: { node?: object; ids?: string[] } & Record<string, unknown>) {
   const nodes = ids.map((id) => ({
-    ...{
-      id,
-      peerAddress: id,
-      voter: true,
-      reachable: true,
-      clients: { plainTextFrom: [] },
-      startedMs: DAY_MS,
-    },
-    ...{ backupMs: nowMs - 2 * DAY_MS, disk: { freeBytes: 5, sizeBytes: 100 }, ...node },
+    id,
+    peerAddress: id,
+    voter: true,
+    reachable: true,
+    clients: { plainTextFrom: [] },
+    startedMs: DAY_MS,
+    backupMs: nowMs - 2 * DAY_MS,
+    disk: { freeBytes: 5, sizeBytes: 100 },
+    ...node,
   }))
   const accounts = [admin('ada'), admin('bob'), service(15), service(-1)]
   const facts = { nowMs, url: 'https://x', mode: 'guarded', status: { nodes }, accounts, ...more }

@@ -85,13 +85,15 @@ export function checklist(facts: Facts): Check[] {
       title: 'Access mode',
       troubles: when(facts.mode === 'open', 'everybody can publish, also without an account'),
       help: 'choose `guarded` or `private`',
-      ...{ manual: 'access', page: '/admin/scopes' },
+      manual: 'access',
+      page: '/admin/scopes',
     },
     {
       title: 'A second admin',
       troubles: when(admins.length < 2, `the only admin is ${admins[0]?.name}`),
       help: 'invite another one: if the last admin loses their keys, nobody can change access',
-      ...{ manual: 'people#invite-people', page: '/accounts' },
+      manual: 'people#invite-people',
+      page: '/accounts',
     },
     answering.some(({ startedMs }) => startedMs !== undefined) && {
       title: 'A recent backup',
@@ -106,7 +108,8 @@ export function checklist(facts: Facts): Check[] {
         'accounts from before the upgrade can copy all packages and secrets',
       ),
       help: 'choose who keeps that right',
-      ...{ manual: 'backup#who-can-take-one', page: '/accounts#backups' },
+      manual: 'backup#who-can-take-one',
+      page: '/accounts#backups',
     },
     {
       title: 'A spare node',
@@ -125,7 +128,8 @@ export function checklist(facts: Facts): Check[] {
         )
       }),
       help: 'make the disk larger, or free space',
-      ...{ manual: 'disk-usage', page: '/admin/storage' },
+      manual: 'disk-usage',
+      page: '/admin/storage',
     },
     certificates.some(({ certificateUntilMs }) => certificateUntilMs !== undefined) && {
       title: 'Certificates',
@@ -141,13 +145,15 @@ export function checklist(facts: Facts): Check[] {
         untilMs > nowMs ? endsSoon(`a token of ${name}`, untilMs) : [],
       ),
       help: 'rotate it, or revoke it if nothing needs it',
-      ...{ manual: 'people#service-accounts', page: '/admin/tokens' },
+      manual: 'people#service-accounts',
+      page: '/admin/tokens',
     },
     facts.hasCacheLimit !== undefined && {
       title: 'A limit for the upstream cache',
       troubles: when(!facts.hasCacheLimit, 'the cache keeps every version for ever'),
       help: 'set a limit of size or age',
-      ...{ manual: 'upstream-cache', page: '/admin/upstreams/cache' },
+      manual: 'upstream-cache',
+      page: '/admin/upstreams/cache',
     },
   ]
   return checks.filter((check) => check !== false)

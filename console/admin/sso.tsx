@@ -32,7 +32,10 @@ export function SsoPage({
     <AdminFrame me={me} page="/admin/sso">
       {issuers.map((issuer, at) => (
         <IssuerPart
-          {...{ issuer, at, teams, listed }}
+          issuer={issuer}
+          at={at}
+          teams={teams}
+          listed={listed}
           rule={rules.find((each) => each.issuer === issuer.issuer)}
         />
       ))}

@@ -24,8 +24,27 @@ import yaml from 'highlight.js/lib/languages/yaml'
 import { FILE_LIMITS } from './limits.js'
 
 const LANGUAGES = {
-  ...{ bash, c, cpp, css, diff, dockerfile, go, ini, java, javascript, json },
-  ...{ makefile, markdown, protobuf, python, ruby, rust, sql, typescript, xml, yaml },
+  bash,
+  c,
+  cpp,
+  css,
+  diff,
+  dockerfile,
+  go,
+  ini,
+  java,
+  javascript,
+  json,
+  makefile,
+  markdown,
+  protobuf,
+  python,
+  ruby,
+  rust,
+  sql,
+  typescript,
+  xml,
+  yaml,
 }
 
 function newHighlighter() {

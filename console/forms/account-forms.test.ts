@@ -10,8 +10,11 @@ it('a form can ask for several changes, each with its own fields', async () => {
   expect(await changesOf('addAccount', typed, nowMs)).toEqual([
     { action: 'addAccount', name: 'bob', kind: 'person', publicKey: hexToBytes(key) },
     {
-      ...{ action: 'grantRole', name: 'bob', role: 'publisher' },
-      ...{ scope: { namespace: 'acme' }, untilMs: Date.parse('2026-12-31T00:00:00Z') },
+      action: 'grantRole',
+      name: 'bob',
+      role: 'publisher',
+      scope: { namespace: 'acme' },
+      untilMs: Date.parse('2026-12-31T00:00:00Z'),
     },
   ])
 })

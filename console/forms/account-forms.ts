@@ -34,9 +34,12 @@ export const ACCOUNT_FORMS = {
   invite: {
     commands: ({ name, team, role, scope, days, existing }) => [
       [
-        ...['invite', name || 'NAME', ...option('team', linesOf(team))],
+        'invite',
+        name || 'NAME',
+        ...option('team', linesOf(team)),
         ...(existing === undefined ? option('role', role) : ['--existing']),
-        ...[...option('scope', scope), ...option('until', days)],
+        ...option('scope', scope),
+        ...option('until', days),
       ],
     ],
     send: async (typed, signing) =>

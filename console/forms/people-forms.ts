@@ -37,15 +37,25 @@ export const PEOPLE_FORMS = {
   createServiceToken: {
     commands: ({ name, role, scope, days, backup, replaces }) => [
       [
-        ...['token', 'create', name || 'NAME', '--service', ...option('role', role)],
-        ...[...option('scope', scope), ...option('until', days), ...flag('backup', backup)],
+        'token',
+        'create',
+        name || 'NAME',
+        '--service',
+        ...option('role', role),
+        ...option('scope', scope),
+        ...option('until', days),
+        ...flag('backup', backup),
       ],
       ...(replaces ? [['token', 'revoke', replaces]] : []),
     ],
     async send(typed, signing) {
       const { name, role, backup, replaces } = typed
       await sign(signing, 'createServiceToken', {
-        ...{ name, role, label: name, scope: scopeOf(typed), until: untilOf(typed, signing) },
+        name,
+        role,
+        label: name,
+        scope: scopeOf(typed),
+        until: untilOf(typed, signing),
         publicKey: await signing.newToken(),
         backup: backup === undefined ? undefined : true,
       })

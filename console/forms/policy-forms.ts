@@ -54,8 +54,12 @@ export const POLICY_FORMS = {
   setRetentionRule: {
     commands: (typed) => [
       [
-        ...['policy', 'retention', typed.namespace ?? '', typed.rule ?? ''],
-        ...[...flagsOf(conditionsIn(typed)), ...flag('releases', typed.releases)],
+        'policy',
+        'retention',
+        typed.namespace ?? '',
+        typed.rule ?? '',
+        ...flagsOf(conditionsIn(typed)),
+        ...flag('releases', typed.releases),
       ],
     ],
     send: (typed, signing) =>

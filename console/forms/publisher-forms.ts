@@ -35,8 +35,13 @@ export const PUBLISHER_FORMS = {
   trustPublisher: {
     commands: (typed) => [
       [
-        ...['access', 'trust', typed.name || 'NAME', typed.scope ?? '', ...option('issuer', typed.issuer)],
-        ...['--claim', ...Object.entries(claimsIn(typed)).map((claim) => claim.join('='))],
+        'access',
+        'trust',
+        typed.name || 'NAME',
+        typed.scope ?? '',
+        ...option('issuer', typed.issuer),
+        '--claim',
+        ...Object.entries(claimsIn(typed)).map((claim) => claim.join('=')),
       ],
     ],
     async send(typed, signing) {

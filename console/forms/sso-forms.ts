@@ -50,9 +50,16 @@ export const SSO_FORMS = {
       const scopes = typed.hadScopes && oauthScopes.length === 0 ? ['--oauth-scope', ''] : []
       return [
         [
-          ...['sso', 'set', ...issuerWords(typed), ...option('allow', allow)],
-          ...[...option('groups-claim', groupsClaim), ...option('oauth-scope', oauthScopes), ...scopes],
-          ...['--expires', String(expiresDays), admins ? '--admins' : '--no-admins'],
+          'sso',
+          'set',
+          ...issuerWords(typed),
+          ...option('allow', allow),
+          ...option('groups-claim', groupsClaim),
+          ...option('oauth-scope', oauthScopes),
+          ...scopes,
+          '--expires',
+          String(expiresDays),
+          admins ? '--admins' : '--no-admins',
         ],
       ]
     },

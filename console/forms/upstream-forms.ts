@@ -57,10 +57,16 @@ export const UPSTREAM_FORMS = {
     }) => [
       [
         // A password in the address is refused, and must not be shown meanwhile.
-        ...['upstream', 'add', name || 'NAME', url.replace(/\/\/[^/]*@/, '//') || 'URL'],
-        ...[...(ADD_FLAGS[protocol as UpstreamProtocol] ?? []), ...option('packages', packages)],
-        ...[...flag('private-network', privateNetwork), ...option('archive-host', archiveHost)],
-        ...[...option('user', user), ...option('token-file', token && tokenFile)],
+        'upstream',
+        'add',
+        name || 'NAME',
+        url.replace(/\/\/[^/]*@/, '//') || 'URL',
+        ...(ADD_FLAGS[protocol as UpstreamProtocol] ?? []),
+        ...option('packages', packages),
+        ...flag('private-network', privateNetwork),
+        ...option('archive-host', archiveHost),
+        ...option('user', user),
+        ...option('token-file', token && tokenFile),
       ],
     ],
     async send(
@@ -69,8 +75,10 @@ export const UPSTREAM_FORMS = {
     ) {
       refuseTaken(name, taken, 'an upstream')
       const settings = readUpstream(name, url, {
-        ...{ ...(protocol && { [protocol]: true }), privateNetwork: privateNetwork !== undefined },
-        ...{ packages: packages || undefined, archiveHost: archiveHost || undefined },
+        ...(protocol && { [protocol]: true }),
+        privateNetwork: privateNetwork !== undefined,
+        packages: packages || undefined,
+        archiveHost: archiveHost || undefined,
       })
       const change = { action: 'setUpstream', ...settings } as const
       if (token === '' && !user) return signing.change(change)
@@ -96,17 +104,16 @@ export const UPSTREAM_FORMS = {
   setUpstreamRule: {
     commands: ({ name, demand = '', days, licenses, protocol, packages, versions, comment }) => [
       [
-        ...[
-          'upstream',
-          'rule',
-          name || 'NAME',
-          ...option('packages', packages),
-          ...option('versions', versions),
-        ],
+        'upstream',
+        'rule',
+        name || 'NAME',
+        ...option('packages', packages),
+        ...option('versions', versions),
         ...({ minimumAge: ['--min-age', days || 'DAYS'], licenses: ['--licenses', licenses || 'LIST'] }[
           demand
         ] ?? [`--${demand}`]),
-        ...[...(protocol ? [`--${protocol}`] : []), ...option('comment', comment)],
+        ...(protocol ? [`--${protocol}`] : []),
+        ...option('comment', comment),
       ],
     ],
     async send(
@@ -117,9 +124,12 @@ export const UPSTREAM_FORMS = {
       await signing.change({
         action: 'setUpstreamRule',
         ...readUpstreamRule(name, {
-          ...{ packages: packages || '*', versions: versions || undefined, comment: comment || undefined },
+          packages: packages || '*',
+          versions: versions || undefined,
+          comment: comment || undefined,
           ...(protocol && { [protocol]: true }),
-          ...{ block: demand === 'block', allow: demand === 'allow' },
+          block: demand === 'block',
+          allow: demand === 'allow',
           ...(demand === 'minimumAge' && { minAge: days }),
           ...(demand === 'licenses' && { licenses }),
         }),

@@ -8,8 +8,13 @@ export const WEBHOOK_FORMS = {
   setWebhook: {
     commands: ({ webhook, url, scope, events, network }) => [
       [
-        ...['webhook', 'add', webhook || 'NAME', url || 'URL', ...option('scope', scope)],
-        ...[...option('events', linesOf(events).join(',')), ...flag('private', network)],
+        'webhook',
+        'add',
+        webhook || 'NAME',
+        url || 'URL',
+        ...option('scope', scope),
+        ...option('events', linesOf(events).join(',')),
+        ...flag('private', network),
       ],
     ],
     async send(typed, signing) {
@@ -17,7 +22,10 @@ export const WEBHOOK_FORMS = {
       refuseTaken(webhook, typed.taken, 'a webhook')
       const secret = signing.newSecret()
       const change = readAccessChange('setWebhook', {
-        ...{ webhook, url, scope: scopeOf(typed), events: linesOf(typed.events).join(',') },
+        webhook,
+        url,
+        scope: scopeOf(typed),
+        events: linesOf(typed.events).join(','),
         ...(network && { network }),
         secretSha256: sha256Hex(secret),
       })

@@ -48,7 +48,11 @@ export async function readPackage(
   const isLatest = shown.version.metadata.id.version === latest
   const format = formatOf(described.ref, shown.facts)
   return {
-    ...{ ...described, shown, format, latest, isLatest },
+    ...described,
+    shown,
+    format,
+    latest,
+    isLatest,
     demand: { ...demand, minIndex: Math.max(changes.index, described.index), historyId: described.historyId },
   }
 }

@@ -43,7 +43,7 @@ export function adminRoutes(app: FastifyInstance, { gateway, show }: PageParts):
       ifThere(caller.client.people.settings()),
       accountsOf(caller),
     ])
-    return <ScopesPage {...{ me, settings, accounts }} />
+    return <ScopesPage me={me} settings={settings} accounts={accounts} />
   })
   page('/admin/storage', async ({ client }, me, request, reply) => {
     const [{ nodes }, quotas, usage] = await Promise.all([
@@ -51,18 +51,18 @@ export function adminRoutes(app: FastifyInstance, { gateway, show }: PageParts):
       allEntries((next) => client.quotas.list(next)),
       readSigned(gateway, request, reply, (calls) => calls.usage()),
     ])
-    return <StoragePage {...{ me, nodes, quotas, usage }} />
+    return <StoragePage me={me} nodes={nodes} quotas={quotas} usage={usage} />
   })
   page('/admin/takedown', async (_, me, request, reply) => {
     const { version, upstream } = filledIn(request.query)
     const asked = { version, upstream: upstream === undefined ? undefined : (true as const) }
     if (version === undefined) {
       const past = await readSigned(gateway, request, reply, ({ access }) => access.writes(PAST_TAKEDOWNS))
-      return <TakedownPage {...{ me, asked, past }} />
+      return <TakedownPage me={me} asked={asked} past={past} />
     }
     const preview = await readSigned(gateway, request, reply, ({ access }) =>
       access.previewTakedown(version, { upstream: upstream !== undefined }),
     )
-    return <TakedownPage {...{ me, asked, preview }} />
+    return <TakedownPage me={me} asked={asked} preview={preview} />
   })
 }

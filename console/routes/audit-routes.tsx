@@ -16,13 +16,17 @@ export function auditRoutes(app: FastifyInstance, { gateway, show }: PageParts):
       const { cursor: pageToken, ...query } = filledIn(request.query)
       const { account, action, scope, refused, from, to } = query
       const signed = {
-        ...{ account, action, scope, pageToken, pageSize: WRITES_SHOWN },
+        account,
+        action,
+        scope,
+        pageToken,
+        pageSize: WRITES_SHOWN,
         refused: refused === undefined ? undefined : true,
         sinceMs: from === undefined ? undefined : dayMs(from) || undefined,
         untilMs: to === undefined ? undefined : dayMs(to) + DAY_MS,
       }
       const found = await readSigned(gateway, request, reply, ({ access }) => access.writes(signed))
-      return <WritesPage {...{ me, query, signed, found }} />
+      return <WritesPage me={me} query={query} signed={signed} found={found} />
     }),
   )
 }

@@ -37,7 +37,7 @@ export function upstreamRoutes(app: FastifyInstance, { gateway: { clock }, show 
             .finally(() => timer?.cancel())
         })
       const trials = await Promise.all(settings.upstreams.map(trialOf))
-      return <UpstreamsPage {...{ me, settings, trials }} exception={request.query} />
+      return <UpstreamsPage me={me} settings={settings} trials={trials} exception={request.query} />
     }),
   )
 
@@ -54,7 +54,7 @@ export function upstreamRoutes(app: FastifyInstance, { gateway: { clock }, show 
         if (error instanceof MarketplaceError) return error
         throw error
       })
-      return <CachePage {...{ me, cache, typed, preview }} />
+      return <CachePage me={me} cache={cache} typed={typed} preview={preview} />
     }),
   )
 }

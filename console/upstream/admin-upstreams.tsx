@@ -222,7 +222,11 @@ function UpstreamFields({ of }: { readonly of?: ShownUpstream }) {
 function ruleRow(rule: ShownUpstreamRule) {
   const { name, demand, protocol, packages, versions, comment } = rule
   const typed = {
-    ...{ protocol, packages, versions, comment, demand: demand.kind },
+    protocol,
+    packages,
+    versions,
+    comment,
+    demand: demand.kind,
     days: 'days' in demand ? String(demand.days) : undefined,
     licenses: 'licenses' in demand ? demand.licenses.join(',') : undefined,
   }

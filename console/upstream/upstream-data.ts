@@ -40,7 +40,14 @@ export async function readUpstreamPackage(
   const manifest: Readonly<Record<string, unknown>> = JSON.parse(found.shown.manifest)
   const latest = latestOf(found.versions)
   return {
-    ...{ ...found, of, shown, manifest, latest, settings, demand, rules: settings?.rules ?? [] },
+    ...found,
+    of,
+    shown,
+    manifest,
+    latest,
+    settings,
+    demand,
+    rules: settings?.rules ?? [],
     /** As its authors spell it. */
     name: textOf(manifest.name) || of.name,
   }

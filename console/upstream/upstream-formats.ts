@@ -68,11 +68,10 @@ export const UPSTREAM_FORMATS: Readonly<Record<PackageManager, UpstreamFormat>> 
       ...metadata
         .filter(({ kind }) => kind === 'dev')
         .map((each) => ({
-          ...{
-            name: FORMATS.npm.nativeName(each),
-            requirement: each.originalRequirement ?? each.requirement,
-          },
-          ...{ notes: [], isDev: true },
+          name: FORMATS.npm.nativeName(each),
+          requirement: each.originalRequirement ?? each.requirement,
+          notes: [],
+          isDev: true,
         })),
     ],
     declaredThere(manifest) {

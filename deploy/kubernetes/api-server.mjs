@@ -29,28 +29,43 @@ export class ApiServer {
     const file = (name) => join(this.#folder, name)
     const [store, stores] = [`http://127.0.0.1:${client}`, `http://127.0.0.1:${peer}`]
     this.#run('etcd', [
-      ...['--data-dir', file('etcd'), '--log-level', 'error', '--unsafe-no-fsync'],
-      ...['--listen-client-urls', store, '--advertise-client-urls', store],
-      ...['--listen-peer-urls', stores, '--initial-advertise-peer-urls', stores],
-      ...['--initial-cluster', `default=${stores}`],
+      '--data-dir',
+      file('etcd'),
+      '--log-level',
+      'error',
+      '--unsafe-no-fsync',
+      '--listen-client-urls',
+      store,
+      '--advertise-client-urls',
+      store,
+      '--listen-peer-urls',
+      stores,
+      '--initial-advertise-peer-urls',
+      stores,
+      '--initial-cluster',
+      `default=${stores}`,
     ])
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
     writeFileSync(file('accounts.pem'), privateKey.export({ type: 'pkcs1', format: 'pem' }), { mode: 0o600 })
     const token = randomBytes(16).toString('hex')
     writeFileSync(file('tokens.csv'), `${token},operator,operator,system:masters\n`, { mode: 0o600 })
     this.#run('kube-apiserver', [
-      ...[`--etcd-servers=${store}`, '--bind-address=127.0.0.1', `--secure-port=${secure}`],
-      ...['--advertise-address=127.0.0.1', '--endpoint-reconciler-type=none'],
-      ...[
-        `--cert-dir=${this.#folder}`,
-        `--token-auth-file=${file('tokens.csv')}`,
-        '--authorization-mode=RBAC',
-        // No kubelet would say that a machine is ready.
-        '--disable-admission-plugins=TaintNodesByCondition',
-      ],
-      ...['--service-cluster-ip-range=10.0.0.0/16', '--service-account-issuer=https://kubernetes.invalid'],
-      ...['--service-account-key-file', file('accounts.pem')],
-      ...['--service-account-signing-key-file', file('accounts.pem')],
+      `--etcd-servers=${store}`,
+      '--bind-address=127.0.0.1',
+      `--secure-port=${secure}`,
+      '--advertise-address=127.0.0.1',
+      '--endpoint-reconciler-type=none',
+      `--cert-dir=${this.#folder}`,
+      `--token-auth-file=${file('tokens.csv')}`,
+      '--authorization-mode=RBAC',
+      // No kubelet would say that a machine is ready.
+      '--disable-admission-plugins=TaintNodesByCondition',
+      '--service-cluster-ip-range=10.0.0.0/16',
+      '--service-account-issuer=https://kubernetes.invalid',
+      '--service-account-key-file',
+      file('accounts.pem'),
+      '--service-account-signing-key-file',
+      file('accounts.pem'),
     ])
     // JSON is YAML too.
     const config = {
@@ -81,7 +96,9 @@ export class ApiServer {
       'persistentvolumeclaim-protection',
     ]
     this.#run('kube-controller-manager', [
-      ...[`--kubeconfig=${this.kubeconfig}`, '--secure-port=0', '--leader-elect=false'],
+      `--kubeconfig=${this.kubeconfig}`,
+      '--secure-port=0',
+      '--leader-elect=false',
       `--controllers=${controllers.map((name) => `${name}-controller`)}`,
     ])
     const config = {

@@ -39,7 +39,11 @@ function platformPackage(platform, folder) {
   const main = nativeModuleName(platform)
   return tarballOf(
     {
-      ...{ name: nativePackageName(platform), version, license, engines, main },
+      name: nativePackageName(platform),
+      version,
+      license,
+      engines,
+      main,
       description: `The native module of ${manifest.name} for one platform`,
       os: [platform.platform],
       cpu: [platform.arch],

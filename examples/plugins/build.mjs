@@ -21,16 +21,17 @@ const folder = 'examples/plugins/quality-score/assembly'
 run(
   process.execPath,
   [
-    ...[
-      asc,
-      `${folder}/score.ts`,
-      '--outFile',
-      `${out}/quality-score.wasm`,
-      '--optimize',
-      '--runtime',
-      'stub',
-    ],
-    ...['--use', `abort=${folder}/kit/abort`, '--transform', 'json-as/transform'],
+    asc,
+    `${folder}/score.ts`,
+    '--outFile',
+    `${out}/quality-score.wasm`,
+    '--optimize',
+    '--runtime',
+    'stub',
+    '--use',
+    `abort=${folder}/kit/abort`,
+    '--transform',
+    'json-as/transform',
   ],
   root,
 )

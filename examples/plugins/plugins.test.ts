@@ -45,7 +45,11 @@ const publish = (id: string, fields: Partial<PackageMetadata> = {}, to = client)
     metadata: {
       id: parsePackageId(id),
       kind: 'library',
-      ...{ authors: [], keywords: [], categories: [], capabilities: [], dependencies: [] },
+      authors: [],
+      keywords: [],
+      categories: [],
+      capabilities: [],
+      dependencies: [],
       ...fields,
     },
     signers: [signer],

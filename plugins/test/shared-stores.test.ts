@@ -32,9 +32,13 @@ const nodes = []
 
 function startNode(node) {
   const flags = {
-    ...{ '--node-id': node.id, '--data': join(folder, node.id), '--listen': node.client },
-    ...{ '--http-listen': node.http, '--gateway-listen': node.gateway },
-    ...{ '--order': postgres.url(), '--bytes': `s3://packages/team?endpoint=${s3.endpoint}` },
+    '--node-id': node.id,
+    '--data': join(folder, node.id),
+    '--listen': node.client,
+    '--http-listen': node.http,
+    '--gateway-listen': node.gateway,
+    '--order': postgres.url(),
+    '--bytes': `s3://packages/team?endpoint=${s3.endpoint}`,
   }
   node.log = join(folder, `${node.id}.log`)
   const script = `exec "$0" "$@" >> ${node.log} 2>&1`

@@ -47,7 +47,11 @@ export class ChangeMaker {
     const { roles = [], ...account } = store.account(name) ?? {}
     store.writeAccount({
       ...(existing === undefined && this.newAccount(name, 'person')),
-      ...{ name, kind: 'person', keyIds: [signer], tokenIds: [], ...account },
+      name,
+      kind: 'person',
+      keyIds: [signer],
+      tokenIds: [],
+      ...account,
       roles: [...roles.filter(({ scope }) => !isWholeRegistry(scope)), { role: 'admin', scope: {}, index }],
     })
     if (known === undefined) store.writeKey({ ...this.#newKey(signer), account: name })

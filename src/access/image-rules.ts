@@ -20,8 +20,12 @@ export interface CleanupConditions {
 }
 
 export const NO_CLEANUP: CleanupConditions = {
-  ...{ untagged: false, keepLast: 0, olderThanDays: 0, notPulledDays: 0 },
-  ...{ repositories: [], tags: [] },
+  untagged: false,
+  keepLast: 0,
+  olderThanDays: 0,
+  notPulledDays: 0,
+  repositories: [],
+  tags: [],
 }
 
 export interface CleanupRule extends CleanupConditions {

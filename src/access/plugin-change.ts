@@ -49,7 +49,10 @@ export function pluginChangeArguments(change: PluginChange) {
   if (change.action === 'removePlugin') return { plugin: change.plugin }
   const { plugin, packageSha256, wasmSha256, hooks, settings, namespaces, onFailure } = change
   return {
-    ...{ plugin, package: formatPackageId(change.package), packageSha256, wasmSha256 },
+    plugin,
+    package: formatPackageId(change.package),
+    packageSha256,
+    wasmSha256,
     hooks: hooks.join(','),
     settings: Object.keys(settings).length === 0 ? undefined : settings,
     namespaces: namespaces.join(',') || undefined,
@@ -66,12 +69,11 @@ export function readPluginChange(action: PluginChange['action'], fields: JsonFie
   const digest = (name: string) => bytesToHex(fields.bytes(name, 32)) as Digest
   const namespaces = fields.optionalText('namespaces')?.split(',') ?? []
   return {
-    ...{
-      action,
-      plugin,
-      package: parsePackageId(fields.text('package'), 'arguments.package', fields.namespaceRule),
-    },
-    ...{ packageSha256: digest('packageSha256'), wasmSha256: digest('wasmSha256') },
+    action,
+    plugin,
+    package: parsePackageId(fields.text('package'), 'arguments.package', fields.namespaceRule),
+    packageSha256: digest('packageSha256'),
+    wasmSha256: digest('wasmSha256'),
     hooks: fields
       .text('hooks')
       .split(',')

@@ -28,8 +28,12 @@ export interface RetentionConditions {
 }
 
 export const NO_CONDITIONS: RetentionConditions = {
-  ...{ keepLast: 0, olderThanDays: 0, notDownloadedDays: 0 },
-  ...{ packages: [], versions: [], releases: false },
+  keepLast: 0,
+  olderThanDays: 0,
+  notDownloadedDays: 0,
+  packages: [],
+  versions: [],
+  releases: false,
 }
 
 export interface RetentionRule extends RetentionConditions {

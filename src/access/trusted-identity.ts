@@ -47,8 +47,13 @@ const FORGES: ReadonlySet<string> = new Set([
 ])
 /** Claims that only the tokens of GitHub and GitLab have, also on servers of one's own. */
 const FORGE_NAMES = [
-  ...['repository', 'repository_owner', 'workflow_ref', 'job_workflow_ref'],
-  ...['project_path', 'namespace_path', 'ci_config_ref_uri'],
+  'repository',
+  'repository_owner',
+  'workflow_ref',
+  'job_workflow_ref',
+  'project_path',
+  'namespace_path',
+  'ci_config_ref_uri',
 ]
 const FORGE_SUBJECT = /^(repo|project_path):/
 

@@ -55,7 +55,8 @@ export function readOsvRecord(
   if (ours.length === 0 && !(isWithdrawn && all.length === 0)) return undefined
   const details = isTable(record.database_specific) ? record.database_specific : {}
   return {
-    ...{ id, modifiedMs },
+    id,
+    modifiedMs,
     aliases: texts(record.aliases),
     summary: summaryOf(record) ?? id,
     severity: severityOf(id, record, details, ours),

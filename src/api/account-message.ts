@@ -65,7 +65,14 @@ export function invitationToMessage({
   if (invitation === undefined) return null
   const { name, inviter, teams, role, scope, existing } = invitation
   return {
-    ...{ keyId, name, inviter, teams: [...teams], role, scope: formatAccessScope(scope) },
-    ...{ existing: existing === true, addedAtMs, untilMs: untilMs ?? 0 },
+    keyId,
+    name,
+    inviter,
+    teams: [...teams],
+    role,
+    scope: formatAccessScope(scope),
+    existing: existing === true,
+    addedAtMs,
+    untilMs: untilMs ?? 0,
   }
 }

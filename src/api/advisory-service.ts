@@ -20,7 +20,9 @@ export function advisoryService(registry: RegistryContext, api: ApiContext): Adv
       const found = await findAdvisories(registry, ecosystem, packages, demand, options)
       const { index, answered, lastImport } = found
       return {
-        ...{ index, historyId, answered },
+        index,
+        historyId,
+        answered,
         packages: found.packages.map(packageToMessage),
         importedAtMs: lastImport.importedAtMs,
         imported: lastImport.advisories,
@@ -47,7 +49,11 @@ function advisoryToMessage({
 }: FoundAdvisory): Sent<'Advisory'> {
   const { id, aliases, summary, severity, url, cwes } = advisory
   return {
-    ...{ id, severity, url, vulnerableVersions, patchedVersions },
+    id,
+    severity,
+    url,
+    vulnerableVersions,
+    patchedVersions,
     title: summary,
     aliases: [...aliases],
     cwes: [...cwes],

@@ -73,8 +73,13 @@ export function clusterService(
       const usage = await limits.usages.hold(() => registryUsage(registry, options))
       const { namespaces, formats, upstreams, retention, cacheLimit = null } = usage
       return {
-        ...{ ...usage, historyId: state.historyId, cacheLimit, retention: [...retention] },
-        ...{ namespaces: [...namespaces], formats: [...formats], upstreams: [...upstreams] },
+        ...usage,
+        historyId: state.historyId,
+        cacheLimit,
+        retention: [...retention],
+        namespaces: [...namespaces],
+        formats: [...formats],
+        upstreams: [...upstreams],
       }
     }),
     Status: unary(api, 'Status', async (_request, { caller }) => {

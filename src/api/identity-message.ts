@@ -17,7 +17,12 @@ export function issuerToMessage(listed: ListedIssuer): Sent<'Issuer'> {
 export function identityToMessage(identity: FoundIdentity): Sent<'AccountIdentity'> {
   const { account, use, issuer, claims, scope, index, sso } = identity
   return {
-    ...{ account, use, issuer, claims: { ...claims }, scope: formatAccessScope(scope), index },
+    account,
+    use,
+    issuer,
+    claims: { ...claims },
+    scope: formatAccessScope(scope),
+    index,
     sso: sso === undefined ? null : { groups: [...sso.groups], first: sso.first === true },
   }
 }

@@ -89,8 +89,11 @@ export function imageService(
       const [ref, reference] = [toRepository(request.repository), toManifestReference(request.reference)]
       const found = await previewImageTakedown(registry, ref, reference, options)
       return {
-        ...{ ...found, historyId, digest: formatDigest(found.digest) },
-        ...{ manifests: found.manifests.map(formatDigest), blobs: found.blobs.map(formatDigest) },
+        ...found,
+        historyId,
+        digest: formatDigest(found.digest),
+        manifests: found.manifests.map(formatDigest),
+        blobs: found.blobs.map(formatDigest),
         kept: found.kept.map((each) => ({ ...each, digest: formatDigest(each.digest) })),
         unusedBlobs: found.unusedBlobs.map(formatDigest),
       }
@@ -116,7 +119,10 @@ export function imageService(
       const [ref, demand] = [toRepository(request.repository), listDemand(request, (text) => text)]
       const { entries, repository, ...page } = await listTags(registry, ref, demand, options)
       const tags = entries.map(({ tag, digest, keyId, pushedAtMs, account }) => ({
-        ...{ tag, keyId, pushedAtMs, account },
+        tag,
+        keyId,
+        pushedAtMs,
+        account,
         digest: formatDigest(digest),
       }))
       return { ...page, historyId, tags, repository: repositoryToMessage(repository) }
@@ -184,7 +190,12 @@ function repositoryToMessage(repository: Repository | RepositorySummary): Sent<'
 function manifestToMessage(manifest: ImageManifest): Sent<'ImageManifest'> {
   const { mediaType, sizeBytes, totalBytes, artifactType = '', subject, parents, tagCount } = manifest
   return {
-    ...{ mediaType, sizeBytes, totalBytes, artifactType, parents, tagCount },
+    mediaType,
+    sizeBytes,
+    totalBytes,
+    artifactType,
+    parents,
+    tagCount,
     digest: formatDigest(manifest.digest),
     subject: subject === undefined ? '' : formatDigest(subject),
     keyId: manifest.keyId,

@@ -43,7 +43,10 @@ export function peopleMethods(
         options,
       )
       return {
-        ...{ ...found, historyId, teams: [...teams], packages: [...packages] },
+        ...found,
+        historyId,
+        teams: [...teams],
+        packages: [...packages],
         ownedByKey: [...found.ownedByKey],
         serviceTokens: serviceTokens.map(({ account = '', keyId, untilMs = 0 }) => ({
           account,

@@ -47,8 +47,11 @@ export function pluginMethods(
         options,
       )
       return {
-        ...{ ...tried, historyId, hooks: [...hooks] },
-        ...{ refusal: refusal?.message ?? '', help: refusal?.help ?? '' },
+        ...tried,
+        historyId,
+        hooks: [...hooks],
+        refusal: refusal?.message ?? '',
+        help: refusal?.help ?? '',
         ...(score !== undefined && { score: score.score }),
       }
     }),

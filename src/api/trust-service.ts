@@ -63,7 +63,9 @@ export function trustService(
     PreviewTakedown: unary(api, 'PreviewTakedown', async ({ version, upstream }, options) => {
       const found = await previewTakedown(registry, version, upstream, options)
       return {
-        ...{ ...found, historyId, target: targetArguments(found.target) },
+        ...found,
+        historyId,
+        target: targetArguments(found.target),
         files: found.files.map(namedFileToMessage),
         sameArchive: found.sameArchive.map(targetArguments),
         sameReadme: found.sameReadme.map(targetArguments),

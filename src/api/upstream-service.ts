@@ -78,13 +78,11 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
       const limit = request.preview ? cacheLimitFromMessage(request.preview) : cache.limit
       const entries = await cacheEntries(view, registry.clock.wallMs())
       return {
-        ...{
-          index: view.appliedIndex,
-          historyId,
-          limit,
-          pauses: [...pauses],
-          usage: usageOf(entries, limit),
-        },
+        index: view.appliedIndex,
+        historyId,
+        limit,
+        pauses: [...pauses],
+        usage: usageOf(entries, limit),
         pins: cache.pins.filter((pattern) => view.visibility.seesNamed(pattern)),
         evictable: evictable(entries, limit)
           .slice(0, LIMITS.pageEntriesMax)
@@ -130,7 +128,10 @@ function imageMethods(
       const reference = toManifestReference(request.reference)
       const { name, digest, bytes, ...found } = await images.manifest(questionOf(request, options), reference)
       return {
-        ...{ ...found, historyId, repository: name, digest: formatDigest(digest) },
+        ...found,
+        historyId,
+        repository: name,
+        digest: formatDigest(digest),
         ...(bytes.length <= LIMITS.inlineFileBytesMax && { content: toBuffer(bytes) }),
       }
     }),

@@ -15,25 +15,37 @@ import { statedText, statedTexts } from './stated-text.js'
 
 /** The fields of a record, with the same names as in the output of `info --json`. */
 const FIELDS = [
-  ...['id', 'kind', 'description', 'authors', 'license', 'repository', 'homepage', 'keywords', 'categories'],
-  ...['language', 'capabilities', 'dependencies'],
+  'id',
+  'kind',
+  'description',
+  'authors',
+  'license',
+  'repository',
+  'homepage',
+  'keywords',
+  'categories',
+  'language',
+  'capabilities',
+  'dependencies',
 ]
 /**
  * Further fields in the output of `info --json`. They are ignored, because they describe that registry or its content.
  */
 const PASSED_OVER = [
-  ...[
-    'contentHash',
-    'sizeBytes',
-    'sha1',
-    'sha512',
-    'readmeSha256',
-    'keyIds',
-    'publishedAt',
-    'registeredAt',
-    'index',
-  ],
-  ...['resembles', 'deprecated', 'yanked', 'quality', 'usedTogether'],
+  'contentHash',
+  'sizeBytes',
+  'sha1',
+  'sha512',
+  'readmeSha256',
+  'keyIds',
+  'publishedAt',
+  'registeredAt',
+  'index',
+  'resembles',
+  'deprecated',
+  'yanked',
+  'quality',
+  'usedTogether',
 ]
 const DEPENDENCY_FIELDS = ['namespace', 'name', 'requirement', 'kind', 'originalRequirement']
 const DEPENDENCY_KINDS: readonly DependencyKind[] = ['normal', 'optional', 'peer', 'build', 'dev']

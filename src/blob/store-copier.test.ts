@@ -28,7 +28,10 @@ async function start() {
   const notes: { noted: readonly Digest[]; lost: boolean }[] = []
   const { store, clock } = cluster.node(2)
   const copier = new StoreCopier({
-    ...{ blobs: store, behind, clock, logger: silentLogger },
+    blobs: store,
+    behind,
+    clock,
+    logger: silentLogger,
     referenced: () => cluster.referencedAfter(),
     isLeader: () => role.leads,
     note: async (noted, lost) => {
@@ -48,7 +51,11 @@ async function start() {
   }
   const limitOf = (number: number, bytesMax: number) =>
     new DiskLimit({
-      ...{ ownDisk: cluster.node(number).ownDisk, behind, bytesMax, clock, logger: silentLogger },
+      ownDisk: cluster.node(number).ownDisk,
+      behind,
+      bytesMax,
+      clock,
+      logger: silentLogger,
       state: async () => ({
         logTimeMs: cluster.logTimeMs,
         blobs: { reference: (digest) => ({ isCopied: cluster.copied.has(digest) }) },

@@ -49,7 +49,8 @@ export async function setDefaultRegistry(
     })
   const wins = found !== undefined && found.source.name !== path && used.join() !== endpoints.join()
   return {
-    ...{ path, endpoints },
+    path,
+    endpoints,
     before: used.length === 0 ? undefined : used,
     override: wins ? { source: found.source.name, endpoints: used } : undefined,
   }

@@ -3,8 +3,13 @@ import type { SharedName } from '../model/upstream-package.js'
 import { hidingWarnings, mayHide } from './hidden-names.js'
 
 const shared = (name: string, more: Partial<SharedName> = {}): SharedName => ({
-  ...{ package: name, name, upstream: 'npmjs' },
-  ...{ isOwn: false, isReserved: true, isCached: false, ...more },
+  package: name,
+  name,
+  upstream: 'npmjs',
+  isOwn: false,
+  isReserved: true,
+  isCached: false,
+  ...more,
 })
 
 it.each([

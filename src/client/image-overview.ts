@@ -57,7 +57,9 @@ export async function readTagPage(
     later,
   )
   return {
-    ...{ index, repository, order: isSorted ? 'newest' : 'name' },
+    index,
+    repository,
+    order: isSorted ? 'newest' : 'name',
     tags: shown.map((each) => ({ ...each, manifest: manifests.get(each.digest) })),
     next: all.length > first + size ? shown.at(-1)?.tag : undefined,
   }

@@ -17,8 +17,12 @@ export interface CleanupOptions {
 }
 
 const FLAGS: Readonly<Record<keyof CleanupConditions, string>> = {
-  ...{ untagged: '--untagged', keepLast: '--keep-last', olderThanDays: '--older-than' },
-  ...{ notPulledDays: '--not-pulled-for', repositories: '--repositories', tags: '--tags' },
+  untagged: '--untagged',
+  keepLast: '--keep-last',
+  olderThanDays: '--older-than',
+  notPulledDays: '--not-pulled-for',
+  repositories: '--repositories',
+  tags: '--tags',
 }
 
 /** Why tags and manifests stay, in the order in which they are shown. */

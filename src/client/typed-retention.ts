@@ -18,8 +18,12 @@ export interface ConditionOptions {
 }
 
 const FLAGS: Readonly<Record<keyof RetentionConditions, string>> = {
-  ...{ keepLast: '--keep-last', olderThanDays: '--older-than', notDownloadedDays: '--not-downloaded-for' },
-  ...{ packages: '--packages', versions: '--versions', releases: '--releases' },
+  keepLast: '--keep-last',
+  olderThanDays: '--older-than',
+  notDownloadedDays: '--not-downloaded-for',
+  packages: '--packages',
+  versions: '--versions',
+  releases: '--releases',
 }
 
 /** Why versions stay, in the order in which they are shown. */
@@ -47,7 +51,9 @@ export function conditionsOf(options: ConditionOptions): RetentionConditions {
     keepLast: parseKeepLast(keepLast),
     olderThanDays: days(olderThan, FLAGS.olderThanDays),
     notDownloadedDays: days(notDownloadedFor, FLAGS.notDownloadedDays),
-    ...{ packages: list(packages), versions: list(versions), releases },
+    packages: list(packages),
+    versions: list(versions),
+    releases,
   }
   checkConditions(conditions, (name) => FLAGS[name])
   return conditions

@@ -88,12 +88,22 @@ export async function openBackendCore(options: BackendOptions, closers: Closers)
   const blobs = new SharedBlobs({ store, holder, leaseStartMs: () => leaseStartMs(state) })
   const search = closers.use('search', await openSearch({ folder, search: options.search }, state.historyId))
   const garbage = new SharedGarbageCollector({
-    ...{ state, store, clock: nodeClock, random: nodeRandom, logger },
+    state,
+    store,
+    clock: nodeClock,
+    random: nodeRandom,
+    logger,
   })
   closers.use('garbage', garbage)
   const context = makeRegistryContext(
     {
-      ...{ state, blobs, garbage, search, solver: solver(), logger, metrics },
+      state,
+      blobs,
+      garbage,
+      search,
+      solver: solver(),
+      logger,
+      metrics,
       signForNpm: options.signForNpm,
       sharesStores: presence !== undefined,
     },
@@ -119,7 +129,12 @@ async function openState(
   if (orderIn?.openOrder !== undefined) {
     const order = closers.use('order of the commands', await orderIn.openOrder({ logger, metrics }))
     const { state, holder, presence } = await openOrderedState({
-      ...{ id, order, clock: nodeClock, random: nodeRandom, logger, onFault },
+      id,
+      order,
+      clock: nodeClock,
+      random: nodeRandom,
+      logger,
+      onFault,
       folders: new LevelStateFolders({ root: folder, fileSystem: new NodeFileSystem(folder) }),
       facts: () => ({ version: CLUSTER_VERSION, ...facts }),
     })

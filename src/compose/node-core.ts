@@ -157,13 +157,24 @@ export async function openNodeCore(options: NodeCoreOptions, closers: Closers): 
   const log = openLog(options, node)
   const witnesses = openWitnesses(options, node)
   const logDuties =
-    log && new LogDuties({ ...{ state: node, log, witnesses, clock: nodeClock, random: nodeRandom, logger } })
+    log && new LogDuties({ state: node, log, witnesses, clock: nodeClock, random: nodeRandom, logger })
   const isMirror = options.mirror !== undefined
   const unwanted = (digest: Digest) => repair.unwanted(digest)
   const context = makeRegistryContext(
     {
-      ...{ isMirror, state, blobs, garbage, unwanted, transport },
-      ...{ search, solver, stores, signForNpm, log, logger, metrics },
+      isMirror,
+      state,
+      blobs,
+      garbage,
+      unwanted,
+      transport,
+      search,
+      solver,
+      stores,
+      signForNpm,
+      log,
+      logger,
+      metrics,
     },
     closers,
   )
@@ -201,7 +212,13 @@ function openLog(
   if (keys === undefined) return undefined
   const verifier = new NativeVerifier(loadNativeModule)
   return new TransparencyLog({
-    ...{ state, transport, keys, verifier, clock: nodeClock, logger, metrics },
+    state,
+    transport,
+    keys,
+    verifier,
+    clock: nodeClock,
+    logger,
+    metrics,
   })
 }
 
@@ -212,7 +229,7 @@ function openWitnesses(
   if (witnesses.length === 0) return undefined
   const verifier = new NativeVerifier(loadNativeModule)
   const outbound = new NodeOutbound()
-  return new Witnesses(witnesses, { ...{ state, outbound, verifier, clock: nodeClock, logger, metrics } })
+  return new Witnesses(witnesses, { state, outbound, verifier, clock: nodeClock, logger, metrics })
 }
 
 async function openConsensus(options: NodeCoreOptions, closers: Closers): Promise<OpenedNode> {

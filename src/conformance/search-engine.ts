@@ -158,12 +158,10 @@ export function searchEngineConformance(name: string, make: () => Promise<Search
       expect(hits[0]?.highlight).toEqual({
         name: [part('lights/'), part('glockenspiel', true), part('-kit')],
         description: [
-          ...[
-            part('plays <b>'),
-            part('glockenspiels', true),
-            part('</b>, \x1b[1m '),
-            part('cafe\u0301', true),
-          ],
+          part('plays <b>'),
+          part('glockenspiels', true),
+          part('</b>, \x1b[1m '),
+          part('cafe\u0301', true),
           part(' \x1b[0m 👩‍💻'),
         ],
       })

@@ -182,11 +182,22 @@ export class Gateway implements AsyncDisposable {
     const connections = new Connections(app.server, clock)
     if (options.tracer !== undefined) traceRequests(app, options.tracer)
     const edge = new Edge(app, {
-      ...{ callers, anonymous, connections, authorizer, clock, logger },
+      callers,
+      anonymous,
+      connections,
+      authorizer,
+      clock,
+      logger,
       publicUrls,
     })
     const parts: GatewayParts = {
-      ...{ changes, authorizer, archives, purge, anonymous, logger, clock },
+      changes,
+      authorizer,
+      archives,
+      purge,
+      anonymous,
+      logger,
+      clock,
       url: (path, request) => `${publicUrls().of(request)}${path}`,
       packages: new PackageCache(changes, authorizer, GATEWAY_LIMITS.documentBytesMax, documents),
       images: new ImageCache(changes, authorizer, GATEWAY_LIMITS.imageCacheBytesMax),

@@ -28,7 +28,9 @@ test.each([
     }
     let body: Buffer | Readable = Buffer.alloc(0)
     const reply: object = {
-      ...{ request: { headers: {}, method: 'GET' }, header: () => reply, type: () => reply },
+      request: { headers: {}, method: 'GET' },
+      header: () => reply,
+      type: () => reply,
       send(sent: typeof body) {
         body = sent
       },

@@ -49,7 +49,15 @@ export async function openOrderedState(parts: OpenOrderedStateParts): Promise<Op
     await presence.checkIn()
     const { onFault } = parts
     const state = new OrderedState({
-      ...{ id, order, holder, disk, flushed, presence, clock, random, logger },
+      id,
+      order,
+      holder,
+      disk,
+      flushed,
+      presence,
+      clock,
+      random,
+      logger,
       onFault,
     })
     try {

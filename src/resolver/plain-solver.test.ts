@@ -165,7 +165,11 @@ test('ends at its limits, at its deadline, and when it is cancelled', async () =
   let nowMs = 0
   const clock = { ...nodeClock, monotonicMs: () => nowMs }
   const limits = {
-    ...{ deadlineMs: 10, packagesMax: 5, releasesMax: 1, dependenciesMax: 1, askMax: 5 },
+    deadlineMs: 10,
+    packagesMax: 5,
+    releasesMax: 1,
+    dependenciesMax: 1,
+    askMax: 5,
     explanationLengthMax: 100,
   }
   const begin = async () => {

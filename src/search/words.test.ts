@@ -5,7 +5,14 @@ import { descriptionWords, nameParts, nameTokens, queryText, queryWords } from '
 
 test('a name gives its parts and their joined forms', () => {
   expect(nameTokens('@acme/WebPack-cli2')).toEqual([
-    ...['acme', 'webpackcli2', 'webpack', 'cli2', 'web', 'pack', 'cli', '2'],
+    'acme',
+    'webpackcli2',
+    'webpack',
+    'cli2',
+    'web',
+    'pack',
+    'cli',
+    '2',
   ])
   expect(nameTokens('node_fetch.io')).toEqual(['nodefetchio', 'node', 'fetch', 'io'])
   expect(nameTokens('HTTPServer')).toEqual(['httpserver', 'http', 'server'])

@@ -41,7 +41,9 @@ export async function startOnBackends(
   const security = await clientSecurity(startup)
   let core: BackendCore | undefined
   const http = await HttpServer.listen({
-    ...{ listen: listen.http, logger, metrics },
+    listen: listen.http,
+    logger,
+    metrics,
     ready: withGateway(
       async () =>
         core === undefined

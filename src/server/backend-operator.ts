@@ -22,11 +22,22 @@ export function backendOperator(
     const { commitIndex, appliedIndex, fault } =
       own ?? soleStatus(node.id, node.index ?? 0, state.status().raft.configuration)
     return {
-      ...{ role: node.id === presence?.first ? 'leader' : 'follower', term: 1, leader: presence?.first },
-      ...{ commitIndex, appliedIndex, blobsMissing: 0, blobsCounted: true, blobsMissingAt: 0, remembers: [] },
-      ...{ clientAddress: node.address ?? '', fault: fault?.message },
+      role: node.id === presence?.first ? 'leader' : 'follower',
+      term: 1,
+      leader: presence?.first,
+      commitIndex,
+      appliedIndex,
+      blobsMissing: 0,
+      blobsCounted: true,
+      blobsMissingAt: 0,
+      remembers: [],
+      clientAddress: node.address ?? '',
+      fault: fault?.message,
       build: { versionMax: node.version ?? 0, name: node.build },
-      ...{ clients: undefined, clockMs: undefined, disk: undefined, isMirror: false },
+      clients: undefined,
+      clockMs: undefined,
+      disk: undefined,
+      isMirror: false,
     }
   }
   const member = (node: PresentNode): MemberStatus => {

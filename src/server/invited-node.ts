@@ -58,7 +58,10 @@ function call({ address, publicKey }: Invitation, seed: Uint8Array, request: Joi
 
 function clusterOf({ clusterId, historyId, members, settings, localHost }: JoinAnswer): InvitingCluster {
   return {
-    ...{ clusterId: clusterId as ClusterId, historyId: historyId as HistoryId, settings, localHost },
+    clusterId: clusterId as ClusterId,
+    historyId: historyId as HistoryId,
+    settings,
+    localHost,
     members: members.map(({ id, peerAddress, voter }) => ({ id: id as NodeId, address: peerAddress, voter })),
   }
 }

@@ -119,10 +119,13 @@ export function startTieredStorage(
 ): StoreCopier {
   const clock = nodeClock
   const random = nodeRandom
-  const garbage = new SharedGarbageCollector({ ...{ state: node, store: behind, clock, random, logger } })
+  const garbage = new SharedGarbageCollector({ state: node, store: behind, clock, random, logger })
   closers.use('garbage collection of tiered storage', garbage)
   const copier = new StoreCopier({
-    ...{ blobs: context.blobs, behind, clock, logger },
+    blobs: context.blobs,
+    behind,
+    clock,
+    logger,
     referenced: () => referencedBlobs(node, undefined),
     isLeader: () => node.status().role === 'leader' && node.applied.clusterVersion >= NOTED_SINCE_VERSION,
     written: (digest) => garbage.removeIfTakenDown(digest),
@@ -159,7 +162,11 @@ export function startDiskLimit(
   const { diskBytesMax: bytesMax } = config.blobs
   if (bytesMax === 0) return
   const limit = new DiskLimit({
-    ...{ ownDisk: blobFiles, behind, bytesMax, clock: nodeClock, logger },
+    ownDisk: blobFiles,
+    behind,
+    bytesMax,
+    clock: nodeClock,
+    logger,
     // Stale is enough: a blob stays on the disk until the state says that it may go.
     state: () => node.view({ consistency: 'stale' }),
   })

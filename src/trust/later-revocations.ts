@@ -106,7 +106,9 @@ export function stolenTakedowns(changes: readonly LoggedChange[]): LoggedChange[
   const takedowns = changes.filter(({ statement }) => statement.action === 'takedown')
   if (takedowns.length === 0) return []
   const history = changes.map(({ index = 0, changedAt = '', keyId, statement }) => ({
-    ...{ index, changedAtMs: Date.parse(changedAt), signer: keyId as KeyId },
+    index,
+    changedAtMs: Date.parse(changedAt),
+    signer: keyId as KeyId,
     change: readAccessChange(statement.action, statement.arguments),
   }))
   const indexes = history.flatMap(({ change }, at) => {
@@ -129,8 +131,13 @@ export function narrowed(rules: readonly SsoSettings[], later: SsoSettings): Acc
     : rule.allow.filter((each) => later.allow.includes(each) || later.allow.includes(EVERYBODY))
   if (allow.length === 0 || rule.groupsClaim !== groupsClaim) return { action: 'removeSsoRule', issuer }
   return {
-    ...{ action: 'setSsoRule', issuer, allow, groupsClaim, oauthScopes: rule.oauthScopes },
-    ...{ expiresDays: Math.min(rule.expiresDays, later.expiresDays), admins: rule.admins && later.admins },
+    action: 'setSsoRule',
+    issuer,
+    allow,
+    groupsClaim,
+    oauthScopes: rule.oauthScopes,
+    expiresDays: Math.min(rule.expiresDays, later.expiresDays),
+    admins: rule.admins && later.admins,
   }
 }
 

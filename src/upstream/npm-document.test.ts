@@ -6,11 +6,9 @@ import { DOCUMENT_LIBRARY } from './upstream-documents.js'
 
 const modules = { zlib, library: DOCUMENT_LIBRARY } as SideModules
 const version = (text: string, fields: object = {}) => ({
-  ...{
-    name: 'web',
-    version: text,
-    dist: { tarball: 'https://npm.example/web.tgz', attestations: { url: 'x' } },
-  },
+  name: 'web',
+  version: text,
+  dist: { tarball: 'https://npm.example/web.tgz', attestations: { url: 'x' } },
   ...fields,
 })
 function read(versions: object, more: object = {}) {

@@ -14,7 +14,10 @@ test('HTML is read with its base, entities, old attributes and weak hashes, and 
     {
       name: 'demo-1.0+cpu-py3-none-any.whl',
       url: 'https://index.example/store/demo-1.0%2Bcpu-py3-none-any.whl?a=1&b=2',
-      ...{ hashes: { sha256: A }, requiresPython: '>=3.8,<4', yanked: "it's bad", coreMetadata: {} },
+      hashes: { sha256: A },
+      requiresPython: '>=3.8,<4',
+      yanked: "it's bad",
+      coreMetadata: {},
     },
     { name: 'demo-0.9.tar.gz', url: 'https://index.example/demo-0.9.tar.gz', hashes: { md5: M }, yanked: '' },
   ])

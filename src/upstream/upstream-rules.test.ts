@@ -30,7 +30,10 @@ test('a reserved pattern also stands for names that look alike', () => {
 
 test('one upstream is asked for a name: the one with the longest pattern, of the same kind', () => {
   const upstream = (name: string, protocol: 'npm' | 'cargo', ...packages: string[]) => ({
-    ...{ upstream: toUpstreamName(name), protocol, url: 'https://example.org', mayBePrivate: false },
+    upstream: toUpstreamName(name),
+    protocol,
+    url: 'https://example.org',
+    mayBePrivate: false,
     packages: packages.map((text) => toNamePattern(text)),
   })
   const all = [
@@ -109,8 +112,15 @@ test('what is blocked by name is said before its age', () => {
 
 test('malware is held back, unless a rule allows exactly that name and version', () => {
   const advisory: PackageAdvisory = {
-    ...{ id: 'MAL-2026-1', modifiedMs: 1, aliases: [], summary: '', severity: 'critical', url: '', cwes: [] },
-    ...{ ranges: [{ from: '2.0.0', before: '2.0.2' }], versions: [] },
+    id: 'MAL-2026-1',
+    modifiedMs: 1,
+    aliases: [],
+    summary: '',
+    severity: 'critical',
+    url: '',
+    cwes: [],
+    ranges: [{ from: '2.0.0', before: '2.0.2' }],
+    versions: [],
   }
   const held = (version: string, ...rules: UpstreamRule[]) =>
     verdictOn(rules, { protocol: 'npm', name: 'lodash' }, { version }, NOW_MS, [advisory]).malware?.id

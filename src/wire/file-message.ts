@@ -36,7 +36,10 @@ export function releaseFileFromMessage(message: Received<'ReleaseFile'>): Descri
   const member = pypi?.coreMetadata
   return {
     ...headFromMessage(message),
-    ...{ identity, addedIndex, addedAtMs, publisher: textOrAbsent(publisher) },
+    identity,
+    addedIndex,
+    addedAtMs,
+    publisher: textOrAbsent(publisher),
     pypi: pypi
       ? {
           requiresPython: textOrAbsent(pypi.requiresPython),

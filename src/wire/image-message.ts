@@ -26,7 +26,11 @@ export function repositorySummaryToMessage({
 export function repositorySummaryFromMessage(message: Received<'ImageRepository'>): RepositorySummary {
   const { manifests, tags, sizeBytes, changedAtMs } = message
   return {
-    ...{ ref: toRepository(message.repository), manifests, tags, sizeBytes, changedAtMs },
+    ref: toRepository(message.repository),
+    manifests,
+    tags,
+    sizeBytes,
+    changedAtMs,
     shownTag: textOrAbsent(message.shownTag),
     details: imageDetailsFromMessage(required(message.details, 'repository.details')),
   }

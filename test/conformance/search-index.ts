@@ -147,17 +147,22 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
           upsert('unrelated'),
         )
         const texts = [
-          ...[
-            'acme/webpack-cli2',
-            '@acme/webpack-cli2',
-            'webpack-cli2',
-            'WebPack',
-            'web',
-            'pack',
-            'cli2',
-            'webpackcli2',
-          ],
-          ...['web pack', 'acme', 'modules', 'asset', 'pipeline', 'asset-pipeline', 'tools', 'BROWSERS'],
+          'acme/webpack-cli2',
+          '@acme/webpack-cli2',
+          'webpack-cli2',
+          'WebPack',
+          'web',
+          'pack',
+          'cli2',
+          'webpackcli2',
+          'web pack',
+          'acme',
+          'modules',
+          'asset',
+          'pipeline',
+          'asset-pipeline',
+          'tools',
+          'BROWSERS',
         ]
         for (const text of texts)
           expect([text, await found(index, text)]).toEqual([text, ['acme/WebPack-cli2']])
@@ -202,29 +207,25 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
       test('no text is a syntax error', async () => {
         await hold(upsert('a'))
         const texts = [
-          ...[
-            '"',
-            '""',
-            '"a',
-            'a AND',
-            '(',
-            'name:a',
-            'a^2 ~1',
-            '+ - && || ! ( ) { } [ ] ^ " ~ * ? : \\ /',
-            '*',
-            '/',
-          ],
-          ...[
-            '\u0000',
-            '\ud800',
-            'é'.repeat(5_000),
-            'a '.repeat(5_000),
-            'x'.repeat(100_000),
-            '日本語',
-            '-a',
-            '@',
-            '\\ud800',
-          ],
+          '"',
+          '""',
+          '"a',
+          'a AND',
+          '(',
+          'name:a',
+          'a^2 ~1',
+          '+ - && || ! ( ) { } [ ] ^ " ~ * ? : \\ /',
+          '*',
+          '/',
+          '\u0000',
+          '\ud800',
+          'é'.repeat(5_000),
+          'a '.repeat(5_000),
+          'x'.repeat(100_000),
+          '日本語',
+          '-a',
+          '@',
+          '\\ud800',
         ]
         for (const text of texts) {
           const result = await index.search({ text, limit: 10 })

@@ -182,7 +182,8 @@ describe.skipIf(browserPath === undefined)('the pages of accounts', () => {
     const { json } = await command('token', 'create', 'reading')
     await give(json.token)
     expect([new URL(page.url()).pathname, await page.locator('h1').innerText()]).toEqual([
-      ...['/accounts/ada', 'ada'],
+      '/accounts/ada',
+      'ada',
     ])
     expect(await page.getByText('Grant a role').isVisible()).toBe(false)
 
@@ -212,7 +213,9 @@ describe.skipIf(browserPath === undefined)('the pages of accounts', () => {
     // The browser would send the cookie, since both pages are on this machine. But first it asks whether it may send JSON.
     const send = (url: string) =>
       fetch(url, {
-        ...{ method: 'POST', credentials: 'include', body: '{}' },
+        method: 'POST',
+        credentials: 'include',
+        body: '{}',
         headers: { 'content-type': 'application/json' },
       }).then(
         () => 'sent',

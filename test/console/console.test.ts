@@ -163,7 +163,10 @@ async function publishAll(): Promise<void> {
     { name: '@acme/router', version: '1.0.0', description: 'Finds <b>routes</b> \u202etxt.exe\u202c 🧭' },
     { name: '@acme/web', version: '1.0.0', description },
     {
-      ...{ name: '@acme/web', version: '1.1.0', description, keywords: ['pages', 'framework'] },
+      name: '@acme/web',
+      version: '1.1.0',
+      description,
+      keywords: ['pages', 'framework'],
       dependencies: { '@acme/router': '^1.0.0' },
     },
   ]

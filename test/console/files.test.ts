@@ -34,7 +34,9 @@ let token: TestToken
 async function archiveOf(name: string, version: string, more: Record<string, string>): Promise<Buffer> {
   const manifest = `${JSON.stringify({ name, version, license: 'MIT' }, undefined, 2)}\n`
   const files = Object.entries({ 'package.json': manifest, ...more }).map(([path, text]) => ({
-    ...{ path: `package/${path}`, sizeBytes: Buffer.byteLength(text), executable: text.startsWith('#!') },
+    path: `package/${path}`,
+    sizeBytes: Buffer.byteLength(text),
+    executable: text.startsWith('#!'),
     async *read() {
       yield Buffer.from(text)
     },
@@ -102,11 +104,11 @@ test('a file is sent as a picture or as bytes, and never as a page or a script',
     const answer = await get(`acme/web/1.0.0/raw/${encodeURIComponent(path)}`)
     expect(await answer.text()).toBe(FILES[path as keyof typeof FILES])
     expect(Object.fromEntries(answer.headers)).toMatchObject({
-      ...{ 'content-type': type, 'content-disposition': 'attachment', 'x-content-type-options': 'nosniff' },
-      ...{
-        'content-security-policy': expect.stringMatching(/^sandbox;/),
-        'cache-control': 'private, no-cache',
-      },
+      'content-type': type,
+      'content-disposition': 'attachment',
+      'x-content-type-options': 'nosniff',
+      'content-security-policy': expect.stringMatching(/^sandbox;/),
+      'cache-control': 'private, no-cache',
     })
   }
   const wrong = ['raw/lib', 'files/none', 'changes?from=0.1.0', 'changes?file=none', 'files?cursor=x']

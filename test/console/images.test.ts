@@ -262,7 +262,9 @@ test('the command line finds and shows them', async () => {
   expect((await run('info oci:acme/tools/web', false)).out).toMatch(/\nv2 .*linux\/arm64\n.*docker pull/s)
   expect((await run('info oci:other/many --versions')).json.tags).toHaveLength(LIMITS.pageEntriesMax + 3)
   expect((await run('info oci:acme/tools/web:v2')).json).toMatchObject({
-    ...{ digest: web.digest, account: token.account, referrers: [{ digest: sbom.digest }] },
+    digest: web.digest,
+    account: token.account,
+    referrers: [{ digest: sbom.digest }],
     manifests: [{ platform: 'linux/amd64' }, { platform: 'linux/arm64', digest: arm.digest }],
     pull: { docker: `docker pull ${host}/acme/tools/web:v2` },
   })

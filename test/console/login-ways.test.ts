@@ -71,7 +71,10 @@ describe.skipIf(browserPath === undefined)('logins after SSO or a password', { t
   test('a password logs npm in but approves no key; SSO gives an account that lasts one for 30 days', async () => {
     const seed = randomBytes(32)
     await site.change('invite', {
-      ...{ name: 'cara', teams: ['web'], role: 'reader', scope: '*' },
+      name: 'cara',
+      teams: ['web'],
+      role: 'reader',
+      scope: '*',
       publicKey: bytesToHex(Ed25519Signer.fromSeed(seed).publicKey),
       until: new Date(Date.now() + 3_600_000).toISOString(),
     })

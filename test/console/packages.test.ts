@@ -68,8 +68,13 @@ describe.skipIf(browserPath === undefined)('the pages of packages', () => {
     await publishNpm('@acme/web', '1.1.0', JOB)
 
     const advisory = encodeAdvisory({
-      ...{ id: 'GHSA-1', modifiedMs: 1, aliases: [], cwes: [], url: 'https://osv.example/GHSA-1' },
-      ...{ summary: 'A path leaves the root folder', severity: 'high' },
+      id: 'GHSA-1',
+      modifiedMs: 1,
+      aliases: [],
+      cwes: [],
+      url: 'https://osv.example/GHSA-1',
+      summary: 'A path leaves the root folder',
+      severity: 'high',
       affected: [{ ecosystem: 'npm', name: '@acme/web', ranges: [{ before: '1.1.0' }], versions: [] }],
     })
     await client.advisories.import(

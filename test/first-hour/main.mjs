@@ -52,8 +52,11 @@ function person(name, address, prefix = join(folder, 'server')) {
   const machine = network.add(name, address, { [NAME]: PROXIES.nginx.address })
   const home = join(folder, `home-${name}`)
   const env = {
-    ...{ PATH: `${join(prefix, 'bin')}:${tools}`, HOME: home, USER: 'ada' },
-    ...{ NODE_EXTRA_CA_CERTS: certificate, npm_config_prefix: prefix },
+    PATH: `${join(prefix, 'bin')}:${tools}`,
+    HOME: home,
+    USER: 'ada',
+    NODE_EXTRA_CA_CERTS: certificate,
+    npm_config_prefix: prefix,
     npm_config_globalconfig: join(home, 'no-npmrc'),
   }
   const options = (project = '') => {

@@ -28,12 +28,10 @@ test(`no odd request gives 500 or an uncaught error (FUZZ_SEED=${SEED})`, {
   await pushSampleImage(site.url, token)
   const { body, archive } = await publishBody('@acme/web', '1.0.0')
   const bodies = [
-    ...[
-      JSON.stringify(body),
-      '{"query":"query ($n: Int) { packages(limit: $n) { nextCursor } }","variables":{"n":1}}',
-      archive,
-      imageOf([]).bytes,
-    ],
+    JSON.stringify(body),
+    '{"query":"query ($n: Int) { packages(limit: $n) { nextCursor } }","variables":{"n":1}}',
+    archive,
+    imageOf([]).bytes,
     bodyOf({ name: 'web', vers: '1.0.0', deps: [{ name: 'a' }] }, await crateOf('web', '1.0.0')),
   ].map((each) => Buffer.from(each))
   const requests = new OddRequests(new SeededRandom(SEED), token.text, bodies)

@@ -30,10 +30,18 @@ try {
   const { status } = spawnSync(
     program,
     [
-      ...['run', `${gateways[0]}/api/openapi.json`, '--header', `Authorization: Bearer ${token}`],
-      ...['--checks', 'not_a_server_error,response_schema_conformance,content_type_conformance'],
-      ...['--max-examples', process.argv[2] ?? '100', '--phases', 'fuzzing'],
-      ...['--seed', process.env.FUZZ_SEED ?? '1'],
+      'run',
+      `${gateways[0]}/api/openapi.json`,
+      '--header',
+      `Authorization: Bearer ${token}`,
+      '--checks',
+      'not_a_server_error,response_schema_conformance,content_type_conformance',
+      '--max-examples',
+      process.argv[2] ?? '100',
+      '--phases',
+      'fuzzing',
+      '--seed',
+      process.env.FUZZ_SEED ?? '1',
     ],
     { cwd: folder, stdio: 'inherit' },
   )

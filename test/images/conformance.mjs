@@ -10,12 +10,10 @@ export async function conformance({ newUser, token }, address) {
   const user = newUser('conformance')
   const env = {
     ...user.env,
-    ...{
-      OCI_REGISTRY: new URL(address).host,
-      OCI_TLS: 'disabled',
-      OCI_USERNAME: '__token__',
-      OCI_PASSWORD: token,
-    },
+    OCI_REGISTRY: new URL(address).host,
+    OCI_TLS: 'disabled',
+    OCI_USERNAME: '__token__',
+    OCI_PASSWORD: token,
     OCI_DATA_SHA512: 'false',
   }
   // Its exit code is 0 after a skip, and if it cannot start.

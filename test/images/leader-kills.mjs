@@ -34,7 +34,11 @@ export async function workDuringKills({ cluster, market, newUser, setUp }, balan
           attempt(`${tool} ${verb}`, () => user.run(tool, ...args))
       const tag = `1.0.${number}`
       return round({
-        ...{ user, tag, name: `${host}/${repository}`, push: step('pushes'), pull: step('pulls') },
+        user,
+        tag,
+        name: `${host}/${repository}`,
+        push: step('pushes'),
+        pull: step('pulls'),
         run: (...args) => user.run(tool, ...args),
         read: (path) => readFileSync(join(user.project, path)),
         acknowledged: (push) => pushed.push({ repository, tag, ...push }),

@@ -71,7 +71,9 @@ async function ask({ key, method, route, rule }: Row, token: string | undefined,
   const path = pathOf(route, (value) => (method !== 'GET' && value === '1.0.0' ? '9.9.9' : value))
   const ended = new AbortController()
   const answer = await fetch(`${site.url}${path}?${new URLSearchParams(search as never)}`, {
-    ...{ method: as, redirect: 'manual', signal: ended.signal },
+    method: as,
+    redirect: 'manual',
+    signal: ended.signal,
     headers: {
       ...(token &&
         (rule.isPage ? { cookie: `ggen_market_token=${token}` } : { authorization: `Bearer ${token}` })),

@@ -19,7 +19,9 @@ const cli = (args: readonly string[], json = true) =>
 
 function record(id: string, name: string, fixed: string, more: object = {}, ecosystem = 'npm') {
   return {
-    ...{ id, modified: '2026-01-02T00:00:00Z', summary: `Trouble in ${name}` },
+    id,
+    modified: '2026-01-02T00:00:00Z',
+    summary: `Trouble in ${name}`,
     affected: [
       {
         package: { ecosystem, name },
@@ -89,12 +91,14 @@ test('records come from files, lines and archives; bad ones are named, and the r
     { record: 'lines.jsonl, record 3', message: expect.stringContaining('GHSA-5') },
   ])
   expect((await cli(['import', 'advisories', 'one.json', 'all.zip'])).json).toMatchObject({
-    ...{ imported: 0, unchanged: 3 },
+    imported: 0,
+    unchanged: 3,
   })
   const whole = zipSync({ 'a.json': text(record('GHSA-9', 'web', '1.0.0')) })
   await file('cut.zip', whole.slice(0, -30))
   expect(await cli(['import', 'advisories', 'cut.zip'])).toMatchObject({
-    ...{ code: 2, json: { error: { reason: 'FILE_INVALID', message: expect.stringContaining('missing') } } },
+    code: 2,
+    json: { error: { reason: 'FILE_INVALID', message: expect.stringContaining('missing') } },
   })
 })
 

@@ -83,9 +83,16 @@ test('`access restored --log` takes away again what was taken away after the bac
   for (const name of ['bob', 'cy']) await accept(name, await invite(`${name} --team web`))
   const link = await invite('dan')
   for (const line of [
-    ...['team remove web cy', 'team add web cy', 'access backups allow bob'],
-    ...[`${sso} --allow hd=a --allow hd=b`, 'sso map staff web', `cluster backup ${path('saved')}`],
-    ...['team remove web bob', 'access restrict @legal', 'access backups deny bob', 'sso unmap staff web'],
+    'team remove web cy',
+    'team add web cy',
+    'access backups allow bob',
+    `${sso} --allow hd=a --allow hd=b`,
+    'sso map staff web',
+    `cluster backup ${path('saved')}`,
+    'team remove web bob',
+    'access restrict @legal',
+    'access backups deny bob',
+    'sso unmap staff web',
     `${sso} --allow hd=b --allow hd=c`,
   ])
     await must(line)

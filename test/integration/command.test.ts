@@ -59,10 +59,21 @@ async function ran(args: readonly string[], env: Record<string, string> = {}, at
 async function serveFlags(data: string): Promise<string[]> {
   const [client, peer, http] = await freePorts(3)
   return [
-    ...['serve', '--node-id', 'node-1', '--data', data, '--cluster-token', 'command tests'],
-    ...['--listen', `127.0.0.1:${client}`, '--peer-listen', `127.0.0.1:${peer}`],
-    ...['--http-listen', `127.0.0.1:${http}`],
-    ...['--member', `node-1=127.0.0.1:${peer},127.0.0.1:${client}`],
+    'serve',
+    '--node-id',
+    'node-1',
+    '--data',
+    data,
+    '--cluster-token',
+    'command tests',
+    '--listen',
+    `127.0.0.1:${client}`,
+    '--peer-listen',
+    `127.0.0.1:${peer}`,
+    '--http-listen',
+    `127.0.0.1:${http}`,
+    '--member',
+    `node-1=127.0.0.1:${peer},127.0.0.1:${client}`,
   ]
 }
 
@@ -205,9 +216,21 @@ describe('a node whose state differs from that of the others', () => {
     const { nodeId, dataFolder, clusterToken, listen, members } = cluster.node(2).config
     const serve = () => {
       const child = start([
-        ...['serve', '--node-id', nodeId, '--data', dataFolder, '--cluster-token', clusterToken],
-        ...['--listen', listen.client, '--peer-listen', listen.peer, '--http-listen', listen.http],
-        ...['--log-level', 'error'],
+        'serve',
+        '--node-id',
+        nodeId,
+        '--data',
+        dataFolder,
+        '--cluster-token',
+        clusterToken,
+        '--listen',
+        listen.client,
+        '--peer-listen',
+        listen.peer,
+        '--http-listen',
+        listen.http,
+        '--log-level',
+        'error',
         ...members.flatMap((member) => [
           '--member',
           `${member.id}=${member.peerAddress},${member.clientAddress}`,
@@ -258,8 +281,21 @@ describe('a cluster of one', () => {
   async function joining(id: string, endpoint: string, ...flags: readonly string[]) {
     const [client, peer, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
     const child = start([
-      ...['serve', '--node-id', id, '--data', `grown-${id}`, '--join', endpoint, '--log-level', 'error'],
-      ...['--listen', `${client}`, '--peer-listen', `${peer}`, '--http-listen', `${http}`],
+      'serve',
+      '--node-id',
+      id,
+      '--data',
+      `grown-${id}`,
+      '--join',
+      endpoint,
+      '--log-level',
+      'error',
+      '--listen',
+      `${client}`,
+      '--peer-listen',
+      `${peer}`,
+      '--http-listen',
+      `${http}`,
       ...flags,
     ])
     const said = { text: '' }
@@ -414,9 +450,21 @@ describe('a watch of three nodes', () => {
     const members = numbers.map((i) => `node-${i + 1}=${address(i, 1)},${address(i, 0)}`)
     const launch = (i: number) =>
       start([
-        ...['serve', '--node-id', `node-${i + 1}`, '--data', join(work, `watched-${i + 1}`)],
-        ...['--cluster-token', 'watch tests', '--member', ...members],
-        ...['--listen', address(i, 0), '--peer-listen', address(i, 1), '--http-listen', address(i, 2)],
+        'serve',
+        '--node-id',
+        `node-${i + 1}`,
+        '--data',
+        join(work, `watched-${i + 1}`),
+        '--cluster-token',
+        'watch tests',
+        '--member',
+        ...members,
+        '--listen',
+        address(i, 0),
+        '--peer-listen',
+        address(i, 1),
+        '--http-listen',
+        address(i, 2),
       ])
     const nodes = numbers.map(launch)
     await using client = new MarketplaceBuilder()

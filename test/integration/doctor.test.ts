@@ -37,8 +37,18 @@ afterAll(() => rm(work, { recursive: true, force: true }))
 
 function flagsOf({ nodeId, dataFolder, clusterToken, members, listen }: ServerConfig): string[] {
   return [
-    ...['--node-id', nodeId, '--data', dataFolder, '--cluster-token', clusterToken],
-    ...['--listen', listen.client, '--peer-listen', listen.peer, '--http-listen', listen.http],
+    '--node-id',
+    nodeId,
+    '--data',
+    dataFolder,
+    '--cluster-token',
+    clusterToken,
+    '--listen',
+    listen.client,
+    '--peer-listen',
+    listen.peer,
+    '--http-listen',
+    listen.http,
     ...members.flatMap((each) => ['--member', `${each.id}=${each.peerAddress},${each.clientAddress}`]),
   ]
 }
@@ -50,9 +60,20 @@ const levelOf = (json: { findings: Finding[] }, check: string) =>
 async function newNode(dataFolder: string): Promise<string[]> {
   const [client, peer, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
   return [
-    ...['--node-id', 'solo', '--data', dataFolder, '--cluster-token', 'before the first start'],
-    ...['--member', `solo=${peer},${client}`, '--listen', `${client}`],
-    ...['--peer-listen', `${peer}`, '--http-listen', `${http}`],
+    '--node-id',
+    'solo',
+    '--data',
+    dataFolder,
+    '--cluster-token',
+    'before the first start',
+    '--member',
+    `solo=${peer},${client}`,
+    '--listen',
+    `${client}`,
+    '--peer-listen',
+    `${peer}`,
+    '--http-listen',
+    `${http}`,
   ]
 }
 
@@ -339,8 +360,19 @@ describe('doctor of a cluster', () => {
     )
     faults.syncDelayMs(0)
     const serve = [
-      ...['serve', '--node-id', 'late', '--data', join(work, 'late'), '--join', cluster.endpoints.join(',')],
-      ...['--listen', client ?? '', '--peer-listen', peer ?? '', '--http-listen', http ?? ''],
+      'serve',
+      '--node-id',
+      'late',
+      '--data',
+      join(work, 'late'),
+      '--join',
+      cluster.endpoints.join(','),
+      '--listen',
+      client ?? '',
+      '--peer-listen',
+      peer ?? '',
+      '--http-listen',
+      http ?? '',
     ]
     const child = spawn(process.execPath, [COMMAND, ...serve], {
       stdio: 'ignore',

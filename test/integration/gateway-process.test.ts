@@ -40,7 +40,11 @@ async function serve() {
     return async () => ((await once(sent.end(body), 'response')) as [IncomingMessage])[0].resume().statusCode
   }
   return {
-    ...{ node, until, gatewayPid, begin, bothEnded },
+    node,
+    until,
+    gatewayPid,
+    begin,
+    bothEnded,
     async [Symbol.asyncDispose]() {
       node.kill('SIGKILL')
       await bothEnded

@@ -34,7 +34,11 @@ async function invite(name: string, { url = gateway.publicUrl, lifeMs = 3_600_00
   const seed = randomBytes(32)
   const { publicKey, keyId } = Ed25519Signer.fromSeed(seed)
   await registry.change({
-    ...{ action: 'invite', name: toAccountName(name), publicKey, teams: [], scope: {} },
+    action: 'invite',
+    name: toAccountName(name),
+    publicKey,
+    teams: [],
+    scope: {},
     ...(existing ? { role: 'reader', existing } : { role: 'publisher' }),
     untilMs: Date.now() + lifeMs,
   })

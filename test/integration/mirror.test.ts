@@ -55,7 +55,10 @@ test('a mirror shows everything, and fetches package files only when somebody wa
   await eventually('the file is kept', () => filesOnMirror() === 1 || undefined)
   const { nodes } = await member.clusterStatus()
   expect(nodes.find(({ id }) => id === 'mirror-1')).toMatchObject({
-    ...{ voter: false, mirror: true, blobsMissing: 0, blobsCounted: true },
+    voter: false,
+    mirror: true,
+    blobsMissing: 0,
+    blobsCounted: true,
   })
   await expect(member.promotePeer('mirror-1')).rejects.toMatchObject({
     message: /is a mirror, which never votes/,

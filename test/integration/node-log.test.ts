@@ -60,9 +60,22 @@ async function closedPipe(): Promise<{ readonly fd: number }> {
 async function serve(fd: number, ...flags: readonly string[]): Promise<string> {
   const [client, peer, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
   const args = [
-    ...['serve', '--node-id', 'node-1', '--data', join(work, 'data'), '--cluster-token', 'log tests'],
-    ...['--listen', `${client}`, '--peer-listen', `${peer}`, '--http-listen', `${http}`],
-    ...['--member', `node-1=${peer},${client}`, ...flags],
+    'serve',
+    '--node-id',
+    'node-1',
+    '--data',
+    join(work, 'data'),
+    '--cluster-token',
+    'log tests',
+    '--listen',
+    `${client}`,
+    '--peer-listen',
+    `${peer}`,
+    '--http-listen',
+    `${http}`,
+    '--member',
+    `node-1=${peer},${client}`,
+    ...flags,
   ]
   const node = spawn(process.execPath, [COMMAND, ...args], { cwd: work, stdio: ['ignore', fd, fd] })
   child = node

@@ -34,7 +34,8 @@ interface Asked {
 async function ask(request: string, { as = bearer(publisher), headers, body, at = gateways[1] }: Asked = {}) {
   const [method = '', path = ''] = request.split(' ')
   const answer = await fetch(new URL(path, `${at.publicUrl}/v2/`), {
-    ...{ method, body: body === undefined ? null : (Buffer.from(body) as BodyInit) },
+    method,
+    body: body === undefined ? null : (Buffer.from(body) as BodyInit),
     headers: { ...(as && { authorization: as }), ...headers },
   })
   const text = await answer.text()
@@ -156,7 +157,8 @@ describe('blobs', () => {
     expect(await ask(`HEAD ${path}`)).toMatchObject({ outcome: '200', headers })
     expect(blobOf((await ask(`GET ${path}`)).text).digest).toBe(blob.digest)
     expect(await ask(`GET ${path}`, { headers: { range: 'bytes=2-4' } })).toMatchObject({
-      ...{ outcome: '206', text: `${blob.bytes.subarray(2, 5)}` },
+      outcome: '206',
+      text: `${blob.bytes.subarray(2, 5)}`,
       headers: { 'content-range': `bytes 2-4/${size}` },
     })
     for (const range of [`bytes=${size}-`, 'bytes=3-2'])
@@ -285,7 +287,8 @@ describe('credentials', () => {
   test('the 401 that begins each pull does not slow down an address with a good token', async () => {
     const delays: number[] = []
     const clock: Clock = {
-      ...{ ...nodeClock, monotonicMs: () => 0 },
+      ...nodeClock,
+      monotonicMs: () => 0,
       after(delayMs, callback) {
         if (delayMs === THROTTLE_LIMITS.gapMs) delays.push(delayMs)
         return nodeClock.after(delayMs, callback)
@@ -306,7 +309,9 @@ describe('credentials', () => {
     const login = (password: string) => outcomeOf('GET token', { as: basic(password) })
     const REFUSED = '401 UNAUTHORIZED'
     expect(await Promise.all([reader.text, 'wrong', revoked.text, newToken()].map(login))).toEqual([
-      ...['200', REFUSED, REFUSED],
+      '200',
+      REFUSED,
+      REFUSED,
       mode === 'open' ? '200' : REFUSED,
     ])
     expect(await outcomeOf('GET /v2/', { as: '' })).toBe(REFUSED)

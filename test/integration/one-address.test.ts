@@ -50,7 +50,9 @@ async function openGateway(): Promise<void> {
     new LogLines(),
     {},
     {
-      ...{ listen: `127.0.0.1:${gatewayPort}`, publicUrl: url, authority: readFileSync(caFile) },
+      listen: `127.0.0.1:${gatewayPort}`,
+      publicUrl: url,
+      authority: readFileSync(caFile),
       aliases: ['https://packages.test/registry', 'https://old.test'],
     },
   )

@@ -110,7 +110,9 @@ test('whoever leaves is listed with the packages and service tokens that need so
     /acme\/web\n.*of ci.*was not deleted/s,
   )
   expect(await done('ada', 'access revoke zoe --yes')).toMatchObject({
-    ...{ teams: ['kit'], packages: ['acme/web'], packageCount: 1 },
+    teams: ['kit'],
+    packages: ['acme/web'],
+    packageCount: 1,
     serviceTokens: [{ account: 'ci', keyId }],
   })
   expect((await done('ada', 'team list kit')).teams[0].members).toEqual([{ name: 'bob' }])
@@ -139,7 +141,9 @@ test('a node signs in only what the token and the rule allow', async () => {
   await done('ada', `sso set ${issuer.address} --client-id packages --private-network --allow groups=staff`)
   await done('ada', 'sso map devs web')
   expect(await done('ada', `sso set ${issuer.address} --expires 7`)).toMatchObject({
-    ...{ allow: ['groups=staff'], expiresDays: 7, teams: [{ group: 'devs', team: 'web' }] },
+    allow: ['groups=staff'],
+    expiresDays: 7,
+    teams: [{ group: 'devs', team: 'web' }],
   })
   await using anonymous = clientOf()
   const signIn = async (claims: object, forge: Partial<ShownIdentity> = {}, name = '') => {

@@ -58,8 +58,13 @@ export class PrivateRegistry implements AsyncDisposable {
       .withIdentity(key)
       .build()
     await own.access.change(key, {
-      ...{ action: 'createToken', name, publicKey: signer.publicKey, role: tokenRole, scope: {} },
-      ...{ label: 'test', untilMs: Date.now() + lifeMs },
+      action: 'createToken',
+      name,
+      publicKey: signer.publicKey,
+      role: tokenRole,
+      scope: {},
+      label: 'test',
+      untilMs: Date.now() + lifeMs,
     })
     return { text: formatToken(seed), signer, account: name }
   }
@@ -93,9 +98,18 @@ export function pushSampleImage(url: string, { text }: TestToken): Promise<void>
 }
 
 const SAMPLES: Readonly<Record<string, string>> = {
-  ...{ name: 'web', namespace: 'acme', scope: 'acme', version: '1.0.0', file: 'web-1.0.0.tgz' },
-  ...{ spec: 'web@1.0.0', part: 'versions', tag: 'next', user: 'org.couchdb.user:ada', '*': '3/w/web' },
-  ...{ reference: '1.0.0', digest: IMAGE.layer.digest },
+  name: 'web',
+  namespace: 'acme',
+  scope: 'acme',
+  version: '1.0.0',
+  file: 'web-1.0.0.tgz',
+  spec: 'web@1.0.0',
+  part: 'versions',
+  tag: 'next',
+  user: 'org.couchdb.user:ada',
+  '*': '3/w/web',
+  reference: '1.0.0',
+  digest: IMAGE.layer.digest,
 }
 
 /** Returns a path of a route that names the sample packages. @param vary may replace the value of a parameter */

@@ -61,12 +61,12 @@ function offer(options: DistributionOptions, more: object = {}, { name, bytes } 
   if (metadata) served.set(`/${name}.metadata`, metadata)
   const page = `/simple/${options.name}/`
   const file = {
-    ...{ filename: name, url: `${urlOf(1)}/${name}`, hashes: { sha256: hash('sha256', bytes) } },
-    ...{
-      size: bytes.length,
-      'upload-time': OLD,
-      'core-metadata': metadata && { sha256: hash('sha256', metadata) },
-    },
+    filename: name,
+    url: `${urlOf(1)}/${name}`,
+    hashes: { sha256: hash('sha256', bytes) },
+    size: bytes.length,
+    'upload-time': OLD,
+    'core-metadata': metadata && { sha256: hash('sha256', metadata) },
   }
   listed.set(page, [...(listed.get(page) ?? []), { ...file, ...more }])
   return name

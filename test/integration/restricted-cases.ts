@@ -165,7 +165,9 @@ export async function archiveOf(version: string): Promise<Buffer> {
     }),
     'README.md': `# ${README}`,
   }).map(([path, text]) => ({
-    ...{ path: `package/${path}`, sizeBytes: text.length, executable: false },
+    path: `package/${path}`,
+    sizeBytes: text.length,
+    executable: false,
     async *read() {
       yield Buffer.from(text)
     },
@@ -197,38 +199,33 @@ export async function requestOf(
       responseStream,
     } = findMethodType(service as never, methodName) ?? {}
     const fields = {
-      ...{
-        ref,
-        id,
-        namespace,
-        scope: ref,
-        ids: [id],
-        roots: [{ ref, requirement: '*' }],
-        installed: [{ id }],
-        requirement: '*',
-      },
-      ...{
-        contentHash: { algorithm: 'HASH_ALGORITHM_SHA256', digest: hash('sha256', archive) },
-        author: AUTHOR,
-      },
-      ...{
-        query: 'web',
-        text: call === 'Suggest' ? 'w' : 'wombet',
-        facets: ['namespaces'],
-        includeReadme: true,
-        includeExisting: true,
-      },
-      ...{
-        keyId: member.signer.keyId,
-        compromisedSinceMs: 1,
-        width: 1,
-        protocol: 'npm',
-        ecosystem: 'npm',
-        metadata: { id },
-      },
+      ref,
+      id,
+      namespace,
+      scope: ref,
+      ids: [id],
+      roots: [{ ref, requirement: '*' }],
+      installed: [{ id }],
+      requirement: '*',
+      contentHash: { algorithm: 'HASH_ALGORITHM_SHA256', digest: hash('sha256', archive) },
+      author: AUTHOR,
+      query: 'web',
+      text: call === 'Suggest' ? 'w' : 'wombet',
+      facets: ['namespaces'],
+      includeReadme: true,
+      includeExisting: true,
+      keyId: member.signer.keyId,
+      compromisedSinceMs: 1,
+      width: 1,
+      protocol: 'npm',
+      ecosystem: 'npm',
+      metadata: { id },
       ...(service?.endsWith('.ImageService') && {
-        ...{ repository: `${namespace}/${name}`, reference: version, withContent: true },
-        ...{ digest: image.layer.digest, subject: image.layer.digest },
+        repository: `${namespace}/${name}`,
+        reference: version,
+        withContent: true,
+        digest: image.layer.digest,
+        subject: image.layer.digest,
       }),
       ...(call.includes('Upstream') && { name: npmName, version, packages: [`${namespace}/${name}`] }),
       ...(type?.fields.id?.type === 'string' && { id: 'none' }),
@@ -245,24 +242,20 @@ export async function requestOf(
     return { path: route, body, type: `application/connect+${requestStream ? 'proto' : 'json'}` }
   }
   const params: Record<string, string> = {
-    ...{
-      namespace,
-      scope: namespace,
-      version,
-      file: `${name}-${version}.tgz`,
-      spec: `@${namespace}%2f${name}@${version}`,
-    },
+    namespace,
+    scope: namespace,
+    version,
+    file: `${name}-${version}.tgz`,
+    spec: `@${namespace}%2f${name}@${version}`,
     name: /(accounts|user)\/:name/.test(route)
       ? member.account
       : route.startsWith('/npm/')
         ? `@${namespace}%2f${name}`
         : name,
-    ...{
-      part: name === NAME ? 'dependencies' : 'dependents',
-      tag: 'next',
-      team: TEAM,
-      user: `org.couchdb.user:${member.account}`,
-    },
+    part: name === NAME ? 'dependencies' : 'dependents',
+    tag: 'next',
+    team: TEAM,
+    user: `org.couchdb.user:${member.account}`,
     '*': route.startsWith('/log/') ? 'entries/000.p/3' : route.startsWith('/packages/') ? 'README.md' : index,
   }
   if (route.startsWith('/pypi/')) Object.assign(params, { name: `payroll-${NAME}`, file: wheel.name })

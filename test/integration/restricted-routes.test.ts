@@ -133,7 +133,9 @@ async function ask(
   // From many addresses, so that the throttle delays none.
   const from = `127.1.${(++requests >> 8) & 255}.${requests & 255}`
   const answer = await fetch(`${url}${path}`, {
-    ...{ method, redirect: 'manual', body: (body ?? null) as BodyInit },
+    method,
+    redirect: 'manual',
+    body: (body ?? null) as BodyInit,
     headers: { ...(isSent && credential), 'content-type': type, 'x-forwarded-for': from, ...headers },
   })
   let text = ''
@@ -365,8 +367,11 @@ test('an invitation can ask who it is and be accepted, as a token and with a sig
     const sign = (change: AccessChange) => {
       const id = randomBytes(16)
       const { text, publicKey, signature } = signStatement(invitation, 'change', {
-        ...{ action: change.action, arguments: accessArguments(change), clusterId },
-        ...{ requestId: id.toString('hex') as RequestId, signedAtMs: Date.now() },
+        action: change.action,
+        arguments: accessArguments(change),
+        clusterId,
+        requestId: id.toString('hex') as RequestId,
+        signedAtMs: Date.now(),
       })
       const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64')
       return {

@@ -31,7 +31,9 @@ async function machine() {
   cleanUps.push(() => rmSync(home, { recursive: true, force: true }))
   const [port, client, peer, http] = await freePorts(4)
   const env = {
-    ...{ PATH: process.env.PATH, HOME: home, USER: 'ada' },
+    PATH: process.env.PATH,
+    HOME: home,
+    USER: 'ada',
     GGEN_MARKET_LISTEN_CLIENT: `127.0.0.1:${client}`,
     GGEN_MARKET_LISTEN_PEER: `127.0.0.1:${peer}`,
     GGEN_MARKET_LISTEN_HTTP: `127.0.0.1:${http}`,
@@ -51,14 +53,12 @@ async function machine() {
   }
   const run = (...args: string[]) => launch(args).ended
   return {
-    ...{
-      home,
-      run,
-      launch,
-      url: `http://localhost:${port}`,
-      port: ['--port', `${port}`],
-      client: `127.0.0.1:${client}`,
-    },
+    home,
+    run,
+    launch,
+    url: `http://localhost:${port}`,
+    port: ['--port', `${port}`],
+    client: `127.0.0.1:${client}`,
     data: join(home, '.ggen/server'),
     async json(...args: string[]) {
       const { code, out } = await run(...args, '--json')
@@ -241,12 +241,14 @@ describe('ggen-market start', () => {
     const parts = parseInvitation(first, '')
     const seed = new Uint8Array(32).fill(1)
     await client.access.change(admin, {
-      ...{ action: 'createToken', name: 'ada' as never, role: 'reader', scope: {}, label: '' },
-      ...{
-        publicKey: Ed25519Signer.fromSeed(seed).publicKey,
-        purpose: 'invitation',
-        untilMs: Date.now() - 1,
-      },
+      action: 'createToken',
+      name: 'ada' as never,
+      role: 'reader',
+      scope: {},
+      label: '',
+      publicKey: Ed25519Signer.fromSeed(seed).publicKey,
+      purpose: 'invitation',
+      untilMs: Date.now() - 1,
     })
     const joined = await two.start([...two.port, '--join', first])
     expect(joined.out).toContain('running at https://packages.example.org')

@@ -89,14 +89,18 @@ export class TakedownSite implements AsyncDisposable {
     const [name = '', version = ''] = id.split(/(?<!^)@/)
     const texts = { 'README.md': readme, 'package.json': JSON.stringify({ name, version, license: 'MIT' }) }
     const files = Object.entries(texts).map(([path, text]) => ({
-      ...{ path: `package/${path}`, sizeBytes: text.length, executable: false },
+      path: `package/${path}`,
+      sizeBytes: text.length,
+      executable: false,
       async *read() {
         yield Buffer.from(text)
       },
     }))
     const archive = Buffer.from(await collect(packTarGz(files)))
     const body = JSON.stringify({
-      ...{ name, 'dist-tags': { latest: version }, versions: { [version]: { name, version } } },
+      name,
+      'dist-tags': { latest: version },
+      versions: { [version]: { name, version } },
       _attachments: {
         [`${name}-${version}.tgz`]: { data: archive.toString('base64'), length: archive.length },
       },

@@ -59,7 +59,10 @@ async function npm(line: string, folder: string, files: Record<string, string | 
   for (const [name, content] of Object.entries(files))
     await writeFile(join(cwd, name), typeof content === 'string' ? content : JSON.stringify(content))
   const env = {
-    ...{ PATH: process.env.PATH, HOME: work, npm_config_update_notifier: 'false', npm_config_audit: 'false' },
+    PATH: process.env.PATH,
+    HOME: work,
+    npm_config_update_notifier: 'false',
+    npm_config_audit: 'false',
     npm_config_cache: join(work, `cache-${randomBytes(4).toString('hex')}`),
   }
   return new Promise<{ ok: boolean; said: string }>((resolve) => {

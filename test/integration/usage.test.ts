@@ -65,7 +65,9 @@ test('only an admin sees the usage, which counts a shared archive once', async (
   const bigBytes = oldBytes + latest.bytes.length
   expect(big).toEqual({ name: 'big', versions: 2, bytes: bigBytes, sharedBytes: oldBytes })
   expect(usage).toMatchObject({
-    ...{ versions: 5, bytes: bigBytes + bytesOf('acme') + bytesOf('crates'), garbageBytes: 777 },
+    versions: 5,
+    bytes: bigBytes + bytesOf('acme') + bytesOf('crates'),
+    garbageBytes: 777,
     upstreams: [{ name: 'npmjs', versions: 1, bytes: oldBytes, sharedBytes: oldBytes }],
     retention: [{ namespace: 'big', rule: 'last', versions: 1, bytes: oldBytes }],
     cacheLimit: { versions: 1, bytes: oldBytes },

@@ -167,7 +167,11 @@ test('a new node begins with the saved state if older entries are gone', async (
   const order = shared.open()
   const root = await mkdtemp(join(folder, 'own-'))
   const { state, holder } = await openOrderedState({
-    ...{ id: toNodeId('own'), order, clock: nodeClock, random: nodeRandom, logger: silentLogger },
+    id: toNodeId('own'),
+    order,
+    clock: nodeClock,
+    random: nodeRandom,
+    logger: silentLogger,
     folders: new LevelStateFolders({ root, fileSystem: new NodeFileSystem(root) }),
     facts: () => ({ version: 3 }),
   })

@@ -52,7 +52,10 @@ function next(digest = UNKNOWN_DIGEST, repository = 'acme/web') {
   const node = nodes[calls++ % 2] as RegistryContext
   const requestId = newRequestId(node.random)
   const statement = signStatement(signer, 'change', {
-    ...{ action: 'linkBlob', requestId, clusterId: node.state.clusterId, signedAtMs: Date.now() },
+    action: 'linkBlob',
+    requestId,
+    clusterId: node.state.clusterId,
+    signedAtMs: Date.now(),
     arguments: imageChangeArguments({ action: 'linkBlob', ref: toRepository(repository), digest }),
   })
   return { node, statement, requestId }

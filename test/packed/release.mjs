@@ -51,17 +51,23 @@ function run(command, args, cwd) {
 async function oneNode() {
   const [client, peer, http, gateway] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`)
   const args = [
-    ...[
-      'serve',
-      '--node-id',
-      'one',
-      '--data',
-      mkdtempSync(join(work, 'data-')),
-      '--cluster-token',
-      'of a release',
-    ],
-    ...['--listen', client, '--peer-listen', peer, '--http-listen', http, '--gateway-listen', gateway],
-    ...['--member', `one=${peer},${client}`],
+    'serve',
+    '--node-id',
+    'one',
+    '--data',
+    mkdtempSync(join(work, 'data-')),
+    '--cluster-token',
+    'of a release',
+    '--listen',
+    client,
+    '--peer-listen',
+    peer,
+    '--http-listen',
+    http,
+    '--gateway-listen',
+    gateway,
+    '--member',
+    `one=${peer},${client}`,
   ]
   return { args, client, url: `http://localhost:${gateway.split(':')[1]}` }
 }

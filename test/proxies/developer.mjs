@@ -22,7 +22,9 @@ export class Developer {
       [NAME]: proxy.address,
     })
     this.env = {
-      ...{ PATH: process.env.PATH, HOME: this.home, NODE_EXTRA_CA_CERTS: proxy.certificate },
+      PATH: process.env.PATH,
+      HOME: this.home,
+      NODE_EXTRA_CA_CERTS: proxy.certificate,
       // The settings of this machine do not count.
       npm_config_globalconfig: join(this.home, 'no-npmrc'),
     }

@@ -23,7 +23,9 @@ export async function publishPackages(proxy, token) {
     const manifest = { name, version: '1.0.0', license: 'MIT' }
     const archive = await tarball({ 'package.json': Buffer.from(JSON.stringify(manifest)), payload })
     const body = {
-      ...{ name, 'dist-tags': { latest: '1.0.0' }, versions: { '1.0.0': manifest } },
+      name,
+      'dist-tags': { latest: '1.0.0' },
+      versions: { '1.0.0': manifest },
       _attachments: { [`${name}-1.0.0.tgz`]: { data: archive.toString('base64'), length: archive.length } },
     }
     const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
@@ -35,7 +37,9 @@ export async function publishPackages(proxy, token) {
 
 async function tarball(files) {
   const entries = Object.entries(files).map(([path, bytes]) => ({
-    ...{ path: `package/${path}`, sizeBytes: bytes.length, executable: false },
+    path: `package/${path}`,
+    sizeBytes: bytes.length,
+    executable: false,
     async *read() {
       yield bytes
     },

@@ -143,7 +143,11 @@ test('prefixes and names with a format are refused in every scope as the release
     'pypi:acme',
     'pypi:acme-*/',
     '@pypi:acme',
-    ...['oci:web', 'oci:acme/web', 'acme/oci:web', 'acme/oci:tools/web', 'oci:acme/'],
+    'oci:web',
+    'oci:acme/web',
+    'acme/oci:web',
+    'acme/oci:tools/web',
+    'oci:acme/',
   ] as never[]
   for (const namespace of texts)
     log.command({ type: 'setQuota', requestId: requestId(++request), namespace, quota: { versionsMax: 5 } })

@@ -32,7 +32,9 @@ const keys = new Map<string, Ed25519Signer>()
 const untilMs = Date.now() + 86_400_000
 
 const place = (who: string) => ({
-  ...{ endpoints, work: join(cluster.folder, who), workFolder: join(cluster.folder, who, 'project') },
+  endpoints,
+  work: join(cluster.folder, who),
+  workFolder: join(cluster.folder, who, 'project'),
   env: { GGEN_MARKET_TOKEN: tokens.get(who) ?? '' },
 })
 const old = (who: string, line: string, commit = RELEASE) => runReleased(line.split(' '), place(who), commit)
@@ -97,11 +99,10 @@ describe('in a registry with people and teams', () => {
       changes.mode('private'),
       { action: 'createTeam', name: web },
       changes.grant('web', 'publisher', 'acme/'),
-      ...[await added('direct'), changes.grant('direct', 'publisher', 'acme/')],
-      ...[
-        await added('member'),
-        { action: 'addTeamMember', team: web, name: toAccountName('member') } as const,
-      ],
+      await added('direct'),
+      changes.grant('direct', 'publisher', 'acme/'),
+      await added('member'),
+      { action: 'addTeamMember', team: web, name: toAccountName('member') } as const,
       { action: 'addTeamMember', team: web, name: toAccountName('direct') },
       invitationOf(
         link,
@@ -109,8 +110,13 @@ describe('in a registry with people and teams', () => {
         untilMs,
       ),
       {
-        ...{ action: 'createServiceToken', name: toAccountName('service'), role: 'publisher', scope: acme },
-        ...{ publicKey: Ed25519Signer.fromSeed(seed).publicKey, label: 'ci', untilMs },
+        action: 'createServiceToken',
+        name: toAccountName('service'),
+        role: 'publisher',
+        scope: acme,
+        publicKey: Ed25519Signer.fromSeed(seed).publicKey,
+        label: 'ci',
+        untilMs,
       },
       { action: 'setIssuer', issuer, title: 'Company', clientId: 'registry', network: 'private' },
       { action: 'setSsoRule', issuer, allow: ['*'], groupsClaim: 'groups', oauthScopes: [], expiresDays: 30 },
@@ -211,15 +217,23 @@ test("new changes wait for the upgrade, and a reader's token from before it stil
     await writeFile(wheelPath, wheel.bytes)
     const outdated = { reason: 'MEMBERS_OUTDATED', help: expect.stringContaining('Upgrade or start node-1') }
     for (const line of [
-      ...['invite cy', 'invite --list', 'team create web', 'team list', 'sso show', 'access restrict @acme'],
-      ...['token create ci --service', 'token create ci --backup', 'access grant bob reader @acme'],
-      ...['access backups', 'access backups deny bob', 'access backups confirm --yes'],
-      ...[
-        'access grant bob publisher pypi:acme-*',
-        'cluster quota pypi:* --versions 5',
-        `publish ${wheelPath}`,
-      ],
-      ...['access grant bob publisher oci:acme/web', 'takedown oci:acme/web:1 --preview'],
+      'invite cy',
+      'invite --list',
+      'team create web',
+      'team list',
+      'sso show',
+      'access restrict @acme',
+      'token create ci --service',
+      'token create ci --backup',
+      'access grant bob reader @acme',
+      'access backups',
+      'access backups deny bob',
+      'access backups confirm --yes',
+      'access grant bob publisher pypi:acme-*',
+      'cluster quota pypi:* --versions 5',
+      `publish ${wheelPath}`,
+      'access grant bob publisher oci:acme/web',
+      'takedown oci:acme/web:1 --preview',
     ])
       expect.soft((await present('admin', line)).json.error, line).toMatchObject(outdated)
     await using client = new MarketplaceBuilder().withCluster(endpoints).withIdentity(key).build()

@@ -16,8 +16,17 @@ test('a cluster goes on if its members change while the registry is being claime
   const members = [1, 2, 3].map((at) => ({ id: toNodeId(`node-${at}`), address: `node-${at}:7500` }))
   const nodes = members.map(({ id }) => {
     const node = new SimNode({
-      ...{ id, seed: { clusterToken: 'claimed', members }, clock, network, random: random.fork(id) },
-      ...{ syncMsMax: 2, tailEntries: 100, skewMs: 0, driftPpm: 0, trace: () => {}, traceDetail: () => {} },
+      id,
+      seed: { clusterToken: 'claimed', members },
+      clock,
+      network,
+      random: random.fork(id),
+      syncMsMax: 2,
+      tailEntries: 100,
+      skewMs: 0,
+      driftPpm: 0,
+      trace: () => {},
+      traceDetail: () => {},
     })
     node.boot()
     return node

@@ -30,8 +30,13 @@ const DAWDLE_MS = 150
 
 /** What a hundred seeds must show. Without it, the checks of cleanup would prove little. */
 export const CLEANUP_RACES = [
-  ...['an old tag', 'an image with its last tag', 'a manifest with its index', 'a referrer', 'a signature'],
-  ...['an untagged manifest', 'an unused blob'],
+  'an old tag',
+  'an image with its last tag',
+  'a manifest with its index',
+  'a referrer',
+  'a signature',
+  'an untagged manifest',
+  'an unused blob',
 ]
   .map((what) => `cleanup took ${what}`)
   .concat('an index brought back a manifest')
@@ -166,8 +171,14 @@ export class ImagePusher {
       .reverse()
       .map(({ tag }) => tag as ImageTag)
     const command: Command = {
-      ...{ type: 'cleanup', requestId: this.#requestId(), ref, rule: 'last' },
-      ...{ lastTags, removals, expired: digests, links: this.#layers.slice(-8) },
+      type: 'cleanup',
+      requestId: this.#requestId(),
+      ref,
+      rule: 'last',
+      lastTags,
+      removals,
+      expired: digests,
+      links: this.#layers.slice(-8),
       idleLinks: this.#layers.slice(-8),
     }
     await this.#ask((node) => node.propose(command))
@@ -215,7 +226,10 @@ export class ImagePusher {
         const { blobs } = simNode
         if (blobs === undefined) throw notUp(simNode)
         statement ??= signStatement((administrator.admin as Person).signer, 'change', {
-          ...{ action: change.action, arguments: given, clusterId: node.clusterId, requestId },
+          action: change.action,
+          arguments: given,
+          clusterId: node.clusterId,
+          requestId,
           signedAtMs: Math.max(clock.forNode().wallMs(), node.applied.logTimeMs),
         })
         const held = file && (await blobs.write(once(file.bytes), { digest: file.digest, sizeBytes }))

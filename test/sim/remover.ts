@@ -347,7 +347,9 @@ function withFile(
   const form = publishForm(command.metadata, undefined)
   return {
     ...command,
-    ...{ content: undefined, signatures: signed(form), signedFormSha256: signedFormSha256(form) },
+    content: undefined,
+    signatures: signed(form),
+    signedFormSha256: signedFormSha256(form),
     file: {
       ...head,
       identity: head.name,

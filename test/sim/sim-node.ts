@@ -453,7 +453,11 @@ export class SimNode {
       })
       life.log.serve()
       new LogDuties({
-        ...{ state: node, log: life.log, clock: life.clock, random: nodeRandom, logger },
+        state: node,
+        log: life.log,
+        clock: life.clock,
+        random: nodeRandom,
+        logger,
       }).start()
     }
     life.repair.start()

@@ -226,8 +226,12 @@ class Simulation {
       })
     if (images && this.#administrator !== undefined)
       this.#pusher = new ImagePusher({
-        ...{ nodes: this.#nodes, clock: this.#clock, random: this.#random.fork('pusher') },
-        ...{ administrator: this.#administrator, copies: this.#copies, trace },
+        nodes: this.#nodes,
+        clock: this.#clock,
+        random: this.#random.fork('pusher'),
+        administrator: this.#administrator,
+        copies: this.#copies,
+        trace,
         violate: (text) => this.#violate(text),
       })
     this.#intruders = new Intruders({

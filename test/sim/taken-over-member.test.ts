@@ -28,8 +28,17 @@ beforeEach(async () => {
   const members = [1, 2, 3].map((at) => ({ id: toNodeId(`node-${at}`), address: `node-${at}:7500` }))
   nodes = members.map(({ id }) => {
     const node = new SimNode({
-      ...{ id, seed: { clusterToken: 'taken over', members }, clock, network, random: random.fork(id) },
-      ...{ syncMsMax: 2, tailEntries: 100, skewMs: 0, driftPpm: 0, trace: () => {}, traceDetail: () => {} },
+      id,
+      seed: { clusterToken: 'taken over', members },
+      clock,
+      network,
+      random: random.fork(id),
+      syncMsMax: 2,
+      tailEntries: 100,
+      skewMs: 0,
+      driftPpm: 0,
+      trace: () => {},
+      traceDetail: () => {},
       signsLog: true,
     })
     node.boot()

@@ -33,8 +33,11 @@ export function imageCommands(
   const signed = (change: ImageChange, rest: Partial<ImageCommand> = {}): ImageCommand => {
     const id = requestId(nextRequest())
     const statement = signStatement(signerOf(by), 'change', {
-      ...{ action: change.action, arguments: imageChangeArguments(change) },
-      ...{ clusterId: configuration().clusterId, requestId: id, signedAtMs: nowMs() },
+      action: change.action,
+      arguments: imageChangeArguments(change),
+      clusterId: configuration().clusterId,
+      requestId: id,
+      signedAtMs: nowMs(),
     })
     const held = { holders: ['node-1', 'node-2'] as NodeId[], leaseEndMs: nowMs() + LIMITS.blobLeaseMs }
     return { type: 'imageChange', requestId: id, statement, sizeBytes: 0, ...held, ...rest }
@@ -58,8 +61,10 @@ export function imageCommands(
         {
           sizeBytes: name.length,
           manifest: {
-            ...{ artifactType: undefined, subject: subject === undefined ? undefined : sha256(subject) },
-            ...{ blobs: blobs.map(sha256), manifests: manifests.map(sha256) },
+            artifactType: undefined,
+            subject: subject === undefined ? undefined : sha256(subject),
+            blobs: blobs.map(sha256),
+            manifests: manifests.map(sha256),
           },
         },
       ),
@@ -120,13 +125,18 @@ export function cleanupCommands(): Readonly<Record<string, Command>> {
     'put-old': web.put('old', { manifests: ['image'], tags: [old] }),
     'put-last': web.put('last', { tags: [last] }),
     cleanup: {
-      ...{ type: 'cleanup', requestId: requestId(0), ref: web.ref, rule: 'old', lastTags: [last] },
+      type: 'cleanup',
+      requestId: requestId(0),
+      ref: web.ref,
+      rule: 'old',
+      lastTags: [last],
       removals: [
         { digest: sha256('old'), tag: old },
         { digest: sha256('image'), follows: sha256('old') },
       ],
       // Both are too young to go.
-      ...{ expired: [sha256('old')], links: [sha256('layer')] },
+      expired: [sha256('old')],
+      links: [sha256('layer')],
     },
     'upstream-tag': tagged('1', sha256('cached')),
     'upstream-tag-gone': tagged('2'),

@@ -15,15 +15,16 @@ export function addFile(
   const coreMetadata = { sha256: sha256('METADATA'), offset: 300, packedBytes: 20, isDeflated: true }
   return register(id, {
     request: Number.parseInt(sha256(`${id} ${name} ${content} ${by}`).slice(0, 12), 16),
-    ...{ content: undefined, verifiedKeys: [key], signatures, leaseEndMs: NOON_MS * 2 },
+    content: undefined,
+    verifiedKeys: [key],
+    signatures,
+    leaseEndMs: NOON_MS * 2,
     file: {
-      ...{
-        name,
-        identity: name.toLowerCase(),
-        sha256: sha256(content),
-        sizeBytes: content.length,
-        signatures,
-      },
+      name,
+      identity: name.toLowerCase(),
+      sha256: sha256(content),
+      sizeBytes: content.length,
+      signatures,
       pypi: { requiresPython: '>=3.9', coreMetadata: name.endsWith('.whl') ? coreMetadata : undefined },
     },
     ...rest,

@@ -33,7 +33,10 @@ export const downloadsOf = (
   ids: readonly string[],
   byHash: readonly string[] = [],
 ): DownloadsCommand => ({
-  ...{ type: 'dailyDownloads', requestId: requestId(0), nodeId: 'node-9' as NodeId, epoch },
+  type: 'dailyDownloads',
+  requestId: requestId(0),
+  nodeId: 'node-9' as NodeId,
+  epoch,
   counts: ids.map((id) => ({ id: parsePackageId(id), count: 1 })),
   ...(byHash.length > 0 && { digests: byHash.map((id) => sha256(`content of ${id}`)) }),
 })

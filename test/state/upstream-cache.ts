@@ -16,8 +16,11 @@ export const upstreamCommand = (parts: Omit<UpstreamCommand, 'type' | 'requestId
 export const keepVersion = (name: string, content = name) =>
   upstreamCommand({
     kept: {
-      ...{ ...npmVersion(name), sha256: sha256(content), sizeBytes: 100 },
-      ...{ manifest: JSON.stringify({ dist: { integrity: content } }), leaseEndMs: NOON_MS * 2 },
+      ...npmVersion(name),
+      sha256: sha256(content),
+      sizeBytes: 100,
+      manifest: JSON.stringify({ dist: { integrity: content } }),
+      leaseEndMs: NOON_MS * 2,
       holders: ['node-1', 'node-2'] as NodeId[],
     },
   })
@@ -27,7 +30,9 @@ export const setNpmUpstream = (name = 'public', packages = '*') =>
     action: 'setUpstream',
     upstream: toUpstreamName(name),
     protocol: 'npm',
-    ...{ url: `https://${name}.example.org`, packages: [toNamePattern(packages)], mayBePrivate: false },
+    url: `https://${name}.example.org`,
+    packages: [toNamePattern(packages)],
+    mayBePrivate: false,
   }) as const
 
 const packages = toNamePattern('@types/*')

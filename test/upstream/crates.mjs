@@ -12,7 +12,9 @@ export async function tryCrates(folder) {
     mkdirSync(home, { recursive: true })
     const cargo = (where, ...args) =>
       execFileSync('cargo', args, {
-        ...{ cwd: where, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] },
+        cwd: where,
+        encoding: 'utf8',
+        stdio: ['ignore', 'pipe', 'pipe'],
         env: { ...process.env, CARGO_HOME: home, no_proxy: 'localhost,127.0.0.1' },
       })
     const setUp = ({ gateways, env }, cwd) =>

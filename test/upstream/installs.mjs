@@ -125,15 +125,27 @@ export class Project {
     const home = join(this.folder, 'home')
     const { PATH, TMPDIR = '/tmp' } = process.env
     const env = {
-      ...{ PATH, TMPDIR, HOME: home, CI: '1', no_proxy: 'localhost,127.0.0.1' },
-      ...{ npm_config_cache: join(home, 'npm'), npm_config_store_dir: join(home, 'pnpm') },
-      ...{ npm_config_ignore_scripts: 'true', npm_config_audit: 'false' },
-      ...{ npm_config_fund: 'false', npm_config_update_notifier: 'false' },
-      ...{ YARN_CACHE_FOLDER: join(home, 'yarn'), YARN_ENABLE_GLOBAL_CACHE: '0', YARN_ENABLE_TELEMETRY: '0' },
-      ...{ YARN_NPM_REGISTRY_SERVER: url, YARN_UNSAFE_HTTP_WHITELIST: 'localhost' },
+      PATH,
+      TMPDIR,
+      HOME: home,
+      CI: '1',
+      no_proxy: 'localhost,127.0.0.1',
+      npm_config_cache: join(home, 'npm'),
+      npm_config_store_dir: join(home, 'pnpm'),
+      npm_config_ignore_scripts: 'true',
+      npm_config_audit: 'false',
+      npm_config_fund: 'false',
+      npm_config_update_notifier: 'false',
+      YARN_CACHE_FOLDER: join(home, 'yarn'),
+      YARN_ENABLE_GLOBAL_CACHE: '0',
+      YARN_ENABLE_TELEMETRY: '0',
+      YARN_NPM_REGISTRY_SERVER: url,
+      YARN_UNSAFE_HTTP_WHITELIST: 'localhost',
       ...(token !== undefined && { YARN_NPM_AUTH_TOKEN: token, YARN_NPM_ALWAYS_AUTH: '1' }),
-      ...{ YARN_NODE_LINKER: 'node-modules', YARN_ENABLE_SCRIPTS: '0' },
-      ...{ BUN_INSTALL_CACHE_DIR: join(home, 'bun'), DO_NOT_TRACK: '1' },
+      YARN_NODE_LINKER: 'node-modules',
+      YARN_ENABLE_SCRIPTS: '0',
+      BUN_INSTALL_CACHE_DIR: join(home, 'bun'),
+      DO_NOT_TRACK: '1',
     }
     const [program, ...first] = MANAGERS[this.manager].program(this.tools)
     const options = { cwd: this.folder, env, timeout: COMMAND_MS_MAX, maxBuffer: 1 << 28 }

@@ -90,13 +90,20 @@ function writePackage(folder, name, versions) {
   mkdirSync(folder, { recursive: true })
   const times = versions.map(({ time }) => time).sort()
   const document = {
-    ...{ _id: name, name, _rev: '1-0', readme: '', versions: {} },
+    _id: name,
+    name,
+    _rev: '1-0',
+    readme: '',
+    versions: {},
     'dist-tags': {
       latest: versions.at(-1).version,
       ...(versions.length > 1 && { legacy: versions[0].version }),
     },
     time: { created: times[0], modified: times.at(-1) },
-    ...{ users: {}, _uplinks: {}, _distfiles: {}, _attachments: {} },
+    users: {},
+    _uplinks: {},
+    _distfiles: {},
+    _attachments: {},
   }
   for (const { version, manifest, archive, time } of versions) {
     const file = `${name.split('/').at(-1)}-${version}.tgz`

@@ -51,8 +51,17 @@ interface Entry extends Omit<DebianPackage, 'dependencies'> {
 }
 
 const FIELDS = new Set([
-  ...['package', 'version', 'architecture', 'description', 'maintainer', 'homepage', 'section', 'tag'],
-  ...['provides', 'pre-depends', 'depends'],
+  'package',
+  'version',
+  'architecture',
+  'description',
+  'maintainer',
+  'homepage',
+  'section',
+  'tag',
+  'provides',
+  'pre-depends',
+  'depends',
 ])
 
 /** Reads an index. Keeps the order of the packages. */

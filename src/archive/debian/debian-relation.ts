@@ -19,8 +19,14 @@ type Operator = '<' | '<=' | '=' | '>=' | '>'
 
 /** Translates Debian's operators like dpkg and apt: the old `<` and `>` mean "or equal", and no operator means `=`. */
 const OPERATORS: Readonly<Record<string, Operator>> = {
-  ...{ '<<': '<', '<=': '<=', '=': '=', '>=': '>=', '>>': '>' },
-  ...{ '<': '<=', '>': '>=', '': '=' },
+  '<<': '<',
+  '<=': '<=',
+  '=': '=',
+  '>=': '>=',
+  '>>': '>',
+  '<': '<=',
+  '>': '>=',
+  '': '=',
 }
 
 const PARTS = [

@@ -48,8 +48,18 @@ test('spellings that Debian takes for one version are one version here', () => {
 test('long versions that differ only at their end stay different', () => {
   const long = '1.0~git20210101.abcdefabcdefabcdefabcdefabcdefabcdefabcd'
   const versions = [
-    ...[`${long}`, `${long}a`, `${long}b`, `${long}a-1`, `${long}a-2`, `1:${long}a`, `${long}b+${long}`],
-    ...[`2-${long}`, `2-${long}a`, `2-${long}b`, `2-${long}1`, `2-${long}10200`],
+    `${long}`,
+    `${long}a`,
+    `${long}b`,
+    `${long}a-1`,
+    `${long}a-2`,
+    `1:${long}a`,
+    `${long}b+${long}`,
+    `2-${long}`,
+    `2-${long}a`,
+    `2-${long}b`,
+    `2-${long}1`,
+    `2-${long}10200`,
   ]
   expect(new Set(versions.map(debianVersion)).size).toBe(versions.length)
   expect(debianVersion(`0:${long}a01.0-0`)).toBe(debianVersion(`${long}a1.`))

@@ -17,8 +17,15 @@ const BUILD_FOLDER = 'target'
  * Never packed: version control, other packages, installations, credentials, and files that only this registry reads.
  */
 const NEVER = new Set([
-  ...['.git', '.hg', '.svn', 'CVS', 'node_modules', '.npmrc'],
-  ...['.ggen', 'ggen-market.lock', OWN_IGNORE_FILE],
+  '.git',
+  '.hg',
+  '.svn',
+  'CVS',
+  'node_modules',
+  '.npmrc',
+  '.ggen',
+  'ggen-market.lock',
+  OWN_IGNORE_FILE,
 ])
 
 /**

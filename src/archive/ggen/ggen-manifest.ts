@@ -18,8 +18,22 @@ export const GGEN_MANIFEST_NAMES = Object.keys(MAIN_TABLES) as readonly GgenMani
 /** Keys of `[package]` and tables that ggen's `package.toml` has, and that of this registry does not. */
 const GGEN_KEYS = ['id', 'full_name', 'author', 'category', 'tags', 'dependencies', 'metadata', 'features']
 const GGEN_TABLES = [
-  ...['marketplace', 'install', 'variables', 'templates', 'ontology', 'sparql', 'queries', 'generation'],
-  ...['metadata', 'features', 'files', 'examples', 'docs', 'documentation', 'tests', 'validation'],
+  'marketplace',
+  'install',
+  'variables',
+  'templates',
+  'ontology',
+  'sparql',
+  'queries',
+  'generation',
+  'metadata',
+  'features',
+  'files',
+  'examples',
+  'docs',
+  'documentation',
+  'tests',
+  'validation',
 ]
 /** A key that is this close to one of ours is a misspelling. Short keys are close to each other anyway. */
 const MISSPELT_EDITS_MAX = 2

@@ -13,8 +13,13 @@ test('every field of package.json is there, but those that only the registry can
 
 test('fields are in the form that npm publishes', () => {
   const archive = {
-    ...{ repository: 'acme/web', author: 'Ada <ada@example.org>', keywords: 'a, b', bin: './cli.js' },
-    ...{ dependencies: { a: '1', b: '1' }, optionalDependencies: { b: '2' }, bundledDependencies: ['a'] },
+    repository: 'acme/web',
+    author: 'Ada <ada@example.org>',
+    keywords: 'a, b',
+    bin: './cli.js',
+    dependencies: { a: '1', b: '1' },
+    optionalDependencies: { b: '2' },
+    bundledDependencies: ['a'],
   }
   expect(manifest(archive)).toEqual({
     repository: { type: 'git', url: 'git+https://github.com/acme/web.git' },
@@ -70,13 +75,13 @@ test('a request adds fields, overrides none, and changes no install', () => {
   const archive = { description: 'signed', dependencies: { a: '1' } }
   const added = { gitHead: 'abc', _npmVersion: '11.0.0', directories: {} }
   const forged = {
-    ...{ description: 'other', dependencies: { a: '1', evil: '1' }, optionalDependencies: { evil: '1' } },
-    ...{
-      scripts: { install: 'evil' },
-      bin: { npm: 'evil.js' },
-      os: ['none'],
-      peerDependencies: { evil: '1' },
-    },
+    description: 'other',
+    dependencies: { a: '1', evil: '1' },
+    optionalDependencies: { evil: '1' },
+    scripts: { install: 'evil' },
+    bin: { npm: 'evil.js' },
+    os: ['none'],
+    peerDependencies: { evil: '1' },
   }
   expect(manifest(archive, { ...added, ...forged })).toEqual({ ...archive, ...added })
 })

@@ -15,15 +15,37 @@ const DEPTH_MAX = 64
 
 /** What only the registry can say. A publisher who could set `_npmUser` or `dist` could claim provenance. */
 const REGISTRY_FIELDS: ReadonlySet<string> = new Set([
-  ...['name', 'version', '_id', 'dist', 'deprecated', 'maintainers', '_npmUser'],
-  ...['hasInstallScript', '_hasShrinkwrap'],
+  'name',
+  'version',
+  '_id',
+  'dist',
+  'deprecated',
+  'maintainers',
+  '_npmUser',
+  'hasInstallScript',
+  '_hasShrinkwrap',
 ])
 
 /** What changes an install. Only the archive is signed, so only it can have these. */
 const INSTALL_FIELDS: ReadonlySet<string> = new Set([
-  ...['dependencies', 'optionalDependencies', 'peerDependencies', 'peerDependenciesMeta', 'dependenciesMeta'],
-  ...['acceptDependencies', 'bundleDependencies', 'bundledDependencies', 'workspaces', 'preferUnplugged'],
-  ...['scripts', 'gypfile', 'bin', 'directories', 'engines', 'os', 'cpu', 'libc'],
+  'dependencies',
+  'optionalDependencies',
+  'peerDependencies',
+  'peerDependenciesMeta',
+  'dependenciesMeta',
+  'acceptDependencies',
+  'bundleDependencies',
+  'bundledDependencies',
+  'workspaces',
+  'preferUnplugged',
+  'scripts',
+  'gypfile',
+  'bin',
+  'directories',
+  'engines',
+  'os',
+  'cpu',
+  'libc',
 ])
 
 /** What npm's own library writes in one form, such as `user/repo` as an address. */

@@ -39,7 +39,9 @@ test('long texts and lists are cut, and attestations are no platform', () => {
   const manifests = platforms.map((platform) => ({ ...descriptorOf(imageOf([])), platform }))
   const index = detailsOf(parseManifest(indexOf([], { manifests }).bytes))
   expect({
-    ...{ descriptionLengthMax: description?.length, wordLengthMax: index.platforms[0]?.length },
-    ...{ platformsMax: index.platforms.length, keywordsMax: keywords.length },
+    descriptionLengthMax: description?.length,
+    wordLengthMax: index.platforms[0]?.length,
+    platformsMax: index.platforms.length,
+    keywordsMax: keywords.length,
   }).toEqual(DETAIL_LIMITS)
 })

@@ -24,8 +24,11 @@ const NO_PLATFORM = 'unknown/unknown'
 
 /** For a manifest that could not be read. */
 export const NO_DETAILS: ImageDetails = {
-  ...{ kind: 'artifact', platforms: [], keywords: [] },
-  ...{ description: undefined, license: undefined },
+  kind: 'artifact',
+  platforms: [],
+  keywords: [],
+  description: undefined,
+  license: undefined,
 }
 
 export function kindOf(artifactType: string | undefined): ImageKind {

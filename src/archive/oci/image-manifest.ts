@@ -72,7 +72,10 @@ export function parseManifest(bytes: Uint8Array): ParsedManifest {
     mediaType: stated ?? (isIndex ? MANIFEST_TYPES.index : MANIFEST_TYPES.image),
     statesMediaType: stated !== undefined,
     artifactType: mediaTypeAt(fields.artifactType, 'artifactType') ?? config?.mediaType,
-    ...{ config, layers, manifests, subject },
+    config,
+    layers,
+    manifests,
+    subject,
     annotations: annotationsAt(fields.annotations, 'annotations'),
   }
 }
@@ -124,7 +127,9 @@ function descriptorAt(value: unknown, path: string): Descriptor {
   if (typeof size !== 'number' || !Number.isSafeInteger(size) || size < 0)
     throw manifestInvalid(`${path}.size is not a number of bytes`)
   return {
-    ...{ digest, sizeBytes: size, platform: platformOf(platform) },
+    digest,
+    sizeBytes: size,
+    platform: platformOf(platform),
     mediaType: isMediaType(mediaType) ? mediaType : undefined,
     isForeign: Array.isArray(urls) && urls.length > 0,
     annotations: annotationsAt(annotations, `${path}.annotations`),

@@ -407,9 +407,14 @@ function zip64Of(holeBytes: number, entries: Entries) {
   }
   const [list, head] = [Buffer.concat(directory), parts[0] as Buffer]
   const rest = Buffer.concat([
-    ...[...parts.slice(1), list],
-    ...[longs(0x06064b50, 44, 0, 0, 0, 0), wide(parts.length, parts.length, list.length, offset)],
-    ...[longs(0x07064b50, 0), wide(offset + list.length), longs(1, 0x06054b50, 0, -1, -1, -1), shorts(0)],
+    ...parts.slice(1),
+    list,
+    longs(0x06064b50, 44, 0, 0, 0, 0),
+    wide(parts.length, parts.length, list.length, offset),
+    longs(0x07064b50, 0),
+    wide(offset + list.length),
+    longs(1, 0x06054b50, 0, -1, -1, -1),
+    shorts(0),
   ])
   const [seen, restStart] = [{ reads: 0, open: 0, bytes: 0 }, head.length + holeBytes]
   const file: StoredFile = {

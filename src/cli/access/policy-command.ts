@@ -145,9 +145,16 @@ function policyOf(
   const found = policies.find((each) => each.namespace === namespace)
   return (
     found ?? {
-      ...{ namespace, purgePrereleasesDays: 0, signersMin: 1 },
-      ...{ licenses: [], names: [], required: [], minDependencyAgeDays: 0, retentionRules: [] },
-      ...{ cleanupRules: [], immutableTags: [] },
+      namespace,
+      purgePrereleasesDays: 0,
+      signersMin: 1,
+      licenses: [],
+      names: [],
+      required: [],
+      minDependencyAgeDays: 0,
+      retentionRules: [],
+      cleanupRules: [],
+      immutableTags: [],
     }
   )
 }

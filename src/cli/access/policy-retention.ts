@@ -149,7 +149,9 @@ function jsonOf({ versions, versionCount, sizeBytes, kept, index }: PurgePreview
       ...rest,
     })),
     kept: Object.fromEntries(kept.map(({ reason, versionCount: count }) => [reason, count])),
-    ...{ versionCount, sizeBytes, index },
+    versionCount,
+    sizeBytes,
+    index,
   }
 }
 

@@ -26,9 +26,12 @@ export async function waitForApproval(context: CommandContext, signer: Ed25519Si
   const url = context.endpoints().find(isUrl)
   const page = `${url ?? 'URL_OF_THE_WEB_UI'}${approvalPath(publicKey)}`
   const lines = [
-    ...['open this page in a browser:', `  ${page}`],
-    ...['and type this code there:', `  ${newLoginCode(publicKey, { bytes: randomBytes })}`],
-    ...['no account yet? Ask an admin for an invitation, or to run:', `  ${grantCommand(publicKey)}`],
+    'open this page in a browser:',
+    `  ${page}`,
+    'and type this code there:',
+    `  ${newLoginCode(publicKey, { bytes: randomBytes })}`,
+    'no account yet? Ask an admin for an invitation, or to run:',
+    `  ${grantCommand(publicKey)}`,
     'waiting… (after Ctrl-C, the page and the command still work)',
   ]
   for (const line of lines) output.note(line)

@@ -58,7 +58,9 @@ const withoutServer = {
 const [command, extism] = await build([
   { ...BUNDLE, write: false, plugins: [withoutServer], output: BUNDLE_OUTPUT },
   {
-    ...{ ...BUNDLE, write: false, input: 'node_modules/@extism/extism/dist/cjs/index.js' },
+    ...BUNDLE,
+    write: false,
+    input: 'node_modules/@extism/extism/dist/cjs/index.js',
     output: { ...BUNDLE_OUTPUT, format: 'cjs', entryFileNames: 'extism.cjs' },
   },
 ])

@@ -84,7 +84,9 @@ function diskCells({ id, disk, reachable }: NodeState): string[] {
   const { sizeBytes, freeBytes, growthBytesPerDay: growth } = disk
   const days = daysUntilFull(disk)
   return [
-    ...[id, formatBytes(sizeBytes - freeBytes), formatBytes(freeBytes)],
+    id,
+    formatBytes(sizeBytes - freeBytes),
+    formatBytes(freeBytes),
     growth === undefined ? 'unknown' : formatBytes(growth),
     days === undefined ? 'unknown' : Number.isFinite(days) ? counted(days, 'day') : 'never',
   ]

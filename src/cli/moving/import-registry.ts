@@ -172,7 +172,11 @@ async function importImages(
   let skipped = 0
   const index = await context.withClient(async (client) => {
     const move = {
-      ...{ client, source, signer, slots: new Semaphore(concurrency), holders: new Map() },
+      client,
+      source,
+      signer,
+      slots: new Semaphore(concurrency),
+      holders: new Map(),
       onPublished: () => published++,
       onSkipped: () => skipped++,
       onRefused: (each: Refused) => refused.push(each),

@@ -30,7 +30,10 @@ export class OciSource implements Disposable {
     const http = new UpstreamClient({
       // The command runs for its user, who may reach any network.
       outbound: { open: (download) => this.#outbound.open({ ...download, mayBePrivate: true }) },
-      ...{ clock: nodeClock, random: nodeRandom, logger: silentLogger, metrics: silentMetrics },
+      clock: nodeClock,
+      random: nodeRandom,
+      logger: silentLogger,
+      metrics: silentMetrics,
     })
     const retryWithinMs = UPSTREAM_LIMITS.retryAfterMsMax
     this.client = new OciClient(

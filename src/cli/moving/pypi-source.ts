@@ -64,7 +64,12 @@ export class PypiSource implements Source {
       left.hashes.push(...files.flatMap((file) => (file.hash === undefined ? file.name : [])))
       const times = all.flatMap(({ uploadTime }) => timeOf(uploadTime) ?? [])
       return {
-        ...{ version, files, yanked, archiveUrl: '', hash: undefined, deprecated: undefined },
+        version,
+        files,
+        yanked,
+        archiveUrl: '',
+        hash: undefined,
+        deprecated: undefined,
         yankReason: all.find((file) => file.yanked)?.yanked,
         publishedAtMs: times.length === 0 ? undefined : Math.min(...times),
       }

@@ -78,8 +78,12 @@ async function showRepository(
   const { details, shownTag, sizeBytes, manifests } = repository
   const nowMs = Date.now()
   const rows = tags.map(({ tag, digest, manifest, account, keyId, pushedAtMs }) => [
-    ...[tag, digest.slice(0, 12), manifest ? formatBytes(manifest.totalBytes) : ''],
-    ...[formatAge(pushedAtMs, nowMs), account || keyId, manifest?.details.platforms.join(', ') ?? ''],
+    tag,
+    digest.slice(0, 12),
+    manifest ? formatBytes(manifest.totalBytes) : '',
+    formatAge(pushedAtMs, nowMs),
+    account || keyId,
+    manifest?.details.platforms.join(', ') ?? '',
   ])
   const rest = `the ${order === 'newest' ? 'newest' : 'first'} ${tags.length} tags; --versions lists all`
   return {
@@ -125,7 +129,8 @@ async function showManifest(
     demand,
   )
   const parts = entries.map((each) => ({
-    ...{ platform: each.platform ?? '', digest: formatDigest(each.digest) },
+    platform: each.platform ?? '',
+    digest: formatDigest(each.digest),
     sizeBytes: found.get(each.digest)?.totalBytes,
   }))
   const about = referrers.entries.map((each) => ({
@@ -150,8 +155,16 @@ async function showManifest(
   ]
   return {
     object: {
-      ...{ ...details, digest: formatDigest(digest), mediaType, artifactType, tags, sizeBytes: totalBytes },
-      ...{ ...formatPush(manifest), manifests: parts, referrers: about, index },
+      ...details,
+      digest: formatDigest(digest),
+      mediaType,
+      artifactType,
+      tags,
+      sizeBytes: totalBytes,
+      ...formatPush(manifest),
+      manifests: parts,
+      referrers: about,
+      index,
     },
     lines: [
       `${formatImage(ref, reference)}  ${details.kind}`,

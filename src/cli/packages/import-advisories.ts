@@ -69,9 +69,15 @@ export async function importAdvisories(
   const hidden = refused.length - SHOWN_MAX
   output.result(
     {
-      ...{ imported, withdrawn, unchanged, leftOut, refused, index },
+      imported,
+      withdrawn,
+      unchanged,
+      leftOut,
+      refused,
+      index,
       ecosystems: imports.map(({ ecosystem, advisories, newestMs }) => ({
-        ...{ ecosystem, advisories },
+        ecosystem,
+        advisories,
         newestAt: new Date(newestMs).toISOString(),
       })),
     },

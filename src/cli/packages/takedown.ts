@@ -61,7 +61,8 @@ async function takedown(context: CommandContext, texts: string[], options: Taked
       // It may have the secret, which must not get into the log of a script.
       description: options.yes === true ? undefined : each.description,
       dependents: each.dependents.filter(({ version }) => !found.has(version)),
-      ...{ sameArchive: others(each.sameArchive), sameReadme: others(each.sameReadme) },
+      sameArchive: others(each.sameArchive),
+      sameReadme: others(each.sameReadme),
     }))
     return { previews, images: await previewImages(client, texts.filter(namesImage)) }
   })

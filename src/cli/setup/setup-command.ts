@@ -316,7 +316,9 @@ function sharedLogin(tool: ImageTool, place: ToolPlace, mayAsk: boolean): string
 
 function tokenFiles({ token, tokenCopy, beside }: ToolFiles, text: string): SettingsFile[] {
   const fileOf = ({ path, format, at }: ToolFiles['token'], more: ToolFiles['beside']): SettingsFile => ({
-    ...{ path, format, isSecret: true },
+    path,
+    format,
+    isSecret: true,
     settings: [{ at, value: text }, ...more],
   })
   return [fileOf(token, beside), ...(tokenCopy === undefined ? [] : [fileOf(tokenCopy, [])])]

@@ -148,8 +148,11 @@ async function missingUpstreams(client: MarketplaceClient): Promise<AccessChange
   return UPSTREAMS.filter(
     (each) => !upstreams.some(({ name, url }) => name === each.name || url === each.url),
   ).map(({ name, protocol, url }) => ({
-    ...{ action: 'setUpstream', upstream: toUpstreamName(name, '--upstreams'), protocol },
-    ...{ url: toUpstreamUrl(url, false, '--upstreams'), mayBePrivate: false },
+    action: 'setUpstream',
+    upstream: toUpstreamName(name, '--upstreams'),
+    protocol,
+    url: toUpstreamUrl(url, false, '--upstreams'),
+    mayBePrivate: false,
     packages: [parsePatternArgument('*', '--upstreams')],
   }))
 }

@@ -228,7 +228,9 @@ export class ImageCalls {
     const { namespace = '', after, limit = 0 } = options
     const caller = await this.cluster()
     const answer = await caller.read('images', 'listRepositories', {
-      ...{ namespace, limit, after: after === undefined ? '' : repositoryName(after) },
+      namespace,
+      limit,
+      after: after === undefined ? '' : repositoryName(after),
       ...readDemandToMessage(caller.session.demand(options)),
     })
     return pageOf(answer, answer.repositories.map(repositoryFromMessage))
@@ -302,7 +304,10 @@ export class ImageCalls {
     const { namespace = '', after, limit = 0 } = options
     const caller = await this.cluster()
     const answer = await caller.read('images', 'listRepositories', {
-      ...{ namespace, limit, after: after === undefined ? '' : repositoryName(after), withDetails: true },
+      namespace,
+      limit,
+      after: after === undefined ? '' : repositoryName(after),
+      withDetails: true,
       ...readDemandToMessage(caller.session.demand(options)),
     })
     return pageOf(answer, answer.repositories.map(repositorySummaryFromMessage))

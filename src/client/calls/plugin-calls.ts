@@ -50,8 +50,14 @@ export class PluginCalls {
   ): Promise<PinnedPlugin & Reflected & { readonly changed: boolean }> {
     const { packageSha256, wasmSha256, hooks } = await this.try(id, { settings })
     const pinned = {
-      ...{ plugin, package: id, packageSha256, wasmSha256, hooks },
-      ...{ settings, namespaces, onFailure },
+      plugin,
+      package: id,
+      packageSha256,
+      wasmSha256,
+      hooks,
+      settings,
+      namespaces,
+      onFailure,
     }
     return { ...pinned, ...(await this.access.change(signer, { action: 'setPlugin', ...pinned })) }
   }
@@ -86,7 +92,10 @@ export class PluginCalls {
     const answer = await (await this.cluster()).read('policies', 'tryPlugin', request)
     const { refusal, help, hooks, index, historyId } = answer
     return {
-      ...{ index, historyId, hooks: hooks as PinnedPlugin['hooks'], score: answer.score },
+      index,
+      historyId,
+      hooks: hooks as PinnedPlugin['hooks'],
+      score: answer.score,
       packageSha256: toDigest(answer.packageSha256),
       wasmSha256: toDigest(answer.wasmSha256),
       refusal: textOrAbsent(refusal) === undefined ? undefined : { message: refusal, help },

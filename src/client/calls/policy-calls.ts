@@ -192,7 +192,11 @@ export class PolicyCalls {
         ...rest,
         id: packageIdFromMessage(required(id, 'id'), `versions[${at}].id`),
       })),
-      ...{ versionCount, sizeBytes, kept, index, historyId },
+      versionCount,
+      sizeBytes,
+      kept,
+      index,
+      historyId,
     }
   }
 }

@@ -88,8 +88,13 @@ export async function previewImageTakedown(
   const digests = (texts: readonly string[]) => texts.map((text) => toImageDigest(text))
   return {
     target: { ref, digest: toImageDigest(answer.digest) },
-    ...{ reason: answer.reason || undefined, places, namedBy, referrers, partial },
-    ...{ manifests: digests(answer.manifests), blobs: digests(answer.blobs) },
+    reason: answer.reason || undefined,
+    places,
+    namedBy,
+    referrers,
+    partial,
+    manifests: digests(answer.manifests),
+    blobs: digests(answer.blobs),
     kept: answer.kept.map((each) => ({ ...each, digest: toImageDigest(each.digest) })),
     unusedBlobs: digests(answer.unusedBlobs),
   }

@@ -259,7 +259,9 @@ export class UpstreamCalls {
       request,
     )
     return {
-      ...{ sha256: sha256 as Digest, sizeBytes, notice: textOrAbsent(notice) },
+      sha256: sha256 as Digest,
+      sizeBytes,
+      notice: textOrAbsent(notice),
       archive: archive.length === 0 ? undefined : archive,
     }
   }

@@ -81,7 +81,10 @@ export class WebhookCalls {
     })
     return {
       webhooks: answer.webhooks.map(({ name, scope, url, events, deliveries, ...rest }) => ({
-        ...{ name, scope, url, events },
+        name,
+        scope,
+        url,
+        events,
         ...rest,
         deliveries: deliveries.map(deliveryFromMessage),
       })),

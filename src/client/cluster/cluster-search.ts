@@ -144,8 +144,10 @@ function hitFromMessage(hit: Received<'SearchHit'>): SearchAnswer['hits'][number
 function repositoryHitFromMessage(hit: Received<'RepositoryHit'>): RepositoryHit {
   return {
     repository: repositorySummaryFromMessage(required(hit.repository, 'hit.repository')),
-    ...{ position: hit.position, score: hit.score },
-    ...{ scoreParts: hit.scoreParts ?? undefined, highlight: hit.highlight ?? undefined },
+    position: hit.position,
+    score: hit.score,
+    scoreParts: hit.scoreParts ?? undefined,
+    highlight: hit.highlight ?? undefined,
   }
 }
 

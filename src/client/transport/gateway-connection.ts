@@ -51,10 +51,14 @@ export class GatewayConnection {
     const { path, isStream, body, signal } = exchange
     const type = isStream ? TYPES.stream : TYPES.unary
     const request = (this.secureContext === undefined ? plainRequest : secureRequest)(`${this.url}${path}`, {
-      ...{ method: 'POST', agent: this.#agent, signal },
+      method: 'POST',
+      agent: this.#agent,
+      signal,
       headers: {
         ...exchange.headers,
-        ...{ 'content-type': type, 'connect-protocol-version': '1', [TRANSPORT_HEADER]: '1' },
+        'content-type': type,
+        'connect-protocol-version': '1',
+        [TRANSPORT_HEADER]: '1',
         ...(Buffer.isBuffer(body) && { 'content-length': body.length }),
       },
     })

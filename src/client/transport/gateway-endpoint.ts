@@ -123,7 +123,9 @@ export class GatewayEndpoint extends Endpoint {
     const connection = this.#connect()
     let clusterId: string | undefined
     const answers = connection.exchange({
-      ...{ path: `/${SERVICES.trust}/WhoAmI`, isStream: false, body: Buffer.alloc(0) },
+      path: `/${SERVICES.trust}/WhoAmI`,
+      isStream: false,
+      body: Buffer.alloc(0),
       headers: { 'connect-timeout-ms': GREETING_MS },
       signal: AbortSignal.timeout(GREETING_MS),
       onAnswer: ({ headers }) => {

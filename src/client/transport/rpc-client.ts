@@ -214,7 +214,11 @@ function withCertificate(error: unknown, certificate: string | undefined): unkno
   if (!(error instanceof MarketplaceError) || error.field !== 'authorization.certificate') return error
   const { reason, field, message, help, details } = error
   return new MarketplaceError({
-    ...{ reason, field, message, help, cause: error },
+    reason,
+    field,
+    message,
+    help,
+    cause: error,
     details: { ...details, ...(certificate !== undefined && { certificate }) },
   })
 }

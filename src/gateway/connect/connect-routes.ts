@@ -42,7 +42,9 @@ export function connectRoutes(parts: GatewayParts): FastifyPluginAsync {
     })
     for (const method of connectMethods()) serve(app, parts, method)
     app.route<MethodPath>({
-      ...{ method: ['GET', 'POST'], url: `/${PACKAGE}:service/:method`, ...EXPLAINS },
+      method: ['GET', 'POST'],
+      url: `/${PACKAGE}:service/:method`,
+      ...EXPLAINS,
       handler: async ({ params }, reply) => {
         throw notServed(params, reply)
       },

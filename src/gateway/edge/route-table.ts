@@ -25,26 +25,34 @@ export const BODIES = {
   form: { ...SMALL, format: 'form', bytesMax: 8 * KIB },
   /** The largest archive in base64, with its manifest. */
   npmPackage: {
-    ...{ ...PUBLISH, takesGzip: true, bytesMax: 1_400 * MIB },
+    ...PUBLISH,
+    takesGzip: true,
+    bytesMax: 1_400 * MIB,
     tooLarge: { what: 'package', help: 'leave out files with `files` in package.json' },
   },
   /** The largest archive, with its description. */
   crate: {
-    ...{ ...PUBLISH, bytesMax: LIMITS.blobBytesMax + GATEWAY_LIMITS.crateDescriptionBytesMax },
+    ...PUBLISH,
+    bytesMax: LIMITS.blobBytesMax + GATEWAY_LIMITS.crateDescriptionBytesMax,
     tooLarge: { what: 'crate', help: 'leave out files with `exclude` in Cargo.toml' },
   },
   /** The largest wheel, with its form. */
   distribution: {
-    ...{ ...PUBLISH, bytesMax: LIMITS.largeBlobBytesMax + GATEWAY_LIMITS.uploadFormBytesMax },
+    ...PUBLISH,
+    bytesMax: LIMITS.largeBlobBytesMax + GATEWAY_LIMITS.uploadFormBytesMax,
     tooLarge: { what: 'file', help: 'split the package' },
   },
   /** A blob of an image, or a part of one. */
   imageBlob: {
-    ...{ ...PUBLISH, bytesMax: LIMITS.largeBlobBytesMax },
+    ...PUBLISH,
+    bytesMax: LIMITS.largeBlobBytesMax,
     tooLarge: { what: 'blob', help: 'split the layer' },
   },
   imageManifest: {
-    ...{ ...LARGE, ...MOVING, format: 'bytes', bytesMax: LIMITS.manifestBytesMax },
+    ...LARGE,
+    ...MOVING,
+    format: 'bytes',
+    bytesMax: LIMITS.manifestBytesMax,
     tooLarge: { what: 'manifest', help: 'put large annotations into a blob' },
   },
   archive: { ...PUBLISH, bytesMax: LIMITS.blobBytesMax },

@@ -52,7 +52,14 @@ export const clusterReading = reading({
     const members = nodes.map(({ id, address, voter, reachable, role, term, appliedIndex, fault }) => {
       const lag = lags.find((each) => each.id === id)
       return {
-        ...{ id, address, voter, reachable, role, term, appliedIndex, fault },
+        id,
+        address,
+        voter,
+        reachable,
+        role,
+        term,
+        appliedIndex,
+        fault,
         entriesBehind: lag?.reachable ? lag.entriesBehind : undefined,
         archivesMissing: lag?.reachable ? lag.blobsMissing : undefined,
       }

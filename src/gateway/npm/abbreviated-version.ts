@@ -3,20 +3,26 @@ export type VersionFields = Readonly<Record<string, unknown>>
 
 /** Fields of a version that installers read. */
 const INSTALLED = [
-  ...['name', 'version', 'deprecated', 'dependencies', 'optionalDependencies', 'acceptDependencies'],
-  ...['bundleDependencies', 'bundledDependencies', 'peerDependencies', 'peerDependenciesMeta'],
-  ...[
-    'bin',
-    'directories',
-    'engines',
-    'os',
-    'cpu',
-    'libc',
-    '_hasShrinkwrap',
-    'hasInstallScript',
-    'funding',
-    'dist',
-  ],
+  'name',
+  'version',
+  'deprecated',
+  'dependencies',
+  'optionalDependencies',
+  'acceptDependencies',
+  'bundleDependencies',
+  'bundledDependencies',
+  'peerDependencies',
+  'peerDependenciesMeta',
+  'bin',
+  'directories',
+  'engines',
+  'os',
+  'cpu',
+  'libc',
+  '_hasShrinkwrap',
+  'hasInstallScript',
+  'funding',
+  'dist',
 ] as const
 const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall'] as const
 

@@ -118,7 +118,12 @@ function findingsOf({ versions }: ShownAdvisory, places: readonly LockedNpmPacka
 function oldEntry(name: string, advisory: ShownAdvisory, findings: readonly Finding[]) {
   const { id, aliases, title, severity, url, vulnerableVersions, patchedVersions, cwes } = advisory
   return {
-    ...{ id: advisoryNumber(id, name), title, severity, url, findings, cwe: cwes },
+    id: advisoryNumber(id, name),
+    title,
+    severity,
+    url,
+    findings,
+    cwe: cwes,
     module_name: name,
     vulnerable_versions: vulnerableVersions,
     // What npm's registry says if there is no repaired version.

@@ -28,8 +28,15 @@ interface NpmVersion {
 
 /** Fields of the latest version that the package repeats. */
 const HOISTED = [
-  ...['description', 'license', 'homepage', 'repository', 'bugs', 'keywords'],
-  ...['author', 'contributors', 'readmeFilename'],
+  'description',
+  'license',
+  'homepage',
+  'repository',
+  'bugs',
+  'keywords',
+  'author',
+  'contributors',
+  'readmeFilename',
 ] as const
 
 export interface PackumentOptions {

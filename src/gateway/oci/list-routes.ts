@@ -57,7 +57,8 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const artifactType = request.query.artifactType?.replaceAll(' ', '+') || undefined
     const own = async () => {
       const { entries, hasMore } = await parts.callerOf(request).client.images.listReferrers(ref, subject, {
-        ...{ ...parts.changes.demand, artifactType },
+        ...parts.changes.demand,
+        artifactType,
         after: last ? toImageDigest(last, 'last') : undefined,
         limit: Math.min(countIn(n), LIMITS.pageEntriesMax),
       })
@@ -124,7 +125,10 @@ function setNext(reply: FastifyReply, path: string, values: Record<string, strin
 
 function descriptorOf({ mediaType, digest, sizeBytes, artifactType, annotations }: ShownManifest) {
   return {
-    ...{ mediaType, digest: formatDigest(digest), size: sizeBytes, artifactType },
+    mediaType,
+    digest: formatDigest(digest),
+    size: sizeBytes,
+    artifactType,
     ...(Object.keys(annotations).length > 0 && { annotations }),
   }
 }

@@ -117,7 +117,8 @@ function listed(
   const { publishedAtMs, registeredAtMs, yanked, yankReason } = version
   const isMovedIn = registeredAtMs !== undefined && addedAtMs - registeredAtMs < MOVE_MS
   return {
-    ...{ name, sizeBytes },
+    name,
+    sizeBytes,
     hash: ['sha256', sha256],
     uploadTime: new Date(isMovedIn ? publishedAtMs : addedAtMs).toISOString(),
     requiresPython: pypi?.requiresPython,

@@ -109,7 +109,8 @@ function parserFor(headers: IncomingHttpHeaders) {
     parts: GATEWAY_LIMITS.uploadFormFieldsMax,
   }
   const config = {
-    ...{ headers: { 'content-type': headers['content-type'] ?? '' }, limits },
+    headers: { 'content-type': headers['content-type'] ?? '' },
+    limits,
     // A name with a folder is refused later, and not changed silently.
     preservePath: true,
   }

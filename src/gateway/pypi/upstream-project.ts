@@ -82,7 +82,10 @@ function listed({
   // A weaker hash would get into lock files, and pip's `--require-hashes` refuses it. The node checks it.
   const [, algorithm, hex = ''] = /^(sha256|sha384|sha512)=(.+)/.exec(hash) ?? []
   return {
-    ...{ name: filename, sizeBytes: size, uploadTime, requiresPython },
+    name: filename,
+    sizeBytes: size,
+    uploadTime,
+    requiresPython,
     hash: algorithm === undefined ? undefined : [algorithm, hex],
     coreMetadata: metadataHash === undefined ? undefined : (sha256In(metadataHash) ?? true),
     yanked: yanked === '' || yanked,

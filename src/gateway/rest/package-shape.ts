@@ -328,7 +328,11 @@ function formatSignature({ keyId, algorithm, value }: Signature): ValueOf<typeof
 function formatFile(ref: PackageRef, file: DescribedFile) {
   const { name, sha256, sizeBytes, publisher } = file
   return {
-    ...{ name, path: releaseFilePath(ref, name), sha256, sizeBytes, publisher },
+    name,
+    path: releaseFilePath(ref, name),
+    sha256,
+    sizeBytes,
+    publisher,
     addedAt: formatTime(file.addedAtMs),
     requiresPython: file.pypi?.requiresPython,
     signatures: file.signatures.map(formatSignature),

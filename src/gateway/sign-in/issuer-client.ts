@@ -69,7 +69,11 @@ export class IssuerClients {
 function fetchThrough(outbound: Outbound, mayBePrivate: boolean): CustomFetch {
   return async (url, { method, headers, body }) => {
     const answer = await outbound.send({
-      ...{ url, headers, mayBePrivate, timeoutMs: TIMEOUT_MS, answerBytesMax: ANSWER_BYTES_MAX },
+      url,
+      headers,
+      mayBePrivate,
+      timeoutMs: TIMEOUT_MS,
+      answerBytesMax: ANSWER_BYTES_MAX,
       method: method === 'POST' ? 'POST' : 'GET',
       ...(body != null && { body: String(body) }),
     })

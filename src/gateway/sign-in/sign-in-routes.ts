@@ -63,7 +63,8 @@ export function signInRoutes(
         ...(query.prompt === 'login' && { prompt: 'login' }),
         code_challenge: await client.calculatePKCECodeChallenge(verifier),
         code_challenge_method: 'S256',
-        ...{ state, nonce },
+        state,
+        nonce,
       })
       const started = { issuer: issuer.issuer, state, nonce, verifier }
       return reply.header('set-cookie', setCookie(started, here(reply))).redirect(url.href)

@@ -9,7 +9,8 @@ const members = (ids: string) => [...ids].map((id) => ({ id: toNodeId(id), addre
 function step({ voters = 'a', learners = '', invited = '', down = '', outgoing = '' }): string {
   const configuration = { voters: members(voters), learners: members(learners), outgoing: members(outgoing) }
   const approved = members([...new Set(voters + learners + invited)].join('')).map((member) => ({
-    ...{ ...member, voter: true },
+    ...member,
+    voter: true,
     publicKey: invited.includes(member.id) ? new Uint8Array(32) : undefined,
   }))
   const peers = approved.map(({ id }) => ({ id, recentActive: !down.includes(id) }))

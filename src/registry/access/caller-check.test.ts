@@ -67,7 +67,10 @@ function credentials(
   kind: 'proof' | 'call' = 'proof',
 ) {
   const statement = signStatement(signerOf(who), kind, {
-    ...{ action: 'identify', clusterId, signedAtMs: nowMs(), ...parts },
+    action: 'identify',
+    clusterId,
+    signedAtMs: nowMs(),
+    ...parts,
   })
   return {
     authorization: authorizationText({ kind, statement }),

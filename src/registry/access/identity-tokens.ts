@@ -10,8 +10,17 @@ import type { IssuerKeys } from './issuer-keys.js'
 
 /** Signatures with a key that the issuer publishes. `none` and shared secrets are not among them. */
 const ALGORITHMS = [
-  ...['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512'],
-  ...['ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519'],
+  'RS256',
+  'RS384',
+  'RS512',
+  'PS256',
+  'PS384',
+  'PS512',
+  'ES256',
+  'ES384',
+  'ES512',
+  'EdDSA',
+  'Ed25519',
 ]
 /** Difference between the clocks of an issuer and of this node. */
 const SKEW_SECONDS = 60
@@ -108,7 +117,9 @@ function audiencesOf({ audience, clientId }: Issuer): string[] {
   if (audience === undefined) return ofPeople
   return [
     ...ofPeople,
-    ...[audience, `npm:${new URL(audience).hostname}`, `${audience.replace(/^https?:\/\//, '')}/cargo`],
+    audience,
+    `npm:${new URL(audience).hostname}`,
+    `${audience.replace(/^https?:\/\//, '')}/cargo`,
   ]
 }
 

@@ -94,8 +94,11 @@ async function expire(
   const { state, clock, random } = context
   const requestId = newRequestId(random)
   const statement = signStatement(portableSigner(random.bytes(32)), 'change', {
-    ...{ action: change.action, arguments: accessArguments(change), requestId },
-    ...{ clusterId: state.clusterId, signedAtMs: Math.floor(clock.wallMs()) },
+    action: change.action,
+    arguments: accessArguments(change),
+    requestId,
+    clusterId: state.clusterId,
+    signedAtMs: Math.floor(clock.wallMs()),
   })
   await changeAccess(context, statement, requestId, { ...options, usedToken }).catch((error: unknown) => {
     // A token that was used before says nothing new.

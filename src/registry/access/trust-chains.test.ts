@@ -72,7 +72,12 @@ test('the chain of a build shows the issuer, the identity and the sign-in', asyn
   expect(await replica.apply({ ...signIn, usedToken })).toMatchObject({ changed: true })
   await publish('acme/web@1.0.0', 'build')
   expect(await found('acme/web')).toEqual([
-    ...['claimRegistry', 'addAccount', 'setIssuer', 'grantRole', 'trustIdentity', 'signIn'],
+    'claimRegistry',
+    'addAccount',
+    'setIssuer',
+    'grantRole',
+    'trustIdentity',
+    'signIn',
   ])
 })
 

@@ -62,7 +62,9 @@ export async function previewCleanup(
       }
   }
   return {
-    ...{ index: view.appliedIndex, removals, ...totals },
+    index: view.appliedIndex,
+    removals,
+    ...totals,
     kept: [...kept].map(([reason, count]) => ({ reason, count })),
   }
 }

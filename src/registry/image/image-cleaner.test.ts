@@ -101,8 +101,15 @@ async function clean(conditions: Partial<CleanupConditions>): Promise<void> {
 /** As a leader would that has looked long ago. */
 const propose = (given: Partial<CleanupCommand>) =>
   apply({
-    ...{ type: 'cleanup', requestId: requestId(0), ref: web.ref, rule: 'old' },
-    ...{ lastTags: [], removals: [], expired: [], links: [], ...given },
+    type: 'cleanup',
+    requestId: requestId(0),
+    ref: web.ref,
+    rule: 'old',
+    lastTags: [],
+    removals: [],
+    expired: [],
+    links: [],
+    ...given,
   })
 const tagged = (tag: string, name = tag) => ({ tag: tag as ImageTag, digest: sha256(name) })
 

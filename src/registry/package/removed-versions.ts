@@ -47,7 +47,10 @@ export class RemovedVersions {
       const record = this.view.package(parsePackageRef(key))
       if (record === undefined) return []
       const versions = record.versions.map(({ version, kind, publishedAtMs, yanked, deprecated }) => ({
-        ...{ version, kind, yanked, deprecated },
+        version,
+        kind,
+        yanked,
+        deprecated,
         publishedAt: new Date(publishedAtMs).toISOString(),
       }))
       return [{ name: packageKey(record.ref), versions }]

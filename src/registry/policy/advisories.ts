@@ -164,8 +164,14 @@ function isSame(one: PackageAdvisory, other: PackageAdvisory): boolean {
 
 function sizeOf({ name, advisories }: AdvisedPackage): number {
   const texts = advisories.flatMap(({ advisory, vulnerableVersions, patchedVersions, versions }) => [
-    ...[advisory.id, advisory.summary, advisory.url, vulnerableVersions, patchedVersions],
-    ...[...advisory.aliases, ...advisory.cwes, ...versions],
+    advisory.id,
+    advisory.summary,
+    advisory.url,
+    vulnerableVersions,
+    patchedVersions,
+    ...advisory.aliases,
+    ...advisory.cwes,
+    ...versions,
   ])
   return texts.reduce(
     (sum, text) => sum + Buffer.byteLength(text) + 4,

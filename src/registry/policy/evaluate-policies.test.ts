@@ -190,8 +190,12 @@ test('the archive tells which packages npm installs under another name', async (
 test('an upstream registry says how old its packages are', async () => {
   await setRules({ namespace: acme, minDependencyAgeDays: 3 })
   await change({
-    ...{ action: 'setUpstream', upstream: toUpstreamName('main'), protocol: 'npm', mayBePrivate: false },
-    ...{ url: 'https://npm.example.org', packages: [toNamePattern('*')] },
+    action: 'setUpstream',
+    upstream: toUpstreamName('main'),
+    protocol: 'npm',
+    mayBePrivate: false,
+    url: 'https://npm.example.org',
+    packages: [toNamePattern('*')],
   })
   await change({ action: 'reserveNames', packages: toNamePattern('@acme/*') })
   const nowMs = Date.now()
@@ -217,8 +221,12 @@ test('an upstream registry says how old its packages are', async () => {
 test('no upstream is asked for the age of a reserved name, also by a node that is behind, or of what is no name', async () => {
   await setRules({ namespace: acme, minDependencyAgeDays: 3 })
   await change({
-    ...{ action: 'setUpstream', upstream: toUpstreamName('main'), protocol: 'npm', mayBePrivate: false },
-    ...{ url: 'https://npm.example.org', packages: [toNamePattern('*')] },
+    action: 'setUpstream',
+    upstream: toUpstreamName('main'),
+    protocol: 'npm',
+    mayBePrivate: false,
+    url: 'https://npm.example.org',
+    packages: [toNamePattern('*')],
   })
   const { state } = registry
   const view = state.view.bind(state)

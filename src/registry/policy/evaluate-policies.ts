@@ -126,8 +126,10 @@ async function judge(
     : ages && (await askForAges(context, ages.questions, ages.days, nowMs))
   const young = [...(ages?.young ?? []), ...(asked ?? [])].map(
     (message): BrokenRule => ({
-      ...{ scope: ages?.scope, message },
-      ...{ rule: 'min-dependency-age', field: 'metadata.dependencies' },
+      scope: ages?.scope,
+      message,
+      rule: 'min-dependency-age',
+      field: 'metadata.dependencies',
     }),
   )
   const [first, ...others] = [...broken, ...young]

@@ -52,8 +52,16 @@ async function pin(does: string, more: Partial<PinnedPlugin> = {}) {
     {},
   )
   return change({
-    ...{ action: 'setPlugin', plugin: 'rule', package: RULE, packageSha256, wasmSha256, hooks, settings },
-    ...{ namespaces: [], onFailure: 'refuse', ...more },
+    action: 'setPlugin',
+    plugin: 'rule',
+    package: RULE,
+    packageSha256,
+    wasmSha256,
+    hooks,
+    settings,
+    namespaces: [],
+    onFailure: 'refuse',
+    ...more,
   })
 }
 

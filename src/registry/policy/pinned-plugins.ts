@@ -32,7 +32,9 @@ export class PinnedPlugins implements Disposable {
     if (rulesIndex !== this.#seen.rulesIndex)
       this.parts.plugins.use(
         plugins.map(({ plugin, packageSha256, wasmSha256, ...rest }) => ({
-          ...{ name: plugin, hash: wasmSha256, ...rest },
+          name: plugin,
+          hash: wasmSha256,
+          ...rest,
           bytes: async () => readWasmFile((await blobs.read(packageSha256)).body, packageSha256),
         })),
       )

@@ -44,7 +44,8 @@ export async function tryPlugin(
     const found = version && view.version(version)
     if (version !== undefined && found === undefined) throw missing(version)
     return {
-      ...{ index: view.appliedIndex, packageSha256: content.sha256 },
+      index: view.appliedIndex,
+      packageSha256: content.sha256,
       subject: found && storedVersionFor(found),
     }
   })()
@@ -53,7 +54,9 @@ export async function tryPlugin(
     await using host = context.plugins.apart()
     const hooks = await host.load({ name: defaultPluginName(id.name), bytes: async () => wasm, settings })
     const found = {
-      ...{ index, packageSha256, hooks },
+      index,
+      packageSha256,
+      hooks,
       wasmSha256: createHash('sha256').update(wasm).digest('hex') as Digest,
     }
     if (subject === undefined) return found

@@ -34,14 +34,19 @@ export function searchDocument(document: PackageDocument): SearchDocument {
 export function repositoryDocument({ ref, details, changedAtMs }: RepositorySummary): SearchDocument {
   const { kind, description, keywords, license } = details
   return {
-    ...{ key: packageKey(ref), packageNumber: 0, kind, description, keywords, license },
-    ...{
-      categories: [],
-      authors: [],
-      capabilities: [formatMark('oci')],
-      licenseForms: licenseForms(license ?? ''),
-    },
-    ...{ publishedAtMs: changedAtMs, quality: 0.5, yanked: false },
+    key: packageKey(ref),
+    packageNumber: 0,
+    kind,
+    description,
+    keywords,
+    license,
+    categories: [],
+    authors: [],
+    capabilities: [formatMark('oci')],
+    licenseForms: licenseForms(license ?? ''),
+    publishedAtMs: changedAtMs,
+    quality: 0.5,
+    yanked: false,
   }
 }
 

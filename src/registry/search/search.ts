@@ -112,12 +112,10 @@ export async function search(
         break
       }
       repositories.push({
-        ...{
-          repository,
-          position: hits.length + repositories.length,
-          score: hit.score,
-          scoreParts: hit.parts,
-        },
+        repository,
+        position: hits.length + repositories.length,
+        score: hit.score,
+        scoreParts: hit.parts,
         highlight: highlight?.(repositoryName(ref), description),
       })
     }

@@ -27,19 +27,21 @@ test.each([
 })
 
 test.each([
-  ...[
-    '',
-    ' web  kit ',
-    '@acme/web-kit',
-    '"fast web"',
-    'npm install',
-    'npm',
-    'web2',
-    'c++',
-    'me@163.com',
-    'node_modules',
-  ],
-  ...['me@example.com', '@1.0.0', 'https://', 'https://example.com/', 'http'],
+  '',
+  ' web  kit ',
+  '@acme/web-kit',
+  '"fast web"',
+  'npm install',
+  'npm',
+  'web2',
+  'c++',
+  'me@163.com',
+  'node_modules',
+  'me@example.com',
+  '@1.0.0',
+  'https://',
+  'https://example.com/',
+  'http',
 ])('%j stays unchanged', (typed) => {
   expect(searchedText(typed)).toBe(typed)
 })

@@ -141,7 +141,9 @@ export function qualityOf(facts: QualitySignals, given: readonly GivenScore[] = 
     ...OWN_PARTS.map((rule) => partOf(rule, facts.latest)),
     ...OTHER_PARTS.map((rule) => partOf(rule, facts)),
     ...given.map(({ plugin: name, score, advice }) => ({
-      ...{ name, score: hundredths(score), weight: PLUGIN_POINTS / 100 },
+      name,
+      score: hundredths(score),
+      weight: PLUGIN_POINTS / 100,
       ...(score < 1 && advice !== undefined && { advice }),
     })),
   ].map((part) => ({ ...part, weight: part.weight / all }))

@@ -98,7 +98,10 @@ export async function previewImageTakedown(
     blobs: plan.blobs.filter(
       (each) => view.blobs.isReferenced(each) && upstreams.repositoriesWith(each).length === 0,
     ),
-    ...{ kept, namedBy, referrers, unusedBlobs },
+    kept,
+    namedBy,
+    referrers,
+    unusedBlobs,
   }
   const cuts = Object.values(lists).flatMap((list: unknown[]) => list.splice(LIMITS.pageEntriesMax))
   const takedown = view.takedowns.ofBlob(digest)

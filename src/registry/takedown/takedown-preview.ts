@@ -103,15 +103,17 @@ export async function previewTakedown(
     list.splice(LIMITS.pageEntriesMax),
   )
   return {
-    ...{
-      index: view.appliedIndex,
-      target,
-      sha256,
-      files,
-      reason: takedown?.reason,
-      description: own && descriptionOf(view, own),
-    },
-    ...{ dependents, sameArchive, sameReadme, sameBlobs, partial: isWhole !== true || cuts.length > 0 },
+    index: view.appliedIndex,
+    target,
+    sha256,
+    files,
+    reason: takedown?.reason,
+    description: own && descriptionOf(view, own),
+    dependents,
+    sameArchive,
+    sameReadme,
+    sameBlobs,
+    partial: isWhole !== true || cuts.length > 0,
   }
 }
 

@@ -55,7 +55,9 @@ export class CachedPackages {
       if (highest === undefined) continue
       const { description } = JSON.parse(highest.manifest)
       packages.push({
-        ...{ ...of, version: highest.version, upstream: upstreamFor(upstreams, protocol, name)?.upstream },
+        ...of,
+        version: highest.version,
+        upstream: upstreamFor(upstreams, protocol, name)?.upstream,
         description: typeof description === 'string' ? description.slice(0, DESCRIPTION_LENGTH_MAX) : '',
         cached: { versions, bytes: cached.reduce((sum, each) => sum + each.sizeBytes, 0) },
       })

@@ -84,7 +84,9 @@ beforeEach(async () => {
         return answers[name]?.() ?? listing(name)
       },
     },
-    ...{ random: { bytes: (count: number) => new Uint8Array(count) }, logger: silentLogger, metrics },
+    random: { bytes: (count: number) => new Uint8Array(count) },
+    logger: silentLogger,
+    metrics,
   }
   evictor = new Evictor(parts as never)
   uses = new VersionUses(parts as never)

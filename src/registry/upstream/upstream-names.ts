@@ -56,8 +56,12 @@ export async function sharedNames(view: StateView, packages: readonly string[]):
     if (upstream === undefined || view.upstreams.isRestricted(of)) continue
     const cached = await view.upstreams.versions({ protocol, name: FORMATS[protocol].canonicalName(name) }, 1)
     found.push({
-      ...{ package: text, name, upstream, isOwn: ownPackageNamed(view, of) !== undefined },
-      ...{ isReserved: isReserved(reserved, of), isCached: cached.length > 0 },
+      package: text,
+      name,
+      upstream,
+      isOwn: ownPackageNamed(view, of) !== undefined,
+      isReserved: isReserved(reserved, of),
+      isCached: cached.length > 0,
     })
   }
   return found

@@ -101,7 +101,11 @@ export async function registryUsage(
   const { versions = 0, bytes = 0 } = all.list()[0] ?? {}
   const byNamespace = namespaces.list()
   return {
-    ...{ index: view.appliedIndex, nodeId: context.state.nodeId, versions, bytes, garbageBytes },
+    index: view.appliedIndex,
+    nodeId: context.state.nodeId,
+    versions,
+    bytes,
+    garbageBytes,
     namespaces: byNamespace.slice(0, LIMITS.pageEntriesMax),
     namespaceCount: byNamespace.length,
     formats: formats.list(),

@@ -96,7 +96,11 @@ function openTunnel(proxy: URL, target: URL, signal: AbortSignal): Promise<Socke
   const authority = `${target.hostname}:${portOf(target)}`
   const request = (proxy.protocol === 'https:' ? requestSecure : requestPlain)({
     ...addressOf(proxy),
-    ...{ method: 'CONNECT', path: authority, agent: false, signal, timeout: TUNNEL_MS },
+    method: 'CONNECT',
+    path: authority,
+    agent: false,
+    signal,
+    timeout: TUNNEL_MS,
     headers: { host: authority, connection: 'keep-alive', ...credentialsOf(proxy) },
   })
   return new Promise((resolve, reject) => {

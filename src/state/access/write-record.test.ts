@@ -99,8 +99,12 @@ it.each([3, 4])(
     })
     const found = (await written(replica, 6)).reverse().map(({ details }) => details)
     const named = [
-      ...[['tag=next'], ['role=publisher'], [`keyId=${realKey('bob').keyId}`], ['webhook=chat']],
-      ...[['upstream=paid', 'packages=*'], [`reason=${'🎈'.repeat(DETAIL_LENGTH_MAX)}…`]],
+      ['tag=next'],
+      ['role=publisher'],
+      [`keyId=${realKey('bob').keyId}`],
+      ['webhook=chat'],
+      ['upstream=paid', 'packages=*'],
+      [`reason=${'🎈'.repeat(DETAIL_LENGTH_MAX)}…`],
     ]
     expect(found).toEqual(named.map((each) => (version === 4 ? each : undefined)))
   },

@@ -77,8 +77,13 @@ function record(context: ApplyContext, rule: SignedCleanupRule, event: ImageEven
   const { writer, counters, index } = context
   recordImageEvent(context, event, rule)
   keepWrite(writer, counters, {
-    ...{ action: event.action, scope: packageKey(event.ref), index, atMs: counters.logTimeMs },
-    ...{ door: 'grpc', outcome: 'ok', about: `rule:${rule.rule}` },
+    action: event.action,
+    scope: packageKey(event.ref),
+    index,
+    atMs: counters.logTimeMs,
+    door: 'grpc',
+    outcome: 'ok',
+    about: `rule:${rule.rule}`,
     details: [...event.tags.map((tag) => `tag=${tag}`), `digest=${formatDigest(event.digest)}`],
   })
 }

@@ -31,7 +31,8 @@ async function opened({ isClaimed = true } = {}) {
     return outcomes.join(' ')
   }
   return {
-    ...{ replica, run },
+    replica,
+    run,
     byAdmin: async (...all: AccessChange[]) =>
       expect(await run(...all.map((each) => access(each, 'anna')))).toBe(all.map(() => 'ok').join(' ')),
     rows: (of = web) => replica.view().images.in(of.ref),
@@ -180,13 +181,12 @@ describe('who may push', () => {
   test('an upstream for library/* keeps the short names of its images too', async () => {
     const { run, byAdmin } = await opened()
     await byAdmin({
-      ...{
-        action: 'setUpstream',
-        upstream: toUpstreamName('hub'),
-        protocol: 'oci',
-        url: 'https://docker.io',
-      },
-      ...{ packages: [toUpstreamPattern('oci:library/*', 'packages')], mayBePrivate: false },
+      action: 'setUpstream',
+      upstream: toUpstreamName('hub'),
+      protocol: 'oci',
+      url: 'https://docker.io',
+      packages: [toUpstreamPattern('oci:library/*', 'packages')],
+      mayBePrivate: false,
     })
     expect(await run(imageCommands('nginx').put('image'), web.put('image'))).toBe('NAME_NOT_RESERVED ok')
   })
@@ -229,13 +229,13 @@ test.each([1, 2, 3])(
         ...(at < 3 ? { blobs: [`b${at}`, 'b4'] } : { manifests: [`m${at - 1}`], subject: 'm0' }),
       })
     const acts = [
-      ...[() => web.link(one('b')), () => web.link(one('b')), () => web.unlink(one('b'))],
-      ...[
-        () => put(random.below(5)),
-        () => put(random.below(5)),
-        () => web.delete(one('m')),
-        () => web.untag(one('t')),
-      ],
+      () => web.link(one('b')),
+      () => web.link(one('b')),
+      () => web.unlink(one('b')),
+      () => put(random.below(5)),
+      () => put(random.below(5)),
+      () => web.delete(one('m')),
+      () => web.untag(one('t')),
     ]
     let tagsSeen = 0
     for (let step = 0; step < 100; step++) {

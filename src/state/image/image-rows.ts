@@ -95,9 +95,15 @@ export function encodeRepository(row: Repository): Uint8Array {
 export function decodeRepository(input: Decoder): Repository {
   return {
     ref: decodeOwnerScope(input) as RepositoryRef,
-    ...{ manifests: input.uint(), tags: input.uint(), otherRows: input.uint(), bytes: input.uint() },
-    ...{ createdIndex: input.uint(), changedIndex: input.uint(), changedAtMs: input.uint() },
-    ...{ takenDownManifests: input.uint(), takenDownTags: input.uint() },
+    manifests: input.uint(),
+    tags: input.uint(),
+    otherRows: input.uint(),
+    bytes: input.uint(),
+    createdIndex: input.uint(),
+    changedIndex: input.uint(),
+    changedAtMs: input.uint(),
+    takenDownManifests: input.uint(),
+    takenDownTags: input.uint(),
     lastTag: input.optional(() => input.text() as ImageTag),
   }
 }
@@ -113,10 +119,14 @@ export function encodeManifest(row: ImageManifest): Uint8Array {
 export function decodeManifest(input: Decoder): ImageManifest {
   return {
     digest: input.hex(32) as Digest,
-    ...{ mediaType: input.text(), sizeBytes: input.uint(), totalBytes: input.uint() },
+    mediaType: input.text(),
+    sizeBytes: input.uint(),
+    totalBytes: input.uint(),
     ...decodeManifestFacts(input),
     ...decodePushed(input),
-    ...{ depth: input.uint(), parents: input.uint(), tagCount: input.uint() },
+    depth: input.uint(),
+    parents: input.uint(),
+    tagCount: input.uint(),
     expiredAtMs: input.optional(() => input.uint()),
     expiredBy: input.optional(() => ({ rule: input.text(), index: input.uint() })),
     untaggedIndex: input.optional(() => input.uint()),
@@ -132,7 +142,9 @@ export function encodeTag(row: TagRow): Uint8Array {
 
 export function decodeTag(input: Decoder): TagRow {
   return {
-    ...{ tag: input.text() as ImageTag, digest: input.hex(32) as Digest, position: input.uint() },
+    tag: input.text() as ImageTag,
+    digest: input.hex(32) as Digest,
+    position: input.uint(),
     ...decodePushed(input),
     touchedIndex: input.uint(),
     createdAtMs: input.remaining > 0 ? input.uint() : undefined,
@@ -156,8 +168,11 @@ export function encodeLink(row: BlobLink): Uint8Array {
 
 export function decodeLink(input: Decoder): BlobLink {
   return {
-    ...{ digest: input.hex(32) as Digest, sizeBytes: input.uint(), manifests: input.uint() },
-    ...{ touchedAtMs: input.uint(), isCounted: input.bool() },
+    digest: input.hex(32) as Digest,
+    sizeBytes: input.uint(),
+    manifests: input.uint(),
+    touchedAtMs: input.uint(),
+    isCounted: input.bool(),
     pushedAtMs: input.remaining > 0 ? input.uint() : undefined,
   }
 }
@@ -169,6 +184,8 @@ function encodePushed(out: Encoder, row: Pushed): Encoder {
 function decodePushed(input: Decoder): Pushed {
   return {
     keyId: input.hex(8) as KeyId,
-    ...{ pushedIndex: input.uint(), pushedAtMs: input.uint(), touchedAtMs: input.uint() },
+    pushedIndex: input.uint(),
+    pushedAtMs: input.uint(),
+    touchedAtMs: input.uint(),
   }
 }

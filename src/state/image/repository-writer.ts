@@ -56,9 +56,17 @@ export class RepositoryWriter extends RepositoryRows {
     super(context.writer, ref)
     this.#nowMs = context.counters.logTimeMs
     this.#before = this.repository() ?? {
-      ...{ ref, manifests: 0, tags: 0, otherRows: 0, bytes: 0, lastTag: undefined },
-      ...{ createdIndex: context.index, changedIndex: 0, changedAtMs: 0 },
-      ...{ takenDownManifests: 0, takenDownTags: 0 },
+      ref,
+      manifests: 0,
+      tags: 0,
+      otherRows: 0,
+      bytes: 0,
+      lastTag: undefined,
+      createdIndex: context.index,
+      changedIndex: 0,
+      changedAtMs: 0,
+      takenDownManifests: 0,
+      takenDownTags: 0,
     }
     this.#row = { ...this.#before }
   }

@@ -13,7 +13,13 @@ const NPM = { ecosystem: 'npm', advisories: 1, newestMs: 7 } as const
 
 function advisory(id: string, modifiedMs: number, ...names: readonly string[]): Advisory {
   return {
-    ...{ id, modifiedMs, aliases: [], summary: `${id} ${modifiedMs}`, severity: 'high', url: '', cwes: [] },
+    id,
+    modifiedMs,
+    aliases: [],
+    summary: `${id} ${modifiedMs}`,
+    severity: 'high',
+    url: '',
+    cwes: [],
     affected: names.map((name) => ({
       ecosystem: 'npm',
       name,

@@ -18,8 +18,15 @@ it('only admins set plugins, and those that a stolen key set are removed', async
   expect(await replica.apply(command)).toMatchObject({ created: true })
   const { sha256 } = defined(command.content, 'content')
   const plugin: AccessChange = {
-    ...{ action: 'setPlugin', plugin: 'rule', package: command.metadata.id, packageSha256: sha256 },
-    ...{ wasmSha256: sha256, hooks: ['score'], settings: {}, namespaces: [], onFailure: 'refuse' },
+    action: 'setPlugin',
+    plugin: 'rule',
+    package: command.metadata.id,
+    packageSha256: sha256,
+    wasmSha256: sha256,
+    hooks: ['score'],
+    settings: {},
+    namespaces: [],
+    onFailure: 'refuse',
   }
   expect(await replica.apply(access(plugin, 'bob'))).toMatchObject({ reason: 'NOT_ALLOWED' })
   expect(await replica.apply(access(plugin, 'eve'))).toMatchObject({ changed: true })

@@ -82,7 +82,9 @@ function checkPackage(reader: StateReader, { package: id, packageSha256 }: Pinne
   const name = formatPackageId(id)
   const refused = (reason: 'VERSION_NOT_FOUND' | 'INVALID_ARGUMENT' | 'HASH_MISMATCH', message: string) =>
     new MarketplaceError({
-      ...{ reason, field: 'arguments.package', message },
+      reason,
+      field: 'arguments.package',
+      message,
       help: 'publish a package of the kind plugin, with a WebAssembly file, and name its version',
     })
   if (version?.content === undefined)

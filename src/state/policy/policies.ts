@@ -67,7 +67,9 @@ export function readPolicy(reader: StateReader, scope: PolicyScope): Policy {
       scope,
       signersMin: 1,
       publish: NO_PUBLISH_RULES,
-      ...{ retention: [], cleanup: [], immutableTags: [] },
+      retention: [],
+      cleanup: [],
+      immutableTags: [],
     }
   )
 }
@@ -245,16 +247,16 @@ function encodeCleanupRule(out: Encoder, rule: SignedCleanupRule): void {
 
 function decodeCleanupRule(input: Decoder): SignedCleanupRule {
   return {
-    ...{
-      rule: input.text(),
-      keepLast: input.uint(),
-      olderThanDays: input.uint(),
-      notPulledDays: input.uint(),
-    },
+    rule: input.text(),
+    keepLast: input.uint(),
+    olderThanDays: input.uint(),
+    notPulledDays: input.uint(),
     repositories: input.list(() => input.text()),
     tags: input.list(() => input.text()),
     untagged: input.bool(),
-    ...{ keyId: input.hex(8) as KeyId, proofSha256: input.hex(32) as Digest, setIndex: input.uint() },
+    keyId: input.hex(8) as KeyId,
+    proofSha256: input.hex(32) as Digest,
+    setIndex: input.uint(),
   }
 }
 

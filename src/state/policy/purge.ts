@@ -75,7 +75,12 @@ function purge(context: ApplyContext, facts: RetentionFacts, id: PackageId): boo
   recordPurge(context, version.metadata.id, rule)
   const scope = formatPackageId(version.metadata.id)
   keepWrite(writer, counters, {
-    ...{ action: 'purge', scope, index, atMs: counters.logTimeMs, door: 'grpc', outcome: 'ok' },
+    action: 'purge',
+    scope,
+    index,
+    atMs: counters.logTimeMs,
+    door: 'grpc',
+    outcome: 'ok',
     // No account has a colon in its name.
     about: isNamed ? `rule:${rule.rule}` : undefined,
   })

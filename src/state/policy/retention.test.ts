@@ -21,8 +21,13 @@ function purged(conditions: Partial<RetentionConditions>, published: string, nam
   const record = published.split(' ').reduce<PackageRecord>(
     (before, text, publishedIndex) =>
       withVersion(before, {
-        ...{ version: text.replace('!', '') as Version, yanked: text.endsWith('!'), publishedIndex },
-        ...{ kind: 'library', publishedAtMs: 0, deprecated: false, hasContent: true },
+        version: text.replace('!', '') as Version,
+        yanked: text.endsWith('!'),
+        publishedIndex,
+        kind: 'library',
+        publishedAtMs: 0,
+        deprecated: false,
+        hasContent: true,
       }),
     { ref: parsePackageRef(name), versions: [] },
   )

@@ -37,8 +37,10 @@ test('an image of an index stays if it has a tag, another index names it, or ano
   const children = ['own', 'tagged', 'shared', 'copied']
   const refusals = await run(
     ...children.map((name) => web.put(name, { tags: name === 'tagged' ? ['amd64'] : [] })),
-    ...[api.put('copied'), web.put('other', { manifests: ['shared'] })],
-    ...[web.put('inner', { manifests: ['own'] }), web.put('index', { manifests: ['inner', ...children] })],
+    api.put('copied'),
+    web.put('other', { manifests: ['shared'] }),
+    web.put('inner', { manifests: ['own'] }),
+    web.put('index', { manifests: ['inner', ...children] }),
     takedown('index'),
   )
   expect([refusals, stored('index', 'inner', ...children)]).toEqual([[], ['tagged', 'shared', 'copied']])

@@ -32,8 +32,12 @@ async function opened(clusterVersion = 4) {
   for (const each of [changes.claim('ada'), changes.add('zoe'), changes.grant('zoe', 'admin')])
     await run(each)
   await run({
-    ...{ action: 'setUpstream', upstream: toUpstreamName('public'), protocol: 'cargo' },
-    ...{ url: 'https://example.org', packages: [toNamePattern('*')], mayBePrivate: false },
+    action: 'setUpstream',
+    upstream: toUpstreamName('public'),
+    protocol: 'cargo',
+    url: 'https://example.org',
+    packages: [toNamePattern('*')],
+    mayBePrivate: false,
   })
   const state = async () => {
     await using view = replica.view()
