@@ -204,7 +204,7 @@ describe('choices that can be combined', () => {
     const { index } = await client.replication.replicate(signedVersion(metadataOf('tour/three@1.0.0')))
     expect(client.written.index).toBe(index)
     await client.close()
-  }, 120_000)
+  })
 
   test('a cluster with a custom search engine', async () => {
     await using cluster = await TestCluster.start(1)
@@ -215,7 +215,7 @@ describe('choices that can be combined', () => {
     expect(engine.searches).toBe(1)
     await client.close()
     await plain.close()
-  }, 120_000)
+  })
 
   const stores: readonly [string, (builder: MarketplaceBuilder) => MarketplaceBuilder][] = [
     ['in memory', (builder) => builder.withMemoryStorage()],

@@ -1,7 +1,7 @@
 import { describe } from 'vitest'
 
 /** Implementations that use a disk or a network can need longer than vitest's default of five seconds per test. */
-const TEST_MS = 30_000
+const TEST_MS = 180_000
 /** Time limit for opening and closing the implementation under test, such as a cluster of three nodes. */
 export const HOOK_MS = 120_000
 

@@ -128,5 +128,4 @@ test.each([1, 2])(
     expect(allowed).toBeGreaterThan(2)
     expect(allowed).toBeLessThan(attempts.length - 2)
   },
-  120_000,
 )

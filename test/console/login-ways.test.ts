@@ -25,7 +25,7 @@ describe.skipIf(browserPath === undefined)('logins after SSO or a password', { t
     const rule = { allow: ['groups=staff'], groupsClaim: 'groups', oauthScopes: ['groups'], expiresDays: 30 }
     await site.change('setSsoRule', { ...at, ...rule })
     await site.change('mapGroup', { ...at, group: 'staff', team: 'web' })
-  }, 120_000)
+  })
   afterAll(async () => {
     await issuer?.[Symbol.asyncDispose]()
     await site?.[Symbol.asyncDispose]()

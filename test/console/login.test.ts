@@ -15,7 +15,7 @@ import { eventually, TestCluster } from '../integration/test-cluster.js'
 import { barriersOf, browserPath, openBrowser } from './browser.js'
 import { ConsoleSite } from './console-site.js'
 
-describe.skipIf(browserPath === undefined)('logins that a browser approves', { timeout: 120_000 }, () => {
+describe.skipIf(browserPath === undefined)('logins that a browser approves', () => {
   const bob = newSigner()
   let cluster: TestCluster
   let site: ConsoleSite
@@ -30,7 +30,7 @@ describe.skipIf(browserPath === undefined)('logins that a browser approves', { t
     await admin('access', 'claim', 'ada', '--data', cluster.node(0).config.dataFolder)
     await admin('access', 'mode', 'private')
     await admin('access', 'grant', 'bob', 'publisher', '@acme', '--key', bytesToHex(bob.publicKey))
-  }, 120_000)
+  })
   afterAll(async () => {
     await browser?.close()
     await site?.[Symbol.asyncDispose]()

@@ -34,7 +34,7 @@ describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
     await site.change('setAccessMode', { mode: 'open' })
     page = await site.join('ida', { role: 'admin' })
     token = await makeToken(page)
-  }, 120_000)
+  })
   afterAll(async () => {
     await site?.[Symbol.asyncDispose]()
     await upstream?.stop()
@@ -79,7 +79,7 @@ describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
     await page.getByText('Add a rule').click()
     expect(await flawsOf(page, 'admin-upstreams')).toEqual([])
     expect(await read('/admin/upstreams')).toMatch(/^401/)
-  }, 120_000)
+  })
 
   test('anonymous pages ask no upstream, and no page fetches an archive or asks for a reserved name', async () => {
     const before = upstream.asked.length
@@ -128,7 +128,7 @@ describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
       await open(path)
       expect(await flawsOf(page, name)).toEqual([])
     }
-  }, 120_000)
+  })
 
   test('each dependency shows what npm gets, whatever the others do', async () => {
     const dependencies = {
@@ -164,7 +164,7 @@ describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
       expect(text).toContain(row)
     await open('/packages/acme/web/dependencies')
     expect(await flawsOf(page, 'dependencies')).toEqual([])
-  }, 120_000)
+  })
 
   test('an admin allows a held version from its page, pins a package and limits the cache', async () => {
     await open('/packages/_/ms/2.1.3')
@@ -187,7 +187,7 @@ describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
     await press(page, 'Set this limit')
     await submit('Set this limit')
     await page.getByText('Now: 50').waitFor()
-  }, 120_000)
+  })
 
   test('a version that was taken down says so, and a restricted name has no page', async () => {
     await site.change('takedown', { package: 'ms', version: '1.0.0', upstream: 'npm', reason: 'a leak' })

@@ -328,4 +328,4 @@ test('a backup whose files are collected meanwhile starts over, and is not whole
   collections = 3
   expect((await takeBackup(collecting, folderOf(cluster))).lost?.length).toBeGreaterThan(0)
   expect((await backUp(cluster, '--check')).json.ok).toBe(false)
-}, 60_000)
+})

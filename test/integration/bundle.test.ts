@@ -11,7 +11,7 @@ beforeAll(async () => {
   await compileCommand()
   for (const file of readdirSync(dirname(COMMAND)).filter((name) => name.endsWith('.js.map')))
     sourcesOf.set(file.replace(/\.map$/, ''), JSON.parse(read(file)).sources)
-}, 120_000)
+})
 
 /** Returns the source files that are loaded together with this one. */
 function loadedWith(source: string): string[] {

@@ -35,4 +35,4 @@ test('a removed image counts as garbage, and one command frees it on every node 
     reason: 'BLOB_MISSING',
   })
   await pushImage(client, signer, 'acme/web', removed, '1')
-}, 60_000)
+})

@@ -198,7 +198,7 @@ test('neither HEAD nor a mount claims a lost layer, and the commands name its im
     const { out } = await runCommand(command.split(' '), options)
     expect(out, command).toContain('shop/api:v1')
   }
-}, 60_000)
+})
 
 describe('with an admin', () => {
   const ada = newSigner()

@@ -71,21 +71,17 @@ describe('a node whose state was damaged while it was down fetches it from anoth
     ['CURRENT is empty', /^CURRENT$/, (path) => truncate(path, 0)],
     ['its log is gone', /\.log$/, (path) => rm(path)],
   ]
-  test.each(damages)(
-    '%s',
-    async (_, kind, damage) => {
-      // A start moves what lies in the log into tables: there is one of each kind.
-      await cluster.stopNode(2)
-      await cluster.startNode(2)
-      await cluster.ready(2)
-      await cluster.stopNode(2)
-      for (const path of await filesOf(await stateFolder(2), kind)) await damage(path)
-      await cluster.startNode(2)
-      await cluster.ready(2)
-      await servesEverything(2)
-    },
-    60_000,
-  )
+  test.each(damages)('%s', async (_, kind, damage) => {
+    // A start moves what lies in the log into tables: there is one of each kind.
+    await cluster.stopNode(2)
+    await cluster.startNode(2)
+    await cluster.ready(2)
+    await cluster.stopNode(2)
+    for (const path of await filesOf(await stateFolder(2), kind)) await damage(path)
+    await cluster.startNode(2)
+    await cluster.ready(2)
+    await servesEverything(2)
+  })
 })
 
 test('bits that flip under a running node: no wrong answer, then it stops and says why; a restart heals it', async () => {

@@ -268,7 +268,6 @@ syncBuiltinESMExports()
       }
       expect(kills).toBeGreaterThanOrEqual(3)
     },
-    120_000,
   )
 
   it('add without a name is mended by add without a name', async () => {

@@ -9,7 +9,7 @@ import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
 import { COMMAND, compileCommand } from './compiled-command.js'
 import { eventually, freePorts } from './test-cluster.js'
 
-beforeAll(compileCommand, 120_000)
+beforeAll(compileCommand)
 
 let work: string
 let child: ChildProcess | undefined

@@ -109,7 +109,7 @@ beforeAll(async () => {
     { packages: ['oci:quay/*'], trial: { outcome: 'works' } },
   )
   gateway = await startGateway(cluster.endpoints, silentLogger)
-}, 60_000)
+})
 
 afterEach(() => {
   hub.intercept = undefined

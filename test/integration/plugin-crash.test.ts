@@ -21,7 +21,7 @@ const PROGRAM = `
 
 let work: string
 let folder: string
-beforeAll(compileCommand, 120_000)
+beforeAll(compileCommand)
 beforeEach(async () => {
   work = await mkdtemp(join(tmpdir(), 'ggen-plugin-crash-'))
   await writeFile(join(work, 'program.mjs'), PROGRAM)

@@ -111,7 +111,7 @@ beforeAll(async () => {
   )
   expect(added).toMatchObject({ protocol: 'pypi', trial: { outcome: 'works' } })
   gateway = await startGateway(cluster.endpoints, silentLogger)
-}, 60_000)
+})
 
 afterAll(async () => {
   await gateway?.[Symbol.asyncDispose]()

@@ -505,7 +505,7 @@ test('a member sees it at each node, and its searches do not become popular', as
     const popular = JSON.stringify(await raw.call('PopularSearches', { limit: 50 }))
     expect([popular.includes('kit'), popular.includes('zebra')]).toEqual([true, false])
   }
-}, 120_000)
+})
 
 test('a role for one package shows only that package', async () => {
   await mia.register({ metadata: described('payroll/Tax_Table@1.0.0'), signers: [member] })
@@ -628,7 +628,7 @@ test('no upstream is asked for a name in a restricted scope; a webhook and a wat
   await told('acme/third')
   expect(got.join()).not.toContain('second')
   server.closeAllConnections()
-}, 60_000)
+})
 
 test('in an open registry, a refused write does not tell whether a hidden package exists, and no refusal names one', async () => {
   await change(changes.mode('open'))

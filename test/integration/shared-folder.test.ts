@@ -35,7 +35,7 @@ interface Program {
 let work: string
 let folder: string
 const programs: Program[] = []
-beforeAll(compileCommand, 120_000)
+beforeAll(compileCommand)
 beforeEach(async () => {
   work = await mkdtemp(join(tmpdir(), 'ggen-shared-folder-'))
   folder = join(work, 'registry')

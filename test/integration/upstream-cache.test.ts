@@ -91,7 +91,7 @@ beforeAll(async () => {
       upstream.publish(name, '1.0.0', {}, undefined, randomBytes(name.endsWith('large') ? LARGE_BYTES : 100)),
     )
   upstream.publish('both', '2.0.0')
-}, 60_000)
+})
 
 afterAll(async () => {
   await Promise.all([gateway, mirror].map((each) => each?.[Symbol.asyncDispose]()))
@@ -141,7 +141,7 @@ test('a limit evicts what is unused, not pinned and not withdrawn, and garbage c
   expect((await command('cache --max-size none --max-unused none')).json.limit).toEqual({})
   await client.blobs.compact()
   expect([...archives.keys()].filter(isOnDisk)).toEqual(['withdrawn', 'pinned', 'both', 'mirrored'])
-}, 90_000)
+})
 
 test('while the upstream is down, an evicted version is not offered', async () => {
   await upstream.stop()
@@ -167,7 +167,7 @@ test('while the upstream is down, an evicted version is not offered', async () =
   } finally {
     await upstream.listen(upstream.port)
   }
-}, 90_000)
+})
 
 test('an evicted version is fetched again, also at a mirror, and nobody gets other bytes', async () => {
   expect(await hashAt(tarball('small'))).toBe(hashOf('small'))

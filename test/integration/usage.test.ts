@@ -78,7 +78,7 @@ test('only an admin sees the usage, which counts a shared archive once', async (
     cargo: bytesOf('crates'),
   })
   await expect(client.usage()).rejects.toMatchObject({ reason: 'NOT_ALLOWED' })
-}, 60_000)
+})
 
 test('the history of one member gives a warning through another, in usage and in doctor', async () => {
   await using cluster = await TestCluster.start(2)
@@ -111,4 +111,4 @@ test('the history of one member gives a warning through another, in usage and in
   expect((await run(true, 'doctor')).json.findings).toContainEqual(
     expect.objectContaining({ check: 'space', level: 'warning', message: expect.stringContaining(nodeId) }),
   )
-}, 60_000)
+})

@@ -153,5 +153,4 @@ test.each([1, 2])(
     }
     expect(published).toBeGreaterThan(10)
   },
-  120_000,
 )
