@@ -18,6 +18,9 @@ env:
   NODE_VERSION: '24'
 
 jobs:
+  checks:
+    uses: ./.github/workflows/checks.yml
+
   module:
     strategy:
       matrix:
@@ -121,7 +124,7 @@ jobs:
 
   draft:
     if: github.event_name == 'push'
-    needs: [install, windows-client]
+    needs: [checks, install, windows-client]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:

@@ -55,7 +55,7 @@ const NEEDS = {
   wget: program('wget'),
   xfs: program('mkfs.xfs', 'xfsprogs'),
   actionlint: fromConda('actionlint'),
-  compose: fromConda('compose'),
+  compose: { ...fromConda('compose'), probe: 'type micromamba || docker compose version' },
   ipfs: fromConda('ipfs'),
   kubernetes: fromConda('kubernetes'),
 } satisfies Record<string, Need>
