@@ -46,3 +46,33 @@ export async function carryImage({ proxy, token }, sizeBytes) {
   assert.equal(pulled.headers['content-length'], String(sizeBytes))
   assert.equal(digestOf(await buffer(pulled)), layer.digest)
 }
+
+/** Enough that each kind of request has its turn at each node. */
+const PUSHES = 6
+
+/** Removes a node, which keeps running. No request is repeated: skopeo does not repeat the upload of a layer either. */
+export async function pushBesideRemoved([member, , removed], developers) {
+  await member.market('cluster', 'remove', removed.id, '--yes')
+  await removed.untilReady(false)
+  for (const developer of developers) {
+    // nginx has no active checks, so it must find out during a push.
+    if (developer.proxy.name !== 'nginx') await developer.proxy.untilUses(2)
+    await streamLayers(developer)
+    for (let done = 0; done < PUSHES; done++) await carryImage(developer, 2 ** 20)
+  }
+}
+
+/** Sends only requests whose body is a stream. Any other one would make nginx skip the removed node for a while. */
+async function streamLayers({ proxy, token }) {
+  for (let done = 0; done < PUSHES; done++) {
+    const bytes = randomBytes(2 ** 20)
+    const path = `/v2/acme/behind-${proxy.name}/blobs/uploads/?digest=${digestOf(bytes)}`
+    const answer = await proxy.send(
+      'POST',
+      path,
+      { authorization: `Bearer ${token}` },
+      Readable.from([bytes]),
+    )
+    assert.equal(answer.status, 201, `an upload behind ${proxy.name}: ${answer.status} ${answer.body}`)
+  }
+}

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { Developer } from './developer.mjs'
 import { FAULTS, failDuringWork, loseMajority, partitionOne } from './faults.mjs'
-import { carryImage } from './images.mjs'
+import { carryImage, pushBesideRemoved } from './images.mjs'
 import { isolate, Network } from './network.mjs'
 import { publishPackages } from './packages.mjs'
 import { makeCertificate, PROXIES, ReverseProxy } from './proxy.mjs'
@@ -70,8 +70,10 @@ async function main() {
   const withoutMajority = async () => {
     await loseMajority(nodes, developers)
     await Promise.all(proxies.map((proxy) => stripSubPath(network, folder, proxy)))
+    await Promise.all(nodes.slice(1).map((node) => node.start()))
   }
   steps.push(['npm ci, and a sub-path, without a majority', withoutMajority])
+  steps.push(['pushes of images while a removed node still runs', () => pushBesideRemoved(nodes, developers)])
   const chosen = steps.filter(([name]) => new RegExp(values.only ?? '').test(name))
   if (chosen.length === 0) throw new Error(`no step matches ${values.only}`)
   console.log(`Behind ${names.join(', ')}:`)
