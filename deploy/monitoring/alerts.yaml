@@ -169,6 +169,16 @@ groups:
           action: 'Start the members that are down, because they may have the files. Then run `ggen-market cluster verify`.'
           docs: docs/metrics.md#is-the-disk-full
 
+      - alert: GgenMarketPackagesLost
+        # All nodes report the same files.
+        expr: max by (job) (ggen_blobs_lost) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'No voter of {{ $labels.job }} has a good copy of {{ $value }} package files, so their downloads fail.'
+          action: '`ggen-market cluster status` names the packages. Publish or push them again, or copy the files from a backup.'
+          docs: docs/operations.md#damaged-and-lost-package-files
+
       - alert: GgenMarketBackupOld
         # A node forgets the time when it restarts, so the highest value of a week counts.
         expr: time() - max by (job) (max_over_time(ggen_backup_timestamp_seconds[7d])) > 2 * 86400

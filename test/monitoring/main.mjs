@@ -46,6 +46,7 @@ function queries(rules) {
 const RECORDED = join(root, 'test/monitoring/alerts.test.yaml')
 /** A forecast takes days to record, so its series are written. */
 const FORECAST = join(root, 'test/monitoring/forecast.test.yaml')
+const LOST_FILES = join(root, 'test/monitoring/lost-files.test.yaml')
 
 const missing = missingTools()
 if (missing !== undefined) {
@@ -53,7 +54,7 @@ if (missing !== undefined) {
   process.exit(1)
 }
 run('promtool', 'check', 'rules', ALERTS)
-run('promtool', 'test', 'rules', RECORDED, FORECAST)
+run('promtool', 'test', 'rules', RECORDED, FORECAST, LOST_FILES)
 
 const certificates = makeCertificates()
 const cluster = await ProcessCluster.make(3, { settings: certificates.settings('require') })
