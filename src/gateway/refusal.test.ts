@@ -10,9 +10,9 @@ function answerTo(url: string, error: MarketplaceError) {
   return app.inject({ method: 'PUT', url })
 }
 
-test('npm hears of a full disk with a status that it does not retry, and what to do', async () => {
+test('npm hears of a full disk with a status that lets a balancer try another node, and what to do', async () => {
   const answer = await answerTo('/npm/web', diskFull(['node-2', 'node-1']))
-  expect([answer.statusCode, answer.headers['retry-after']]).toEqual([409, undefined])
+  expect([answer.statusCode, answer.headers['retry-after']]).toEqual([503, '1'])
   expect(answer.json()).toMatchObject({
     reason: 'STORAGE_FAILED',
     error: expect.stringMatching(/^the disks of node-1, node-2 are full: .*free space there/),

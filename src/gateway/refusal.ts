@@ -1,5 +1,4 @@
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
-import { isDiskFull } from '../model/disk-full.js'
 import { MarketplaceError } from '../model/error.js'
 import type { Logger } from '../runtime/logger.js'
 import { tokenMissing } from './callers.js'
@@ -17,9 +16,7 @@ export function refuse(
   logger: Logger,
 ): FastifyReply {
   const known = refusalOf(error, request, logger)
-  // npm would repeat any 5xx for more than a minute before it shows the reason.
-  const isLasting = isDiskFull(known) && request.url.startsWith('/npm/')
-  const status = isLasting ? 409 : httpStatusOf(known)
+  const status = httpStatusOf(known)
   setStatus(reply, status, known)
   if (!request.url.startsWith('/api/')) return reply.type('application/json').send(errorBody(known))
   if (status === 401) reply.header('www-authenticate', 'Bearer')
