@@ -27,12 +27,12 @@ export class LostPackages {
     if (digests.length === 0) return []
     const { state, clock } = this.context
     try {
-      await using view = await state.view({ consistency: 'stale' })
-      // This node may be behind the one that reports a blob. It must not remember that nothing refers to it.
-      const referenced = digests.filter((digest) => view.blobs.isReferenced(digest))
+      const referenced = await this.#referenced(digests)
       const isCached =
         clock.monotonicMs() < this.#expiresMs && referenced.every((each) => this.#users.has(each))
+      // No view may be open here: a snapshot would wait for it to close, and the view of the lookup for the snapshot.
       if (!isCached) await this.#refresh(referenced)
+      await using view = await state.view({ consistency: 'stale' })
       const visibility = visibilityOf(view.accessFacts(Math.max(view.logTimeMs, clock.wallMs())), reader)
       const users = referenced.flatMap((digest) => this.#users.get(digest) ?? [])
       const visible = users.filter(({ ref }) => ref === undefined || visibility.sees(ref))
@@ -42,6 +42,12 @@ export class LostPackages {
       if (error instanceof MarketplaceError) return []
       throw error
     }
+  }
+
+  /** This node may be behind the one that reports a blob. It must not remember that nothing refers to it. */
+  async #referenced(digests: readonly Digest[]): Promise<Digest[]> {
+    await using view = await this.context.state.view({ consistency: 'stale' })
+    return digests.filter((digest) => view.blobs.isReferenced(digest))
   }
 
   #refresh(digests: readonly Digest[]): Promise<void> {
