@@ -14,6 +14,7 @@ import type { StateExport } from '../node/operator/state-export.js'
 import type { MemberVerification } from '../node/operator/verification.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import { LostPackages } from '../registry/blob/lost-packages.js'
+import type { OtherCollectors } from '../registry/blob/upkeep.js'
 import type { CallOptions, RegistryContext } from '../registry/context.js'
 import { checkHistory } from '../registry/read-view.js'
 import { registryUsage } from '../registry/usage/registry-usage.js'
@@ -40,6 +41,8 @@ export interface ClusterParts {
   readonly compactor: Pick<LogCompactor, 'now'>
   readonly restorer: NodeRestorer
   readonly logins: Pick<LoginRelay, 'finish' | 'find'>
+  /** Absent if the node has no members to ask. */
+  readonly garbage?: OtherCollectors
 }
 
 /** Implements ggen.marketplace.v1.ClusterService: decodes requests, calls the node's parts, and encodes answers. */

@@ -3,7 +3,13 @@ import { sha256Hash } from '../model/content-hash.js'
 import type { Declared } from '../model/declared-blob.js'
 import { MarketplaceError } from '../model/error.js'
 import { toRepository } from '../model/image-name.js'
-import { compactBlobs, copyBlob, copyBlobToStore, deleteBlob } from '../registry/blob/upkeep.js'
+import {
+  compactBlobs,
+  copyBlob,
+  copyBlobToStore,
+  deleteBlob,
+  type OtherCollectors,
+} from '../registry/blob/upkeep.js'
 import type { CallOptions, RegistryContext } from '../registry/context.js'
 import {
   blobStats,
@@ -35,6 +41,7 @@ export function packageStoreService(
   registry: RegistryContext,
   api: ApiContext,
   limits: StreamLimits,
+  garbage: OtherCollectors | undefined,
 ): PackageStoreServiceHandlers {
   const { historyId } = registry.state
   return {
@@ -101,13 +108,14 @@ export function packageStoreService(
     }),
     Compact: unary(api, 'Compact', async (request, options) => {
       requestIdFromMessage(request.requestId)
-      const { index, examined, removed, removedBytes, leased } = await compactBlobs(
+      const { index, examined, removed, removedBytes, leased, others } = await compactBlobs(
         registry,
         request.endLeases,
         options,
+        garbage,
       )
       const { nodeId } = registry.state
-      return { index, historyId, nodeId, examined, removed, removedBytes, leased }
+      return { index, historyId, nodeId, examined, removed, removedBytes, leased, others }
     }),
     List: unary(api, 'List', async (request, options) => {
       const page = await listBlobs(registry, listDemand(request), options)

@@ -37,7 +37,10 @@ export function addServices(
   const limits = streamLimits()
   const services: ServedService[] = [
     [serving('ggen.marketplace.v1.RegistryService'), registryService(registry, api, limits)],
-    [serving('ggen.marketplace.v1.PackageStoreService'), packageStoreService(registry, api, limits)],
+    [
+      serving('ggen.marketplace.v1.PackageStoreService'),
+      packageStoreService(registry, api, limits, cluster.garbage),
+    ],
     [serving('ggen.marketplace.v1.SearchService'), searchService(registry, api, limits)],
     [serving('ggen.marketplace.v1.ClusterService'), clusterService(registry, cluster, api, limits)],
     [serving('ggen.marketplace.v1.TrustService'), trustService(registry, api, cluster.logins)],

@@ -1,3 +1,4 @@
+import { GarbageRelay } from '../blob/garbage-relay.js'
 import type { NodeCore } from '../compose/node-core.js'
 import { reachableAddress } from '../config/advertised-address.js'
 import type { ServerConfig } from '../config/server-config.js'
@@ -12,6 +13,7 @@ import { checkFresh, notFresh } from '../node/operator/fresh-cluster.js'
 import { heal, mustRestart } from '../node/operator/healing.js'
 import { MembershipChanger } from '../node/operator/membership-changer.js'
 import { StateExport } from '../node/operator/state-export.js'
+import { compactAfter } from '../registry/blob/upkeep.js'
 import type { GrpcTransport } from '../rpc/grpc-transport.js'
 import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
@@ -100,6 +102,11 @@ export function openOperatorServices(
     verifier,
     restorer,
     logins: new LoginRelay(nodeClock, { transport, ids: () => members.others.map(({ id }) => id) }),
+    garbage: new GarbageRelay({
+      transport,
+      others: () => members.others.map(({ id }) => id),
+      collect: (endedIndex) => compactAfter(context, endedIndex),
+    }),
     export: new StateExport(node, () => core.holder.snapshot()),
     heal: () => heal(node, parts.onReopen),
     compactor: node.compactor,

@@ -4,6 +4,7 @@ import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { toRepository } from '../../src/model/image-name.js'
 import { LIMITS } from '../../src/model/limit.js'
 import { runCommand } from './command-line.js'
+import { LogLines, newToken, startGateway } from './gateway-fixture.js'
 import { imageOf, pushImage } from './image-fixture.js'
 import { newSigner } from './package-fixture.js'
 import { TestCluster } from './test-cluster.js'
@@ -35,4 +36,18 @@ test('a removed image counts as garbage, and one command frees it on every node 
     reason: 'BLOB_MISSING',
   })
   await pushImage(client, signer, 'acme/web', removed, '1')
+})
+
+test('through a URL, the command reaches every node, and names one that is down', async () => {
+  await using cluster = await TestCluster.start(3)
+  await using gateway = await startGateway(cluster.endpoints.slice(0, 1), new LogLines())
+  await cluster.stopNode(2)
+  const place = {
+    work: cluster.folder,
+    endpoints: [gateway.publicUrl],
+    env: { GGEN_MARKET_TOKEN: newToken() },
+  }
+  const { json } = await runCommand(['cluster', 'usage', '--collect'], place)
+  expect(json.error).toBeUndefined()
+  expect(json).toMatchObject({ nodes: [{ id: 'node-1' }, { id: 'node-2' }], skipped: [{ id: 'node-3' }] })
 })

@@ -12,6 +12,9 @@ export interface CompactReceipt extends CompactReport, Reflected {
   readonly nodeId: string
   /** Unreferenced blobs that are kept because their lease is still running. */
   readonly leased: number
+  /** With `endLeases`: the results of the other members. `failure` says why one did not collect, and is empty if it did. */
+  readonly others?: readonly (CompactReport &
+    Pick<CompactReceipt, 'nodeId' | 'leased'> & { readonly failure: string })[]
 }
 
 /** Maintenance of package files on the nodes of a cluster. Available as `client.blobs`. */
@@ -50,7 +53,7 @@ export class BlobCalls {
 
   /**
    * Deletes unreferenced blobs from the node that answers.
-   * @param options.endLeases also those whose time is not over, unless a push has used them in the last hour
+   * @param options.endLeases also those whose time is not over, unless a push has used them in the last hour. Then all members collect
    */
   async compact({ endLeases = false }: { readonly endLeases?: boolean } = {}): Promise<CompactReceipt> {
     const caller = await this.cluster()
@@ -59,7 +62,7 @@ export class BlobCalls {
       (endpoint, ...more) => endpoint.store.compact({ endLeases }, ...more),
       endLeases ? USAGE_MS_MAX : 0,
     )
-    const { index, historyId, nodeId, examined, removed, removedBytes, leased } = answer
-    return { index, historyId, nodeId, examined, removed, removedBytes, leased }
+    const { index, historyId, nodeId, examined, removed, removedBytes, leased, others } = answer
+    return { index, historyId, nodeId, examined, removed, removedBytes, leased, ...(endLeases && { others }) }
   }
 }

@@ -25,6 +25,7 @@ export const PEER_ACCESS = {
   } satisfies Record<Lane, readonly PeerRole[]>,
   procedures: new Map<string, readonly PeerRole[]>([
     ['blob.collect', MEMBERS],
+    ['blob.compact', MEMBERS],
     ['blob.fetch', MEMBERS],
     ['blob.info', MEMBERS],
     ['blob.store', ALSO_LATER],

@@ -1,5 +1,6 @@
 import type { BlobInfo } from '../../blob/blob-store.js'
 import type { GarbageReport } from '../../blob/garbage-collector.js'
+import type { GarbageRelay, MemberGarbage } from '../../blob/garbage-relay.js'
 import type { ContentHash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { NodeId } from '../../model/node-id.js'
@@ -68,15 +69,35 @@ export async function copyBlobToStore(
   return { index: state.status().appliedIndex, info }
 }
 
-/** Removes all blobs from this node that no version refers to and whose lease has ended. @param endLeases see {@link endIdleLeases} */
+/** Asks the other members to collect garbage. */
+export type OtherCollectors = Pick<GarbageRelay, 'collectAtOthers'>
+
+/** Collects garbage for the member that has ended leases. @throws INDEX_NOT_REACHED */
+export async function compactAfter(
+  { state, garbage }: RegistryContext,
+  endedIndex: number,
+): Promise<GarbageReport> {
+  const caughtUp = await state.view({ consistency: 'stale', minIndex: endedIndex })
+  await caughtUp[Symbol.asyncDispose]()
+  return garbage.run(endedIndex)
+}
+
+/**
+ * Removes all blobs from this node that no version refers to and whose lease has ended.
+ * @param endLeases see {@link endIdleLeases}. Then the other members collect too
+ */
 export async function compactBlobs(
   context: RegistryContext,
   endLeases = false,
   options: CallOptions = {},
-): Promise<GarbageReport & { readonly index: number }> {
+  relay?: OtherCollectors,
+): Promise<GarbageReport & { readonly index: number; readonly others: MemberGarbage[] }> {
   const endedIndex = endLeases ? await endIdleLeases(context, options) : undefined
-  const report = await context.garbage.run(endedIndex)
-  return { ...report, index: context.state.status().appliedIndex }
+  const [report, others = []] = await Promise.all([
+    context.garbage.run(endedIndex),
+    endedIndex === undefined ? undefined : relay?.collectAtOthers(endedIndex),
+  ])
+  return { ...report, others, index: context.state.status().appliedIndex }
 }
 
 function referenced(

@@ -218,6 +218,7 @@ import type { ListWritesRequest as ggen_marketplace_v1_ListWritesRequest, ListWr
 import type { ListWritesResponse as ggen_marketplace_v1_ListWritesResponse, ListWritesResponse__Output as ggen_marketplace_v1_ListWritesResponse__Output } from './ggen/marketplace/v1/ListWritesResponse.js'
 import type { LogInRequest as ggen_marketplace_v1_LogInRequest, LogInRequest__Output as ggen_marketplace_v1_LogInRequest__Output } from './ggen/marketplace/v1/LogInRequest.js'
 import type { LogInResponse as ggen_marketplace_v1_LogInResponse, LogInResponse__Output as ggen_marketplace_v1_LogInResponse__Output } from './ggen/marketplace/v1/LogInResponse.js'
+import type { MemberGarbage as ggen_marketplace_v1_MemberGarbage, MemberGarbage__Output as ggen_marketplace_v1_MemberGarbage__Output } from './ggen/marketplace/v1/MemberGarbage.js'
 import type { MemberLag as ggen_marketplace_v1_MemberLag, MemberLag__Output as ggen_marketplace_v1_MemberLag__Output } from './ggen/marketplace/v1/MemberLag.js'
 import type { NamedFile as ggen_marketplace_v1_NamedFile, NamedFile__Output as ggen_marketplace_v1_NamedFile__Output } from './ggen/marketplace/v1/NamedFile.js'
 import type { NamedText as ggen_marketplace_v1_NamedText, NamedText__Output as ggen_marketplace_v1_NamedText__Output } from './ggen/marketplace/v1/NamedText.js'
@@ -678,6 +679,7 @@ export interface Messages {
   'ggen.marketplace.v1.ListWritesResponse': { input: ggen_marketplace_v1_ListWritesResponse; output: ggen_marketplace_v1_ListWritesResponse__Output }
   'ggen.marketplace.v1.LogInRequest': { input: ggen_marketplace_v1_LogInRequest; output: ggen_marketplace_v1_LogInRequest__Output }
   'ggen.marketplace.v1.LogInResponse': { input: ggen_marketplace_v1_LogInResponse; output: ggen_marketplace_v1_LogInResponse__Output }
+  'ggen.marketplace.v1.MemberGarbage': { input: ggen_marketplace_v1_MemberGarbage; output: ggen_marketplace_v1_MemberGarbage__Output }
   'ggen.marketplace.v1.MemberLag': { input: ggen_marketplace_v1_MemberLag; output: ggen_marketplace_v1_MemberLag__Output }
   'ggen.marketplace.v1.NamedFile': { input: ggen_marketplace_v1_NamedFile; output: ggen_marketplace_v1_NamedFile__Output }
   'ggen.marketplace.v1.NamedText': { input: ggen_marketplace_v1_NamedText; output: ggen_marketplace_v1_NamedText__Output }

@@ -1,5 +1,6 @@
 // Generated from proto/ggen/marketplace/v1/package_store_service.proto by `npm run proto`; do not edit.
 
+import type { MemberGarbage as _ggen_marketplace_v1_MemberGarbage, MemberGarbage__Output as _ggen_marketplace_v1_MemberGarbage__Output } from '../../../ggen/marketplace/v1/MemberGarbage.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface CompactResponse {
@@ -10,6 +11,7 @@ export interface CompactResponse {
   'removed'?: (number | string | Long);
   'removedBytes'?: (number | string | Long);
   'leased'?: (number | string | Long);
+  'others'?: (_ggen_marketplace_v1_MemberGarbage)[];
 }
 
 export interface CompactResponse__Output {
@@ -20,4 +22,5 @@ export interface CompactResponse__Output {
   'removed': (number);
   'removedBytes': (number);
   'leased': (number);
+  'others': (_ggen_marketplace_v1_MemberGarbage__Output)[];
 }
