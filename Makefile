@@ -120,7 +120,7 @@ endif
 check-history: .build/.stamp ## HISTORY=file: whether a recorded history (one JSON object a line) is linearizable
 	@node .build/test/history/main.js $(HISTORY)
 
-mutants: build .build/.stamp ## plant each deliberate fault in turn (FOLDERS=src/raft: those there; PART=1/3: every third); each must be caught
+mutants: native .build/.stamp ## plant each deliberate fault in turn (FOLDERS=src/raft: those there; PART=1/3: every third); each must be caught
 	@PART=$(PART) FOLDERS='$(FOLDERS)' node test/mutants/main.mjs
 
 kill-test: build .build/.stamp ## kill -9 of all three nodes at once under load, ROUNDS=20 times in a row, then other faults on processes; [ACCESS=1]: in a private registry

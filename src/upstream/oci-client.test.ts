@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { imageOf } from '../../test/integration/image-fixture.js'
 import { EMPTY_DIGEST } from '../model/image-name.js'
 import { once } from '../runtime/streams.js'
 import { OCI_CLIENT_LIMITS, OciClient, type OciRegistry } from './oci-client.js'
@@ -25,6 +26,7 @@ function scripted(answer: (url: string, authorization: string | undefined) => An
   return {
     seen,
     tags: (name = 'web') => client.tags(registry, name),
+    manifest: () => client.manifest(registry, 'web', { digest: EMPTY_DIGEST }),
     referrers: () => client.referrers(registry, 'web', EMPTY_DIGEST),
   }
 }
@@ -100,4 +102,10 @@ test.each([
   const bytesMax = OCI_CLIENT_LIMITS[limit]
   expect(await ask(bytesMax)).toEqual([])
   await expect(ask(bytesMax + 1)).rejects.toThrow(`more than ${bytesMax} bytes`)
+})
+
+test('a manifest with another digest than the requested one is refused', async () => {
+  const other = imageOf(['layer'])
+  const { manifest } = scripted(() => [200, {}, String(other.bytes)])
+  await expect(manifest()).rejects.toThrow(`it gives bytes with ${other.digest}`)
 })

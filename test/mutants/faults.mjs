@@ -1,3 +1,5 @@
+import { EDGE_FAULTS } from './edge-faults.mjs'
+
 /**
  * Deliberate faults: each is one small wrong change of the source that breaks a promise. `make mutants` plants them one at a
  * time and runs the simulation, which must notice. `find` must stand exactly once in the file. Where a story is too long for
@@ -796,4 +798,5 @@ export const FAULTS = [
     find: 'return this.#isAmong(from, PEER_ACCESS.lanes[lane])',
     replace: 'return true',
   },
+  ...EDGE_FAULTS,
 ]

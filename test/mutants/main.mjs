@@ -142,22 +142,31 @@ async function runTests(args) {
   const { code, output } = await run(process.execPath, [
     join(root, 'node_modules/vitest/vitest.mjs'),
     ...args.slice(1),
+    '--bail=1',
   ])
   const failing = output.match(/FAIL\s+(.*)/)
   return { passed: code === 0, how: failing === null ? undefined : `test ${failing[1]}`, output }
+}
+
+/** A simulation or a test that fails anyway would seem to catch every fault. */
+async function checkUnchanged() {
+  const expectPass = (what, { passed, output }) => {
+    if (!passed) throw new Error(`the unchanged source does not pass ${what}:\n${output}`)
+    console.log(`the unchanged source passes ${what}`)
+  }
+  if (faults.some(({ runner }) => runner === undefined)) {
+    await compile()
+    expectPass(`${soundSeeds} seeds`, await simulate(soundSeeds, 1))
+  }
+  const paths = new Set(faults.flatMap(({ runner }) => runner?.slice(2) ?? []))
+  if (paths.size > 0) expectPass('the tests', await runTests(['vitest', 'run', ...paths]))
 }
 
 copyTree()
 try {
   // All of them, not only this part: a fault whose text has changed is found by every run.
   for (const fault of FAULTS) plant(fault)()
-  await compile()
-  const sound = await simulate(soundSeeds, 1)
-  if (!sound.passed) {
-    console.error(`the unchanged source does not pass:\n${sound.output}`)
-    process.exit(1)
-  }
-  console.log(`the unchanged source passes ${soundSeeds} seeds`)
+  await checkUnchanged()
 
   let caught = 0
   for (const fault of faults) {

@@ -3,7 +3,7 @@ import { FakeRegistry } from '../../../test/registry/fake-feed.js'
 import type { Clock } from '../../runtime/clock.js'
 import { ChangeFeed } from '../cache/change-feed.js'
 import type { GatewayCaller } from '../callers.js'
-import { Authorizer, GRANT_MS } from './authorizer.js'
+import { Authorizer, checkRole, GRANT_MS, type Grant } from './authorizer.js'
 
 let nowMs = 0
 const clock: Clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) }
@@ -57,4 +57,14 @@ test('an answer from before a revocation that arrives after it is not cached', a
   expect(await slow).toBe('yes')
   registry.revoked.add('bob')
   expect(await together(ada, bob)).toBe('yes no')
+})
+
+test.each([
+  ['a read-only token', { account: 'ada', isReadOnly: true }, 'can only read'],
+  ['a key without an account', { isReadOnly: false }, 'does not know key'],
+])('%s passes the routes of readers, and not those of publishers', async (_, fields, why) => {
+  const caller = registry.caller('ada')
+  const grant = { mode: 'guarded', ...fields } as Grant
+  await checkRole('reader', caller, grant, () => undefined)
+  await expect(checkRole('publisher', caller, grant, () => undefined)).rejects.toThrow(why)
 })

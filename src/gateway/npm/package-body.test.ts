@@ -1,5 +1,6 @@
+import { hash } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { readPackageBody } from './package-body.js'
+import { checkDeclared, readPackageBody } from './package-body.js'
 
 const attachment = { 'web-1.0.0.tgz': { data: 'AAAA', length: 3 } }
 
@@ -74,4 +75,16 @@ test('provenance is refused with what to do instead', () => {
   expect(() => readPackageBody(body)).toThrow(
     expect.objectContaining({ help: 'publish without --provenance' }),
   )
+})
+
+test.each(['length', 'shasum', 'integrity'] as const)('an archive with another %s is refused', (field) => {
+  const declaredFor = (text: string) => ({
+    length: text.length,
+    shasum: hash('sha1', text),
+    integrity: `sha512-${hash('sha512', text, 'base64')}`,
+  })
+  const digests = { sizeBytes: 4, sha1: hash('sha1', 'sent'), sha512: hash('sha512', 'sent') } as never
+  checkDeclared(declaredFor('sent'), digests)
+  const wrong = { ...declaredFor('sent'), [field]: declaredFor('packed')[field] }
+  expect(() => checkDeclared(wrong, digests)).toThrow(`${field} is `)
 })
