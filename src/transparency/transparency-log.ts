@@ -74,6 +74,8 @@ export class TransparencyLog {
   #newestMs = Number.NEGATIVE_INFINITY
   #collecting: Promise<SignedCheckpoint> | undefined
   #lastTrouble = ''
+  /** Size of the first checkpoint that the members of this history sign. Undefined until this node has seen them named. */
+  #firstSize: number | undefined
   /** How long each member took to sign. */
   readonly #durationsMs = new Map<NodeId, number>()
 
@@ -113,7 +115,8 @@ export class TransparencyLog {
     if (this.#newest.size < (sizeMin ?? 1)) await this.newest()
     const isFresh = clock.monotonicMs() - this.#newestMs < FRESH_MS
     const wanted = sizeMin ?? (isFresh ? 1 : await this.#size())
-    while (this.#newest.size < Math.max(wanted, 1)) {
+    const firstSize = this.#firstSize ?? (await this.#readFirstSize())
+    while (this.#newest.size < Math.max(wanted, firstSize)) {
       this.#collecting ??= this.#collect().finally(() => {
         this.#collecting = undefined
       })
@@ -144,6 +147,25 @@ export class TransparencyLog {
   /** Takes a checkpoint that was verified, if it is newer. It serves until others can sign. */
   take(checkpoint: StoredCheckpoint): void {
     if (checkpoint.size > this.#newest.size) this.#newest = { ...checkpoint, isHandedOver: false }
+  }
+
+  /**
+   * After a recovery, the stored checkpoint is that of the lost members. A new client that took it would refuse all later ones.
+   * @throws NO_QUORUM if the leader is about to name the new members
+   */
+  async #readFirstSize(): Promise<number> {
+    const { state } = this.parts
+    // Stale is enough: this is read again until the members are named.
+    await using view = await state.view({ consistency: 'stale' })
+    const first = view.tree.signerSets().find(({ historyId }) => historyId === state.historyId)
+    if (first !== undefined) {
+      this.#firstSize = first.position + 1
+      return this.#firstSize
+    }
+    // The leader cannot name a voter that has never started. Until then, the stored checkpoint keeps installs working.
+    const canBeNamed = this.signers(state.voterSets().flat()) !== undefined
+    if (this.#newest.size > 0 && canBeNamed) throw signersNotNamed()
+    return 1
   }
 
   /** Returns the number of leaves that this node has flushed. */
@@ -244,7 +266,9 @@ export class TransparencyLog {
     try {
       await this.#audit.reach(view, size)
     } catch (error) {
-      throw error instanceof MarketplaceError ? refuse(error) : error
+      // A revoked view says nothing about the checkpoint.
+      const isRefusal = error instanceof MarketplaceError && error.reason !== 'INDEX_NOT_REACHED'
+      throw isRefusal ? refuse(error) : error
     }
     return this.parts.keys.sign(new TextEncoder().encode(checkpointText(this.#origin, { size, root })))
   }
@@ -305,6 +329,15 @@ function noSigners(): MarketplaceError {
     reason: 'UNSUPPORTED',
     message: 'this registry has no signed transparency log',
     help: 'a cluster has one as soon as all its members run this release and have met',
+  })
+}
+
+function signersNotNamed(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'NO_QUORUM',
+    message:
+      'this registry was recovered or restored, and its members have not signed the transparency log yet',
+    help: 'try again in a few seconds',
   })
 }
 

@@ -12,6 +12,8 @@ import { NodeOutbound } from '../../src/runtime/outbound/node-outbound.js'
 import { decodeSnapshotHeader, writeSnapshot } from '../../src/state/snapshot/snapshot.js'
 import { StateMachine } from '../../src/state/state-machine.js'
 import { Wal } from '../../src/storage/wal/wal.js'
+import { LogDuties } from '../../src/transparency/log-duties.js'
+import { TransparencyLog } from '../../src/transparency/transparency-log.js'
 import { type Ran, runCommand } from '../integration/command-line.js'
 import { LogLines, startGateway } from '../integration/gateway-fixture.js'
 import { eventually, TestCluster } from '../integration/test-cluster.js'
@@ -191,6 +193,29 @@ describe.each(RELEASES.slice(1))('the private registry of release %s', (commit) 
     expect(await refusal('nobody', 'info', 'acme/app')).toBe('CALLER_UNKNOWN')
     await expectLockHolds('proj2', endpoints)
     await market(['log', 'verify'], endpoints, { project: 'proj2' })
+  })
+
+  test('a client that comes right after a recovery gets no checkpoint of the lost members', async () => {
+    const startDuties = vi.spyOn(LogDuties.prototype, 'start').mockImplementationOnce(() => {})
+    const checkpoint = vi.spyOn(TransparencyLog.prototype, 'checkpoint')
+    onTestFinished(() => {
+      startDuties.mockRestore()
+      checkpoint.mockRestore()
+    })
+    await using cluster = await startMember()
+    await market(['access', 'restored'], cluster.endpoints)
+    const nameSignersLate = async (): Promise<void> => {
+      await eventually('the client has its first answer', async () =>
+        checkpoint.mock.settledResults.find(({ type }) => type !== 'incomplete'),
+      )
+      const duties = startDuties.mock.contexts[0] as LogDuties
+      duties.start()
+    }
+    await Promise.all([expectLockHolds('proj2', cluster.endpoints), nameSignersLate()])
+    const offered = checkpoint.mock.settledResults.flatMap((each) =>
+      each.type === 'fulfilled' ? each.value.note : [],
+    )
+    expect(new Set(offered.join().match(/node-\d/g))).toEqual(new Set(['node-1']))
   })
 
   test('serves the lock file of npm and the crate to its tokens, until they expire', async () => {

@@ -62,3 +62,18 @@ it('a log that was rewound, forked or replaced is refused, although all members 
   const offer = { ...log.offer(known, [one]), note: 'hello' }
   expect(judgeCheckpoint(known, offer, [], verifier)).toEqual({ accepted: false, fault: 'unreadable' })
 })
+
+it('signers that were named after a checkpoint do not have to sign it', () => {
+  log.names([one, three, four])
+  const offer = log.offer(known, [three, four])
+  // The members change again between the calls for the checkpoint and for the signers.
+  log.names([two])
+  const later = [log.set(3, [one, two]), log.set(4, [three, four])]
+  const accepted = {
+    accepted: true,
+    log: { sets: 2, signers: [{ id: 'node-1' }, { id: 'node-3' }, { id: 'node-4' }] },
+  }
+  expect(judgeCheckpoint(known, offer, later, verifier)).toMatchObject(accepted)
+  const all = [log.set(0, [one, two]), ...later]
+  expect(judgeCheckpoint(undefined, offer, all, verifier)).toMatchObject(accepted)
+})

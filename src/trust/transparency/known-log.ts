@@ -70,15 +70,17 @@ export function judgeCheckpoint(
   if (offered === undefined) return refused('unreadable')
   const before = known && parseCheckpoint(known.note)
   if (before !== undefined && before.origin !== offered.origin) return refused('otherLog')
+  // The signers come from a later call than the checkpoint, and may have changed in between.
+  const named = sets.filter(({ position }) => position < offered.head.size)
   const signers =
-    known === undefined ? signersIn(sets.at(-1)?.leaf) : successors(known.signers, sets, offered, verifier)
+    known === undefined ? signersIn(named.at(-1)?.leaf) : successors(known.signers, named, offered, verifier)
   if (signers === undefined || !isAgreed(offered, signers, verifier)) return refused('signers')
   const { head } = offered
   if (before !== undefined) {
     if (before.head.size > head.size) return refused('rewound')
     if (!verifyConsistency(before.head, head, consistency)) return refused('forked')
   }
-  return { accepted: true, log: { note, sets: (known?.sets ?? 0) + sets.length, signers }, head }
+  return { accepted: true, log: { note, sets: (known?.sets ?? 0) + named.length, signers }, head }
 }
 
 /** Returns the event of a leaf if it is in the tree. */
