@@ -1,8 +1,10 @@
 import { connect } from 'node:net'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { credentials } from '@grpc/grpc-js'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
-import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { MarketplaceError } from '../../src/model/error.js'
+import { MembershipChanger } from '../../src/node/operator/membership-changer.js'
+import { createServiceClient } from '../../src/rpc/services.js'
 import { runCommand } from './command-line.js'
 import { eventually, freePorts, TestCluster } from './test-cluster.js'
 
@@ -132,17 +134,22 @@ test('where another node comes up at the address of a member, status and promoti
   expect((await run('status')).json.nodes.find(({ id }: { id: string }) => id === 'node-6').trouble).toBe(
     told,
   )
-  // A node keeps a tenth of the time for its answer. On a busy machine that must be more.
-  let writeTotalMs = 750
-  await eventually('the promotion says so', async () => {
-    writeTotalMs *= 2
-    await using impatient = new MarketplaceBuilder()
-      .withCluster(cluster.endpoints)
-      .withTimes({ writeTotalMs })
-      .build()
-    const { message } = await errorOf(impatient.promotePeer('node-6'))
-    return message.includes(told) || undefined
+  // The leader answers when its time is over. The call has no deadline of its own, which that answer would race with.
+  const { change } = MembershipChanger.prototype
+  const impatient = vi.spyOn(MembershipChanger.prototype, 'change')
+  impatient.mockImplementation(function (this: MembershipChanger, request) {
+    return change.call(this, request, 1_500)
   })
+  onTestFinished(() => impatient.mockRestore())
+  const address = cluster.node(0).config.listen.client
+  const leader = createServiceClient(
+    'ggen.marketplace.v1.ClusterService',
+    address,
+    credentials.createInsecure(),
+  )
+  onTestFinished(() => leader.close())
+  const refusal = await new Promise((resolve) => leader.promotePeer({ id: 'node-6' }, resolve))
+  expect(String(refusal)).toContain(told)
 })
 
 test('without a majority every change says who answers and how many are needed, in words and with exit code 5', async () => {

@@ -4,6 +4,7 @@ import { SeededRandom } from '../../../test/sim/seeded-random.js'
 import { SimClock } from '../../../test/sim/sim-clock.js'
 import { diskFull } from '../../model/disk-full.js'
 import { MarketplaceError } from '../../model/error.js'
+import { pause } from '../../runtime/clock.js'
 import { NothingSent, withRetry } from './retry.js'
 
 /** Runs attempts at three nodes that fail in turn with these errors, then succeed. */
@@ -99,3 +100,24 @@ test.each([
   expect([end?.reason, made]).toEqual([reason, answers.length])
   if (reason !== undefined) expect(end?.message).toContain('the disk of node-1 is full')
 })
+
+test.each([1, 3])(
+  'a last attempt with too little time does not hide the answer before it (%i nodes)',
+  async (nodes) => {
+    const time = new SimClock()
+    const clock = time.forNode()
+    const work = withRetry(
+      { clock, random: new SeededRandom(1), nodes, totalMs: 10_000, kind: 'write' },
+      async () => {
+        const isFirst = time.now === 0
+        await pause(clock, isFirst ? 9_000 : 1_000)
+        const reason = isFirst ? 'NOT_CAUGHT_UP' : 'DEADLINE'
+        throw new MarketplaceError({ reason, message: `it said ${reason}`, help: '' })
+      },
+    )
+    await expect(runUntil(time, work)).rejects.toMatchObject({
+      reason: 'OUTCOME_UNKNOWN',
+      message: 'gave up after 2 attempts: it said NOT_CAUGHT_UP',
+    })
+  },
+)

@@ -78,6 +78,8 @@ export async function withRetry<T>(
   const { clock, random, uncountedMsMax = 0 } = options
   const endMs = clock.monotonicMs() + options.totalMs
   let longestMs = 0
+  /** How long the latest attempt took that a node answered. */
+  let answerMs = 0
   let maybeDone = false
   /** Consecutive attempts on nodes where another one cannot succeed. */
   let out = 0
@@ -100,8 +102,13 @@ export async function withRetry<T>(
       maybeDone ||=
         !(error instanceof NothingSent) && trouble.reason !== 'NOT_PROPOSED' && mayHaveActed(trouble)
     }
-    longestMs = Math.max(longestMs, clock.monotonicMs() - beganMs)
-    latest.push(trouble)
+    const tookMs = clock.monotonicMs() - beganMs
+    // The last attempt gets only the time that is left. If that is too little, the answer before it says more.
+    const isCutShort = trouble.reason === 'DEADLINE' && tookMs < answerMs
+    if (!isCutShort) latest.push(trouble)
+    const isAnswer = trouble.reason !== 'DEADLINE' && trouble.reason !== 'UNREACHABLE'
+    if (isAnswer) answerMs = tookMs
+    longestMs = Math.max(longestMs, tookMs)
     if (latest.length > options.nodes) latest.shift()
     // A full disk waits for an operator, so the caller hears of it as soon as no other node is left to try.
     if (latest.length === options.nodes && isOutOfRoom(latest))
