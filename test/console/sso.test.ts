@@ -95,6 +95,27 @@ describe.skipIf(browserPath === undefined)('SSO with groups', () => {
     await isViewer(page, 'cara-2')
   })
 
+  test('a browser with a slow disk has stored its key before it leaves for the issuer', async () => {
+    const page = await site.open('/account')
+    await page.waitForSelector('html[data-key=waits]')
+    // Further requests keep each write from committing. A page that is left meanwhile loses the write.
+    await page.evaluate(`{
+      const { put } = IDBObjectStore.prototype
+      let isLeaving = false
+      navigation.addEventListener('navigate', () => { isLeaving = true })
+      IDBObjectStore.prototype.put = function (...given) {
+        const delay = (requests) => {
+          if (requests > 0 || isLeaving) this.count().onsuccess = () => delay(requests - 1)
+        }
+        const request = put.apply(this, given)
+        delay(100)
+        return request
+      }
+      undefined
+    }`)
+    await isViewer(await signIn('ida', ['staff'], page), 'ida')
+  })
+
   test('a token without groups is refused with its claims, and makes no account', async () => {
     const page = await signIn('dan', undefined)
     expect(await refusalOn(page)).toMatch(

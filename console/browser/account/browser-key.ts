@@ -152,7 +152,14 @@ async function inStore<T>(
   opening.onupgradeneeded = () => opening.result.createObjectStore(STORE)
   const database = await resultOf(opening)
   try {
-    return await resultOf(work(database.transaction(STORE, mode).objectStore(STORE)))
+    const transaction = database.transaction(STORE, mode)
+    const request = work(transaction.objectStore(STORE))
+    // A request succeeds before its transaction commits. If the browser leaves the page in between, the write is lost.
+    await new Promise((resolve, reject) => {
+      transaction.oncomplete = resolve
+      transaction.onabort = () => reject(transaction.error)
+    })
+    return request.result
   } finally {
     database.close()
   }
