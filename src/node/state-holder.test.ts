@@ -1,12 +1,16 @@
-import { describe, expect, test } from 'vitest'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { idleDisk } from '../../test/sim/idle-disk.js'
 import { runFor, runUntil } from '../../test/sim/run-until.js'
 import { SimClock } from '../../test/sim/sim-clock.js'
 import { Log, register } from '../../test/state/history.js'
 import { MemoryKeyValueStore } from '../../test/state/memory-key-value-store.js'
 import { LIMITS } from '../model/limit.js'
+import { LevelKeyValueStore } from '../storage/level/level-key-value-store.js'
 import type { StateFolders } from '../storage/state-folders.js'
-import { StateHolder } from './state-holder.js'
+import { READERS_GRACE_MS, StateHolder } from './state-holder.js'
 
 /** State folders in memory: a current state and an empty next one. */
 function memoryFolders(): StateFolders {
@@ -79,21 +83,35 @@ describe('StateHolder', () => {
   })
 
   test.each(['view', 'snapshot'] as const)(
-    'a reader that holds a view and asks for a %s fails, so that a swap does not wait for ever',
-    async (second) => {
+    'a view that stays open is revoked, so that a swap ends and the next reader gets its %s',
+    async (kind) => {
       const clock = new SimClock()
       const holder = await StateHolder.open(memoryFolders(), idleDisk(), clock.forNode())
-      const first = await holder.view()
+      await using slow = await holder.view()
       const swapping = holder.swap(async () => {})
-      await expect(runUntil<unknown>(clock, holder[second]())).rejects.toMatchObject({
-        reason: 'INDEX_NOT_REACHED',
-      })
-      expect(clock.now).toBe(LIMITS.indexWaitMs)
-      await first[Symbol.asyncDispose]()
+      await using next = await runUntil<AsyncDisposable>(clock, holder[kind]())
       await swapping
-      expect(holder.isOpen).toBe(true)
+      expect(clock.now).toBe(READERS_GRACE_MS)
+      expect(next).not.toBe(slow)
+      const revoked = { reason: 'INDEX_NOT_REACHED' }
+      expect(() => slow.npmKeys).toThrow(expect.objectContaining(revoked))
+      await expect(slow.listPackages({ limit: 1 })).rejects.toMatchObject(revoked)
     },
   )
+
+  test('a scan of LevelDB whose reader stands still does not hold up a swap, and fails instead of ending early', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'ggen-holder-'))
+    onTestFinished(() => rm(folder, { recursive: true }))
+    const clock = new SimClock()
+    const folders = { ...memoryFolders(), openCurrent: () => LevelKeyValueStore.open(folder) }
+    const holder = await StateHolder.open(folders, idleDisk(), clock.forNode())
+    const snapshot = await holder.snapshot()
+    const scan = snapshot.iterate({ from: Uint8Array.of(0), to: Uint8Array.of(255) })[Symbol.asyncIterator]()
+    expect((await scan.next()).done).toBe(false)
+    await Promise.all([holder.swap(async () => {}), runFor(clock, READERS_GRACE_MS)])
+    await expect(scan.next()).rejects.toMatchObject({ reason: 'INDEX_NOT_REACHED' })
+    await holder.close()
+  })
 
   test('a reader waits for a swap that is only slow', async () => {
     const clock = new SimClock()

@@ -1,7 +1,4 @@
-import { assert, defined } from '../model/assert.js'
-import { inWords } from '../model/duration.js'
-import { MarketplaceError } from '../model/error.js'
-import { LIMITS } from '../model/limit.js'
+import { assert } from '../model/assert.js'
 import type { Clock } from '../runtime/clock.js'
 import type { KeyRange, KeyValueSnapshot, KeyValueStore } from '../state/key-value-store.js'
 import { StateMachine } from '../state/state-machine.js'
@@ -10,19 +7,21 @@ import { stateCorrupt, unseal } from '../state/stored-value.js'
 import type { StateFolders } from '../storage/state-folders.js'
 import type { DiskWait } from './disk-wait.js'
 import { stopping } from './node-fault.js'
+import { type Pairs, RevocableSnapshot } from './revocable-snapshot.js'
 
-type Pairs = readonly (readonly [key: Uint8Array, value: Uint8Array])[]
+/** How long a swap waits for open views before it revokes them. New reads wait meanwhile, so it is well below their deadline. */
+export const READERS_GRACE_MS = 1_000
 
 /**
- * Holds the state in use, and replaces it with a received one. It counts the open views: a swap waits until they are
- * closed, and delays new ones. So no read ever uses a closed store. The same holds when the store is opened again after a
- * full disk.
+ * Holds the state in use, and replaces it with a received one. A swap delays new views, and waits until the open ones are closed
+ * or revoked. So no read ever uses a closed store, and no slow reader holds up the node. The same holds when the store is opened
+ * again after a full disk.
  */
 export class StateHolder {
   /** Undefined while it is closed. */
   #store: KeyValueStore | undefined
   #machine!: StateMachine
-  #open = 0
+  readonly #open = new Set<RevocableSnapshot>()
   /** The newest view. New readers share it as long as a reader has it open and nothing is flushed since. */
   #shared: { readonly view: StateView; readonly index: number; readers: number } | undefined
   #swapping: Promise<void> | undefined
@@ -67,31 +66,13 @@ export class StateHolder {
    * time share one view, because opening one costs as much as a typical read.
    */
   async view(): Promise<StateView> {
-    while (this.#swapping !== undefined) await this.#waitFor(this.#swapping)
+    while (this.#swapping !== undefined) await this.disk.unlessFull(this.#swapping)
     const known = this.#shared
     if (known !== undefined && known.index === this.#machine.landedIndex) {
       known.readers++
       return known.view
     }
     return this.#shareable(this.#machine.landedIndex)
-  }
-
-  /**
-   * Waits for a swap, or fails if the swap still waits for open views. One of them may be the caller's own, and then
-   * neither would ever go on.
-   */
-  #waitFor(swapping: Promise<void>): Promise<void> {
-    return this.disk.unlessFull(
-      new Promise((resolve, reject) => {
-        const timer = this.clock.after(LIMITS.indexWaitMs, () =>
-          this.#drained === undefined ? resolve() : reject(swapIsDelayed()),
-        )
-        void swapping.then(() => {
-          timer.cancel()
-          resolve()
-        })
-      }),
-    )
   }
 
   #shareable(index: number): StateView {
@@ -102,10 +83,13 @@ export class StateHolder {
       if (this.#shared === shared) this.#shared = undefined
       await snapshot[Symbol.asyncDispose]()
     }
+    const forReaders: KeyValueSnapshot = {
+      getSync: (key) => snapshot.getSync(key),
+      iterate: (range) => snapshot.iterate(range),
+      [Symbol.asyncDispose]: close,
+    }
     const shared = {
-      view: viewOver(snapshot, { ...snapshot, [Symbol.asyncDispose]: close }, (error) =>
-        this.#onDamage(error),
-      ),
+      view: viewOver(snapshot, forReaders, (error) => this.#onDamage(error)),
       index,
       readers: 1,
     }
@@ -115,7 +99,7 @@ export class StateHolder {
 
   /** Returns the same frozen state as plain keys and values. The caller must close it. */
   async snapshot(): Promise<KeyValueSnapshot> {
-    while (this.#swapping !== undefined) await this.#waitFor(this.#swapping)
+    while (this.#swapping !== undefined) await this.disk.unlessFull(this.#swapping)
     const snapshot = this.#frozen()
     const noticing = <T>(read: () => T): T => {
       try {
@@ -146,16 +130,9 @@ export class StateHolder {
   }
 
   #frozen(): KeyValueSnapshot {
-    const snapshot = this.#openStore.snapshot()
-    this.#open++
-    return {
-      getSync: (key) => snapshot.getSync(key),
-      iterate: (range) => snapshot.iterate(range),
-      [Symbol.asyncDispose]: async () => {
-        await snapshot[Symbol.asyncDispose]()
-        this.#closed()
-      },
-    }
+    const snapshot = new RevocableSnapshot(this.#openStore.snapshot(), () => this.#closed(snapshot))
+    this.#open.add(snapshot)
+    return snapshot
   }
 
   /**
@@ -172,7 +149,7 @@ export class StateHolder {
   }
 
   async close(): Promise<void> {
-    if (this.#open > 0) {
+    if (this.#open.size > 0) {
       await new Promise<void>((resolve) => {
         this.#drained = resolve
       })
@@ -236,7 +213,8 @@ export class StateHolder {
     })
     try {
       this.#onSwap()
-      await this.close()
+      const grace = this.clock.after(READERS_GRACE_MS, () => this.#revokeViews())
+      await this.close().finally(() => grace.cancel())
       await work()
     } finally {
       this.#swapping = undefined
@@ -244,23 +222,17 @@ export class StateHolder {
     }
   }
 
-  #closed(): void {
-    this.#open--
-    assert(this.#open >= 0, 'a view is closed once')
-    if (this.#open === 0 && this.#drained !== undefined) {
-      const drained = defined(this.#drained, 'drain waiter')
-      this.#drained = undefined
-      drained()
-    }
+  #revokeViews(): void {
+    this.#shared = undefined
+    for (const snapshot of this.#open) void snapshot.revoke()
   }
-}
 
-function swapIsDelayed(): MarketplaceError {
-  return new MarketplaceError({
-    reason: 'INDEX_NOT_REACHED',
-    message: `this node must reopen its state, and earlier reads did not end within ${inWords(LIMITS.indexWaitMs)}`,
-    help: 'try again, or ask another node',
-  })
+  #closed(snapshot: RevocableSnapshot): void {
+    this.#open.delete(snapshot)
+    if (this.#open.size > 0) return
+    this.#drained?.()
+    this.#drained = undefined
+  }
 }
 
 /** Creates a view. Closes the snapshot if that fails. */

@@ -1,30 +1,72 @@
-import { expect, test } from 'vitest'
-import { MarketplaceError } from '../model/error.js'
-import type { ViewOptions } from '../node/replicated-state.js'
-import { tryCatchUp } from './read-view.js'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { SimClock } from '../../test/sim/sim-clock.js'
+import type { BlobInfo } from '../blob/blob-store.js'
+import { type Digest, sha256Hash } from '../model/content-hash.js'
+import { silentLogger } from '../runtime/logger.js'
+import { IdentityTokens } from './access/identity-tokens.js'
+import { SignIns } from './access/sign-in.js'
+import type { CallOptions, RegistryContext } from './context.js'
+import { describeBlob, verifyIntegrity } from './publish/content.js'
+import { readAttestations } from './upstream/upstream-attestations.js'
+import { UpstreamKeys } from './upstream/upstream-keys.js'
 
-const noLeader = new MarketplaceError({ reason: 'NO_LEADER', message: 'no leader', help: 'try again' })
+const DIGESTS = Array.from({ length: 250 }, (_, at) => at.toString(16).padStart(64, '0') as Digest)
+const UPSTREAM = { upstream: 'npm', protocol: 'npm', url: 'http://upstream.invalid', packages: ['*'] }
+const RESTRICTED = { caller: { visibility: { seesAll: false } } } as CallOptions
 
-/** Returns the views that were asked for. Each of them fails. */
-async function viewsOf(node: { hasQuorum: boolean; isMirror?: boolean }, error: Error = noLeader) {
-  const asked: (ViewOptions | undefined)[] = []
-  const view = (options?: ViewOptions) => {
-    asked.push(options)
-    return Promise.reject(error)
+/** A registry that notes how many views are open during each slow step. Blobs whose digest ends in 0 are hidden. */
+function countingRegistry() {
+  let openViews = 0
+  const counts: number[] = []
+  const slowly = async <T>(result: T): Promise<T> => {
+    counts.push(openViews)
+    return result
   }
-  await tryCatchUp({ state: { status: () => node as never, view }, isMirror: node.isMirror })
-  return asked
+  const view = {
+    upstreams: { settings: { upstreams: [UPSTREAM] }, npmKeys: [] },
+    accessFacts: () => ({ book: {} }),
+    visibleTo: (visibility = { seesAll: true }): object => ({ ...view, visibility }),
+    [Symbol.asyncDispose]: async () => void openViews--,
+  }
+  const context = {
+    clock: new SimClock().forNode(),
+    logger: silentLogger,
+    state: {
+      status: () => ({ hasQuorum: true }),
+      async view() {
+        openViews++
+        return view
+      },
+    },
+    upstreamClient: { get: () => slowly(Buffer.from('{}')) },
+    restrictedContent: { in: async () => (digest: Digest) => ({ references: digest.endsWith('0') ? 0 : 1 }) },
+    blobs: {
+      info: () => slowly(undefined),
+      verify: () => slowly(true),
+      async *list(after = ''): AsyncIterable<BlobInfo> {
+        for (const digest of DIGESTS) if (digest > after) yield { digest, sizeBytes: 1 }
+      },
+    },
+  } as unknown as RegistryContext
+  return { context, counts, slowly }
 }
 
-test('a node that has just lost its majority gives up catching up after two seconds', async () => {
-  expect(await viewsOf({ hasQuorum: true })).toEqual([{ deadlineMs: 2_000 }])
+test.each<[string, (context: RegistryContext) => Promise<unknown>]>([
+  ['an issuer for its keys', (context) => new SignIns(context).find('token')],
+  ['an upstream for its keys', (context) => new UpstreamKeys(context).npmKeys()],
+  ['an upstream for attestations', (context) => readAttestations(context, { find: vi.fn() }, 'web', '1.0.0')],
+  ['members for a blob', (context) => describeBlob(context, sha256Hash(DIGESTS[1] as Digest), {})],
+])('no view is open while a node asks %s', async (_, call) => {
+  const { context, counts, slowly } = countingRegistry()
+  const verify = vi.spyOn(IdentityTokens.prototype, 'verify')
+  verify.mockImplementation(() => slowly({ claims: new Map() } as never))
+  onTestFinished(() => verify.mockRestore())
+  await call(context)
+  expect(counts).toEqual([0])
 })
 
-test('a mirror, and a node without a leader, do not try to catch up', async () => {
-  expect(await viewsOf({ hasQuorum: true, isMirror: true })).toEqual([])
-  expect(await viewsOf({ hasQuorum: false })).toEqual([])
-})
-
-test('a bug while catching up is not hidden', async () => {
-  await expect(viewsOf({ hasQuorum: true }, new TypeError('a bug'))).rejects.toThrow('a bug')
+test('no view is open while the blobs that a restricted caller sees are hashed', async () => {
+  const { context, counts } = countingRegistry()
+  for await (const _ of verifyIntegrity(context, undefined, RESTRICTED));
+  expect(counts).toEqual(DIGESTS.filter((digest) => !digest.endsWith('0')).map(() => 0))
 })

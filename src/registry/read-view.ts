@@ -62,6 +62,15 @@ export async function openView(
   }
 }
 
+/** Reads from a stale view and closes it, for a caller that goes on with slow work. A snapshot install revokes a view that stays open. */
+export async function readStale<T>(
+  state: Pick<RegistryContext['state'], 'view'>,
+  read: (view: StateView) => T,
+): Promise<T> {
+  await using view = await state.view({ consistency: 'stale' })
+  return await read(view)
+}
+
 /**
  * @throws HISTORY_MISMATCH if the histories differ: log indexes and positions are valid only within
  *   one history

@@ -3,7 +3,7 @@ import { newRequestId } from '../model/request-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import { pause } from '../runtime/clock.js'
 import type { Runtime } from '../runtime/runtime.js'
-import { isSameSigners, type StoredCheckpoint } from '../state/transparency/log-signers.js'
+import { isSameSigners, type SignerSet, type StoredCheckpoint } from '../state/transparency/log-signers.js'
 import { TREE_CLUSTER_VERSION } from '../state/transparency/record-event.js'
 import type { TransparencyLog } from './transparency-log.js'
 import type { Witnesses } from './witnesses.js'
@@ -96,19 +96,19 @@ export class LogDuties implements AsyncDisposable {
     if (state.applied.clusterVersion < TREE_CLUSTER_VERSION) return
     const signers = log.signers(voters)
     if (signers === undefined) return
-    let isChanged: boolean
+    let last: SignerSet | undefined
     let storedSize: number
     {
       // Stale is enough: apply ignores signers that it has already, and the next round sees the rest.
       await using view = await state.view({ consistency: 'stale' })
-      const last = view.tree.signerSets().at(-1)
-      if (last?.historyId !== state.historyId || !isSameSigners(last.signers, signers)) {
-        await state.propose({ type: 'signers', requestId: newRequestId(this.parts.random), signers })
-        return
-      }
-      isChanged = last.note === undefined
+      last = view.tree.signerSets().at(-1)
       storedSize = view.tree.checkpoint?.size ?? 0
     }
+    if (last?.historyId !== state.historyId || !isSameSigners(last.signers, signers)) {
+      await state.propose({ type: 'signers', requestId: newRequestId(this.parts.random), signers })
+      return
+    }
+    const isChanged = last.note === undefined
     // Signed every time, so that members verify publishes as they come, and nobody has to wait for it.
     const { isHandedOver, ...checkpoint } = await log.checkpoint()
     const nowMs = clock.monotonicMs()

@@ -63,8 +63,10 @@ export class SignIns {
     newName?: string,
   ): Promise<{ readonly index: number; readonly found: readonly FoundIdentity[] }> {
     // Programs sign in right after the identity was added, and this node may not have applied that yet.
-    await using view = await openView(this.context, {}, options)
+    const { index: minIndex } = await this.issuers(options)
+    // This may ask the issuer for its keys, so no view is open yet.
     const verified = await this.#tokens.verify(token)
+    await using view = await openView(this.context, { consistency: 'stale', minIndex }, options)
     const { issuer, use, claims } = verified
     const names = new Set<AccountName>()
     for (const claim of claims)

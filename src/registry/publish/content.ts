@@ -196,9 +196,13 @@ export async function describeBlob(
   options: CallOptions = {},
 ): Promise<{ readonly index: number; readonly info: BlobInfo | undefined }> {
   const { digest } = contentHash
-  await using view = await openView(context, demand, options)
-  const isHidden = await isHiddenBlob(context, view, digest, options)
-  return { index: view.appliedIndex, info: isHidden ? undefined : await context.blobs.info(digest) }
+  let index: number
+  {
+    await using view = await openView(context, demand, options)
+    index = view.appliedIndex
+    if (await isHiddenBlob(context, view, digest, options)) return { index, info: undefined }
+  }
+  return { index, info: await context.blobs.info(digest) }
 }
 
 /** @throws BLOB_NOT_FOUND */
@@ -335,8 +339,8 @@ async function* blobsToVerify(
   options: CallOptions,
 ): AsyncIterable<BlobInfo> {
   const hides = options.caller?.visibility?.seesAll === false
-  await using view = hides ? await openView(context, { consistency: 'stale' }, options) : undefined
-  const list = (after?: Digest) => (view ? visibleBlobs(context, view, after) : context.blobs.list(after))
+  const list = (after?: Digest) =>
+    hides ? visibleInBatches(context, options, after) : context.blobs.list(after)
   if (contentHash === undefined) {
     yield* list()
     return
@@ -347,6 +351,27 @@ async function* blobsToVerify(
     return
   }
   throw blobNotFound(contentHash.digest)
+}
+
+/** Yields the blobs that a caller sees. No view is open while the consumer works on one. */
+async function* visibleInBatches(
+  context: RegistryContext,
+  options: CallOptions,
+  after: Digest | undefined,
+): AsyncIterable<BlobInfo> {
+  for (let last = after; ; ) {
+    const batch: BlobInfo[] = []
+    {
+      await using view = await openView(context, { consistency: 'stale' }, options)
+      for await (const info of visibleBlobs(context, view, last)) {
+        batch.push(info)
+        if (batch.length === REPORT_BLOBS) break
+      }
+    }
+    yield* batch
+    if (batch.length < REPORT_BLOBS) return
+    last = batch.at(-1)?.digest
+  }
 }
 
 /**

@@ -2,6 +2,7 @@ import { upstreamFor } from '../../access/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
 import { readBody } from '../../upstream/upstream-client.js'
 import type { RegistryContext } from '../context.js'
+import { readStale } from '../read-view.js'
 import type { UpstreamPackages } from './upstream-packages.js'
 
 /** Fits into a message. The statements of a version take about 15 KiB. */
@@ -21,8 +22,8 @@ export async function readAttestations(
   // Refuses the names that no upstream may be asked for.
   await packages.find({ protocol: 'npm', name })
   // stale: `find` has caught up.
-  await using view = await state.view({ consistency: 'stale' })
-  const upstream = upstreamFor(view.upstreams.settings.upstreams, 'npm', name)
+  const { upstreams } = await readStale(state, (view) => view.upstreams.settings)
+  const upstream = upstreamFor(upstreams, 'npm', name)
   const path = `/-/npm/v1/attestations/${name.replace('/', '%2f')}@${encodeURIComponent(version)}`
   const statements =
     upstream &&

@@ -3,7 +3,7 @@ import { isOfPackage } from '../../model/upstream-package.js'
 import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
 import { type ReachedUpstream, readBody } from '../../upstream/upstream-client.js'
 import type { RegistryContext } from '../context.js'
-import { tryCatchUp } from '../read-view.js'
+import { readStale, tryCatchUp } from '../read-view.js'
 
 /** No registry has more, and none has longer ones. */
 const KEYS_MAX = 100
@@ -29,8 +29,10 @@ export class UpstreamKeys {
   async npmKeys(): Promise<readonly string[]> {
     // The upstream, or the keys that this node stored for it, may be a moment old.
     await tryCatchUp(this.context)
-    await using view = await this.context.state.view({ consistency: 'stale' })
-    const { settings, npmKeys: known } = view.upstreams
+    const { settings, known } = await readStale(this.context.state, ({ upstreams }) => ({
+      settings: upstreams.settings,
+      known: upstreams.npmKeys,
+    }))
     const asked = settings.upstreams
       .filter(isOfPackage)
       .filter(({ protocol }) => UPSTREAM_ADAPTERS[protocol].hasNpmKeys)
