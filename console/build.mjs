@@ -33,7 +33,7 @@ const { output } = await build({
   platform: 'node',
   // It has no `await using`.
   transform: { target: 'node20' },
-  output: { dir: outFolder, entryFileNames: '[name].mjs', codeSplitting: false },
+  output: { dir: outFolder, format: 'cjs', strict: true, entryFileNames: '[name].cjs', codeSplitting: false },
 })
 writeFileSync(join(outFolder, 'LICENSES.txt'), licensesOf([...chunks, ...output]))
 // Later rules win.

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -8,11 +8,12 @@ import { Readmes } from './readmes.js'
 import { ThreadPool } from './thread-pool.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'ggen-readmes-'))
-const program = join(folder, 'worker.mjs')
+let program: Buffer
 const readme = (text: string) => ({ sha256: text.slice(0, 9), repository: undefined, read: async () => text })
 
 beforeAll(() => {
   execFileSync(process.execPath, [join(import.meta.dirname, 'build.mjs'), folder])
+  program = readFileSync(join(folder, 'worker.cjs'))
 }, 60_000)
 afterAll(() => rmSync(folder, { recursive: true }))
 

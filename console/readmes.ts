@@ -35,9 +35,9 @@ export class Readmes implements AsyncDisposable {
   readonly #kept = new ResultCache(CACHED_BYTES_MAX)
   readonly #thread: ThreadPool
 
-  /** @param program `console/worker.ts`, as `console/build.mjs` made it */
+  /** @param program the code of `console/worker.ts`, as `console/build.mjs` made it */
   constructor(
-    program: string,
+    program: Buffer,
     formatMs = FORMAT_MS,
     private readonly filesMs = FILES_MS,
   ) {

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import type { VNode } from 'preact'
@@ -113,10 +114,12 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
       }
       return sendPage(request, reply, siteFor(request, me), page, status)
     })
-    const files = new VersionFiles(join(folder, 'worker.mjs'))
+    // Threads start on demand, and an upgrade may have replaced the file by then.
+    const program = readFileSync(join(folder, 'worker.cjs'))
+    const files = new VersionFiles(program)
     parts.purge.add(() => files.clear())
     app.addHook('onClose', () => files[Symbol.asyncDispose]())
-    const readmes = new Readmes(join(folder, 'worker.mjs'))
+    const readmes = new Readmes(program)
     parts.purge.add(() => readmes.clear())
     app.addHook('onClose', () => readmes[Symbol.asyncDispose]())
     for (const routes of ROUTES) routes(app, { gateway: parts, folder, files, readmes, path, show })

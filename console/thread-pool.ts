@@ -34,9 +34,9 @@ export class ThreadPool implements AsyncDisposable {
   #running = 0
   #isClosed = false
 
-  /** @param program `console/worker.ts`, as `console/build.mjs` made it */
+  /** @param program the code of `console/worker.ts`, as `console/build.mjs` made it */
   constructor(
-    private readonly program: string,
+    private readonly program: Buffer,
     private readonly limits: ThreadLimits,
   ) {}
 
@@ -113,7 +113,8 @@ export class ThreadPool implements AsyncDisposable {
   }
 
   async #start(): Promise<Worker> {
-    const worker = new Worker(this.program, {
+    const worker = new Worker(this.program.toString(), {
+      eval: true,
       name: 'web UI',
       // It needs none of what the process was started with.
       execArgv: [],

@@ -21,8 +21,8 @@ export class VersionFiles implements AsyncDisposable {
   readonly #unpackers: ThreadPool
   readonly #formatters: ThreadPool
 
-  /** @param program `console/worker.ts`, as `console/build.mjs` made it */
-  constructor(program: string) {
+  /** @param program the code of `console/worker.ts`, as `console/build.mjs` made it */
+  constructor(program: Buffer) {
     const { threadsMax, unpackMs, formatMs } = FILE_LIMITS
     this.#unpackers = new ThreadPool(program, { threadsMax, taskMs: unpackMs })
     this.#formatters = new ThreadPool(program, { threadsMax, taskMs: formatMs, waitingMax: 16 })

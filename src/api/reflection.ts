@@ -4,7 +4,7 @@ import type { ServerReflectionRequest__Output } from '../rpc/gen/grpc/reflection
 import type { ServerReflectionResponse } from '../rpc/gen/grpc/reflection/v1/ServerReflectionResponse.js'
 import { readDescriptorSet, serviceDefinition } from '../rpc/services.js'
 import { type ApiContext, twoWayStream } from './call.js'
-import type { DescribedFile, DescriptorIndex } from './descriptor-index.js'
+import { type DescribedFile, DescriptorIndex } from './descriptor-index.js'
 import { toleratingUndecodable } from './request-decoding.js'
 import { readMessages } from './upload.js'
 
@@ -21,7 +21,8 @@ const REFLECTION_SERVICES = [
  * @param services full names of the server's other services
  */
 export function addReflection(server: Server, services: readonly string[], api: ApiContext): void {
-  // Reading the descriptors would slow down the start, and few callers ask for them.
+  // An upgrade may replace the file, so it is read now. Decoding it would slow down the start, and few callers ask for it.
+  const descriptorSet = readDescriptorSet()
   let index: DescriptorIndex | undefined
   const names = [...services, ...REFLECTION_SERVICES].sort()
   const handlers = {
@@ -30,7 +31,7 @@ export function addReflection(server: Server, services: readonly string[], api: 
       'ServerReflectionInfo',
       async (call, send) => {
         for await (const request of readMessages<ServerReflectionRequest__Output>(call, api.clock)) {
-          index ??= new (await import('./descriptor-index.js')).DescriptorIndex(readDescriptorSet())
+          index ??= new DescriptorIndex(descriptorSet)
           const { messageRequest: _, ...originalRequest } = request
           await send({ validHost: request.host, originalRequest, ...answer(request, index, names) })
         }

@@ -8,6 +8,7 @@ import { compareManifest } from './compare-manifest.js'
 import { type ArchiveContents, noManifest, readArchive } from './inspect.js'
 import type { Manifest, ManifestOptions } from './manifest.js'
 import { decodeManifest, parseJson } from './manifest-text.js'
+import { npmManifestOf } from './npm/npm-manifest.js'
 import { asTable } from './plain-value.js'
 
 /** What package managers need to know of the manifests of an archive. */
@@ -37,7 +38,7 @@ export async function inspectPackage(
   const files: string[] = []
   const contents = await readArchive(source, sha256, (path) => files.push(path))
   checkManifests(contents, metadata)
-  return { digests: contents.digests, ...(await manifestsOf(contents, files, requested)) }
+  return { digests: contents.digests, ...manifestsOf(contents, files, requested) }
 }
 
 /** Reads the manifests of an archive that was accepted before. @throws every error of the source */
@@ -49,15 +50,13 @@ export async function readManifests(
   return manifestsOf(await readArchive(source, sha256, (path) => files.push(path)), files)
 }
 
-async function manifestsOf(
+function manifestsOf(
   { readFacts, packageJson }: ArchiveContents,
   files: readonly string[],
   requested?: string,
-): Promise<PackageManifests> {
+): PackageManifests {
   const facts = readFacts()
   if (facts.npm === undefined || packageJson === undefined) return { facts }
-  // Loaded when it is needed, since it brings lists of licenses along.
-  const { npmManifestOf } = await import('./npm/npm-manifest.js')
   const fields = asTable(parseJson('package.json', decodeManifest('package.json', packageJson))) ?? {}
   return { facts, npmManifest: npmManifestOf(fields, files, requested) }
 }

@@ -5,6 +5,7 @@ import type { PackageMetadata } from '../model/metadata.js'
 import { PYPI_PREFIX, prefixOf } from '../model/name-prefix.js'
 import type { PackageId } from '../model/package-id.js'
 import type { AddedFile } from '../model/release-file.js'
+import { inspectDistribution } from './pypi/distribution.js'
 
 /** Bytes that can be read from any offset: in memory, on a disk, or in the blob store. */
 export interface StoredFile {
@@ -48,7 +49,7 @@ export interface InspectedFile extends Pick<AddedFile, 'identity' | 'pypi'> {
 type Inspector = (name: string, file: StoredFile) => Promise<InspectedFile>
 
 const INSPECTORS: Readonly<Record<string, Inspector>> = {
-  [PYPI_PREFIX]: async (...given) => (await import('./pypi/distribution.js')).inspectDistribution(...given),
+  [PYPI_PREFIX]: inspectDistribution,
 }
 
 /** Reads and checks a file for a package whose versions have files. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED */

@@ -1,5 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { ExecutionArgs } from 'graphql'
+import type { ExecutionArgs, GraphQLSchema } from 'graphql'
 import { createHandler } from 'graphql-http'
 import type { GatewayParts } from '../gateway.js'
 import { isNodeUnavailable } from '../gateway-error.js'
@@ -12,7 +12,8 @@ import { RequestReads } from './request-reads.js'
 
 const CHANGE_HEADERS = { allow: 'POST', 'content-type': 'application/json; charset=utf-8' }
 
-const schema = registrySchema()
+/** Built at the first query, since most gateways never get one. */
+let schema: GraphQLSchema | undefined
 
 /** Checks the query of a request, runs it and sends the result. */
 export async function answerQuery(
@@ -27,6 +28,7 @@ export async function answerQuery(
   let unavailable = false
   const handle = createHandler<FastifyRequest, undefined>({
     onSubscribe({ method }, given) {
+      schema ??= registrySchema()
       const checked = checkQuery(schema, given)
       if ('refused' in checked) {
         const { refused, isChange } = checked

@@ -5,14 +5,15 @@ import type { GatewayParts } from '../gateway.js'
 import { HttpError, httpStatusOf } from '../gateway-error.js'
 import { refusalOf } from '../refusal.js'
 import { compressed } from '../rest/json-answer.js'
+import { answerQuery } from './answer-query.js'
+import { graphqlError } from './graphql-error.js'
 
 const OTHER_METHODS = ['HEAD', 'PUT', 'PATCH', 'DELETE'] as const
 const ALLOW = 'GET, POST'
 
-/** GraphQL over HTTP (graphql.github.io/graphql-over-http). It only reads. Its code is loaded with the first request. */
+/** GraphQL over HTTP (graphql.github.io/graphql-over-http). It only reads. */
 export function graphqlRoutes(parts: GatewayParts): FastifyPluginAsync {
-  const answer = async (request: FastifyRequest, reply: FastifyReply) =>
-    (await import('./answer-query.js')).answerQuery(parts, request, reply)
+  const answer = async (request: FastifyRequest, reply: FastifyReply) => answerQuery(parts, request, reply)
 
   return async (app) => {
     app.addHook('onSend', async (request, reply, body) =>
@@ -20,7 +21,6 @@ export function graphqlRoutes(parts: GatewayParts): FastifyPluginAsync {
     )
     // What fails before the query is read.
     app.setErrorHandler(async (error, request, reply) => {
-      const { graphqlError } = await import('./graphql-error.js')
       const refusal = refusalOf(error, request, parts.logger)
       const status = httpStatusOf(refusal)
       if (status === 401) reply.header('www-authenticate', 'Bearer')

@@ -1,4 +1,5 @@
 import type { Configuration, CustomFetch } from 'openid-client'
+import * as client from 'openid-client'
 import type { ShownIssuer } from '../../client/calls/access-answers.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Outbound } from '../../runtime/outbound/outbound.js'
@@ -44,8 +45,6 @@ export class IssuerClients {
     clientId,
     privateNetwork,
   }: ShownIssuer & { readonly clientId: string }): Promise<Configuration> {
-    // Only gateways whose users sign in with a browser need it.
-    const client = await import('openid-client')
     const customFetch = fetchThrough(this.parts.outbound, privateNetwork)
     const execute = privateNetwork ? [client.allowInsecureRequests] : []
     const found = await client.discovery(new URL(issuer), clientId, undefined, client.None(), {

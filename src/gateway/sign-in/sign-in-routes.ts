@@ -1,4 +1,5 @@
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
+import * as client from 'openid-client'
 import type { ShownIssuer } from '../../client/calls/access-answers.js'
 import { MarketplaceError } from '../../model/error.js'
 import { NodeOutbound } from '../../runtime/outbound/node-outbound.js'
@@ -49,7 +50,6 @@ export function signInRoutes(
       const issuer = await issuerOf(parts, address)
       if (issuer === undefined)
         throw notFound('people cannot sign in with this issuer', 'see `ggen-market access issuer list`')
-      const client = await import('openid-client')
       const configuration = await clients.find(issuer).catch((error: unknown) => {
         noteFailure(issuer.issuer, error)
       })
@@ -76,7 +76,6 @@ export function signInRoutes(
       const issuer = await issuerOf(parts, started?.issuer)
       if (started === undefined || issuer === undefined)
         return answer(reply, parts, { error: 'this sign-in was not started here, or took too long' })
-      const client = await import('openid-client')
       try {
         const { search } = new URL(request.url, parts.url('/'))
         const tokens = await client.authorizationCodeGrant(
@@ -92,7 +91,7 @@ export function signInRoutes(
         return answer(reply, parts, { id_token: tokens.id_token ?? '' })
       } catch (error) {
         noteFailure(issuer.issuer, error)
-        return answer(reply, parts, { error: textOf(error, client) })
+        return answer(reply, parts, { error: textOf(error) })
       }
     })
   }
@@ -110,7 +109,7 @@ async function issuerOf(
   return found?.clientId === undefined ? undefined : { ...found, clientId: found.clientId }
 }
 
-function textOf(error: unknown, client: typeof import('openid-client')): string {
+function textOf(error: unknown): string {
   if (error instanceof client.AuthorizationResponseError) return `the issuer refused: ${error.error}`
   if (error instanceof MarketplaceError) return error.message
   return 'the issuer did not confirm who you are'

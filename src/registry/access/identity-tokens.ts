@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { JWTPayload, JWTVerifyOptions } from 'jose'
+import { createLocalJWKSet, decodeJwt, errors, type JWTPayload, type JWTVerifyOptions, jwtVerify } from 'jose'
 import type { Issuer } from '../../access/issuer.js'
 import type { IdentityUse } from '../../access/trusted-identity.js'
 import type { UsedToken } from '../../model/command.js'
@@ -51,8 +51,6 @@ export class IdentityTokens {
   /** @throws CALLER_UNKNOWN, and the errors of {@link IssuerKeys.find} */
   async verify(token: string): Promise<VerifiedToken> {
     if (token.length > LIMITS.identityTokenLengthMax) throw refused('it is too long')
-    // Few nodes need it, and it takes time to load.
-    const { createLocalJWKSet, decodeJwt, errors, jwtVerify } = await import('jose')
     const named = readIssuerOf(() => decodeJwt(token))
     const issuer = this.parts.issuers().find((each) => each.issuer === named)
     if (issuer === undefined)
