@@ -27,7 +27,8 @@ test.each([
   ['\x1b[2K red \x1b[0m', 'red', '\x1b[2K [red] \x1b[0m'],
   ['un cafe\u0301 noir', 'café', 'un [cafe\u0301] noir'],
   ['a 👩‍💻 tool 1️⃣', 'tool', 'a 👩‍💻 [tool] 1️⃣'],
-  ['日本語 text', '日本', '[日本語] text'],
+  ['日本語 text', '日本', '[日本]語 text'],
+  ['用于Postgres的数据库工具', 'postgres 数据库', '用于[Postgres]的[数据库]工具'],
   ['', 'web', ''],
   ['web', '', 'web'],
 ])('in the text %j, %s matches: %j', (text, sought, expected) => {

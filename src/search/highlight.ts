@@ -1,6 +1,6 @@
 import type { TextPart } from '../model/search-hit.js'
 import { englishStem } from './english-stem.js'
-import { descriptionWords, foldWord, nameParts, queryWords } from './words.js'
+import { CJK, descriptionWords, foldWord, nameParts, queryWords } from './words.js'
 
 /** The last word of a text is also a beginning if it has at least this many letters. */
 const BEGINNING_LETTERS_MIN = 2
@@ -8,7 +8,9 @@ const BEGINNING_LETTERS_MIN = 2
 const JOINED_PARTS_MAX = 8
 
 /** Marks and joiners belong to the letter before them, so no character is torn apart. */
-const WORD = /[\p{L}\p{N}][\p{L}\p{N}\p{M}\u200c\u200d]*/gu
+const MARK = String.raw`[\p{M}\u200c\u200d]`
+const LETTER = String.raw`[\p{L}\p{N}]${MARK}*`
+const WORD = new RegExp(`(?:(?!${CJK})${LETTER})+|${LETTER}`, 'gu')
 /** Parts of a word as in words.ts, with their marks. */
 const PART =
   /\p{N}[\p{N}\p{M}\u200c\u200d]*|(?:\p{Lu}\p{M}*)+(?!\p{Ll})|(?:\p{Lu}\p{M}*)?[^\p{Lu}\p{N}]+|\p{Lu}\p{M}*/gu

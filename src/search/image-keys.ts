@@ -3,7 +3,7 @@ import { type PackageKey, packageKey } from '../model/package-id.js'
 import { quietly } from '../model/quietly.js'
 import type { FacetValue } from '../model/search-facet.js'
 import { IMAGE_MARK } from './index-namespaces.js'
-import { type FacetQuery, SEARCH_LIMITS, type SearchFilter } from './search-index.js'
+import type { FacetQuery, SearchFilter } from './search-index.js'
 
 // The index knows only packages. So `acme/oci:web` is `;acme/web` there: no word finds the mark, and one prefix hides all images.
 
@@ -24,17 +24,14 @@ export function imageNamespace(namespace: string): string {
   return IMAGE_MARK + namespace.replaceAll('_', '~')
 }
 
-/** Lets the namespaces in a query stand for their images too, as far as a list has room. */
+/** Lets the namespaces in a query stand for their images too. */
 export function withImageNamespaces<Query extends Pick<FacetQuery, 'filter' | 'conditions'>>(
   query: Query,
 ): Query {
   const widened = (filter: SearchFilter | undefined) => {
     const own = filter?.namespaces
-    if (own === undefined || own.length >= SEARCH_LIMITS.filterValuesMax) return filter
-    return {
-      ...filter,
-      namespaces: [...own, ...own.map(imageNamespace)].slice(0, SEARCH_LIMITS.filterValuesMax),
-    }
+    if (own === undefined) return filter
+    return { ...filter, namespaces: [...own, ...own.map(imageNamespace)] }
   }
   const { required, excluded } = query.conditions ?? {}
   const conditions = query.conditions && {

@@ -60,7 +60,7 @@ export function asTyped({ text, quoted }: QueryWord): string {
   return quoted ? `"${text}"` : text
 }
 
-/** The word and its synonyms. */
+/** The word, its synonyms, and its spelling without hyphens. */
 function typedMeaning(texts: PackageTexts, word: QueryWord, isLast: boolean, isSentence: boolean): Meaning {
   const lower = word.quoted ? '' : word.text.replace(/[,.?!]+$/, '').toLowerCase()
   const meaning = {
@@ -71,9 +71,10 @@ function typedMeaning(texts: PackageTexts, word: QueryWord, isLast: boolean, isS
     isGeneric: GENERIC_WORDS.includes(lower),
     weight: weightOf(texts, word.text),
   }
+  const spellings = lower.includes('-') ? [lower.replaceAll('-', '')] : []
   return or(
     meaning,
-    synonymsOf(lower).map((synonym) => known(texts, synonym, SYNONYM_SHARE)),
+    [...synonymsOf(lower), ...spellings].map((synonym) => known(texts, synonym, SYNONYM_SHARE)),
   )
 }
 
@@ -87,9 +88,11 @@ function withReadings(
   }: { readonly isLast: boolean; readonly isSentence: boolean; readonly trust: Trust },
 ): Meaning {
   const letters = lettersOf(typed)
+  const isUsed = usageOf(texts, typed.word.text).packages > 0
+  const isFound = isUsed || texts.having('name', letters).size > 0 || texts.having('topic', letters).size > 0
   // The vocabulary lacks other forms of its words, and the everyday words that only long descriptions have.
-  const isEveryday = isSentence && usageOf(texts, typed.word.text).packages > 0
-  const readings = readingsOf(texts.vocabulary, texts.packages.size, letters, isLast, trust).filter(
+  const isEveryday = isSentence && isUsed
+  const readings = readingsOf(texts.vocabulary, texts.packages.size, letters, isLast, isFound, trust).filter(
     ({ errors }) => errors === 0 || !isEveryday,
   )
   const isWhole = isEveryday || isAcronym(texts.vocabulary, letters)

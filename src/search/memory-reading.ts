@@ -20,6 +20,8 @@ const ACRONYM_LETTERS_MAX = 3
 const PACKAGES_SHARE = 10
 const HALF_LETTERS_MIN = 3
 const HALF_PACKAGES_MIN = 10
+/** In a small registry, it is enough if one of so many packages has a half. */
+const PACKAGES_PER_HALF_MAX = 1_000
 
 /**
  * How many times as frequent another word must be to be a reading. If the typed text finds little, less is enough. Typing errors
@@ -40,12 +42,17 @@ export function isAcronym(vocabulary: Vocabulary, word: string): boolean {
   return word.length <= ACRONYM_LETTERS_MAX && vocabulary.packagesWith(word) > 0
 }
 
-/** Returns the most probable readings first. `mayGoOn` means that the word may be unfinished. */
+/**
+ * Returns the most probable readings first.
+ * @param mayGoOn whether the word may be unfinished
+ * @param isFound false if the word matches no package, although the vocabulary may have it: `commandline` for "command-line"
+ */
 export function readingsOf(
   vocabulary: Vocabulary,
   packages: number,
   word: string,
   mayGoOn: boolean,
+  isFound: boolean,
   trust: Trust,
 ) {
   const typed = vocabulary.packagesWith(word)
@@ -55,7 +62,8 @@ export function readingsOf(
   const wanted = known * FREQUENT_RATIO[trust]
   const near: Reading[] =
     wanted * PACKAGES_PER_WORD_MIN > packages ? [] : [...nearWords(vocabulary, word, wanted)]
-  if (near.length === 0 && known === 0) near.push(...halvesOf(vocabulary, word))
+  if (near.length === 0 && completions.length === 0 && (known === 0 || !isFound))
+    near.push(...halvesOf(vocabulary, packages, word))
   return [...near, ...completions.map(({ text }): Reading => ({ text, errors: 0 }))]
 }
 
@@ -97,8 +105,9 @@ export function errorsMaxOf(word: string, oneErrorLettersMin: number): number {
 }
 
 /** Reads one word as two: `imageviewer` → `image viewer`, where both halves are most frequent. */
-function halvesOf(vocabulary: Vocabulary, word: string): Reading[] {
-  let best = { text: '', packages: HALF_PACKAGES_MIN - 1 }
+function halvesOf(vocabulary: Vocabulary, allPackages: number, word: string): Reading[] {
+  const packagesMin = Math.min(Math.ceil(allPackages / PACKAGES_PER_HALF_MAX), HALF_PACKAGES_MIN)
+  let best = { text: '', packages: Math.max(packagesMin - 1, 0) }
   const end = Math.min(word.length, LETTERS_MAX) - HALF_LETTERS_MIN
   for (let at = HALF_LETTERS_MIN; at <= end; at++) {
     const [left, right] = [word.slice(0, at), word.slice(at)]

@@ -165,3 +165,21 @@ it.each([
   const hidden = { namespaces: ['pay', 'npm', 'pypi:w*'], exceptions: [] }
   expect(await counted(9, hidden)).toEqual(['cargo 1, ggen 1', 'lint 1'])
 })
+
+it.each([
+  ['memory', async () => new MemorySearchIndex(nodeClock, history)],
+  ['native', () => openNativeIndex(mkdtempSync(join(folder, 'limit-')), history)],
+])('in the %s index, formats and images take none of the 64 values of a list', async (_, open) => {
+  await using index = withPrefixedNames(await open())
+  const image = { ...searchDocument('web', marked('oci')), key: 'v63/oci:web' as PackageKey }
+  await index.apply([upsert('npm-web', marked('npm')), { type: 'upsert', document: image }], 1)
+  await index.commit()
+  const keys = async (typed: string): Promise<string[]> => {
+    const { words: text, conditions } = parseQueryText(typed)
+    const { hits } = await index.search({ text, conditions, images: true, limit: 10 })
+    return hits.map(({ key }) => key)
+  }
+  const values = Array.from({ length: 64 }, (_, at) => `v${at}`).join(',')
+  expect(await keys(`web format:npm -capability:${values}`)).toEqual(['npm-web'])
+  expect(await keys(`web namespace:${values}`)).toEqual(['v63/oci:web'])
+})

@@ -26,11 +26,12 @@ export interface QueryText {
 
 type ListName = Exclude<keyof PackageTraits, 'facets'> | SearchFacet
 
-/** Also the names that npm clients use: `keywords:` and `scope:`. */
+/** Also the names that npm clients use: `keywords:`, `maintainer:` and `scope:`. */
 const QUALIFIERS: ReadonlyMap<string, ListName> = new Map<string, ListName>([
   ['name', 'nameWords'],
   ['author', 'authors'],
   ['authors', 'authors'],
+  ['maintainer', 'authors'],
   ['license', 'licenses'],
   ['licenses', 'licenses'],
   ['deps', 'dependencies'],

@@ -21,7 +21,7 @@ export interface SearchDocument {
   readonly categories: readonly string[]
   readonly authors: readonly string[]
   readonly capabilities: readonly string[]
-  /** Texts by which its authors are found: the whole entry and, for `Name <mail>`, the name and the mail address alone. */
+  /** Texts by which its authors are found: the whole entry and, for `Name <mail>`, the name and the mail address alone. Also the publisher's account. */
   readonly authorForms?: readonly string[] | undefined
   /** The license, and each one in it if it is an expression such as `MIT OR Apache-2.0`. */
   readonly licenseForms?: readonly string[] | undefined
@@ -222,8 +222,8 @@ export const SEARCH_LIMITS = {
   /** Longer text is cut to this size. */
   queryBytesMax: LIMITS.searchTextBytesMax,
   queryWordsMax: 32,
-  /** Maximum number of values in one list of a filter. */
-  filterValuesMax: LIMITS.searchFilterValuesMax,
+  /** Maximum number of values in one list of a filter. `withPrefixedNames` adds formats and the namespaces of images to those of a caller. */
+  filterValuesMax: 2 * LIMITS.searchFilterValuesMax,
 } as const
 
 /**

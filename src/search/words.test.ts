@@ -27,7 +27,7 @@ test('parts are in the order of the text', () => {
 test('letters with accents are folded to ASCII, and other scripts stay as they are', () => {
   expect(nameTokens('Café')).toEqual(['cafe'])
   expect(nameTokens('STRASSE Straße Łódź ｗｅｂ')).toEqual(['strasse', 'strasse', 'lodz', 'web'])
-  expect(nameTokens('日本語')).toEqual(['日本語'])
+  expect(nameTokens('日本語')).toEqual(['日本語', '日', '本', '語'])
   expect(nameTokens('が й')).toEqual(['が', 'й'])
 })
 

@@ -4,7 +4,13 @@
  */
 import { SEARCH_LIMITS } from './search-index.js'
 
-const WORD = /[\p{Alphabetic}\p{N}]+/gu
+/**
+ * A character class of Chinese, Japanese and Korean. Blanks do not separate the words of these scripts, so each letter is indexed as a
+ * word. Same in native/core/src/prose.rs.
+ */
+export const CJK = String.raw`[\u3005-\u9fff\uac00-\ud7ff\uf900-\ufaff\uff66-\uff9f\u{20000}-\u{3ffff}]`
+const LETTER = String.raw`[\p{Alphabetic}\p{N}]`
+const WORD = new RegExp(`(?:(?!${CJK})${LETTER})+|${LETTER}`, 'gu')
 /** Between letters and digits, and at the camelCase of `webPack` and `HTTPServer`. */
 const PART_BOUNDARY =
   /(?<=\p{N})(?=\P{N})|(?<=\P{N})(?=\p{N})|(?<=\p{Lowercase})(?=\p{Uppercase})|(?<=\p{Uppercase})(?=\p{Uppercase}\p{Lowercase})/u

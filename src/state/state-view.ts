@@ -39,6 +39,7 @@ import {
   type VersionListing,
 } from './package/packages.js'
 import { readKey, type SigningKey } from './package/signing-keys.js'
+import { taggedLatestOf } from './package/tags.js'
 import { readShownVersion, readVersion, type ShownVersion } from './package/versions.js'
 import { StoredAdvisories } from './policy/advisories.js'
 import { StoredPolicies } from './policy/policies.js'
@@ -402,14 +403,16 @@ export class StateView implements AsyncDisposable {
   }
 
   #document(record: PackageRecord, justPublished?: PackageVersion): PackageDocument | undefined {
-    const listing = latestOf(record)
+    const listing = taggedLatestOf(record)
     if (listing === undefined) return undefined
     const latest =
       justPublished?.publishedIndex === listing.publishedIndex
         ? justPublished
         : this.dated(this.#standing(record.ref, listing.version))
     const format = formatOf(record.ref, latest.content && this.facts(latest.metadata.id))
-    return { ref: record.ref, latest, format, firstIndex: firstIndexOf(record.versions) }
+    const [signature] = latest.signatures
+    const publisher = signature && this.accessFacts().book.key(signature.keyId)?.account
+    return { ref: record.ref, latest, publisher, format, firstIndex: firstIndexOf(record.versions) }
   }
 
   /** Reads a version that its package lists, so it must exist. */

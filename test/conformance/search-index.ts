@@ -85,6 +85,39 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
       await index.commit()
     }
 
+    test.each([
+      ['数据库', ['chinese']],
+      ['数据库工具', ['chinese']],
+      ['"迁移工具"', ['chinese']],
+      ['"工具迁移"', []],
+      ['postgres', ['chinese']],
+      ['ライブラリ', ['japanese']],
+      ['解析', ['japanese']],
+      ['파일', ['korean']],
+      ['图片', []],
+    ])('%s is looked up inside of Chinese, Japanese and Korean text', async (text, keys) => {
+      await hold(
+        upsert('chinese', { description: '用于Postgres的数据库迁移工具'.repeat(5) }),
+        upsert('japanese', { description: '日付を扱うライブラリです', keywords: ['形態素解析'] }),
+        upsert('korean', { description: '설정파일을 읽습니다' }),
+      )
+      expect(await found(index, text)).toEqual(keys)
+    })
+
+    test.each([
+      ['ratelimiter', 'apart'],
+      ['commandline', 'hyphen'],
+      ['web-socket', 'joined'],
+      ['web socket', 'joined'],
+    ])('%s finds the only description that joins these words in another way', async (text, key) => {
+      await hold(
+        upsert('apart', { description: 'A rate limiter' }),
+        upsert('hyphen', { description: 'Parses command-line flags' }),
+        upsert('joined', { description: 'A websocket server' }),
+      )
+      expect(await found(index, text)).toEqual([key])
+    })
+
     test('hidden packages change no hit, score, count, suggestion or correction', async () => {
       const about = (description: string, publishedAtMs = 1e9) => ({
         description,
@@ -754,7 +787,7 @@ export function searchIndexConformance(name: string, open: () => Promise<SearchI
       test('a limit outside 1 to 1,000 and a filter of too many values are refused', async () => {
         for (const limit of [0, 1_001])
           expect(await reasonOf(index.facets({ text: '', facets: [], limit }))).toBe('INVALID_ARGUMENT')
-        const filter = { keywords: Array.from({ length: 65 }, (_, i) => `${i}`) }
+        const filter = { keywords: Array.from({ length: 129 }, (_, i) => `${i}`) }
         const refused = index.facets({ text: '', facets: [], limit: 1, filter })
         expect(await reasonOf(refused)).toBe('INVALID_ARGUMENT')
       })

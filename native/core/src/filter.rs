@@ -6,7 +6,8 @@ use crate::error::{Code, SearchError};
 use crate::pattern::{Pattern, term};
 use crate::schema::Fields;
 
-const FILTER_VALUES_MAX: usize = 64;
+/// Same as `SEARCH_LIMITS.filterValuesMax` in src/search/search-index.ts.
+const FILTER_VALUES_MAX: usize = 128;
 
 /// Each list is any-of, the lists are all-of; an empty list filters nothing.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]

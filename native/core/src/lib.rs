@@ -24,6 +24,7 @@ mod meaning;
 mod merits;
 mod pattern;
 mod plan;
+mod prose;
 mod published;
 mod queue;
 mod rank;

@@ -6,6 +6,7 @@ use crate::pattern::Pattern;
 use crate::published::Published;
 use crate::reading::{Joined, Reader, Reading, Trust};
 use crate::text::Word;
+use crate::vocabulary::Vocabulary;
 use crate::word_query::{WordClause, WordQueries};
 use crate::word_weight::Usage;
 
@@ -78,7 +79,8 @@ impl Interpreter<'_> {
         }
         // The vocabulary lacks other forms of its words, and the everyday words that only long descriptions have.
         let is_everyday = self.is_sentence && first.usage.packages() > 0;
-        let mut readings = self.reader.readings(&typed, words.len() == 1)?;
+        let is_found = first.usage.packages() > 0 || Vocabulary(self.published).is_named(&typed)?;
+        let mut readings = self.reader.readings(&typed, words.len() == 1, is_found)?;
         let is_word = is_everyday || self.reader.is_acronym(&typed)?;
         readings.retain(|reading| reading.errors == 0 || !is_everyday);
         for (at, Reading { text, errors }) in readings.into_iter().enumerate() {
@@ -101,7 +103,7 @@ impl Interpreter<'_> {
         Ok(vec![first])
     }
 
-    /// The word and its synonyms.
+    /// The word, its synonyms, and its spelling without hyphens.
     fn as_typed(&mut self, word: &Word, is_last: bool) -> Result<Meaning, SearchError> {
         let clause = self.queries.word(word, is_last);
         let mut meaning = Meaning {
@@ -121,6 +123,9 @@ impl Interpreter<'_> {
         meaning.is_generic = is_generic(&lower);
         for synonym in synonyms_of(&lower) {
             meaning.or(self.queries.known(synonym).boosted(SYNONYM_SHARE));
+        }
+        if lower.contains('-') {
+            meaning.or(self.queries.known(&lower.replace('-', "")).boosted(SYNONYM_SHARE));
         }
         Ok(meaning)
     }

@@ -32,6 +32,8 @@ const PACKAGES_SHARE: u64 = 10;
 /// Letters and packages of each half of a word that is read as two.
 const HALF_LETTERS_MIN: usize = 3;
 const HALF_PACKAGES_MIN: u64 = 10;
+/// In a small registry, it is enough if one of so many packages has a half.
+const PACKAGES_PER_HALF_MAX: u64 = 1_000;
 
 /// How much of a typed text is believed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,7 +76,8 @@ impl<'a> Reader<'a> {
     }
 
     /// What else a word may mean, the likeliest first. The last word of a text may go on.
-    pub fn readings(&self, word: &str, may_go_on: bool) -> Result<Vec<Reading>, SearchError> {
+    /// `is_found` is false if the word matches no package, although the vocabulary may have it: `commandline` for "command-line".
+    pub fn readings(&self, word: &str, may_go_on: bool, is_found: bool) -> Result<Vec<Reading>, SearchError> {
         let letters = word.chars().count();
         let known = self.vocabulary.packages_with(word)?;
         let mut longer = Vec::new();
@@ -88,7 +91,8 @@ impl<'a> Reader<'a> {
         let known = longer.first().map_or(known, |(_, packages)| *packages);
         let mut readings = self.near(word, letters, known)?;
         if readings.is_empty()
-            && known == 0
+            && longer.is_empty()
+            && (known == 0 || !is_found)
             && let Some(text) = self.halves(word)?
         {
             readings.push(Reading { text, errors: 1 });
@@ -130,11 +134,12 @@ impl<'a> Reader<'a> {
     /// `imageviewer` → `image viewer`, at the place where both halves are most frequent.
     fn halves(&self, word: &str) -> Result<Option<String>, SearchError> {
         let places: Vec<usize> = word.char_indices().map(|(at, _)| at).take(LETTERS_MAX).collect();
+        let packages_min = self.vocabulary.packages().div_ceil(PACKAGES_PER_HALF_MAX).clamp(1, HALF_PACKAGES_MIN);
         let mut best: Option<(u64, String)> = None;
         for at in places.iter().skip(HALF_LETTERS_MIN).take((places.len() + 1).saturating_sub(2 * HALF_LETTERS_MIN)) {
             let (left, right) = word.split_at(*at);
             let packages = self.vocabulary.packages_with(left)?.min(self.vocabulary.packages_with(right)?);
-            if packages >= HALF_PACKAGES_MIN && best.as_ref().is_none_or(|(most, _)| packages > *most) {
+            if packages >= packages_min && best.as_ref().is_none_or(|(most, _)| packages > *most) {
                 best = Some((packages, format!("{left} {right}")));
             }
         }

@@ -10,7 +10,7 @@ use crate::tokenizer::{self, words_in};
 
 /// Raised whenever the fields, a tokenizer or the meaning of a stored value changes: an index of another version is
 /// rebuilt from the state.
-pub const SCHEMA_VERSION: u32 = 10;
+pub const SCHEMA_VERSION: u32 = 11;
 
 /// Characters of a summary. What comes later in a long line says less. Same in src/search/memory-texts.ts.
 const SUMMARY_CHARACTERS_MAX: usize = 200;

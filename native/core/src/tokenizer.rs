@@ -1,9 +1,10 @@
 use tantivy::tokenizer::{
-    AsciiFoldingFilter, Language, LowerCaser, RawTokenizer, RemoveLongFilter, SimpleTokenizer, StopWordFilter,
-    TextAnalyzer, Token, TokenStream, Tokenizer, TokenizerManager,
+    AsciiFoldingFilter, Language, LowerCaser, RawTokenizer, RemoveLongFilter, StopWordFilter, TextAnalyzer, Token,
+    TokenStream, Tokenizer, TokenizerManager,
 };
 
 use crate::beginnings::Beginnings;
+use crate::prose::{ProseTokenizer, is_cjk};
 use crate::stems::EnglishStems;
 
 /// Tokenizers by the names under which the schema knows them.
@@ -51,7 +52,7 @@ pub fn register(manager: &TokenizerManager) {
     let stop_words = StopWordFilter::new(Language::English).expect("tantivy is built with its stop words");
     manager.register(
         ENGLISH,
-        TextAnalyzer::builder(SimpleTokenizer::default())
+        TextAnalyzer::builder(ProseTokenizer::default())
             .filter(RemoveLongFilter::limit(WORD_BYTES_MAX))
             .filter(LowerCaser)
             .filter(AsciiFoldingFilter)
@@ -175,6 +176,9 @@ fn split(text: &str, offset: usize, parts: &mut Vec<Part>) {
             previous = None;
             continue;
         }
+        if is_cjk(current) || previous.is_some_and(is_cjk) {
+            previous = None;
+        }
         let next_is_lower = characters.peek().is_some_and(|(_, next)| next.is_lowercase());
         let begins = previous.is_none_or(|previous: char| {
             previous.is_numeric() != current.is_numeric()
@@ -232,7 +236,7 @@ mod tests {
     #[test]
     fn letters_with_accents_are_folded_and_other_scripts_survive() {
         assert_eq!(texts(NAME, "Café"), ["cafe"]);
-        assert_eq!(texts(NAME, "日本語"), ["日本語"]);
+        assert_eq!(texts(NAME, "日本語"), ["日本語", "日", "本", "語"]);
     }
 
     #[test]

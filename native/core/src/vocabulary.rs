@@ -40,6 +40,12 @@ impl Vocabulary<'_> {
         Ok(self.0.visible.doc_freq(&Term::from_field_text(self.0.fields.word, word))?)
     }
 
+    /// Whether a name, keyword or category has the word, or parts that join to it.
+    pub fn is_named(&self, word: &str) -> Result<bool, SearchError> {
+        let packages = |field| self.0.visible.doc_freq(&Term::from_field_text(field, word));
+        Ok(packages(self.0.fields.name)? > 0 || packages(self.0.fields.topic)? > 0)
+    }
+
     /// Words that begin so, with how many packages have them. Rare ones only if there are no others.
     pub fn beginning_with(&self, beginning: &str) -> Result<Vec<(String, u64)>, SearchError> {
         let frequent = self.0.frequent_words.beginning_with(beginning);

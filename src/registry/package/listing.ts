@@ -174,11 +174,14 @@ export async function listRecent(
 }
 
 /**
- * Returns the summary of a package: that of its latest version, or of the highest if all are
+ * Returns the summary of a package: by default that of its latest version, or of the highest if all are
  * yanked.
  */
-export function summarizePackage(view: StateView, record: PackageRecord): PackageSummary {
-  const listing = shownOf(record)
+export function summarizePackage(
+  view: StateView,
+  record: PackageRecord,
+  listing = shownOf(record),
+): PackageSummary {
   assert(listing !== undefined, 'a package has at least one version')
   const id = { ...record.ref, version: listing.version }
   const { metadata, content, publishedAtMs, yanked, deprecated } = view.dated(shownVersion(view, id))

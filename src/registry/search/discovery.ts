@@ -16,7 +16,7 @@ import { ALL_FACETS, SEARCH_FACETS, type SearchFacet } from '../../model/search-
 import { typedName } from '../../model/typed-name.js'
 import { parseQueryText, withQualifiers } from '../../search/query-text.js'
 import type { SearchDocument, SearchFilter } from '../../search/search-index.js'
-import { latestOf } from '../../state/package/packages.js'
+import { taggedLatestOf } from '../../state/package/tags.js'
 import type { StateView } from '../../state/state-view.js'
 import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -81,7 +81,7 @@ async function popularBeginningWith(context: RegistryContext, prefix: string): P
 
 function latestId(view: StateView, key: PackageKey): PackageId | undefined {
   const record = view.package(parsePackageRef(key))
-  const latest = record && latestOf(record)
+  const latest = record && taggedLatestOf(record)
   return record && latest && { ...record.ref, version: latest.version }
 }
 
@@ -162,8 +162,9 @@ export async function similar(
   await using view = await viewOf(context, found.appliedIndex, options)
   const hits = found.hits.flatMap(({ key, score }) => {
     const record = view.package(parsePackageRef(key))
-    if (record === undefined || latestOf(record) === undefined) return []
-    const summary = summarizePackage(view, record)
+    const latest = record && taggedLatestOf(record)
+    if (record === undefined || latest === undefined) return []
+    const summary = summarizePackage(view, record, latest)
     return [{ id: summary.id, score, summary }]
   })
   return { index: found.appliedIndex, hits }

@@ -19,7 +19,7 @@ export function searchDocument(document: PackageDocument): SearchDocument {
     categories: metadata.categories,
     authors: metadata.authors,
     capabilities: [...metadata.capabilities, formatMark(document.format)],
-    authorForms: metadata.authors.flatMap(searchedAuthorForms),
+    authorForms: metadata.authors.flatMap(searchedAuthorForms).concat(document.publisher ?? []),
     dependencies: [...new Set(metadata.dependencies.map(packageKey))],
     license: metadata.license,
     licenseForms: licenseForms(metadata.license ?? ''),

@@ -278,6 +278,7 @@ export class SearchFeed implements AsyncDisposable {
 }
 
 const INDEXED_KINDS: readonly ChangeRecord['kind'][] = [
+  'tagsChanged',
   'timesChanged',
   'manifestPushed',
   'manifestDeleted',
@@ -289,7 +290,7 @@ function addRefs(
   changes: readonly Pick<AppliedChanges, 'records' | 'published'>[],
 ): void {
   for (const { records, published } of changes) {
-    // Changes of owners, tags of packages and layers of images are skipped, because they are not in the search index.
+    // Changes of owners and layers of images are skipped, because they are not in the search index.
     for (const record of records) {
       if ('id' in record) refs.set(packageKey(record.id), { ref: record.id, published })
       else if (INDEXED_KINDS.includes(record.kind))

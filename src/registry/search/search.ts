@@ -11,7 +11,7 @@ import type { Highlight } from '../../model/search-hit.js'
 import { highlightName, highlightText, soughtWords } from '../../search/highlight.js'
 import { type QueryText, withQualifiers } from '../../search/query-text.js'
 import type { HiddenPackages, SearchCursor, SearchFilter } from '../../search/search-index.js'
-import { latestOf } from '../../state/package/packages.js'
+import { taggedLatestOf } from '../../state/package/tags.js'
 import type { StateView } from '../../state/state-view.js'
 import { Names } from '../access/names.js'
 import type { Unstamped } from '../answer.js'
@@ -85,8 +85,9 @@ export async function search(
     const ref = parsePackageRef(hit.key)
     // Access may have changed since the search. One check for each hit costs less than one for each key that is read.
     const record = !isRepository(ref) && view.visibility.sees(ref) ? view.unfiltered.package(ref) : undefined
-    if (record !== undefined && latestOf(record) !== undefined) {
-      const summary = summarizePackage(view.unfiltered, record)
+    const latest = record && taggedLatestOf(record)
+    if (record !== undefined && latest !== undefined) {
+      const summary = summarizePackage(view.unfiltered, record, latest)
       const people = names && {
         publisher: names.publisherOf(view.version(summary.id) ?? { signatures: [] }) ?? '',
         owners: ownerNamesOf(await names.ownersOf(context, record.ref)),

@@ -22,6 +22,16 @@ test.each([
   ['https://registry.npmjs.org/%40acme%2fweb-kit', '@acme/web-kit'],
   ['https://crates.io/crates/serde/1.0.0', 'serde'],
   ['git+https://github.com/expressjs/express.git#readme', 'express'],
+  ['acme/web:stable', 'acme/web'],
+  ['web:1.0', 'web'],
+  ['web:latest', 'web'],
+  ['oci:acme/web:1.0', 'oci:acme/web'],
+  [`acme/web:1.0@sha256:${'ab'.repeat(32)}`, 'acme/web'],
+  ['registry.example.com/acme/web', 'acme/web'],
+  ['registry.example.com/web:stable', 'web'],
+  ['localhost:5000/web', 'web'],
+  ['docker pull 127.0.0.1:4873/acme/tools/web:1.0', 'acme/tools/web'],
+  ['helm pull oci://registry.example.com/chart --version 1.0.0', 'chart '],
 ])('%s is reduced to the package name: %s', (typed, text) => {
   expect(searchedText(typed)).toBe(text)
 })
@@ -42,6 +52,15 @@ test.each([
   'https://',
   'https://example.com/',
   'http',
+  'socket.io/client',
+  'keyword:3d',
+  'name:latest',
+  'deps:acme/zlib',
+  'oci:3d',
+  'pypi:2to3',
+  'std::vec',
+  'node:fs',
+  '12:30',
 ])('%j stays unchanged', (typed) => {
   expect(searchedText(typed)).toBe(typed)
 })

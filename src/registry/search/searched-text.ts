@@ -1,10 +1,18 @@
+import { parseQueryText } from '../../search/query-text.js'
+
 /**
  * A pasted command that installs packages. Its flags are removed, because they are not search
  * words.
  */
 const INSTALLING =
   /^\s*(?:\$\s+)?(?:npm|pnpm|yarn|bun|cargo|(?:uv\s+)?pip3?|uv|poetry|pdm|ggen-market)\s+(?:i|install|add)\s+(?=\S)/
-const FLAG = /(?<=^|\s)-\S+/g
+const PULLING = /^\s*(?:\$\s+)?(?:docker|podman|nerdctl|crane|oras|helm)\s+pull\s+(?=\S)/
+const FLAG = /(?<=^|\s)(?:--(?:version|platform)\s+|-)\S+/g
+
+/** `[oci://|docker://|oci:][HOST/]NAME[:TAG][@DIGEST]`. As for docker, a host has a dot or is `localhost`. */
+const IMAGE_REFERENCE =
+  /^(?<scheme>oci:\/\/|docker:\/\/|oci:)?(?<host>(?:localhost|[\w-]+(?:\.[\w-]+)+)(?<port>:\d+)?\/)?(?<name>[a-z][a-z\d._/-]*)(?::(?<tag>\w[\w.-]*))?(?<digest>@sha256:[a-f\d]+)?$/
+const USUAL_TAG = /^(?:v?\d|latest$)/
 
 /**
  * The version after a name in commands, lock files and messages: `@1.0.0`, `@^1.2`, `@npm:1`,
@@ -24,13 +32,14 @@ const PAGES = ['package', 'packages', 'crates', 'project']
 
 /**
  * Extracts the package name from pasted text: `web-kit@1.2.0` from a lock file or a message, `npm
- * install web-kit`, or the URL of a package page. The search index has no versions, commands or
+ * install web-kit`, an image reference, or the URL of a package page. The search index has no versions, commands or
  * URLs, so they would match nothing. Other text stays unchanged.
  */
 export function searchedText(typed: string): string {
-  const text = INSTALLING.test(typed) ? typed.replace(INSTALLING, '').replace(FLAG, '') : typed
+  const command = [INSTALLING, PULLING].find((each) => each.test(typed))
+  const text = command === undefined ? typed : typed.replace(command, '').replace(FLAG, '')
   return text.replace(/[^\s"“”„]+/g, (word) => {
-    const name = nameInUrl(word)
+    const name = nameInUrl(word) ?? nameInImageReference(word, command === PULLING)
     if (name !== undefined) return name.replace(VERSION, '')
     const bare = word.replace(BEFORE_NAME, '').replace(/^%40/, '@')
     return bare === '' ? word : bare.replace(VERSION, '')
@@ -52,4 +61,16 @@ function nameInUrl(word: string): string | undefined {
   // comes after the name.
   const name = page >= 0 || second === '-' ? first : (second ?? first)
   return name?.replace(/\.git$/, '')
+}
+
+/** Returns the repository in an image reference. Undefined if the word may be something else, as `socket.io/client` and `node:fs` are. */
+function nameInImageReference(word: string, isPulled: boolean): string | undefined {
+  const { scheme, host, port, name, tag, digest } = IMAGE_REFERENCE.exec(word)?.groups ?? {}
+  if (name === undefined || name.includes('node_modules/')) return undefined
+  // This prefix narrows the search to images, and the name after it has no host.
+  if (scheme === 'oci:') return `${scheme}${host ?? ''}${name}`
+  if (isPulled || scheme || port || digest) return name
+  if (host !== undefined) return tag !== undefined || name.includes('/') ? name : undefined
+  if (tag === undefined || parseQueryText(word).qualifiers !== '') return undefined
+  return name.includes('/') || USUAL_TAG.test(tag) ? name : undefined
 }

@@ -6,7 +6,10 @@ import type { PackageRecord } from './packages.js'
 /** What the search index holds of a package. */
 export interface PackageDocument {
   readonly ref: PackageRef
+  /** The version with the tag `latest`. */
   readonly latest: PackageVersion
+  /** The account of its first signer, if that key has one. */
+  readonly publisher?: string | undefined
   readonly format: FormatId
   /** Log index of the first publish of any version. It identifies the package, is the same on every node and never changes. */
   readonly firstIndex: number

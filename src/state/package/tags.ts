@@ -6,7 +6,7 @@ import { formatPackageId, type PackageId, packageKey } from '../../model/package
 import { LATEST_TAG, type TagName } from '../../model/tag-name.js'
 import type { Version } from '../../model/version.js'
 import type { RemoveTag, SetTag } from '../../trust/package-change.js'
-import { changedIndexOf, latestOf, type PackageRecord } from './packages.js'
+import { changedIndexOf, latestOf, type PackageRecord, type VersionListing } from './packages.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -21,6 +21,14 @@ export function tagsOf(record: PackageRecord): readonly VersionTag[] {
   const shown = latestOf(record) ?? record.versions.findLast(({ unpublished }) => !unpublished)
   if (shown === undefined || (stored !== undefined && !isYanked)) return tags
   return [{ name: LATEST_TAG, version: shown.version }, ...tags.filter((tag) => tag !== stored)]
+}
+
+/** The version that the tag `latest` stands for; undefined if all versions are yanked. Searches read and show it. */
+export function taggedLatestOf(record: PackageRecord): VersionListing | undefined {
+  const stored = record.tags?.find(({ name }) => name === LATEST_TAG)
+  const tagged =
+    stored && record.versions.find(({ version, yanked }) => version === stored.version && !yanked)
+  return tagged ?? latestOf(record)
 }
 
 /**
