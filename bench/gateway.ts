@@ -272,15 +272,14 @@ async function waitsDuringPublish(
 }
 
 /** Starts a gateway as a node starts it beside itself. */
-export async function startGateway({
-  endpoints,
-  nodes,
-}: NodeCluster): Promise<{ readonly address: string; readonly pid: number | undefined; stop(): void }> {
-  const program = fileURLToPath(rootFile('dist/cli/main.js'))
+export async function startGateway(
+  { endpoints, nodes }: NodeCluster,
+  program: readonly string[] = [fileURLToPath(rootFile('dist/cli/main.js'))],
+): Promise<{ readonly address: string; readonly pid: number | undefined; stop(): void }> {
   const packages = join(nodes[0]?.data ?? '', 'blobs')
   const child = spawn(
     process.execPath,
-    [program, 'gateway', '--listen', '127.0.0.1:0', '--packages', packages],
+    [...program, 'gateway', '--listen', '127.0.0.1:0', '--packages', packages],
     {
       stdio: ['ignore', 'inherit', 'pipe'],
       env: { ...process.env, GGEN_MARKET_ENDPOINTS: endpoints.join(',') },

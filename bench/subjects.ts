@@ -4,6 +4,7 @@ import { besideEtcd } from './beside-etcd.js'
 import { calls } from './calls.js'
 import { cargo } from './cargo.js'
 import type { Chart } from './chart.js'
+import { downloadCheck } from './download-check.js'
 import { emptyNode } from './empty-node.js'
 import { encryption } from './encryption.js'
 import { failover } from './failover.js'
@@ -87,6 +88,12 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about: 'It goes to three nodes and back, once. It needs 13 GiB of disk.',
     isLarge: true,
     measure: largeBlob,
+  },
+  'download-check': {
+    title: 'Checked downloads',
+    about:
+      'Beside a gateway that does not check files, in turns. One client downloads over loopback, and the gateway has sent each file before.',
+    measure: downloadCheck,
   },
   encryption: {
     title: 'Encrypted connections',

@@ -94,12 +94,17 @@ export class LocalPackages {
   ): Readable {
     const chunkBytes = ++this.#streams <= LARGE_CHUNK_STREAMS_MAX ? LARGE_CHUNK_BYTES : CHUNK_BYTES
     let offset = from
+    let previous: Buffer | undefined
     const readNext = async (): Promise<void> => {
-      const chunk = await readAt(file, offset, Math.min(chunkBytes, to - offset))
+      const reading = readAt(file, offset, Math.min(chunkBytes, to - offset))
+      // Only the last chunk has to wait for its check. Any other is checked while another thread reads the next one.
+      if (previous !== undefined) check?.update(previous)
+      const chunk = await reading
       if (stream.destroyed) return
       offset += chunk.length
-      check?.update(chunk)
+      previous = chunk
       const isLast = offset === to
+      if (isLast) check?.update(chunk)
       const isDamaged = isLast ? check?.isIntact() === false : chunk.length === 0
       if (isDamaged) throw damaged()
       stream.push(chunk)
