@@ -50,6 +50,11 @@ export function readAcceptedChange(text: string): AccessChange {
   return readAccessChange(fields.text('action'), fields.object('arguments'))
 }
 
+/** Reads only the time at which a change was signed. */
+export function readSignedAtMs(text: string): number {
+  return new JsonFields(parsed(text), 'statement').time('signedAt')
+}
+
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text)

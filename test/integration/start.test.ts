@@ -5,7 +5,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import type { ChannelCredentials } from '@grpc/grpc-js'
-import { afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import { pinnedTls } from '../../src/rpc/member-tls.js'
 import { plainChannel } from '../../src/rpc/peer-security.js'
@@ -240,16 +240,20 @@ describe('ggen-market start', () => {
     expect(untilMs - 3_600_000).toSatisfy((atMs: number) => atMs >= beforeMs && atMs <= Date.now())
     const parts = parseInvitation(first, '')
     const seed = new Uint8Array(32).fill(1)
-    await client.access.change(admin, {
-      action: 'createToken',
-      name: 'ada' as never,
-      role: 'reader',
-      scope: {},
-      label: '',
-      publicKey: Ed25519Signer.fromSeed(seed).publicKey,
-      purpose: 'invitation',
-      untilMs: Date.now() - 1,
-    })
+    // A node refuses an expiry before the signature, so this one is signed a little earlier.
+    const earlier = vi.spyOn(Date, 'now').mockReturnValue(Date.now() - 2)
+    await client.access
+      .change(admin, {
+        action: 'createToken',
+        name: 'ada' as never,
+        role: 'reader',
+        scope: {},
+        label: '',
+        publicKey: Ed25519Signer.fromSeed(seed).publicKey,
+        purpose: 'invitation',
+        untilMs: Date.now() + 1,
+      })
+      .finally(() => earlier.mockRestore())
     const joined = await two.start([...two.port, '--join', first])
     expect(joined.out).toContain('running at https://packages.example.org')
     expect(await voters()).toEqual([true, false])

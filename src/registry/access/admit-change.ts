@@ -1,19 +1,34 @@
-import { readAcceptedChange } from '../../access/signed-change.js'
+import { readAcceptedChange, readSignedAtMs } from '../../access/signed-change.js'
 import { checkUpstreamRule } from '../../access/upstream-rule-check.js'
 import { checkLicenseId } from '../../archive/license-id.js'
+import { isoTime } from '../../model/duration.js'
+import { MarketplaceError } from '../../model/error.js'
 import { quietly } from '../../model/quietly.js'
 
 /**
- * Checks the values of a signed change before it is proposed. Apply cannot do that: the verdict depends on lists and parsers that differ
- * between releases. A text that cannot be read passes, and apply refuses it.
+ * Checks the values of a signed change before it is proposed. Apply cannot do that: the verdict differs between releases, as do
+ * their lists and parsers. A text that cannot be read passes, and apply refuses it.
  * @throws INVALID_ARGUMENT, INVALID_REQUIREMENT
  */
 export function admitChange(text: string): void {
   const change = quietly(() => readAcceptedChange(text))
+  if (change !== undefined && 'untilMs' in change) checkExpiry(change.untilMs, text)
   if (change?.action === 'setPolicy') checkLicenses(change.licenses ?? [])
   if (change?.action !== 'setUpstreamRule') return
   checkUpstreamRule(change, { protocol: 'arguments.protocol', versions: 'arguments.versions' })
   if (change.demand.kind === 'licenses') checkLicenses(change.demand.licenses)
+}
+
+/** Compares with the time of the signature, so that a retry gets the same verdict. Apply refuses a signature that is old. */
+function checkExpiry(untilMs: number | undefined, text: string): void {
+  const signedAtMs = quietly(() => readSignedAtMs(text))
+  if (untilMs === undefined || signedAtMs === undefined || untilMs > signedAtMs) return
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'arguments.until',
+    message: `the expiry ${isoTime(untilMs)} is not in the future`,
+    help: 'give a later time; to end a role or a key now, revoke it',
+  })
 }
 
 function checkLicenses(licenses: readonly string[]): void {
