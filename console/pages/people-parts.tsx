@@ -128,17 +128,7 @@ export function MembersPart({
         rows={members.map(({ name, group }) => [
           <Link to={`/accounts/${name}`}>{name}</Link>,
           group === undefined ? (
-            isAdmin && (
-              <AskedChange
-                id={`member-${name}`}
-                label="Remove"
-                title={`Remove ${name} from ${team}`}
-                change="removeTeamMember"
-                values={{ team, name }}
-              >
-                {name} loses the roles of the team, and so do their tokens.
-              </AskedChange>
-            )
+            isAdmin && <Link to={`/accounts/${name}?leave=${team}`}>Remove {name}</Link>
           ) : (
             <span class="soft">through the group {group}</span>
           ),

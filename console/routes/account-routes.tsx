@@ -8,6 +8,7 @@ import { nameOfToken } from '../../src/gateway/token-name.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { readAdmin } from '../admin/admin-frame.js'
 import { DeletionPart } from '../admin/deletion.js'
+import { readTeam, TeamRemovalPart } from '../admin/team-removal.js'
 import { AccountPage, OwnAccountPage, PeopleFrame, readAccount } from '../pages/account.js'
 import { AccountsPage, readAccounts } from '../pages/accounts.js'
 import { InvitationPage } from '../pages/invitation.js'
@@ -46,14 +47,25 @@ export function accountRoutes(app: FastifyInstance, { gateway, path, show }: Pag
     show(request, reply, async (caller) => {
       const data = await readAccount(caller, request.params.name)
       const { account } = data
-      if (request.query.delete !== undefined && !account.ended) {
+      const { leave } = request.query
+      if ((request.query.delete ?? leave) !== undefined && !account.ended) {
         const me = await readAdmin(caller, gateway.clock.wallMs())
         const preview = await readSigned(gateway, request, reply, ({ people }) =>
           people.previewDeletion(account.name),
         )
+        const team = leave === undefined ? undefined : await readTeam(caller, leave)
         return (
           <PeopleFrame me={me} name={account.name}>
-            <DeletionPart account={account} preview={preview} />
+            {team === undefined ? (
+              <DeletionPart account={account} preview={preview} />
+            ) : (
+              <TeamRemovalPart
+                account={account}
+                team={team}
+                preview={preview}
+                nowMs={gateway.clock.wallMs()}
+              />
+            )}
           </PeopleFrame>
         )
       }

@@ -40,7 +40,7 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
 
   test('others get 403, and anonymous callers 401', async () => {
     const paths = ['', '/tokens', '/sso', '/scopes', '/storage', '/takedown'].map((end) => `/admin${end}`)
-    for (const path of [...paths, '/writes', '/accounts/ida?delete']) {
+    for (const path of [...paths, '/writes', '/accounts/ida?delete', '/accounts/ida?leave=web']) {
       const answer = await bob.request.get(`${site.url}${path}`)
       expect([answer.status(), await answer.text()]).toEqual([403, expect.stringContaining('for admins')])
       expect((await fetch(`${site.url}${path}`)).status).toBe(401)
@@ -88,7 +88,15 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
     await page.getByRole('link', { name: 'finance' }).click()
     for (const name of ['ada', 'bob']) await send('Add a member', { name })
     await send('Grant a role', { scope: '@payroll' })
-    await agree('Remove ada from finance')
+    await page.getByRole('link', { name: 'Remove ada' }).click()
+    const kept = await page.locator('p:text("ada keeps these") + ul').innerText()
+    expect(kept).toContain('admin in')
+    expect(kept).not.toContain('payroll')
+    await expectFlawless('admin-team-removal')
+    await page.getByRole('button', { name: 'Remove ada' }).click()
+    await page.getByText('ada is not a direct member of finance').waitFor()
+    await page.getByRole('link', { name: 'Back to finance' }).click()
+    await page.getByRole('link', { name: 'Remove bob' }).waitFor()
     expect(await site.client.people.teams('finance')).toMatchObject([
       { members: [{ name: 'bob' }], roles: [{ scope: 'payroll/' }] },
     ])

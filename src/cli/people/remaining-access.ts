@@ -1,15 +1,6 @@
-import type { ShownRole } from '../../client/calls/access-answers.js'
-import type { DeletionPreview } from '../../client/calls/people-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { type RemainingAccess, remainingAccessOf } from '../../client/remaining-access.js'
 import { formatDay, formatRoles } from '../access/format-role.js'
-
-/** What an account has after it has left a team. */
-export interface RemainingAccess extends Pick<DeletionPreview, 'ownedByKey' | 'serviceTokens'> {
-  /** Its own roles, and those of its other teams. */
-  readonly roles: readonly ShownRole[]
-  /** Whether it may take backups without being an admin. */
-  readonly backup: boolean
-}
 
 /** Reads all packages, and needs an admin. */
 export async function readRemainingAccess(
@@ -17,12 +8,7 @@ export async function readRemainingAccess(
   name: string,
 ): Promise<RemainingAccess> {
   const account = await access.account(name)
-  const { ownedByKey, serviceTokens } = await people.previewDeletion(name)
-  const roles = [...account.roles, ...account.teamRoles].filter(
-    ({ untilMs }) => untilMs === undefined || untilMs > Date.now(),
-  )
-  const backup = account.backup !== undefined && !roles.some(({ role }) => role === 'admin')
-  return { roles, ownedByKey, serviceTokens, backup }
+  return remainingAccessOf(account, await people.previewDeletion(name), Date.now())
 }
 
 /** Returns a line for each right, with the command that ends it. */

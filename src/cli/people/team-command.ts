@@ -1,12 +1,13 @@
 import { toAccountName } from '../../access/account-name.js'
 import type { ShownTeam } from '../../client/calls/people-calls.js'
+import type { RemainingAccess } from '../../client/remaining-access.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatRoles } from '../access/format-role.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { deleteAccount } from './delete-account.js'
 import { explainInvited } from './invited-name.js'
-import { type RemainingAccess, readRemainingAccess, remainingLines } from './remaining-access.js'
+import { readRemainingAccess, remainingLines } from './remaining-access.js'
 
 /** `ggen-market team …` */
 export const teamCommand: AddCommand = (parent, context) => {
