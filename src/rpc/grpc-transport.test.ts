@@ -575,6 +575,30 @@ describe('calls', () => {
     await echo()
   })
 
+  test.each([
+    ['is kept for the next call', 0, 1],
+    ['is replaced once the time for a hello is over', 4 * 60_000, 2],
+  ])('a connection that takes longer to open than a call may wait %s', async (_, passedMs, forCalls) => {
+    let nowMs = 0
+    const clock: Clock = { ...nodeClock, monotonicMs: () => nowMs }
+    const a = await listen(A, { clock, timing: { connectMs: 60_000, keepaliveMs: 60_000 } })
+    const b = await listen(B)
+    b.serve('echo', async (_from, call) => ({ header: call.header }))
+    const cable = await Cable.to(b.address)
+    const echo = (deadlineMs: number) => a.call(B, 'echo', { header: text('') }, { deadlineMs })
+    a.setPeers([{ id: B, address: cable.address }])
+    const lanes = 2
+    await until(() => cable.connections === lanes, 'the peer is up')
+    cable.freeze()
+    expect(await reasonOf(echo(50))).toBe('UNREACHABLE')
+    await until(() => cable.connections > lanes, 'the connection for calls is opening')
+    nowMs += passedMs
+    expect(await reasonOf(echo(50))).toBe('UNREACHABLE')
+    cable.mend()
+    await echo(60_000)
+    expect(cable.connections).toBe(lanes + forCalls)
+  })
+
   test('a peer that hangs at connecting is UNREACHABLE within the time for connecting, and the next call tries anew', async () => {
     const a = await listen(A, { timing: { connectMs: 200 } })
     const b = await listen(B)
@@ -616,6 +640,8 @@ test('a port in use is refused with its address and its holder', async () => {
 class Cable implements AsyncDisposable {
   readonly #sockets = new Set<Socket>()
   #frozen = false
+  /** How many connections were opened so far. */
+  connections = 0
 
   private constructor(
     private readonly server: Server,
@@ -660,6 +686,7 @@ class Cable implements AsyncDisposable {
   }
 
   #join(near: Socket): void {
+    this.connections++
     const [host, port] = this.target.split(':')
     const far = connect(Number(port), host)
     for (const [from, to] of [

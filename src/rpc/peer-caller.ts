@@ -20,6 +20,8 @@ import type { PeerCall, PeerReply } from './peer-transport.js'
 export class PeerCaller {
   /** The channel for new calls. */
   #channel: PeerServiceClient | undefined
+  /** When that channel was created. */
+  #dialedMs = 0
   readonly #underWay = new Map<CallStream, PeerServiceClient>()
   /** Those of {@link #underWay} that wait for another call, until their timer ends. All are on the channel for new calls. */
   readonly #idle = new Map<CallStream, Timer>()
@@ -73,7 +75,10 @@ export class PeerCaller {
       if (error instanceof SourceFailed) throw error.cause
       if (error instanceof MarketplaceError) throw error
       // An attempt to connect can hang for a long time. Later calls use a new channel instead of waiting for it.
-      if (!greeted) this.#retire(channel)
+      // But a peer that is up gets the whole time for a hello. Otherwise, calls with a short deadline would never get through a slow handshake.
+      const mayYetConnect =
+        this.#isPeerUp && error instanceof Silence && clock.monotonicMs() - this.#dialedMs < helloMs
+      if (!greeted && !mayYetConnect) this.#retire(channel)
       throw this.#explain(error, procedure, greeted ? deadlineMs : undefined)
     }
   }
@@ -109,8 +114,10 @@ export class PeerCaller {
   }
 
   #connection(): PeerServiceClient {
-    const { security, timing } = this.context
-    this.#channel ??= createPeerChannel(this.address, security.channelTo(this.peer), timing, timing.stallMs)
+    if (this.#channel !== undefined) return this.#channel
+    const { security, timing, clock } = this.context
+    this.#dialedMs = clock.monotonicMs()
+    this.#channel = createPeerChannel(this.address, security.channelTo(this.peer), timing, timing.stallMs)
     return this.#channel
   }
 
