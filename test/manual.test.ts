@@ -81,6 +81,7 @@ describe('the manual', () => {
     const source = [
       ...filesIn('src', '.ts'),
       ...filesIn('deploy', '.mjs'),
+      ...filesIn('test/checks', '.ts'),
       ...['postgres', 's3', 'sqlite'].flatMap((name) => filesIn(`plugins/${name}/src`, '.ts')),
     ].map((file) => readFileSync(join(root, file), 'utf8'))
     const exists = (word: string) =>
