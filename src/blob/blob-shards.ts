@@ -92,6 +92,13 @@ export class BlobShards {
     return total
   }
 
+  /** Returns the shards that have a folder, sorted. It asks the disk, because an operator may copy files into the store. */
+  async existing(): Promise<Shard[]> {
+    if ((await this.files.stat(this.paths.folder))?.kind !== 'folder') return []
+    const names = new Set(await this.files.list(this.paths.folder))
+    return SHARDS.filter((shard) => names.has(shard))
+  }
+
   /** Returns the names in a shard, sorted. They are empty if its folder does not exist. */
   async names(shard: Shard): Promise<readonly string[]> {
     if ((await this.files.stat(this.paths.shard(shard)))?.kind !== 'folder') return []

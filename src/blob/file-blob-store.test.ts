@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
 import { drainMicrotasks, runUntil } from '../../test/sim/run-until.js'
 import { SeededRandom } from '../../test/sim/seeded-random.js'
 import { SimClock } from '../../test/sim/sim-clock.js'
@@ -447,4 +447,17 @@ describe('memory', () => {
     await settle(writing)
     expect(pulled).toBe(100)
   })
+})
+
+test('a listing asks the disk only about the shards that exist', async () => {
+  const { disk, settle } = world()
+  const files = disk.fileSystem()
+  const store = await settle(FileBlobStore.open({ files }))
+  const bytes = blobBytes(10, 1)
+  await settle(store.write(streamOf(bytes, 10), { digest: digestOf(bytes) }))
+  const stat = vi.spyOn(files, 'stat')
+  const listing = store.digests()
+  expect((await settle(listing.next())).value).toBe(digestOf(bytes))
+  expect((await settle(listing.next())).done).toBe(true)
+  expect(stat.mock.calls.length).toBeLessThan(5)
 })

@@ -16,7 +16,7 @@ import {
   storageFailure,
 } from './blob-error.js'
 import { BlobFileReader } from './blob-file-reader.js'
-import { BlobPaths, digestOfAsideFile, digestOfFile, SHARDS, shardOf } from './blob-path.js'
+import { BlobPaths, digestOfAsideFile, digestOfFile, shardOf } from './blob-path.js'
 import { BlobShards } from './blob-shards.js'
 import type { BlobInfo, BlobRange, OpenedBlob } from './blob-store.js'
 import { leavingReserve } from './disk-reserve.js'
@@ -178,7 +178,7 @@ export class FileBlobStore implements KeptBlobStore, AsyncDisposable {
   }
 
   async *digests(after?: Digest): AsyncGenerator<Digest> {
-    for (const shard of SHARDS) {
+    for (const shard of await this.shards.existing()) {
       if (after !== undefined && shard < shardOf(after)) continue
       const names = await this.shards.exclusive(shard, async () => {
         await this.shards.settle(shard)
