@@ -47,6 +47,7 @@ const RECORDED = join(root, 'test/monitoring/alerts.test.yaml')
 /** A forecast takes days to record, so its series are written. */
 const FORECAST = join(root, 'test/monitoring/forecast.test.yaml')
 const LOST_FILES = join(root, 'test/monitoring/lost-files.test.yaml')
+const RULE_TESTS = [RECORDED, FORECAST, LOST_FILES]
 
 const missing = missingTools()
 if (missing !== undefined) {
@@ -54,7 +55,7 @@ if (missing !== undefined) {
   process.exit(1)
 }
 run('promtool', 'check', 'rules', ALERTS)
-run('promtool', 'test', 'rules', RECORDED, FORECAST, LOST_FILES)
+run('promtool', 'test', 'rules', ...RULE_TESTS)
 
 const certificates = makeCertificates()
 const cluster = await ProcessCluster.make(3, { settings: certificates.settings('require') })
@@ -63,9 +64,10 @@ let traffic
 let wrong
 try {
   await cluster.start()
-  prometheus = await Prometheus.start(cluster.nodes, { intervalS: 1 })
   traffic = new Traffic(cluster.endpoints, certificates.authority)
+  // First, or Prometheus could see a cluster without a backup.
   await traffic.backUp()
+  prometheus = await Prometheus.start(cluster.nodes, { intervalS: 1 })
 
   const rules = await prometheus.rules()
   const waiting = queries(rules)
@@ -75,7 +77,7 @@ try {
       if ((await prometheus.query(query)).length > 0) waiting.delete(place)
   wrong = [...waiting].map(([place, query]) => `${place} has no data: ${query}`)
 
-  const recorded = readFileSync(RECORDED, 'utf8') + readFileSync(FORECAST, 'utf8')
+  const recorded = RULE_TESTS.map((file) => readFileSync(file, 'utf8')).join('')
   for (const { name } of rules)
     if (!recorded.includes(`: ${name}"`)) wrong.push(`no recorded failure fires alert ${name}`)
   for (const { name, state, health, lastError, alerts } of await prometheus.rules()) {

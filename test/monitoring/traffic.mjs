@@ -62,6 +62,7 @@ export class Traffic {
     } finally {
       await stream[Symbol.asyncDispose]()
     }
+    await this.client.reportBackup()
   }
 
   async stop() {
