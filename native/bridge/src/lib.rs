@@ -2,6 +2,8 @@
 //! structured crosses as JSON text. Search and resolution settle promises from their own threads, never from libuv's.
 
 mod ed25519;
+// Only Node.js calls it, and napi registers no functions in a build for tests.
+#[cfg_attr(test, allow(dead_code))]
 mod file;
 mod gzip;
 mod resolution;
