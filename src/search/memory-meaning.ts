@@ -90,11 +90,18 @@ function withReadings(
   const letters = lettersOf(typed)
   const isUsed = usageOf(texts, typed.word.text).packages > 0
   const isFound = isUsed || texts.having('name', letters).size > 0 || texts.having('topic', letters).size > 0
+  // A name with its namespace is split already.
+  const mayBeJoined = !isFound && !typed.word.text.includes('/')
   // The vocabulary lacks other forms of its words, and the everyday words that only long descriptions have.
   const isEveryday = isSentence && isUsed
-  const readings = readingsOf(texts.vocabulary, texts.packages.size, letters, isLast, isFound, trust).filter(
-    ({ errors }) => errors === 0 || !isEveryday,
-  )
+  const readings = readingsOf(
+    texts.vocabulary,
+    texts.packages.size,
+    letters,
+    isLast,
+    mayBeJoined,
+    trust,
+  ).filter(({ errors }) => errors === 0 || !isEveryday)
   const isWhole = isEveryday || isAcronym(texts.vocabulary, letters)
   const shareOf = (errors: number) =>
     errors === 0 && isWhole ? LONGER_WORD_SHARE : (READING_SHARES[errors] ?? 0)

@@ -45,14 +45,14 @@ export function isAcronym(vocabulary: Vocabulary, word: string): boolean {
 /**
  * Returns the most probable readings first.
  * @param mayGoOn whether the word may be unfinished
- * @param isFound false if the word matches no package, although the vocabulary may have it: `commandline` for "command-line"
+ * @param mayBeJoined whether the word matches no package, although the vocabulary may have it: `commandline` for "command-line"
  */
 export function readingsOf(
   vocabulary: Vocabulary,
   packages: number,
   word: string,
   mayGoOn: boolean,
-  isFound: boolean,
+  mayBeJoined: boolean,
   trust: Trust,
 ) {
   const typed = vocabulary.packagesWith(word)
@@ -62,8 +62,8 @@ export function readingsOf(
   const wanted = known * FREQUENT_RATIO[trust]
   const near: Reading[] =
     wanted * PACKAGES_PER_WORD_MIN > packages ? [] : [...nearWords(vocabulary, word, wanted)]
-  if (near.length === 0 && completions.length === 0 && (known === 0 || !isFound))
-    near.push(...halvesOf(vocabulary, packages, word))
+  if (near.length === 0 && completions.length === 0 && (known === 0 || mayBeJoined))
+    near.push(...halvesOf(vocabulary, packages, word, mayBeJoined))
   return [...near, ...completions.map(({ text }): Reading => ({ text, errors: 0 }))]
 }
 
@@ -105,8 +105,14 @@ export function errorsMaxOf(word: string, oneErrorLettersMin: number): number {
 }
 
 /** Reads one word as two: `imageviewer` → `image viewer`, where both halves are most frequent. */
-function halvesOf(vocabulary: Vocabulary, allPackages: number, word: string): Reading[] {
-  const packagesMin = Math.min(Math.ceil(allPackages / PACKAGES_PER_HALF_MAX), HALF_PACKAGES_MIN)
+function halvesOf(
+  vocabulary: Vocabulary,
+  allPackages: number,
+  word: string,
+  mayBeJoined: boolean,
+): Reading[] {
+  const inSmallRegistry = Math.min(Math.ceil(allPackages / PACKAGES_PER_HALF_MAX), HALF_PACKAGES_MIN)
+  const packagesMin = mayBeJoined ? inSmallRegistry : HALF_PACKAGES_MIN
   let best = { text: '', packages: Math.max(packagesMin - 1, 0) }
   const end = Math.min(word.length, LETTERS_MAX) - HALF_LETTERS_MIN
   for (let at = HALF_LETTERS_MIN; at <= end; at++) {

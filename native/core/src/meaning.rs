@@ -80,7 +80,9 @@ impl Interpreter<'_> {
         // The vocabulary lacks other forms of its words, and the everyday words that only long descriptions have.
         let is_everyday = self.is_sentence && first.usage.packages() > 0;
         let is_found = first.usage.packages() > 0 || Vocabulary(self.published).is_named(&typed)?;
-        let mut readings = self.reader.readings(&typed, words.len() == 1, is_found)?;
+        // A name with its namespace is split already.
+        let may_be_joined = !is_found && !word.text.contains('/');
+        let mut readings = self.reader.readings(&typed, words.len() == 1, may_be_joined)?;
         let is_word = is_everyday || self.reader.is_acronym(&typed)?;
         readings.retain(|reading| reading.errors == 0 || !is_everyday);
         for (at, Reading { text, errors }) in readings.into_iter().enumerate() {

@@ -76,8 +76,8 @@ impl<'a> Reader<'a> {
     }
 
     /// What else a word may mean, the likeliest first. The last word of a text may go on.
-    /// `is_found` is false if the word matches no package, although the vocabulary may have it: `commandline` for "command-line".
-    pub fn readings(&self, word: &str, may_go_on: bool, is_found: bool) -> Result<Vec<Reading>, SearchError> {
+    /// `may_be_joined` says that the word matches no package, although the vocabulary may have it: `commandline` for "command-line".
+    pub fn readings(&self, word: &str, may_go_on: bool, may_be_joined: bool) -> Result<Vec<Reading>, SearchError> {
         let letters = word.chars().count();
         let known = self.vocabulary.packages_with(word)?;
         let mut longer = Vec::new();
@@ -92,8 +92,8 @@ impl<'a> Reader<'a> {
         let mut readings = self.near(word, letters, known)?;
         if readings.is_empty()
             && longer.is_empty()
-            && (known == 0 || !is_found)
-            && let Some(text) = self.halves(word)?
+            && (known == 0 || may_be_joined)
+            && let Some(text) = self.halves(word, may_be_joined)?
         {
             readings.push(Reading { text, errors: 1 });
         }
@@ -132,9 +132,10 @@ impl<'a> Reader<'a> {
     }
 
     /// `imageviewer` → `image viewer`, at the place where both halves are most frequent.
-    fn halves(&self, word: &str) -> Result<Option<String>, SearchError> {
+    fn halves(&self, word: &str, may_be_joined: bool) -> Result<Option<String>, SearchError> {
         let places: Vec<usize> = word.char_indices().map(|(at, _)| at).take(LETTERS_MAX).collect();
-        let packages_min = self.vocabulary.packages().div_ceil(PACKAGES_PER_HALF_MAX).clamp(1, HALF_PACKAGES_MIN);
+        let in_small_registry = self.vocabulary.packages().div_ceil(PACKAGES_PER_HALF_MAX).clamp(1, HALF_PACKAGES_MIN);
+        let packages_min = if may_be_joined { in_small_registry } else { HALF_PACKAGES_MIN };
         let mut best: Option<(u64, String)> = None;
         for at in places.iter().skip(HALF_LETTERS_MIN).take((places.len() + 1).saturating_sub(2 * HALF_LETTERS_MIN)) {
             let (left, right) = word.split_at(*at);
