@@ -28,9 +28,10 @@ const NODE = 'src/raft/'
 const GATEWAY = '/fastify/'
 const GRPC = '/grpc-js/'
 
+// A server loads GraphQL and reflection at its start: after an upgrade on disk, their files are gone.
 test.each([
-  ['src/gateway/gateway.ts', [GATEWAY, GRPC], [NODE, 'node_modules/graphql/', '/ajv/', '/minimatch/']],
-  ['src/server.ts', [NODE, GRPC], [GATEWAY, '/minimatch/', 'protobufjs/ext/descriptor']],
+  ['src/gateway/gateway.ts', [GATEWAY, GRPC, 'node_modules/graphql/'], [NODE, '/ajv/', '/minimatch/']],
+  ['src/server.ts', [NODE, GRPC, 'protobufjs/ext/descriptor'], [GATEWAY, '/minimatch/']],
   ['src/cli/packages/publish.ts', [GRPC], [NODE, GATEWAY]],
   ['src/cli/install/add.ts', [GRPC], [NODE, GATEWAY]],
   ['src/cli/access/login.ts', [GRPC], [NODE, GATEWAY]],
