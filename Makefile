@@ -76,7 +76,7 @@ check: .build/.stamp ## every check that has not passed at this commit [or SINCE
 	@node .build/test/checks/main.js $(if $(LIST),--list) $(if $(INSTALL),--install) $(if $(SINCE),--since $(SINCE)) $(ONLY)
 
 test-unit: native ## the quick tests beside the source, in under a minute
-	@TEST_SUITE=default QUICK_TESTS=1 npx vitest run --project unit
+	@TEST_SUITE=default QUICK_TESTS=1 npx vitest run
 
 test: build ## unit tests, scenarios, conformance suites and each format through a cluster; RECORD=1: write the time of each file to test/test-times.json
 	@deploy/check-tools.sh --rust

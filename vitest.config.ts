@@ -19,10 +19,11 @@ const ISOLATED = [
   'test/sim/simulation.test.ts',
 ]
 
-const files = selectFiles(process.env.TEST_SUITE, process.env.TEST_PART)
+const isQuickFile = (file: string) => file.startsWith('src/') && !SLOW_FILES.includes(file)
+const selected = selectFiles(process.env.TEST_SUITE, process.env.TEST_PART)
+const files = isQuick ? selected.filter(isQuickFile) : selected
 const isolated = files.filter((file) => ISOLATED.includes(file))
-const system = files.filter((file) => !file.startsWith('src/') && !ISOLATED.includes(file))
-const unit = files.filter((file) => file.startsWith('src/') && !(isQuick && SLOW_FILES.includes(file)))
+const shared = files.filter((file) => !ISOLATED.includes(file))
 
 export default defineConfig({
   // `await using` is lowered: Node 20 does not parse it.
@@ -56,8 +57,7 @@ export default defineConfig({
     // Files that are not isolated share their processes and what those have imported. So each undoes what it changes in its process.
     projects: [
       { extends: true, test: { name: 'isolated', include: isolated } },
-      { extends: true, test: { name: 'system', include: system, isolate: false } },
-      { extends: true, test: { name: 'unit', include: unit, isolate: false } },
+      { extends: true, test: { name: 'shared', include: shared, isolate: false } },
     ],
   },
 })

@@ -1,5 +1,5 @@
 // `make test` runs every test file that is in no suite here. A file goes into a suite if it needs root, a browser or the
-// history of git, or if it starts whole nodes for more than about ten seconds.
+// history of git, or if it starts whole nodes for more than about five seconds.
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -25,6 +25,10 @@ export const SUITES = {
       'npm-teams',
       'namesake',
       'gateway-edge',
+      'peer-port',
+      'people',
+      'trusted-publishing',
+      'login-link',
     ]),
   },
   released: {
@@ -50,6 +54,11 @@ export const SUITES = {
       'rest-api',
       'webhooks',
       'resume',
+      'pypi-gateway',
+      'npm-requests',
+      'npm-search',
+      'image-service',
+      'import',
     ]),
   },
   cluster: {
@@ -68,6 +77,9 @@ export const SUITES = {
         'mirror',
         'tls',
         'out-of-service',
+        'cluster',
+        'one-address',
+        'blob-quorum',
       ]),
       'test/fuzz/odd-http.test.ts',
     ],
@@ -89,10 +101,12 @@ export const SUITES = {
       'restore-running',
       'refused-folder',
       'collect-garbage',
+      'recover',
+      'shared-folder',
     ]),
   },
   commands: {
-    about: 'the command as a process: start, doctor and full disks',
+    about: 'the command as a process: start, install, doctor and full disks',
     files: inFolder('test/integration', [
       'doctor',
       'command',
@@ -101,6 +115,12 @@ export const SUITES = {
       'node-log',
       'full-disk',
       'port-holder',
+      'update',
+      'add',
+      'cli',
+      'gateway-process',
+      'upgrade-on-disk',
+      'program-as-text',
     ]),
   },
   'web-ui': {

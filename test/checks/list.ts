@@ -152,12 +152,21 @@ export const CHECKS: readonly Check[] = [
   suite('data', {
     needs: [],
     seconds: 150,
-    guards: [...CLUSTER, 'src/disaster', 'src/cli', 'src/gateway', 'test/integration'],
+    guards: [...CLUSTER, 'src/disaster', 'src/embedded', 'src/cli', 'src/gateway', 'test/integration'],
   }),
   suite('commands', {
     needs: ['root', 'chromium', 'lsof'],
     seconds: 120,
-    guards: ['src/cli', 'src/config', 'src/join', 'src/runtime', 'src/server', 'deploy', 'test/integration'],
+    guards: [
+      'src/cli',
+      'src/config',
+      'src/install',
+      'src/join',
+      'src/runtime',
+      'src/server',
+      'deploy',
+      'test/integration',
+    ],
   }),
   suite('web-ui', {
     needs: ['chromium'],
