@@ -113,6 +113,7 @@ it('names the process that has the folder open if that is suspended, and goes on
     details: { processId: String(holder.child.pid) },
   })
   holder.child.kill('SIGCONT')
-  expect((await fresh.stats()).versions).toBeGreaterThanOrEqual(10)
+  // This client gives up after 100 ms, and the holder may need longer to wake.
+  await expect.poll(async () => (await fresh.stats()).versions).toBeGreaterThanOrEqual(10)
   await fresh.close()
 })
