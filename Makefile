@@ -22,12 +22,13 @@ node_modules/.package-lock.json: package-lock.json package.json | tools
 native: node_modules/.package-lock.json ## build the search module (skipped when nothing in native/ changed)
 	@npm run --silent native:build
 
-dist/.stamp: node_modules/.package-lock.json package.json tsconfig.json tsconfig.build.json README.md SECURITY.md CHANGELOG.md $(shell find src console docs proto -type f 2>/dev/null)
+# Folders are prerequisites too: only their time shows that a file was removed. `test/.` is the folder, and `test` the target.
+dist/.stamp: node_modules/.package-lock.json package.json tsconfig.json tsconfig.build.json README.md SECURITY.md CHANGELOG.md $(shell find src console docs proto 2>/dev/null)
 	@echo "— compiling TypeScript"
 	@npm run --silent build
 	@touch $@
 
-.build/.stamp: node_modules/.package-lock.json tsconfig.json tsconfig.tools.json $(shell find src proto test bench examples -name '*.ts' -o -name '*.binpb' 2>/dev/null)
+.build/.stamp: node_modules/.package-lock.json tsconfig.json tsconfig.tools.json $(shell find src console proto test/. bench/. examples/. -name node_modules -prune -o \( -type d -o -name '*.ts' -o -name '*.tsx' -o -name '*.binpb' \) -print 2>/dev/null)
 	@echo "— compiling tests and benches"
 	@npm run --silent build:tools
 	@for name in dist proto native package.json; do ln -sfn ../$$name .build/$$name || exit; done
@@ -84,7 +85,7 @@ test: build ## unit tests, scenarios, conformance suites and each format through
 	@TEST_SUITE=default npx vitest run
 
 test-long: build ## the suites that `make test` leaves out (one: SUITE=access; PART=1/3: every third file)
-	@TEST_SUITE=$(or $(SUITE),long) TEST_PART=$(PART) npx vitest run --passWithNoTests
+	@TEST_SUITE=$(or $(SUITE),long) TEST_PART=$(PART) npx vitest run $(if $(PART),--passWithNoTests)
 
 pages: build ## try every command, flag and program of README.md and docs/ (one: PAGE=docs/tour.md; PART=1/3: every third)
 	@PART=$(PART) node test/pages/main.mjs $(PAGE)

@@ -6,6 +6,9 @@ import { SkippedTests } from './test/skipped-tests.js'
 import { selectFiles } from './test/suites.js'
 import { LongestFirst, RecordTimes, SLOW_FILES } from './test/test-times.js'
 
+// A hook of git sets GIT_DIR and GIT_INDEX_FILE. Tests that make repositories of their own would then write to the caller's.
+for (const name of Object.keys(process.env)) if (name.startsWith('GIT_')) delete process.env[name]
+
 /** `make test-unit`. */
 const isQuick = process.env.QUICK_TESTS === '1'
 /** These replace the tracer, the clock or the file system calls of their process, or count its open handles or uncaught errors. */

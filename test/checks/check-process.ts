@@ -7,9 +7,17 @@ import { wrapperOf } from './needs.js'
 /** Time for a stopped check to remove its containers and mounts. */
 const GRACE_MS = 30_000
 
-/** Variables with which the caller's shell or make would shorten a check. */
-const INHERITED =
-  /^(MAKE(FLAGS|LEVEL)|MFLAGS|QUICK|PARTS?|PAGE|SUITE|SEEDS?|ROUNDS|MINUTES|FROM|INSTALL|ONLY|SINCE)$/
+/** Variables with which the caller's shell or make would shorten or change a check. */
+const WITHHELD = [
+  /^(MAKEFLAGS|GNUMAKEFLAGS|MFLAGS|MAKELEVEL|INSTALL|ONLY|SINCE)$/,
+  /^(QUICK|QUICK_TESTS|ROUNDS|MINUTES|REQUESTS|NODES|MIRRORS|TLS|ACCESS|TIMES)$/,
+  /^(PARTS?|PAGE|SUITE|TEST_SUITE|TEST_PART|FOLDERS|FROM|EXAMPLE|BACKENDS?)$/,
+  /^(WRITE|RECORD|UPDATE_SCENARIOS)$/,
+  /^(FUZZ|ODD)_/,
+  /(^|_)SEEDS?(_|$)/,
+]
+
+const isPassedOn = (name: string): boolean => !WITHHELD.some((pattern) => pattern.test(name))
 
 /**
  * Runs the command of a check in its own process group, and leaves no process of that group behind.
@@ -22,7 +30,7 @@ export async function runCommand(
   logPath: string,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !INHERITED.test(name)))
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => isPassedOn(name)))
   const [program = '', ...args] = [...wrapperOf(check.needs), 'bash', '-eo', 'pipefail', '-c', check.command]
   const log = openSync(logPath, 'w')
   const child = spawn(program, args, {

@@ -3,7 +3,17 @@ import { hash } from 'node:crypto'
 import type { Check } from './check.js'
 
 /** Every check depends on these. */
-const GUARDED_BY_ALL = ['package-lock.json', 'Makefile']
+const GUARDED_BY_ALL = [
+  '.ci',
+  'bin',
+  'Makefile',
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+  'tsconfig.build.json',
+  'tsconfig.tools.json',
+  'vitest.config.ts',
+]
 
 /** A working tree of git, and the commit at which it was when this object was made. */
 export class Checkout {
@@ -20,7 +30,8 @@ export class Checkout {
 
   /** Whether the files are those of the commit. Otherwise a result says nothing about it. */
   isClean(): boolean {
-    return this.resolve('HEAD') === this.commit && this.#git('status', '--porcelain') === ''
+    const changes = this.#git('status', '--porcelain', '--untracked-files=normal')
+    return changes === '' && this.resolve('HEAD') === this.commit
   }
 
   commitCount(): number {

@@ -424,7 +424,7 @@ export const CHECKS: readonly Check[] = [
     command: 'make compose',
     needs: ['root', 'docker', 'compose', 'caddy', 'wget', 'network'],
     seconds: 240,
-    guards: [...DEPLOYED, 'Dockerfile', 'compose.yaml', 'deploy/compose', 'test/compose'],
+    guards: [...DEPLOYED, 'Dockerfile', '.dockerignore', 'compose.yaml', 'deploy/compose', 'test/compose'],
   },
   {
     name: 'chart',

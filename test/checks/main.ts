@@ -107,7 +107,11 @@ async function run(): Promise<boolean> {
   const outcomes = await runChecks(checks, context)
   printSummary(outcomes, context.checkout)
   const hasFault = [...outcomes.values()].some((outcome) => outcome === 'failed' || outcome === 'skipped')
-  return !hasFault && !interrupt.signal.aborted
+  // CI may lack the time to repeat all earlier failures. They still count.
+  const isStillFailing = (check: Check) =>
+    outcomes.get(check) !== 'passed' && record.lastRun(check)?.outcome === 'failed'
+  const hasOldFault = names.length === 0 && CHECKS.some(isStillFailing)
+  return !hasFault && !hasOldFault && !interrupt.signal.aborted
 }
 
 try {

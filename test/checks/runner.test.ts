@@ -12,7 +12,7 @@ let work: string
 let printed: string[]
 
 function git(...args: string[]): string {
-  const settings = ['user.name=test', 'user.email=test@example.com', 'commit.gpgsign=false']
+  const settings = ['user.name=test', 'user.email=test@example.com']
   const flags = settings.flatMap((setting) => ['-c', setting])
   return execFileSync('git', [...flags, ...args], { cwd: join(work, 'tree'), encoding: 'utf8' }).trim()
 }
@@ -29,6 +29,7 @@ function commit(file: string): string {
 beforeEach(() => {
   work = mkdtempSync(join(tmpdir(), 'ggen-checks-'))
   printed = []
+  vi.stubEnv('GIT_CONFIG_GLOBAL', '/dev/null')
   mkdirSync(join(work, 'tree'))
   git('init', '--quiet')
   commit('src/raft/a')
@@ -95,6 +96,7 @@ test('a check whose needs are missing is skipped, and stays due', async () => {
 
 test('with changes that are not committed, no pass counts and none is recorded', async () => {
   await outcomesOf([GOOD])
+  git('config', 'status.showUntrackedFiles', 'no')
   writeFileSync(join(work, 'tree/new'), '')
   const other = checkOf('other', 'true')
   expect(await outcomesOf([other])).toEqual(['passed'])
@@ -123,9 +125,9 @@ test('a guarded folder counts whole, also if a file in it is guarded too', () =>
   expect(contextOf().checkout.guardedHash(check)).not.toBe(before)
 })
 
-test("the caller's variables do not shorten a check", async () => {
-  vi.stubEnv('PART', '1/100')
-  expect(await outcomesOf([checkOf('whole', '[ -z "$PART" ]')])).toEqual(['passed'])
+test.each(['PART', 'QUICK_TESTS', 'WAL_SEEDS'])("the caller's %s does not shorten a check", async (name) => {
+  vi.stubEnv(name, '1')
+  expect(await outcomesOf([checkOf('whole', `[ -z "$${name}" ]`)])).toEqual(['passed'])
 })
 
 test('at the deadline, a running check fails and the others are left out', async () => {

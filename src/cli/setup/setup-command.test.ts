@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -199,7 +199,8 @@ describe('setup', () => {
   })
 
   it('keeps a byte-order mark, the mode of a file and a link to it', async () => {
-    await writeFile(join(folder, 'kept'), '\ufefffund=false\r\n', { mode: 0o640 })
+    await writeFile(join(folder, 'kept'), '\ufefffund=false\r\n')
+    await chmod(join(folder, 'kept'), 0o640)
     await symlink(join(folder, 'kept'), join(folder, '.npmrc'))
     await setup(['npm'])
     expect(await read('kept')).toBe('\ufefffund=false\r\nregistry=http://localhost:7701/npm/\r\n')
