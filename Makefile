@@ -74,7 +74,7 @@ backends: build ## test the packages of plugins/ with real servers (one: BACKEND
 	@npx --no-install vitest run --config plugins/vitest.config.ts $(BACKEND:%=plugins/%/)
 
 check: .build/.stamp ## every check that has not passed at this commit [or SINCE=commit]; ONLY='lint chart': these; LIST=1: show them; INSTALL=1: install what they need
-	@node .build/test/checks/main.js $(if $(LIST),--list) $(if $(INSTALL),--install) $(if $(SINCE),--since $(SINCE)) $(ONLY)
+	@node .build/test/checks/main.js $(if $(filter 1,$(LIST)),--list) $(if $(filter 1,$(INSTALL)),--install) $(if $(SINCE),--since $(SINCE)) $(ONLY)
 
 test-unit: native ## the quick tests beside the source, in under a minute
 	@TEST_SUITE=default QUICK_TESTS=1 npx vitest run

@@ -11,7 +11,10 @@ export class SkippedTests implements Reporter {
     if (skipped.length > 0) {
       console.log('Skipped, and so not passed:')
       for (const test of skipped) console.log(`  ${test.module.relativeModuleId} > ${test.fullName}`)
-      if (FAIL_ON_SKIP === '1') process.exitCode = 1
+      if (FAIL_ON_SKIP === '1') {
+        console.log('This fails the run, because FAIL_ON_SKIP is 1.')
+        process.exitCode = 1
+      }
     }
     if (TEST_SUITE === 'default') nameOtherSuites()
   }

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 
 const WAIT_MS = 300_000
-const [browser = 'chromium'] = process.argv.slice(2)
+const [browser = process.env.CHROMIUM ?? 'chromium'] = process.argv.slice(2)
 const here = (name) => fileURLToPath(new URL(name, import.meta.url))
 
 /** Returns the code of the page. Fails if it would need a module of Node. */

@@ -8,7 +8,7 @@ export interface Check {
   readonly command: string
   /** What it needs beyond the tools of the build. */
   readonly needs: readonly NeedName[]
-  /** How long it takes on two slow cores. */
+  /** An estimate for two slow cores, by which CI plans. The record has measured times. */
   readonly seconds: number
   /** Folders and files. After a change in one of them, the check is due. */
   readonly guards: readonly string[]

@@ -25,7 +25,12 @@ export class Checkout {
 
   /** @throws if there is no such commit */
   resolve(name: string): string {
-    return this.#git('rev-parse', '--verify', `${name}^{commit}`)
+    try {
+      return this.#git('rev-parse', '--verify', `${name}^{commit}`)
+    } catch (cause) {
+      const help = 'Checks need a clone with its history: `git log` shows the commits'
+      throw new Error(`git finds no commit ${name} in ${this.folder}. ${help}`, { cause })
+    }
   }
 
   /** Whether the files are those of the commit. Otherwise a result says nothing about it. */

@@ -12,7 +12,7 @@ export interface Candidate {
 }
 
 /** Why a check is due, most urgent first. */
-const REASONS = ['always', 'failed', 'never run', 'changed', 'unchanged'] as const
+export const REASONS = ['always', 'failed', 'never run', 'changed', 'unchanged'] as const
 export type Reason = (typeof REASONS)[number]
 
 export function reasonOf({ check, lastRun, guardedHash }: Candidate): Reason {

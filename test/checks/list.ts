@@ -133,7 +133,7 @@ export const CHECKS: readonly Check[] = [
   // The other suites of `make test-long`.
   suite('formats', {
     needs: [],
-    seconds: 150,
+    seconds: 100,
     guards: [
       ...FORMATS,
       'src/upstream',
@@ -146,13 +146,22 @@ export const CHECKS: readonly Check[] = [
   }),
   suite('cluster', {
     needs: ['openssl'],
-    seconds: 150,
+    seconds: 100,
     guards: [...CLUSTER, 'src/gateway', 'src/join', 'src/transparency', 'src/trust', 'test/integration'],
   }),
   suite('data', {
     needs: [],
-    seconds: 150,
-    guards: [...CLUSTER, 'src/disaster', 'src/embedded', 'src/cli', 'src/gateway', 'test/integration'],
+    seconds: 110,
+    guards: [
+      ...CLUSTER,
+      'src/access',
+      'src/trust',
+      'src/disaster',
+      'src/embedded',
+      'src/cli',
+      'src/gateway',
+      'test/integration',
+    ],
   }),
   suite('commands', {
     needs: ['root', 'chromium', 'lsof'],
@@ -170,7 +179,7 @@ export const CHECKS: readonly Check[] = [
   }),
   suite('web-ui', {
     needs: ['chromium'],
-    seconds: 200,
+    seconds: 160,
     guards: WEB_UI,
   }),
   suite('sign-in', {
@@ -180,7 +189,7 @@ export const CHECKS: readonly Check[] = [
   }),
   suite('exhaustive', {
     needs: [],
-    seconds: 200,
+    seconds: 160,
     guards: ['src', 'proto', 'console'],
   }),
 
@@ -281,11 +290,11 @@ export const CHECKS: readonly Check[] = [
     seconds: 200,
     guards: ['src/gateway', 'src/api', 'src/search', 'console', 'native', 'test/fuzz'],
   },
-  mutants('consensus', ['src/raft', 'src/storage', 'src/runtime'], 300),
-  mutants('node', ['src/node'], 300),
-  mutants('state', ['src/state', 'src/model'], 300),
-  mutants('registry', ['src/registry', 'src/blob', 'src/access', 'src/webhooks', 'src/transparency'], 300),
-  mutants('edge', ['src/gateway', 'src/archive', 'src/upstream', 'src/trust'], 300),
+  mutants('consensus', ['src/raft', 'src/storage', 'src/runtime'], 420),
+  mutants('node', ['src/node'], 150),
+  mutants('state', ['src/state', 'src/model'], 380),
+  mutants('registry', ['src/registry', 'src/blob', 'src/access', 'src/webhooks', 'src/transparency'], 240),
+  mutants('edge', ['src/gateway', 'src/archive', 'src/upstream', 'src/trust'], 120),
 
   // Real clients.
   {
@@ -310,7 +319,7 @@ export const CHECKS: readonly Check[] = [
     command: 'make images QUICK=1',
     needs: ['root', 'go', 'ip', 'image-tools', 'network'],
     seconds: 120,
-    guards: [...FORMATS, 'src/cli/setup', 'test/images'],
+    guards: [...FORMATS, 'src/cli/setup', 'test/proxies', 'test/images'],
   },
   {
     name: 'image-cache',
@@ -318,7 +327,14 @@ export const CHECKS: readonly Check[] = [
     command: "make images PARTS='upstream page'",
     needs: ['root', 'go', 'ip', 'image-tools', 'network'],
     seconds: 120,
-    guards: ['src/gateway/oci', 'src/registry', 'src/upstream', 'docs/images.md', 'test/images'],
+    guards: [
+      'src/gateway/oci',
+      'src/registry',
+      'src/upstream',
+      'src/cli/moving',
+      'docs/images.md',
+      'test/images',
+    ],
   },
   {
     name: 'upstream',
@@ -326,7 +342,7 @@ export const CHECKS: readonly Check[] = [
     command: 'make upstream QUICK=1',
     needs: ['ip', 'network'],
     seconds: 200,
-    guards: [...FORMATS, 'src/upstream', 'test/upstream'],
+    guards: [...FORMATS, 'src/upstream', 'src/cli/moving', 'test/proxies', 'test/upstream'],
   },
   {
     name: 'moving',
@@ -390,7 +406,7 @@ export const CHECKS: readonly Check[] = [
     proves: 'the npm packages work in an empty project, on each supported Node.js',
     command: 'bash .ci/other-nodes; bash .ci/packed',
     needs: ['network'],
-    seconds: 300,
+    seconds: 400,
     guards: ['src', 'native', 'package.json', 'deploy/release', 'test/packed'],
   },
   {
@@ -407,6 +423,8 @@ export const CHECKS: readonly Check[] = [
       'README.md',
       'docs/team.md',
       'docs/developers.md',
+      'deploy/proxies',
+      'test/proxies',
       'test/first-hour',
     ],
   },
@@ -423,7 +441,7 @@ export const CHECKS: readonly Check[] = [
     proves: 'the Dockerfile and compose.yaml work',
     command: 'make compose',
     needs: ['root', 'docker', 'compose', 'caddy', 'wget', 'network'],
-    seconds: 240,
+    seconds: 210,
     guards: [...DEPLOYED, 'Dockerfile', '.dockerignore', 'compose.yaml', 'deploy/compose', 'test/compose'],
   },
   {
@@ -447,7 +465,7 @@ export const CHECKS: readonly Check[] = [
     proves: "the chart's pods fail no call while they move, scale and are restored",
     command: 'make pods QUICK=1',
     needs: ['root', 'docker', 'kubernetes', 'network'],
-    seconds: 360,
+    seconds: 400,
     guards: [...CHART, ...DEPLOYED, 'src/disaster', 'deploy/image', 'test/pods'],
   },
   {
@@ -468,20 +486,20 @@ export const CHECKS: readonly Check[] = [
   },
 
   // The manual.
-  pages(1, 240),
-  pages(2, 240),
-  pages(3, 240),
+  pages(1, 100),
+  pages(2, 140),
+  pages(3, 120),
   {
     name: 'checkout',
     proves: "a contributor's first commands work: the local cluster, the demo and the examples",
     command: 'bash .ci/local-cluster; make tools test-unit',
     needs: [],
-    seconds: 180,
+    seconds: 120,
     guards: ['src/cli', 'src/client', 'src/embedded', 'deploy', 'examples'],
   },
   {
     name: 'verify',
-    proves: 'the steps of `make verify` run, which other checks have at length',
+    proves: 'the recipe of `make verify` works, in its shortest form and without lint and tests',
     command:
       'make --assume-old=lint --assume-old=test --assume-old=test-long verify SEEDS=5 PART=1/1000 ROUNDS=1 MINUTES=0',
     needs: [],

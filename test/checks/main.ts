@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Check, CheckRun } from './check.js'
 import { Checkout } from './checkout.js'
-import { type Candidate, choose, reasonOf } from './choice.js'
+import { type Candidate, choose, REASONS, reasonOf } from './choice.js'
 import { CHECKS } from './list.js'
 import { CheckRecord } from './record.js'
 import { dueChecks, type Outcome, type RunContext, runChecks } from './runner.js'
@@ -52,10 +52,10 @@ function printList(checks: readonly Check[]): void {
     console.log(`  command   ${check.command}`)
     console.log(`  needs     ${check.needs.join(', ') || 'nothing'}`)
     console.log(`  guards    ${check.guards.join(', ')}`)
-    console.log(`  takes     ${check.seconds} s${check.always ? ', in every run of CI' : ''}`)
+    console.log(`  takes     about ${check.seconds} s${check.always ? ', in every run of CI' : ''}`)
     console.log(`  last run  ${formatRun(record.lastRun(check))}\n`)
   }
-  console.log(`In all: ${minutesOf(checks)} min on two slow cores.`)
+  console.log(`In all: about ${minutesOf(checks)} min on two slow cores.`)
 }
 
 function candidateOf(check: Check, checkout: Checkout): Candidate {
@@ -77,13 +77,16 @@ function printGroup(title: string, members: readonly string[]): void {
 function printSummary(outcomes: ReadonlyMap<Check, Outcome>, checkout: Checkout): void {
   const having = (outcome: Outcome | undefined) => CHECKS.filter((check) => outcomes.get(check) === outcome)
   const namesOf = (checks: readonly Check[]) => checks.map(({ name }) => name)
-  const withReason = (check: Check) => `${check.name} (${reasonOf(candidateOf(check, checkout))})`
   const unselected = names.length > 0 ? [] : having(undefined)
   const leftOut = values.ci ? [...having('left out'), ...unselected] : having('left out')
   console.log()
   if (!values.ci) printGroup('Passed earlier', namesOf(unselected))
   printGroup('Passed', namesOf(having('passed')))
-  printGroup('Left out', leftOut.map(withReason))
+  const reasons = leftOut.map((check) => reasonOf(candidateOf(check, checkout)))
+  for (const reason of REASONS) {
+    const withReason = leftOut.filter((_, at) => reasons[at] === reason)
+    printGroup(`Left out, ${reason}`, namesOf(withReason))
+  }
   printGroup('SKIPPED', namesOf(having('skipped')))
   printGroup('FAILED', namesOf(having('failed')))
 }
@@ -103,9 +106,12 @@ async function run(): Promise<boolean> {
   if (spawnSync('make', ['--no-print-directory', 'build'], { stdio: 'inherit' }).status !== 0) return false
   console.log(`To run: ${checks.length} of ${CHECKS.length} checks, about ${minutesOf(checks)} min.`)
   console.log(`Their output is in ${record.folder}.`)
+  if (!context.checkout.isClean())
+    console.log('No result will be recorded, because `git status` shows changes.')
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort(signal))
   const outcomes = await runChecks(checks, context)
   printSummary(outcomes, context.checkout)
+  if (interrupt.signal.aborted) console.log('Interrupted. `make check` goes on with what has not passed.')
   const hasFault = [...outcomes.values()].some((outcome) => outcome === 'failed' || outcome === 'skipped')
   // CI may lack the time to repeat all earlier failures. They still count.
   const isStillFailing = (check: Check) =>

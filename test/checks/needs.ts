@@ -68,9 +68,13 @@ export function missingNeeds(names: readonly NeedName[]): NeedName[] {
   return names.filter((name) => spawnSync('bash', ['-c', needOf(name).probe ?? 'true']).status !== 0)
 }
 
+export function packagesOf(names: readonly NeedName[]): string[] {
+  return names.flatMap((name) => needOf(name).packages ?? [])
+}
+
 /** Installs the packages for missing needs, which takes root. If that fails, the needs stay missing. */
 export function installNeeds(names: readonly NeedName[]): void {
-  const packages = missingNeeds(names).flatMap((name) => needOf(name).packages ?? [])
+  const packages = packagesOf(missingNeeds(names))
   if (packages.length === 0) return
   console.log(`installing ${packages.join(', ')}`)
   aptGet(['update'])

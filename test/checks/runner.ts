@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import type { Check } from './check.js'
 import { runCommand } from './check-process.js'
 import type { Checkout } from './checkout.js'
-import { installNeeds, missingNeeds } from './needs.js'
+import { installNeeds, missingNeeds, packagesOf } from './needs.js'
 import type { CheckRecord } from './record.js'
 
 /** A check that takes this long hangs. A first run may build its programs with Go for half an hour. */
@@ -51,7 +51,9 @@ async function runCheck(check: Check, context: RunContext): Promise<Outcome> {
   if (context.mayInstall) installNeeds(check.needs)
   const missing = missingNeeds(check.needs)
   if (missing.length > 0) {
-    print(`   skipped: it needs ${missing.join(', ')}. As root on Debian, INSTALL=1 installs packages`)
+    print(`   skipped: it needs ${missing.join(', ')}`)
+    const packages = packagesOf(missing)
+    if (packages.length > 0) print(`   as root on Debian, INSTALL=1 installs ${packages.join(', ')}`)
     return 'skipped'
   }
 
