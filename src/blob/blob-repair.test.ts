@@ -355,7 +355,8 @@ describe('blob repair', () => {
 
   test('a scrub that is asked for while one is under way follows it', async () => {
     const cluster = await SimBlobCluster.start(2)
-    await referencedEverywhere(cluster, 5)
+    // So many that the first scrub outlasts the write below.
+    await referencedEverywhere(cluster, 100)
     const { repair, ownDisk } = cluster.node(1)
     repair.start()
     await cluster.run(20)
