@@ -145,7 +145,7 @@ export const CHECKS: readonly Check[] = [
     ],
   }),
   suite('cluster', {
-    needs: ['openssl'],
+    needs: ['nginx', 'openssl'],
     seconds: 100,
     guards: [...CLUSTER, 'src/gateway', 'src/join', 'src/transparency', 'src/trust', 'test/integration'],
   }),
@@ -405,7 +405,7 @@ export const CHECKS: readonly Check[] = [
     name: 'packed',
     proves: 'the npm packages work in an empty project, on each supported Node.js',
     command: 'bash .ci/other-nodes; bash .ci/packed',
-    needs: ['network'],
+    needs: ['ip', 'network'],
     seconds: 400,
     guards: ['src', 'native', 'package.json', 'deploy/release', 'test/packed'],
   },

@@ -21,7 +21,8 @@ function fromConda(set: string): Need {
 
 const NEEDS = {
   root: { probe: '[ "$(uname)" = Linux ] && [ "$(id -u)" = 0 ]' },
-  history: { probe: '[ "$(git rev-parse --is-shallow-repository)" = false ]' },
+  // Back to the first release.
+  history: { probe: 'git cat-file -e 589c2ea' },
   // The check downloads packages. Which registry answers is up to each package manager, so there is no probe.
   network: {},
   clippy: { probe: 'cargo clippy --version && cargo fmt --version' },

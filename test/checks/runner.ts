@@ -10,6 +10,8 @@ const CHECK_SECONDS_MAX = 60 * 60
 /** A check starts only if it would end before the deadline on a machine that is this many times slower. */
 const SLOWDOWN_MAX = 4
 const FAILURE_LINES_MAX = 80
+/** The lines in which vitest says how many tests it ran. */
+const TEST_COUNTS = /^ +(Test Files|Tests) +\d/
 
 /** `skipped`: the machine lacks what the check needs. `left out`: there was no time for it. */
 export type Outcome = 'passed' | 'failed' | 'skipped' | 'left out'
@@ -65,7 +67,9 @@ async function runCheck(check: Check, context: RunContext): Promise<Outcome> {
   const seconds = Math.round((endedMs - beganMs) / 1_000)
   const outcome = hasPassed ? 'passed' : 'failed'
 
-  if (!hasPassed) print(lastLines(record.logPath(check)))
+  const lines = readFileSync(record.logPath(check), 'utf8').trimEnd().split('\n')
+  const shown = hasPassed ? lines.filter((line) => TEST_COUNTS.test(line)) : lines.slice(-FAILURE_LINES_MAX)
+  for (const line of shown) print(line)
   print(`   ${outcome} in ${seconds} s`)
   if (wasClean && checkout.isClean()) {
     const guardedHash = checkout.guardedHash(check)
@@ -84,9 +88,4 @@ async function runInTime(check: Check, context: RunContext): Promise<boolean> {
   } finally {
     clearTimeout(timer)
   }
-}
-
-function lastLines(path: string): string {
-  const lines = readFileSync(path, 'utf8').trimEnd().split('\n')
-  return lines.slice(-FAILURE_LINES_MAX).join('\n')
 }
