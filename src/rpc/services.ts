@@ -10,6 +10,7 @@ import {
 import protobuf from 'protobufjs/light.js'
 import { isSocketFile } from '../model/address.js'
 import { assert } from '../model/assert.js'
+import { DEFERRED_CANCEL } from './deferred-cancel.js'
 import type { Messages, ServiceClients, ServiceDefinitions } from './gen/names.js'
 import { CLIENT_CHANNEL_OPTIONS } from './http2-window.js'
 
@@ -74,7 +75,7 @@ export function createServiceClient<Name extends keyof ServiceClients & keyof Se
   options?: ClientOptions,
 ): ServiceClients[Name] {
   const Client = makeClientConstructor(serviceDefinition(name), name)
-  const all = { ...CLIENT_CHANNEL_OPTIONS, ...options }
+  const all = { ...CLIENT_CHANNEL_OPTIONS, ...DEFERRED_CANCEL, ...options }
   return new Client(targetOf(address), credentials, all) as unknown as ServiceClients[Name]
 }
 
