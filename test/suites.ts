@@ -44,6 +44,7 @@ export const SUITES = {
       'oci-upstream',
       'cargo-gateway',
       'upstream-cache',
+      'upstream-faults',
       'npm-gateway',
       'oci-uploads',
       'streamed-upload',

@@ -31,7 +31,10 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
   order: { code: ['node', 'raft', 'state', 'runtime', 'model'], types: ['blob'] },
   wire: { code: ['model'], types: ['rpc'] },
   webhooks: { code: ['access', 'model', 'runtime'], types: ['state', 'node'] },
-  upstream: { code: ['access', 'model', 'archive/oci/image-manifest'], types: ['runtime'] },
+  upstream: {
+    code: ['access', 'model', 'archive/gunzipped', 'archive/oci/image-manifest'],
+    types: ['runtime'],
+  },
   plugin: { code: ['model'], types: ['runtime'] },
   transparency: { code: ['state', 'trust', 'model', 'runtime'], types: ['node', 'rpc'] },
   registry: {
@@ -106,6 +109,8 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
       'compose/marketplace-builder',
       'compose/backend-migration',
       'advisory',
+      'upstream/download',
+      'upstream/rate-limit',
       'upstream/pypi-page',
       'upstream/oci-client',
       'upstream/upstream-client',

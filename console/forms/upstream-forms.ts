@@ -6,6 +6,7 @@ import {
   readCacheLimit,
   readUpstream,
   readUpstreamRule,
+  unpinChange,
   upstreamTokenOf,
 } from '../../src/client/typed-upstream.js'
 import { bytesToHex } from '../../src/model/codec.js'
@@ -26,12 +27,15 @@ function patternsForm(
   verb: string,
   action: 'reserveNames' | 'releaseNames' | 'pinUpstreamPackages' | 'unpinUpstreamPackages',
 ): Form {
+  const changeOf = (text: string) =>
+    action === 'unpinUpstreamPackages'
+      ? unpinChange(text, 'NAMES')
+      : { action, packages: parsePatternArgument(text, 'NAMES') }
   const namesIn = ({ names = '' }: Typed) => names.split(/[\s,]+/).filter(Boolean)
   return {
     commands: (typed) => [command(`upstream ${verb}`, typed.names ? namesIn(typed) : ['NAMES'])],
     async send(typed, signing) {
-      for (const packages of namesIn(typed).map((each) => parsePatternArgument(each, 'NAMES')))
-        await signing.change({ action, packages })
+      for (const change of namesIn(typed).map(changeOf)) await signing.change(change)
     },
   }
 }

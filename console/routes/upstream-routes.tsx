@@ -6,6 +6,7 @@ import { readAdmin } from '../admin/admin-frame.js'
 import { cacheLimitOf } from '../forms/upstream-forms.js'
 import { CachePage } from '../upstream/admin-cache.js'
 import { UpstreamsPage } from '../upstream/admin-upstreams.js'
+import { CachedImagePage } from '../upstream/cached-image.js'
 import { CACHED_SHOWN, CachedPage } from '../upstream/cached-list.js'
 import type { Asked, PageParts } from './page-parts.js'
 
@@ -17,8 +18,19 @@ export function upstreamRoutes(app: FastifyInstance, { gateway: { clock }, show 
   app.get<Asked>('/upstream', (request, reply) =>
     show(request, reply, async ({ client }) => {
       const { q: query = '', cursor: pageToken } = request.query
-      const found = await client.upstreams.packages({ query, pageToken, pageSize: CACHED_SHOWN })
+      const found = await client.upstreams.packagesAndImages({ query, pageToken, pageSize: CACHED_SHOWN })
       return <CachedPage query={query} {...found} />
+    }),
+  )
+
+  app.get<Asked>('/upstream/image', (request, reply) =>
+    show(request, reply, async ({ client: { upstreams } }) => {
+      const { name = '' } = request.query
+      const [found, { rules }] = await Promise.all([
+        upstreams.describe('oci', name, { mayAsk: false }),
+        upstreams.list(),
+      ])
+      return <CachedImagePage name={name} found={found} rules={rules} />
     }),
   )
 

@@ -1,6 +1,6 @@
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownUpstreamCache } from '../../src/client/calls/upstream-calls.js'
-import { amountText, limitText, totalOf } from '../../src/client/upstream-text.js'
+import { amountText, limitText, pinsOf, totalOf } from '../../src/client/upstream-text.js'
 import { exactSize } from '../../src/model/byte-size.js'
 import { counted } from '../../src/model/count.js'
 import { formatBytes } from '../../src/model/size.js'
@@ -17,7 +17,7 @@ const EVICTABLE_SHOWN = 20
 
 export function CachePage({
   me,
-  cache: { usage, limit, pins, pauses },
+  cache,
   typed,
   preview,
 }: {
@@ -29,6 +29,7 @@ export function CachePage({
   readonly preview: ShownUpstreamCache | Parameters<typeof Refusal>[0]['of'] | undefined
 }) {
   const { path } = useSite()
+  const { usage, limit, pauses } = cache
   return (
     <AdminFrame me={me} page="/admin/upstreams" title="Upstream cache">
       <section class="upstream">
@@ -79,7 +80,12 @@ export function CachePage({
       <section class="upstream">
         <h2>Pins</h2>
         <p>Pinned packages are never evicted. Pin what must install during an outage.</p>
-        <Patterns patterns={pins} label="Unpin" change="unpinUpstreamPackages" empty="Nothing is pinned.">
+        <Patterns
+          patterns={pinsOf(cache)}
+          label="Unpin"
+          change="unpinUpstreamPackages"
+          empty="Nothing is pinned."
+        >
           A limit may then evict their versions.
         </Patterns>
         <FoldedChange title="Pin packages" label="Pin" change="pinUpstreamPackages">

@@ -5,7 +5,7 @@ import type {
   ShownUpstreams,
   UpstreamTrial,
 } from '../../src/client/calls/upstream-calls.js'
-import { ruleText } from '../../src/client/upstream-text.js'
+import { groupText, ruleText } from '../../src/client/upstream-text.js'
 import { PACKAGE_MANAGERS } from '../../src/format/format.js'
 import { UPSTREAM_PROTOCOLS } from '../../src/model/upstream-package.js'
 import { AdminFrame } from '../admin/admin-frame.js'
@@ -21,7 +21,7 @@ const STATES = { works: 'works', unknown: 'unclear', fails: 'fails' } as const
 /** @param exception the version for which the page offers a rule that allows it */
 export function UpstreamsPage({
   me,
-  settings: { upstreams, reserved, rules },
+  settings: { upstreams, groups, mappedHosts, reserved, rules },
   trials,
   exception,
 }: {
@@ -58,6 +58,16 @@ export function UpstreamsPage({
           empty="There is no upstream. Reserve your own names below, then add one."
           rows={upstreams.map((each, at) => upstreamRow(each, trials[at]))}
         />
+        {groups.map((group) => (
+          <p>
+            The group <b>{group.name}</b> asks {groupText(group)}.
+          </p>
+        ))}
+        {mappedHosts.map(({ host, namespace }) => (
+          <p>
+            A mirror's pulls of <b>{host}</b> get the images of <code>@{namespace}</code>.
+          </p>
+        ))}
         <div class="actions">
           {presets.map(({ title, ...values }) => (
             <AskedChange

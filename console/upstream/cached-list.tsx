@@ -1,33 +1,30 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { formatBytes } from '../../src/model/size.js'
 import type { CachedPackage } from '../../src/model/upstream-description.js'
+import type { UpstreamProtocol } from '../../src/model/upstream-package.js'
 import { Layout } from '../layout.js'
 import { ifThere } from '../pages/package-data.js'
 import { Count, FormatLabel, Link, NextPage } from '../parts.js'
 import { useSite } from '../site.js'
+import { cachedImagePage } from './cached-image.js'
 import { nativePage } from './upstream-formats.js'
+
+type Cached = CachedPackage<UpstreamProtocol>
 
 const HITS_SHOWN = 10
 /** The most that a node finds for a query. */
 export const CACHED_SHOWN = 100
 
 /** Finds cached packages for the search page: one more than it shows. */
-export async function readCachedHits(
-  client: MarketplaceClient,
-  query: string,
-): Promise<readonly CachedPackage[]> {
+export async function readCachedHits(client: MarketplaceClient, query: string): Promise<readonly Cached[]> {
   if (query.trim() === '') return []
-  return (await ifThere(client.upstreams.packages({ query, pageSize: HITS_SHOWN + 1 })))?.packages ?? []
+  return (
+    (await ifThere(client.upstreams.packagesAndImages({ query, pageSize: HITS_SHOWN + 1 })))?.packages ?? []
+  )
 }
 
 /** The group below the hits of this registry. */
-export function CachedHits({
-  query,
-  hits,
-}: {
-  readonly query: string
-  readonly hits: readonly CachedPackage[]
-}) {
+export function CachedHits({ query, hits }: { readonly query: string; readonly hits: readonly Cached[] }) {
   if (hits.length === 0) return null
   return (
     <section class="cached-hits" aria-labelledby="cached">
@@ -48,7 +45,7 @@ export function CachedPage({
   nextPageToken,
 }: {
   readonly query: string
-  readonly packages: readonly CachedPackage[]
+  readonly packages: readonly Cached[]
   readonly nextPageToken?: string | undefined
 }) {
   const { path, rights } = useSite()
@@ -57,7 +54,7 @@ export function CachedPage({
       <div class="heading">
         <h1>Cached from upstreams</h1>
         <p class="soft">
-          Packages of other registries that somebody installed through this one.{' '}
+          Packages and images of other registries that somebody installed through this one.{' '}
           <Link to="/packages">Our own packages</Link> are listed apart.
         </p>
         <form class="fields" action={path('/upstream')}>
@@ -92,20 +89,25 @@ export function CachedPage({
   )
 }
 
-function CachedList({ packages }: { readonly packages: readonly CachedPackage[] }) {
+function CachedList({ packages }: { readonly packages: readonly Cached[] }) {
   return (
     <ul class="cached">
       {packages.map(({ protocol, name, version, description, upstream, cached }) => (
         <li>
           <div>
-            <Link to={nativePage({ protocol, name })} class="name">
+            <Link
+              to={protocol === 'oci' ? cachedImagePage(name) : nativePage({ protocol, name })}
+              class="name"
+            >
               {name}
             </Link>{' '}
-            <span class="version">{version}</span> <FormatLabel of={protocol} />
+            <span class="version">{version}</span>{' '}
+            <FormatLabel of={protocol === 'oci' ? 'image' : protocol} />
           </div>
           <div class="soft">
             {upstream && `${upstream} · `}
-            <Count of={cached.versions} one="version" /> · {formatBytes(cached.bytes)}
+            <Count of={cached.versions} one={protocol === 'oci' ? 'tag' : 'version'} /> ·{' '}
+            {formatBytes(cached.bytes)}
           </div>
           {description && <p>{description}</p>}
         </li>

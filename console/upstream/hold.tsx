@@ -2,6 +2,7 @@ import type { ShownUpstreamRule } from '../../src/client/calls/upstream-calls.js
 import { demandText } from '../../src/client/upstream-text.js'
 import { assertNever } from '../../src/model/assert.js'
 import type { UpstreamVersion } from '../../src/model/upstream-description.js'
+import { QUARANTINED } from '../../src/model/upstream-package.js'
 import { Link } from '../parts.js'
 import { useSite } from '../site.js'
 
@@ -20,6 +21,7 @@ export function HoldWords({
     case 'takedown':
       return <>Taken down by an admin.</>
     case 'malware':
+      if (heldBy === QUARANTINED) return <>Blocked, since its upstream has quarantined the package.</>
       return <>Blocked as malware, says the advisory {heldBy}.</>
     case 'withdrawn':
       return <>Withdrawn by the upstream. Only lock files get it, while it is cached.</>

@@ -393,6 +393,12 @@ function readFields(action: string, fields: JsonFields): AccessChange {
     case 'setUpstreamCacheLimit':
     case 'pinUpstreamPackages':
     case 'unpinUpstreamPackages':
+    case 'pinUpstreamLock':
+    case 'unpinUpstreamLock':
+    case 'setUpstreamGroup':
+    case 'removeUpstreamGroup':
+    case 'mapImageHost':
+    case 'unmapImageHost':
       return readUpstreamChange(action as UpstreamChange['action'], fields)
     case 'takedown':
       return readTakedownChange(fields)

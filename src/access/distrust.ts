@@ -136,6 +136,8 @@ export function distrustedBy(
       case 'mapGroup':
       case 'setUpstream':
       case 'setUpstreamRule':
+      case 'setUpstreamGroup':
+      case 'mapImageHost':
       case 'releaseNames':
       case 'setUpstreamCacheLimit':
       case 'unpinUpstreamPackages':

@@ -75,6 +75,7 @@ export const METHOD_ACCESS = {
   ListUpstreams: 'read',
   FindUpstreamPackage: 'read',
   FetchUpstreamVersion: 'read',
+  DownloadUpstreamFile: 'read',
   ListUpstreamKeys: 'read',
   TryUpstream: 'read',
   DescribeUpstreamPackage: 'read',

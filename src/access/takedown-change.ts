@@ -90,7 +90,9 @@ export function readTarget(fields: JsonFields): TakedownTarget {
     return withVersionText(ref, fields.text('version'), 'arguments.version')
   }
   const protocol = fields.oneOf('upstream', PACKAGE_MANAGERS)
-  if (!isUpstreamPackageName(protocol, name)) throw fields.refused('package', `is no name of ${protocol}`)
+  const hasLaterName = /^@[^/]*[A-Z]/.test(name) && fields.known('scope', ['capitals']).length === 0
+  if (hasLaterName || !isUpstreamPackageName(protocol, name))
+    throw fields.refused('package', `is no name of ${protocol}`)
   const version = upstreamVersionsOf({ protocol, name }).parse(fields.text('version'), 'arguments.version')
   return { protocol, name: FORMATS[protocol].canonicalName(name), version }
 }

@@ -5,6 +5,13 @@ import { LIMITS } from '../model/limit.js'
 import { UPSTREAM_PROTOCOLS } from '../model/upstream-package.js'
 import type { JsonFields } from './json-fields.js'
 import {
+  isLockPinChange,
+  LOCK_PIN_ACTIONS,
+  type LockPinChange,
+  lockPinArguments,
+  readLockPinChange,
+} from './lock-pins.js'
+import {
   type CacheLimit,
   type NamePattern,
   toArchiveOrigins,
@@ -16,6 +23,13 @@ import {
   type UpstreamName,
   type UpstreamRule,
 } from './upstream.js'
+import {
+  isRoutingChange,
+  ROUTING_ACTIONS,
+  type RoutingChange,
+  readRoutingChange,
+  routingChangeArguments,
+} from './upstream-routing.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -30,6 +44,8 @@ export type UpstreamChange =
   | ({ readonly action: 'setUpstreamRule' } & UpstreamRule)
   | { readonly action: 'removeUpstreamRule'; readonly rule: UpstreamName }
   | CacheChange
+  | RoutingChange
+  | LockPinChange
 
 /** A change to what is evicted from the cache. A limit replaces the one before as a whole. */
 export type CacheChange =
@@ -44,6 +60,8 @@ export function isCacheChange(change: { readonly action: string }): change is Ca
 
 export const UPSTREAM_ACTIONS = [
   ...CACHE_ACTIONS,
+  ...ROUTING_ACTIONS,
+  ...LOCK_PIN_ACTIONS,
   'setUpstream',
   'removeUpstream',
   'reserveNames',
@@ -57,6 +75,8 @@ export function isUpstreamChange(change: { readonly action: string }): change is
 }
 
 export function upstreamChangeArguments(change: UpstreamChange) {
+  if (isRoutingChange(change)) return routingChangeArguments(change)
+  if (isLockPinChange(change)) return lockPinArguments(change)
   switch (change.action) {
     case 'setUpstream': {
       const { upstream, protocol, url, packages, mayBePrivate, tokenSha256 } = change
@@ -133,6 +153,14 @@ export function readUpstreamChange(action: UpstreamChange['action'], fields: Jso
       }
     case 'removeUpstreamRule':
       return { action, rule: toUpstreamName(fields.text('rule'), 'arguments.rule') }
+    case 'setUpstreamGroup':
+    case 'removeUpstreamGroup':
+    case 'mapImageHost':
+    case 'unmapImageHost':
+      return readRoutingChange(action, fields)
+    case 'pinUpstreamLock':
+    case 'unpinUpstreamLock':
+      return readLockPinChange(action, fields)
     default:
       return assertNever(action, 'action about upstream registries')
   }

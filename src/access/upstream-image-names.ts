@@ -1,13 +1,17 @@
 import type { Upstream } from './upstream.js'
-import { bareImagePattern, upstreamFor } from './upstream-names.js'
+import { bareImagePattern, routeFor, upstreamFor } from './upstream-names.js'
+import type { UpstreamGroup } from './upstream-routing.js'
 
 export const DOCKER_HUB_URL = 'https://registry-1.docker.io'
 
 const DOCKER_HUB_HOST = /^((index|registry-1)\.)?docker\.io$|^(registry\.)?hub\.docker\.com$/
 
 /** Returns the host of a registry as clients write it in the name of an image. */
-function hostOf(address: string): string {
-  const host = address.replace(/^https?:\/\/|\/.*/g, '').toLowerCase()
+export function hostOf(address: string): string {
+  const host = address
+    .replace(/^https?:\/\/|\/.*/g, '')
+    .replace(/:443$/, '')
+    .toLowerCase()
   return DOCKER_HUB_HOST.test(host) ? 'docker.io' : host
 }
 
@@ -23,7 +27,14 @@ export function imagePrefixOf({ upstream, packages }: Pick<Upstream, 'upstream' 
 
 /** Returns the name by which an upstream knows a repository that it is asked for. */
 export function remoteName(upstream: Upstream, name: string): string {
-  return name.slice(imagePrefixOf(upstream).length)
+  const remote = name.slice(imagePrefixOf(upstream).length)
+  return isDockerHub(upstream.url) && !remote.includes('/') ? `library/${remote}` : remote
+}
+
+/** Whether a name begins with the prefix of the upstream that stands for a host. */
+export function isNamedWithPrefix(upstreams: readonly Upstream[], asked: string, host: string): boolean {
+  const upstream = upstreamFor(upstreams, 'oci', asked)
+  return upstream !== undefined && imagePrefixOf(upstream) !== '' && hostOf(upstream.url) === hostOf(host)
 }
 
 /**
@@ -35,18 +46,20 @@ export function cachedImageName(
   upstreams: readonly Upstream[],
   asked: string,
   host?: string,
+  groups: readonly UpstreamGroup[] = [],
 ): string | undefined {
   const meant = upstreams.filter(
     ({ protocol, url }) => protocol === 'oci' && host !== undefined && hostOf(url) === hostOf(host),
   )
-  const isRoutedTo = (each: Upstream) => upstreamFor(upstreams, 'oci', imagePrefixOf(each) + asked) === each
+  const isRoutedTo = (each: Upstream) =>
+    routeFor({ upstreams, groups }, { protocol: 'oci', name: imagePrefixOf(each) + asked }).upstreams.some(
+      (member) => member === each,
+    )
   const chosen = meant.find(isRoutedTo)
   const name = chosen === undefined ? asked : imagePrefixOf(chosen) + asked
   const upstream = upstreamFor(upstreams, 'oci', name)
   // Names without a prefix are those of Docker Hub, also if they come through another proxy.
   const isBehindProxy = host !== undefined && isDockerHub(host) && !(upstream && imagePrefixOf(upstream))
   if (host !== undefined && chosen === undefined && !isBehindProxy) return undefined
-  if (upstream === undefined || !isDockerHub(upstream.url)) return name
-  const remote = remoteName(upstream, name)
-  return remote.includes('/') ? name : `${imagePrefixOf(upstream)}library/${remote}`
+  return upstream === undefined ? name : imagePrefixOf(upstream) + remoteName(upstream, name)
 }

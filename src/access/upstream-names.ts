@@ -5,6 +5,7 @@ import { foldName } from '../model/package-id.js'
 import { withoutLibrary } from '../model/upstream-image.js'
 import type { UpstreamNamed as Named, UpstreamProtocol } from '../model/upstream-package.js'
 import type { NamePattern, Upstream } from './upstream.js'
+import type { UpstreamGroup } from './upstream-routing.js'
 
 /** npm allows the most. */
 const NAME_LENGTH_MAX = 214
@@ -64,21 +65,54 @@ export function isReserved(reserved: readonly NamePattern[], of: Named): boolean
   return reserved.some((pattern) => covers(pattern, of))
 }
 
-/** Returns the upstream that is asked for a name: only one ever is, the one whose pattern is longest. */
+/** Returns the upstream whose pattern for a name is longest. In a tie, it is the first. Apply uses it, so it knows no groups. */
 export function upstreamFor<T extends Upstream, Protocol extends UpstreamProtocol>(
   upstreams: readonly T[],
   protocol: Protocol,
   name: string,
 ): (T & Upstream<Protocol>) | undefined {
-  const lengthOf = ({ packages }: T) =>
-    Math.max(
-      -1,
-      ...packages.map((each) => (covers(each, { protocol, name }) ? formOf(protocol, each).length : -1)),
-    )
   let best: T | undefined
+  let bestLength = -1
   for (const each of upstreams) {
-    if (each.protocol !== protocol || lengthOf(each) < 0) continue
-    if (best === undefined || lengthOf(each) > lengthOf(best)) best = each
+    const length = patternLength(each, { protocol, name })
+    if (length <= bestLength) continue
+    best = each
+    bestLength = length
   }
   return best as (T & Upstream<Protocol>) | undefined
+}
+
+/** The upstreams that are asked for a name. */
+export interface Route<T> {
+  /** In order. Empty if none is for the name. */
+  readonly upstreams: readonly T[]
+  /** Whether all of them supply versions, and not only the first that has the name. */
+  readonly isMerged: boolean
+}
+
+/**
+ * Returns the upstream with the longest pattern, and the members after it in its group whose patterns cover the name too. Members before it
+ * have shorter patterns, so they never learn of the name.
+ */
+export function routeFor<T extends Upstream, Protocol extends UpstreamProtocol>(
+  { upstreams, groups }: { readonly upstreams: readonly T[]; readonly groups: readonly UpstreamGroup[] },
+  of: { readonly protocol: Protocol; readonly name: string },
+): Route<T & Upstream<Protocol>> {
+  const best = upstreamFor(upstreams, of.protocol, of.name)
+  if (best === undefined) return { upstreams: [], isMerged: false }
+  const group = groups.find(({ members }) => members.includes(best.upstream))
+  if (group === undefined) return { upstreams: [best], isMerged: false }
+  const members = group.members
+    .flatMap((member) => upstreams.find(({ upstream }) => upstream === member) ?? [])
+    .filter((each): each is T & Upstream<Protocol> => patternLength(each, of) >= 0)
+  const first = members.findIndex((each) => patternLength(each, of) === patternLength(best, of))
+  const isMerged = group.merged.some((pattern) => coversExactly(pattern, of))
+  return { upstreams: members.slice(first), isMerged }
+}
+
+/** Returns the length of an upstream's longest pattern that covers a name; -1 if none does. */
+function patternLength({ protocol, packages }: Upstream, of: Named): number {
+  if (protocol !== of.protocol) return -1
+  const lengths = packages.filter((each) => covers(each, of)).map((each) => formOf(protocol, each).length)
+  return Math.max(-1, ...lengths)
 }

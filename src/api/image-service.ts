@@ -118,7 +118,8 @@ export function imageService(
     ListImageTags: unary(api, 'ListImageTags', async (request, options) => {
       const [ref, demand] = [toRepository(request.repository), listDemand(request, (text) => text)]
       const { entries, repository, ...page } = await listTags(registry, ref, demand, options)
-      const tags = entries.map(({ tag, digest, keyId, pushedAtMs, account }) => ({
+      const tags = entries.map(({ tag, digest, keyId, pushedAtMs, createdAtMs, account }) => ({
+        isImported: createdAtMs !== undefined,
         tag,
         keyId,
         pushedAtMs,

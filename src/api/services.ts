@@ -45,7 +45,7 @@ export function addServices(
     [serving('ggen.marketplace.v1.ClusterService'), clusterService(registry, cluster, api, limits)],
     [serving('ggen.marketplace.v1.TrustService'), trustService(registry, api, cluster.logins)],
     [serving('ggen.marketplace.v1.WebhookService'), webhookService(registry, api)],
-    [serving('ggen.marketplace.v1.UpstreamService'), upstreamService(registry, api)],
+    [serving('ggen.marketplace.v1.UpstreamService'), upstreamService(registry, api, limits)],
     [serving('ggen.marketplace.v1.AdvisoryService'), advisoryService(registry, api)],
     [serving('ggen.marketplace.v1.PolicyService'), policyService(registry, api)],
     [serving('ggen.marketplace.v1.ImageService'), imageService(registry, api, limits)],

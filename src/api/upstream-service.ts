@@ -1,16 +1,16 @@
 import type { CacheLimit, Upstream, UpstreamRule } from '../access/upstream.js'
-import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { MarketplaceError } from '../model/error.js'
 import { formatDigest, toImageDigest, toManifestReference, toRepository } from '../model/image-name.js'
 import { LIMITS } from '../model/limit.js'
-import { quoted } from '../model/quoted.js'
 import type { CallOptions, RegistryContext } from '../registry/context.js'
 import { checkIndex, openView } from '../registry/read-view.js'
-import { cacheEntries, evictable, usageOf } from '../registry/upstream/cache-usage.js'
+import { cacheEntries, evictable, largestOf, usageOf } from '../registry/upstream/cache-usage.js'
 import { CachedPackages } from '../registry/upstream/cached-packages.js'
+import { describeImage } from '../registry/upstream/described-image.js'
+import type { ImageQuestion } from '../registry/upstream/image-place.js'
 import { tryUpstream } from '../registry/upstream/try-upstream.js'
 import { readAttestations } from '../registry/upstream/upstream-attestations.js'
-import type { ImageQuestion } from '../registry/upstream/upstream-images.js'
+import { isPending } from '../registry/upstream/upstream-fetches.js'
 import { UpstreamKeys } from '../registry/upstream/upstream-keys.js'
 import { sharedNames } from '../registry/upstream/upstream-names.js'
 import { type FoundUpstreamPackage, UpstreamPackages } from '../registry/upstream/upstream-packages.js'
@@ -19,18 +19,26 @@ import { type Received, type Sent, textOrAbsent, toCount } from '../wire/message
 import { toBuffer } from '../wire/metadata-message.js'
 import { readDemandFromMessage } from '../wire/request-options.js'
 import { type ApiContext, unary } from './call.js'
+import type { StreamLimits } from './call-limit.js'
+import { fileMethods, protocolOf } from './upstream-file-methods.js'
 
 /** Of a document. Leaves room for the other fields in a message of 4 MiB. */
 const PART_BYTES_MAX = 3 * 1024 * 1024
+const LARGEST_MAX = 100
 
 /** Implements ggen.marketplace.v1.UpstreamService. */
-export function upstreamService(registry: RegistryContext, api: ApiContext): UpstreamServiceHandlers {
+export function upstreamService(
+  registry: RegistryContext,
+  api: ApiContext,
+  limits: StreamLimits,
+): UpstreamServiceHandlers {
   const { historyId } = registry.state
   const packages = new UpstreamPackages(registry)
   const cached = new CachedPackages(registry)
   const keys = new UpstreamKeys(registry)
   return {
     ...imageMethods(registry, api),
+    ...fileMethods(registry, api, limits),
     ListUpstreams: unary(api, 'ListUpstreams', async (request, options) => {
       await using view = await openView(registry, readDemandFromMessage(request), options)
       const { upstreams, reserved, rules } = view.upstreams.settings
@@ -43,6 +51,14 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
         ),
         reserved: reserved.filter(sees),
         rules: rules.filter(({ packages }) => sees(packages)).map(ruleToMessage),
+        groups: view.upstreams.routing.groups.map(({ group, members, merged }) => ({
+          name: group,
+          members: [...members],
+          merged: merged.filter(sees),
+        })),
+        mappedHosts: view.upstreams.routing.hosts
+          .filter(({ namespace }) => view.visibility.seesPartOf(namespace))
+          .map(({ host, namespace }) => ({ host, namespace })),
         indexAliases: [...view.upstreams.indexAliases()],
         sharedNames: await sharedNames(view, request.packages),
       }
@@ -62,16 +78,6 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
       const lists = documentOffset === 0 ? foundToMessage(found) : { revision }
       return { ...lists, document: toBuffer(part), documentBytes: document.length }
     }),
-    FetchUpstreamVersion: unary(
-      api,
-      'FetchUpstreamVersion',
-      async ({ protocol, name, version, minIndex }) => {
-        checkIndex(minIndex, 'min_index')
-        const id = { protocol: protocolOf(protocol), name, version }
-        const { sha256, sizeBytes, notice = '', archive } = await packages.fetch(id, minIndex)
-        return { sha256, sizeBytes, notice, archive: archive && toBuffer(archive) }
-      },
-    ),
     GetUpstreamCache: unary(api, 'GetUpstreamCache', async (request, options) => {
       await using view = await openView(registry, readDemandFromMessage(request), options)
       const { cache, pauses } = view.upstreams
@@ -83,6 +89,8 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
         limit,
         pauses: [...pauses],
         usage: usageOf(entries, limit),
+        largest: largestOf(entries, LARGEST_MAX),
+        pinnedLocks: [...view.upstreams.pinnedLocks],
         pins: cache.pins.filter((pattern) => view.visibility.seesNamed(pattern)),
         evictable: evictable(entries, limit)
           .slice(0, LIMITS.pageEntriesMax)
@@ -95,15 +103,20 @@ export function upstreamService(registry: RegistryContext, api: ApiContext): Ups
           })),
       }
     }),
-    DescribeUpstreamPackage: unary(api, 'DescribeUpstreamPackage', async (request) => {
+    DescribeUpstreamPackage: unary(api, 'DescribeUpstreamPackage', async (request, options) => {
       const { protocol, name, version, mayAsk, minIndex } = request
       checkIndex(minIndex, 'min_index')
       const query = { version: version || undefined, mayAsk, minIndex }
-      const { shown, versions, ...found } = await packages.describe(
-        { protocol: protocolOf(protocol), name },
-        query,
-      )
-      return { ...found, ...shown, versions: versions.map((each) => ({ ...each, tags: [...each.tags] })) }
+      const { shown, versions, ...found } =
+        protocol === 'oci'
+          ? await describeImage(registry, name, minIndex, options)
+          : await packages.describe({ protocol: protocolOf(protocol), name }, query)
+      const messages = versions.map(({ tags, platforms = [], ...rest }) => ({
+        ...rest,
+        tags: [...tags],
+        platforms: [...platforms],
+      }))
+      return { ...found, ...shown, versions: messages }
     }),
     ListUpstreamPackages: unary(api, 'ListUpstreamPackages', async (request, options) => {
       await using view = await openView(registry, readDemandFromMessage(request), options)
@@ -137,12 +150,16 @@ function imageMethods(
     }),
     GetUpstreamBlob: unary(api, 'GetUpstreamBlob', async (request, options) => {
       const [question, digest] = [questionOf(request, options), toImageDigest(request.digest)]
-      const { index, name, sizeBytes, isCached } = await images.blob(
+      const { index, name, file, isCached } = await images.blob(
         question,
         digest,
         request.willRead ? 'read' : 'size',
       )
-      return { index, historyId, repository: name, sizeBytes, isCached }
+      const about = { index, historyId, repository: name, isCached }
+      if (!isPending(file)) return { ...about, sizeBytes: file.sizeBytes }
+      if (file.sizeBytes !== undefined || request.acceptsPending)
+        return { ...about, sizeBytes: file.sizeBytes ?? 0, isPending: true }
+      return { ...about, sizeBytes: (await file.finished()).sizeBytes }
     }),
     ListUpstreamTags: unary(api, 'ListUpstreamTags', async (request, options) => {
       const size = Math.min(toCount(request.limit, 'limit') || LIMITS.pageEntriesMax, LIMITS.pageEntriesMax)
@@ -167,18 +184,6 @@ function questionOf(
 }
 
 /** @throws INVALID_ARGUMENT */
-function protocolOf(text: string): PackageManager {
-  const found = PACKAGE_MANAGERS.find((each) => each === text)
-  if (found !== undefined) return found
-  throw new MarketplaceError({
-    reason: 'INVALID_ARGUMENT',
-    field: 'protocol',
-    message: `${quoted(text)} is not a kind of registry`,
-    help: `use ${PACKAGE_MANAGERS.join(' or ')}`,
-  })
-}
-
-/** @throws INVALID_ARGUMENT */
 function cacheLimitFromMessage({ sizeBytesMax, unusedDaysMax }: Received<'UpstreamCacheLimit'>): CacheLimit {
   if (sizeBytesMax >= 0 && unusedDaysMax >= 0)
     return { sizeBytesMax: sizeBytesMax || undefined, unusedDaysMax: unusedDaysMax || undefined }
@@ -191,13 +196,20 @@ function cacheLimitFromMessage({ sizeBytesMax, unusedDaysMax }: Received<'Upstre
 }
 
 function foundToMessage(found: FoundUpstreamPackage): Sent<'FindUpstreamPackageResponse'> {
-  const { revision, document, hidden, kept, withdrawn, failure } = found
+  const { revision, document, hidden, kept, withdrawn, yanked, failure, status } = found
+  const toMessage = ({ version, manifest, publishedAtMs = 0 }: (typeof kept)[number]) => ({
+    version,
+    manifest,
+    publishedAtMs,
+  })
   return {
     revision,
     document: document && toBuffer(document),
     documentBytes: document?.length,
     hidden: [...hidden],
-    kept: kept.map(({ version, manifest, publishedAtMs = 0 }) => ({ version, manifest, publishedAtMs })),
+    kept: kept.map(toMessage),
+    yanked: yanked.map(toMessage),
+    status,
     stale: document === undefined || failure !== undefined,
     failure,
     withdrawn: [...withdrawn],

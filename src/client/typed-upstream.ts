@@ -1,3 +1,4 @@
+import { LOCK_PIN_PREFIX, toLockName } from '../access/lock-pins.js'
 import {
   type CacheLimit,
   type NamePattern,
@@ -9,6 +10,7 @@ import {
   type UpstreamDemand,
   type UpstreamRule,
 } from '../access/upstream.js'
+import type { UpstreamChange } from '../access/upstream-change.js'
 import { DOCKER_HUB_URL, isDockerHub } from '../access/upstream-image-names.js'
 import { checkUpstreamRule, protocolOfRule } from '../access/upstream-rule-check.js'
 import { FORMATS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
@@ -124,6 +126,13 @@ export function parsePatternArgument(text: string, field: string): NamePattern {
     namespace !== undefined && (FORMATS[managerOf({ namespace })].hasScopes || text.startsWith('@'))
   const pattern = toUpstreamPattern(isScope ? `@${namespace}/*` : text, field)
   return (normalPattern(pattern) ?? pattern) as NamePattern
+}
+
+/** Returns the change that removes a pin: a pattern, or `lock:NAME`. @throws INVALID_NAME */
+export function unpinChange(text: string, field: string): UpstreamChange {
+  if (!text.startsWith(LOCK_PIN_PREFIX))
+    return { action: 'unpinUpstreamPackages', packages: parsePatternArgument(text, field) }
+  return { action: 'unpinUpstreamLock', lock: toLockName(text.slice(LOCK_PIN_PREFIX.length), field) }
 }
 
 /** With `--oci`, `acme/*` stands for `oci:acme/*`. */

@@ -1,9 +1,11 @@
+import { LOCK_PIN_PREFIX } from '../access/lock-pins.js'
 import type { CacheLimit, UpstreamDemand } from '../access/upstream.js'
 import { assertNever } from '../model/assert.js'
 import { counted } from '../model/count.js'
 import { formatBytes } from '../model/size.js'
+import type { UpstreamVersion } from '../model/upstream-description.js'
 import type { Amount, CacheUsage } from '../model/upstream-package.js'
-import type { ShownUpstreamRule } from './calls/upstream-calls.js'
+import type { ShownUpstreamCache, ShownUpstreamGroup, ShownUpstreamRule } from './calls/upstream-calls.js'
 
 /** Describes a rule: `versions of * must be at least 3 days old`. */
 export function ruleText({ protocol, packages, versions, demand, comment }: ShownUpstreamRule): string {
@@ -49,4 +51,20 @@ export function limitText({ sizeBytesMax, unusedDaysMax }: CacheLimit): string {
     ...(unusedDaysMax === undefined ? [] : [`${counted(unusedDaysMax, 'day')} without use`]),
   ]
   return limits.join(', ') || 'none, so nothing is evicted'
+}
+
+/** Describes a group: `pytorch, then pypi; versions of torch come from all`. */
+export function groupText({ members, merged }: ShownUpstreamGroup): string {
+  return `${members.join(', then ')}${merged.length === 0 ? '' : `; versions of ${merged.join(', ')} come from all`}`
+}
+
+/** Says whether the image of a tag can be pulled without its upstream. */
+export function wholenessText({ isWhole, platforms = [] }: UpstreamVersion): string {
+  if (!isWhole) return 'needs the upstream'
+  return platforms.length === 0 ? 'wholly cached' : `wholly cached for ${platforms.join(', ')}`
+}
+
+/** Lists patterns and lock files as `upstream unpin` takes them. */
+export function pinsOf({ pins, pinnedLocks }: ShownUpstreamCache): string[] {
+  return [...pins, ...pinnedLocks.map(({ lock }) => `${LOCK_PIN_PREFIX}${lock}`)]
 }

@@ -102,6 +102,7 @@ export async function openBackendCore(options: BackendOptions, closers: Closers)
       garbage,
       search,
       solver: solver(),
+      temporaryFolder: folder,
       logger,
       metrics,
       signForNpm: options.signForNpm,

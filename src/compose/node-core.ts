@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { BlobPaths } from '../blob/blob-path.js'
 import { BlobRepair } from '../blob/blob-repair.js'
 import type { BlobStore } from '../blob/blob-store.js'
 import { FileBlobStore } from '../blob/file-blob-store.js'
@@ -171,6 +172,7 @@ export async function openNodeCore(options: NodeCoreOptions, closers: Closers): 
       search,
       solver,
       stores,
+      temporaryFolder: join(options.dataFolder, new BlobPaths('blobs').temporary),
       signForNpm,
       log,
       logger,

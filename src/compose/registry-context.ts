@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os'
 import type { BlobStore } from '../blob/blob-store.js'
 import { CopyFolders } from '../blob/copy-folders.js'
 import { GarbageCollector } from '../blob/garbage-collector.js'
@@ -28,6 +29,7 @@ import { SearchFeed } from '../registry/search/search-feed.js'
 import { DownloadCounter } from '../registry/statistics/download-counter.js'
 import { UsualDependencies } from '../registry/statistics/usual-dependencies.js'
 import { TakedownSweeper, type TakedownSweeperParts } from '../registry/takedown/takedown-sweeper.js'
+import { UpstreamFetches } from '../registry/upstream/upstream-fetches.js'
 import { UpstreamImages } from '../registry/upstream/upstream-images.js'
 import { VersionUses } from '../registry/upstream/version-uses.js'
 import { ChangeHub } from '../registry/watch/change-hub.js'
@@ -44,6 +46,7 @@ import { nodeRandom } from '../runtime/node-random.js'
 import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
 import { Semaphore } from '../runtime/semaphore.js'
 import { SideThread } from '../runtime/side-thread.js'
+import { Spool } from '../runtime/spool.js'
 import { withPrefixedNames } from '../search/prefixed-index.js'
 import type { SearchIndex } from '../search/search-index.js'
 import type { KeyValueStore } from '../state/key-value-store.js'
@@ -77,6 +80,8 @@ export interface ContextParts
   readonly transport?: PeerTransport
   readonly search: SearchIndex
   readonly solver: DependencySolver
+  /** For the start of files that are being downloaded from upstreams. Default: that of the system. */
+  readonly temporaryFolder?: string | undefined
   /** Folders that packages can be copied to, by name; default: none. */
   readonly stores?: ReadonlyMap<string, FileSystem> | undefined
 }
@@ -152,6 +157,9 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
   const upstreamClient = new UpstreamClient({ outbound, clock, random, logger, metrics })
   closers.add('retries at upstream registries', () => upstreamClient.close())
   const ociClient = new OciClient(upstreamClient, clock)
+  const { isMirror, temporaryFolder = tmpdir() } = sources
+  const openSpool = () => new Spool([temporaryFolder], LIMITS.largeBlobBytesMax)
+  const upstreamFetches = new UpstreamFetches({ state, blobs, clock, random, logger, isMirror, openSpool })
   const upstreamUses = new VersionUses({ state, clock, random, logger })
   const thread = closers.use(
     'thread for large documents',
@@ -196,11 +204,12 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     restrictedContent: new RestrictedContent(),
     signForNpm: sources.signForNpm,
     log: sources.log,
-    isMirror: sources.isMirror,
+    isMirror,
     sharesStores: sources.sharesStores,
     outbound,
     upstreamClient,
     upstreamDocuments: new UpstreamDocuments({ client: upstreamClient, clock, thread }),
+    upstreamFetches,
     upstreamUses,
     ociClient,
     upstreamImages: new UpstreamImages({
@@ -208,11 +217,11 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
       blobs,
       ociClient,
       upstreamClient,
+      upstreamFetches,
       upstreamUses,
       clock,
       random,
       logger,
-      isMirror: sources.isMirror,
     }),
     plugins,
     pinnedPlugins,

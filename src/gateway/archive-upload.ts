@@ -10,12 +10,12 @@ import { LIMITS } from '../model/limit.js'
 import { formatPackageId, type PackageId } from '../model/package-id.js'
 import { formatQuotaScope } from '../model/quota-scope.js'
 import type { FileHead } from '../model/release-file.js'
+import { Spool } from '../runtime/spool.js'
 import { CHUNK_BYTES } from './edge/request-body.js'
 import type { StreamedBody } from './edge/streamed-body.js'
 import type { GatewayParts } from './gateway.js'
 import { HttpError } from './gateway-error.js'
 import { GATEWAY_LIMITS } from './gateway-limits.js'
-import { Spool } from './spool.js'
 
 /**
  * Sends a large archive to a node while it arrives. The nodes store it only when its hash follows, which waits until nothing speaks against the

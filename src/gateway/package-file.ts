@@ -9,12 +9,14 @@ import { hasReason } from '../model/error.js'
 import type { RepositoryRef } from '../model/image-name.js'
 import { type PackageId, type PackageRef, withVersionText } from '../model/package-id.js'
 import { parseVersion, type Version, versionIdentity } from '../model/version.js'
+import { startingWith } from '../runtime/streams.js'
 import { type ByteRange, rangeIn } from './byte-range.js'
 import type { Cached } from './cache/package-cache.js'
 import type { GatewayCaller } from './callers.js'
 import { hasTag } from './document.js'
 import type { GatewayParts } from './gateway.js'
 import { HttpError, notFound, throwTakedownOr } from './gateway-error.js'
+import { canSendPending, isPendingArchive, type PendingArchive, sendPending } from './pending-archive.js'
 
 /** The archives of a package, by the version without build metadata. */
 interface PackageFiles extends Cached {
@@ -106,10 +108,12 @@ export interface Archive {
 export async function sendArchive(
   parts: Pick<GatewayParts, 'local' | 'archives'>,
   caller: GatewayCaller,
-  archive: Archive,
+  found: Archive | PendingArchive,
   reply: FastifyReply,
   { type, name }: SentAs = { type: 'application/octet-stream' },
 ): Promise<FastifyReply> {
+  if (isPendingArchive(found) && canSendPending(found, reply)) return sendPending(found, reply, type)
+  const archive = isPendingArchive(found) ? await found.whole() : found
   const { sha256, sizeBytes, notice } = archive
   const { headers, method } = reply.request
   const etag = `"${sha256}"`
@@ -190,7 +194,7 @@ async function bytesOf(
   const chunks = upTo(to - from, download(from))
   const first = await chunks.next()
   if (first.done === true) return Buffer.alloc(0)
-  return Readable.from(withFirst(first.value, chunks), { objectMode: false })
+  return Readable.from(startingWith([first.value], chunks), { objectMode: false })
 }
 
 /** Looks in memory, on the disk of the node beside the gateway, and in the shared cache. */
@@ -278,9 +282,4 @@ async function whole(chunks: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const received: Uint8Array[] = []
   for await (const chunk of chunks) received.push(chunk)
   return Buffer.concat(received)
-}
-
-async function* withFirst(first: Uint8Array, rest: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-  yield first
-  yield* rest
 }

@@ -14,8 +14,10 @@ import { decodeUpstreamTag, encodeUpstreamTag } from './upstream-image.js'
 import {
   type CacheKey,
   decodePauses,
+  decodeQuarantine,
   decodeVersionId,
   encodePauses,
+  encodeQuarantine,
   encodeVersionId,
 } from './upstream-package.js'
 
@@ -121,6 +123,30 @@ const TAIL_FIELDS: readonly TailField[] = [
     sinceClusterVersion: 5,
     write: (out, rank: number) => out.uint(rank),
     read: (input) => input.uint(),
+  },
+  {
+    tag: 12,
+    types: ['upstream'],
+    name: 'source' satisfies keyof UpstreamCommand,
+    sinceClusterVersion: 5,
+    write: (out, upstream: string) => out.text(upstream),
+    read: (input) => input.text(),
+  },
+  {
+    tag: 13,
+    types: ['upstream'],
+    name: 'fallback' satisfies keyof UpstreamCommand,
+    sinceClusterVersion: 5,
+    write: (out, digest: Digest) => out.hex(digest, 32),
+    read: (input) => input.hex(32),
+  },
+  {
+    tag: 14,
+    types: ['upstream'],
+    name: 'quarantine' satisfies keyof UpstreamCommand,
+    sinceClusterVersion: 5,
+    write: encodeQuarantine,
+    read: decodeQuarantine,
   },
 ]
 

@@ -9,7 +9,13 @@ import type { OwnerScope } from './owner-scope.js'
 import type { Namespace, PackageId } from './package-id.js'
 import type { AddedFile } from './release-file.js'
 import type { UpstreamTag } from './upstream-image.js'
-import type { CachedVersion, CacheKey, EvictionPause, UpstreamProtocol } from './upstream-package.js'
+import type {
+  CachedVersion,
+  CacheKey,
+  EvictionPause,
+  Quarantine,
+  UpstreamProtocol,
+} from './upstream-package.js'
 import type { WebhookUpdate } from './webhook-delivery.js'
 
 /** 32 hex digits (16 bytes). The client makes one for each logical write and keeps it for retries. */
@@ -256,6 +262,12 @@ export interface UpstreamCommand {
   readonly paused?: readonly EvictionPause[] | undefined
   /** What an upstream has just said about a tag of an image. */
   readonly tagged?: UpstreamTag | undefined
+  /** With `kept`: the name of the upstream that gave it. */
+  readonly source?: string | undefined
+  /** With `tagged`: an earlier image of the tag that is wholly cached. It serves in an outage, until the new one is. */
+  readonly fallback?: Digest | undefined
+  /** A package that its upstream has quarantined, or has released again. */
+  readonly quarantine?: Quarantine | undefined
 }
 
 /**

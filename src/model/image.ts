@@ -61,6 +61,8 @@ export interface ImageRemoval {
 export interface TaggedImage extends Pushed {
   readonly tag: ImageTag
   readonly digest: Digest
+  /** When its image was built. Only an import sets it, from cluster version 5. */
+  readonly createdAtMs?: number | undefined
 }
 
 /** A blob in a repository. */

@@ -117,6 +117,12 @@ export const LIMITS = {
   reservedNamesMax: 1_000,
   upstreamRulesMax: 1_000,
   upstreamPinsMax: 1_000,
+  pinnedLocksMax: 1_000,
+  lockPinVersionsMax: 20_000,
+  /** Of the versions that one change pins. */
+  lockPinBatchBytesMax: 128 * KIB,
+  /** Hosts of other registries whose images a namespace stands in for. */
+  mappedHostsMax: 64,
   upstreamTextLengthMax: 1_024,
   /**
    * Longest time that a policy keeps old pre-releases for. Apply uses this limit, so it may change only with a new cluster version.

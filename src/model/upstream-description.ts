@@ -1,7 +1,12 @@
 import type { PackageManager } from '../format/format.js'
 import type { Digest } from './content-hash.js'
 import { LATEST_TAG } from './tag-name.js'
-import { type Amount, type UpstreamVersionId, upstreamVersionsOf } from './upstream-package.js'
+import {
+  type Amount,
+  type UpstreamProtocol,
+  type UpstreamVersionId,
+  upstreamVersionsOf,
+} from './upstream-package.js'
 import { compareVersionParts, SEMVER, splitVersion, type Version } from './version.js'
 
 /** Why new projects do not get a version. Lock files still get one that is `withdrawn` or `yanked`. */
@@ -22,6 +27,10 @@ export interface UpstreamVersion {
   readonly heldBy?: string | undefined
   /** When it is old enough for all rules. Absent: waiting does not help. */
   readonly freeAtMs?: number | undefined
+  /** Of a tag: whether its image can be pulled without the upstream. */
+  readonly isWhole?: boolean | undefined
+  /** Of a tag of an index: the platforms that can. */
+  readonly platforms?: readonly string[] | undefined
 }
 
 export interface DescriptionQuery {
@@ -47,9 +56,9 @@ export interface UpstreamDescription {
   readonly shown?: { readonly version: string; readonly manifest: string }
 }
 
-/** A package of an upstream that has a cached version. */
-export interface CachedPackage {
-  readonly protocol: PackageManager
+/** A package of an upstream that has a cached version. The versions of a repository of images are its tags. */
+export interface CachedPackage<Protocol extends UpstreamProtocol = PackageManager> {
+  readonly protocol: Protocol
   readonly name: string
   /** Absent if no upstream is for the name any more. */
   readonly upstream: string | undefined

@@ -70,6 +70,21 @@ export interface EvictionPause {
   readonly failure: string
 }
 
+/** An upstream has marked a package as unsafe (PEP 792), or no longer does. */
+export interface Quarantine extends UpstreamNamed {
+  readonly isQuarantined: boolean
+}
+
+export function encodeQuarantine(out: Encoder, { isQuarantined, ...of }: Quarantine): Encoder {
+  return encodeVersionId(out, { ...of, version: '' }).bool(isQuarantined)
+}
+
+/** @throws DecodeError */
+export function decodeQuarantine(input: Decoder): Quarantine {
+  const { protocol, name } = decodeVersionId(input)
+  return { protocol, name, isQuarantined: input.bool() }
+}
+
 export function encodePauses(out: Encoder, pauses: readonly EvictionPause[]): Encoder {
   return out.list(pauses, ({ upstream, failure }) => out.text(upstream).text(failure))
 }
@@ -129,6 +144,12 @@ export interface Amount {
   readonly bytes: number
 }
 
+/** The space that a package or a repository takes in the cache. */
+export interface CachedName extends UpstreamNamed {
+  readonly upstream: string
+  readonly bytes: number
+}
+
 /** What the cache holds of one upstream. The other amounts are parts of `cached`. */
 export interface CacheUsage {
   /** Undefined for the versions that no upstream is asked for any more. */
@@ -143,3 +164,6 @@ export interface CacheUsage {
 
 /** Stands for the rule that hides an evicted version while its upstream fails. No rule can have this name. */
 export const EVICTED = '(evicted)'
+
+/** Stands for the malware advisory that blocks a package which its upstream has quarantined. */
+export const QUARANTINED = 'QUARANTINED'

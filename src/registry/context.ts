@@ -34,6 +34,7 @@ import type { PopularSearches } from './search/popular-searches.js'
 import type { SearchFeed } from './search/search-feed.js'
 import type { UsualDependencies } from './statistics/usual-dependencies.js'
 import type { TakedownSweeper } from './takedown/takedown-sweeper.js'
+import type { UpstreamFetches } from './upstream/upstream-fetches.js'
 import type { UpstreamImages } from './upstream/upstream-images.js'
 import type { VersionUses } from './upstream/version-uses.js'
 import type { ChangeHub } from './watch/change-hub.js'
@@ -124,6 +125,7 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly outbound: Outbound
   readonly upstreamClient: UpstreamClient
   readonly upstreamDocuments: UpstreamDocuments
+  readonly upstreamFetches: UpstreamFetches
   readonly upstreamUses: VersionUses
   readonly ociClient: OciClient
   readonly upstreamImages: UpstreamImages

@@ -54,7 +54,10 @@ function countingRegistry() {
 test.each<[string, (context: RegistryContext) => Promise<unknown>]>([
   ['an issuer for its keys', (context) => new SignIns(context).find('token')],
   ['an upstream for its keys', (context) => new UpstreamKeys(context).npmKeys()],
-  ['an upstream for attestations', (context) => readAttestations(context, { find: vi.fn() }, 'web', '1.0.0')],
+  [
+    'an upstream for attestations',
+    (context) => readAttestations(context, { supplierOf: async () => UPSTREAM as never }, 'web', '1.0.0'),
+  ],
   ['members for a blob', (context) => describeBlob(context, sha256Hash(DIGESTS[1] as Digest), {})],
 ])('no view is open while a node asks %s', async (_, call) => {
   const { context, counts, slowly } = countingRegistry()

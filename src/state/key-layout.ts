@@ -113,6 +113,11 @@ const UPSTREAM = {
   files: 9,
   imageTag: 10,
   imageNames: 11,
+  routing: 12,
+  locks: 13,
+  lock: 14,
+  pinCount: 15,
+  quarantine: 16,
 } as const
 /** Second byte of the keys in the advisory table; never reused. */
 const ADVISORY = { package: 1, id: 2, import: 3 } as const
@@ -312,9 +317,25 @@ export const keys = {
   upstreamImageNames: (digest: Digest) =>
     builder.of(TABLE.upstream).byte(UPSTREAM.imageNames).raw(hexToBytes(digest)).finish(),
   upstreamNpmKeys: () => builder.of(TABLE.upstream).byte(UPSTREAM.npmKeys).finish(),
-  /** Limit and pins of the cache; the day since which uses are recorded; upstreams for which eviction is paused. */
-  upstreamCache: (record: 'cache' | 'usesSince' | 'pauses') =>
+  /** Limit and pins of the cache; the day since which uses are recorded; upstreams for which eviction is paused; pinned lock files. */
+  upstreamCache: (record: 'cache' | 'usesSince' | 'pauses' | 'locks') =>
     builder.of(TABLE.upstream).byte(UPSTREAM[record]).finish(),
+  /** Groups of upstreams, and hosts that a namespace stands in for. */
+  upstreamRouting: () => builder.of(TABLE.upstream).byte(UPSTREAM.routing).finish(),
+  /** The versions that a lock file pins. */
+  upstreamLock: (lock: string) => builder.of(TABLE.upstream).byte(UPSTREAM.lock).text(lock).finish(),
+  /** How many lock files pin a version. */
+  upstreamPinCount: (id: UpstreamVersionId) =>
+    builder
+      .of(TABLE.upstream)
+      .byte(UPSTREAM.pinCount)
+      .text(id.protocol)
+      .text(id.name)
+      .text(releaseIdentity(id))
+      .finish(),
+  /** A package that its upstream has quarantined. */
+  upstreamQuarantine: ({ protocol, name }: UpstreamNamed) =>
+    builder.of(TABLE.upstream).byte(UPSTREAM.quarantine).text(protocol).text(name).finish(),
   /** Old addresses of the cargo index, for one crate or for all. */
   indexAliases: (crate: PackageRef | undefined) =>
     builder

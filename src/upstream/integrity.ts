@@ -5,7 +5,8 @@ const ALGORITHMS = ['sha512', 'sha384', 'sha256', 'sha1', 'md5'] as const
 
 /** A hash that an archive must have. */
 export interface ExpectedHash {
-  readonly algorithm: (typeof ALGORITHMS)[number]
+  /** As `node:crypto` names it. */
+  readonly algorithm: string
   /** Base64. */
   readonly value: string
 }

@@ -16,11 +16,15 @@ export interface OfferedVersion {
   readonly isYanked?: true
 }
 
+export type ProjectStatus = 'archived' | 'deprecated' | 'quarantined'
+
 /** A document about a package, as it is kept in memory. */
 export interface ReadDocument {
   /** Compressed with gzip. */
   readonly document: Uint8Array
   readonly versions: readonly OfferedVersion[]
+  /** What the upstream says about the whole package (PEP 792). Absent if it is active. */
+  readonly status?: ProjectStatus | undefined
 }
 
 /** What is needed to fetch a version. */

@@ -20,9 +20,13 @@ function scripted(answer: (url: string, authorization: string | undefined) => An
   const get: UpstreamClient['get'] = ({ token }, { url }, read) => {
     seen.asked.push(`${decodeURIComponent(url)} ${token}`)
     const [status, headers = {}, body = ''] = answer(url, token)
-    return read({ url, status, headers, body: once(Buffer.from(body)) })
+    const stream = { status, headers, body: once(Buffer.from(body)), close() {} }
+    return read({ ...stream, url, detach: () => stream })
   }
-  const client = new OciClient({ get }, { monotonicMs: () => seen.nowMs })
+  const client = new OciClient(
+    { get, retrying: () => (error) => Promise.reject(error) },
+    { monotonicMs: () => seen.nowMs },
+  )
   return {
     seen,
     tags: (name = 'web') => client.tags(registry, name),

@@ -16,7 +16,8 @@ import { LIMITS } from '../model/limit.js'
 import { quietly } from '../model/quietly.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { Clock } from '../runtime/clock.js'
-import { withHash } from './integrity.js'
+import type { OutboundStream } from '../runtime/outbound/outbound.js'
+import { type Download, download, isFileStatus, type RemoteFile } from './download.js'
 import {
   type ReachedUpstream,
   readBody,
@@ -61,18 +62,41 @@ export interface FetchedManifest {
 /** An entry of a list of referrers, with all fields that the registry gave it. */
 export type Referrer = Fields & { readonly digest: string }
 
+/** public.ecr.aws refuses HEAD for blobs, an address that is signed for GET does, and some proxies refuse every HEAD. */
+class HeadRefused extends Error {}
+
+/** Ends the download of a blob that the registry does not give. */
+class BlobAbsent extends Error {
+  constructor(readonly absence: Absence) {
+    super(absence)
+  }
+}
+
 /** The `Authorization` header for a scope. */
 interface Grant {
   readonly header: Promise<string | undefined>
   untilMs: number
 }
 
+interface Authenticated {
+  readonly header: string | undefined
+  readonly validMs: number
+}
+
+/** An answer with status 401 that says how to authenticate. */
+interface Challenged {
+  readonly challenge: string
+  readonly response: UpstreamResponse
+}
+
+type Answered<T> = { readonly result: T } | Challenged
+
 /** Reads from registries of images (OCI distribution specification), with token or Basic authentication. It verifies all digests. */
 export class OciClient {
   readonly #grants = new LRUCache<string, Grant>({ max: OCI_CLIENT_LIMITS.tokensMax })
 
   constructor(
-    private readonly client: Pick<UpstreamClient, 'get'>,
+    private readonly client: Pick<UpstreamClient, 'get' | 'retrying'>,
     private readonly clock: Pick<Clock, 'monotonicMs'>,
   ) {}
 
@@ -88,9 +112,13 @@ export class OciClient {
         digest: statedDigest(response),
         sizeBytes: statedSize(response),
       }))
-    const found = await ask('HEAD')
-    // public.ecr.aws refuses HEAD for blobs, and so does an address that is signed for GET. The body stays unread.
-    return found === 'doubtful' && path.startsWith('blobs/') ? ask(undefined) : found
+    try {
+      return await ask('HEAD')
+    } catch (error) {
+      if (!(error instanceof HeadRefused)) throw error
+      // The body stays unread.
+      return ask(undefined)
+    }
   }
 
   /** @throws UPSTREAM_FAILED */
@@ -122,27 +150,39 @@ export class OciClient {
     })
   }
 
-  /**
-   * @param take is called again if the body breaks off. The body throws at its end if it has another digest
-   * @throws UPSTREAM_FAILED, and the errors of `take`
-   */
-  blob<T extends object>(
+  /** @param take as for {@link download}. @throws UPSTREAM_FAILED, and the errors of `take` */
+  async blob<T extends object>(
     registry: OciRegistry,
     name: string,
     digest: Digest,
-    take: (body: AsyncIterable<Uint8Array>, sizeBytes: number | undefined) => Promise<T>,
+    take: (download: Download) => Promise<T>,
   ): Promise<T | Absence> {
-    const expected = { algorithm: 'sha256', value: Buffer.from(digest, 'hex').toString('base64') } as const
-    const mismatch = (found: string) =>
-      otherDigest(
-        registry,
-        name,
-        digest,
-        Buffer.from(found.slice('sha256-'.length), 'base64').toString('hex') as Digest,
-      )
-    return this.#find(registry, name, `blobs/${formatDigest(digest)}`, {}, (response) =>
-      take(withHash(response.body, expected, mismatch), statedSize(response)),
-    )
+    const path = `blobs/${formatDigest(digest)}`
+    let isBegun = false
+    const open = async (headers: Readonly<Record<string, string>>): Promise<OutboundStream> => {
+      const found = await this.#find(registry, name, path, { headers }, async ({ detach }) => detach())
+      if (typeof found === 'string')
+        throw isBegun ? file.unusable('it no longer gives the blob') : new BlobAbsent(found)
+      isBegun = true
+      return found
+    }
+    const file: RemoteFile = {
+      open,
+      retrying: () => this.client.retrying(registry, urlOf(registry, name, path)),
+      hash: { algorithm: 'sha256', value: Buffer.from(digest, 'hex').toString('base64') },
+      isGzip: true,
+      mismatch(found) {
+        const hex = Buffer.from(found.slice('sha256-'.length), 'base64').toString('hex')
+        return otherDigest(registry, name, digest, hex as Digest)
+      },
+      unusable: (why) => new UpstreamFailure(registry, `asked for ${name}/${path}, ${why}`),
+    }
+    try {
+      return await download(file, take)
+    } catch (error) {
+      if (error instanceof BlobAbsent) return error.absence
+      throw error
+    }
   }
 
   /** In ASCII order. @throws UPSTREAM_FAILED */
@@ -254,14 +294,18 @@ export class OciClient {
     read: Read<T>,
   ): Promise<T | Absence> {
     const scope = name === undefined ? 'registry:catalog:*' : `repository:${pathOf(registry)}${name}:pull`
-    const headers = { accept: `${MANIFEST_ACCEPT}, */*`, 'accept-encoding': 'identity' }
-    const request = { url: urlOf(registry, name, path), headers, ...more }
+    const headers = { accept: `${MANIFEST_ACCEPT}, */*`, 'accept-encoding': 'identity', ...more.headers }
+    const isBlob = path.startsWith('blobs/')
+    const kind = isBlob ? 'file' : path.startsWith('manifests/') ? 'manifest' : 'document'
+    const request: UpstreamRequest = { url: urlOf(registry, name, path), kind, ...more, headers }
     return this.#send<T | Absence>(registry, scope, request, async (response) => {
       const { status, url } = response
-      if (status === 200) return read(response)
+      if (isFileStatus(status, headers)) return read(response)
       if (status === 404) return 'absent'
-      const isBlobHead = more.method === 'HEAD' && path.startsWith('blobs/')
-      if ((status === 401 || status === 403) && (isBlobHead || isAt(registry, url))) return 'doubtful'
+      // Docker Hub answers 401 for a manifest of a repository that does not exist.
+      if (more.method === 'HEAD' && (status !== 401 || isBlob)) throw new HeadRefused()
+      if ((status === 401 || status === 403) && (isAt(registry, url) || challengeOf(response)))
+        return 'doubtful'
       if (path.startsWith('referrers/') && [400, 405, 406].includes(status)) return 'absent'
       throw unexpectedStatus(registry, request.url, status)
     })
@@ -270,40 +314,66 @@ export class OciClient {
   /** Sends a request, and once more if the registry asks for credentials. */
   async #send<T>(registry: OciRegistry, scope: string, request: UpstreamRequest, read: Read<T>): Promise<T> {
     const key = JSON.stringify([registry.url, registry.token, scope])
-    const valid = () => {
-      const grant = this.#grants.get(key)
-      return grant !== undefined && grant.untilMs > this.clock.monotonicMs() ? grant : undefined
+    const used = this.#validGrant(key)
+    const ask = (token: string | undefined) =>
+      this.client.get({ ...registry, token }, request, async (response): Promise<Answered<T>> => {
+        const challenge = challengeOf(response)
+        return challenge === undefined ? { result: await read(response) } : { challenge, response }
+      })
+    let answer = await ask(await used?.header)
+    if ('challenge' in answer && isAt(registry, answer.response.url)) {
+      const { challenge } = answer
+      const grant = this.#renewed(key, used, () => this.#authenticate(registry, scope, challenge, request))
+      answer = await ask(await grant.header)
     }
-    const used = valid()
-    const first = await this.client.get(
-      { ...registry, token: await used?.header },
-      request,
-      async (response) => {
-        const challenge = response.headers['www-authenticate']
-        // A server behind a redirect must not say where the password goes.
-        return response.status === 401 && challenge !== undefined && isAt(registry, response.url)
-          ? { challenge: String(challenge) }
-          : { result: await read(response) }
-      },
+    if ('result' in answer) return answer.result
+    const isRefused = isAt(registry, answer.response.url) || !/^bearer\s/i.test(answer.challenge)
+    // Nobody reads the body of a refusal.
+    return isRefused ? read(answer.response) : this.#sendAnonymously(registry, answer, request, read)
+  }
+
+  /** Asks the registry that a redirect leads to, with a token that it gives to everybody. It must not say where the password goes. */
+  async #sendAnonymously<T>(
+    registry: OciRegistry,
+    { challenge, response: { url } }: Challenged,
+    request: UpstreamRequest,
+    read: Read<T>,
+  ): Promise<T> {
+    const anonymous = { ...registry, token: undefined }
+    const scope = parameterIn(challenge, 'scope') ?? ''
+    const key = JSON.stringify([registry.url, new URL(url).origin, challenge])
+    const grant = this.#renewed(key, undefined, () =>
+      this.#authenticate(anonymous, scope, challenge, request),
     )
-    if (first.challenge === undefined) return first.result
-    let grant = valid()
-    if (grant === undefined || grant === used) {
-      const beganMs = this.clock.monotonicMs()
-      const answer = this.#authenticate(registry, scope, first.challenge, request)
-      const made = { header: answer.then(({ header }) => header), untilMs: Number.POSITIVE_INFINITY }
-      answer
-        .then(
-          ({ validMs }) => beganMs + validMs,
-          () => beganMs,
-        )
-        .then((untilMs) => {
-          made.untilMs = untilMs
-        })
-      this.#grants.set(key, made)
-      grant = made
-    }
-    return this.client.get({ ...registry, token: await grant.header }, request, read)
+    const redirected = { ...request, url, needsToken: true }
+    return this.client.get({ ...registry, token: await grant.header }, redirected, (response) => {
+      if (response.status === 401) this.#grants.delete(key)
+      return read(response)
+    })
+  }
+
+  #validGrant(key: string): Grant | undefined {
+    const grant = this.#grants.get(key)
+    return grant !== undefined && grant.untilMs > this.clock.monotonicMs() ? grant : undefined
+  }
+
+  /** Returns another grant than the refused one. Requests that need it at the same time share it. */
+  #renewed(key: string, refused: Grant | undefined, authenticate: () => Promise<Authenticated>): Grant {
+    const known = this.#validGrant(key)
+    if (known !== undefined && known !== refused) return known
+    const beganMs = this.clock.monotonicMs()
+    const answer = authenticate()
+    const grant = { header: answer.then(({ header }) => header), untilMs: Number.POSITIVE_INFINITY }
+    answer
+      .then(
+        ({ validMs }) => beganMs + validMs,
+        () => beganMs,
+      )
+      .then((untilMs) => {
+        grant.untilMs = untilMs
+      })
+    this.#grants.set(key, grant)
+    return grant
   }
 
   /** Answers a challenge: with the credentials themselves, or with a token from the service that it names. */
@@ -312,7 +382,7 @@ export class OciClient {
     scope: string,
     challenge: string,
     { retryWithinMs, silenceMs }: Patience,
-  ): Promise<{ readonly header: string | undefined; readonly validMs: number }> {
+  ): Promise<Authenticated> {
     const { token } = registry
     const credentials =
       token === undefined || token.includes(' ')
@@ -321,9 +391,8 @@ export class OciClient {
     const [, bearer] = /(?:^|,)\s*bearer\s(.*)/is.exec(challenge) ?? []
     if (bearer === undefined || /^bearer /i.test(credentials ?? ''))
       return { header: credentials, validMs: Number.POSITIVE_INFINITY }
-    const parameter = (name: string) =>
-      new RegExp(`\\b${name}=(?:"([^"]*)"|([^,\\s]*))`, 'i').exec(bearer)?.slice(1).join('')
-    const [realm = '', service] = [parameter('realm'), parameter('service')]
+    const realm = parameterIn(bearer, 'realm') ?? ''
+    const service = parameterIn(bearer, 'service')
     if (!URL.canParse(realm))
       throw new UpstreamFailure(registry, 'it wants a token, and does not say from where')
     const url = new URL(realm)
@@ -340,6 +409,7 @@ export class OciClient {
       url: url.href,
       headers: { accept: 'application/json' },
       needsToken: true,
+      kind: 'token' as const,
       retryWithinMs,
       silenceMs,
     }
@@ -362,7 +432,7 @@ export class OciClient {
 
 /** As {@link OciClient.probe}, with no token from before. */
 export function probeOciRegistry(
-  client: Pick<UpstreamClient, 'get'>,
+  client: Pick<UpstreamClient, 'get' | 'retrying'>,
   registry: OciRegistry,
   patience: Patience,
 ) {
@@ -376,6 +446,15 @@ function pathOf({ url }: OciRegistry): string {
 
 function urlOf(registry: OciRegistry, name: string | undefined, path: string): string {
   return `${new URL(registry.url).origin}/v2/${name === undefined ? '' : `${pathOf(registry)}${name}/`}${path}`
+}
+
+function challengeOf({ status, headers }: UpstreamResponse): string | undefined {
+  const challenge = headers['www-authenticate']
+  return status === 401 && challenge !== undefined ? String(challenge) : undefined
+}
+
+function parameterIn(challenge: string, name: string): string | undefined {
+  return new RegExp(`\\b${name}=(?:"([^"]*)"|([^,\\s]*))`, 'i').exec(challenge)?.slice(1).join('')
 }
 
 function isAt(registry: OciRegistry, url: string): boolean {

@@ -38,11 +38,13 @@ export function readPypiDocument(
     if (metadataHash !== undefined)
       versions.push({ version: `${filename}.metadata`, hash: metadataHash, ...facts })
   }
+  const status = library.readProjectStatus(text)
   // A page for signing in must not make all cached files count as withdrawn.
-  if (files.size === 0 && !/^\s*\{|links for|repository-version/i.test(text))
+  if (files.size === 0 && status === undefined && !/^\s*\{|links for|repository-version/i.test(text))
     throw new Error(`it is a web page without files of ${name}`)
   // A copy, as in `readNpmDocument`.
-  return { document: new Uint8Array(modules.zlib.gzipSync(JSON.stringify([...files.values()]))), versions }
+  const document = new Uint8Array(modules.zlib.gzipSync(JSON.stringify([...files.values()])))
+  return { document, versions, ...(status && { status }) }
 }
 
 /** Finds out where a file or its metadata file is. Runs on a side thread, so it uses nothing outside itself. */

@@ -1,3 +1,5 @@
+import type { ProjectStatus } from './npm-document.js'
+
 /** A file on the page of a project (PEP 503, 592, 658, 691, 700, 714). */
 export interface SimpleFile {
   readonly name: string
@@ -72,7 +74,8 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
       fields['core-metadata'] ?? fields['dist-info-metadata'] ?? fields['data-dist-info-metadata']
     files.push({
       name,
-      url: href.split('#')[0] as string,
+      // Object stores read a bare plus in a path as a blank, so pip encodes it too.
+      url: href.replace(/#.*/s, '').replace(/^[^?]*/, (path) => path.replaceAll('+', '%2B')),
       hashes: { ...hashesOf(hash.slice(1)), ...hashesOf(fields.hashes) },
       requiresPython: textOf(fields['requires-python']),
       yanked: yanked === true ? '' : typeof yanked === 'string' ? yanked : undefined,
@@ -122,6 +125,22 @@ export function readSimplePage(text: string, contentType: string, pageUrl: strin
   }
   for (const link of links) add(link, base ?? pageUrl)
   return files
+}
+
+/** Reads the status of a project from a page that {@link readSimplePage} accepts (PEP 792). Uses nothing outside itself. */
+export function readProjectStatus(text: string): ProjectStatus | undefined {
+  if (!text.includes('project-status')) return undefined
+  let status: unknown
+  if (/^\s*\{/.test(text)) {
+    const page = JSON.parse(text.trimStart())
+    // Earlier texts of the PEP have it in `meta`, or name the field `state`.
+    status = page['project-status']?.status ?? page['project-status']?.state ?? page.meta?.['project-status']
+  } else {
+    const tags = text.match(/<meta\s[^<>]{1,1024}>/gi) ?? []
+    const tag = tags.find((each) => /\sname\s*=\s*["']?pypi:project-status["'\s]/i.test(each))
+    status = /\scontent\s*=\s*["']?(\w+)/i.exec(tag ?? '')?.[1]
+  }
+  return (['archived', 'deprecated', 'quarantined'] as const).find((each) => each === status)
 }
 
 /** Reads the names of all projects from the first page of an index, as it spells them. @throws SyntaxError */

@@ -20,6 +20,10 @@ interface UpstreamAdapter {
   /** The functions of the side thread that read a document, and that shrink it for callers that take no large answers. */
   readonly read: 'readNpmDocument' | 'readIndexDocument' | 'readPypiDocument'
   readonly reduce: 'reduceNpmDocument' | undefined
+  /** The function of the side thread that joins the documents of a group. */
+  readonly merge: 'mergeNpmDocuments' | 'mergeIndexDocuments' | 'mergePypiDocuments'
+  /** Whether its lists can mark a version as yanked. */
+  readonly listsYanked: boolean
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
   sourceOf(
     parts: Pick<DocumentParts, 'thread'> & { upstream: ReachedUpstream; settings(): Promise<CargoSettings> },
@@ -53,6 +57,8 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
     accept: 'application/json',
     read: 'readNpmDocument',
     reduce: 'reduceNpmDocument',
+    merge: 'mergeNpmDocuments',
+    listsYanked: false,
     async sourceOf({ thread, upstream }, document, version) {
       const source = await thread.run('findNpmSource', document, version)
       return source && { ...source, url: npmArchiveUrl(upstream.url, source.url) }
@@ -68,6 +74,8 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
     accept: 'text/plain',
     read: 'readIndexDocument',
     reduce: undefined,
+    merge: 'mergeIndexDocuments',
+    listsYanked: true,
     async sourceOf({ thread, settings }, document, version) {
       const { template, isAuthRequired } = await settings()
       const source = await thread.run('findIndexSource', document, version, template)
@@ -86,6 +94,8 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
     accept: SIMPLE_ACCEPT,
     read: 'readPypiDocument',
     reduce: undefined,
+    merge: 'mergePypiDocuments',
+    listsYanked: true,
     sourceOf: ({ thread }, document, file) => thread.run('findPypiSource', document, file),
     hashIn: (file) => JSON.parse(file).hash,
     takesWeakHashes: true,

@@ -68,13 +68,13 @@ test.each([
   expect(timesOf(script)).toEqual([0, 7000])
 })
 
-test('throttling without a time is retried until the time is up, with a backoff that stops growing', async () => {
+test('throttling without a time is retried, and ends before a proxy gives up', async () => {
   const script = scripted({ status: 429, headers: { 'retry-after': 'soon' } })
   await expect(get(script)).rejects.toMatchObject({ kind: 'throttled' })
-  expect(timesOf(script)).toEqual([0, 100, 300, 700, 1500, 3100, 6300, 10_300, 14_300, 18_300])
+  expect(timesOf(script)).toEqual([0, 400, 1200, 2800, 6000])
 })
 
-test('a long Retry-After is passed on, and holds all requests back for ten minutes at most', async () => {
+test('a long Retry-After is passed on, and holds requests of its kind back for ten minutes at most', async () => {
   const script = scripted({ status: 429, headers: { 'retry-after': '86400' } }, { body: 'later' })
   const { retryAfterMsMax } = UPSTREAM_LIMITS
   await expect(get(script)).rejects.toMatchObject({ details: { waitMs: String(retryAfterMsMax) } })

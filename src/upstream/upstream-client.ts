@@ -6,12 +6,15 @@ import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { Outbound, OutboundStream } from '../runtime/outbound/outbound.js'
 import type { Random } from '../runtime/random.js'
 import type { Runtime } from '../runtime/runtime.js'
+import { type RateLimit, readRateLimit } from './rate-limit.js'
 import { UpstreamFailure } from './upstream-failure.js'
 
 /** An upstream registry with its secret. */
 export interface ReachedUpstream<Protocol extends UpstreamProtocol = PackageManager>
   extends Upstream<Protocol> {
   readonly token?: string | undefined
+  /** Changes with its settings. Other credentials have their own rate limit. */
+  readonly setIndex?: number | undefined
 }
 
 export const UPSTREAM_LIMITS = {
@@ -26,6 +29,12 @@ export const UPSTREAM_LIMITS = {
   triesWhileDownMax: 2,
   /** No retry begins later than this after the first try. */
   retryWithinMs: 20_000,
+  /** The same for a request that the upstream throttles. The client gets the reason before a proxy gives up, after 20 s. */
+  throttledWithinMs: 10_000,
+  /** Tries of a request that is throttled without a time to wait. */
+  throttledTriesMax: 8,
+  /** Their backoff doubles from here. */
+  throttledFirstMs: 400,
   /** The backoff doubles from here. */
   backoffFirstMs: 100,
   backoffMsMax: 4_000,
@@ -45,8 +54,12 @@ export interface UpstreamRequest {
   readonly headers: Readonly<Record<string, string>>
   /** The upstream says that this address needs its token, even on another host. */
   readonly needsToken?: boolean | undefined
+  /** Upstreams limit each kind by itself: Docker Hub counts only `GET` of manifests. Default: `document`. */
+  readonly kind?: 'document' | 'manifest' | 'file' | 'token' | undefined
   /** Default: that of {@link UPSTREAM_LIMITS}. */
   readonly retryWithinMs?: number | undefined
+  /** Default: that of {@link UPSTREAM_LIMITS}, or `retryWithinMs` if that is less. */
+  readonly throttledWithinMs?: number | undefined
   /** Default: that of {@link UPSTREAM_LIMITS}. */
   readonly silenceMs?: number | undefined
 }
@@ -55,6 +68,8 @@ export interface UpstreamRequest {
 export interface UpstreamResponse extends Omit<OutboundStream, 'close'> {
   /** After redirects. */
   readonly url: string
+  /** Keeps the answer open after it was read. The caller closes the result. */
+  detach(): OutboundStream
 }
 
 export interface UpstreamClientParts extends Omit<Runtime, 'random'> {
@@ -62,11 +77,22 @@ export interface UpstreamClientParts extends Omit<Runtime, 'random'> {
   readonly random: Pick<Random, 'below'>
 }
 
+/** How an upstream throttles one kind of request. */
+interface Throttle {
+  /** No request is sent before this time. */
+  untilMs: number
+  /** Set if retries have not helped. Requests then get one try each, until one succeeds. */
+  isLasting: boolean
+  /** Counts the answers that were not throttled. */
+  answers: number
+  reason: string | undefined
+}
+
 interface Health {
   /** Addresses whose requests have failed since the last success. */
   readonly failed: Set<string>
-  /** No request is sent before this time. */
-  throttledUntilMs: number
+  /** By credentials, method and kind of request. */
+  readonly throttles: Map<string, Throttle>
   lastFailure?: UpstreamFailure
   failedMs: number
 }
@@ -110,6 +136,22 @@ export class UpstreamClient {
     }
   }
 
+  /** Returns a function that waits before a download is continued, or throws the error once its tries are used up. */
+  retrying(upstream: Upstream, url: string): (error: unknown) => Promise<void> {
+    const { clock } = this.parts
+    const endMs = clock.monotonicMs() + UPSTREAM_LIMITS.retryWithinMs
+    let tries = 0
+    return async (error) => {
+      if (!(error instanceof UpstreamFailure)) throw error
+      tries++
+      const isFirstReset = tries === 1 && error.kind === 'unreachable'
+      const isLate = clock.monotonicMs() >= endMs && !isFirstReset
+      if (tries < UPSTREAM_LIMITS.triesMax && !isLate) return this.#backOff(upstream, this.#backoffMs(tries))
+      if (!this.#isClosed) this.#failed(upstream, url, error)
+      throw error
+    }
+  }
+
   /** Ends all retries. */
   close(): void {
     this.#isClosed = true
@@ -121,52 +163,92 @@ export class UpstreamClient {
     request: UpstreamRequest,
     read: (response: UpstreamResponse) => Promise<T>,
   ): Promise<T> {
-    const { clock, metrics } = this.parts
-    const health = this.#healthOf(upstream)
-    const endMs = clock.monotonicMs() + (request.retryWithinMs ?? UPSTREAM_LIMITS.retryWithinMs)
+    const { clock } = this.parts
+    const { retryWithinMs = UPSTREAM_LIMITS.retryWithinMs } = request
+    const endMs = clock.monotonicMs() + retryWithinMs
     const triesMax = this.isDown(upstream) ? UPSTREAM_LIMITS.triesWhileDownMax : UPSTREAM_LIMITS.triesMax
-    for (let tries = 1, failures = 0; ; tries++) {
-      while (health.throttledUntilMs > clock.monotonicMs()) {
-        const waitMs = health.throttledUntilMs - clock.monotonicMs()
-        if (health.throttledUntilMs > endMs) throw throttled(upstream, waitMs)
-        await this.#pause(waitMs)
-      }
+    const { throttledWithinMs = Math.min(UPSTREAM_LIMITS.throttledWithinMs, retryWithinMs) } = request
+    const throttledEndMs = clock.monotonicMs() + throttledWithinMs
+    for (let tries = 1; ; tries++) {
       try {
-        return await this.#try(upstream, request, read)
+        const answer = await this.#unthrottled(upstream, request, throttledEndMs)
+        return await this.#read(upstream, request, answer, read)
       } catch (error) {
-        if (!(error instanceof UpstreamFailure) || error.kind === 'unusable') throw error
+        if (!(error instanceof UpstreamFailure)) throw error
+        if (error.kind === 'unusable' || error.kind === 'throttled' || tries >= triesMax) throw error
         const backoffMs = this.#backoffMs(tries)
-        const nowMs = clock.monotonicMs()
-        if (error.kind === 'throttled') {
-          const untilMs = nowMs + Number(error.details.waitMs ?? 0)
-          health.throttledUntilMs = Math.max(health.throttledUntilMs, untilMs)
-        } else if (++failures >= triesMax) throw error
-        // A long download may lose its connection late.
+        // A long answer may lose its connection late.
         const isFirstReset = tries === 1 && error.kind === 'unreachable'
-        if (Math.max(nowMs + backoffMs, health.throttledUntilMs) > endMs && !isFirstReset) throw error
-        await this.#pause(backoffMs)
-        metrics.counter('upstream_retries_total', 'Requests to an upstream registry that were repeated.', 1, {
-          upstream: upstream.upstream,
-        })
+        if (clock.monotonicMs() + backoffMs > endMs && !isFirstReset) throw error
+        await this.#backOff(upstream, backoffMs)
       }
     }
   }
 
-  async #try<T>(
+  /** Repeats a request while the upstream throttles it, if that may end in time. */
+  async #unthrottled(
     upstream: ReachedUpstream<UpstreamProtocol>,
     request: UpstreamRequest,
+    endMs: number,
+  ): Promise<OutboundStream & Pick<UpstreamResponse, 'url'>> {
+    const { clock } = this.parts
+    const { retryAfterMsMax, throttledFirstMs, throttledTriesMax, throttledWithinMs } = UPSTREAM_LIMITS
+    const throttle = this.#throttleOf(upstream, request)
+    const answersBefore = throttle.answers
+    const beganMs = clock.monotonicMs()
+    for (let tries = 1; ; tries++) {
+      while (throttle.untilMs > clock.monotonicMs()) {
+        const waitMs = throttle.untilMs - clock.monotonicMs()
+        const why = `it wants no requests for another ${Math.ceil(waitMs / 1000)} s`
+        if (throttle.untilMs > endMs) throw throttled(upstream, why, { waitMs, reason: throttle.reason })
+        await this.#pause(waitMs)
+      }
+      const answer = await this.#follow(upstream, request)
+      const body = this.#watched(upstream, answer.body, request.silenceMs)
+      const limit = await readRateLimit({ ...answer, body }, clock.wallMs())
+      if (limit === undefined) {
+        throttle.answers++
+        throttle.isLasting = false
+        return answer
+      }
+      answer.close()
+      const nowMs = clock.monotonicMs()
+      const waitMs = Math.min(limit.waitMs ?? 0, retryAfterMsMax)
+      throttle.untilMs = Math.max(throttle.untilMs, nowMs + waitMs)
+      throttle.reason = limit.reason
+      const backoffMs = waitMs > 0 ? 0 : this.#jittered(throttledFirstMs * 2 ** (tries - 1))
+      const isHopeless = waitMs > 0 ? waitMs !== limit.waitMs : limit.isUsedUp || throttle.isLasting
+      const isExhausted = waitMs === 0 && tries >= throttledTriesMax
+      if (isHopeless || isExhausted || Math.max(nowMs + backoffMs, throttle.untilMs) > endMs) {
+        // A caller with a cached answer gives up too early to tell.
+        const hasWaited = nowMs + backoffMs - beganMs >= throttledWithinMs
+        if (hasWaited && throttle.answers === answersBefore) throttle.isLasting = true
+        throw throttled(upstream, `it answers with status ${answer.status}`, { ...limit, waitMs })
+      }
+      await this.#backOff(upstream, backoffMs)
+    }
+  }
+
+  async #read<T>(
+    upstream: Upstream,
+    request: UpstreamRequest,
+    answer: OutboundStream & Pick<UpstreamResponse, 'url'>,
     read: (response: UpstreamResponse) => Promise<T>,
   ): Promise<T> {
-    const { url, status, headers, body, close } = await this.#follow(upstream, request)
+    const { url, status, headers, close } = answer
+    const body = this.#watched(upstream, answer.body, request.silenceMs)
+    let isDetached = false
+    const detach = () => {
+      isDetached = true
+      return { status, headers, body, close }
+    }
     try {
-      const why = `it answers with status ${status}`
-      const waitMs = retryAfterMs(headers, this.parts.clock.wallMs())
-      if (status === 429 || (status >= 500 && waitMs !== undefined))
-        throw new UpstreamFailure(upstream, why, { kind: 'throttled', ...(waitMs && { waitMs }) })
-      if (status === 408 || status >= 500) throw new UpstreamFailure(upstream, why, { kind: 'serverError' })
-      return await read({ url, status, headers, body: this.#watched(upstream, body, request.silenceMs) })
+      // Status 501 says that the server has no HEAD, and would say so again.
+      if (status === 408 || (status >= 500 && !(status === 501 && request.method === 'HEAD')))
+        throw new UpstreamFailure(upstream, `it answers with status ${status}`, { kind: 'serverError' })
+      return await read({ url, status, headers, body, detach })
     } finally {
-      close()
+      if (!isDetached) close()
     }
   }
 
@@ -174,7 +256,7 @@ export class UpstreamClient {
   async #follow(
     upstream: ReachedUpstream<UpstreamProtocol>,
     request: UpstreamRequest,
-  ): Promise<OutboundStream & UpstreamResponse> {
+  ): Promise<OutboundStream & Pick<UpstreamResponse, 'url'>> {
     const first = withSchemeOf(upstream.url, request.url)
     let url = first
     for (let redirects = 0; redirects <= UPSTREAM_LIMITS.redirectsMax; redirects++) {
@@ -228,11 +310,20 @@ export class UpstreamClient {
     }
   }
 
-  /** Between half of the bound and all of it. */
   #backoffMs(tries: number): number {
     const { backoffFirstMs, backoffMsMax } = UPSTREAM_LIMITS
-    const halfMs = Math.min(backoffFirstMs * 2 ** (tries - 1), backoffMsMax) / 2
-    return halfMs + this.parts.random.below(halfMs + 1)
+    return this.#jittered(Math.min(backoffFirstMs * 2 ** (tries - 1), backoffMsMax))
+  }
+
+  /** Between half of the bound and all of it. */
+  #jittered(boundMs: number): number {
+    return boundMs / 2 + this.parts.random.below(boundMs / 2 + 1)
+  }
+
+  async #backOff({ upstream }: Upstream, delayMs: number): Promise<void> {
+    await this.#pause(delayMs)
+    const about = 'Requests to an upstream registry that were repeated.'
+    this.parts.metrics.counter('upstream_retries_total', about, 1, { upstream })
   }
 
   /** @throws SHUTTING_DOWN */
@@ -257,10 +348,19 @@ export class UpstreamClient {
 
   #healthOf({ url }: Upstream): Health {
     const never = Number.NEGATIVE_INFINITY
-    const health = this.#health.get(url) ?? { failed: new Set(), throttledUntilMs: never, failedMs: never }
+    const health = this.#health.get(url) ?? { failed: new Set(), throttles: new Map(), failedMs: never }
     this.#health.set(url, health)
     if (this.parts.clock.monotonicMs() - health.failedMs >= UPSTREAM_LIMITS.downMs) health.failed.clear()
     return health
+  }
+
+  #throttleOf(upstream: ReachedUpstream<UpstreamProtocol>, request: UpstreamRequest): Throttle {
+    const { throttles } = this.#healthOf(upstream)
+    const key = `${upstream.setIndex} ${request.method ?? 'GET'} ${request.kind ?? 'document'}`
+    const untilMs = Number.NEGATIVE_INFINITY
+    const throttle = throttles.get(key) ?? { untilMs, isLasting: false, answers: 0, reason: undefined }
+    throttles.set(key, throttle)
+    return throttle
   }
 
   #succeeded(upstream: Upstream): void {
@@ -275,7 +375,8 @@ export class UpstreamClient {
     metrics.counter('upstream_failures_total', 'Requests to an upstream registry that failed.', 1, labels)
     const health = this.#healthOf(upstream)
     const isKnown = this.isDown(upstream) || health.failed.has(url)
-    if (failure.kind !== 'unusable') {
+    // An upstream that throttles one kind of request may well answer the others.
+    if (failure.kind !== 'unusable' && failure.kind !== 'throttled') {
       health.lastFailure = failure
       health.failedMs = this.parts.clock.monotonicMs()
       if (!isKnown) health.failed.add(url)
@@ -304,18 +405,16 @@ export async function readBody(
   return Buffer.concat(chunks)
 }
 
-/** Reads seconds or a date (RFC 9110 §10.2.3). A date counts from that of the answer, since clocks differ. */
-function retryAfterMs(headers: OutboundStream['headers'], nowMs: number): number | undefined {
-  const text = String(headers['retry-after'])
-  const waitMs = /^\d+(\.\d+)?$/.test(text)
-    ? Number(text) * 1000
-    : Date.parse(text) - (Date.parse(String(headers.date)) || nowMs)
-  return Number.isNaN(waitMs) ? undefined : Math.min(Math.max(waitMs, 0), UPSTREAM_LIMITS.retryAfterMsMax)
-}
-
-function throttled(upstream: Upstream, waitMs: number): UpstreamFailure {
-  const why = `it wants no requests for another ${Math.ceil(waitMs / 1000)} s`
-  return new UpstreamFailure(upstream, why, { kind: 'throttled', waitMs })
+function throttled(
+  upstream: Upstream,
+  why: string,
+  { waitMs, reason }: Pick<RateLimit, 'waitMs' | 'reason'>,
+): UpstreamFailure {
+  return new UpstreamFailure(upstream, reason === undefined ? why : `${why}: ${reason}`, {
+    kind: 'throttled',
+    help: 'try again later. Most registries allow more with an account, which an admin sets with `ggen-market upstream add … --user NAME --token-file FILE`',
+    ...(waitMs && { waitMs }),
+  })
 }
 
 /** @param isOwn whether the request went to the upstream itself */

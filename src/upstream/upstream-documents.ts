@@ -1,13 +1,16 @@
 import { LRUCache } from 'lru-cache'
+import { defined } from '../model/assert.js'
 import { exceededJsonLimit } from '../model/json-limits.js'
 import type { Clock } from '../runtime/clock.js'
 import type { SideThread } from '../runtime/side-thread.js'
 import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
 import { type DocumentLibrary, documentText } from './document-text.js'
+import type { Supply } from './group-documents.js'
 import { findIndexSource, readIndexDocument } from './index-document.js'
+import { mergeIndexDocuments, mergeNpmDocuments, mergePypiDocuments } from './merged-document.js'
 import { findNpmSource, type ReadDocument, readNpmDocument } from './npm-document.js'
 import { findPypiSource, readPypiDocument } from './pypi-document.js'
-import { readSimplePage } from './pypi-page.js'
+import { readProjectStatus, readSimplePage } from './pypi-page.js'
 import { reduceNpmDocument } from './reduced-document.js'
 import { UPSTREAM_ADAPTERS } from './upstream-adapter.js'
 import { type ReachedUpstream, readBody, type UpstreamClient } from './upstream-client.js'
@@ -22,10 +25,18 @@ export const DOCUMENT_FUNCTIONS = {
   findIndexSource,
   findPypiSource,
   reduceNpmDocument,
+  mergeNpmDocuments,
+  mergeIndexDocuments,
+  mergePypiDocuments,
 } as const
 
 /** What those functions call. */
-export const DOCUMENT_LIBRARY = { documentText, exceededJsonLimit, readSimplePage } satisfies DocumentLibrary
+export const DOCUMENT_LIBRARY = {
+  documentText,
+  exceededJsonLimit,
+  readSimplePage,
+  readProjectStatus,
+} satisfies DocumentLibrary
 
 export const DOCUMENT_LIMITS = {
   /** A document is used for this long before the upstream is asked whether it is still right. */
@@ -59,6 +70,8 @@ export type UpstreamResponse =
       readonly kind: 'absent'
       /** Set after a 403, or a 404 to a token. Registries also answer so for a private package if the token is missing or has expired. */
       readonly isDoubtful?: boolean
+      /** Set if it has a page without files. */
+      readonly status?: ReadDocument['status']
     }
   /** The upstream does not answer, or not usefully. */
   | { readonly kind: 'away'; readonly error: unknown }
@@ -97,6 +110,8 @@ export class UpstreamDocuments {
   readonly #asking = new Map<string, Promise<UpstreamResponse>>()
   readonly #cargoSettings = new Map<string, CargoSettings & { readonly askedMs: number }>()
   readonly #reduced = new WeakMap<Uint8Array, Uint8Array>()
+  /** By the first of their documents. */
+  readonly #merged = new WeakMap<Uint8Array, { from: readonly Uint8Array[]; merged: ReadDocument }>()
   /** The last one of each document: the tabs of a page all need the same. */
   readonly #manifests = new WeakMap<Uint8Array, { version: string; manifest: string | undefined }>()
 
@@ -142,6 +157,25 @@ export class UpstreamDocuments {
   sourceOf(upstream: ReachedUpstream, document: Uint8Array, version: string) {
     const parts = { thread: this.parts.thread, upstream, settings: () => this.#settingsOf(upstream) }
     return UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version)
+  }
+
+  /** Returns one document with the versions that each upstream supplies. It is made again only if one of theirs has changed. */
+  async merged(supplies: readonly Supply[]): Promise<ReadDocument> {
+    const first = defined(supplies[0], 'the first upstream of a group')
+    const from = supplies.map(({ document }) => document)
+    const last = this.#merged.get(first.document)
+    if (last?.from.length === from.length && last.from.every((each, at) => each === from[at]))
+      return last.merged
+    const parts = supplies.map(({ document, versions }) => ({
+      document,
+      versions: versions.map(({ version }) => version),
+    }))
+    const document = await this.parts.thread.run(UPSTREAM_ADAPTERS[first.upstream.protocol].merge, parts)
+    // Tags come from the first upstream alone.
+    const later = supplies.slice(1).flatMap(({ versions }) => versions.map((each) => ({ ...each, tags: [] })))
+    const merged = { document, versions: [...first.versions, ...later] }
+    this.#merged.set(first.document, { from, merged })
+    return merged
   }
 
   /** Returns a document with only what installers read. */
@@ -224,7 +258,9 @@ export class UpstreamDocuments {
         })
       // A package that was taken back as a whole still has a document, without versions.
       const outcome: Known['outcome'] =
-        document.versions.length === 0 ? { kind: 'absent' } : { kind: 'document', ...document }
+        document.versions.length === 0
+          ? { kind: 'absent', ...(document.status && { status: document.status }) }
+          : { kind: 'document', ...document }
       return { outcome, etag: typeof headers.etag === 'string' ? headers.etag : undefined }
     })
   }

@@ -28,7 +28,10 @@ export class UpstreamFailure extends MarketplaceError {
       message: `the upstream registry ${upstream} (${url}) failed: ${why}`,
       help,
       cause,
-      ...(waitMs !== undefined && { details: { waitMs: String(Math.ceil(waitMs)) } }),
+      details: {
+        ...(kind === 'throttled' && { throttled: 'true' }),
+        ...(waitMs !== undefined && { waitMs: String(Math.ceil(waitMs)) }),
+      },
     })
     this.kind = kind
   }

@@ -16,7 +16,7 @@ export interface ProbeResult {
 
 /** Tries the address and the token of an upstream, without naming a package. */
 export async function probeUpstream(
-  client: Pick<UpstreamClient, 'get'>,
+  client: Pick<UpstreamClient, 'get' | 'retrying'>,
   upstream: ReachedUpstream<UpstreamProtocol>,
 ): Promise<ProbeResult> {
   try {

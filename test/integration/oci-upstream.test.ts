@@ -9,8 +9,8 @@ import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import type { Gateway } from '../../src/gateway/gateway.js'
 import { toRepository } from '../../src/model/image-name.js'
 import { EVICTION_LIMITS } from '../../src/registry/upstream/evictor.js'
-import { LAYER_LIMITS } from '../../src/registry/upstream/layer-fetch.js'
-import { IMAGE_CACHE_LIMITS } from '../../src/registry/upstream/upstream-images.js'
+import { IMAGE_CACHE_LIMITS } from '../../src/registry/upstream/image-upstreams.js'
+import { FETCH_LIMITS } from '../../src/registry/upstream/upstream-fetches.js'
 import { silentLogger } from '../../src/runtime/logger.js'
 import { Semaphore } from '../../src/runtime/semaphore.js'
 import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
@@ -73,9 +73,13 @@ function down(_line: string, response: ServerResponse): true {
 
 const PATIENT = { staleAfterMs: 60_000, waitMs: 60_000 }
 
-function setLimits(limits: Partial<Record<keyof typeof IMAGE_CACHE_LIMITS, number>>): void {
-  for (const [name, value] of Object.entries(limits))
-    vi.spyOn(IMAGE_CACHE_LIMITS, name as 'waitMs', 'get').mockReturnValue(value as never)
+function setLimits(
+  limits: Partial<Record<keyof typeof IMAGE_CACHE_LIMITS | keyof typeof FETCH_LIMITS, number>>,
+): void {
+  for (const [name, value] of Object.entries(limits)) {
+    const owner = name in FETCH_LIMITS ? FETCH_LIMITS : IMAGE_CACHE_LIMITS
+    vi.spyOn(owner as typeof FETCH_LIMITS, name as 'waitMs', 'get').mockReturnValue(value as never)
+  }
 }
 
 /** As public.ecr.aws does. */
@@ -88,10 +92,10 @@ beforeAll(async () => {
   vi.spyOn(DOCUMENT_LIMITS, 'absentMs', 'get').mockReturnValue(0 as never)
   vi.spyOn(DOCUMENT_LIMITS, 'refreshRetryMs', 'get').mockReturnValue(0 as never)
   vi.spyOn(DOCUMENT_LIMITS, 'waitWhileDownMs', 'get').mockReturnValue(60_000 as never)
-  setLimits({ fetchesMax: 2, waitingMax: 1, checksMax: 3, listedTagsMax: 6, ...PATIENT })
+  setLimits({ downloadsMax: 2, waitingMax: 1, checksMax: 3, listedTagsMax: 6, ...PATIENT })
   vi.spyOn(UPSTREAM_LIMITS, 'triesMax', 'get').mockReturnValue(2 as never)
   vi.spyOn(EVICTION_LIMITS, 'lookMs', 'get').mockReturnValue(100 as never)
-  vi.spyOn(LAYER_LIMITS, 'trickleMs', 'get').mockReturnValue(100 as never)
+  vi.spyOn(FETCH_LIMITS, 'smallBytesMax', 'get').mockReturnValue(1_000_000 as never)
   await Promise.all([hub.start(), quay.start()])
   cluster = await TestCluster.start(1)
   client = new MarketplaceBuilder().withCluster(cluster.endpoints).withIdentity(ada).build()

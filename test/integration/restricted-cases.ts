@@ -53,9 +53,9 @@ const CASES = {
     FindAdvisories, CompareAdvisories, ListQuotas, List, Stats, SearchStats, VerifyIntegrity, ListPolicies, PreviewPurge, PreviewCleanup, CheckVersion, ListPlugins,
     TryPlugin, ListNpmKeys, ListTrending, ListUsedTogether, ListSigners, ListLeaves, ProveVersions, WhoAmI, FindLogin, ListIssuers, FindIdentities,
     ListAccounts, ListTeams, ListInvitations, GetAccessSettings, ListAccessChanges, ListWrites, IsRevoked, PreviewRevocation, ListUpstreams, GetUpstreamCache,
-    DescribeUpstreamPackage, ListUpstreamPackages, GET /upstream, GET /admin/upstreams, GET /admin/upstreams/cache,
+    DescribeUpstreamPackage, ListUpstreamPackages, GET /upstream, GET /upstream/image, GET /admin/upstreams, GET /admin/upstreams/cache,
     GetUpstreamManifest, GetUpstreamBlob, ListUpstreamTags, ListUpstreamReferrers,
-    FindUpstreamPackage, FetchUpstreamVersion, ListUpstreamKeys, GetUpstreamAttestations, ListWebhooks, Backup, PreviewDeletion, PreviewTakedown,
+    FindUpstreamPackage, FetchUpstreamVersion, DownloadUpstreamFile, ListUpstreamKeys, GetUpstreamAttestations, ListWebhooks, Backup, PreviewDeletion, PreviewTakedown,
     PreviewImageTakedown`,
   /** The answer changes with the log or with the requests before it. So it is only searched for canaries. */
   varies: `

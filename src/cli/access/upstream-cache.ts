@@ -1,6 +1,6 @@
 import type { ShownUpstreamCache } from '../../client/calls/upstream-calls.js'
-import { parsePatternArgument, readCacheLimit } from '../../client/typed-upstream.js'
-import { amountText, limitText, totalOf } from '../../client/upstream-text.js'
+import { parsePatternArgument, readCacheLimit, unpinChange } from '../../client/typed-upstream.js'
+import { amountText, limitText, pinsOf, totalOf } from '../../client/upstream-text.js'
 import { counted } from '../../model/count.js'
 import { formatBytes } from '../../model/size.js'
 import type { CacheUsage } from '../../model/upstream-package.js'
@@ -15,14 +15,16 @@ interface CacheOptions {
 
 /** Versions that a preview prints. `--json` has more. */
 const SHOWN_MAX = 20
+/** Packages and repositories that are named by their size. */
+const LARGEST_MAX = 10
 
 /** `ggen-market upstream cache`, `pin` and `unpin` */
 export const addUpstreamCacheCommands: AddCommand = (parent, context) => {
   parent
     .command('cache')
-    .summary('Show the cache of upstream packages, or limit it')
+    .summary('Show the cache of upstream packages and images, or limit it')
     .description(
-      'Show the cache of upstream packages, or limit it. The least recently used versions are evicted first, and fetched again on demand. A limit that you omit stays as it is.',
+      'Show the cache of upstream packages and images, or limit it. The least recently used versions are evicted first, and fetched again on demand. A limit that you omit stays as it is.',
     )
     .option('--max-size <size>', 'Evict above this size, such as 50GiB, or `none`')
     .option('--max-unused <days>', 'Evict what was not downloaded for this long, such as 90d, or `none`')
@@ -34,7 +36,7 @@ export const addUpstreamCacheCommands: AddCommand = (parent, context) => {
     .action((options, command) => cache(context(command), options))
   for (const [name, description] of [
     ['pin', 'Never evict cached versions of these packages'],
-    ['unpin', 'Remove pins'],
+    ['unpin', 'Remove pins. Those of `upstream prefetch` are named lock:NAME'],
   ] as const)
     parent
       .command(name)
@@ -62,13 +64,18 @@ async function cache(context: CommandContext, { preview = false, ...typed }: Cac
   )
 }
 
-function linesOf({ limit, pins, pauses, usage, evictable }: ShownUpstreamCache, preview: boolean): string[] {
+function linesOf(cache: ShownUpstreamCache, preview: boolean): string[] {
+  const { limit, pauses, usage, evictable } = cache
+  const pins = pinsOf(cache)
+  const largest = preview ? [] : cache.largest.slice(0, LARGEST_MAX)
   const { sizeBytesMax, unusedDaysMax } = limit
   const going = totalOf(usage, 'evictable')
   const leftBytes = totalOf(usage, 'cached').bytes - going.bytes
   const listed = preview ? evictable.slice(0, SHOWN_MAX) : []
   return [
     ...(usage.length === 0 ? ['the cache is empty'] : usage.map(usageLine)),
+    ...(largest.length === 0 ? [] : ['largest:']),
+    ...largest.map(({ protocol, name, bytes }) => `  ${protocol}  ${name}  ${formatBytes(bytes)}`),
     ...(pins.length === 0 ? [] : [`pinned: ${pins.join(', ')}`]),
     `limit: ${limitText(limit)}`,
     ...((sizeBytesMax ?? unusedDaysMax)
@@ -94,13 +101,18 @@ function usageLine({ upstream = '(no upstream)', protocol, cached, pinned, withd
 }
 
 async function setPinned(context: CommandContext, pinned: boolean, given: readonly string[]): Promise<void> {
-  const action = pinned ? 'pinUpstreamPackages' : 'unpinUpstreamPackages'
-  const patterns = given.map((each) => parsePatternArgument(each, 'NAMES'))
+  const changes = given.map((text) =>
+    pinned
+      ? ({ action: 'pinUpstreamPackages', packages: parsePatternArgument(text, 'NAMES') } as const)
+      : unpinChange(text, 'NAMES'),
+  )
   const { signer } = await context.signingKey(undefined, { make: false })
   const names = await context.withCluster(async ({ access }) => {
     const names = []
-    for (const packages of patterns)
-      names.push({ packages, changed: (await access.change(signer, { action, packages })).changed })
+    for (const [at, change] of changes.entries()) {
+      const { changed } = await access.change(signer, change)
+      names.push({ packages: 'packages' in change ? change.packages : given[at], changed })
+    }
     return names
   })
   context.output.result(

@@ -1,7 +1,7 @@
 import { type NamePattern, toUpstreamName } from '../../access/upstream.js'
 import type { ShownUpstream, UpstreamTrial } from '../../client/calls/upstream-calls.js'
 import { parsePatternArgument, readUpstream, type UpstreamOptions } from '../../client/typed-upstream.js'
-import { ruleLine } from '../../client/upstream-text.js'
+import { groupText, ruleLine } from '../../client/upstream-text.js'
 import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import { sha256Hex } from '../../trust/sha256.js'
@@ -14,7 +14,9 @@ import {
 } from '../moving/upstream-commands.js'
 import { readUpstreamToken } from './upstream-address.js'
 import { addUpstreamCacheCommands } from './upstream-cache.js'
+import { addUpstreamPrefetchCommand } from './upstream-prefetch.js'
 import { openNamespaces, reserveCommand } from './upstream-reserved.js'
+import { addUpstreamRoutingCommands } from './upstream-routing.js'
 import { addUpstreamRuleCommand } from './upstream-rule.js'
 import { addUpstreamShowCommand } from './upstream-show.js'
 
@@ -57,7 +59,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .action((name, url, options, command) => add(context(command), name, url, options))
   upstream
     .command('list')
-    .description('List the upstreams, the reserved names and the rules')
+    .description('List the upstreams, their groups, the reserved names and the rules')
     .addHelpText('after', example('upstream list'))
     .action((_, command) => list(context(command)))
   upstream
@@ -79,9 +81,11 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     .argument('<names...>', names)
     .addHelpText('after', example("upstream release 'acme-*'"))
     .action((patterns, _, command) => setReserved(context(command), 'releaseNames', patterns))
+  addUpstreamRoutingCommands(upstream, context)
   addUpstreamRuleCommand(upstream, context)
   addUpstreamShowCommand(upstream, context)
   addUpstreamCacheCommands(upstream, context)
+  addUpstreamPrefetchCommand(upstream, context)
   addUpstreamMoveCommands(upstream, context)
 }
 
@@ -133,11 +137,13 @@ function notTried(error: unknown): UpstreamTrial {
 }
 
 async function list(context: CommandContext): Promise<void> {
-  const { upstreams, reserved, rules, indexAliases, index } = await context.withCluster((client) =>
-    client.upstreams.list(),
+  const { upstreams, groups, mappedHosts, reserved, rules, indexAliases, index } = await context.withCluster(
+    (client) => client.upstreams.list(),
   )
-  context.output.result({ upstreams, reserved, rules, indexAliases, index }, [
+  context.output.result({ upstreams, groups, mappedHosts, reserved, rules, indexAliases, index }, [
     ...(upstreams.length === 0 ? ['there is no upstream'] : upstreams.map(lineOf)),
+    ...groups.map((group) => `group ${group.name}: ${groupText(group)}`),
+    ...mappedHosts.map(({ host, namespace }) => `images of ${host} are those of @${namespace}`),
     ...(reserved.length === 0 ? [] : [`reserved names: ${reserved.join(', ')}`]),
     ...rules.map((rule) => `rule ${ruleLine(rule)}`),
     ...indexAliases.map((url) => `alias of this registry for cargo: ${url}`),

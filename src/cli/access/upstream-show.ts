@@ -2,14 +2,23 @@ import { gunzipSync } from 'node:zlib'
 import type { ShownUpstreamRule, UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { type FormatFlags, formatIn, nativeNameIn } from '../../client/typed-upstream.js'
-import { ruleLine } from '../../client/upstream-text.js'
+import { ruleLine, wholenessText } from '../../client/upstream-text.js'
 import { FORMATS, type PackageManager } from '../../format/format.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
+import { formatDigest, isImageName, OCI_PREFIX } from '../../model/image-name.js'
 import { splitAtVersion } from '../../model/package-id.js'
+import { formatBytes } from '../../model/size.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
-import { highestFirst } from '../../model/upstream-description.js'
-import { containerOf, EVICTED, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import { highestFirst, type UpstreamVersion } from '../../model/upstream-description.js'
+import {
+  containerOf,
+  EVICTED,
+  QUARANTINED,
+  releaseOf,
+  type UpstreamProtocol,
+  type UpstreamVersionId,
+} from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 
@@ -35,8 +44,41 @@ export const addUpstreamShowCommand: AddCommand = (parent, context) => {
     .argument('<package>', 'Name of the package there, optionally with @VERSION')
     .option('--cargo', 'It is a crate')
     .option('--pypi', 'It is a Python package')
-    .addHelpText('after', example('upstream show @types/node', 'upstream show serde@1.0.0 --cargo'))
-    .action((name, options, command) => show(context(command), name, options))
+    .option('--oci', 'It is a repository of images; its cached tags are shown')
+    .addHelpText(
+      'after',
+      example('upstream show @types/node', 'upstream show serde@1.0.0 --cargo', 'upstream show oci:nginx'),
+    )
+    .action((name, options, command) =>
+      options.oci || isImageName(name)
+        ? showImage(context(command), name)
+        : show(context(command), name, options),
+    )
+}
+
+/** @param text a repository, perhaps with a tag */
+async function showImage(context: CommandContext, text: string): Promise<void> {
+  const [name = '', tag] = (isImageName(text) ? text.slice(OCI_PREFIX.length) : text).split(/[:@]/)
+  const { upstream, versions } = await context.withCluster(({ upstreams }) =>
+    upstreams.describe('oci', name, { mayAsk: false }),
+  )
+  const shown = versions.filter(({ version }) => version === (tag ?? version))
+  if (tag !== undefined && shown.length === 0) throw unknownVersion(name, tag, 'oci')
+  const tags = shown.map(({ version, sha256, sizeBytes = 0, isWhole, platforms, hold, heldBy }) => ({
+    tag: version,
+    digest: sha256 && formatDigest(sha256),
+    sizeBytes,
+    isWhole,
+    platforms,
+    rule: hold === 'takedown' ? hold : heldBy,
+  }))
+  context.output.result({ protocol: 'oci', name, upstream, tags }, [
+    `${name}: ${counted(versions.length, 'cached tag')}${upstream === undefined ? '' : `, from ${upstream}`}`,
+    ...tags.map(({ tag, digest, sizeBytes, rule }, at) => {
+      const state = rule === undefined ? wholenessText(shown[at] as UpstreamVersion) : `blocked by ${rule}`
+      return `  ${tag}  ${digest}  ${formatBytes(sizeBytes)}  ${state}`
+    }),
+  ])
 }
 
 async function show(context: CommandContext, text: string, options: FormatFlags): Promise<void> {
@@ -53,7 +95,7 @@ async function show(context: CommandContext, text: string, options: FormatFlags)
   const states = byRelease({ protocol, name }, statesOf(found, protocol))
   const { stale, failure, document } = found
   const left = document === undefined ? 'Only the cached versions are listed' : 'This is its last answer'
-  const notes = stale ? [`${failure ?? 'no other registry answers for this name'}. ${left}.`] : []
+  const notes = stale ? [`${failure ?? 'no upstream has this name now'}. ${left}.`] : []
   if (version === undefined)
     return context.output.result({ protocol, name, stale, failure, versions: states }, [
       ...notes,
@@ -68,7 +110,7 @@ async function show(context: CommandContext, text: string, options: FormatFlags)
 }
 
 /** Whether this registry has a package of this name. Then no other registry may learn of it. */
-async function isOwn(
+export async function isOwn(
   { registry }: MarketplaceClient,
   protocol: PackageManager,
   name: string,
@@ -92,11 +134,14 @@ function ownPackage(name: string): MarketplaceError {
   })
 }
 
-function statesOf(
-  { document, hidden, kept, withdrawn }: UpstreamPackage,
-  protocol: PackageManager,
-): VersionState[] {
-  const there = document === undefined ? [] : FORMATS[protocol].versionsIn(gunzipSync(document).toString())
+/** Lists the versions, or the files, in the document of an upstream. */
+export function offeredIn({ document }: UpstreamPackage, protocol: PackageManager): readonly string[] {
+  return document === undefined ? [] : FORMATS[protocol].versionsIn(gunzipSync(document).toString())
+}
+
+function statesOf(found: UpstreamPackage, protocol: PackageManager): VersionState[] {
+  const { hidden, kept, withdrawn } = found
+  const there = offeredIn(found, protocol)
   const rules = new Map(hidden.map(({ version, rule }) => [version, rule]))
   const known = [
     ...there.flatMap((version) =>
@@ -172,12 +217,13 @@ function lineOf(
 
 function described(name: string, rules: readonly ShownUpstreamRule[]): string {
   if (name === EVICTED) return 'its eviction from the cache, until the upstream answers'
+  if (name === QUARANTINED) return 'a quarantine at its upstream'
   const rule = rules.find((each) => each.name === name)
   if (rule !== undefined) return `the rule ${ruleLine(rule)}`
   return name === name.toLowerCase() ? `the rule ${name}` : `the malware advisory ${name}`
 }
 
-function unknownVersion(name: string, version: string, protocol: PackageManager): MarketplaceError {
+function unknownVersion(name: string, version: string, protocol: UpstreamProtocol): MarketplaceError {
   const flag = protocol === formatIn({}) ? '' : ` --${protocol}`
   return new MarketplaceError({
     reason: 'VERSION_NOT_FOUND',

@@ -5,6 +5,7 @@ import { bareAddress, isAliased } from '../../model/index-alias.js'
 import { quietly } from '../../model/quietly.js'
 import { parseVersion } from '../../model/version.js'
 import { completeNames, readListing } from './listing.js'
+import { refusePublicNames } from './public-mirror.js'
 import {
   type Refused,
   readable,
@@ -42,7 +43,10 @@ export class CargoSource implements Source {
       const names = tablesOf(found, 'crates').flatMap((each) => textOf(each, 'name') || [])
       return { names, total: entryOf(tableOf(found, 'meta'), 'total') }
     })
-    return { names: completeNames(this.server.base, listing), areOwn: true }
+    const names = completeNames(this.server.base, listing)
+    // The search of a group or a proxy also finds the crates that it has cached.
+    refusePublicNames(this.server, this.manager, names)
+    return { names, areOwn: true }
   }
 
   async read(name: string): Promise<SourcePackage> {

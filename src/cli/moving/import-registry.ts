@@ -14,6 +14,7 @@ import { type LeftBehind, leftBehindLine } from './left-behind.js'
 import { Maintainers, readRenamed } from './maintainers.js'
 import { comparePackage, movePackage } from './move-package.js'
 import { type ImageDifference, moveRepository } from './move-repository.js'
+import { refusePublicNames } from './public-mirror.js'
 import { type Refused, readable, type Source } from './source.js'
 import { openOciSource, openSource, type SourceOptions } from './source-address.js'
 
@@ -164,7 +165,8 @@ async function importImages(
   const concurrency = concurrencyOf(options.concurrency)
   const isCheck = options.check === true
   using source = await openOciSource(context.shell, url, options)
-  const names = (await givenNames(context, named, options.packages)) ?? (await source.list())
+  const given = await givenNames(context, named, options.packages)
+  const names = given ?? (await source.list())
   const signer = isCheck ? undefined : (await context.signingKey(options.key, { make: true })).signer
   const refused: Refused[] = []
   const differences: ImageDifference[] = []
@@ -174,6 +176,7 @@ async function importImages(
     const move = {
       client,
       source,
+      isFromCatalog: given === undefined,
       signer,
       slots: new Semaphore(concurrency),
       holders: new Map(),
@@ -279,6 +282,7 @@ async function givenNames(
 
 async function listedNames(context: CommandContext, source: Source): Promise<readonly string[]> {
   const listed = await source.list()
+  if (!listed.areOwn) refusePublicNames(source.server, source.manager, listed.names)
   context.output.note(`${counted(listed.names.length, 'package')} in ${source.server.base}`)
   if (!listed.areOwn)
     context.output.note(

@@ -5,7 +5,7 @@ import {
   manifestInvalid,
   parseManifest,
 } from '../../archive/oci/image-manifest.js'
-import type { ImagePage } from '../../client/calls/image-calls.js'
+import type { ImagePage, ShownTag } from '../../client/calls/image-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import type { Digest } from '../../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
@@ -61,6 +61,8 @@ export interface ImageDifference {
 export interface ImageMove {
   readonly client: MarketplaceClient
   readonly source: OciSource
+  /** Whether the names are those of the source's catalog. It keeps a repository after its last tag was deleted. */
+  readonly isFromCatalog: boolean
   /** Undefined: only compare. */
   readonly signer: Signer | undefined
   /** Limits the blobs that are fetched at once. */
@@ -115,20 +117,20 @@ class RepositoryMove {
   async run(): Promise<void> {
     const { move, name } = this
     const { client, source, signer } = move
-    const tags = this.#present(await source.client.tags(source.registry, this.#remote), name)
+    const listed = await source.client.tags(source.registry, this.#remote)
+    if (listed === 'absent' && move.isFromCatalog) return
+    const tags = this.#present(listed, name)
     if (signer !== undefined) await client.images.checkPush(signer, this.#ref)
     const manifests = await all<{ digest: Digest }>((last) =>
       client.images.listManifests(this.#ref, { after: last?.digest }),
     )
     for (const { digest } of manifests) this.#here.add(digest)
-    const tagged = await all<{ tag: string; digest: Digest }>((last) =>
-      client.images.listTags(this.#ref, { after: last?.tag }),
-    )
-    const digests = new Map(tagged.map(({ tag, digest }) => [tag, digest]))
+    const tagged = await all<ShownTag>((last) => client.images.listTags(this.#ref, { after: last?.tag }))
+    const tagsHere = new Map<string, ShownTag>(tagged.map((each) => [each.tag, each]))
     const wanted: WantedTag[] = []
     for (const tag of tags)
       await attempt(move, { package: name, version: tag }, async () => {
-        const found = await this.#compareTag(toImageTag(tag), digests.get(tag))
+        const found = await this.#compareTag(toImageTag(tag), tagsHere.get(tag))
         if (found !== undefined) wanted.push(found)
       })
     wanted.sort((a, b) => a.createdAtMs - b.createdAtMs || TAG_ORDER.compare(a.tag, b.tag))
@@ -142,7 +144,8 @@ class RepositoryMove {
   }
 
   /** Returns the tag if it is to be set. */
-  async #compareTag(tag: ImageTag, here: Digest | undefined): Promise<WantedTag | undefined> {
+  async #compareTag(tag: ImageTag, tagHere: ShownTag | undefined): Promise<WantedTag | undefined> {
+    const here = tagHere?.digest
     const { source, signer, onDifference } = this.move
     const { client, registry } = source
     const what = `${this.name}:${tag}`
@@ -160,7 +163,7 @@ class RepositoryMove {
     // A tag stays on a manifest that was pushed only here.
     const isOnlyHere = async (digest: Digest) =>
       typeof (await client.head(registry, this.#remote, `manifests/${formatDigest(digest)}`)) === 'string'
-    if (signer !== undefined && (here === undefined || !(await isOnlyHere(here))))
+    if (signer !== undefined && (here === undefined || tagHere?.isImported || !(await isOnlyHere(here))))
       return { tag, digest: there, createdAtMs: await this.#createdAtMs(there) }
     onDifference({
       package: this.name,
@@ -197,7 +200,7 @@ class RepositoryMove {
   async #fetchConfig({ digest, sizeBytes }: Descriptor): Promise<Uint8Array | undefined> {
     if (sizeBytes === 0 || sizeBytes > CONFIG_BYTES_MAX) return undefined
     const { client, registry } = this.move.source
-    const found = await client.blob(registry, this.#remote, digest, async (body) => {
+    const found = await client.blob(registry, this.#remote, digest, async ({ body }) => {
       const chunks: Uint8Array[] = []
       let readBytes = 0
       for await (const chunk of body) {
@@ -307,7 +310,7 @@ class RepositoryMove {
     const before = holders.get(digest)
     const from = before && (await before)
     if (from !== undefined && (await mount(from))) return
-    const pushing = source.client.blob(source.registry, this.#remote, digest, (body) =>
+    const pushing = source.client.blob(source.registry, this.#remote, digest, ({ body }) =>
       client.images.pushBlob(signer, ref, body),
     )
     holders.set(

@@ -1,6 +1,5 @@
-import { createHash } from 'node:crypto'
 import { createReadStream, createWriteStream } from 'node:fs'
-import { mkdtemp, rm, stat } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -14,9 +13,10 @@ import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { versionIdentity } from '../../model/version.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import type { Signer } from '../../trust/signer.js'
+import { download, type RemoteFile } from '../../upstream/download.js'
 import { readDistribution } from '../pypi/distribution-file.js'
 import type { SourceFile, SourcePackage, SourceVersion } from './source.js'
-import { retrying, type SourceServer, SourceTrouble } from './source-server.js'
+import { retrying, type SourceServer, SourceTrouble, withinLimit } from './source-server.js'
 
 /** Whose registry packages go to, and who signs them. */
 export interface Destination {
@@ -70,7 +70,7 @@ export function moveFile(
   })
 }
 
-type Archive = Omit<SourceFile, 'name'>
+type Archive = Omit<SourceFile, 'name'> & Partial<Pick<SourceFile, 'name'>>
 
 async function withArchive(
   server: SourceServer,
@@ -91,30 +91,27 @@ async function withArchive(
 /** Writes the archive to a file. @throws SourceTrouble; the system's errors for the file */
 async function fetchArchive(
   server: SourceServer,
-  { archiveUrl, hash }: Archive,
+  { archiveUrl, hash, name = '' }: Archive,
   bytesMax: number,
   path: string,
 ): Promise<void> {
-  const pauseOrThrow = retrying()
-  for (;;) {
-    const hasher = createHash(hash?.algorithm ?? 'sha256')
-    const hashed = async function* () {
-      for await (const chunk of server.bytes(archiveUrl, bytesMax)) {
-        hasher.update(chunk)
-        yield chunk
-      }
-    }
-    try {
-      await pipeline(hashed(), createWriteStream(path))
-    } catch (error) {
-      await pauseOrThrow(error)
-      continue
-    }
-    const digest = hasher.digest('hex')
-    if (hash !== undefined && digest !== hash.digest)
-      throw await otherBytes(archiveUrl, path, `${hash.algorithm} ${hash.digest}`, digest)
-    return
+  const file: RemoteFile = {
+    open: (headers) => server.open(archiveUrl, headers),
+    retrying,
+    hash: hash && { algorithm: hash.algorithm, value: Buffer.from(hash.digest, 'hex').toString('base64') },
+    isGzip: !/\.(whl|zip)$/.test(name),
+    mismatch: (found) => otherBytes(archiveUrl, `${hash?.algorithm} ${hash?.digest}`, found),
+    unusable: (why) =>
+      new SourceTrouble({
+        reason: 'UNREACHABLE',
+        message: `asked for ${archiveUrl}, ${why}`,
+        help: 'run the command again; it goes on where it was',
+        details: { mayPass: 'true' },
+      }),
   }
+  await download(file, ({ body }) =>
+    pipeline(withinLimit(body, archiveUrl, bytesMax), createWriteStream(path)),
+  )
 }
 
 function noHash(url: string): SourceTrouble {
@@ -125,11 +122,12 @@ function noHash(url: string): SourceTrouble {
   })
 }
 
-async function otherBytes(url: string, path: string, wanted: string, found: string): Promise<SourceTrouble> {
-  const { size } = await stat(path)
+/** @param found as `sha256-BASE64` */
+function otherBytes(url: string, wanted: string, found: string): SourceTrouble {
+  const hex = Buffer.from(found.slice(found.indexOf('-') + 1), 'base64').toString('hex')
   return new SourceTrouble({
     reason: 'HASH_MISMATCH',
-    message: `${url} has ${size} bytes with the hash ${found}, but the source promises ${wanted}`,
+    message: `${url} has bytes with the hash ${hex}, but the source promises ${wanted}`,
     help: 'check whether it answers with a page to sign in; otherwise its archive is damaged',
   })
 }

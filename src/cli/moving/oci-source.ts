@@ -35,9 +35,13 @@ export class OciSource implements Disposable {
       logger: silentLogger,
       metrics: silentMetrics,
     })
-    const retryWithinMs = UPSTREAM_LIMITS.retryAfterMsMax
+    const { retryAfterMsMax } = UPSTREAM_LIMITS
+    const patience = { retryWithinMs: retryAfterMsMax, throttledWithinMs: retryAfterMsMax }
     this.client = new OciClient(
-      { get: (registry, request, read) => http.get(registry, { ...request, retryWithinMs }, read) },
+      {
+        get: (registry, request, read) => http.get(registry, { ...request, ...patience }, read),
+        retrying: (registry, url) => http.retrying(registry, url),
+      },
       nodeClock,
     )
   }
@@ -51,7 +55,7 @@ export class OciSource implements Disposable {
     throw new SourceTrouble({
       reason: names === 'doubtful' ? 'NOT_ALLOWED' : 'PACKAGE_NOT_FOUND',
       message: `${this.registry.url} lists no repositories`,
-      help: 'name them, as arguments or with --packages FILE; or give USER:PASSWORD of an admin there with --token-file',
+      help: 'use the address that `docker pull` takes, such as the connector port of Nexus. Or name them, as arguments or with --packages FILE; or give USER:PASSWORD of an admin there with --token-file',
     })
   }
 
@@ -63,7 +67,11 @@ export class OciSource implements Disposable {
   /** Tells a failure of this registry as that of a source. Other errors stay. */
   troubleOf(error: unknown): unknown {
     if (!(error instanceof UpstreamFailure)) return error
-    const first = error.kind === 'unreachable' ? error.help : 'check the address and --token-file'
+    const other =
+      error.kind === 'throttled'
+        ? 'wait, or sign in there with --token-file'
+        : 'check the address and --token-file'
+    const first = error.kind === 'unreachable' ? error.help : other
     return new SourceTrouble({
       reason: 'UNREACHABLE',
       message: `${this.registry.url} failed: ${error.why}`,

@@ -7,6 +7,7 @@ import { readSimpleIndex, readSimplePage, SIMPLE_ACCEPT, type SimpleFile } from 
 import { wheelsFirst } from '../pypi/distribution-file.js'
 import type { LeftBehind } from './left-behind.js'
 import { completeNames } from './listing.js'
+import { refuseDevpiMirror } from './public-mirror.js'
 import {
   type Source,
   type SourceFile,
@@ -32,6 +33,7 @@ export class PypiSource implements Source {
   }
 
   async list(): Promise<SourceNames> {
+    await refuseDevpiMirror(this.server)
     const names = [...new Set((await this.#page('/', readSimpleIndex)).map(PYPI.canonicalName))]
     return { names: completeNames(this.server.base, { names, gap: undefined }), areOwn: false }
   }

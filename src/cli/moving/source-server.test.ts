@@ -45,10 +45,7 @@ async function pausesAfter(
   headers: Readonly<Record<string, string>> = {},
 ): Promise<number[]> {
   const url = await serve((_, answer) => answer.writeHead(status, headers).end())
-  const error: unknown = await new SourceServer(url)
-    .bytes(url, 1)
-    .next()
-    .catch((each: unknown) => each)
+  const error: unknown = await new SourceServer(url).request(url).catch((each: unknown) => each)
   const pauses: number[] = []
   for (let ms = pauseMsAfter(error, 1); ms !== undefined; ms = pauseMsAfter(error, pauses.length + 1))
     pauses.push(ms)

@@ -1,6 +1,9 @@
 import { MarketplaceError } from '../../model/error.js'
+import type { OutboundStream } from '../../runtime/outbound/outbound.js'
 import { type FetchedResponse, proxyFetch } from '../../runtime/outbound/proxy-fetch.js'
 import { unknownCaHelp } from '../../runtime/outbound/proxy-settings.js'
+import { isFileStatus } from '../../upstream/download.js'
+import { retryAfterMs as readRetryAfterMs } from '../../upstream/rate-limit.js'
 
 /** Why something could not be read from the registry that packages come from. It is no trouble of the own registry. */
 export class SourceTrouble extends MarketplaceError {}
@@ -11,6 +14,9 @@ export interface SourceServerOptions {
   /** An answer may be silent for this long, at its start and within it. */
   readonly silenceMs?: number | undefined
 }
+
+/** An answer that has begun, and its address after redirects. */
+type SourceAnswer = OutboundStream & { readonly url: string }
 
 const SILENCE_MS = 30_000
 /** The largest document of a package in the public registry has about 100 MB. */
@@ -66,51 +72,78 @@ export class SourceServer {
 
   /** Reads a text, with its type and its address after redirects. @throws SourceTrouble */
   async document(url: string, accept = '*/*'): Promise<{ text: string; contentType: string; url: string }> {
-    const head = { contentType: '', url }
-    const onAnswer = (answer: FetchedResponse) =>
-      Object.assign(head, { contentType: answer.headers.get('content-type') ?? '', url: answer.url })
+    const pauseOrThrow = retrying()
+    for (;;) {
+      let answer: SourceAnswer | undefined
+      try {
+        answer = await this.request(url, { accept })
+        const chunks: Uint8Array[] = []
+        for await (const chunk of withinLimit(answer.body, url, DOCUMENT_BYTES_MAX)) chunks.push(chunk)
+        const contentType = String(answer.headers['content-type'] ?? '')
+        return { text: Buffer.concat(chunks).toString('utf8'), contentType, url: answer.url }
+      } catch (error) {
+        await pauseOrThrow(error)
+      } finally {
+        answer?.close()
+      }
+    }
+  }
+
+  /** Begins the download of a file, whose body comes as it was sent. It repeats the request until the answer begins. @throws SourceTrouble */
+  async open(url: string, headers: Readonly<Record<string, string>>): Promise<OutboundStream> {
     const pauseOrThrow = retrying()
     for (;;) {
       try {
-        const chunks: Uint8Array[] = []
-        for await (const chunk of this.bytes(url, DOCUMENT_BYTES_MAX, { accept, onAnswer }))
-          chunks.push(chunk)
-        return { ...head, text: Buffer.concat(chunks).toString('utf8') }
+        return await this.request(url, headers, { isRaw: true })
       } catch (error) {
         await pauseOrThrow(error)
       }
     }
   }
 
-  /** Streams the body of an answer as it was sent, without another try. @throws SourceTrouble */
-  async *bytes(
+  /** Sends one request, without another try. The caller closes the answer. @throws SourceTrouble, and so does the body */
+  async request(
     url: string,
-    bytesMax: number,
-    { accept = '*/*', onAnswer = (_: FetchedResponse): unknown => undefined } = {},
-  ): AsyncGenerator<Uint8Array, void, undefined> {
+    headers: Readonly<Record<string, string>> = {},
+    { isRaw = false } = {},
+  ): Promise<SourceAnswer> {
     const { silenceMs = SILENCE_MS } = this.options
     const controller = new AbortController()
     const timer = setTimeout(() => controller.abort(), silenceMs)
-    try {
-      const answer = await proxyFetch(url, {
-        headers: { ...this.#headers(url), accept },
-        signal: controller.signal,
-      })
-      if (!answer.ok) throw refusedBySource(url, answer)
-      onAnswer(answer)
-      let bytes = 0
-      for await (const chunk of answer.body) {
-        timer.refresh()
-        bytes += chunk.length
-        if (bytes > bytesMax) throw tooLarge(url, bytesMax)
-        yield chunk
-      }
-    } catch (error) {
-      if (error instanceof SourceTrouble) throw error
-      throw controller.signal.aborted ? silent(url, silenceMs) : lost(url, error)
-    } finally {
+    const close = () => {
       clearTimeout(timer)
       controller.abort()
+    }
+    const troubleOf = (error: unknown) => {
+      if (error instanceof SourceTrouble) return error
+      return controller.signal.aborted ? silent(url, silenceMs) : lost(url, error)
+    }
+    async function* watched(body: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+      try {
+        for await (const chunk of body) {
+          timer.refresh()
+          yield chunk
+        }
+      } catch (error) {
+        throw troubleOf(error)
+      }
+    }
+    try {
+      const { signal } = controller
+      const answer = await proxyFetch(url, { headers: { ...this.#headers(url), ...headers }, signal, isRaw })
+      const { status } = answer
+      if (!answer.ok && !isFileStatus(status, headers)) throw refusedBySource(url, answer)
+      return {
+        status,
+        url: answer.url,
+        headers: Object.fromEntries(answer.headers),
+        body: watched(answer.body),
+        close,
+      }
+    } catch (error) {
+      const trouble = troubleOf(error)
+      close()
+      throw trouble
     }
   }
 
@@ -155,14 +188,6 @@ export function pauseMsAfter(error: unknown, attempt: number): number | undefine
   return attempt < TRIES_MAX[kindOf(error)] ? PAUSE_MS * 2 ** (attempt - 1) : undefined
 }
 
-/** Reads `Retry-After`: seconds, or a date by the clock of the server (RFC 9110 §10.2.3). */
-function retryAfterMsOf(headers: Headers): number | undefined {
-  const text = headers.get('retry-after') ?? ''
-  if (/^\d+$/.test(text)) return Number(text) * 1_000
-  const ms = Date.parse(text) - (Date.parse(headers.get('date') ?? '') || Date.now())
-  return Number.isNaN(ms) ? undefined : ms
-}
-
 function refusedBySource(url: string, { status, headers }: FetchedResponse): SourceTrouble {
   const message = `${url} answered with status ${status}`
   if (status === 401 || status === 403)
@@ -173,7 +198,7 @@ function refusedBySource(url: string, { status, headers }: FetchedResponse): Sou
       message,
       help: 'check the address of the registry and the name',
     })
-  const retryAfterMs = retryAfterMsOf(headers)
+  const retryAfterMs = readRetryAfterMs(Object.fromEntries(headers), Date.now())
   return new SourceTrouble({
     reason: 'UNREACHABLE',
     message,
@@ -204,6 +229,20 @@ function lost(url: string, cause: unknown): SourceTrouble {
     details: { mayPass: 'true' },
     cause,
   })
+}
+
+/** @throws SourceTrouble once a body has more bytes */
+export async function* withinLimit(
+  body: AsyncIterable<Uint8Array>,
+  url: string,
+  bytesMax: number,
+): AsyncIterable<Uint8Array> {
+  let bytes = 0
+  for await (const chunk of body) {
+    bytes += chunk.length
+    if (bytes > bytesMax) throw tooLarge(url, bytesMax)
+    yield chunk
+  }
 }
 
 function tooLarge(url: string, bytesMax: number): SourceTrouble {

@@ -1,4 +1,5 @@
 import type { CacheLimit, UpstreamDemand } from '../../access/upstream.js'
+import type { PackageManager } from '../../format/format.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Digest } from '../../model/content-hash.js'
 import { LIMITS } from '../../model/limit.js'
@@ -11,6 +12,7 @@ import type {
   UpstreamDescription,
 } from '../../model/upstream-description.js'
 import type {
+  CachedName,
   CacheKey,
   CacheUsage,
   EvictionPause,
@@ -22,6 +24,8 @@ import { readDemandToMessage } from '../../wire/request-options.js'
 import { deadlineAfter } from '../transport/endpoint.js'
 import { byName, type RpcClient } from '../transport/rpc-client.js'
 import { readInParts } from './document-parts.js'
+import { downloadBlob } from './download-call.js'
+import { downloadUpstreamFile } from './upstream-download.js'
 
 /** A registry behind this one. Its token is never shown. */
 export interface ShownUpstream {
@@ -47,6 +51,14 @@ export interface ShownUpstreamRule {
   readonly comment: string | undefined
 }
 
+/** Upstreams of one format that are asked in order. */
+export interface ShownUpstreamGroup {
+  readonly name: string
+  readonly members: readonly string[]
+  /** Names whose versions come from all members. */
+  readonly merged: readonly string[]
+}
+
 export interface ShownUpstreams extends Reflected {
   readonly upstreams: readonly ShownUpstream[]
   /** Names that are never asked for outside. */
@@ -54,12 +66,19 @@ export interface ShownUpstreams extends Reflected {
   readonly rules: readonly ShownUpstreamRule[]
   /** Old addresses of cargo indexes that mean this registry. */
   readonly indexAliases: readonly string[]
+  readonly groups: readonly ShownUpstreamGroup[]
+  /** Hosts of other registries whose images are those of a namespace here. */
+  readonly mappedHosts: readonly { readonly host: string; readonly namespace: string }[]
 }
 
 /** What the cache of upstream versions holds, and what a limit evicts. */
 export interface ShownUpstreamCache extends Reflected {
   readonly limit: CacheLimit
   readonly pins: readonly string[]
+  /** Lock files whose versions are never evicted. */
+  readonly pinnedLocks: readonly { readonly lock: string; readonly versions: number }[]
+  /** The 100 packages and repositories that take the most space. */
+  readonly largest: readonly CachedName[]
   readonly pauses: readonly EvictionPause[]
   readonly usage: readonly CacheUsage[]
   /** The first 1,000, the least recently used first. */
@@ -80,6 +99,10 @@ export interface UpstreamPackage {
   readonly kept: readonly KeptUpstreamVersion[]
   /** Versions that the upstream has withdrawn, and that are kept here for lock files. */
   readonly withdrawn: readonly string[]
+  /** Those of them that no rule holds back or allows. Formats that know yanks list them so. */
+  readonly yanked: readonly KeptUpstreamVersion[]
+  /** Such as `archived` (PEP 792). Absent if the package is active. */
+  readonly status?: string | undefined
   /** Whether the upstream did not answer. */
   readonly stale: boolean
   /** Set if the upstream failed, and says how. Then the document is its last one. Without a document, versions may be missing. */
@@ -103,12 +126,31 @@ export interface FetchedUpstreamVersion {
   readonly archive: Uint8Array | undefined
 }
 
+/** A large or slow file that a node is still fetching. */
+export interface PendingUpstreamFile {
+  readonly isPending: true
+  /** Undefined if the upstream does not say. */
+  readonly sizeBytes: number | undefined
+}
+
 /** What a node found when it tried an upstream. */
 export interface UpstreamTrial {
   /** `unknown`: a server answers, and nothing shows whether it is a registry. */
   readonly outcome: 'works' | 'unknown' | 'fails'
   /** What is wrong, and what to do. Empty if it works. */
   readonly message: string
+}
+
+/** Which cached packages to list. */
+export interface PackagePage {
+  readonly query?: string
+  readonly pageSize?: number
+  readonly pageToken?: string | undefined
+}
+
+export interface CachedPage<Protocol extends UpstreamProtocol> {
+  readonly packages: readonly CachedPackage<Protocol>[]
+  readonly nextPageToken: string | undefined
 }
 
 /** A large package from a slow registry takes this long. */
@@ -130,6 +172,8 @@ export class UpstreamCalls {
       reserved: answer.reserved,
       rules: answer.rules.map(ruleFromMessage),
       indexAliases: answer.indexAliases,
+      groups: answer.groups,
+      mappedHosts: answer.mappedHosts,
       index: answer.index,
       historyId: answer.historyId,
     }
@@ -149,24 +193,30 @@ export class UpstreamCalls {
         unusedDaysMax: limit?.unusedDaysMax || undefined,
       },
       usage: usage.map((each) => ({ ...each, upstream: textOrAbsent(each.upstream) }) as CacheUsage),
+      largest: answer.largest as ShownUpstreamCache['largest'],
       evictable: answer.evictable as ShownUpstreamCache['evictable'],
     }
   }
 
   /** Lists the packages that have a cached version, or the best matches of a query among their names. It asks no upstream. */
-  async packages(
-    page: {
-      readonly query?: string
-      readonly pageSize?: number
-      readonly pageToken?: string | undefined
-    } = {},
-    demand: ReadDemand = {},
-  ): Promise<{ readonly packages: readonly CachedPackage[]; readonly nextPageToken: string | undefined }> {
+  packages(page?: PackagePage, demand: ReadDemand = {}): Promise<CachedPage<PackageManager>> {
+    return this.#cached({ ...page, withImages: false }, demand) as Promise<CachedPage<PackageManager>>
+  }
+
+  /** As {@link packages}, with the repositories of images too. */
+  packagesAndImages(page?: PackagePage, demand: ReadDemand = {}): Promise<CachedPage<UpstreamProtocol>> {
+    return this.#cached({ ...page, withImages: true }, demand)
+  }
+
+  async #cached(
+    page: PackagePage & { readonly withImages: boolean },
+    demand: ReadDemand,
+  ): Promise<CachedPage<UpstreamProtocol>> {
     const request = { ...page, ...readDemandToMessage(demand) }
     const answer = await (await this.cluster()).read('upstreams', 'listUpstreamPackages', request)
     return {
       packages: answer.packages.map(
-        (each) => ({ ...each, upstream: textOrAbsent(each.upstream) }) as CachedPackage,
+        (each) => ({ ...each, upstream: textOrAbsent(each.upstream) }) as CachedPackage<UpstreamProtocol>,
       ),
       nextPageToken: textOrAbsent(answer.nextPageToken),
     }
@@ -184,8 +234,9 @@ export class UpstreamCalls {
       upstream: textOrAbsent(answer.upstream),
       failure: textOrAbsent(answer.failure),
       isComplete: answer.isComplete,
-      versions: answer.versions.map((each) => ({
+      versions: answer.versions.map(({ isWhole, platforms, ...each }) => ({
         ...each,
+        ...(protocol === 'oci' && { isWhole, platforms }),
         publishedAtMs: each.publishedAtMs || undefined,
         sizeBytes: each.sizeBytes || undefined,
         sha256: textOrAbsent(each.sha256) as Digest | undefined,
@@ -229,12 +280,14 @@ export class UpstreamCalls {
       return this.#patient('upstreams', 'findUpstreamPackage', request)
     })
     if (found.unchanged) return undefined
-    const { revision, document, hidden, kept, withdrawn, stale, failure } = found
+    const { revision, document, hidden, kept, withdrawn, yanked, stale, failure, status } = found
     return {
       revision,
       document: document.length === 0 ? undefined : document,
       hidden,
-      kept: kept.map((each) => ({ ...each, publishedAtMs: each.publishedAtMs || undefined })),
+      kept: kept.map(keptFromMessage),
+      yanked: yanked.map(keptFromMessage),
+      ...(status !== '' && { status }),
       withdrawn,
       stale,
       ...(failure !== '' && { failure }),
@@ -253,17 +306,46 @@ export class UpstreamCalls {
     minIndex = 0,
   ): Promise<FetchedUpstreamVersion> {
     const request = { protocol, name, version, minIndex }
-    const { sha256, sizeBytes, notice, archive } = await this.#patient(
-      'upstreams',
-      'fetchUpstreamVersion',
-      request,
-    )
-    return {
-      sha256: sha256 as Digest,
-      sizeBytes,
-      notice: textOrAbsent(notice),
-      archive: archive.length === 0 ? undefined : archive,
+    return fetchedFromMessage(await this.#patient('upstreams', 'fetchUpstreamVersion', request))
+  }
+
+  /** As {@link fetch}, and waits until a majority of the nodes has the archive. */
+  async store(protocol: UpstreamProtocol, name: string, version: string): Promise<FetchedUpstreamVersion> {
+    const request = { protocol, name, version, waitsUntilStored: true }
+    return fetchedFromMessage(await this.#patient('upstreams', 'fetchUpstreamVersion', request))
+  }
+
+  /** As {@link fetch}, but does not wait for a large or slow archive. {@link download} then streams it. */
+  async begin(
+    protocol: UpstreamProtocol,
+    name: string,
+    version: string,
+    minIndex = 0,
+  ): Promise<FetchedUpstreamVersion | PendingUpstreamFile> {
+    const request = { protocol, name, version, minIndex, acceptsPending: true }
+    const answer = await this.#patient('upstreams', 'fetchUpstreamVersion', request)
+    return answer.isPending
+      ? { isPending: true, sizeBytes: answer.sizeBytes || undefined }
+      : fetchedFromMessage(answer)
+  }
+
+  /** Streams an archive, also while it is being fetched. @throws as {@link fetch}, at the latest before the last chunk */
+  async *download(
+    protocol: UpstreamProtocol,
+    name: string,
+    version: string,
+    minIndex = 0,
+  ): AsyncGenerator<Uint8Array, void, undefined> {
+    const caller = await this.cluster()
+    const whole = async () => {
+      const { sha256, sizeBytes, archive } = await this.fetch(protocol, name, version, minIndex)
+      async function* read(offset: number) {
+        if (archive === undefined) yield* downloadBlob(caller, { sha256, offset }, () => {})
+        else yield archive.subarray(offset)
+      }
+      return { sha256, sizeBytes, read }
     }
+    yield* downloadUpstreamFile(caller, { protocol, name, version, minIndex, whole })
   }
 
   /** Lets a node try the address and the token of an upstream. @throws INVALID_ARGUMENT; UNSUPPORTED from nodes of earlier releases */
@@ -298,6 +380,20 @@ export function patientCalls(cluster: () => Promise<RpcClient>) {
       }),
     )
   })
+}
+
+function keptFromMessage(kept: Received<'KeptVersion'>): KeptUpstreamVersion {
+  return { ...kept, publishedAtMs: kept.publishedAtMs || undefined }
+}
+
+function fetchedFromMessage(answer: Received<'FetchUpstreamVersionResponse'>): FetchedUpstreamVersion {
+  const { sha256, sizeBytes, notice, archive } = answer
+  return {
+    sha256: sha256 as Digest,
+    sizeBytes,
+    notice: textOrAbsent(notice),
+    archive: archive.length === 0 ? undefined : archive,
+  }
 }
 
 function ruleFromMessage(rule: Received<'UpstreamRule'>): ShownUpstreamRule {

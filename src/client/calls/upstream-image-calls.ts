@@ -12,7 +12,8 @@ import type { ReadDemand } from '../../model/read-demand.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import { downloadBlob } from './download-call.js'
-import { patientCalls } from './upstream-calls.js'
+import { type PendingUpstreamFile, patientCalls } from './upstream-calls.js'
+import { downloadUpstreamFile } from './upstream-download.js'
 
 /** A repository of an upstream, as a client asks for it. */
 export interface UpstreamRepository extends ReadDemand {
@@ -64,6 +65,38 @@ export class UpstreamImageCalls {
     const request = { ...named(of), digest: formatDigest(digest), willRead }
     const { repository, sizeBytes, isCached } = await this.#call('upstreams', 'getUpstreamBlob', request)
     return { repository: toRepository(repository), sizeBytes, isCached }
+  }
+
+  /** Begins to fetch a blob, and does not wait for a large or slow one. {@link download} then streams it. @throws as {@link blob} */
+  async begin(
+    of: UpstreamRepository,
+    digest: Digest,
+  ): Promise<
+    | Awaited<ReturnType<UpstreamImageCalls['blob']>>
+    | (PendingUpstreamFile & { readonly repository: RepositoryRef })
+  > {
+    const request = { ...named(of), digest: formatDigest(digest), willRead: true, acceptsPending: true }
+    const { sizeBytes, isCached, isPending, ...answer } = await this.#call(
+      'upstreams',
+      'getUpstreamBlob',
+      request,
+    )
+    const repository = toRepository(answer.repository)
+    return isPending
+      ? { repository, isPending, sizeBytes: sizeBytes || undefined }
+      : { repository, sizeBytes, isCached }
+  }
+
+  /** Streams a blob, also while it is being fetched. @param of with the `repository` that {@link begin} has returned, and no host */
+  async *download(of: UpstreamRepository, digest: Digest): AsyncGenerator<Uint8Array, void, undefined> {
+    const caller = await this.cluster()
+    const whole = async () => {
+      const { repository, sizeBytes } = await this.blob(of, digest, true)
+      const read = (offset: number) => downloadBlob(caller, { sha256: digest, repository, offset }, () => {})
+      return { sha256: digest, sizeBytes, read }
+    }
+    const id = { protocol: 'oci', name: repositoryName(of.ref), version: formatDigest(digest) } as const
+    yield* downloadUpstreamFile(caller, { ...id, minIndex: of.minIndex ?? 0, whole })
   }
 
   /** Returns a page of tags in ASCII order. */

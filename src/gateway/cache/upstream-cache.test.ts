@@ -26,7 +26,7 @@ const upstreams = {
     minIndexes.push(minIndex)
     asked.push(`find ${name} ${known}`)
     if (known === revision) return undefined
-    return { revision, document: undefined, hidden: [], kept: [], withdrawn: [], stale: false }
+    return { revision, document: undefined, hidden: [], kept: [], withdrawn: [], yanked: [], stale: false }
   },
   async fetch(_: string, name: string, version: string, minIndex = 0) {
     minIndexes.push(minIndex)

@@ -1,5 +1,9 @@
 import { LRUCache } from 'lru-cache'
-import type { FetchedUpstreamVersion, UpstreamPackage } from '../../client/calls/upstream-calls.js'
+import type {
+  FetchedUpstreamVersion,
+  PendingUpstreamFile,
+  UpstreamPackage,
+} from '../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { assert } from '../../model/assert.js'
 import { hasReason } from '../../model/error.js'
@@ -10,6 +14,7 @@ import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { GatewayCaller } from '../callers.js'
 import { orOwnCall } from '../gateway-error.js'
 import type { Archive } from '../package-file.js'
+import type { PendingArchive } from '../pending-archive.js'
 import type { ArchiveCache } from './archive-cache.js'
 import type { ChangeFeed } from './change-feed.js'
 import { type Cached, type Found, PackageAbsent, type PackageCache } from './package-cache.js'
@@ -35,8 +40,10 @@ interface CacheEntry {
   readonly incomplete: string | undefined
 }
 
+type FetchAnswer = Omit<FetchedUpstreamVersion, 'archive'> | PendingUpstreamFile
+
 interface Fetched {
-  readonly answer: Promise<Omit<FetchedUpstreamVersion, 'archive'>>
+  readonly answer: Promise<FetchAnswer>
   readonly untilMs: number
 }
 
@@ -83,14 +90,14 @@ export class UpstreamCache {
   }
 
   /**
-   * Makes sure that the registry has the archive of a version, and says which one it is.
+   * Lets the registry fetch the archive of a version, and says which one it is, unless that takes long.
    * @throws VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH
    */
   async fetch(
     { protocol, name }: UpstreamPackageName,
     version: string,
     { client }: GatewayCaller,
-  ): Promise<Omit<FetchedUpstreamVersion, 'archive'>> {
+  ): Promise<FetchAnswer> {
     const nowMs = this.clock.monotonicMs()
     const key = `${protocol} ${name} ${version} ${this.own.index}`
     const known = this.#fetched.get(key)
@@ -99,31 +106,53 @@ export class UpstreamCache {
     const untilMs = nowMs + FETCHED_MS
     const fetched: Fetched = { answer: this.#ask(client, protocol, name, version), untilMs }
     this.#fetched.set(key, fetched)
+    let isFinal = false
     try {
-      return await fetched.answer
-    } catch (error) {
-      if (this.#fetched.get(key) === fetched) this.#fetched.delete(key)
-      throw error
+      const answer = await fetched.answer
+      isFinal = !('isPending' in answer)
+      return answer
+    } finally {
+      if (!isFinal && this.#fetched.get(key) === fetched) this.#fetched.delete(key)
     }
   }
 
   /** As {@link fetch}, for a download. */
-  async archive(of: UpstreamPackageName, version: string, caller: GatewayCaller): Promise<Archive> {
+  async archive(
+    of: UpstreamPackageName,
+    version: string,
+    caller: GatewayCaller,
+  ): Promise<Archive | PendingArchive> {
+    const { upstreams } = caller.client
+    const id = [of.protocol, of.name, version] as const
     // Without an index, the node knows of every eviction.
-    const refetch = async () => (await caller.client.upstreams.fetch(of.protocol, of.name, version)).archive
-    return { ...(await this.fetch(of, version, caller)), stale: true, refetch }
+    const refetch = async () => (await upstreams.fetch(...id)).archive
+    const found = await this.fetch(of, version, caller)
+    if (!('isPending' in found)) return { ...found, stale: true, refetch }
+    return {
+      sizeBytes: found.sizeBytes,
+      download: () => upstreams.download(...id, this.own.index),
+      whole: async () => ({
+        ...this.#keep(await upstreams.fetch(...id, this.own.index)),
+        stale: true,
+        refetch,
+      }),
+    }
   }
 
   clear(): void {
     this.#entries.clear()
   }
 
-  /** Keeps the archive, if it comes along, where whoever sends it looks first. */
   async #ask(
     client: MarketplaceClient,
     ...id: readonly [protocol: UpstreamProtocol, name: string, version: string]
-  ): Promise<Omit<FetchedUpstreamVersion, 'archive'>> {
-    const { archive, ...answer } = await client.upstreams.fetch(...id, this.own.index)
+  ): Promise<FetchAnswer> {
+    const found = await client.upstreams.begin(...id, this.own.index)
+    return 'isPending' in found ? found : this.#keep(found)
+  }
+
+  /** Keeps the archive, if it comes along, where whoever sends it looks first. */
+  #keep({ archive, ...answer }: FetchedUpstreamVersion): Omit<FetchedUpstreamVersion, 'archive'> {
     if (archive !== undefined)
       this.archives.put(answer.sha256, Buffer.from(archive.buffer, archive.byteOffset, archive.length))
     return answer

@@ -5,6 +5,7 @@ import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import type { Archive } from '../package-file.js'
+import type { PendingArchive } from '../pending-archive.js'
 import { INDEX_TYPE } from './index-file.js'
 
 /** A crate of an upstream registry. */
@@ -25,16 +26,17 @@ export class UpstreamCrate {
     return this.parts.upstreams.find('index', this.#id, this.caller, async (found) => {
       const text = found.document && (await textOf({ compressed: found.document }))
       // Cargo shows no notice. If all versions count as yanked, lock files work, and nobody chooses from a list that may lack some.
-      const hidden =
-        whyIncomplete(found) === undefined
-          ? found.hidden
-          : found.kept.map(({ version }) => ({ version, rule: '' }))
-      return makeDocument(INDEX_TYPE, upstreamIndexOf(text, { hidden, kept: found.kept }))
+      const held = whyIncomplete(found) === undefined ? found.hidden : found.kept
+      const hidden = [...held, ...found.yanked].map(({ version }) => ({ version, rule: '' }))
+      return makeDocument(
+        INDEX_TYPE,
+        upstreamIndexOf(text, { hidden, kept: [...found.kept, ...found.yanked] }),
+      )
     })
   }
 
   /** @throws VERSION_NOT_FOUND, UPSTREAM_FAILED; UPSTREAM_REFUSED if a rule holds the version back */
-  archive(version: string): Promise<Archive> {
+  archive(version: string): Promise<Archive | PendingArchive> {
     return this.parts.upstreams.archive(this.#id, version, this.caller)
   }
 }

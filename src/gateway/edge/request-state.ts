@@ -4,7 +4,7 @@ import type { ClientProtocol } from '../../model/client-protocol.js'
 import type { MarketplaceError } from '../../model/error.js'
 import type { Callers, GatewayCaller } from '../callers.js'
 import type { ProofOfRequest } from '../forwarded-proof.js'
-import { isAnonymousToken } from '../oci/oci-challenge.js'
+import { hasOtherLogin, isAnonymousToken } from '../oci/oci-challenge.js'
 import { isOciUrl } from '../oci/oci-url.js'
 import { refuseOpenToken } from '../request-guard.js'
 import { sessionIn } from '../session-cookie.js'
@@ -36,7 +36,7 @@ export class RequestState {
     private readonly onNewToken: () => void,
   ) {
     const { authorization } = request.headers
-    const isAnonymous = isOciUrl(request.url) && isAnonymousToken(authorization)
+    const isAnonymous = isOciUrl(request.url) && (isAnonymousToken(authorization) || hasOtherLogin(request))
     this.#authorization = isAnonymous ? undefined : (authorization ?? sessionIn(request))
   }
 

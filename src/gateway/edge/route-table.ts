@@ -244,6 +244,7 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'GET /images': PAGE,
   'GET /images/*': PAGE,
   'GET /upstream': PAGE,
+  'GET /upstream/image': PAGE,
   'GET /accounts': PAGE,
   'GET /accounts/:name': PAGE,
   // Their handlers also ask for a publisher or owner.

@@ -9,7 +9,8 @@ import type { GatewayCaller } from '../callers.js'
 import { type Document, makeDocument, sendDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { notFound, throwTakedownOr } from '../gateway-error.js'
-import { askForVersion, findArchive, sendArchive } from '../package-file.js'
+import { type Archive, askForVersion, findArchive, sendArchive } from '../package-file.js'
+import type { PendingArchive } from '../pending-archive.js'
 import type { AskedName } from '../public-urls.js'
 import { parseNpmName, versionInTarball } from './npm-name.js'
 import { isOwnerCommand, ownerNames, withMaintainers } from './owner-list.js'
@@ -74,7 +75,7 @@ export function packageRoutes(app: FastifyInstance, parts: GatewayParts): void {
     // Some clients repeat the scope in the name of the file.
     const file = request.params.file.replace(/^@[^/]*\//, '')
     const ref = ownRefOf(name)
-    const archive = await findOnEitherSide(parts, caller, ref, {
+    const archive = await findOnEitherSide<Archive | PendingArchive>(parts, caller, ref, {
       own: async () => {
         if (ref === undefined) throw absentHere(name)
         const version = versionInTarball(ref, file)

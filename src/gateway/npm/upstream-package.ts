@@ -6,6 +6,7 @@ import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { notFound } from '../gateway-error.js'
 import type { Archive } from '../package-file.js'
+import type { PendingArchive } from '../pending-archive.js'
 import { highestOf, upstreamPackumentOf, upstreamTarballName } from './upstream-packument.js'
 
 type Parts = Pick<GatewayParts, 'upstreams' | 'url'>
@@ -43,7 +44,7 @@ export class UpstreamNpmPackage {
   }
 
   /** Returns the archive that has this name in the document. */
-  async archive(file: string): Promise<Archive> {
+  async archive(file: string): Promise<Archive | PendingArchive> {
     const { parts, name, caller } = this
     const [begin = '', end = ''] = upstreamTarballName(name, '\n').split('\n')
     if (!file.startsWith(begin) || !file.endsWith(end))

@@ -20,7 +20,7 @@ export function blobRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const [ref, digest] = [repositoryIn(request), toImageDigest(request.params.digest)]
     const blob = await findBlob(parts, request, ref, digest)
     if (request.method === 'GET' && isReversed(request.headers.range)) {
-      reply.header('content-range', `bytes */${blob.sizeBytes}`)
+      if (blob.sizeBytes !== undefined) reply.header('content-range', `bytes */${blob.sizeBytes}`)
       throw new HttpError(416, {
         reason: 'INVALID_ARGUMENT',
         field: 'range',

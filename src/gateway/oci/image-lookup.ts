@@ -3,6 +3,7 @@ import type { Digest } from '../../model/content-hash.js'
 import type { ManifestReference, RepositoryRef } from '../../model/image-name.js'
 import type { GatewayParts } from '../gateway.js'
 import type { Archive } from '../package-file.js'
+import type { PendingArchive } from '../pending-archive.js'
 import { ownOrUpstream, upstreamBlob } from './upstream-lookup.js'
 
 /** A manifest as clients get it. */
@@ -22,7 +23,7 @@ export function findManifest(
   reference: ManifestReference,
 ): Promise<FoundManifest> {
   return ownOrUpstream<FoundManifest>(parts, request, ref, {
-    own: () => parts.images.manifest(parts.callerOf(request), ref, reference),
+    own: (meant) => parts.images.manifest(parts.callerOf(request), meant, reference),
     upstream: (images, of) => images.manifest(of, reference),
   })
 }
@@ -33,9 +34,9 @@ export function findBlob(
   request: FastifyRequest,
   ref: RepositoryRef,
   sha256: Digest,
-): Promise<Archive> {
-  return ownOrUpstream(parts, request, ref, {
-    own: () => findOwnBlob(parts, request, ref, sha256),
+): Promise<Archive | PendingArchive> {
+  return ownOrUpstream<Archive | PendingArchive>(parts, request, ref, {
+    own: (meant) => findOwnBlob(parts, request, meant, sha256),
     upstream: (images, of) => upstreamBlob(parts, request, images, of, sha256),
   })
 }

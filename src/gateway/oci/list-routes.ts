@@ -1,7 +1,13 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { MANIFEST_TYPES } from '../../archive/oci/image-manifest.js'
 import type { ImagePage, ShownManifest } from '../../client/calls/image-calls.js'
-import { formatDigest, repositoryName, toImageDigest, toRepository } from '../../model/image-name.js'
+import {
+  formatDigest,
+  type RepositoryRef,
+  repositoryName,
+  toImageDigest,
+  toRepository,
+} from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { quoted } from '../../model/quoted.js'
 import type { GatewayParts } from '../gateway.js'
@@ -29,8 +35,8 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const { images } = parts.callerOf(request).client
     const tags = await listNames(request.query, reply, pathIn(ref, 'tags/list'), (after, limit) =>
       ownOrUpstream<Awaited<ReturnType<ReadNames>>>(parts, request, ref, {
-        async own() {
-          const { entries, hasMore } = await images.listTags(ref, { ...parts.changes.demand, after, limit })
+        async own(meant) {
+          const { entries, hasMore } = await images.listTags(meant, { ...parts.changes.demand, after, limit })
           return { entries: entries.map(({ tag }) => tag), hasMore }
         },
         upstream: (upstreamImages, of) => upstreamImages.tags(of, after, limit),
@@ -55,8 +61,8 @@ export function listRoutes(app: FastifyInstance, parts: GatewayParts): void {
     const { last, n } = request.query
     // A media type has no space, so that was a + which the client did not escape.
     const artifactType = request.query.artifactType?.replaceAll(' ', '+') || undefined
-    const own = async () => {
-      const { entries, hasMore } = await parts.callerOf(request).client.images.listReferrers(ref, subject, {
+    const own = async (meant: RepositoryRef) => {
+      const { entries, hasMore } = await parts.callerOf(request).client.images.listReferrers(meant, subject, {
         ...parts.changes.demand,
         artifactType,
         after: last ? toImageDigest(last, 'last') : undefined,

@@ -1,7 +1,8 @@
 import type { FastifyRequest } from 'fastify'
 import { unlessRefused } from '../../model/error.js'
 import { repositoryName } from '../../model/image-name.js'
-import { tokenMissing } from '../callers.js'
+import { looksLikeToken } from '../../trust/token-text.js'
+import { tokenMissing, tokenOf } from '../callers.js'
 import type { GatewayParts } from '../gateway.js'
 import { repositoryIn } from './oci-url.js'
 
@@ -12,6 +13,20 @@ export const TOKEN_PATH = '/v2/token'
 
 export function isAnonymousToken(authorization: string | undefined): boolean {
   return authorization?.toLowerCase() === `bearer ${ANONYMOUS_TOKEN}`
+}
+
+/** Whether a client asks the token route for pulls alone. A login names no scope. */
+export function asksOnlyToPull({ url }: Pick<FastifyRequest, 'url'>): boolean {
+  if (!url.startsWith(`${TOKEN_PATH}?`)) return false
+  const scopes = new URLSearchParams(url.slice(TOKEN_PATH.length))
+    .getAll('scope')
+    .flatMap((each) => each.split(' '))
+  return scopes.length > 0 && scopes.every((each) => /^repository:.+:pull$/.test(each))
+}
+
+/** docker gives a mirror the login of the registry that it mirrors. Such a request counts as one without credentials. */
+export function hasOtherLogin(request: Pick<FastifyRequest, 'url' | 'headers'>): boolean {
+  return asksOnlyToPull(request) && !looksLikeToken(tokenOf(request.headers.authorization))
 }
 
 /** Returns the header `WWW-Authenticate` that sends a client to the token route (RFC 6750 §3). */

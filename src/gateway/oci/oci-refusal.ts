@@ -83,6 +83,8 @@ export function answerTo(error: MarketplaceError, method: string, route: string)
   if ((reason === 'PURGED' || reason === 'VERSION_DISTRUSTED') && (method === 'GET' || method === 'HEAD'))
     return [404, isManifest ? 'MANIFEST_UNKNOWN' : 'BLOB_UNKNOWN']
   if (reason === 'BLOB_MISSING') return [400, isManifest ? 'MANIFEST_BLOB_UNKNOWN' : 'BLOB_UPLOAD_INVALID']
+  // Clients show the message of a 429, and only the status of a 503.
+  if (reason === 'UPSTREAM_FAILED' && error.details.throttled !== undefined) return [429, 'TOOMANYREQUESTS']
   const usual = BY_REASON[reason]
   if (usual !== undefined) return usual
   if (status === 401) return [401, 'UNAUTHORIZED']

@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { tokenOf } from '../callers.js'
 import type { GatewayParts } from '../gateway.js'
 import { HttpError } from '../gateway-error.js'
-import { ANONYMOUS_TOKEN } from './oci-challenge.js'
+import { ANONYMOUS_TOKEN, asksOnlyToPull, hasOtherLogin } from './oci-challenge.js'
 import { OciError } from './oci-refusal.js'
 
 /** When a client asks again. Every request is authorized by itself, so this limits nothing. */
@@ -17,7 +17,8 @@ export function tokenRoutes(app: FastifyInstance, parts: GatewayParts): void {
 
   app.get('/token', async (request) => {
     // Never the cookie: scripts must not learn the token of a browser.
-    const token = tokenOf(request.headers.authorization) || ANONYMOUS_TOKEN
+    const isOthers = hasOtherLogin(request) || (asksOnlyToPull(request) && hasUnknownKey(request, parts))
+    const token = (isOthers ? '' : tokenOf(request.headers.authorization)) || ANONYMOUS_TOKEN
     if (token !== ANONYMOUS_TOKEN) checkToken(request, parts)
     return { token, access_token: token, expires_in: EXPIRES_SECONDS }
   })
@@ -32,12 +33,19 @@ export function tokenRoutes(app: FastifyInstance, parts: GatewayParts): void {
   })
 }
 
+/** Whether the token is well formed, and no account here has it. It may be one of another ggen-market. */
+function hasUnknownKey(request: FastifyRequest, parts: GatewayParts): boolean {
+  const { mode, account, refusal } = parts.stateOf(request).grant ?? {}
+  const { keyId } = parts.callerOf(request)
+  return keyId !== undefined && mode !== 'open' && account === undefined && refusal === undefined
+}
+
 /** Where everybody may read, the edge lets a token pass that does not count. A login must fail. @throws CALLER_UNKNOWN, KEY_REVOKED */
 function checkToken(request: FastifyRequest, parts: GatewayParts): void {
   const { grant } = parts.stateOf(request)
   const { keyId } = parts.callerOf(request)
   if (grant?.refusal !== undefined) throw grant.refusal
-  if (keyId === undefined || grant?.mode === 'open' || grant?.account !== undefined) return
+  if (!hasUnknownKey(request, parts)) return
   throw new HttpError(401, {
     reason: 'CALLER_UNKNOWN',
     message: `this registry does not know key ${keyId}`,

@@ -18,6 +18,8 @@ export interface Project {
   readonly name: string
   readonly versions: readonly string[]
   readonly files: readonly ListedFile[]
+  /** Such as `archived` (PEP 792). Absent: active. */
+  readonly status?: string | undefined
 }
 
 /** The media types of the simple repository API (PEP 691). Among those that a client likes equally, the first counts. */
@@ -50,13 +52,14 @@ export function pageTypeFor(accept: string | undefined): PageType {
 }
 
 /** Returns the page at `simple/NAME/` (PEP 503, 592, 691, 700, 714). Its links are relative, so it is right for every address of a gateway. */
-export function projectPage(type: PageType, { name, versions, files }: Project): string {
+export function projectPage(type: PageType, { name, versions, files, status }: Project): string {
   // Links keep `+` encoded: some proxies turn it into a blank.
   const urlOf = (file: ListedFile) => `../../files/${name}/${encodeURIComponent(file.name)}`
   if (!isJson(type))
     return html(
       `Links for ${name}`,
       files.map((file) => fileLink(file, urlOf(file))),
+      status,
     )
   const entries = files.map((file) => ({
     filename: file.name,
@@ -72,7 +75,8 @@ export function projectPage(type: PageType, { name, versions, files }: Project):
   }))
   // Version 1.1 promises the size of each file, and an upstream may not give it.
   const version = files.every(({ sizeBytes }) => sizeBytes !== undefined) ? '1.1' : '1.0'
-  return JSON.stringify({ meta: { 'api-version': version }, name, versions, files: entries })
+  const about = status === undefined ? {} : { 'project-status': { status } }
+  return JSON.stringify({ meta: { 'api-version': version }, name, ...about, versions, files: entries })
 }
 
 /** Returns the page at `simple/`. @param names in normal form */
@@ -109,10 +113,11 @@ function fileLink(file: ListedFile, url: string): string {
   return `<a ${attributes.join(' ')}>${escaped(file.name)}</a>`
 }
 
-function html(title: string, links: readonly string[]): string {
+function html(title: string, links: readonly string[], status?: string): string {
+  const marker = status === undefined ? '' : `<meta name="pypi:project-status" content="${escaped(status)}">`
   return `<!DOCTYPE html>
 <html>
-<head><meta charset="utf-8"><meta name="pypi:repository-version" content="1.1"><title>${escaped(title)}</title></head>
+<head><meta charset="utf-8"><meta name="pypi:repository-version" content="1.1">${marker}<title>${escaped(title)}</title></head>
 <body>
 ${links.map((link) => `${link}<br>\n`).join('')}</body>
 </html>

@@ -1,4 +1,4 @@
-import type { UpstreamPackage } from '../../client/calls/upstream-calls.js'
+import type { KeptUpstreamVersion, UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import { PYPI } from '../../format/pypi.js'
 import type { UpstreamFile } from '../../format/pypi-file.js'
 import { highestFirst } from '../../model/upstream-description.js'
@@ -8,7 +8,11 @@ import { type Document, makeDocument, textOf } from '../document.js'
 import type { GatewayParts } from '../gateway.js'
 import { notFound } from '../gateway-error.js'
 import type { Archive } from '../package-file.js'
+import type { PendingArchive } from '../pending-archive.js'
 import { contentTypeOf, type ListedFile, type PageType, projectPage } from './project-page.js'
+
+/** Installers show it as the reason of a yank. */
+const WITHDRAWN = 'withdrawn by the index that it came from'
 
 /** A project of an upstream index. */
 export class UpstreamProject {
@@ -41,25 +45,30 @@ export class UpstreamProject {
       }
       const versions = [...new Set(shown.map(({ version }) => version))]
       const files = shown.map(({ file }) => listed(file))
-      return makeDocument(contentTypeOf(type), projectPage(type, { name, versions, files }))
+      return makeDocument(
+        contentTypeOf(type),
+        projectPage(type, { name, versions, files, status: found.status }),
+      )
     })
   }
 
   /** @param name of the wheel @throws what {@link file} throws */
-  coreMetadata(name: string): Promise<Archive> {
+  coreMetadata(name: string): Promise<Archive | PendingArchive> {
     return this.file(`${name}.metadata`)
   }
 
   /** @throws VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, PURGED */
-  file(name: string): Promise<Archive> {
+  file(name: string): Promise<Archive | PendingArchive> {
     return this.parts.upstreams.archive(this.#id, name, this.caller)
   }
 }
 
 /** A file never changes, so a cached one takes the place of the upstream's. */
-async function filesIn({ document, kept }: UpstreamPackage): Promise<UpstreamFile[]> {
+async function filesIn({ document, kept, yanked }: UpstreamPackage): Promise<UpstreamFile[]> {
   const given: UpstreamFile[] = document ? JSON.parse(await textOf({ compressed: document })) : []
-  const all = [...given, ...kept.map(({ manifest }): UpstreamFile => JSON.parse(manifest))]
+  const fileOf = ({ manifest }: KeptUpstreamVersion): UpstreamFile => JSON.parse(manifest)
+  const withdrawn = yanked.map((each) => ({ ...fileOf(each), yanked: WITHDRAWN }))
+  const all = [...given, ...kept.map(fileOf), ...withdrawn]
   const files = new Map(all.map((file) => [file.filename, file]))
   return [...files.values()].flatMap((file) => {
     if (PYPI.files?.containerOf(file.filename) !== undefined) return []

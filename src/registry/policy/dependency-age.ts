@@ -1,4 +1,4 @@
-import { isReserved, isUpstreamPackageName, upstreamFor } from '../../access/upstream-names.js'
+import { isReserved, isUpstreamPackageName } from '../../access/upstream-names.js'
 import { counted } from '../../model/count.js'
 import { matchesSpecifier } from '../../model/pep440-specifier.js'
 import { quoted } from '../../model/quoted.js'
@@ -6,9 +6,10 @@ import { parseRequirement, requirementMatcher } from '../../model/requirement.js
 import { releaseOf } from '../../model/upstream-package.js'
 import { splitVersion, type Version } from '../../model/version.js'
 import type { StateView } from '../../state/state-view.js'
-import type { ReachedUpstream } from '../../upstream/upstream-client.js'
+import { findInGroup, type GroupQuestion } from '../../upstream/group-documents.js'
 import type { RegistryContext } from '../context.js'
 import { ownPackageNamed } from '../upstream/upstream-names.js'
+import { routeIn, sourcesIn } from '../upstream/upstream-route.js'
 import type { WantedPackage } from '../upstream/wanted-packages.js'
 
 const DAY_MS = 86_400_000
@@ -29,7 +30,7 @@ const MATCHERS: Readonly<Record<WantedPackage['protocol'], typeof semverMatcher>
 /** A package that only an upstream registry can have. */
 export interface UpstreamQuestion {
   readonly wanted: WantedPackage
-  readonly upstream: ReachedUpstream
+  readonly question: GroupQuestion
 }
 
 export interface AgeFindings {
@@ -70,8 +71,9 @@ export async function findYoung(
       kept.filter(({ withdrawn }) => !withdrawn),
     )
     if (hasOldEnough(offered, wanted, days, nowMs)) continue
-    const upstream = upstreamFor(upstreams, wanted.protocol, wanted.name)
-    if (upstream !== undefined) questions.push({ wanted, upstream })
+    const route = routeIn(view, wanted, upstreams)
+    const question = { name: wanted.name, route, sources: await sourcesIn(view, wanted, route) }
+    if (route.upstreams.length > 0) questions.push({ wanted, question })
     else young.push(notHere(wanted))
   }
   return { young, questions }
@@ -85,8 +87,8 @@ export async function askForAges(
   nowMs: number,
 ): Promise<readonly string[]> {
   const young: string[] = []
-  const ask = async ({ wanted, upstream }: UpstreamQuestion) => {
-    const heard = await upstreamDocuments.find(upstream, wanted.name)
+  const ask = async ({ wanted, question }: UpstreamQuestion) => {
+    const heard = await findInGroup(upstreamDocuments, question)
     if (heard.kind === 'away') throw heard.error
     const offered = heard.kind === 'document' ? released(wanted, heard.versions) : []
     if (!hasOldEnough(offered, wanted, days, nowMs)) young.push(tooYoung(wanted, days))

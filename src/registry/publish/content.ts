@@ -16,6 +16,7 @@ import type { ListDemand } from '../package/listing.js'
 import { findVersion, refuseGone } from '../package/lookup.js'
 import { type Page, type PlaceCodec, requestedPage } from '../page.js'
 import { openView } from '../read-view.js'
+import { asBlobStore } from '../upstream/file-parts.js'
 import { isHiddenBlob } from './uploaded-blob.js'
 
 export interface DownloadDemand extends ReadDemand {
@@ -105,10 +106,11 @@ async function locateAtUpstream(
   const { repository: ref, contentHash } = demand
   if (ref === undefined || contentHash === undefined || !hasReason(absence, 'BLOB_NOT_FOUND')) throw absence
   const { digest } = contentHash
-  const { index, sizeBytes, fetch } = await context.upstreamImages
+  const { index, file, isCached } = await context.upstreamImages
     .blob({ ref, demand, options }, digest, 'read')
     .catch((error: unknown) => Promise.reject(hasReason(error, 'PACKAGE_NOT_FOUND') ? absence : error))
-  return { index, digest, sizeBytes, yanked: false, blobs: fetch }
+  const blobs = isCached ? undefined : asBlobStore(context.blobs, digest, file)
+  return { index, digest, sizeBytes: file.sizeBytes ?? 0, yanked: false, blobs }
 }
 
 async function locate(context: RegistryContext, demand: DownloadDemand, options: CallOptions) {

@@ -46,7 +46,7 @@ export async function previewImageTakedown(
   const cachedName = cachedImageName(upstreams.settings.upstreams, repositoryName(ref)) ?? ''
   const digest =
     'tag' in reference
-      ? (images.in(ref).tag(reference.tag)?.digest ?? upstreams.imageTag(cachedName, reference.tag))
+      ? (images.in(ref).tag(reference.tag)?.digest ?? upstreams.imageTag(cachedName, reference.tag)?.digest)
       : reference.digest
   if (digest === undefined) throw manifestNotFound(ref, reference)
   const plan = images.planTakedown(digest)

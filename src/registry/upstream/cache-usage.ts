@@ -1,11 +1,12 @@
 import type { CacheLimit } from '../../access/upstream.js'
-import { isReserved, upstreamFor } from '../../access/upstream-names.js'
-import type { Amount, CacheKey, CacheUsage, UpstreamNamed } from '../../model/upstream-package.js'
+import { isReserved } from '../../access/upstream-names.js'
+import type { Amount, CachedName, CacheKey, CacheUsage, UpstreamNamed } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import { dayOf } from '../../state/statistics/download-days.js'
 import { isPinned } from '../../state/upstream/cache-settings.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
 import { isOwnName } from './upstream-names.js'
+import { routeIn, routeOfFile } from './upstream-route.js'
 
 /** A cached version, without its manifest. */
 export interface CacheEntry extends CacheKey {
@@ -13,8 +14,12 @@ export interface CacheEntry extends CacheKey {
   readonly unusedDays: number
   readonly withdrawn: boolean
   readonly isPinned: boolean
+  /** Whether it stays, although its own upstream may still have it. */
+  readonly isFrozen: boolean
   /** From which it could be fetched again. */
   readonly upstream: StoredUpstream | undefined
+  /** Those of its group that are asked next, if nobody recorded which one gave it. */
+  readonly laterUpstreams: readonly StoredUpstream[]
 }
 
 /** Lists the versions whose archives are cached, the least recently used first. It reads them all. */
@@ -24,29 +29,34 @@ export async function cacheEntries(view: StateView, nowMs: number): Promise<Cach
   const today = dayOf(Math.max(nowMs, view.logTimeMs))
   const sinceDay = upstreams.usesSinceDay ?? today
   const entries: (CacheEntry & { readonly usedIndex: number })[] = []
-  for await (const {
-    protocol,
-    name,
-    version,
-    sizeBytes,
-    withdrawn,
-    evicted,
-    used,
-  } of upstreams.allVersions()) {
-    if (evicted) continue
-    const last = entries.at(-1)
-    const { isPinned, upstream } =
-      last?.name === name && last.protocol === protocol ? last : about({ protocol, name })
-    const [unusedDays, usedIndex] = [today - (used?.day ?? sinceDay), used?.index ?? 0]
-    entries.push({ protocol, name, version, sizeBytes, withdrawn, unusedDays, usedIndex, isPinned, upstream })
+  const hasLocks = upstreams.pinnedLocks.length > 0
+  let named: ReturnType<typeof about> | undefined
+  for await (const stored of upstreams.allVersions()) {
+    if (stored.evicted) continue
+    const { protocol, name, version, sizeBytes, withdrawn, used } = stored
+    if (named?.name !== name || named.protocol !== protocol) named = about({ protocol, name })
+    // A group may list another upstream's package now. Lock files then need the cached file as they need a withdrawn one.
+    const isFrozen = withdrawn && named.route.upstreams.length > 1
+    const [upstream, ...laterUpstreams] = routeOfFile(named.route, stored.source).upstreams
+    entries.push({
+      protocol,
+      name,
+      version,
+      sizeBytes,
+      withdrawn,
+      unusedDays: today - (used?.day ?? sinceDay),
+      usedIndex: used?.index ?? 0,
+      isPinned: named.isPinned || (hasLocks && upstreams.isPinnedByLock(stored)),
+      isFrozen,
+      upstream,
+      laterUpstreams,
+    })
   }
   return entries.sort((one, other) => one.usedIndex - other.usedIndex)
 
   function about(of: UpstreamNamed) {
-    const upstream = mayAskFor(view, of, settings.reserved)
-      ? upstreamFor(settings.upstreams, of.protocol, of.name)
-      : undefined
-    return { isPinned: isPinned(cache.pins, of), upstream }
+    const asked = mayAskFor(view, of, settings.reserved) ? settings.upstreams : []
+    return { ...of, isPinned: isPinned(cache.pins, of), route: routeIn(view, of, asked) }
   }
 }
 
@@ -113,4 +123,16 @@ export function usageOf(entries: readonly CacheEntry[], limit: CacheLimit): Cach
         evictable: amountOf(group.filter((each) => going.has(each))),
       }
     })
+}
+
+/** Returns the packages and repositories that take the most space. Names that no upstream is asked for are left out: they may be restricted. */
+export function largestOf(entries: readonly CacheEntry[], count: number): CachedName[] {
+  const names = new Map<string, CachedName>()
+  for (const { protocol, name, upstream, sizeBytes } of entries) {
+    if (upstream === undefined) continue
+    const key = `${protocol} ${name}`
+    const bytes = (names.get(key)?.bytes ?? 0) + sizeBytes
+    names.set(key, { protocol, name, upstream: upstream.upstream, bytes })
+  }
+  return [...names.values()].sort((one, other) => other.bytes - one.bytes).slice(0, count)
 }

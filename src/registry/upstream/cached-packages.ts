@@ -1,16 +1,25 @@
-import { isUpstreamPackageName, upstreamFor } from '../../access/upstream-names.js'
-import { PACKAGE_MANAGERS } from '../../format/format.js'
-import { MarketplaceError } from '../../model/error.js'
+import { isUpstreamPackageName } from '../../access/upstream-names.js'
+import { MarketplaceError, unlessRefused } from '../../model/error.js'
+import { toRepository } from '../../model/image-name.js'
 import { foldName } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import { type CachedPackage, highestFirst } from '../../model/upstream-description.js'
-import { containerOf, isOfPackage, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import {
+  containerOf,
+  isOfPackage,
+  releaseOf,
+  UPSTREAM_PROTOCOLS,
+  type UpstreamNamed,
+  type UpstreamProtocol,
+} from '../../model/upstream-package.js'
 import { ranges } from '../../state/key-layout.js'
 import type { StateView } from '../../state/state-view.js'
 import type { RegistryContext } from '../context.js'
 import { mayAskFor } from './cache-usage.js'
+import { TAG_ORDER } from './described-image.js'
+import { routeIn, routeOfFile } from './upstream-route.js'
 
-type Named = Omit<UpstreamVersionId, 'version'>
+type Named = UpstreamNamed
 
 const PAGE_ENTRIES = 50
 const PAGE_ENTRIES_MAX = 100
@@ -23,7 +32,7 @@ const NAMES_WAIT_MS = 100
 /** The list is used this many times as long as it took to read. */
 const NAMES_REST_FACTOR = 30
 
-/** Lists and searches the packages of upstreams that have a cached version. Names that no upstream may be asked for are left out. */
+/** Lists and searches the packages and repositories of upstreams that have a cached version. Names that no upstream may be asked for are left out. */
 export class CachedPackages {
   #names: readonly (Named & { readonly folded: string })[] = []
   #namesUntilMs = 0
@@ -33,34 +42,27 @@ export class CachedPackages {
   /** @throws INVALID_ARGUMENT */
   async list(
     view: StateView,
-    asked: { readonly query: string; readonly pageSize: number; readonly pageToken: string },
-  ): Promise<{ packages: CachedPackage[]; nextPageToken?: string }> {
+    asked: {
+      readonly query: string
+      readonly pageSize: number
+      readonly pageToken: string
+      readonly withImages: boolean
+    },
+  ): Promise<{ packages: CachedPackage<UpstreamProtocol>[]; nextPageToken?: string }> {
     const size = Math.min(asked.pageSize > 0 ? asked.pageSize : PAGE_ENTRIES, PAGE_ENTRIES_MAX)
     const query = asked.query.trim()
     const names = query ? await this.#matches(view, query) : view.upstreams.packages(after(asked.pageToken))
-    const { upstreams, reserved } = view.upstreams.settings
-    const packages: CachedPackage[] = []
+    const { reserved } = view.upstreams.settings
+    const packages: CachedPackage<UpstreamProtocol>[] = []
     let [read, nextPageToken] = [0, '']
     for await (const { protocol, name } of names) {
       const of = { protocol, name }
-      if (!isOfPackage(of) || !mayAskFor(view, of, reserved)) continue
+      if ((!isOfPackage(of) && !asked.withImages) || !mayAskFor(view, of, reserved)) continue
       if (packages.length === size || ++read > READ_PACKAGES_MAX)
         return query ? { packages } : { packages, nextPageToken }
       nextPageToken = `${protocol}:${name}`
-      const cached = (await view.upstreams.versions(of))
-        .filter((each) => !each.evicted && !containerOf(each) && view.takedowns.of(each) === undefined)
-        .map((each) => ({ ...each, version: releaseOf(each) }))
-      const [highest] = highestFirst(cached, of)
-      const versions = new Set(cached.map(({ version }) => version)).size
-      if (highest === undefined) continue
-      const { description } = JSON.parse(highest.manifest)
-      packages.push({
-        ...of,
-        version: highest.version,
-        upstream: upstreamFor(upstreams, protocol, name)?.upstream,
-        description: typeof description === 'string' ? description.slice(0, DESCRIPTION_LENGTH_MAX) : '',
-        cached: { versions, bytes: cached.reduce((sum, each) => sum + each.sizeBytes, 0) },
-      })
+      const found = await cachedPackage(view, of)
+      if (found !== undefined) packages.push(found)
     }
     return { packages }
   }
@@ -68,7 +70,7 @@ export class CachedPackages {
   /** Names that begin with the query come first, and are up to date. Of the others, the shortest come first. */
   async #matches(view: StateView, query: string): Promise<Named[]> {
     const found: Named[] = []
-    for (const protocol of PACKAGE_MANAGERS) {
+    for (const protocol of UPSTREAM_PROTOCOLS) {
       // Without the two bytes that end the name.
       const begin = ranges.upstreamVersions({ protocol, name: query.toLowerCase() }).from.slice(0, -2)
       const countMax = found.length + PAGE_ENTRIES_MAX
@@ -90,8 +92,7 @@ export class CachedPackages {
     const read = async () => {
       await using view = await state.view({ consistency: 'stale' })
       const names = []
-      for await (const each of view.upstreams.packages())
-        if (isOfPackage(each)) names.push({ ...each, folded: foldName(each.name) })
+      for await (const each of view.upstreams.packages()) names.push({ ...each, folded: foldName(each.name) })
       this.#names = names.sort(byLength)
     }
     await new Promise<void>((resolve) => {
@@ -109,6 +110,41 @@ export class CachedPackages {
   }
 }
 
+/** Returns undefined if all its versions are evicted or taken down. */
+async function cachedPackage(
+  view: StateView,
+  of: Named,
+): Promise<CachedPackage<UpstreamProtocol> | undefined> {
+  const entries = (await view.upstreams.versions(of)).filter((each) => !each.evicted)
+  const [upstream] = routeOfFile(routeIn(view, of), entries.at(-1)?.source).upstreams
+  const about = { ...of, upstream: upstream?.upstream }
+  const bytesOf = (some: typeof entries) => some.reduce((sum, each) => sum + each.sizeBytes, 0)
+  if (!isOfPackage(of)) {
+    if (entries.length === 0) return undefined
+    const tags = (await view.upstreams.imageTags(of.name)).sort(TAG_ORDER.compare)
+    const cached = { versions: tags.length, bytes: bytesOf(entries) }
+    return { ...about, version: tags.at(-1) ?? '', description: '', cached }
+  }
+  const files = entries
+    .filter(isOfPackage)
+    .filter((each) => !containerOf(each) && view.takedowns.of(each) === undefined)
+    .map((each) => ({ ...each, version: releaseOf(each) }))
+  const [highest] = highestFirst(files, of)
+  if (highest === undefined) return undefined
+  const { description } = JSON.parse(highest.manifest)
+  return {
+    ...about,
+    version: highest.version,
+    description: typeof description === 'string' ? description.slice(0, DESCRIPTION_LENGTH_MAX) : '',
+    cached: { versions: new Set(files.map(({ version }) => version)).size, bytes: bytesOf(files) },
+  }
+}
+
+function isName(protocol: UpstreamProtocol, name: string): boolean {
+  if (protocol === 'oci') return unlessRefused(() => toRepository(name)) !== undefined
+  return isUpstreamPackageName(protocol, name)
+}
+
 function byLength(one: Named, other: Named): number {
   return one.name.length - other.name.length
 }
@@ -118,8 +154,8 @@ function after(pageToken: string) {
   const all = ranges.allUpstreamVersions()
   if (pageToken === '') return all
   const [format, name = ''] = pageToken.split(':')
-  const protocol = PACKAGE_MANAGERS.find((each) => each === format)
-  if (protocol !== undefined && isUpstreamPackageName(protocol, name))
+  const protocol = UPSTREAM_PROTOCOLS.find((each) => each === format)
+  if (protocol !== undefined && isName(protocol, name))
     return { ...all, from: ranges.upstreamVersions({ protocol, name }).to }
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',

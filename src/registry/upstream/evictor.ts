@@ -50,7 +50,7 @@ type Confirmation = 'same' | 'other' | 'absent' | 'doubtful' | { readonly failur
 
 interface Batch {
   readonly endMs: number
-  /** By format and name. */
+  /** By upstream and name. */
   readonly answers: Map<string, UpstreamResponse>
   readonly evicted: CacheEntry[]
   readonly withdrawn: (CacheKey & { readonly withdrawn: boolean })[]
@@ -101,7 +101,7 @@ export class Evictor implements AsyncDisposable {
     }
     for (const entry of entries) {
       if (!exceeds(limit, entry, round.expectedBytes)) break
-      if (entry.isPinned || entry.upstream === undefined) continue
+      if (entry.isPinned || entry.isFrozen || entry.upstream === undefined) continue
       if (!(await this.#consider(round, entry, entry.upstream))) return
       const { evicted, withdrawn, endMs } = round.batch
       if (
@@ -163,7 +163,7 @@ export class Evictor implements AsyncDisposable {
     if (!isOutage(failures.get(upstream.upstream))) {
       const manifest = await this.#manifestOf(round, entry)
       if (manifest === undefined) return false
-      const answer = await this.#unlessStopped(() => this.#ask(batch, upstream, entry, manifest))
+      const answer = await this.#unlessStopped(() => this.#askGroup(batch, upstream, entry, manifest))
       if (answer === undefined || !this.#leads) return false
       if (typeof answer === 'string') {
         failures.delete(upstream.upstream)
@@ -190,6 +190,20 @@ export class Evictor implements AsyncDisposable {
     return isCurrent ? view.upstreams.version(entry)?.manifest : undefined
   }
 
+  async #askGroup(
+    batch: Batch,
+    first: StoredUpstream,
+    entry: CacheEntry,
+    manifest: string,
+  ): Promise<Confirmation> {
+    let answer = await this.#ask(batch, first, entry, manifest)
+    for (const upstream of entry.laterUpstreams) {
+      if (answer !== 'absent' && answer !== 'doubtful') break
+      answer = await this.#ask(batch, upstream, entry, manifest)
+    }
+    return answer
+  }
+
   async #ask(
     batch: Batch,
     upstream: StoredUpstream,
@@ -201,7 +215,7 @@ export class Evictor implements AsyncDisposable {
         (found) => (typeof found === 'string' ? found : 'same'),
         (failure: unknown) => ({ failure }),
       )
-    const key = `${upstream.protocol} ${name}`
+    const key = `${upstream.upstream} ${name}`
     const answer =
       batch.answers.get(key) ?? (await this.parts.upstreamDocuments.find(upstream, name, { isNew: true }))
     batch.answers.set(key, answer)
@@ -271,8 +285,13 @@ export class Evictor implements AsyncDisposable {
 }
 
 /** Changes with everything that an admin can say about eviction. */
-function settingsOf({ upstreams: { cache, settings } }: StateView): string {
-  return JSON.stringify([cache, settings.upstreams.map(({ setIndex }) => setIndex)])
+function settingsOf({ upstreams: { cache, settings, routing, pinnedLocks } }: StateView): string {
+  return JSON.stringify([
+    cache,
+    routing.groups,
+    pinnedLocks,
+    settings.upstreams.map(({ setIndex }) => setIndex),
+  ])
 }
 
 /** An unusable answer may be about one package only, and must not hold back the others for ever. */

@@ -1,8 +1,6 @@
-import { upstreamFor } from '../../access/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
 import { readBody } from '../../upstream/upstream-client.js'
 import type { RegistryContext } from '../context.js'
-import { readStale } from '../read-view.js'
 import type { UpstreamPackages } from './upstream-packages.js'
 
 /** Fits into a message. The statements of a version take about 15 KiB. */
@@ -14,16 +12,13 @@ const ATTESTATIONS_BYTES_MAX = 2 * 1024 * 1024
  * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_FAILED
  */
 export async function readAttestations(
-  { state, upstreamClient }: Pick<RegistryContext, 'state' | 'upstreamClient'>,
-  packages: Pick<UpstreamPackages, 'find'>,
+  { upstreamClient }: Pick<RegistryContext, 'upstreamClient'>,
+  packages: Pick<UpstreamPackages, 'supplierOf'>,
   name: string,
   version: string,
 ): Promise<Buffer> {
   // Refuses the names that no upstream may be asked for.
-  await packages.find({ protocol: 'npm', name })
-  // stale: `find` has caught up.
-  const { upstreams } = await readStale(state, (view) => view.upstreams.settings)
-  const upstream = upstreamFor(upstreams, 'npm', name)
+  const upstream = await packages.supplierOf({ protocol: 'npm', name }, version)
   const path = `/-/npm/v1/attestations/${name.replace('/', '%2f')}@${encodeURIComponent(version)}`
   const statements =
     upstream &&

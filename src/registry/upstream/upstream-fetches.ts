@@ -1,312 +1,262 @@
 import { hash } from 'node:crypto'
-import { gunzipped } from '../../archive/gunzipped.js'
-import { FORMATS } from '../../format/format.js'
-import type { UpstreamCommand } from '../../model/command.js'
+import { LRUCache } from 'lru-cache'
+import type { StoredFile } from '../../archive/stored-file.js'
 import type { Digest } from '../../model/content-hash.js'
-import { hasReason, MarketplaceError } from '../../model/error.js'
-import { checkBlobSize } from '../../model/metadata-rules.js'
-import { newRequestId } from '../../model/request-id.js'
-import type { CachedVersion, UpstreamProtocol, UpstreamVersionId } from '../../model/upstream-package.js'
+import type { CachedVersion, CacheKey, UpstreamProtocol } from '../../model/upstream-package.js'
 import { pause } from '../../runtime/clock.js'
 import { Semaphore } from '../../runtime/semaphore.js'
 import { once, startingWith } from '../../runtime/streams.js'
-import { isAboutCopies } from '../../state/blob/holders.js'
-import { refusalError } from '../../state/command-result.js'
-import { strongestHash, withHash } from '../../upstream/integrity.js'
-import type { OfferedVersion } from '../../upstream/npm-document.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
-import type { ReachedUpstream } from '../../upstream/upstream-client.js'
-import { UpstreamFailure, unexpectedStatus } from '../../upstream/upstream-failure.js'
-import type { ReplicatedBlob } from '../context.js'
-import { CACHED_CONTENTS, storedFileOf } from './cached-contents.js'
-import type { UpstreamContext } from './upstream-packages.js'
+import type { Download } from '../../upstream/download.js'
+import type { RegistryContext } from '../context.js'
+import { CacheWriter, type NewEntry, type WriterContext } from './cache-writer.js'
+import { storedFileOf } from './cached-contents.js'
+import { PartialFile, type PartialStore } from './partial-file.js'
 
-/** Of what is kept beside an archive. It is part of the log. */
-const MANIFEST_BYTES_MAX = 256 * 1024
-/** Archives that one node fetches at the same time. */
-const FETCHES_MAX = 24
-const WAITING_MAX = 10_000
-/** No client waits longer. */
-const WAIT_MS = 5 * 60_000
-/** Most proposals of one version: members may change meanwhile, as for a publish. */
-const COPIES_TRIES_MAX = 4
+export const FETCH_LIMITS = {
+  /** Files that one node downloads at the same time. */
+  downloadsMax: 96,
+  waitingMax: 10_000,
+  /** No client waits longer for its turn. */
+  waitMs: 5 * 60_000,
+  /** A file up to this size stays in memory, and is sent whole. So its failure has a status … */
+  smallBytesMax: 2 * 1024 * 1024,
+  /** … unless it takes longer than this. */
+  smallWithinMs: 2_000,
+  /** Small files that are only in memory. Beyond this, they go to the disk of this node too. */
+  unstoredBytesMax: 64 * 1024 * 1024,
+  /** After a download has failed under its clients, the next one sends nothing for this long. If it fails again, they learn why. */
+  retryWholeWithinMs: 10_000,
+  /** Such failures that a node remembers. */
+  failuresMax: 1_000,
+} as const
 
-/** A larger archive goes to the disk of this node before anybody gets it. */
-const SMALL_BYTES_MAX = 2 * 1024 * 1024
-/** Archives that are stored at the same time. More would take the disks and processors that installs need. */
-const STORES_MAX = 1
-/** Thousands of them may take their time. */
-const STORE_WAIT_MS = 6 * 60 * 60_000
-/** After each one, the others get this multiple of its time. */
-const STORE_PAUSE_RATIO = 2
-/** Small archives that are only in memory. Beyond this, they go to the disk of this node too. */
-const UNSTORED_BYTES_MAX = 64 * 1024 * 1024
-/** An install is over if nobody has fetched anything for so long: tools unpack for a while. Storing waits for that … */
-const REST_MS = 10_000
-/** … but no longer than this. */
-const STORE_WITHIN_MS = 120_000
-const LOOK_MS = 500
-/** So few archives are stored at once. */
-const FEW = 16
+export interface FetchContext extends WriterContext, Pick<RegistryContext, 'isMirror'> {
+  /** Opens a temporary file. */
+  readonly openSpool: () => PartialStore
+}
 
-interface Fetched {
-  readonly kept: CachedVersion
-  /** Set if the archive is small. */
-  readonly archive?: Uint8Array
-  /** Settles when the version is kept on a majority, or if that failed. */
+/** What a format gives to have one file fetched and cached. */
+export interface FetchJob {
+  readonly id: CacheKey
+  /** Name of the upstream. */
+  readonly source: string
+  /** Opens the file at the upstream, as `download` does. Its body throws at its end if the bytes are wrong. */
+  download(take: (download: Download) => Promise<Received>): Promise<Received>
+  /** Returns what the cache keeps beside the verified file. */
+  describe(file: StoredFile): Promise<Pick<CachedVersion, 'manifest' | 'publishedAtMs' | 'license'>>
+}
+
+/** A verified file, in memory or on the disk of this node. */
+export interface Received extends Pick<CachedVersion, 'sha256' | 'sizeBytes'> {
+  /** Set if it is only in memory. */
+  readonly archive?: Uint8Array | undefined
+}
+
+export interface Fetched extends Received {
+  readonly entry: CachedVersion<UpstreamProtocol>
+}
+
+/** A file that is large or slow, while it is downloaded. */
+export interface Pending<Result = Fetched> {
+  /** Undefined if the upstream does not say. */
+  readonly sizeBytes: number | undefined
+  /** Yields unverified bytes from an offset on, but never the last ones. It ends with the download. Chunks may be empty. */
+  read(offset: number): AsyncIterable<Uint8Array>
+  /** Waits for the verified file. */
+  finished(): Promise<Result>
+}
+
+export function isPending<Result>(found: object): found is Pending<Result> {
+  return 'finished' in found
+}
+
+/** One download, which all clients of this node share. */
+interface Fetch {
+  readonly fetched: Promise<Fetched>
+  readonly pending: Promise<Pending>
   readonly stored: Promise<void>
 }
 
 /**
- * Fetches archives from upstream registries, once for all who want one, and keeps them on a majority. They are handed on as soon as their hash is
- * right, because an install has to wait for the network, but not for three disks.
+ * Fetches the files of every format from upstreams, once for all who want one, and keeps them on a majority. A fetch goes on if its clients
+ * leave. They get a file as soon as its hash is right, because an install has to wait for the network, but not for three disks.
  */
 export class UpstreamFetches {
-  readonly #underWay = new Map<string, Promise<Fetched>>()
-  readonly #fetches: Semaphore
-  readonly #stores: Semaphore
+  /** A file stays here until it is stored. */
+  readonly #running = new Map<string, Fetch>()
+  readonly #failed = new LRUCache<string, true>({ max: FETCH_LIMITS.failuresMax })
+  readonly #downloads: Semaphore
+  readonly #writer: CacheWriter
   #unstoredBytes = 0
-  #fetching = 0
-  #unstored = 0
-  #fetchedMs = Number.NEGATIVE_INFINITY
+  #downloading = 0
+  #downloadedMs = Number.NEGATIVE_INFINITY
 
-  constructor(private readonly context: UpstreamContext) {
-    const queue = { clock: context.clock, waitingMax: WAITING_MAX, what: 'upstream download' } as const
-    this.#fetches = new Semaphore(FETCHES_MAX, queue)
-    this.#stores = new Semaphore(STORES_MAX, queue)
+  constructor(private readonly context: FetchContext) {
+    const { clock } = context
+    const { downloadsMax, waitingMax } = FETCH_LIMITS
+    this.#downloads = new Semaphore(downloadsMax, { clock, waitingMax, what: 'upstream download' })
+    const idleMs = () => (this.#downloading > 0 ? 0 : clock.monotonicMs() - this.#downloadedMs)
+    this.#writer = new CacheWriter(context, idleMs)
   }
 
-  /**
-   * @param document in which the version is
-   * @param recorded the hash of an evicted version. Nobody gets other bytes
-   * @throws UPSTREAM_FAILED, HASH_MISMATCH; for large archives the errors of the own disk, such as DISK_FULL
-   */
-  fetch(
-    upstream: ReachedUpstream,
-    id: UpstreamVersionId,
-    document: Uint8Array,
-    offered: OfferedVersion,
-    recorded: Digest | undefined,
-  ): Promise<Fetched> {
-    const key = `${id.protocol} ${id.name} ${id.version}`
-    const known = this.#underWay.get(key)
-    if (known !== undefined) return known
-    this.#fetching++
-    const fetching = this.#fetches
-      .run(() => this.#fetch(upstream, id, document, offered, recorded), WAIT_MS)
-      .finally(() => {
-        this.#fetching--
-        this.#fetchedMs = this.context.clock.monotonicMs()
-      })
-    this.#underWay.set(key, fetching)
-    fetching
-      .then(({ stored }) => stored)
-      .catch(() => {})
-      .finally(() => this.#underWay.delete(key))
-    return fetching
+  isRunning(id: CacheKey): boolean {
+    return this.#running.has(keyOf(id))
   }
 
-  async #fetch(
-    upstream: ReachedUpstream,
-    id: UpstreamVersionId,
-    document: Uint8Array,
-    offered: OfferedVersion,
-    recorded: Digest | undefined,
-  ): Promise<Fetched> {
-    const what = `${id.name}@${id.version}`
-    const source = await this.context.upstreamDocuments.sourceOf(upstream, document, id.version)
-    if (source === undefined) throw new UpstreamFailure(upstream, `it does not say where ${what} is`)
-    const { url, needsToken, integrity, manifest } = source
-    if (Buffer.byteLength(manifest) > MANIFEST_BYTES_MAX)
-      throw new UpstreamFailure(upstream, `its manifest of ${what} has more than ${MANIFEST_BYTES_MAX} bytes`)
-    const { takesWeakHashes } = UPSTREAM_ADAPTERS[id.protocol]
-    const expected = strongestHash(integrity, takesWeakHashes)
-    if (expected === undefined && !takesWeakHashes)
-      throw new UpstreamFailure(upstream, `it names no hash for ${what}`)
-    // Without the header, every coding is acceptable (RFC 9110 §12.5.3).
-    const headers = { accept: '*/*', 'accept-encoding': 'identity' }
-    const request = { url, needsToken, headers }
-    const mismatch = (found: string) => otherHash(upstream, what, integrity, found)
-    let isEncoded = false
-    const download = (decode: (body: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>) =>
-      this.context.upstreamClient.get(upstream, request, async ({ status, headers, body }) => {
-        if (status !== 200) throw unexpectedStatus(upstream, `the archive of ${what}`, status)
-        // Without a hash, a page for signing in would be kept for ever.
-        if (expected === undefined && /^text\/html/.test(String(headers['content-type'])))
-          throw new UpstreamFailure(upstream, `asked for ${what}, it answers with a web page`)
-        isEncoded = headers['content-encoding'] === 'gzip'
-        const limited = withinLimit(decode(body), id)
-        const promised = expected ? withHash(limited, expected, mismatch) : limited
-        return this.#receive(
-          id,
-          manifest,
-          offered,
-          recorded ? asRecorded(promised, recorded, upstream, what) : promised,
-        )
-      })
-    // Some servers say gzip of the archive itself, and others compress it once more. Only the hash can tell.
-    return download((body) => body).catch((error: unknown) => {
-      if (!isEncoded || !hasReason(error, 'HASH_MISMATCH')) throw error
-      // An error of zlib means that the bytes are wrong either way.
-      return download(gunzipped).catch((next) =>
-        Promise.reject(next instanceof MarketplaceError ? next : error),
-      )
+  /** Waits until a majority has a file, if it is being fetched or stored. */
+  async stored(id: CacheKey): Promise<void> {
+    await this.#running.get(keyOf(id))?.stored
+  }
+
+  /** Begins a fetch, or joins the one that runs. @throws the errors of the job, and those of the own disk, such as DISK_FULL */
+  fetch(job: FetchJob): Promise<Fetched | Pending> {
+    const { fetched, pending } = this.#running.get(keyOf(job.id)) ?? this.#start(job)
+    return Promise.race([fetched, pending])
+  }
+
+  #start(job: FetchJob): Fetch {
+    const { clock, openSpool } = this.context
+    const key = keyOf(job.id)
+    const hasFailed = this.#failed.delete(key)
+    const ended = new AbortController()
+    let partial: PartialFile | undefined
+    let announce: (pending: Pending) => void = () => {}
+    const pending = new Promise<Pending>((resolve) => {
+      announce = resolve
     })
+    const share = ({ sizeBytes, body }: Download): AsyncIterable<Uint8Array> => {
+      // A second try has other bytes than those that readers have got.
+      if (partial !== undefined) return body
+      const file = new PartialFile(openSpool(), clock)
+      partial = file
+      const shared = { sizeBytes, read: (offset: number) => file.read(offset), finished: () => fetched }
+      if (!hasFailed) announce(shared)
+      else
+        void pause(clock, FETCH_LIMITS.retryWholeWithinMs, ended.signal).then(() => {
+          if (!ended.signal.aborted) announce(shared)
+        })
+      return file.recording(body)
+    }
+    const fetched = this.#fetch(job, share).finally(() => {
+      ended.abort()
+      void partial?.[Symbol.asyncDispose]()
+    })
+    const stored = fetched.then(
+      (found) => this.#store(job, found, partial !== undefined),
+      (error: unknown) => {
+        if (partial !== undefined) this.#noteFailure(job.id, error)
+        throw error
+      },
+    )
+    const forget = () => this.#running.delete(key)
+    stored.then(forget, forget)
+    const fetch = { fetched, pending, stored }
+    this.#running.set(key, fetch)
+    return fetch
   }
 
-  /** @param archive throws at its end if its hash is wrong */
-  async #receive(
-    id: UpstreamVersionId,
-    manifest: string,
-    { publishedAtMs, license }: OfferedVersion,
-    archive: AsyncGenerator<Uint8Array, void, undefined>,
-  ): Promise<Fetched> {
-    const { start, rest } = await readStart(archive, SMALL_BYTES_MAX)
-    const { protocol, name, version } = id
-    const { blobs } = this.context
-    const keptOf = async (
-      sha256: Digest,
-      sizeBytes: number,
-      archive?: Uint8Array,
-    ): Promise<CachedVersion> => {
-      const file = storedFileOf(blobs, { sha256, sizeBytes, archive })
-      const inside = await CACHED_CONTENTS[protocol].inspect?.(version, file, manifest)
-      return { protocol, name, version, manifest, publishedAtMs, license, sha256, sizeBytes, ...inside }
-    }
-    if (rest === undefined && this.#unstoredBytes + start.length <= UNSTORED_BYTES_MAX) {
-      const content = { digest: hash('sha256', start) as Digest, sizeBytes: start.length }
-      const kept = await keptOf(content.digest, start.length, start)
-      this.#unstoredBytes += start.length
-      const stored = this.#store(kept, () => blobs.write(once(start), content)).finally(() => {
-        this.#unstoredBytes -= start.length
-      })
-      return { kept, archive: start, stored }
-    }
-    const { digest: sha256, sizeBytes } = await (rest === undefined
-      ? blobs.hold(once(start), { sizeBytes: start.length })
-      : blobs.hold(rest))
-    const kept = await keptOf(sha256, sizeBytes)
-    if (this.context.isMirror !== true) return { kept, stored: this.#store(kept, () => blobs.ensure(sha256)) }
-    // A mirror serves only what its state refers to. The view makes it flush the reference.
-    await proposeCached(this.context, kept, await blobs.ensure(sha256))
-    await using _ = await this.context.state.view()
-    return { kept, stored: Promise.resolve() }
-  }
-
-  /** Stores an archive that somebody has already got. A failure is logged: then the upstream still has it. */
-  async #store(kept: CachedVersion, write: () => Promise<ReplicatedBlob>): Promise<void> {
-    const { clock } = this.context
-    const endMs = clock.monotonicMs() + STORE_WITHIN_MS
-    this.#unstored++
+  async #fetch(job: FetchJob, share: (download: Download) => AsyncIterable<Uint8Array>): Promise<Fetched> {
+    const { blobs, clock, isMirror } = this.context
+    const download = () => job.download((opened) => this.#receive(opened, share))
+    this.#downloading++
     try {
-      await this.#rest(endMs)
-      const store = async () => {
-        const beganMs = clock.monotonicMs()
-        await proposeCached(this.context, kept, await write())
-        await pause(clock, STORE_PAUSE_RATIO * (clock.monotonicMs() - beganMs))
+      const received = await this.#downloads.run(download, FETCH_LIMITS.waitMs)
+      const { sha256, sizeBytes } = received
+      const entry = { ...job.id, sha256, sizeBytes, ...(await job.describe(storedFileOf(blobs, received))) }
+      // A mirror serves from its disk only what its state refers to.
+      if (isMirror === true && received.archive === undefined)
+        await this.#writer.storeNow({ ...entry, source: job.source })
+      return { ...received, entry }
+    } finally {
+      this.#downloading--
+      this.#downloadedMs = clock.monotonicMs()
+    }
+  }
+
+  async #receive(
+    { sizeBytes, body }: Download,
+    share: (download: Download) => AsyncIterable<Uint8Array>,
+  ): Promise<Received> {
+    const { blobs } = this.context
+    const { smallBytesMax, unstoredBytesMax } = FETCH_LIMITS
+    const read = (sizeBytes ?? 0) > smallBytesMax ? body : await this.#wholeIfSmall(body)
+    const isSmall = read instanceof Uint8Array
+    if (isSmall && this.#unstoredBytes + read.length <= unstoredBytesMax)
+      return { sha256: hash('sha256', read) as Digest, sizeBytes: read.length, archive: read }
+    const held = await (isSmall
+      ? blobs.hold(once(read), { sizeBytes: read.length })
+      : blobs.hold(share({ sizeBytes, body: read }), sizeBytes === undefined ? {} : { sizeBytes }))
+    return { sha256: held.digest, sizeBytes: held.sizeBytes }
+  }
+
+  /** Returns all bytes if they are few and come quickly, and otherwise the stream from its start. */
+  async #wholeIfSmall(body: AsyncIterable<Uint8Array>): Promise<Uint8Array | AsyncIterable<Uint8Array>> {
+    const source = body[Symbol.asyncIterator]()
+    const chunks: Uint8Array[] = []
+    let bytes = 0
+    let isLate = false
+    let wake = () => {}
+    const timer = this.context.clock.after(FETCH_LIMITS.smallWithinMs, () => {
+      isLate = true
+      wake()
+    })
+    try {
+      for (;;) {
+        const reading = source.next()
+        const next = await new Promise<IteratorResult<Uint8Array> | undefined>((resolve, reject) => {
+          wake = () => resolve(undefined)
+          reading.then(resolve, reject)
+          if (isLate || bytes > FETCH_LIMITS.smallBytesMax) wake()
+        })
+        if (next === undefined) return startingWith(chunks, restOf(reading, source))
+        if (next.done === true) return Buffer.concat(chunks)
+        chunks.push(next.value)
+        bytes += next.value.length
       }
-      await this.#stores.run(store, STORE_WAIT_MS)
+    } finally {
+      timer.cancel()
+    }
+  }
+
+  async #store({ source }: FetchJob, { entry, archive }: Fetched, isLarge: boolean): Promise<void> {
+    const { isMirror, logger } = this.context
+    if (isMirror === true && archive === undefined) return
+    const stored: NewEntry = { ...entry, source }
+    this.#unstoredBytes += archive?.length ?? 0
+    try {
+      await (isLarge && !archive ? this.#writer.storeNow(stored) : this.#writer.storeLater(stored, archive))
     } catch (error) {
-      const { name, version } = kept
-      this.context.logger.warn(
-        { package: `${name}@${version}`, error: String(error) },
+      logger.warn(
+        { package: `${entry.name}@${entry.version}`, error: String(error) },
         'could not keep a version of an upstream registry; it is fetched again when somebody wants it',
       )
+      throw error
     } finally {
-      this.#unstored--
+      this.#unstoredBytes -= archive?.length ?? 0
     }
   }
 
-  /** Waits until an install is over. */
-  async #rest(endMs: number): Promise<void> {
-    const { clock } = this.context
-    for (;;) {
-      const nowMs = clock.monotonicMs()
-      const isBusy = this.#fetching > 0 || nowMs - this.#fetchedMs < REST_MS
-      if (!isBusy || this.#unstored <= FEW || nowMs >= endMs) return
-      await pause(clock, LOOK_MS)
-    }
+  /** Its clients have only seen their connection end. */
+  #noteFailure(id: CacheKey, error: unknown): void {
+    this.#failed.set(keyOf(id), true)
+    this.context.logger.warn(
+      { package: `${id.name}@${id.version}`, error: String(error) },
+      'a download from an upstream registry failed after its first bytes; no client got all of it',
+    )
   }
 }
 
-/** Adds an archive that a majority holds to the cache. Repeats the proposal if the members change. */
-export async function proposeCached(
-  { state, blobs, random }: Pick<UpstreamContext, 'state' | 'blobs' | 'random'>,
-  kept: CachedVersion<UpstreamProtocol>,
-  blob: ReplicatedBlob,
-): Promise<void> {
-  const requestId = newRequestId(random)
-  for (let tries = 1; ; tries++) {
-    const { holders, leaseEndMs } = await blobs.findCommonHolders([
-      tries === 1 ? blob : { ...blob, holders: [] },
-    ])
-    const command: UpstreamCommand = { type: 'upstream', requestId, kept: { ...kept, holders, leaseEndMs } }
-    const { result } = await state.propose(command)
-    if (result.type !== 'refused') return
-    if (!isAboutCopies(result) || tries === COPIES_TRIES_MAX) throw refusalError(result)
-  }
+function keyOf({ protocol, name, version }: CacheKey): string {
+  return `${protocol} ${name} ${version}`
 }
 
-/**
- * Reads the begin of a stream.
- * @returns `start` alone if that is everything; else `rest` with all bytes, also those of the start
- */
-async function readStart(
-  source: AsyncGenerator<Uint8Array, void, undefined>,
-  bytesMax: number,
-): Promise<{ readonly start: Uint8Array; readonly rest?: AsyncIterable<Uint8Array> }> {
-  const chunks: Uint8Array[] = []
-  let bytes = 0
-  for (;;) {
-    const next = await source.next()
-    if (next.done === true) return { start: Buffer.concat(chunks) }
-    chunks.push(next.value)
-    bytes += next.value.length
-    if (bytes > bytesMax) return { start: new Uint8Array(), rest: startingWith(chunks, source) }
-  }
-}
-
-/** The files of a version may be larger than an archive: only the limit of the blob store counts for them. */
-async function* withinLimit(
-  source: AsyncIterable<Uint8Array>,
-  { protocol }: UpstreamVersionId,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  let bytes = 0
-  for await (const chunk of source) {
-    bytes += chunk.length
-    if (FORMATS[protocol].files === undefined) checkBlobSize(bytes)
-    yield chunk
-  }
-}
-
-/** Throws at the end of an archive that is not the one that was cached. */
-function asRecorded(
-  archive: AsyncIterable<Uint8Array>,
-  recorded: Digest,
-  { url }: ReachedUpstream,
-  what: string,
-) {
-  const expected = { algorithm: 'sha256', value: Buffer.from(recorded, 'hex').toString('base64') } as const
-  const changed = () =>
-    new MarketplaceError({
-      reason: 'HASH_MISMATCH',
-      field: 'version',
-      message: `${what} had sha256 ${recorded} before it was evicted from the cache, and ${url} now gives other bytes`,
-      help: 'a version never changes: choose another one, and tell whoever runs that registry',
-    })
-  return withHash(archive, expected, changed)
-}
-
-function otherHash(
-  { url }: ReachedUpstream,
-  what: string,
-  integrity: string,
-  found: string,
-): MarketplaceError {
-  return new MarketplaceError({
-    reason: 'HASH_MISMATCH',
-    field: 'version',
-    message: `${url} gives an archive of ${what} with the hash ${found}, and promises ${integrity}`,
-    help: 'nothing was kept. Try again, and tell whoever runs that registry if it stays so',
-  })
+/** Yields the result of a read that has begun, and then the rest of its stream. */
+async function* restOf(
+  reading: Promise<IteratorResult<Uint8Array>>,
+  source: AsyncIterator<Uint8Array>,
+): AsyncIterable<Uint8Array> {
+  const first = await reading
+  if (first.done === true) return
+  yield first.value
+  yield* { [Symbol.asyncIterator]: () => source }
 }

@@ -19,8 +19,10 @@ export function ownPackageNamed(
   view: StateView,
   { protocol, name }: Omit<UpstreamVersionId, 'version'>,
 ): PackageRecord | undefined {
+  // A scope with capitals must not take the name of an own package to an upstream.
+  const spelled = name.replace(/^@[^/]*/, (scope) => scope.toLowerCase())
   // Undefined if no package of this registry can have the name.
-  const ref = unlessRefused(() => parsePackageRef(FORMATS[protocol].qualifiedName(name)))
+  const ref = unlessRefused(() => parsePackageRef(FORMATS[protocol].qualifiedName(spelled)))
   const own = ref && view.package(ref)
   return own === undefined || view.upstreams.isUnhidden(own.ref) ? undefined : own
 }

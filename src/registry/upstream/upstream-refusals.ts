@@ -1,10 +1,10 @@
-import { patternFor, upstreamFor } from '../../access/upstream-names.js'
+import { patternFor, type Route } from '../../access/upstream-names.js'
 import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'
-import { releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
-import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
+import { QUARANTINED, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
 import type { OfferedVersion } from '../../upstream/npm-document.js'
+import type { ReachedUpstream } from '../../upstream/upstream-client.js'
 import type { Verdict } from '../../upstream/upstream-rules.js'
 
 type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
@@ -17,6 +17,7 @@ export function refuseIfBlocked(
   if (malware === undefined && refusedBy === undefined) return
   const { name, publishedAtMs } = id
   const version = releaseOf(id)
+  if (malware?.id === QUARANTINED) throw packageQuarantined(id, version)
   const allow = `ggen-market upstream rule NAME --packages ${patternFor(id)} --versions ${version} --allow`
   if (malware !== undefined)
     throw new MarketplaceError({
@@ -51,6 +52,16 @@ export function refuseIfBlocked(
   })
 }
 
+export function packageQuarantined(of: UpstreamPackageId, version = 'VERSION'): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'UPSTREAM_REFUSED',
+    field: 'name',
+    message: `${quoted(of.name)} is quarantined by its upstream, which takes it for unsafe, such as malware`,
+    help: `choose another package, and check the machines that have installed it. If that is wrong, an admin can allow a cached version: ggen-market upstream rule NAME --packages ${patternFor(of)} --versions ${version} --allow`,
+    details: { rule: QUARANTINED },
+  })
+}
+
 export function noticeOf({ name, version }: UpstreamVersionId): string {
   return `${name}@${version} was withdrawn by the registry that it came from. It is kept here for lock files: look for another version.`
 }
@@ -58,9 +69,13 @@ export function noticeOf({ name, version }: UpstreamVersionId): string {
 /** @param answered if an upstream said so. With a wrong address, it says so of every name */
 export function packageMissing(
   { name, protocol }: UpstreamPackageId,
-  answered?: UpstreamSettings,
+  answered?: Route<ReachedUpstream>,
 ): MarketplaceError {
-  const asked = answered && upstreamFor(answered.upstreams, protocol, name)
+  const [asked, ...others] = answered?.upstreams ?? []
+  const group =
+    others.length === 0
+      ? ''
+      : `. In its group, ${others.map(({ upstream }) => upstream).join(' and ')} may supply the name only if no earlier upstream ever has`
   return new MarketplaceError({
     reason: 'PACKAGE_NOT_FOUND',
     field: 'name',
@@ -68,7 +83,7 @@ export function packageMissing(
     help:
       asked === undefined
         ? 'check the name'
-        : `check the name. The upstream ${asked.upstream} was asked, at ${asked.url}${asked.token === undefined ? '' : '. It may also answer so if its token has expired'}`,
+        : `check the name. The upstream ${asked.upstream} was asked, at ${asked.url}${asked.token === undefined ? '' : '. It may also answer so if its token has expired'}${group}`,
   })
 }
 

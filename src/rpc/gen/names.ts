@@ -25,6 +25,7 @@ import type { BlobUpload as ggen_marketplace_v1_BlobUpload, BlobUpload__Output a
 import type { BlobUploadRequest as ggen_marketplace_v1_BlobUploadRequest, BlobUploadRequest__Output as ggen_marketplace_v1_BlobUploadRequest__Output } from './ggen/marketplace/v1/BlobUploadRequest.js'
 import type { CacheLimitUsage as ggen_marketplace_v1_CacheLimitUsage, CacheLimitUsage__Output as ggen_marketplace_v1_CacheLimitUsage__Output } from './ggen/marketplace/v1/CacheLimitUsage.js'
 import type { CachedAmount as ggen_marketplace_v1_CachedAmount, CachedAmount__Output as ggen_marketplace_v1_CachedAmount__Output } from './ggen/marketplace/v1/CachedAmount.js'
+import type { CachedName as ggen_marketplace_v1_CachedName, CachedName__Output as ggen_marketplace_v1_CachedName__Output } from './ggen/marketplace/v1/CachedName.js'
 import type { CachedPackage as ggen_marketplace_v1_CachedPackage, CachedPackage__Output as ggen_marketplace_v1_CachedPackage__Output } from './ggen/marketplace/v1/CachedPackage.js'
 import type { Call as ggen_marketplace_v1_Call, Call__Output as ggen_marketplace_v1_Call__Output } from './ggen/marketplace/v1/Call.js'
 import type { CallAnswer as ggen_marketplace_v1_CallAnswer, CallAnswer__Output as ggen_marketplace_v1_CallAnswer__Output } from './ggen/marketplace/v1/CallAnswer.js'
@@ -73,6 +74,8 @@ import type { DiskUse as ggen_marketplace_v1_DiskUse, DiskUse__Output as ggen_ma
 import type { DownloadHeader as ggen_marketplace_v1_DownloadHeader, DownloadHeader__Output as ggen_marketplace_v1_DownloadHeader__Output } from './ggen/marketplace/v1/DownloadHeader.js'
 import type { DownloadRequest as ggen_marketplace_v1_DownloadRequest, DownloadRequest__Output as ggen_marketplace_v1_DownloadRequest__Output } from './ggen/marketplace/v1/DownloadRequest.js'
 import type { DownloadResponse as ggen_marketplace_v1_DownloadResponse, DownloadResponse__Output as ggen_marketplace_v1_DownloadResponse__Output } from './ggen/marketplace/v1/DownloadResponse.js'
+import type { DownloadUpstreamFileRequest as ggen_marketplace_v1_DownloadUpstreamFileRequest, DownloadUpstreamFileRequest__Output as ggen_marketplace_v1_DownloadUpstreamFileRequest__Output } from './ggen/marketplace/v1/DownloadUpstreamFileRequest.js'
+import type { DownloadUpstreamFileResponse as ggen_marketplace_v1_DownloadUpstreamFileResponse, DownloadUpstreamFileResponse__Output as ggen_marketplace_v1_DownloadUpstreamFileResponse__Output } from './ggen/marketplace/v1/DownloadUpstreamFileResponse.js'
 import type { Error as ggen_marketplace_v1_Error, Error__Output as ggen_marketplace_v1_Error__Output } from './ggen/marketplace/v1/Error.js'
 import type { ErrorFact as ggen_marketplace_v1_ErrorFact, ErrorFact__Output as ggen_marketplace_v1_ErrorFact__Output } from './ggen/marketplace/v1/ErrorFact.js'
 import type { EvictableVersion as ggen_marketplace_v1_EvictableVersion, EvictableVersion__Output as ggen_marketplace_v1_EvictableVersion__Output } from './ggen/marketplace/v1/EvictableVersion.js'
@@ -218,6 +221,7 @@ import type { ListWritesRequest as ggen_marketplace_v1_ListWritesRequest, ListWr
 import type { ListWritesResponse as ggen_marketplace_v1_ListWritesResponse, ListWritesResponse__Output as ggen_marketplace_v1_ListWritesResponse__Output } from './ggen/marketplace/v1/ListWritesResponse.js'
 import type { LogInRequest as ggen_marketplace_v1_LogInRequest, LogInRequest__Output as ggen_marketplace_v1_LogInRequest__Output } from './ggen/marketplace/v1/LogInRequest.js'
 import type { LogInResponse as ggen_marketplace_v1_LogInResponse, LogInResponse__Output as ggen_marketplace_v1_LogInResponse__Output } from './ggen/marketplace/v1/LogInResponse.js'
+import type { MappedHost as ggen_marketplace_v1_MappedHost, MappedHost__Output as ggen_marketplace_v1_MappedHost__Output } from './ggen/marketplace/v1/MappedHost.js'
 import type { MemberGarbage as ggen_marketplace_v1_MemberGarbage, MemberGarbage__Output as ggen_marketplace_v1_MemberGarbage__Output } from './ggen/marketplace/v1/MemberGarbage.js'
 import type { MemberLag as ggen_marketplace_v1_MemberLag, MemberLag__Output as ggen_marketplace_v1_MemberLag__Output } from './ggen/marketplace/v1/MemberLag.js'
 import type { NamedFile as ggen_marketplace_v1_NamedFile, NamedFile__Output as ggen_marketplace_v1_NamedFile__Output } from './ggen/marketplace/v1/NamedFile.js'
@@ -241,6 +245,7 @@ import type { PackageSummary as ggen_marketplace_v1_PackageSummary, PackageSumma
 import type { PackageVersion as ggen_marketplace_v1_PackageVersion, PackageVersion__Output as ggen_marketplace_v1_PackageVersion__Output } from './ggen/marketplace/v1/PackageVersion.js'
 import type { PingWebhookRequest as ggen_marketplace_v1_PingWebhookRequest, PingWebhookRequest__Output as ggen_marketplace_v1_PingWebhookRequest__Output } from './ggen/marketplace/v1/PingWebhookRequest.js'
 import type { PingWebhookResponse as ggen_marketplace_v1_PingWebhookResponse, PingWebhookResponse__Output as ggen_marketplace_v1_PingWebhookResponse__Output } from './ggen/marketplace/v1/PingWebhookResponse.js'
+import type { PinnedLock as ggen_marketplace_v1_PinnedLock, PinnedLock__Output as ggen_marketplace_v1_PinnedLock__Output } from './ggen/marketplace/v1/PinnedLock.js'
 import type { Plugin as ggen_marketplace_v1_Plugin, Plugin__Output as ggen_marketplace_v1_Plugin__Output } from './ggen/marketplace/v1/Plugin.js'
 import type { PluginSetting as ggen_marketplace_v1_PluginSetting, PluginSetting__Output as ggen_marketplace_v1_PluginSetting__Output } from './ggen/marketplace/v1/PluginSetting.js'
 import type { Policy as ggen_marketplace_v1_Policy, Policy__Output as ggen_marketplace_v1_Policy__Output } from './ggen/marketplace/v1/Policy.js'
@@ -360,6 +365,7 @@ import type { UploadTrailer as ggen_marketplace_v1_UploadTrailer, UploadTrailer_
 import type { Upstream as ggen_marketplace_v1_Upstream, Upstream__Output as ggen_marketplace_v1_Upstream__Output } from './ggen/marketplace/v1/Upstream.js'
 import type { UpstreamCacheLimit as ggen_marketplace_v1_UpstreamCacheLimit, UpstreamCacheLimit__Output as ggen_marketplace_v1_UpstreamCacheLimit__Output } from './ggen/marketplace/v1/UpstreamCacheLimit.js'
 import type { UpstreamCacheUsage as ggen_marketplace_v1_UpstreamCacheUsage, UpstreamCacheUsage__Output as ggen_marketplace_v1_UpstreamCacheUsage__Output } from './ggen/marketplace/v1/UpstreamCacheUsage.js'
+import type { UpstreamGroup as ggen_marketplace_v1_UpstreamGroup, UpstreamGroup__Output as ggen_marketplace_v1_UpstreamGroup__Output } from './ggen/marketplace/v1/UpstreamGroup.js'
 import type { UpstreamRule as ggen_marketplace_v1_UpstreamRule, UpstreamRule__Output as ggen_marketplace_v1_UpstreamRule__Output } from './ggen/marketplace/v1/UpstreamRule.js'
 import type { UpstreamServiceClient as ggen_marketplace_v1_UpstreamServiceClient, UpstreamServiceDefinition as ggen_marketplace_v1_UpstreamServiceDefinition } from './ggen/marketplace/v1/UpstreamService.js'
 import type { UpstreamVersion as ggen_marketplace_v1_UpstreamVersion, UpstreamVersion__Output as ggen_marketplace_v1_UpstreamVersion__Output } from './ggen/marketplace/v1/UpstreamVersion.js'
@@ -489,6 +495,7 @@ export interface Messages {
   'ggen.marketplace.v1.BlobUploadRequest': { input: ggen_marketplace_v1_BlobUploadRequest; output: ggen_marketplace_v1_BlobUploadRequest__Output }
   'ggen.marketplace.v1.CacheLimitUsage': { input: ggen_marketplace_v1_CacheLimitUsage; output: ggen_marketplace_v1_CacheLimitUsage__Output }
   'ggen.marketplace.v1.CachedAmount': { input: ggen_marketplace_v1_CachedAmount; output: ggen_marketplace_v1_CachedAmount__Output }
+  'ggen.marketplace.v1.CachedName': { input: ggen_marketplace_v1_CachedName; output: ggen_marketplace_v1_CachedName__Output }
   'ggen.marketplace.v1.CachedPackage': { input: ggen_marketplace_v1_CachedPackage; output: ggen_marketplace_v1_CachedPackage__Output }
   'ggen.marketplace.v1.Call': { input: ggen_marketplace_v1_Call; output: ggen_marketplace_v1_Call__Output }
   'ggen.marketplace.v1.CallAnswer': { input: ggen_marketplace_v1_CallAnswer; output: ggen_marketplace_v1_CallAnswer__Output }
@@ -535,6 +542,8 @@ export interface Messages {
   'ggen.marketplace.v1.DownloadHeader': { input: ggen_marketplace_v1_DownloadHeader; output: ggen_marketplace_v1_DownloadHeader__Output }
   'ggen.marketplace.v1.DownloadRequest': { input: ggen_marketplace_v1_DownloadRequest; output: ggen_marketplace_v1_DownloadRequest__Output }
   'ggen.marketplace.v1.DownloadResponse': { input: ggen_marketplace_v1_DownloadResponse; output: ggen_marketplace_v1_DownloadResponse__Output }
+  'ggen.marketplace.v1.DownloadUpstreamFileRequest': { input: ggen_marketplace_v1_DownloadUpstreamFileRequest; output: ggen_marketplace_v1_DownloadUpstreamFileRequest__Output }
+  'ggen.marketplace.v1.DownloadUpstreamFileResponse': { input: ggen_marketplace_v1_DownloadUpstreamFileResponse; output: ggen_marketplace_v1_DownloadUpstreamFileResponse__Output }
   'ggen.marketplace.v1.Error': { input: ggen_marketplace_v1_Error; output: ggen_marketplace_v1_Error__Output }
   'ggen.marketplace.v1.ErrorFact': { input: ggen_marketplace_v1_ErrorFact; output: ggen_marketplace_v1_ErrorFact__Output }
   'ggen.marketplace.v1.EvictableVersion': { input: ggen_marketplace_v1_EvictableVersion; output: ggen_marketplace_v1_EvictableVersion__Output }
@@ -679,6 +688,7 @@ export interface Messages {
   'ggen.marketplace.v1.ListWritesResponse': { input: ggen_marketplace_v1_ListWritesResponse; output: ggen_marketplace_v1_ListWritesResponse__Output }
   'ggen.marketplace.v1.LogInRequest': { input: ggen_marketplace_v1_LogInRequest; output: ggen_marketplace_v1_LogInRequest__Output }
   'ggen.marketplace.v1.LogInResponse': { input: ggen_marketplace_v1_LogInResponse; output: ggen_marketplace_v1_LogInResponse__Output }
+  'ggen.marketplace.v1.MappedHost': { input: ggen_marketplace_v1_MappedHost; output: ggen_marketplace_v1_MappedHost__Output }
   'ggen.marketplace.v1.MemberGarbage': { input: ggen_marketplace_v1_MemberGarbage; output: ggen_marketplace_v1_MemberGarbage__Output }
   'ggen.marketplace.v1.MemberLag': { input: ggen_marketplace_v1_MemberLag; output: ggen_marketplace_v1_MemberLag__Output }
   'ggen.marketplace.v1.NamedFile': { input: ggen_marketplace_v1_NamedFile; output: ggen_marketplace_v1_NamedFile__Output }
@@ -701,6 +711,7 @@ export interface Messages {
   'ggen.marketplace.v1.PackageVersion': { input: ggen_marketplace_v1_PackageVersion; output: ggen_marketplace_v1_PackageVersion__Output }
   'ggen.marketplace.v1.PingWebhookRequest': { input: ggen_marketplace_v1_PingWebhookRequest; output: ggen_marketplace_v1_PingWebhookRequest__Output }
   'ggen.marketplace.v1.PingWebhookResponse': { input: ggen_marketplace_v1_PingWebhookResponse; output: ggen_marketplace_v1_PingWebhookResponse__Output }
+  'ggen.marketplace.v1.PinnedLock': { input: ggen_marketplace_v1_PinnedLock; output: ggen_marketplace_v1_PinnedLock__Output }
   'ggen.marketplace.v1.Plugin': { input: ggen_marketplace_v1_Plugin; output: ggen_marketplace_v1_Plugin__Output }
   'ggen.marketplace.v1.PluginSetting': { input: ggen_marketplace_v1_PluginSetting; output: ggen_marketplace_v1_PluginSetting__Output }
   'ggen.marketplace.v1.Policy': { input: ggen_marketplace_v1_Policy; output: ggen_marketplace_v1_Policy__Output }
@@ -815,6 +826,7 @@ export interface Messages {
   'ggen.marketplace.v1.Upstream': { input: ggen_marketplace_v1_Upstream; output: ggen_marketplace_v1_Upstream__Output }
   'ggen.marketplace.v1.UpstreamCacheLimit': { input: ggen_marketplace_v1_UpstreamCacheLimit; output: ggen_marketplace_v1_UpstreamCacheLimit__Output }
   'ggen.marketplace.v1.UpstreamCacheUsage': { input: ggen_marketplace_v1_UpstreamCacheUsage; output: ggen_marketplace_v1_UpstreamCacheUsage__Output }
+  'ggen.marketplace.v1.UpstreamGroup': { input: ggen_marketplace_v1_UpstreamGroup; output: ggen_marketplace_v1_UpstreamGroup__Output }
   'ggen.marketplace.v1.UpstreamRule': { input: ggen_marketplace_v1_UpstreamRule; output: ggen_marketplace_v1_UpstreamRule__Output }
   'ggen.marketplace.v1.UpstreamVersion': { input: ggen_marketplace_v1_UpstreamVersion; output: ggen_marketplace_v1_UpstreamVersion__Output }
   'ggen.marketplace.v1.UsedTogether': { input: ggen_marketplace_v1_UsedTogether; output: ggen_marketplace_v1_UsedTogether__Output }

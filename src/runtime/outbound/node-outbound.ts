@@ -9,6 +9,7 @@ import { request as requestSecure } from 'node:https'
 import { isIP, type LookupFunction } from 'node:net'
 import { MarketplaceError } from '../../model/error.js'
 import {
+  ADDRESS_ATTEMPT_MS,
   type Outbound,
   type OutboundAnswer,
   type OutboundDownload,
@@ -51,7 +52,7 @@ export class NodeOutbound implements Outbound {
   /** @param resolve finds the addresses of hosts that must be public */
   constructor(env: Environment = process.env, resolve: Resolve = resolveInDns) {
     const lookupPublic = publicLookup(resolve)
-    const options = { keepAlive: true, timeout: IDLE_MS }
+    const options = { keepAlive: true, timeout: IDLE_MS, autoSelectFamilyAttemptTimeout: ADDRESS_ATTEMPT_MS }
     const guarded = { ...options, lookup: lookupPublic }
     this.#free = { 'http:': new ProxyAgent(options, env), 'https:': new SecureProxyAgent(options, env) }
     this.#guarded = {

@@ -1,6 +1,9 @@
 /** Some firewalls refuse requests without one, and crates.io asks for it. */
 export const USER_AGENT = 'ggen-market'
 
+/** Time to connect to one address of a host before the next is tried. Node's default of 250 ms is less than a round trip to a far server. */
+export const ADDRESS_ATTEMPT_MS = 2_500
+
 /** A request to a server outside the cluster. */
 export interface OutboundRequest {
   readonly method: 'GET' | 'POST'

@@ -82,7 +82,7 @@ test('HTTPS goes through one tunnel, whose password the server never sees, and t
 
 test('an import names the variable for a private CA', async () => {
   const url = `https://127.0.0.1:${portOf(server)}`
-  await expect(new SourceServer(url).bytes(url, 1).next()).rejects.toMatchObject({
+  await expect(new SourceServer(url).request(url)).rejects.toMatchObject({
     help: expect.stringContaining('NODE_EXTRA_CA_CERTS'),
   })
 })

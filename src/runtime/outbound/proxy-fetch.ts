@@ -2,7 +2,7 @@ import { type IncomingMessage, request as requestPlain } from 'node:http'
 import { request as requestSecure } from 'node:https'
 import { pipeline, type Readable, type Transform } from 'node:stream'
 import { createBrotliDecompress, createUnzip } from 'node:zlib'
-import { USER_AGENT } from './outbound.js'
+import { ADDRESS_ATTEMPT_MS, USER_AGENT } from './outbound.js'
 import { ProxyAgent, SecureProxyAgent } from './proxy-agents.js'
 
 /** As in the Fetch standard. */
@@ -14,15 +14,18 @@ const DECODERS: ReadonlyMap<string, () => Transform> = new Map([
   ['br', createBrotliDecompress],
 ])
 
+const AGENT_OPTIONS = { keepAlive: true, timeout: 5_000, autoSelectFamilyAttemptTimeout: ADDRESS_ATTEMPT_MS }
 /** Their idle connections do not keep the process alive. */
-const plainAgent = new ProxyAgent({ keepAlive: true, timeout: 5_000 }, process.env)
-const secureAgent = new SecureProxyAgent({ keepAlive: true, timeout: 5_000 }, process.env)
+const plainAgent = new ProxyAgent(AGENT_OPTIONS, process.env)
+const secureAgent = new SecureProxyAgent(AGENT_OPTIONS, process.env)
 
 export interface FetchOptions {
   /** By lower-case name. `authorization` is dropped at a redirect to another origin. */
   readonly headers: Readonly<Record<string, string>>
   /** Also ends a body that nobody reads. */
   readonly signal: AbortSignal
+  /** Whether the body stays as it was sent, whatever `Content-Encoding` says. Default false. */
+  readonly isRaw?: boolean
 }
 
 /** The part of `Response` that downloads need. */
@@ -46,7 +49,7 @@ export async function proxyFetch(address: string, options: FetchOptions): Promis
         status,
         url: url.href,
         headers: new Headers(Object.fromEntries(received)),
-        body: decoded(answer),
+        body: options.isRaw === true ? answer : decoded(answer),
       }
     }
     answer.resume()

@@ -1,11 +1,13 @@
 import { type AccessChange, readAccessChange, unknownAction } from '../../access/access-change.js'
 import { JsonFields } from '../../access/json-fields.js'
+import { isLockPinChange } from '../../access/lock-pins.js'
 import { isMoveChange } from '../../access/move-change.js'
 import { ONE_TIME_CLUSTER_VERSION } from '../../access/one-time-token.js'
 import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/people-change.js'
 import { isRetentionChange, RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
 import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
 import { isCacheChange } from '../../access/upstream-change.js'
+import { isRoutingChange, UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream-routing.js'
 import { ARCHIVE_MANAGERS, PACKAGE_MANAGERS } from '../../format/format.js'
 import { IMAGES_CLUSTER_VERSION } from '../../model/image-name.js'
 import { PREFIXED_NAMES_CLUSTER_VERSION } from '../../model/name-prefix.js'
@@ -25,6 +27,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
   const unknown = [
     ...(clusterVersion < UPSTREAM_HOSTS_CLUSTER_VERSION ? ['archiveOrigins'] : []),
     ...(clusterVersion < ONE_TIME_CLUSTER_VERSION ? ['nodeKey', 'purpose=link', 'purpose=invitation'] : []),
+    ...(clusterVersion < UPSTREAM_GROUPS_CLUSTER_VERSION ? ['scope=capitals'] : []),
     ...(clusterVersion < PEOPLE_CLUSTER_VERSION ? ['backup'] : []),
     ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added', ...LATER_PROTOCOLS] : []),
     ...(clusterVersion < IMAGES_CLUSTER_VERSION
@@ -43,6 +46,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
 function firstVersionWith(action: string): number {
   if (isMoveChange({ action })) return MOVES_CLUSTER_VERSION
   if (isPeopleChange({ action })) return PEOPLE_CLUSTER_VERSION
+  if (isRoutingChange({ action }) || isLockPinChange({ action })) return UPSTREAM_GROUPS_CLUSTER_VERSION
   if (isCacheChange({ action })) return EVICTION_CLUSTER_VERSION
   if (isRetentionChange({ action })) return RETENTION_CLUSTER_VERSION
   return action === 'takedown' ? TAKEDOWN_CLUSTER_VERSION : 0

@@ -12,6 +12,8 @@ import {
   encodeCachedVersion,
   encodePauses,
   isOfPackage,
+  type Quarantine,
+  type UpstreamNamed,
   type UpstreamProtocol,
   type UpstreamVersionId,
 } from '../../model/upstream-package.js'
@@ -32,6 +34,7 @@ import {
   startUses,
 } from './cache-settings.js'
 import { noteCachedFile, noteCachedImage, readCachedImageNames } from './cached-files.js'
+import { isPinnedByLock } from './pinned-locks.js'
 import { readUpstreamSettings } from './upstream-settings.js'
 
 /** A version of another registry that is cached here, as stored. */
@@ -43,6 +46,15 @@ export interface StoredVersion<Protocol extends UpstreamProtocol = PackageManage
   readonly evicted?: true | undefined
   /** The day of its last use, and the log index of the first use on that day. Absent: not since uses are recorded. */
   readonly used?: { readonly day: number; readonly index: number } | undefined
+  /** Name of the upstream that gave it. Absent if it was cached before cluster version 5. */
+  readonly source?: string | undefined
+}
+
+/** What is known about a tag of an upstream's image. */
+export interface StoredTag {
+  readonly digest: Digest
+  /** An earlier image that was wholly cached when the tag moved. */
+  readonly fallback: Digest | undefined
 }
 
 type Kept = NonNullable<UpstreamCommand['kept']>
@@ -53,7 +65,7 @@ type Kept = NonNullable<UpstreamCommand['kept']>
  */
 export function applyUpstream(context: ApplyContext, command: UpstreamCommand): CommandResult {
   const { writer } = context
-  const { kept, withdrawn = [], npmKeys = [], used = [], evicted, paused, tagged } = command
+  const { kept, withdrawn = [], npmKeys = [], used = [], evicted, paused, tagged, quarantine } = command
   for (const id of withdrawn) {
     const before = readCachedVersion(writer, id)
     if (before !== undefined && before.withdrawn !== id.withdrawn)
@@ -68,11 +80,12 @@ export function applyUpstream(context: ApplyContext, command: UpstreamCommand): 
   if (evicted !== undefined) evictByLimit(context, evicted)
   if (paused !== undefined)
     writer.put(keys.upstreamCache('pauses'), encodePauses(bodyEncoder(), paused).view())
-  if (tagged !== undefined) writeUpstreamTag(writer, tagged)
-  return (kept && keep(context, kept)) ?? { type: 'ticked' }
+  if (tagged !== undefined) writeUpstreamTag(writer, tagged, command.fallback)
+  if (quarantine !== undefined) writeQuarantine(writer, quarantine)
+  return (kept && keep(context, kept, command.source)) ?? { type: 'ticked' }
 }
 
-function keep(context: ApplyContext, kept: Kept): CommandResult | undefined {
+function keep(context: ApplyContext, kept: Kept, source: string | undefined): CommandResult | undefined {
   const { writer, counters, index, changes } = context
   const version = isOfPackage(kept) ? kept : undefined
   const takedown = version && readTakedown(writer, version)
@@ -92,7 +105,7 @@ function keep(context: ApplyContext, kept: Kept): CommandResult | undefined {
     checkNotCollected(context, [kept.sha256], kept.leaseEndMs)
   if (missing !== undefined) return missing
   const used = context.clusterVersion >= EVICTION_CLUSTER_VERSION ? useNow(context) : undefined
-  writeCachedVersion(writer, { ...(before ?? kept), withdrawn: false, evicted: undefined, used })
+  writeCachedVersion(writer, { ...(before ?? kept), withdrawn: false, evicted: undefined, used, source })
   if (version !== undefined) noteCachedFile(writer, version)
   else noteCachedImage(writer, kept.name, kept.sha256)
   addBlobReference(writer, kept.sha256, kept.sizeBytes)
@@ -121,7 +134,8 @@ function evictByLimit(
   const { upstreams } = readUpstreamSettings(writer)
   for (const id of ids) {
     const version = readCachedVersion(writer, id)
-    if (version === undefined || version.withdrawn || isPinned(pins, id)) continue
+    if (version === undefined || version.withdrawn || isPinned(pins, id) || isPinnedByLock(writer, id))
+      continue
     const upstream = upstreamFor(upstreams, id.protocol, id.name)
     if (upstream !== undefined && Math.max(upstream.setIndex, version.used?.index ?? 0) <= seenIndex)
       evictVersion(context, id)
@@ -159,13 +173,29 @@ export function readCachedVersion<Protocol extends UpstreamProtocol>(
     | undefined
 }
 
-export function readUpstreamTag(reader: StateReader, name: string, tag: string): Digest | undefined {
-  return readBody(reader, keys.upstreamTag(name, tag), (input) => input.hex(32) as Digest)
+export function readUpstreamTag(reader: StateReader, name: string, tag: string): StoredTag | undefined {
+  return readBody(reader, keys.upstreamTag(name, tag), (input) => ({
+    digest: input.hex(32) as Digest,
+    fallback: input.remaining === 0 ? undefined : (input.hex(32) as Digest),
+  }))
 }
 
-function writeUpstreamTag(writer: StateWriter, { name, tag, digest }: UpstreamTag): void {
-  if (digest === undefined) writer.delete(keys.upstreamTag(name, tag))
-  else writer.put(keys.upstreamTag(name, tag), bodyEncoder().hex(digest, 32).view())
+function writeUpstreamTag(writer: StateWriter, { name, tag, digest }: UpstreamTag, fallback?: Digest): void {
+  if (digest === undefined) return writer.delete(keys.upstreamTag(name, tag))
+  const out = bodyEncoder().hex(digest, 32)
+  if (fallback !== undefined) out.hex(fallback, 32)
+  writer.put(keys.upstreamTag(name, tag), out.view())
+}
+
+export function isQuarantined(reader: StateReader, of: UpstreamNamed): boolean {
+  return reader.get(keys.upstreamQuarantine(of)) !== undefined
+}
+
+function writeQuarantine(writer: StateWriter, quarantine: Quarantine): void {
+  if (quarantine.isQuarantined === isQuarantined(writer, quarantine)) return
+  if (quarantine.isQuarantined)
+    writer.put(keys.upstreamQuarantine(quarantine), bodyEncoder().bool(true).view())
+  else writer.delete(keys.upstreamQuarantine(quarantine))
 }
 
 export function decodeStoredVersion(
@@ -174,15 +204,19 @@ export function decodeStoredVersion(
   const version = { ...decodeCachedVersion(input), withdrawn: input.bool() }
   if (input.remaining === 0) return version
   const evicted = input.bool() || undefined
-  return { ...version, evicted, used: input.optional(() => ({ day: input.uint(), index: input.uint() })) }
+  const used = input.optional(() => ({ day: input.uint(), index: input.uint() }))
+  if (input.remaining === 0) return { ...version, evicted, used }
+  return { ...version, evicted, used, source: input.text() }
 }
 
 function writeCachedVersion(writer: StateWriter, version: StoredVersion<UpstreamProtocol>): void {
-  const { withdrawn, evicted = false, used } = version
+  const { withdrawn, evicted = false, used, source } = version
   const out = encodeCachedVersion(bodyEncoder(), version).bool(withdrawn)
   // Without this tail, the bytes are those of cluster version 3.
-  if (evicted || used !== undefined)
+  if (evicted || used !== undefined || source !== undefined)
     out.bool(evicted).optional(used, ({ day, index }) => out.uint(day).uint(index))
+  // Without this one, they are those of cluster version 4.
+  if (source !== undefined) out.text(source)
   writer.put(keys.upstreamVersion(version), out.view())
 }
 

@@ -6,6 +6,7 @@ import type { IndexAlias } from '../../model/index-alias.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { normalPattern } from '../../model/prefix-scope.js'
 import type {
+  CacheKey,
   EvictionPause,
   UpstreamNamed,
   UpstreamProtocol,
@@ -19,14 +20,18 @@ import { type CacheSettings, readCacheSettings, readUsesSinceDay } from './cache
 import { readCachedFiles } from './cached-files.js'
 import {
   decodeStoredVersion,
+  isQuarantined,
   readCachedImages,
   readCachedVersion,
   readNpmKeys,
   readPauses,
   readUpstreamTag,
+  type StoredTag,
   type StoredVersion,
 } from './cached-versions.js'
 import { isUnhidden, readIndexAliases } from './moved-packages.js'
+import { isPinnedByLock, type PinnedLock, readPinnedLocks } from './pinned-locks.js'
+import { type Routing, readRouting } from './stored-routing.js'
 import { countUpstreams, readUpstreamSettings, type UpstreamSettings } from './upstream-settings.js'
 
 /** More than any package has. */
@@ -42,6 +47,23 @@ export class StoredUpstreams {
 
   get settings(): UpstreamSettings {
     return readUpstreamSettings(this.reader)
+  }
+
+  get routing(): Routing {
+    return readRouting(this.reader)
+  }
+
+  get pinnedLocks(): readonly PinnedLock[] {
+    return readPinnedLocks(this.reader)
+  }
+
+  isPinnedByLock(id: CacheKey): boolean {
+    return isPinnedByLock(this.reader, id)
+  }
+
+  /** Whether its upstream had quarantined a package when a node last asked. */
+  isQuarantined(of: UpstreamNamed): boolean {
+    return isQuarantined(this.reader, of)
   }
 
   get isEmpty(): boolean {
@@ -91,7 +113,7 @@ export class StoredUpstreams {
   }
 
   /** The last known digest of a tag of an image. */
-  imageTag(name: string, tag: string): Digest | undefined {
+  imageTag(name: string, tag: string): StoredTag | undefined {
     return readUpstreamTag(this.reader, name, tag)
   }
 

@@ -1,3 +1,4 @@
+import { isLockPinChange, type LockPinChange } from '../../access/lock-pins.js'
 import {
   type NamePattern,
   toUpstreamName,
@@ -7,6 +8,7 @@ import {
   type UpstreamRule,
 } from '../../access/upstream.js'
 import { type CacheChange, isCacheChange, type UpstreamChange } from '../../access/upstream-change.js'
+import { isRoutingChange, type RoutingChange } from '../../access/upstream-routing.js'
 import { assertNever } from '../../model/assert.js'
 import { bytesToHex, Decoder, type Encoder } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -17,6 +19,8 @@ import { sha256 } from '../chain-hash.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 import { changeCache } from './cache-settings.js'
+import { changeLockPins } from './pinned-locks.js'
+import { changeRouting, pruneGroups, removeDistrustedRouting } from './stored-routing.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -46,23 +50,26 @@ const NO_SETTINGS: UpstreamSettings = { upstreams: [], reserved: [], rules: [] }
 
 /**
  * Changes the settings. An entry with a known name replaces it.
- * @param token of an upstream, as the command brings it along
+ * @param attachment the token of an upstream, or the versions of a lock file
  * @returns whether something changed
  * @throws INVALID_ARGUMENT, LIMIT_EXCEEDED. Apply stores these refusals with the request, so their texts never change.
  */
 export function changeUpstreams(
   context: ApplyContext,
   change: UpstreamChange,
-  token: Uint8Array | undefined,
+  attachment: Uint8Array | undefined,
 ): boolean {
   if (isCacheChange(change)) return changeCache(context, change)
   const { writer, index, clusterVersion } = context
+  if (isLockPinChange(change)) return changeLockPins(writer, change, attachment)
   const before = readUpstreamSettings(writer)
+  if (isRoutingChange(change)) return changeRouting(writer, change, before.upstreams, index)
   const text =
-    change.action === 'setUpstream' ? checkedToken(change.tokenSha256, token, clusterVersion) : undefined
+    change.action === 'setUpstream' ? checkedToken(change.tokenSha256, attachment, clusterVersion) : undefined
   const after = changed(before, change, text, index)
   if (contentOf(after) === contentOf(before)) return false
   writeSettings(writer, after)
+  if (change.action === 'removeUpstream') pruneGroups(writer, after.upstreams)
   return true
 }
 
@@ -92,11 +99,13 @@ export function removeDistrustedUpstreams(
   }
   const isSame = after.upstreams.length === upstreams.length && after.rules.length === rules.length
   if (!isSame || after.reserved.length !== reserved.length) writeSettings(writer, after)
+  removeDistrustedRouting(writer, distrustedIndexes)
+  pruneGroups(writer, after.upstreams)
 }
 
 function changed(
   before: UpstreamSettings,
-  change: Exclude<UpstreamChange, CacheChange>,
+  change: Exclude<UpstreamChange, CacheChange | LockPinChange | RoutingChange>,
   token: string | undefined,
   setIndex: number,
 ): UpstreamSettings {

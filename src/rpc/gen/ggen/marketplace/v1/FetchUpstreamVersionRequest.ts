@@ -7,6 +7,8 @@ export interface FetchUpstreamVersionRequest {
   'name'?: (string);
   'version'?: (string);
   'minIndex'?: (number | string | Long);
+  'acceptsPending'?: (boolean);
+  'waitsUntilStored'?: (boolean);
 }
 
 export interface FetchUpstreamVersionRequest__Output {
@@ -14,4 +16,6 @@ export interface FetchUpstreamVersionRequest__Output {
   'name': (string);
   'version': (string);
   'minIndex': (number);
+  'acceptsPending': (boolean);
+  'waitsUntilStored': (boolean);
 }

@@ -7,6 +7,7 @@ export interface FetchUpstreamVersionResponse {
   'sizeBytes'?: (number | string | Long);
   'notice'?: (string);
   'archive'?: (Buffer | Uint8Array | string);
+  'isPending'?: (boolean);
 }
 
 export interface FetchUpstreamVersionResponse__Output {
@@ -14,4 +15,5 @@ export interface FetchUpstreamVersionResponse__Output {
   'sizeBytes': (number);
   'notice': (string);
   'archive': (Buffer);
+  'isPending': (boolean);
 }

@@ -14,6 +14,8 @@ export interface FindUpstreamPackageResponse {
   'withdrawn'?: (string)[];
   'failure'?: (string);
   'documentBytes'?: (number | string | Long);
+  'yanked'?: (_ggen_marketplace_v1_KeptVersion)[];
+  'status'?: (string);
 }
 
 export interface FindUpstreamPackageResponse__Output {
@@ -26,4 +28,6 @@ export interface FindUpstreamPackageResponse__Output {
   'withdrawn': (string)[];
   'failure': (string);
   'documentBytes': (number);
+  'yanked': (_ggen_marketplace_v1_KeptVersion__Output)[];
+  'status': (string);
 }

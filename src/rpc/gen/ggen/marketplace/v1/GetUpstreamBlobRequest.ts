@@ -8,6 +8,7 @@ export interface GetUpstreamBlobRequest {
   'host'?: (string);
   'digest'?: (string);
   'willRead'?: (boolean);
+  'acceptsPending'?: (boolean);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -18,6 +19,7 @@ export interface GetUpstreamBlobRequest__Output {
   'host': (string);
   'digest': (string);
   'willRead': (boolean);
+  'acceptsPending': (boolean);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

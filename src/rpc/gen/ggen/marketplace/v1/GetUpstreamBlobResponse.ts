@@ -8,6 +8,7 @@ export interface GetUpstreamBlobResponse {
   'repository'?: (string);
   'sizeBytes'?: (number | string | Long);
   'isCached'?: (boolean);
+  'isPending'?: (boolean);
 }
 
 export interface GetUpstreamBlobResponse__Output {
@@ -16,4 +17,5 @@ export interface GetUpstreamBlobResponse__Output {
   'repository': (string);
   'sizeBytes': (number);
   'isCached': (boolean);
+  'isPending': (boolean);
 }

@@ -4,6 +4,8 @@ import type { UpstreamCacheLimit as _ggen_marketplace_v1_UpstreamCacheLimit, Ups
 import type { EvictionPause as _ggen_marketplace_v1_EvictionPause, EvictionPause__Output as _ggen_marketplace_v1_EvictionPause__Output } from '../../../ggen/marketplace/v1/EvictionPause.js';
 import type { UpstreamCacheUsage as _ggen_marketplace_v1_UpstreamCacheUsage, UpstreamCacheUsage__Output as _ggen_marketplace_v1_UpstreamCacheUsage__Output } from '../../../ggen/marketplace/v1/UpstreamCacheUsage.js';
 import type { EvictableVersion as _ggen_marketplace_v1_EvictableVersion, EvictableVersion__Output as _ggen_marketplace_v1_EvictableVersion__Output } from '../../../ggen/marketplace/v1/EvictableVersion.js';
+import type { PinnedLock as _ggen_marketplace_v1_PinnedLock, PinnedLock__Output as _ggen_marketplace_v1_PinnedLock__Output } from '../../../ggen/marketplace/v1/PinnedLock.js';
+import type { CachedName as _ggen_marketplace_v1_CachedName, CachedName__Output as _ggen_marketplace_v1_CachedName__Output } from '../../../ggen/marketplace/v1/CachedName.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetUpstreamCacheResponse {
@@ -14,6 +16,8 @@ export interface GetUpstreamCacheResponse {
   'pauses'?: (_ggen_marketplace_v1_EvictionPause)[];
   'usage'?: (_ggen_marketplace_v1_UpstreamCacheUsage)[];
   'evictable'?: (_ggen_marketplace_v1_EvictableVersion)[];
+  'pinnedLocks'?: (_ggen_marketplace_v1_PinnedLock)[];
+  'largest'?: (_ggen_marketplace_v1_CachedName)[];
 }
 
 export interface GetUpstreamCacheResponse__Output {
@@ -24,4 +28,6 @@ export interface GetUpstreamCacheResponse__Output {
   'pauses': (_ggen_marketplace_v1_EvictionPause__Output)[];
   'usage': (_ggen_marketplace_v1_UpstreamCacheUsage__Output)[];
   'evictable': (_ggen_marketplace_v1_EvictableVersion__Output)[];
+  'pinnedLocks': (_ggen_marketplace_v1_PinnedLock__Output)[];
+  'largest': (_ggen_marketplace_v1_CachedName__Output)[];
 }

@@ -7,6 +7,7 @@ export interface ListUpstreamPackagesRequest {
   'query'?: (string);
   'pageSize'?: (number);
   'pageToken'?: (string);
+  'withImages'?: (boolean);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -16,6 +17,7 @@ export interface ListUpstreamPackagesRequest__Output {
   'query': (string);
   'pageSize': (number);
   'pageToken': (string);
+  'withImages': (boolean);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

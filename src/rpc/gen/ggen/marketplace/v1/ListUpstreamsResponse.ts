@@ -3,6 +3,8 @@
 import type { Upstream as _ggen_marketplace_v1_Upstream, Upstream__Output as _ggen_marketplace_v1_Upstream__Output } from '../../../ggen/marketplace/v1/Upstream.js';
 import type { UpstreamRule as _ggen_marketplace_v1_UpstreamRule, UpstreamRule__Output as _ggen_marketplace_v1_UpstreamRule__Output } from '../../../ggen/marketplace/v1/UpstreamRule.js';
 import type { SharedName as _ggen_marketplace_v1_SharedName, SharedName__Output as _ggen_marketplace_v1_SharedName__Output } from '../../../ggen/marketplace/v1/SharedName.js';
+import type { UpstreamGroup as _ggen_marketplace_v1_UpstreamGroup, UpstreamGroup__Output as _ggen_marketplace_v1_UpstreamGroup__Output } from '../../../ggen/marketplace/v1/UpstreamGroup.js';
+import type { MappedHost as _ggen_marketplace_v1_MappedHost, MappedHost__Output as _ggen_marketplace_v1_MappedHost__Output } from '../../../ggen/marketplace/v1/MappedHost.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ListUpstreamsResponse {
@@ -13,6 +15,8 @@ export interface ListUpstreamsResponse {
   'rules'?: (_ggen_marketplace_v1_UpstreamRule)[];
   'indexAliases'?: (string)[];
   'sharedNames'?: (_ggen_marketplace_v1_SharedName)[];
+  'groups'?: (_ggen_marketplace_v1_UpstreamGroup)[];
+  'mappedHosts'?: (_ggen_marketplace_v1_MappedHost)[];
 }
 
 export interface ListUpstreamsResponse__Output {
@@ -23,4 +27,6 @@ export interface ListUpstreamsResponse__Output {
   'rules': (_ggen_marketplace_v1_UpstreamRule__Output)[];
   'indexAliases': (string)[];
   'sharedNames': (_ggen_marketplace_v1_SharedName__Output)[];
+  'groups': (_ggen_marketplace_v1_UpstreamGroup__Output)[];
+  'mappedHosts': (_ggen_marketplace_v1_MappedHost__Output)[];
 }

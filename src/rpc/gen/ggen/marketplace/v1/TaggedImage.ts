@@ -7,6 +7,7 @@ export interface TaggedImage {
   'digest'?: (string);
   'keyId'?: (string);
   'pushedAtMs'?: (number | string | Long);
+  'isImported'?: (boolean);
   'account'?: (string);
 }
 
@@ -15,5 +16,6 @@ export interface TaggedImage__Output {
   'digest': (string);
   'keyId': (string);
   'pushedAtMs': (number);
+  'isImported': (boolean);
   'account': (string);
 }

@@ -4,6 +4,8 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { DescribeUpstreamPackageRequest as _ggen_marketplace_v1_DescribeUpstreamPackageRequest, DescribeUpstreamPackageRequest__Output as _ggen_marketplace_v1_DescribeUpstreamPackageRequest__Output } from '../../../ggen/marketplace/v1/DescribeUpstreamPackageRequest.js';
 import type { DescribeUpstreamPackageResponse as _ggen_marketplace_v1_DescribeUpstreamPackageResponse, DescribeUpstreamPackageResponse__Output as _ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output } from '../../../ggen/marketplace/v1/DescribeUpstreamPackageResponse.js';
+import type { DownloadUpstreamFileRequest as _ggen_marketplace_v1_DownloadUpstreamFileRequest, DownloadUpstreamFileRequest__Output as _ggen_marketplace_v1_DownloadUpstreamFileRequest__Output } from '../../../ggen/marketplace/v1/DownloadUpstreamFileRequest.js';
+import type { DownloadUpstreamFileResponse as _ggen_marketplace_v1_DownloadUpstreamFileResponse, DownloadUpstreamFileResponse__Output as _ggen_marketplace_v1_DownloadUpstreamFileResponse__Output } from '../../../ggen/marketplace/v1/DownloadUpstreamFileResponse.js';
 import type { FetchUpstreamVersionRequest as _ggen_marketplace_v1_FetchUpstreamVersionRequest, FetchUpstreamVersionRequest__Output as _ggen_marketplace_v1_FetchUpstreamVersionRequest__Output } from '../../../ggen/marketplace/v1/FetchUpstreamVersionRequest.js';
 import type { FetchUpstreamVersionResponse as _ggen_marketplace_v1_FetchUpstreamVersionResponse, FetchUpstreamVersionResponse__Output as _ggen_marketplace_v1_FetchUpstreamVersionResponse__Output } from '../../../ggen/marketplace/v1/FetchUpstreamVersionResponse.js';
 import type { FindUpstreamPackageRequest as _ggen_marketplace_v1_FindUpstreamPackageRequest, FindUpstreamPackageRequest__Output as _ggen_marketplace_v1_FindUpstreamPackageRequest__Output } from '../../../ggen/marketplace/v1/FindUpstreamPackageRequest.js';
@@ -38,6 +40,11 @@ export interface UpstreamServiceClient extends grpc.Client {
   describeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
   describeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
   describeUpstreamPackage(argument: _ggen_marketplace_v1_DescribeUpstreamPackageRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
+  
+  DownloadUpstreamFile(argument: _ggen_marketplace_v1_DownloadUpstreamFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_ggen_marketplace_v1_DownloadUpstreamFileResponse__Output>;
+  DownloadUpstreamFile(argument: _ggen_marketplace_v1_DownloadUpstreamFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_ggen_marketplace_v1_DownloadUpstreamFileResponse__Output>;
+  downloadUpstreamFile(argument: _ggen_marketplace_v1_DownloadUpstreamFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_ggen_marketplace_v1_DownloadUpstreamFileResponse__Output>;
+  downloadUpstreamFile(argument: _ggen_marketplace_v1_DownloadUpstreamFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_ggen_marketplace_v1_DownloadUpstreamFileResponse__Output>;
   
   FetchUpstreamVersion(argument: _ggen_marketplace_v1_FetchUpstreamVersionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>): grpc.ClientUnaryCall;
   FetchUpstreamVersion(argument: _ggen_marketplace_v1_FetchUpstreamVersionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>): grpc.ClientUnaryCall;
@@ -152,6 +159,8 @@ export interface UpstreamServiceClient extends grpc.Client {
 export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementation {
   DescribeUpstreamPackage: grpc.handleUnaryCall<_ggen_marketplace_v1_DescribeUpstreamPackageRequest__Output, _ggen_marketplace_v1_DescribeUpstreamPackageResponse>;
   
+  DownloadUpstreamFile: grpc.handleServerStreamingCall<_ggen_marketplace_v1_DownloadUpstreamFileRequest__Output, _ggen_marketplace_v1_DownloadUpstreamFileResponse>;
+  
   FetchUpstreamVersion: grpc.handleUnaryCall<_ggen_marketplace_v1_FetchUpstreamVersionRequest__Output, _ggen_marketplace_v1_FetchUpstreamVersionResponse>;
   
   FindUpstreamPackage: grpc.handleUnaryCall<_ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse>;
@@ -180,6 +189,7 @@ export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementati
 
 export interface UpstreamServiceDefinition extends grpc.ServiceDefinition {
   DescribeUpstreamPackage: MethodDefinition<_ggen_marketplace_v1_DescribeUpstreamPackageRequest, _ggen_marketplace_v1_DescribeUpstreamPackageResponse, _ggen_marketplace_v1_DescribeUpstreamPackageRequest__Output, _ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>
+  DownloadUpstreamFile: MethodDefinition<_ggen_marketplace_v1_DownloadUpstreamFileRequest, _ggen_marketplace_v1_DownloadUpstreamFileResponse, _ggen_marketplace_v1_DownloadUpstreamFileRequest__Output, _ggen_marketplace_v1_DownloadUpstreamFileResponse__Output>
   FetchUpstreamVersion: MethodDefinition<_ggen_marketplace_v1_FetchUpstreamVersionRequest, _ggen_marketplace_v1_FetchUpstreamVersionResponse, _ggen_marketplace_v1_FetchUpstreamVersionRequest__Output, _ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>
   FindUpstreamPackage: MethodDefinition<_ggen_marketplace_v1_FindUpstreamPackageRequest, _ggen_marketplace_v1_FindUpstreamPackageResponse, _ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse__Output>
   GetUpstreamAttestations: MethodDefinition<_ggen_marketplace_v1_GetUpstreamAttestationsRequest, _ggen_marketplace_v1_GetUpstreamAttestationsResponse, _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>

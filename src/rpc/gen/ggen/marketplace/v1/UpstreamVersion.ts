@@ -12,6 +12,8 @@ export interface UpstreamVersion {
   'hold'?: (string);
   'heldBy'?: (string);
   'freeAtMs'?: (number | string | Long);
+  'isWhole'?: (boolean);
+  'platforms'?: (string)[];
 }
 
 export interface UpstreamVersion__Output {
@@ -24,4 +26,6 @@ export interface UpstreamVersion__Output {
   'hold': (string);
   'heldBy': (string);
   'freeAtMs': (number);
+  'isWhole': (boolean);
+  'platforms': (string)[];
 }

@@ -44,6 +44,14 @@ export class Spool implements AsyncDisposable {
     }
   }
 
+  /** Returns fewer bytes, or none, if it does not have them. */
+  async readAt(position: number, lengthBytes: number): Promise<Uint8Array> {
+    const file = await this.#file
+    const buffer = Buffer.allocUnsafe(lengthBytes)
+    const read = await file?.read({ buffer, position }).catch(() => undefined)
+    return buffer.subarray(0, read?.bytesRead ?? 0)
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isWhole = false
     await (await this.#file)?.close().catch(() => {})

@@ -1,0 +1,75 @@
+import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
+import { MarketplaceError } from '../model/error.js'
+import { toImageDigest, toRepository } from '../model/image-name.js'
+import { quoted } from '../model/quoted.js'
+import type { CallOptions, RegistryContext } from '../registry/context.js'
+import { checkIndex } from '../registry/read-view.js'
+import { partsOfFile } from '../registry/upstream/file-parts.js'
+import { isPending } from '../registry/upstream/upstream-fetches.js'
+import { type FetchedVersion, UpstreamFiles } from '../registry/upstream/upstream-files.js'
+import type { UpstreamServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
+import { type Received, type Sent, toCount } from '../wire/message.js'
+import { toBuffer } from '../wire/metadata-message.js'
+import { type ApiContext, serverStream, unary } from './call.js'
+import type { StreamLimits } from './call-limit.js'
+
+/** Implements the methods of ggen.marketplace.v1.UpstreamService that fetch files. */
+export function fileMethods(
+  registry: RegistryContext,
+  api: ApiContext,
+  { downloads }: StreamLimits,
+): Pick<UpstreamServiceHandlers, 'FetchUpstreamVersion' | 'DownloadUpstreamFile'> {
+  const files = new UpstreamFiles(registry)
+
+  async function begin(
+    { protocol, name, version, minIndex }: Received<'DownloadUpstreamFileRequest'>,
+    options: CallOptions,
+  ) {
+    checkIndex(minIndex, 'min_index')
+    if (protocol !== 'oci') return files.begin({ protocol: protocolOf(protocol), name, version }, minIndex)
+    const demand = minIndex === 0 ? {} : ({ consistency: 'stale', minIndex } as const)
+    const question = { ref: toRepository(name), demand, options }
+    return (await registry.upstreamImages.blob(question, toImageDigest(version, 'version'), 'read')).file
+  }
+
+  async function* send(
+    request: Received<'DownloadUpstreamFileRequest'>,
+    options: CallOptions,
+  ): AsyncIterable<Sent<'DownloadUpstreamFileResponse'>> {
+    const offset = toCount(request.offset, 'offset')
+    for await (const part of partsOfFile(registry.blobs, await begin(request, options), offset))
+      yield 'chunk' in part ? { chunk: toBuffer(part.chunk) } : part
+  }
+
+  return {
+    FetchUpstreamVersion: unary(api, 'FetchUpstreamVersion', async (request) => {
+      const { protocol, name, version, minIndex, acceptsPending, waitsUntilStored } = request
+      checkIndex(minIndex, 'min_index')
+      const id = { protocol: protocolOf(protocol), name, version }
+      const method = waitsUntilStored ? 'store' : acceptsPending ? 'begin' : 'fetch'
+      const found = await files[method](id, minIndex)
+      if (isPending<FetchedVersion>(found)) return { isPending: true, sizeBytes: found.sizeBytes ?? 0 }
+      const { sha256, sizeBytes, notice = '', archive } = found
+      return { sha256, sizeBytes, notice, archive: archive && toBuffer(archive) }
+    }),
+    DownloadUpstreamFile: serverStream(
+      api,
+      'DownloadUpstreamFile',
+      send,
+      ({ chunk }) => (chunk instanceof Uint8Array ? chunk.length : 0) + 256,
+      downloads,
+    ),
+  }
+}
+
+/** @throws INVALID_ARGUMENT */
+export function protocolOf(text: string): PackageManager {
+  const found = PACKAGE_MANAGERS.find((each) => each === text)
+  if (found !== undefined) return found
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'protocol',
+    message: `${quoted(text)} is not a kind of registry`,
+    help: `use ${PACKAGE_MANAGERS.join(' or ')}`,
+  })
+}

@@ -1,0 +1,49 @@
+import { Readable } from 'node:stream'
+import type { FastifyReply } from 'fastify'
+import { startingWith } from '../runtime/streams.js'
+import type { Archive } from './package-file.js'
+
+/** A file of an upstream that a node is still fetching. */
+export interface PendingArchive {
+  /** Undefined if the upstream does not say. */
+  readonly sizeBytes: number | undefined
+  readonly notice?: undefined
+  /** Streams it from its start. It throws before the last bytes if the file is wrong or refused. */
+  download(): AsyncGenerator<Uint8Array, void, undefined>
+  /** Waits until the node has all of it. */
+  whole(): Promise<Archive>
+}
+
+export function isPendingArchive(archive: Archive | PendingArchive): archive is PendingArchive {
+  return 'download' in archive
+}
+
+/** Whether the client could tell an answer that was cut from a whole one. Without a length, that needs chunks. */
+export function canSendPending({ sizeBytes }: PendingArchive, { request }: FastifyReply): boolean {
+  // The manual's nginx sends tarballs without chunks.
+  const isUnframed = request.headers['registry-framing'] === 'close' && /\.tgz(\?|$)/.test(request.url)
+  return sizeBytes !== undefined || (request.raw.httpVersion !== '1.0' && !isUnframed)
+}
+
+/**
+ * Answers with a file while it arrives. It ignores `Range` (RFC 9110 §14.2), and has no entity tag: nobody has verified the bytes yet. If the
+ * file turns out wrong or refused, the connection ends before its last bytes.
+ */
+export async function sendPending(
+  archive: PendingArchive,
+  reply: FastifyReply,
+  type: string,
+): Promise<FastifyReply> {
+  const chunks = reply.request.method === 'HEAD' ? undefined : archive.download()
+  // The first chunk comes before the answer begins, so that an error still has its own status.
+  const first = await chunks?.next()
+  reply.type(type).header('cache-control', 'no-cache')
+  // nginx would collect the few bytes that keep a waiting client from timing out.
+  reply.header('x-accel-buffering', 'no')
+  if (archive.sizeBytes !== undefined) reply.header('content-length', archive.sizeBytes)
+  if (chunks === undefined || first?.value === undefined) return reply.send(Readable.from([]))
+  const body = Readable.from(startingWith([first.value], chunks), { objectMode: false })
+  // A stream that was never read does not end its source.
+  body.once('close', () => void chunks.return().catch(() => {}))
+  return reply.send(body)
+}

@@ -1,0 +1,59 @@
+import type { Digest } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import { formatDigest, toRepository } from '../../model/image-name.js'
+import { LIMITS } from '../../model/limit.js'
+import type { UpstreamDescription, UpstreamVersion } from '../../model/upstream-description.js'
+import { ruleAgainstImage } from '../../upstream/upstream-rules.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import { readCachedImage } from './cached-image.js'
+import { lookAtImage } from './image-place.js'
+import { routeOfFile } from './upstream-route.js'
+
+/** Puts 1.9 before 1.10. */
+export const TAG_ORDER = new Intl.Collator('en', { numeric: true })
+
+/** Lists the tags of an upstream's repository that were pulled, the highest first. It asks no upstream. @throws PACKAGE_NOT_FOUND, INVALID_NAME */
+export async function describeImage(
+  context: Pick<RegistryContext, 'state' | 'blobs'>,
+  repository: string,
+  minIndex: number,
+  options: CallOptions,
+): Promise<UpstreamDescription> {
+  const demand = minIndex === 0 ? {} : ({ consistency: 'stale', minIndex } as const)
+  const question = { ref: toRepository(repository), demand, options }
+  const { place, read } = await lookAtImage(context, question, async ({ upstreams, takedowns }, { name }) => {
+    const names = (await upstreams.imageTags(name)).sort((one, other) => TAG_ORDER.compare(other, one))
+    const tags = names.slice(0, LIMITS.pageEntriesMax).map((tag) => {
+      const digest = upstreams.imageTag(name, tag)?.digest as Digest
+      return { tag, digest, isTakenDown: takedowns.ofBlob(digest) !== undefined }
+    })
+    const [entry] = await upstreams.versions({ protocol: 'oci', name }, 1)
+    return { tags, entry }
+  })
+  if (read.entry === undefined)
+    throw new MarketplaceError({
+      reason: 'PACKAGE_NOT_FOUND',
+      field: 'name',
+      message: `no image of ${repository} is cached here`,
+      help: 'an image appears after its first pull through this registry',
+    })
+  const versions: UpstreamVersion[] = []
+  for (const { tag, digest, isTakenDown } of read.tags) {
+    const { isWhole, platforms, sizeBytes } = await readCachedImage(context, place.name, digest)
+    const heldBy = ruleAgainstImage(place.rules, place.name, [tag, formatDigest(digest)])?.rule
+    const hold = isTakenDown ? 'takedown' : heldBy === undefined ? undefined : 'rule'
+    versions.push({
+      version: tag,
+      sha256: digest,
+      sizeBytes,
+      tags: [],
+      isDeprecated: false,
+      hold,
+      heldBy,
+      isWhole,
+      platforms,
+    })
+  }
+  const [upstream] = routeOfFile(place.route, read.entry.source).upstreams
+  return { upstream: upstream?.upstream, failure: undefined, isComplete: false, versions }
+}

@@ -1,0 +1,209 @@
+import { covers, isReserved, isUpstreamPackageName } from '../../access/upstream-names.js'
+import { UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream-routing.js'
+import { FORMATS, type PackageManager } from '../../format/format.js'
+import type { PackageAdvisory } from '../../model/advisory.js'
+import { MarketplaceError } from '../../model/error.js'
+import { newRequestId } from '../../model/request-id.js'
+import { QUARANTINED, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import type { StateView } from '../../state/state-view.js'
+import type { StoredVersion } from '../../state/upstream/cached-versions.js'
+import type { StoredRule } from '../../state/upstream/upstream-settings.js'
+import { findInGroup, type GroupResponse } from '../../upstream/group-documents.js'
+import type { OfferedVersion } from '../../upstream/npm-document.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
+import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-documents.js'
+import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
+import type { RegistryContext } from '../context.js'
+import { ownPackageNamed } from './upstream-names.js'
+import { nameIsOwn, nameIsReserved, packageMissing } from './upstream-refusals.js'
+import { routeIn, type StoredRoute, sourcesIn } from './upstream-route.js'
+
+export type LookupContext = Pick<
+  RegistryContext,
+  'state' | 'upstreamDocuments' | 'clock' | 'random' | 'logger'
+>
+
+export type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
+
+/** What decides about the versions of one package. */
+export interface PackageSettings {
+  readonly route: StoredRoute<PackageManager>
+  readonly rules: readonly StoredRule[]
+  /** Includes {@link QUARANTINE} if the package is quarantined. */
+  readonly malware: readonly PackageAdvisory[]
+  /** Each is a `releaseIdentity`. */
+  readonly takenDown: readonly string[]
+}
+
+/** A quarantine counts as an advisory about malware in all versions. */
+const QUARANTINE: PackageAdvisory = {
+  id: QUARANTINED,
+  modifiedMs: 0,
+  aliases: [],
+  summary: '',
+  severity: 'critical',
+  url: '',
+  cwes: [],
+  ranges: [{}],
+  versions: [],
+}
+
+export function isQuarantined({ malware }: PackageSettings): boolean {
+  return malware.includes(QUARANTINE)
+}
+
+/** Finds out what the state and the upstreams say about a package. */
+export class PackageLookup {
+  constructor(private readonly context: LookupContext) {}
+
+  /**
+   * Reads the state once.
+   * @param minIndex 0 for a linearizable read
+   * @throws PACKAGE_NOT_FOUND if the name belongs to this registry
+   */
+  async look<T>(
+    of: UpstreamPackageId | UpstreamVersionId,
+    read: (view: StateView) => Promise<T>,
+    minIndex: number,
+  ): Promise<{ readonly settings: PackageSettings; readonly kept: T }> {
+    if (!isUpstreamPackageName(of.protocol, of.name)) throw packageMissing(of)
+    await using view = await this.context.state.view(minIndex === 0 ? {} : { consistency: 'stale', minIndex })
+    const { settings } = view.upstreams
+    if (view.upstreams.isRestricted(of)) throw packageMissing(of)
+    if (isReserved(settings.reserved, of)) throw nameIsReserved(of)
+    if (ownPackageNamed(view, of) !== undefined) throw nameIsOwn(of)
+    const refusal = 'version' in of ? view.takedowns.refusal({ ...of, version: releaseOf(of) }) : undefined
+    if (refusal !== undefined) throw refusal
+    const takenDown = 'version' in of ? [] : await view.takedowns.upstreamVersions(of)
+    const rules = settings.rules.filter(({ packages }) => covers(packages, of))
+    const route = routeIn(view, of, settings.upstreams)
+    const isUnsafe = this.#recordsQuarantines
+      ? view.upstreams.isQuarantined(of)
+      : saysQuarantined(this.peek(route, of))
+    const malware = [...malwareOf(view, of), ...(isUnsafe ? [QUARANTINE] : [])]
+    return { settings: { route, rules, malware, takenDown }, kept: await read(view) }
+  }
+
+  /** Asks the upstreams, and records a quarantine that begins or ends. @returns the settings with that quarantine */
+  async ask(
+    settings: PackageSettings,
+    of: UpstreamPackageId,
+    options: FindOptions = {},
+  ): Promise<{ readonly settings: PackageSettings; readonly outcome: GroupResponse }> {
+    const { route } = settings
+    // What was kept while there was one can still be installed.
+    if (route.upstreams.length === 0)
+      return { settings, outcome: { kind: 'away', error: packageMissing(of), supplies: [] } }
+    const question = { name: of.name, route, sources: await this.#sources(route, of) }
+    const outcome = await findInGroup(this.context.upstreamDocuments, question, options)
+    const isUnsafe = saysQuarantined(outcome)
+    // A package that is gone stays blocked: indexes delete malware after its quarantine.
+    const isKnown = isUnsafe || (outcome.kind === 'document' && outcome.staleBecause === undefined)
+    if (!isKnown || isUnsafe === isQuarantined(settings)) return { settings, outcome }
+    // The cached answer may be older than what another node has recorded.
+    if (options.isNew !== true) return this.ask(settings, of, { ...options, isNew: true })
+    await this.#recordQuarantine(of, isUnsafe)
+    const advisories = settings.malware.filter((each) => each !== QUARANTINE)
+    return {
+      settings: { ...settings, malware: isUnsafe ? [...advisories, QUARANTINE] : advisories },
+      outcome,
+    }
+  }
+
+  /** Returns the last answer of the first upstream that had the name, however old, and asks nobody. */
+  peek({ upstreams }: StoredRoute<PackageManager>, { name }: UpstreamPackageId): GroupResponse | undefined {
+    for (const upstream of upstreams) {
+      const answer = this.context.upstreamDocuments.peek(upstream, name)
+      if (answer?.kind === 'document') return { ...answer, supplies: [{ ...answer, upstream }] }
+      if (answer === undefined || saysQuarantined(answer) || upstream === upstreams.at(-1))
+        return answer && { ...answer, supplies: [] }
+    }
+    return undefined
+  }
+
+  /** A crate says its license only in its archive. Until that is here, no rule for licenses holds it back. */
+  evaluateOffer(
+    { rules, malware }: PackageSettings,
+    of: UpstreamPackageId,
+    offered: OfferedVersion,
+    isKept: boolean,
+    atMs = this.context.clock.wallMs(),
+  ): Verdict {
+    const isKnown =
+      UPSTREAM_ADAPTERS[of.protocol].licenseIn === 'document' || isKept || offered.license !== undefined
+    const applying = isKnown ? rules : rules.filter(({ demand }) => demand.kind !== 'licenses')
+    return verdictOn(applying, of, offered, atMs, malware)
+  }
+
+  /** Advisories spell a name as the upstream does, while cargo asks for `Inflector` as `inflector`. Adds the malware under those spellings. */
+  async withSpellings(
+    settings: PackageSettings,
+    { protocol, name }: UpstreamPackageId,
+    versions: readonly (StoredVersion | OfferedVersion)[],
+  ): Promise<PackageSettings> {
+    const { spellingIn } = UPSTREAM_ADAPTERS[protocol]
+    if (spellingIn === undefined) return settings
+    const spellings = new Set(
+      versions.map((each) => ('manifest' in each ? spellingIn(each.manifest) : each.spelling) ?? name),
+    )
+    spellings.delete(name)
+    if (spellings.size === 0) return settings
+    await using view = await this.context.state.view({ consistency: 'stale' })
+    const more = [...spellings].flatMap((spelling) => malwareOf(view, { protocol, name: spelling }))
+    return { ...settings, malware: [...settings.malware, ...more] }
+  }
+
+  get #recordsQuarantines(): boolean {
+    return this.context.state.applied.clusterVersion >= UPSTREAM_GROUPS_CLUSTER_VERSION
+  }
+
+  async #sources(route: StoredRoute<PackageManager>, of: UpstreamPackageId): Promise<ReadonlySet<string>> {
+    if (route.upstreams.length === 1) return new Set()
+    await using view = await this.context.state.view({ consistency: 'stale' })
+    return await sourcesIn(view, of, route)
+  }
+
+  /** If this fails, the next question about the package tries again. */
+  async #recordQuarantine({ protocol, name }: UpstreamPackageId, isQuarantined: boolean): Promise<void> {
+    const { state, random, logger } = this.context
+    if (isQuarantined)
+      logger.warn({ package: name }, 'an upstream has quarantined a package, so it is blocked')
+    if (!this.#recordsQuarantines) return
+    try {
+      const quarantine = { protocol, name, isQuarantined }
+      const { index } = await state.propose({ type: 'upstream', requestId: newRequestId(random), quarantine })
+      await using _ = await state.view({ consistency: 'stale', minIndex: index })
+    } catch (error) {
+      if (!(error instanceof MarketplaceError)) throw error
+      logger.warn({ package: name, error: String(error) }, 'could not record the quarantine of a package')
+    }
+  }
+}
+
+function saysQuarantined(answer: UpstreamResponse | undefined): boolean {
+  return answer !== undefined && answer.kind !== 'away' && answer.status === 'quarantined'
+}
+
+function malwareOf(view: StateView, { protocol, name }: UpstreamPackageId): PackageAdvisory[] {
+  return view.advisories.of({ ecosystem: FORMATS[protocol].osvEcosystem, name }).filter(isMalware)
+}
+
+const versionMaps = new WeakMap<object, ReadonlyMap<string, OfferedVersion>>()
+
+export function versionsOf(outcome: UpstreamResponse): ReadonlyMap<string, OfferedVersion> {
+  if (outcome.kind !== 'document') return new Map()
+  const { versions } = outcome
+  const map = versionMaps.get(versions) ?? new Map(versions.map((each) => [each.version, each]))
+  versionMaps.set(versions, map)
+  return map
+}
+
+export function staleBecause(outcome: UpstreamResponse): Error | undefined {
+  return outcome.kind === 'document' ? (outcome.staleBecause as Error | undefined) : undefined
+}
+
+/** Returns the upstream of a document that supplies a version. */
+export function supplyOf({ supplies }: GroupResponse, version: string) {
+  if (supplies.length === 1) return supplies[0]
+  return supplies.find(({ versions }) => versions.some((each) => each.version === version))
+}

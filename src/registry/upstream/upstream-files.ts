@@ -1,0 +1,165 @@
+import { hash } from 'node:crypto'
+import { FORMATS } from '../../format/format.js'
+import type { Digest } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import { containerOf, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import type { StateView } from '../../state/state-view.js'
+import type { StoredVersion } from '../../state/upstream/cached-versions.js'
+import { UpstreamFailure } from '../../upstream/upstream-failure.js'
+import { verdictOn } from '../../upstream/upstream-rules.js'
+import type { RegistryContext } from '../context.js'
+import { tryCatchUp } from '../read-view.js'
+import { CACHED_CONTENTS, storedFileOf } from './cached-contents.js'
+import { packageJob } from './package-job.js'
+import {
+  isQuarantined,
+  type LookupContext,
+  PackageLookup,
+  type PackageSettings,
+  staleBecause,
+  supplyOf,
+  versionsOf,
+} from './package-lookup.js'
+import { type Fetched, isPending, type Pending, type Received } from './upstream-fetches.js'
+import { noticeOf, packageMissing, refuseIfBlocked, versionMissing } from './upstream-refusals.js'
+import { routeOfFile } from './upstream-route.js'
+
+type Context = LookupContext &
+  Pick<RegistryContext, 'blobs' | 'upstreamClient' | 'upstreamFetches' | 'upstreamUses'>
+
+/** A version whose archive is here. */
+export interface FetchedVersion extends Received {
+  readonly notice?: string | undefined
+}
+
+/** The archives of other registries' packages, as far as the rules allow them. What is cached can be installed with the upstream gone. */
+export class UpstreamFiles {
+  readonly #lookup: PackageLookup
+
+  constructor(private readonly context: Context) {
+    this.#lookup = new PackageLookup(context)
+  }
+
+  /** Waits for the whole archive. @throws as {@link begin} */
+  async fetch(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
+    const found = await this.begin(id, minIndex)
+    return isPending<FetchedVersion>(found) ? found.finished() : found
+  }
+
+  /** As {@link fetch}, and waits until a majority has the archive. */
+  async store(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion> {
+    const { archive: _, ...fetched } = await this.fetch(id, minIndex)
+    await this.context.upstreamFetches.stored(id)
+    return fetched
+  }
+
+  /**
+   * Checks all rules that need no archive, and begins to fetch one that is not cached.
+   * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND, UPSTREAM_REFUSED, UPSTREAM_FAILED, HASH_MISMATCH, NO_QUORUM, DISK_FULL, INDEX_NOT_REACHED
+   */
+  async begin(id: UpstreamVersionId, minIndex = 0): Promise<FetchedVersion | Pending<FetchedVersion>> {
+    const container = containerOf(id)
+    if (container === undefined) return this.#begin(id, minIndex)
+    // A metadata file that was announced must exist, also if the upstream is gone, has lost it or fails on it.
+    const read = async (view: StateView) => [id, container].map((each) => view.upstreams.version(each))
+    const { kept } = await this.#lookup.look(id, read, minIndex)
+    const [own, around] = kept.map((each) => !each?.evicted && each)
+    const copied = !own && around ? await this.#copyOut(container, minIndex, around.manifest) : undefined
+    if (copied !== undefined) return copied
+    return this.#begin(id, minIndex).catch(async (error: unknown) => {
+      const isLost = error instanceof UpstreamFailure && ['unusable', 'serverError'].includes(error.kind)
+      return (isLost && (await this.#copyOut(container, minIndex))) || Promise.reject(error)
+    })
+  }
+
+  /** Reads a metadata file out of its wheel, and stores no copy. */
+  async #copyOut(
+    id: UpstreamVersionId,
+    minIndex: number,
+    manifest?: string,
+  ): Promise<FetchedVersion | undefined> {
+    const file = storedFileOf(this.context.blobs, await this.fetch(id, minIndex))
+    const archive = await CACHED_CONTENTS[id.protocol].copyOut?.(id.version, file, manifest)
+    return archive && { sha256: hash('sha256', archive) as Digest, sizeBytes: archive.length, archive }
+  }
+
+  async #begin(id: UpstreamVersionId, minIndex: number): Promise<FetchedVersion | Pending<FetchedVersion>> {
+    const lookup = this.#lookup
+    const { settings: stored, kept } = await lookup.look(
+      id,
+      async (view) => view.upstreams.version(id),
+      minIndex,
+    )
+    if (kept !== undefined && !kept.evicted) {
+      // A gateway names an index for each download, and asks again without one if the file was not found.
+      const isLost = minIndex === 0 && (await this.context.blobs.isLost(kept.sha256))
+      if (!isLost) return this.#use(stored, kept)
+    }
+    // No rule or takedown could tell the version of such a file.
+    if (FORMATS[id.protocol].files !== undefined && releaseOf(id) === id.version) throw versionMissing(id)
+    let asked = await lookup.ask({ ...stored, route: routeOfFile(stored.route, kept?.source) }, id)
+    // It may have been published after the answer that is remembered.
+    if (asked.outcome.kind !== 'away' && !versionsOf(asked.outcome).has(id.version))
+      asked = await lookup.ask(asked.settings, id, { isNew: true })
+    const { settings, outcome } = asked
+    const offered = versionsOf(outcome).get(id.version)
+    const supply = supplyOf(outcome, id.version)
+    if (offered === undefined || supply === undefined) {
+      const newest = await this.#newest(id)
+      if (newest !== undefined && !newest.evicted) return this.#use(settings, newest)
+      if (isQuarantined(settings)) refuseIfBlocked(id, lookup.evaluateOffer(settings, id, id, false))
+      if (outcome.kind === 'away') throw outcome.error
+      throw outcome.kind === 'absent'
+        ? packageMissing(id, settings.route)
+        : (staleBecause(outcome) ?? versionMissing(id))
+    }
+    const spelled = await lookup.withSpellings(settings, id, [offered])
+    refuseIfBlocked({ ...offered, ...id }, lookup.evaluateOffer(spelled, id, offered, false))
+    const job = packageJob(this.context, id, { ...supply, offered }, kept?.sha256)
+    const found = await this.context.upstreamFetches.fetch(job)
+    if (!isPending(found)) return this.#allowedNew(settings, id, found)
+    const finished = async () => {
+      const fetched = await found.finished()
+      // A rule or a takedown may have come during the download.
+      await tryCatchUp(this.context)
+      const now = await lookup.look(id, async () => {}, minIndex)
+      return this.#allowedNew(now.settings, id, fetched)
+    }
+    return { ...found, finished }
+  }
+
+  /** Gateways ask for each download, wherever they take the bytes from. So this sees every use. */
+  async #use(settings: PackageSettings, version: StoredVersion): Promise<FetchedVersion> {
+    const allowed = await this.#allowed(settings, version)
+    this.context.upstreamUses.note(version)
+    return allowed
+  }
+
+  async #allowedNew(
+    settings: PackageSettings,
+    id: UpstreamVersionId,
+    { entry, archive }: Fetched,
+  ): Promise<FetchedVersion> {
+    return { ...(await this.#allowed(settings, { ...entry, ...id, withdrawn: false })), archive }
+  }
+
+  async #allowed(settings: PackageSettings, version: StoredVersion): Promise<FetchedVersion> {
+    const { rules, malware } = await this.#lookup.withSpellings(settings, version, [version])
+    const verdict = verdictOn(rules, version, version, this.context.clock.wallMs(), malware)
+    refuseIfBlocked(version, verdict)
+    const notice = version.withdrawn && !verdict.isAllowed ? noticeOf(version) : undefined
+    return { sha256: version.sha256, sizeBytes: version.sizeBytes, notice }
+  }
+
+  /** Reads a version that another node may have fetched a moment ago. */
+  async #newest(id: UpstreamVersionId): Promise<StoredVersion | undefined> {
+    try {
+      await using view = await this.context.state.view()
+      return view.upstreams.version(id)
+    } catch (error) {
+      // Without a majority, this node says what it knows.
+      if (error instanceof MarketplaceError) return undefined
+      throw error
+    }
+  }
+}

@@ -1,0 +1,149 @@
+// What the suite for upstreams needs to know of each format. A new format is one entry in FORMATS.
+import { hash } from 'node:crypto'
+import { indexPathOf } from '../../src/format/cargo.js'
+import type { UpstreamProtocol } from '../../src/model/upstream-package.js'
+import { imageOf } from './image-fixture.js'
+
+/** The versions of one package, each with its file. */
+export type Versions = ReadonlyMap<string, Buffer>
+
+/** A document of an upstream, or the name and version whose file a path asks for. */
+export type Reply =
+  | { readonly text: string | Buffer; readonly headers?: Readonly<Record<string, string>> }
+  | { readonly name: string; readonly version: string }
+  | undefined
+
+export interface Format {
+  readonly protocol: UpstreamProtocol
+  /** How `upstream add` and `upstream show` are told the format. */
+  readonly flags: readonly string[]
+  /** What a list of the registry says of a withdrawn version. */
+  readonly withdrawnIs: 'yanked' | 'unlisted'
+  readonly canMerge: boolean
+  /** Answers as an upstream does. */
+  reply(path: string, packages: ReadonlyMap<string, Versions>, url: string): Reply
+  /** The paths at the registry. */
+  listPath(name: string): string
+  filePath(name: string, version: string, bytes: Buffer): string
+  /** Asks the registry for one version before its file, as clients of the format do. */
+  versionPath?(name: string, version: string): string
+  /** Returns the versions in a list of the registry. Yanked ones end with ` yanked`. */
+  versionsIn(list: string): string[]
+  /** Returns a lock file that names one version. */
+  lockOf?(name: string, version: string): readonly [file: string, text: string]
+}
+
+const sha256 = (bytes: Buffer) => hash('sha256', bytes)
+const fileIn = (path: string): Reply => {
+  const [, name, version] = /^\/files\/([^/]+)\/([^/]+)\//.exec(path) ?? []
+  return name === undefined || version === undefined ? undefined : { name, version }
+}
+
+const NPM: Format = {
+  protocol: 'npm',
+  flags: [],
+  withdrawnIs: 'unlisted',
+  canMerge: true,
+  reply(path, packages, url) {
+    const name = path.slice(1)
+    const versions = [...(packages.get(name) ?? [])].map(([version, bytes]) => {
+      const integrity = `sha512-${hash('sha512', bytes, 'base64')}`
+      return [
+        version,
+        { name, version, dist: { tarball: `${url}/files/${name}/${version}/x.tgz`, integrity } },
+      ]
+    })
+    if (versions.length === 0) return fileIn(path)
+    return { text: JSON.stringify({ name, versions: Object.fromEntries(versions) }) }
+  },
+  listPath: (name) => `/npm/${name}`,
+  filePath: (name, version) => `/npm/${name}/-/${name}-${version}.tgz`,
+  versionsIn: (list) => Object.keys(JSON.parse(list).versions),
+  lockOf: (name, version) => [
+    'package-lock.json',
+    JSON.stringify({ lockfileVersion: 3, packages: { [`node_modules/${name}`]: { version } } }),
+  ],
+}
+
+const CARGO: Format = {
+  protocol: 'cargo',
+  flags: ['--cargo'],
+  withdrawnIs: 'yanked',
+  canMerge: true,
+  reply(path, packages, url) {
+    if (path === '/config.json') return { text: JSON.stringify({ dl: `${url}/files` }) }
+    const name = path.slice(path.lastIndexOf('/') + 1)
+    const lines = [...(packages.get(name) ?? [])].map(([vers, bytes]) =>
+      JSON.stringify({ name, vers, deps: [], features: {}, yanked: false, cksum: sha256(bytes) }),
+    )
+    return lines.length === 0 ? fileIn(path) : { text: lines.join('\n') }
+  },
+  listPath: (name) => `/cargo/index/${indexPathOf(name)}`,
+  filePath: (name, version) => `/cargo/api/v1/crates/${name}/${version}/download`,
+  versionsIn: (list) =>
+    list
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+      .map(({ vers, yanked }) => (yanked ? `${vers} yanked` : vers)),
+  lockOf: (name, version) => [
+    'Cargo.lock',
+    `[[package]]\nname = "${name}"\nversion = "${version}"\nsource = "sparse+https://index.example/"\n`,
+  ],
+}
+
+const wheelName = (name: string, version: string) => `${name}-${version}-py3-none-any.whl`
+
+const PYPI: Format = {
+  protocol: 'pypi',
+  flags: ['--pypi'],
+  withdrawnIs: 'yanked',
+  canMerge: true,
+  reply(path, packages) {
+    const name = path.slice(1, -1)
+    const files = [...(packages.get(name) ?? [])].map(([version, bytes]) => ({
+      filename: wheelName(name, version),
+      url: `/files/${name}/${version}/${wheelName(name, version)}`,
+      hashes: { sha256: sha256(bytes) },
+    }))
+    return files.length === 0 ? fileIn(path) : { text: JSON.stringify({ files }) }
+  },
+  listPath: (name) => `/pypi/simple/${name}/`,
+  filePath: (name, version) => `/pypi/files/${name}/${wheelName(name, version)}`,
+  versionsIn: (list) =>
+    Array.from(list.matchAll(/<a ([^>]*)>[^-]+-([^-]+)-/g), ([, fields, version]) =>
+      fields?.includes('data-yanked') ? `${version} yanked` : String(version),
+    ),
+  lockOf: (name, version) => [
+    'pylock.toml',
+    `lock-version = "1.0"\n[[packages]]\nname = "${name}"\nversion = "${version}"\n`,
+  ],
+}
+
+/** A version is a tag, and its file the one layer of that image. */
+const OCI: Format = {
+  protocol: 'oci',
+  flags: ['--oci'],
+  withdrawnIs: 'unlisted',
+  canMerge: false,
+  reply(path, packages) {
+    const [, name = '', kind, reference] = /^\/v2\/(.+)\/(\w+)\/([^/]+)$/.exec(path) ?? []
+    const versions = [...(packages.get(name) ?? [])]
+    if (kind === 'tags' && versions.length > 0)
+      return { text: JSON.stringify({ tags: versions.map(([tag]) => tag) }) }
+    for (const [version, layer] of versions) {
+      const { bytes, digest, mediaType, blobs } = imageOf([layer])
+      if (kind === 'manifests' && (reference === version || reference === digest))
+        return { text: bytes, headers: { 'content-type': mediaType, 'docker-content-digest': digest } }
+      if (reference === blobs[0]?.digest) return { text: blobs[0]?.bytes ?? '' }
+      if (reference === blobs[1]?.digest) return { name, version }
+    }
+    return fileIn(path)
+  },
+  listPath: (name) => `/v2/${name}/tags/list`,
+  filePath: (name, _, bytes) => `/v2/${name}/blobs/sha256:${sha256(bytes)}`,
+  versionPath: (name, version) => `/v2/${name}/manifests/${version}`,
+  versionsIn: (list) => JSON.parse(list).tags,
+}
+
+export const FORMATS: readonly Format[] = [NPM, CARGO, PYPI, OCI]
