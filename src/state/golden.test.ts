@@ -40,7 +40,7 @@ import {
 } from '../../test/state/newest-history.js'
 import { fileCommands } from '../../test/state/release-file.js'
 import { retentionCommands } from '../../test/state/retention.js'
-import { cacheCommands } from '../../test/state/upstream-cache.js'
+import { cacheCommands, groupCommands } from '../../test/state/upstream-cache.js'
 import { bytesToHex, hexToBytes } from '../model/codec.js'
 import type { Command } from '../model/command.js'
 import { decodeCommand, encodeCommand } from '../model/command-codec.js'
@@ -219,6 +219,11 @@ describe('golden files of format 1', () => {
       'the upstream cache',
       'cache',
       { 'raise-version-to-4': raise(4), claim: AUDITED_COMMANDS.claim as Command, ...cacheCommands() },
+    ],
+    [
+      'groups of upstreams',
+      'group',
+      { 'raise-version-to-5': raise(5), claim: AUDITED_COMMANDS.claim as Command, ...groupCommands() },
     ],
     ['security advisories', 'advisory', KNOWN_COMMANDS],
     ['policies', 'policy', { 'raise-version-to-3': raise(3), ...POLICY_COMMANDS }],

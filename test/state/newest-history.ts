@@ -24,7 +24,7 @@ import {
 } from './package-change.js'
 import { fileCommands } from './release-file.js'
 import { retentionCommands } from './retention.js'
-import { cacheCommands } from './upstream-cache.js'
+import { cacheCommands, groupCommands } from './upstream-cache.js'
 
 const anna = { verifiedKeys: [realKey('anna')] }
 const password = encodePassword({
@@ -533,6 +533,8 @@ export function newestHistory(): Log {
   log.command(
     signedBy('anna', change('unyank', 'crates/serde@1.0.0', { request: 3, signedAtMs: log.stampMs })),
   )
+  log.stampMs += 61_000
+  log.command(...Object.values(groupCommands(log.stampMs)))
   log.command({ type: 'tick', requestId: requestId(0), endLeasesUntilMs: log.stampMs + 1 })
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',
