@@ -157,7 +157,7 @@ images: build .build/.stamp ## the OCI conformance suite; docker, podman, skopeo
 first-hour: release ## from the packages of the release, without Rust: start, publish, and three machines by invitation; needs root and nginx
 	@node test/first-hour/main.mjs
 
-proxies: build ## the manual's nginx, HAProxy and Caddy: no npm ci or publish fails while each node is killed in turn; [QUICK=1]: one round; needs root and all three
+proxies: build $(if $(QUICK),,.build/.stamp) ## the manual's nginx, HAProxy and Caddy: no npm ci or publish fails while each node is killed in turn; [QUICK=1]: one round; needs root, python3 and all three
 	@node test/proxies/main.mjs $(if $(QUICK),--quick)
 
 compose: build ## build the Dockerfile, then publish and install through compose.yaml while a node is killed; needs docker

@@ -29,6 +29,7 @@ import { searchMemory, searchSize } from './search-size.js'
 import { teams } from './teams.js'
 import { largeBlob, transfer } from './transfer.js'
 import { transparency } from './transparency.js'
+import { upstreamFile, upstreamPackages } from './upstream.js'
 import { watch } from './watch.js'
 import { writeCost } from './write-cost.js'
 
@@ -164,6 +165,20 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       "One node and its gateway, with a publisher's token. Debian's docker-registry has its cache of blob descriptors, no login and no log of requests. A layer has 256 MiB, and is pushed as docker does it. The gateway reads it from the node's disk once a manifest names it.",
     needs: [NEEDS.dockerRegistry],
     measure: images,
+  },
+  'upstream-file': {
+    title: 'An uncached file of 1 GiB',
+    about:
+      'One round. An upstream sends a wheel at 50 MiB/s to three nodes and a gateway, and for comparison straight to the client. Then twenty clients ask for another wheel at once. ' +
+      'It needs 8 GiB of disk.',
+    measure: upstreamFile,
+  },
+  'upstream-packages': {
+    title: 'Uncached packages, beside verdaccio',
+    about:
+      'Each round asks for the document and the archive of 1,000 new packages of 10 KiB, 15 at a time, as npm does. Three nodes store them on a majority after the last answer, ' +
+      'which is not timed. verdaccio writes them to one disk, without a sync.',
+    measure: upstreamPackages,
   },
   'large-layer': {
     title: 'A layer of 4 GiB',

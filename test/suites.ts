@@ -42,9 +42,11 @@ export const SUITES = {
     about: 'npm, cargo, Python and images in depth, with upstreams and imports',
     files: inFolder('test/integration', [
       'oci-upstream',
+      'oci-mirror',
       'cargo-gateway',
       'upstream-cache',
       'upstream-faults',
+      'upstream-failover',
       'npm-gateway',
       'oci-uploads',
       'streamed-upload',

@@ -1,6 +1,6 @@
 import type { RetentionRule } from '../../src/access/policy-retention.js'
 import { parsePolicyScope } from '../../src/access/policy-scope.js'
-import { toUpstreamName } from '../../src/access/upstream.js'
+import { toUpstreamName } from '../../src/access/upstream/upstream.js'
 import { NEVER, newPolicyOf, OFF } from '../../src/client/typed-policy.js'
 import { conditionsOf } from '../../src/client/typed-retention.js'
 import { parseQuotaScope } from '../../src/model/quota-scope.js'

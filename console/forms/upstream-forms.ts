@@ -1,5 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2.js'
-import { type CacheLimit, toUpstreamName } from '../../src/access/upstream.js'
+import { type CacheLimit, toUpstreamName } from '../../src/access/upstream/upstream.js'
 import {
   isUpstreamToken,
   parsePatternArgument,

@@ -1,5 +1,5 @@
-import type { NamePattern } from '../../src/access/upstream.js'
-import { covers } from '../../src/access/upstream-names.js'
+import type { NamePattern } from '../../src/access/upstream/upstream.js'
+import { covers } from '../../src/access/upstream/upstream-names.js'
 import type { ShownUpstreams } from '../../src/client/calls/upstream-calls.js'
 import { FORMATS, type PackageManager } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'

@@ -42,7 +42,7 @@ import {
   readUpstreamChange,
   type UpstreamChange,
   upstreamChangeArguments,
-} from './upstream-change.js'
+} from './upstream/upstream-change.js'
 import {
   formatWebhookEvents,
   parseWebhookEvents,

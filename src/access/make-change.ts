@@ -10,7 +10,7 @@ import { isOneTime } from './one-time-token.js'
 import { changePeople } from './people/apply-people-change.js'
 import { isPeopleChange } from './people/people-change.js'
 import { RETENTION_ACTIONS } from './policy-retention.js'
-import { UPSTREAM_ACTIONS } from './upstream-change.js'
+import { UPSTREAM_ACTIONS } from './upstream/upstream-change.js'
 
 /** Actions that change something else than accounts, keys, roles and the mode. */
 const ELSEWHERE = [

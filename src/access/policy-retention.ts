@@ -6,7 +6,7 @@ import { quoted } from '../model/quoted.js'
 import { type CleanupRule, cleanupArguments, readCleanupConditions } from './image-rules.js'
 import type { JsonFields } from './json-fields.js'
 import { listOf } from './publish-rules.js'
-import { toUpstreamName } from './upstream.js'
+import { toUpstreamName } from './upstream/upstream.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 

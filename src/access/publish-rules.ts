@@ -2,7 +2,7 @@ import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { quoted } from '../model/quoted.js'
 import type { JsonFields } from './json-fields.js'
-import { type NamePattern, toNamePattern } from './upstream.js'
+import { type NamePattern, toNamePattern } from './upstream/upstream.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 

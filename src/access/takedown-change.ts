@@ -20,7 +20,7 @@ import {
 } from '../model/package-id.js'
 import { type UpstreamVersionId, upstreamVersionsOf } from '../model/upstream-package.js'
 import type { JsonFields } from './json-fields.js'
-import { isUpstreamPackageName } from './upstream-names.js'
+import { isUpstreamPackageName } from './upstream/upstream-names.js'
 
 export const TAKEDOWN_CLUSTER_VERSION = 4
 

@@ -15,7 +15,7 @@ import { toleratingUndecodable } from './request-decoding.js'
 import { searchService } from './search-service.js'
 import { transparencyService } from './transparency-service.js'
 import { trustService } from './trust-service.js'
-import { upstreamService } from './upstream-service.js'
+import { upstreamService } from './upstream/upstream-service.js'
 import { webhookService } from './webhook-service.js'
 
 /** Options that a server of these services needs. */

@@ -199,7 +199,7 @@ async function cacheAt(address: string | undefined, logger: Logger): Promise<Sha
 async function tracesOf(context: CommandContext, options: GatewayCommandOptions, logger: Logger) {
   const tracing = loadTracingConfig(sourcesOf(context, options))
   if (tracing === undefined) return undefined
-  const { TraceExport } = await import('../runtime/trace-export.js')
+  const { TraceExport } = await import('../runtime/tracing/trace-export.js')
   const traces = new TraceExport({ ...tracing, service: 'ggen-market-gateway', instance: hostname(), logger })
   // The clients of the gateway now add their calls.
   traces.register()

@@ -1,4 +1,4 @@
-import { LOCK_PIN_PREFIX, toLockName } from '../access/lock-pins.js'
+import { LOCK_PIN_PREFIX, toLockName } from '../access/upstream/lock-pins.js'
 import {
   type CacheLimit,
   type NamePattern,
@@ -9,10 +9,10 @@ import {
   type Upstream,
   type UpstreamDemand,
   type UpstreamRule,
-} from '../access/upstream.js'
-import type { UpstreamChange } from '../access/upstream-change.js'
-import { DOCKER_HUB_URL, isDockerHub } from '../access/upstream-image-names.js'
-import { checkUpstreamRule, protocolOfRule } from '../access/upstream-rule-check.js'
+} from '../access/upstream/upstream.js'
+import type { UpstreamChange } from '../access/upstream/upstream-change.js'
+import { DOCKER_HUB_URL, isDockerHub } from '../access/upstream/upstream-image-names.js'
+import { checkUpstreamRule, protocolOfRule } from '../access/upstream/upstream-rule-check.js'
 import { FORMATS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { withoutCredentials } from '../model/address.js'
 import { parseByteSize } from '../model/byte-size.js'

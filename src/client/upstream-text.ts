@@ -1,5 +1,5 @@
-import { LOCK_PIN_PREFIX } from '../access/lock-pins.js'
-import type { CacheLimit, UpstreamDemand } from '../access/upstream.js'
+import { LOCK_PIN_PREFIX } from '../access/upstream/lock-pins.js'
+import type { CacheLimit, UpstreamDemand } from '../access/upstream/upstream.js'
 import { assertNever } from '../model/assert.js'
 import { counted } from '../model/count.js'
 import { formatBytes } from '../model/size.js'

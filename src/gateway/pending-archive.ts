@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
+import { MarketplaceError } from '../model/error.js'
 import { startingWith } from '../runtime/streams.js'
 import type { Archive } from './package-file.js'
 
@@ -34,7 +35,7 @@ export async function sendPending(
   reply: FastifyReply,
   type: string,
 ): Promise<FastifyReply> {
-  const chunks = reply.request.method === 'HEAD' ? undefined : archive.download()
+  const chunks = reply.request.method === 'HEAD' ? undefined : endingLast(archive)
   // The first chunk comes before the answer begins, so that an error still has its own status.
   const first = await chunks?.next()
   reply.type(type).header('cache-control', 'no-cache')
@@ -46,4 +47,32 @@ export async function sendPending(
   // A stream that was never read does not end its source.
   body.once('close', () => void chunks.return().catch(() => {}))
   return reply.send(body)
+}
+
+/**
+ * Holds back the chunk that reaches the announced length until the download has ended well. A node may have to fetch the file a second time,
+ * and find a longer one.
+ */
+async function* endingLast({
+  download,
+  sizeBytes = Number.POSITIVE_INFINITY,
+}: PendingArchive): ReturnType<PendingArchive['download']> {
+  let bytes = 0
+  let last: Uint8Array | undefined
+  for await (const chunk of download()) {
+    bytes += chunk.length
+    if (bytes > sizeBytes) throw otherSize(sizeBytes)
+    if (bytes < sizeBytes) yield chunk
+    else last ??= chunk
+  }
+  if (last !== undefined) yield last
+  else if (Number.isFinite(sizeBytes)) throw otherSize(sizeBytes)
+}
+
+function otherSize(sizeBytes: number): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'UPSTREAM_FAILED',
+    message: `the upstream announced a file of ${sizeBytes} bytes, and it has another size`,
+    help: 'try again',
+  })
 }

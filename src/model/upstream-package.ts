@@ -72,17 +72,21 @@ export interface EvictionPause {
 
 /** An upstream has marked a package as unsafe (PEP 792), or no longer does. */
 export interface Quarantine extends UpstreamNamed {
+  /** Of the upstream that says so. Only the same one can end a quarantine. */
+  readonly url: string
   readonly isQuarantined: boolean
 }
 
-export function encodeQuarantine(out: Encoder, { isQuarantined, ...of }: Quarantine): Encoder {
-  return encodeVersionId(out, { ...of, version: '' }).bool(isQuarantined)
+export function encodeQuarantine(out: Encoder, { url, isQuarantined, ...of }: Quarantine): Encoder {
+  return encodeVersionId(out, { ...of, version: '' })
+    .text(url)
+    .bool(isQuarantined)
 }
 
 /** @throws DecodeError */
 export function decodeQuarantine(input: Decoder): Quarantine {
   const { protocol, name } = decodeVersionId(input)
-  return { protocol, name, isQuarantined: input.bool() }
+  return { protocol, name, url: input.text(), isQuarantined: input.bool() }
 }
 
 export function encodePauses(out: Encoder, pauses: readonly EvictionPause[]): Encoder {

@@ -12,7 +12,7 @@ export async function openTracer({
   closers,
 }: Omit<StartupContext, 'tracer'>): Promise<Tracer | undefined> {
   if (config.tracing === undefined) return undefined
-  const { TraceExport } = await import('../runtime/trace-export.js').catch((cause: Error) => {
+  const { TraceExport } = await import('../runtime/tracing/trace-export.js').catch((cause: Error) => {
     throw new MarketplaceError({
       reason: 'CONFIG_INVALID',
       field: 'tracing.endpoint',

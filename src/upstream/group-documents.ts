@@ -1,4 +1,4 @@
-import type { Route } from '../access/upstream-names.js'
+import type { Route } from '../access/upstream/upstream-names.js'
 import { releaseIdentity } from '../model/upstream-package.js'
 import type { ReachedUpstream } from './upstream-client.js'
 import type { FindOptions, UpstreamDocuments, UpstreamResponse } from './upstream-documents.js'
@@ -18,8 +18,19 @@ export interface GroupQuestion {
   readonly name: string
   /** Has at least one upstream. */
   readonly route: Route<ReachedUpstream>
-  /** The upstreams that cached files of the name came from. */
-  readonly sources: ReadonlySet<string>
+  readonly sources: readonly CachedSource[]
+}
+
+/** A cached file of a name, and the name of the upstream that it came from. */
+export interface CachedSource {
+  readonly version: string
+  readonly source: string
+}
+
+/** What one upstream says of a quarantine. One that lacks the name says nothing: indexes delete malware after its quarantine. */
+export interface QuarantineStatus {
+  readonly url: string
+  readonly isQuarantined: boolean
 }
 
 type Documents = Pick<UpstreamDocuments, 'find' | 'merged'>
@@ -30,39 +41,56 @@ type Documents = Pick<UpstreamDocuments, 'find' | 'merged'>
  */
 export async function findInGroup(
   documents: Documents,
-  { name, route, sources }: GroupQuestion,
+  question: GroupQuestion,
   options?: FindOptions,
-): Promise<GroupResponse> {
+): Promise<GroupResponse & { readonly statuses: readonly QuarantineStatus[] }> {
+  const { name, route, sources } = question
   const found: (Document & Supply)[] = []
+  const statuses: QuarantineStatus[] = []
   let absence: UpstreamResponse = { kind: 'absent' }
   for (const upstream of route.upstreams) {
     const answer = await documents.find(upstream, name, options)
-    const alone = { ...answer, supplies: answer.kind === 'document' ? [{ ...answer, upstream }] : [] }
-    if (answer.kind === 'away' || answer.status === 'quarantined') return alone
+    const isQuarantined = answer.kind !== 'away' && answer.status === 'quarantined'
+    if (isQuarantined || (answer.kind === 'document' && answer.staleBecause === undefined))
+      statuses.push({ url: upstream.url, isQuarantined })
+    const alone = {
+      ...answer,
+      supplies: answer.kind === 'document' ? [{ ...answer, upstream }] : [],
+      statuses,
+    }
+    if (answer.kind === 'away' || isQuarantined) return alone
     if (answer.kind === 'document') {
       if (!route.isMerged) return alone
       found.push({ ...answer, upstream })
       continue
     }
+    const hasSupplied = sources.some(({ source }) => source === upstream.upstream)
     // A token that has expired also gives "not found".
-    if (sources.has(upstream.upstream) && (!route.isMerged || answer.isDoubtful)) return alone
+    if (hasSupplied && (!route.isMerged || answer.isDoubtful)) return alone
     absence = answer
   }
   const [first] = found
-  if (first === undefined) return { ...absence, supplies: [] }
-  if (found.length === 1) return { ...first, supplies: found }
-  const supplies = withoutRepeats(name, found)
+  const supplies = withoutRepeats(question, found)
+  if (first === undefined || supplies.every(({ versions }) => versions.length === 0))
+    return { ...absence, supplies: [], statuses }
+  const isUnchanged = found.length === 1 && supplies[0]?.versions.length === first.versions.length
+  if (isUnchanged) return { ...first, supplies: found, statuses }
   const { staleBecause } = found.find((each) => each.staleBecause !== undefined) ?? {}
-  return { ...first, ...(await documents.merged(supplies)), staleBecause, supplies }
+  return { ...first, ...(await documents.merged(supplies)), staleBecause, supplies, statuses }
 }
 
-/** The first upstream that has a version supplies all its files. */
-function withoutRepeats(name: string, supplies: readonly Supply[]): Supply[] {
-  const taken = new Set<string>()
+/** One upstream supplies all files of a version: the one that a cached file of it came from, or else the first that has it. */
+function withoutRepeats({ name, route, sources }: GroupQuestion, supplies: readonly Supply[]): Supply[] {
+  const suppliers = new Map<string, string>()
+  for (const { upstream, protocol } of route.upstreams)
+    for (const { version, source } of sources)
+      if (source === upstream) suppliers.set(releaseIdentity({ protocol, name, version }), source)
   return supplies.map(({ upstream, document, versions: all }) => {
-    const releases = all.map(({ version }) => releaseIdentity({ protocol: upstream.protocol, name, version }))
-    const versions = all.filter((_, at) => !taken.has(releases[at] as string))
-    for (const release of releases) taken.add(release)
+    const versions = all.filter(({ version }) => {
+      const release = releaseIdentity({ protocol: upstream.protocol, name, version })
+      if (!suppliers.has(release)) suppliers.set(release, upstream.upstream)
+      return suppliers.get(release) === upstream.upstream
+    })
     return { upstream, document, versions }
   })
 }

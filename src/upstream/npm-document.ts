@@ -32,6 +32,8 @@ export interface Source {
   readonly url: string
   /** Hash of the archive that the upstream names, such as `sha512-…`, `sha1-…` (both in base64). */
   readonly integrity: string
+  /** Of the archive, if the upstream states it. */
+  readonly sizeBytes?: number | undefined
   /** The version in the document, to be kept beside its archive. */
   readonly manifest: string
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { imageOf } from '../../test/integration/image-fixture.js'
 import { EMPTY_DIGEST } from '../model/image-name.js'
 import { once } from '../runtime/streams.js'
+import { OCI_TOKEN_LIMITS } from './oci-authentication.js'
 import { OCI_CLIENT_LIMITS, OciClient, type OciRegistry } from './oci-client.js'
 import type { UpstreamClient } from './upstream-client.js'
 
@@ -93,7 +94,7 @@ function withTokens(sizeBytes = 0) {
 
 test('the token that was unused longest is forgotten beyond the limit', async () => {
   const { seen, tags } = withTokens()
-  for (let at = 0; at <= OCI_CLIENT_LIMITS.tokensMax; at++) await tags(`web${at}`)
+  for (let at = 0; at <= OCI_TOKEN_LIMITS.tokensMax; at++) await tags(`web${at}`)
   seen.asked.length = 0
   for (const name of ['web1', 'web0']) await tags(name)
   expect(seen.asked.filter((each) => each.includes('//auth'))).toEqual([expect.stringContaining(':web0:')])
@@ -103,7 +104,7 @@ test.each([
   ['tokenBytesMax', (sizeBytes: number) => withTokens(sizeBytes).tags()],
   ['referrersBytesMax', (sizeBytes: number) => scripted(() => [200, {}, '{}'.padEnd(sizeBytes)]).referrers()],
 ] as const)('an answer may have %s, and no byte more', async (limit, ask) => {
-  const bytesMax = OCI_CLIENT_LIMITS[limit]
+  const bytesMax = { ...OCI_CLIENT_LIMITS, ...OCI_TOKEN_LIMITS }[limit]
   expect(await ask(bytesMax)).toEqual([])
   await expect(ask(bytesMax + 1)).rejects.toThrow(`more than ${bytesMax} bytes`)
 })

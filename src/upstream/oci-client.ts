@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto'
-import { LRUCache } from 'lru-cache'
 import { MANIFEST_TYPES, type ParsedManifest, parseManifest } from '../archive/oci/image-manifest.js'
 import type { Digest } from '../model/content-hash.js'
 import { type MarketplaceError, unlessRefused } from '../model/error.js'
@@ -14,12 +13,18 @@ import {
 import { exceededJsonLimit } from '../model/json-limits.js'
 import { LIMITS } from '../model/limit.js'
 import { quietly } from '../model/quietly.js'
-import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { Clock } from '../runtime/clock.js'
 import type { OutboundStream } from '../runtime/outbound/outbound.js'
 import { type Download, download, isFileStatus, type RemoteFile } from './download.js'
 import {
-  type ReachedUpstream,
+  challengeOf,
+  isAt,
+  OciAuthentication,
+  type OciRegistry,
+  type Patience,
+  type Read,
+} from './oci-authentication.js'
+import {
   readBody,
   type UpstreamClient,
   type UpstreamRequest,
@@ -28,9 +33,6 @@ import {
 import { UpstreamFailure, unexpectedStatus } from './upstream-failure.js'
 
 export const OCI_CLIENT_LIMITS = {
-  /** One for each repository. */
-  tokensMax: 1_000,
-  tokenBytesMax: 64 * 1024,
   /** Of all pages of a list together. */
   listBytesMax: 16 * 1024 * 1024,
   listPagesMax: 1_000,
@@ -40,13 +42,10 @@ export const OCI_CLIENT_LIMITS = {
   valueBytes: 32,
 } as const
 
-/** The token specification's default for `expires_in`. */
-const TOKEN_SECONDS = 60
 const MANIFEST_ACCEPT = Object.values(MANIFEST_TYPES).join(', ')
 
-export type OciRegistry = ReachedUpstream<UpstreamProtocol>
-type Patience = Pick<UpstreamRequest, 'retryWithinMs' | 'silenceMs'>
-type Read<T> = (response: UpstreamResponse) => Promise<T>
+export type { OciRegistry }
+
 type Fields = Readonly<Record<string, unknown>>
 
 /** `doubtful`: the registry refuses. Docker Hub answers so for a repository that does not exist, and all do if the password is wrong. */
@@ -72,33 +71,16 @@ class BlobAbsent extends Error {
   }
 }
 
-/** The `Authorization` header for a scope. */
-interface Grant {
-  readonly header: Promise<string | undefined>
-  untilMs: number
-}
-
-interface Authenticated {
-  readonly header: string | undefined
-  readonly validMs: number
-}
-
-/** An answer with status 401 that says how to authenticate. */
-interface Challenged {
-  readonly challenge: string
-  readonly response: UpstreamResponse
-}
-
-type Answered<T> = { readonly result: T } | Challenged
-
 /** Reads from registries of images (OCI distribution specification), with token or Basic authentication. It verifies all digests. */
 export class OciClient {
-  readonly #grants = new LRUCache<string, Grant>({ max: OCI_CLIENT_LIMITS.tokensMax })
+  readonly #authenticated: OciAuthentication
 
   constructor(
     private readonly client: Pick<UpstreamClient, 'get' | 'retrying'>,
-    private readonly clock: Pick<Clock, 'monotonicMs'>,
-  ) {}
+    clock: Pick<Clock, 'monotonicMs'>,
+  ) {
+    this.#authenticated = new OciAuthentication(client, clock)
+  }
 
   /** Docker Hub does not count this as a pull. @param path such as `manifests/latest`. @throws UPSTREAM_FAILED */
   async head(
@@ -224,19 +206,24 @@ export class OciClient {
   /** Tries address and credentials. @returns a doubt whether it is a registry. @throws UPSTREAM_FAILED */
   probe(registry: OciRegistry, patience: Patience): Promise<string | undefined> {
     const url = urlOf(registry, undefined, '')
-    return this.#send(registry, '', { url, headers: {}, ...patience }, async ({ status, headers }) => {
-      // Some give anonymous clients a token only for a repository.
-      if (
-        status === 401 &&
-        registry.token === undefined &&
-        /^bearer /i.test(String(headers['www-authenticate']))
-      )
-        return undefined
-      if (status === 401 || status === 403) throw unexpectedStatus(registry, url, status)
-      return status === 200
-        ? undefined
-        : `${url} answers with status ${status}, so it may be no registry of images`
-    })
+    return this.#authenticated.send(
+      registry,
+      '',
+      { url, headers: {}, ...patience },
+      async ({ status, headers }) => {
+        // Some give anonymous clients a token only for a repository.
+        if (
+          status === 401 &&
+          registry.token === undefined &&
+          /^bearer /i.test(String(headers['www-authenticate']))
+        )
+          return undefined
+        if (status === 401 || status === 403) throw unexpectedStatus(registry, url, status)
+        return status === 200
+          ? undefined
+          : `${url} answers with status ${status}, so it may be no registry of images`
+      },
+    )
   }
 
   /** Follows `Link` through all pages, or throws: a part must not look like the whole. */
@@ -298,134 +285,16 @@ export class OciClient {
     const isBlob = path.startsWith('blobs/')
     const kind = isBlob ? 'file' : path.startsWith('manifests/') ? 'manifest' : 'document'
     const request: UpstreamRequest = { url: urlOf(registry, name, path), kind, ...more, headers }
-    return this.#send<T | Absence>(registry, scope, request, async (response) => {
+    return this.#authenticated.send<T | Absence>(registry, scope, request, async (response) => {
       const { status, url } = response
       if (isFileStatus(status, headers)) return read(response)
       if (status === 404) return 'absent'
       // Docker Hub answers 401 for a manifest of a repository that does not exist.
-      if (more.method === 'HEAD' && (status !== 401 || isBlob)) throw new HeadRefused()
+      if (more.method === 'HEAD' && (isBlob || challengeOf(response) === undefined)) throw new HeadRefused()
       if ((status === 401 || status === 403) && (isAt(registry, url) || challengeOf(response)))
         return 'doubtful'
       if (path.startsWith('referrers/') && [400, 405, 406].includes(status)) return 'absent'
       throw unexpectedStatus(registry, request.url, status)
-    })
-  }
-
-  /** Sends a request, and once more if the registry asks for credentials. */
-  async #send<T>(registry: OciRegistry, scope: string, request: UpstreamRequest, read: Read<T>): Promise<T> {
-    const key = JSON.stringify([registry.url, registry.token, scope])
-    const used = this.#validGrant(key)
-    const ask = (token: string | undefined) =>
-      this.client.get({ ...registry, token }, request, async (response): Promise<Answered<T>> => {
-        const challenge = challengeOf(response)
-        return challenge === undefined ? { result: await read(response) } : { challenge, response }
-      })
-    let answer = await ask(await used?.header)
-    if ('challenge' in answer && isAt(registry, answer.response.url)) {
-      const { challenge } = answer
-      const grant = this.#renewed(key, used, () => this.#authenticate(registry, scope, challenge, request))
-      answer = await ask(await grant.header)
-    }
-    if ('result' in answer) return answer.result
-    const isRefused = isAt(registry, answer.response.url) || !/^bearer\s/i.test(answer.challenge)
-    // Nobody reads the body of a refusal.
-    return isRefused ? read(answer.response) : this.#sendAnonymously(registry, answer, request, read)
-  }
-
-  /** Asks the registry that a redirect leads to, with a token that it gives to everybody. It must not say where the password goes. */
-  async #sendAnonymously<T>(
-    registry: OciRegistry,
-    { challenge, response: { url } }: Challenged,
-    request: UpstreamRequest,
-    read: Read<T>,
-  ): Promise<T> {
-    const anonymous = { ...registry, token: undefined }
-    const scope = parameterIn(challenge, 'scope') ?? ''
-    const key = JSON.stringify([registry.url, new URL(url).origin, challenge])
-    const grant = this.#renewed(key, undefined, () =>
-      this.#authenticate(anonymous, scope, challenge, request),
-    )
-    const redirected = { ...request, url, needsToken: true }
-    return this.client.get({ ...registry, token: await grant.header }, redirected, (response) => {
-      if (response.status === 401) this.#grants.delete(key)
-      return read(response)
-    })
-  }
-
-  #validGrant(key: string): Grant | undefined {
-    const grant = this.#grants.get(key)
-    return grant !== undefined && grant.untilMs > this.clock.monotonicMs() ? grant : undefined
-  }
-
-  /** Returns another grant than the refused one. Requests that need it at the same time share it. */
-  #renewed(key: string, refused: Grant | undefined, authenticate: () => Promise<Authenticated>): Grant {
-    const known = this.#validGrant(key)
-    if (known !== undefined && known !== refused) return known
-    const beganMs = this.clock.monotonicMs()
-    const answer = authenticate()
-    const grant = { header: answer.then(({ header }) => header), untilMs: Number.POSITIVE_INFINITY }
-    answer
-      .then(
-        ({ validMs }) => beganMs + validMs,
-        () => beganMs,
-      )
-      .then((untilMs) => {
-        grant.untilMs = untilMs
-      })
-    this.#grants.set(key, grant)
-    return grant
-  }
-
-  /** Answers a challenge: with the credentials themselves, or with a token from the service that it names. */
-  async #authenticate(
-    registry: OciRegistry,
-    scope: string,
-    challenge: string,
-    { retryWithinMs, silenceMs }: Patience,
-  ): Promise<Authenticated> {
-    const { token } = registry
-    const credentials =
-      token === undefined || token.includes(' ')
-        ? token
-        : `Basic ${btoa(token.includes(':') ? token : `token:${token}`)}`
-    const [, bearer] = /(?:^|,)\s*bearer\s(.*)/is.exec(challenge) ?? []
-    if (bearer === undefined || /^bearer /i.test(credentials ?? ''))
-      return { header: credentials, validMs: Number.POSITIVE_INFINITY }
-    const realm = parameterIn(bearer, 'realm') ?? ''
-    const service = parameterIn(bearer, 'service')
-    if (!URL.canParse(realm))
-      throw new UpstreamFailure(registry, 'it wants a token, and does not say from where')
-    const url = new URL(realm)
-    if (
-      credentials !== undefined &&
-      url.protocol !== 'https:' &&
-      registry.url.startsWith('https:') &&
-      url.host !== new URL(registry.url).host
-    )
-      throw new UpstreamFailure(registry, `its token service ${url.origin} does not encrypt`)
-    if (service !== undefined) url.searchParams.set('service', service)
-    if (scope !== '') url.searchParams.set('scope', scope)
-    const request = {
-      url: url.href,
-      headers: { accept: 'application/json' },
-      needsToken: true,
-      kind: 'token' as const,
-      retryWithinMs,
-      silenceMs,
-    }
-    return this.client.get({ ...registry, token: credentials }, request, async (response) => {
-      const { status } = response
-      // Some refuse the token for a repository that does not exist. The registry then refuses too.
-      if ([400, 403, 404].includes(status) || (status === 401 && credentials === undefined))
-        return { header: undefined, validMs: 0 }
-      if (status !== 200) throw unexpectedStatus(registry, `a token at ${url.origin}`, status)
-      const body = await readBody(registry, response, OCI_CLIENT_LIMITS.tokenBytesMax)
-      const fields: Fields = quietly(() => JSON.parse(body.toString())) ?? {}
-      const given = fields.token || fields.access_token
-      if (typeof given !== 'string' || !/^[!-~]+$/.test(given))
-        throw new UpstreamFailure(registry, `${url.origin} answers without a token`)
-      // A tenth of its time is left for the way.
-      return { header: `Bearer ${given}`, validMs: (Number(fields.expires_in) || TOKEN_SECONDS) * 900 }
     })
   }
 }
@@ -446,19 +315,6 @@ function pathOf({ url }: OciRegistry): string {
 
 function urlOf(registry: OciRegistry, name: string | undefined, path: string): string {
   return `${new URL(registry.url).origin}/v2/${name === undefined ? '' : `${pathOf(registry)}${name}/`}${path}`
-}
-
-function challengeOf({ status, headers }: UpstreamResponse): string | undefined {
-  const challenge = headers['www-authenticate']
-  return status === 401 && challenge !== undefined ? String(challenge) : undefined
-}
-
-function parameterIn(challenge: string, name: string): string | undefined {
-  return new RegExp(`\\b${name}=(?:"([^"]*)"|([^,\\s]*))`, 'i').exec(challenge)?.slice(1).join('')
-}
-
-function isAt(registry: OciRegistry, url: string): boolean {
-  return new URL(url).origin === new URL(registry.url).origin
 }
 
 function digestIn(text: unknown): Digest | undefined {

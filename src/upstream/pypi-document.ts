@@ -63,6 +63,7 @@ export function findPypiSource(
   return {
     url: isMetadata ? found.url.replace(/\?|$/, '.metadata$&') : found.url,
     integrity: hex === undefined ? '' : `${algorithm}-${Buffer.from(hex, 'hex').toString('base64')}`,
+    sizeBytes: isMetadata ? undefined : found.size,
     manifest: JSON.stringify(file),
   }
 }

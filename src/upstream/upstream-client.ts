@@ -1,4 +1,4 @@
-import type { Upstream } from '../access/upstream.js'
+import type { Upstream } from '../access/upstream/upstream.js'
 import { FORMATS, type PackageManager } from '../format/format.js'
 import { withSchemeOf } from '../model/archive-url.js'
 import { MarketplaceError } from '../model/error.js'

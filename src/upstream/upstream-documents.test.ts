@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { type Reply, ScriptedUpstream, UPSTREAM } from '../../test/sim/scripted-upstream.js'
-import { toNamePattern, toUpstreamName } from '../access/upstream.js'
+import { toNamePattern, toUpstreamName } from '../access/upstream/upstream.js'
 import { pause } from '../runtime/clock.js'
 import { silentLogger } from '../runtime/logger.js'
 import { silentMetrics } from '../runtime/metrics.js'
@@ -127,6 +127,12 @@ test('a caller gives up on a long download, which goes on for the next one', asy
   expect(await find()).toMatchObject({ error: { message: expect.stringContaining('not ended after 50 s') } })
   expect(await find()).toMatchObject({ kind: 'document' })
   expect(script.requests).toHaveLength(1)
+})
+
+test('two upstreams at one address share no answers', async () => {
+  const { find } = scripted({ status: 404 }, documentWith('1.0.0'))
+  const kindAt = async (name: string) => (await find('x', {}, { ...UPSTREAM, upstream: name as never })).kind
+  expect([await kindAt('one'), await kindAt('other')]).toEqual(['absent', 'document'])
 })
 
 test('404 is doubtful only as the answer to a token', async () => {

@@ -7,6 +7,7 @@ import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
 import { type DocumentLibrary, documentText } from './document-text.js'
 import type { Supply } from './group-documents.js'
 import { findIndexSource, readIndexDocument } from './index-document.js'
+import type { MergedPart } from './merged-document.js'
 import { mergeIndexDocuments, mergeNpmDocuments, mergePypiDocuments } from './merged-document.js'
 import { findNpmSource, type ReadDocument, readNpmDocument } from './npm-document.js'
 import { findPypiSource, readPypiDocument } from './pypi-document.js'
@@ -111,7 +112,7 @@ export class UpstreamDocuments {
   readonly #cargoSettings = new Map<string, CargoSettings & { readonly askedMs: number }>()
   readonly #reduced = new WeakMap<Uint8Array, Uint8Array>()
   /** By the first of their documents. */
-  readonly #merged = new WeakMap<Uint8Array, { from: readonly Uint8Array[]; merged: ReadDocument }>()
+  readonly #merged = new WeakMap<Uint8Array, { from: readonly MergedPart[]; merged: ReadDocument }>()
   /** The last one of each document: the tabs of a page all need the same. */
   readonly #manifests = new WeakMap<Uint8Array, { version: string; manifest: string | undefined }>()
 
@@ -159,22 +160,22 @@ export class UpstreamDocuments {
     return UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version)
   }
 
-  /** Returns one document with the versions that each upstream supplies. It is made again only if one of theirs has changed. */
+  /** Returns one document with the versions that each upstream supplies. It is made again only after a change. */
   async merged(supplies: readonly Supply[]): Promise<ReadDocument> {
     const first = defined(supplies[0], 'the first upstream of a group')
-    const from = supplies.map(({ document }) => document)
-    const last = this.#merged.get(first.document)
-    if (last?.from.length === from.length && last.from.every((each, at) => each === from[at]))
-      return last.merged
     const parts = supplies.map(({ document, versions }) => ({
       document,
       versions: versions.map(({ version }) => version),
     }))
+    const last = this.#merged.get(first.document)
+    const isSame = ({ document, versions }: MergedPart, at: number) =>
+      document === parts[at]?.document && versions.join() === parts[at].versions.join()
+    if (last?.from.length === parts.length && last.from.every(isSame)) return last.merged
     const document = await this.parts.thread.run(UPSTREAM_ADAPTERS[first.upstream.protocol].merge, parts)
     // Tags come from the first upstream alone.
     const later = supplies.slice(1).flatMap(({ versions }) => versions.map((each) => ({ ...each, tags: [] })))
     const merged = { document, versions: [...first.versions, ...later] }
-    this.#merged.set(first.document, { from, merged })
+    this.#merged.set(first.document, { from: parts, merged })
     return merged
   }
 
@@ -275,8 +276,9 @@ export class UpstreamDocuments {
   }
 }
 
-function keyOf({ protocol, url }: ReachedUpstream, name: string): string {
-  return `${protocol} ${url} ${name}`
+/** Two upstreams at one address may have tokens for different packages. */
+function keyOf({ upstream, protocol, url }: ReachedUpstream, name: string): string {
+  return `${upstream} ${protocol} ${url} ${name}`
 }
 
 const ENTRY_BYTES = 200

@@ -1,4 +1,4 @@
-import type { Upstream } from '../access/upstream.js'
+import type { Upstream } from '../access/upstream/upstream.js'
 import { MarketplaceError } from '../model/error.js'
 
 /** Why a request to an upstream failed. All kinds but `unusable` may pass. */

@@ -5,8 +5,8 @@ import {
   toUpstreamPattern,
   type UpstreamDemand,
   type UpstreamRule,
-} from '../access/upstream.js'
-import { isReserved, upstreamFor } from '../access/upstream-names.js'
+} from '../access/upstream/upstream.js'
+import { isReserved, upstreamFor } from '../access/upstream/upstream-names.js'
 import type { PackageAdvisory } from '../model/advisory.js'
 import { isLicensed, isMalware, ruleAgainstImage, verdictOn } from './upstream-rules.js'
 

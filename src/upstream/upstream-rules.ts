@@ -1,6 +1,6 @@
 import satisfiesLicenses from 'spdx-satisfies'
-import type { UpstreamRule } from '../access/upstream.js'
-import { covers, coversExactly } from '../access/upstream-names.js'
+import type { UpstreamRule } from '../access/upstream/upstream.js'
+import { covers, coversExactly } from '../access/upstream/upstream-names.js'
 import { FORMATS, type PackageManager } from '../format/format.js'
 import { affects, type PackageAdvisory } from '../model/advisory.js'
 import { quietly } from '../model/quietly.js'

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { FILE_LIMITS } from '../../console/files/limits.js'
 import { VersionFiles } from '../../console/files/version-files.js'
 import { Readmes } from '../../console/readmes.js'
-import { toNamePattern, toUpstreamName } from '../../src/access/upstream.js'
+import { toNamePattern, toUpstreamName } from '../../src/access/upstream/upstream.js'
 import { packTarGz } from '../../src/archive/tar-writer.js'
 import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
 import { OddUpstream } from '../integration/odd-upstream.js'

@@ -2,7 +2,9 @@ import { randomBytes } from 'node:crypto'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { publishBody } from '../integration/gateway-fixture.js'
+import { imageOf } from '../integration/image-fixture.js'
 import { OddUpstream } from '../integration/odd-upstream.js'
+import { ScriptedOci } from '../integration/scripted-oci.js'
 import { browserPath, flawsOf } from './browser.js'
 import { type ClaimedSite, makeToken, press, startClaimedSite } from './claimed-site.js'
 
@@ -196,6 +198,20 @@ describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
     await site.change('restrictScope', { scope: 'types/' })
     expect(await read('/packages/types/ms')).toBe((await read('/packages/types/zz')).replaceAll('zz', 'ms'))
     for (const path of ['/upstream', '/search?q=ms']) expect(await read(path)).not.toContain('@types')
+  })
+
+  test('a cached image is listed beside packages, and its page says what is here', async () => {
+    using hub = await new ScriptedOci().start()
+    const { digest } = hub.offer('tools/web', imageOf(['layer']), '1.27')
+    const address = { url: hub.url(), archiveOrigins: hub.url('tokens'), network: 'private' }
+    await site.change('setUpstream', { upstream: 'hub', protocol: 'oci', packages: 'hub/*', ...address })
+    const headers = { authorization: `Bearer ${token}` }
+    expect((await fetch(`${site.url}/v2/hub/tools/web/manifests/1.27`, { headers })).status).toBe(200)
+    await open('/upstream')
+    await page.getByRole('link', { name: 'hub/tools/web' }).click()
+    await page.getByRole('cell', { name: digest }).waitFor()
+    expect(await page.getByRole('row', { name: '1.27' }).innerText()).toContain('needs the upstream')
+    expect(await flawsOf(page, 'cached-image')).toEqual([])
   })
 
   test('a page lists the cached versions while its upstream is down', async () => {

@@ -25,7 +25,10 @@ export class AdminSite implements AsyncDisposable {
   static async start(nodes = 1): Promise<AdminSite> {
     const cluster = await TestCluster.start(nodes)
     const ada = newSigner()
-    const client = new MarketplaceBuilder().withCluster(cluster.endpoints).withIdentity(ada).build()
+    const client = new MarketplaceBuilder()
+      .withCluster(cluster.endpoints.slice(0, 1))
+      .withIdentity(ada)
+      .build()
     const secret = await readFile(join(cluster.node(0).config.dataFolder, 'claim-secret'), 'utf8')
     await client.access.change(ada, changes.claim('ada'), secret.trim())
     const site = new AdminSite(cluster, await startGateway(cluster.endpoints, silentLogger), client, ada)

@@ -4,7 +4,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { toAccountName } from '../../src/access/account-name.js'
 import { inspectArchive } from '../../src/archive/inspect.js'
 import { toMetadata } from '../../src/archive/manifest.js'
@@ -16,6 +16,7 @@ import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
 import { serve as serveHttp } from '../moving/local-server.js'
 import { changes } from '../state/access.js'
 import { runCommand } from './command-line.js'
+import { beginFile } from './faulty-upstream.js'
 import { LogLines, newToken, startGateway } from './gateway-fixture.js'
 import { collect, contentOf, newSigner } from './package-fixture.js'
 import { TestCluster } from './test-cluster.js'
@@ -124,6 +125,55 @@ test('what a broken registry cannot give is named, the rest moves, and the next 
   } finally {
     server.close()
   }
+})
+
+test('a download that breaks off resumes, and an archive that is marked as gzip moves unchanged', async () => {
+  const ranges: unknown[] = []
+  const { server, url } = await serve('web', ['1.0.0', '2.0.0'], {
+    '1.0.0': (answer, archive) => {
+      ranges.push(answer.req.headers.range)
+      const rest = beginFile(Buffer.from(archive), answer, answer.req)
+      if (ranges.length > 1) answer.end(rest)
+      else answer.write(rest.subarray(0, 50), () => answer.socket?.end())
+    },
+    '2.0.0': (answer, archive) => answer.setHeader('content-encoding', 'gzip').end(archive),
+  })
+  onTestFinished(() => void server.close())
+  expect(await runCommand(['import', 'registry', url, 'web'], { work })).toMatchObject({
+    code: 0,
+    json: { published: 2 },
+  })
+  expect(ranges).toEqual([undefined, 'bytes=50-'])
+})
+
+test.each([
+  ['a devpi index that inherits from a mirror', ['acme-web'], 'the devpi index root/pypi is a mirror'],
+  [
+    'a list with well-known public names',
+    ['pip', 'six', 'idna', 'Requests'],
+    'its list has pip, requests, idna, six',
+  ],
+])('an import stops at %s', async (_, names, why) => {
+  const settings = (result: object) => ({ type: 'indexconfig', result })
+  const documents: Record<string, object> = {
+    '/team/dev/+simple/': { projects: names.map((name) => ({ name })) },
+    ...(names.length === 1 && {
+      '/team/dev?no_projects': settings({ type: 'stage', bases: ['team/prod'] }),
+      '/team/prod?no_projects': settings({ type: 'stage', bases: ['team/dev', 'root/pypi'] }),
+      '/root/pypi?no_projects': settings({ type: 'mirror' }),
+    }),
+  }
+  const server = createServer(({ url = '' }, answer) =>
+    answer.writeHead(url in documents ? 200 : 404).end(JSON.stringify(documents[url])),
+  )
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  onTestFinished(() => void server.close())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/team/dev/+simple/`
+  const { json } = await runCommand(['import', 'registry', url, '--pypi'], { work })
+  expect(json.error).toMatchObject({
+    message: expect.stringContaining(why),
+    help: expect.stringContaining('--packages FILE'),
+  })
 })
 
 test('a version that is here with other bytes stays as it is, and is reported', async () => {

@@ -163,11 +163,13 @@ test('names are served as npm spells them, and names that npm does not have are 
       status: 404,
       json: { error: expect.stringMatching(/but (JSONStream|@acme\/_private)/) },
     })
-  for (const path of ['.hidden', '_x', '@acme', 'a%2fb', '@a%2fb%2fc', '@a%252fb', '%zz', '@A%2fb'])
+  for (const path of ['.hidden', '_x', '@acme', 'a%2fb', '@a%2fb%2fc', '@a%252fb', '%zz'])
     expect([path, await send(`/${path}`)]).toMatchObject([
       path,
       { status: 400, json: { error: expect.any(String) } },
     ])
+  // Other registries allow capitals in a scope.
+  expect((await send('/@A%2fb')).status).toBe(404)
 })
 
 test('an archive of this registry is sent while the question for an upstream stands still', async () => {
@@ -175,7 +177,7 @@ test('an archive of this registry is sent while the question for an upstream sta
   await send('/locked', { method: 'PUT', json: body })
   const connect = () => {
     const client = new MarketplaceBuilder().withCluster(cluster.endpoints).build()
-    client.upstreams.fetch = () => new Promise(() => {})
+    client.upstreams.begin = () => new Promise(() => {})
     return client
   }
   await using gateway = await startGateway([], log, {}, { connect })

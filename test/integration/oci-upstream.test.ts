@@ -342,11 +342,16 @@ test('a server behind a redirect gets no request unless it is public or named, a
   hub.asked.length = 0
   expect(await said(`quay/far/web/blobs/${digest}`)).toMatch(/^503 .*--archive-host/)
   expect(hub.asked).toEqual([])
-  quay.intercept = (line, response) =>
-    line.startsWith('store') &&
-    !!response.writeHead(401, { 'www-authenticate': `Bearer realm="${quay.url('store')}/steal"` }).end()
-  expect(await said(`quay/far/web/blobs/${digest}`)).toMatch(/^503 .*status 401/)
-  expect(quay.count('/steal')).toBe(0)
+  const sent = new Set<string | undefined>()
+  quay.intercept = (line, response) => {
+    if (!line.startsWith('store')) return false
+    sent.add(response.req.headers.authorization)
+    return !!response
+      .writeHead(401, { 'www-authenticate': `Bearer realm="${quay.url('store')}/steal"` })
+      .end()
+  }
+  expect(await said(`quay/far/web/blobs/${digest}`)).toMatch(/^404/)
+  expect([quay.count('/steal'), [...sent]]).toEqual([1, [undefined]])
   quay.intercept = undefined
 })
 

@@ -14,6 +14,7 @@ import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
 import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
 import { changes } from '../state/access.js'
 import { runCommand } from './command-line.js'
+import { Halting } from './faulty-upstream.js'
 import { startGateway } from './gateway-fixture.js'
 import { newSigner } from './package-fixture.js'
 import { eventually, TestCluster } from './test-cluster.js'
@@ -39,16 +40,19 @@ const failing = new Set<string>()
 const listed = new Map<string, object[]>()
 const asked: { path: string; authorization: string | undefined }[] = []
 let isDown = false
+let halting = new Halting()
 const servers = [createServer(answer), createServer(answer)] as const
 const urlOf = (at: 0 | 1) => `http://127.0.0.1:${(servers[at].address() as AddressInfo).port}`
 
-function answer({ url = '', headers }: IncomingMessage, response: ServerResponse): void {
+function answer(request: IncomingMessage, response: ServerResponse): void {
+  const { url = '', headers } = request
   const path = decodeURIComponent(url)
   asked.push({ path, authorization: headers.authorization })
   const files = listed.get(path)
   const body = files ? JSON.stringify({ files }) : served.get(path)
   if (isDown) response.destroy()
   else if (path.includes('denied')) response.writeHead(403).end()
+  else if (/^\/(late|unhashed)-.*whl$/.test(path)) halting.send(Buffer.from(body ?? ''), response, request)
   else if (failing.has(path)) response.writeHead(500).end()
   else if (path === '/simple/moved/') response.writeHead(302, { location: '/other/place/moved/' }).end()
   else response.writeHead(body === undefined ? 404 : 200).end(body)
@@ -246,6 +250,70 @@ test('a license is read from the metadata, and then counts for the whole version
   await eventually('it is hidden', async () => (await namesOn('licensed')).join() === good || undefined)
 })
 
+test('a large wheel whose license is refused ends before its last byte', async () => {
+  const options = { name: 'late', version: '1', license: 'GPL-3.0-only' }
+  const name = 'late-1-py3-none-any.whl'
+  const bytes = zipOf([
+    ['late-1.dist-info/METADATA', metadataOf(options)],
+    ['data', randomBytes(3 << 20)],
+  ])
+  offer(options, {}, { name, bytes })
+  await command('upstream rule late --packages pypi:late --licenses MIT')
+  const answer = await get(`files/late/${name}`)
+  halting.finish()
+  expect(answer.status).toBe(200)
+  await expect(answer.arrayBuffer()).rejects.toThrow()
+  expect(await said(get(`files/late/${name}`))).toMatch(/^403.*the rule late/s)
+})
+
+test('a file without a hash must have the size that its page states, and begins without a length', async () => {
+  const cut = offer({ name: 'cut', version: '1' }, { hashes: {} })
+  const whole = served.get(`/${cut}`) as Uint8Array
+  for (const [bytes, why] of [
+    [100, 'it sends 100 bytes, and its page states'],
+    [0, 'an empty file'],
+  ] as const) {
+    served.set(`/${cut}`, whole.subarray(0, bytes))
+    expect(await said(get(`files/cut/${cut}`))).toMatch(new RegExp(`^503.*${why}`, 's'))
+  }
+  served.set(`/${cut}`, whole)
+  await cache('cut', cut)
+  const large = { name: 'unhashed-1-py3-none-any.whl', bytes: randomBytes(3 << 20) }
+  offer({ name: 'unhashed', version: '1' }, { hashes: {} }, large)
+  halting = new Halting()
+  const answer = await get(`files/unhashed/${large.name}`)
+  halting.finish()
+  expect([answer.headers.get('transfer-encoding'), (await answer.arrayBuffer()).byteLength]).toEqual([
+    'chunked',
+    3 << 20,
+  ])
+})
+
+test('a quarantine blocks cached files, outlasts the project and an outage, and ends when the index lifts it', async () => {
+  const file = offer({ name: 'suspect', version: '1' })
+  await cache('suspect', file)
+  const files = listed.get('/simple/suspect/') as object[]
+  listed.delete('/simple/suspect/')
+  const download = () => said(get(`files/suspect/${file}`))
+  for (const text of [
+    JSON.stringify({ files: [], 'project-status': { status: 'quarantined' } }),
+    '<html><head><meta name="pypi:project-status" content="quarantined"></head></html>',
+  ]) {
+    served.set('/simple/suspect/', text)
+    expect(await said(page('suspect'))).toMatch(/^403.*quarantine/s)
+    expect(await download()).toMatch(/^403.*quarantine/s)
+    served.delete('/simple/suspect/')
+    for (isDown of [true, false]) {
+      await said(page('suspect'))
+      expect(await download()).toMatch(/^403.*quarantine/s)
+    }
+    listed.set('/simple/suspect/', files)
+    expect(await namesOn('suspect')).toEqual([file])
+    expect(await download()).toMatch(/^200/)
+    listed.delete('/simple/suspect/')
+  }
+})
+
 test('an advisory about malware blocks a version', async () => {
   const [bad] = ['1.0', '1.1'].map((version) => offer({ name: 'evil-pkg', version }))
   const affected = [{ package: { ecosystem: 'PyPI', name: 'Evil_Pkg' }, versions: ['1.0.0'] }]
@@ -296,13 +364,16 @@ test('people see versions, and what the cached ones need', async () => {
   ])
 })
 
-test('a withdrawn file stays for lock files, and a replaced one keeps its first content', async () => {
+test('a withdrawn file is yanked, and a replaced one keeps its first content', async () => {
   const [gone = '', replaced = ''] = ['1', '2'].map((version) => offer({ name: 'fickle', version }))
   for (const file of [gone, replaced]) await cache('fickle', file)
   const first = listed.get('/simple/fickle/')?.[1] as { hashes: object }
   listed.delete('/simple/fickle/')
   offer({ name: 'fickle', version: '2', summary: 'Other' })
-  expect((await project('fickle')).files).toMatchObject([{ filename: replaced, hashes: first.hashes }])
+  expect((await project('fickle')).files).toMatchObject([
+    { filename: replaced, hashes: first.hashes, yanked: false },
+    { filename: gone, yanked: expect.stringContaining('withdrawn') },
+  ])
   expect(await said(get(`files/fickle/${replaced}.metadata`))).toBe(
     `200 ${metadataOf({ name: 'fickle', version: '2' })}`,
   )

@@ -175,6 +175,16 @@ test('an evicted version is fetched again, also at a mirror, and nobody gets oth
   await until('both are cached again', 5)
   for (const name of ['changed', 'changed-large']) {
     upstream.publish(name, '1.0.0', {}, undefined, randomBytes(archives.get(name)?.length ?? 0))
+    // A large file has begun before its hash is known. The next try gets the reason.
+    if (name === 'changed-large') {
+      const first = await get(tarball(name))
+      expect(
+        await first.arrayBuffer().then(
+          () => first.ok,
+          () => false,
+        ),
+      ).toBe(false)
+    }
     const answer = await get(tarball(name))
     expect([answer.ok, await answer.text()]).toEqual([
       false,

@@ -52,6 +52,11 @@ describe.each(FORMATS)('$protocol', (format) => {
       ['upstream add', name, url, '--private-network --packages *', ...format.flags, ...more].join(' '),
     )
 
+  const group = () =>
+    site.command(
+      `upstream group ${protocol} ${firstName} ${secondName}${format.canMerge ? ' --merge merged*' : ''}`,
+    )
+
   /** Asks for a file as a client does. */
   async function open(name: string, version: string, bytes: Buffer, init?: RequestInit): Promise<Response> {
     const before = format.versionPath && (await site.get(format.versionPath(name, version)))
@@ -93,9 +98,7 @@ describe.each(FORMATS)('$protocol', (format) => {
   beforeAll(async () => {
     await add(firstName, await first.start())
     await add(secondName, await second.start())
-    await site.command(
-      `upstream group ${protocol} ${firstName} ${secondName}${format.canMerge ? ' --merge merged*' : ''}`,
-    )
+    await group()
   })
 
   afterEach(() => {
@@ -220,6 +223,32 @@ describe.each(FORMATS)('$protocol', (format) => {
     expect(await download(name, '1.0.0', bytes)).toBe('whole')
   })
 
+  test('a large file that turns out to be compressed once more is never completed with other bytes', async () => {
+    const bytes = first.publish('encoded', '1.0.0', Buffer.concat([large(), Buffer.alloc(3_000_000)]))
+    const halting = new Halting()
+    first.onFile = (all, response, request) =>
+      halting.send(gzipSync(all), response.setHeader('content-encoding', 'gzip'), request)
+    // A wheel is decoded at the first try, so its start may be too short to begin early.
+    smallWithinMs = 0
+    const answer = await open('encoded', '1.0.0', bytes)
+    halting.finish()
+    expect(await outcomeOf(answer, bytes)).toMatch(/^(cut|whole)$/)
+    await stored('encoded', bytes.length)
+    expect(await download('encoded', '1.0.0', bytes)).toBe('whole')
+  })
+
+  test('a rule also stops a small file that is being fetched', async () => {
+    const bytes = first.publish('barred', '1.0.0', small())
+    const halting = new Halting()
+    first.onFile = halting.send
+    const running = download('barred', '1.0.0', bytes)
+    await eventually('it is being fetched', () => first.ranges.length > 0 || undefined)
+    await site.command(`upstream rule barred-${protocol} --${protocol} --packages barred --block`)
+    await site.command('upstream list')
+    halting.finish()
+    expect(await running).toMatch(/^403 .*the rule barred/)
+  })
+
   test('a redirect to another server is followed without the token', async () => {
     const bytes = first.publish('moved', '1.0.0', small())
     const tokens: unknown[] = []
@@ -299,6 +328,9 @@ describe.each(FORMATS)('$protocol', (format) => {
     second.publish('lost', '99.0.0', small())
     expect(await listed('lost')).toEqual(format.withdrawnIs === 'yanked' ? ['1.0.0 yanked'] : 404)
     expect([await download('lost', '1.0.0', bytes), second.asked]).toEqual(['whole', []])
+    expect(await site.command(['upstream show lost', ...format.flags].join(' '))).toMatchObject({
+      upstream: firstName,
+    })
   })
 
   test('a miss is cached briefly, and a reserved name reaches no upstream', async () => {
@@ -307,6 +339,33 @@ describe.each(FORMATS)('$protocol', (format) => {
     for (const name of ['missing', 'missing', 'secret']) expect(await listed(name)).toBe(404)
     expect([first.asked.length, second.asked.length]).toEqual([1, 1])
   })
+
+  if (protocol === 'oci')
+    test.each([401, 403, 404])(
+      'an upstream that answers its list of tags with %i still supplies its images',
+      async (status) => {
+        const name = `unlisted${status}`
+        const [own] = [first, second].map((each) => each.publish(name, '1.0.0', small())) as [Buffer]
+        first.onDocument = (response) => /tags\/list/.test(response.req.url ?? '') && fails(status)(response)
+        expect(await site.said(`/v2/${name}/manifests/1.0.0`)).toContain(sha256(own))
+        expect(second.asked).toEqual([])
+      },
+    )
+
+  if (protocol === 'pypi')
+    test('only the upstream that has quarantined a project can lift that', async () => {
+      const bytes = second.publish('mergedbad', '6.6', small())
+      await cache('mergedbad', '6.6', bytes)
+      first.publish('mergedbad', '1.0', small())
+      const page = JSON.stringify({ files: [], 'project-status': { status: 'quarantined' } })
+      for (const onDocument of [(response: ServerResponse) => Boolean(response.end(page)), fails(404)]) {
+        second.onDocument = onDocument
+        expect(await listed('mergedbad')).toBe(403)
+        expect(await download('mergedbad', '6.6', bytes)).toMatch(/^403/)
+      }
+      second.onDocument = undefined
+      expect(await listed('mergedbad')).toEqual(['1.0', '6.6'])
+    })
 
   if (format.canMerge) {
     test('versions are merged for the names that an admin has chosen, and the first upstream wins each', async () => {
@@ -318,6 +377,15 @@ describe.each(FORMATS)('$protocol', (format) => {
         'whole',
         'whole',
       ])
+    })
+
+    test('a cached version that its upstream withdraws gets no files from a later one', async () => {
+      await cache('mergedgone', '1.0.0', first.publish('mergedgone', '1.0.0', small()))
+      first.packages.delete('mergedgone')
+      for (const version of ['1.0.0', '2.0.0']) second.publish('mergedgone', version, small())
+      expect(await listed('mergedgone')).toEqual(
+        format.withdrawnIs === 'yanked' ? ['1.0.0 yanked', '2.0.0'] : ['2.0.0'],
+      )
     })
 
     test('an evicted file comes from its own upstream again, although an earlier one has that version now', async () => {
@@ -339,11 +407,18 @@ describe.each(FORMATS)('$protocol', (format) => {
     await site.command('upstream cache --max-size none')
   }
 
+  test('the removal of a member warns that its names now come from another', async () => {
+    const { err } = await site.run(`upstream remove ${firstName}`, { json: false })
+    expect(err).toContain(`which ends. Its names now come from ${secondName}`)
+    await add(firstName, first)
+    await group()
+  })
+
   const { lockOf } = format
   if (lockOf !== undefined)
     test('prefetch caches the version of a lock file, and pins only that one until it is unpinned', async () => {
       const bytes = first.publish('locked', '1.0.0', small())
-      const [file, text] = lockOf('locked', '1.0.0')
+      const [file, text] = lockOf('locked', '1.0.0', bytes)
       await writeFile(join(site.work, file), text)
       const pin = `lock:admin/${file}`
       expect(await site.command(`upstream prefetch ${file}`)).toMatchObject({ cached: 1, refused: [], pin })
@@ -354,8 +429,13 @@ describe.each(FORMATS)('$protocol', (format) => {
       expect(await site.cachedBytes(protocol, 'locked')).toBe(bytes.length)
       await site.command(`upstream unpin ${pin}`)
       await evict('locked')
-      await writeFile(join(site.work, file), lockOf('locked', '3.0.0')[1])
-      const { code, json } = await site.run(`upstream prefetch ${file} --no-pin`)
-      expect([code, json.refused]).toMatchObject([3, [{ name: 'locked', reason: 'VERSION_NOT_FOUND' }]])
+      for (const [version, reason] of [
+        ['3.0.0', 'VERSION_NOT_FOUND'],
+        ['2.0.0', 'HASH_MISMATCH'],
+      ] as const) {
+        await writeFile(join(site.work, file), lockOf('locked', version, bytes)[1])
+        const { code, json } = await site.run(`upstream prefetch ${file} --no-pin`)
+        expect([code === 0, json.refused]).toMatchObject([false, [{ name: 'locked', reason }]])
+      }
     })
 })

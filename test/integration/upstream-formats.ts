@@ -29,8 +29,8 @@ export interface Format {
   versionPath?(name: string, version: string): string
   /** Returns the versions in a list of the registry. Yanked ones end with ` yanked`. */
   versionsIn(list: string): string[]
-  /** Returns a lock file that names one version. */
-  lockOf?(name: string, version: string): readonly [file: string, text: string]
+  /** Returns a lock file that names one version, with the hash of its file. */
+  lockOf?(name: string, version: string, bytes: Buffer): readonly [file: string, text: string]
 }
 
 const sha256 = (bytes: Buffer) => hash('sha256', bytes)
@@ -59,9 +59,14 @@ const NPM: Format = {
   listPath: (name) => `/npm/${name}`,
   filePath: (name, version) => `/npm/${name}/-/${name}-${version}.tgz`,
   versionsIn: (list) => Object.keys(JSON.parse(list).versions),
-  lockOf: (name, version) => [
+  lockOf: (name, version, bytes) => [
     'package-lock.json',
-    JSON.stringify({ lockfileVersion: 3, packages: { [`node_modules/${name}`]: { version } } }),
+    JSON.stringify({
+      lockfileVersion: 3,
+      packages: {
+        [`node_modules/${name}`]: { version, integrity: `sha512-${hash('sha512', bytes, 'base64')}` },
+      },
+    }),
   ],
 }
 
@@ -86,9 +91,9 @@ const CARGO: Format = {
       .split('\n')
       .map((line) => JSON.parse(line))
       .map(({ vers, yanked }) => (yanked ? `${vers} yanked` : vers)),
-  lockOf: (name, version) => [
+  lockOf: (name, version, bytes) => [
     'Cargo.lock',
-    `[[package]]\nname = "${name}"\nversion = "${version}"\nsource = "sparse+https://index.example/"\n`,
+    `[[package]]\nname = "${name}"\nversion = "${version}"\nsource = "sparse+https://index.example/"\nchecksum = "${sha256(bytes)}"\n`,
   ],
 }
 
@@ -114,9 +119,9 @@ const PYPI: Format = {
     Array.from(list.matchAll(/<a ([^>]*)>[^-]+-([^-]+)-/g), ([, fields, version]) =>
       fields?.includes('data-yanked') ? `${version} yanked` : String(version),
     ),
-  lockOf: (name, version) => [
+  lockOf: (name, version, bytes) => [
     'pylock.toml',
-    `lock-version = "1.0"\n[[packages]]\nname = "${name}"\nversion = "${version}"\n`,
+    `lock-version = "1.0"\n[[packages]]\nname = "${name}"\nversion = "${version}"\nwheels = [{ hashes = { sha256 = "${sha256(bytes)}" } }]\n`,
   ],
 }
 

@@ -1,5 +1,5 @@
 // `make proxies`: behind each configuration of deploy/proxies, no `npm ci` or `npm publish` fails while each node fails in turn.
-//   --quick         each node is killed, but only one is cut off and one frozen
+//   --quick         each node is killed, but only one is cut off and one frozen, and no slow wheel is installed
 //   --proxy NAME    only nginx, haproxy or caddy
 //   --file PATH     another configuration for that proxy
 //   --only PATTERN  only the steps whose name matches
@@ -28,6 +28,9 @@ for (const tool of [...names, 'ip', 'iptables', 'openssl'])
   if (spawnSync('sh', ['-c', `command -v ${tool}`]).status !== 0)
     stop(`${tool} is missing. On Debian: apt-get install nginx haproxy caddy iproute2 iptables openssl`)
 
+// They are installed while there is a network.
+const slow = values.quick ? undefined : await import('./slow-wheel.mjs')
+const programs = slow && (await import('../../.build/bench/python-tools.js')).pythonPrograms('clients')
 await isolate()
 const folder = mkdtempSync(join(tmpdir(), 'ggen-market-proxies-'))
 try {
@@ -67,6 +70,11 @@ async function main() {
   steps.push(['a push and a pull of an image', images])
   const python = () => Promise.all(developers.map((developer) => uploadPython(developer)))
   steps.push(['a Python upload, and its download', python])
+  if (slow !== undefined)
+    steps.push([
+      'pip and uv install a wheel that takes five minutes',
+      () => slow.installSlowWheels(nodes[0], developers, programs),
+    ])
   const withoutMajority = async () => {
     await loseMajority(nodes, developers)
     await Promise.all(proxies.map((proxy) => stripSubPath(network, folder, proxy)))

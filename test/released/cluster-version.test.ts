@@ -225,3 +225,20 @@ test('owners, tags and takedowns of a repository are refused as the release refu
   )
   expect(await written(machines, log.entries)).toEqual(await written(releasedMachines, log.entries))
 })
+
+test.each(CLIENT_RELEASES)(
+  'a takedown in an npm scope with capitals is refused as %s refuses it',
+  async (commit) => {
+    const target = { protocol: 'npm', name: '@Acme/web', version: '1.0.0' } as const
+    const logAt = (version: number) => {
+      const log = new Log().configuration().command(raise(version), access(changes.claim('anna'), 'anna'))
+      return log.command(access({ action: 'takedown', target, reason: 'secret' } as AccessChange, 'anna'))
+        .entries
+    }
+    const entries = logAt(clusterVersionOfRelease(commit))
+    const itsMachines = released<typeof machines>('state/state-machine', commit)
+    expect(await written(machines, entries)).toEqual(await written(itsMachines, entries))
+    const { results } = (await machines.StateMachine.open(new MemoryKeyValueStore())).apply(logAt(5))
+    expect(results.at(-1)?.result).toMatchObject({ changed: true })
+  },
+)

@@ -1,5 +1,5 @@
 import * as zlib from 'node:zlib'
-import { toNamePattern, toUpstreamName } from '../../src/access/upstream.js'
+import { toNamePattern, toUpstreamName } from '../../src/access/upstream/upstream.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { pause } from '../../src/runtime/clock.js'
 import { silentLogger } from '../../src/runtime/logger.js'

@@ -1,7 +1,7 @@
 import type { AccessChange } from '../../src/access/access-change.js'
 import { parseAccessScope } from '../../src/access/access-scope.js'
 import { toAccountName } from '../../src/access/account-name.js'
-import { toNamePattern, toUpstreamName } from '../../src/access/upstream.js'
+import { toNamePattern, toUpstreamName } from '../../src/access/upstream/upstream.js'
 import { toWebhookName } from '../../src/access/webhook.js'
 import { encodeAdvisory, encodeBatch } from '../../src/model/advisory-codec.js'
 import type { Command } from '../../src/model/command.js'

@@ -1,5 +1,5 @@
 import type { AccessChange } from '../../src/access/access-change.js'
-import { toNamePattern, toUpstreamName } from '../../src/access/upstream.js'
+import { toNamePattern, toUpstreamName } from '../../src/access/upstream/upstream.js'
 import type { AccessCommand, Command, UpstreamCommand } from '../../src/model/command.js'
 import { toImageTag } from '../../src/model/image-name.js'
 import type { NodeId } from '../../src/model/node-id.js'
@@ -98,6 +98,8 @@ export function groupCommands(signedAtMs = NOON_MS): Readonly<Record<string, Com
       tagged: { name: 'library/web', tag: toImageTag('1'), digest: sha256('new') },
       fallback: sha256('old'),
     }),
-    quarantine: upstreamCommand({ quarantine: { protocol: 'pypi', name: 'demo', isQuarantined: true } }),
+    quarantine: upstreamCommand({
+      quarantine: { protocol: 'pypi', name: 'demo', url: 'https://first.example.org', isQuarantined: true },
+    }),
   }
 }

@@ -6,6 +6,8 @@ export interface LockedNpmPackage {
   readonly version: string
   /** The packages that lead to it, by the folders in which they are. */
   readonly path: readonly string[]
+  /** Such as `sha512-…`. */
+  readonly integrity?: string | undefined
 }
 
 export interface NpmLock {
@@ -54,7 +56,7 @@ function fromFolders(folders: Table): NpmLock {
     const { name = path.at(-1), version, resolved, link } = entry
     const isElsewhere = link === true || (typeof resolved === 'string' && ELSEWHERE.test(resolved))
     if (!isElsewhere && typeof name === 'string' && typeof version === 'string')
-      packages.push({ name, version, path })
+      packages.push({ name, version, path, integrity: integrityOf(entry) })
     else leftOut++
   }
   return { packages, leftOut }
@@ -73,6 +75,7 @@ class NestedPackage implements LockedNpmPackage {
     readonly name: string,
     readonly version: string,
     place: Place,
+    readonly integrity: string | undefined,
   ) {
     this.#place = place
   }
@@ -95,7 +98,7 @@ function fromTree(root: Table): NpmLock {
       if (isTable(entry.dependencies)) waiting.push({ dependencies: entry.dependencies, place })
       const found = nameAndVersion(folder, entry.version)
       if (found === undefined) leftOut++
-      else packages.push(new NestedPackage(found.name, found.version, place))
+      else packages.push(new NestedPackage(found.name, found.version, place, integrityOf(entry)))
     }
   }
   return { packages, leftOut }
@@ -109,6 +112,10 @@ function nameAndVersion(
   if (typeof version !== 'string') return undefined
   const [, name = folder, plain = version] = /^npm:(.+)@([^@]*)$/.exec(version) ?? []
   return VERSION.test(plain) ? { name, version: plain } : undefined
+}
+
+function integrityOf({ integrity }: Table): string | undefined {
+  return typeof integrity === 'string' ? integrity : undefined
 }
 
 function withoutSlash(text: string): string {

@@ -1,5 +1,5 @@
 import type { CleanupRule } from '../../access/image-rules.js'
-import { toUpstreamName } from '../../access/upstream.js'
+import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { CleanupPreview } from '../../client/calls/policy-calls.js'
 import {
   type CleanupOptions,

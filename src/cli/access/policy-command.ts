@@ -1,5 +1,5 @@
 import { EVERYWHERE, formatPolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
-import { toUpstreamName } from '../../access/upstream.js'
+import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { NamespacePolicy, NewPolicy } from '../../client/calls/policy-calls.js'
 import { newPolicyOf, OFF, type PolicyOptions } from '../../client/typed-policy.js'
 import { counted } from '../../model/count.js'

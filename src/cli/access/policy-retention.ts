@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import type { RetentionRule } from '../../access/policy-retention.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
-import { toUpstreamName } from '../../access/upstream.js'
+import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { PurgePreview } from '../../client/calls/policy-calls.js'
 import { parsePurge } from '../../client/typed-policy.js'
 import {

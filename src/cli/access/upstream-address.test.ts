@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { toArchiveOrigins } from '../../access/upstream.js'
+import { toArchiveOrigins } from '../../access/upstream/upstream.js'
 import { addressIn, originIn } from '../../client/typed-upstream.js'
 import { readUpstreamToken } from './upstream-address.js'
 

@@ -1,4 +1,4 @@
-import { type NamePattern, toUpstreamName } from '../../access/upstream.js'
+import { type NamePattern, toUpstreamName } from '../../access/upstream/upstream.js'
 import type { ShownUpstream, UpstreamTrial } from '../../client/calls/upstream-calls.js'
 import { parsePatternArgument, readUpstream, type UpstreamOptions } from '../../client/typed-upstream.js'
 import { groupText, ruleLine } from '../../client/upstream-text.js'
@@ -169,7 +169,14 @@ function lineOf({
 
 async function remove(context: CommandContext, name: string): Promise<void> {
   const upstream = toUpstreamName(name, 'NAME')
+  const { groups } = await context.withCluster((client) => client.upstreams.list())
   const { changed, index } = await context.changeAccess({ action: 'removeUpstream', upstream })
+  for (const { name: group, members } of groups.filter(({ members }) => members.includes(upstream))) {
+    const others = members.filter((each) => each !== upstream)
+    context.output.note(
+      `warning: ${name} has left the group ${group}${others.length < 2 ? ', which ends' : ''}. Its names now come from ${others.join(', then ')}, where they may be other packages. To prevent that, reserve them`,
+    )
+  }
   context.output.result({ name, changed, index }, [
     changed ? `removed the upstream ${name}` : `there is no upstream ${name}`,
   ])

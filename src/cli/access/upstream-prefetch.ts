@@ -1,6 +1,7 @@
+import { createHash } from 'node:crypto'
 import { basename, dirname, relative, resolve } from 'node:path'
 import { minimatch } from 'minimatch'
-import { isPinnable, LOCK_PIN_PREFIX, pinAttachments, toLockName } from '../../access/lock-pins.js'
+import { isPinnable, LOCK_PIN_PREFIX, pinAttachments, toLockName } from '../../access/upstream/lock-pins.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { FORMATS, PACKAGE_MANAGERS } from '../../format/format.js'
 import { counted } from '../../model/count.js'
@@ -11,7 +12,13 @@ import { Semaphore } from '../../runtime/semaphore.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import type { Signer } from '../../trust/signer.js'
 import { type AddCommand, example } from '../add-command.js'
-import { findProjectLock, readProjectLock, type UsedVersion } from '../audit/project-lock.js'
+import { integrityOf } from '../audit/lock-hashes.js'
+import {
+  findProjectLock,
+  type ProjectLock,
+  readProjectLock,
+  type UsedVersion,
+} from '../audit/project-lock.js'
 import type { CommandContext } from '../command-context.js'
 import { exitCodeOf, ToldInResult } from '../exit-code.js'
 import { startProgress } from '../progress.js'
@@ -25,6 +32,8 @@ interface PrefetchOptions {
   readonly wheels?: string
   readonly pin: boolean
 }
+
+type Locked = UpstreamVersionId & Pick<UsedVersion, 'integrity'>
 
 /** What came of one version of a lock file. */
 type Outcome =
@@ -57,8 +66,7 @@ async function prefetch(
   options: PrefetchOptions,
 ): Promise<void> {
   const { output, shell } = context
-  const found = findProjectLock(resolve(shell.workFolder, file ?? ''))
-  const { path, used, leftOut } = await readProjectLock(found.path)
+  const { path, used, leftOut, others } = await readLock(resolve(shell.workFolder, file ?? ''))
   const versions = versionsOf(used)
   const lock = toLockName(options.name ?? defaultName(path), '--name')
   const signer = options.pin ? (await context.signingKey(undefined, { make: false })).signer : undefined
@@ -84,17 +92,35 @@ async function prefetch(
       : [`left out: ${counted(leftOut, 'package')} from folders, files or repositories`]),
     ...(pinName === undefined ? [] : [`pinned until: ggen-market upstream unpin ${pinName}`]),
   ])
-  for (const other of found.others) output.note(`not looked at: ${other}`)
+  for (const other of others) output.note(`not looked at: ${other}`)
   if (failed[0] !== undefined) throw new ToldInResult(exitCodeOf(failed[0].error))
 }
 
+/** @throws FILE_INVALID */
+async function readLock(place: string): Promise<ProjectLock & { readonly others: readonly string[] }> {
+  try {
+    const { path, others } = findProjectLock(place)
+    // The advice after a name is about audits.
+    return { ...(await readProjectLock(path)), others: others.map((each) => each.replace(/;.*/, '')) }
+  } catch (error) {
+    if (!(error instanceof MarketplaceError) || error.reason !== 'FILE_INVALID') throw error
+    const help =
+      'name a lock of npm, cargo, uv, poetry or pdm, or a pylock.toml. With another tool, install once through this registry, and pin the names: ggen-market upstream pin NAME'
+    throw new MarketplaceError({ ...error, message: error.message, help })
+  }
+}
+
 /** Returns each version once, by the name that its upstream is asked for. */
-function versionsOf(used: readonly UsedVersion[]): UpstreamVersionId[] {
-  const versions = used.flatMap(({ ecosystem, name, version }) => {
+function versionsOf(used: readonly UsedVersion[]): Locked[] {
+  const versions = new Map<string, Locked>()
+  for (const { ecosystem, name, version, integrity } of used) {
     const protocol = PACKAGE_MANAGERS.find((each) => FORMATS[each].osvEcosystem === ecosystem)
-    return protocol === undefined ? [] : [{ protocol, name: FORMATS[protocol].canonicalName(name), version }]
-  })
-  return [...new Map(versions.map((id) => [JSON.stringify(id), id])).values()]
+    if (protocol === undefined) continue
+    const id = { protocol, name: FORMATS[protocol].canonicalName(name), version }
+    const key = JSON.stringify(id)
+    versions.set(key, { ...id, integrity: versions.get(key)?.integrity ?? integrity })
+  }
+  return [...versions.values()]
 }
 
 function defaultName(path: string): string {
@@ -120,13 +146,13 @@ async function pin(
 async function fetchAll(
   { output }: CommandContext,
   client: MarketplaceClient,
-  versions: readonly UpstreamVersionId[],
+  versions: readonly Locked[],
   wheels: string | undefined,
 ): Promise<Outcome[]> {
   const progress = startProgress(output, 'fetching', versions.length, 'packages')
   const slots = new Semaphore(CONCURRENCY)
   let done = 0
-  const fetch = async (id: UpstreamVersionId) => {
+  const fetch = async (id: Locked) => {
     const outcome = await slots.run(() => fetchVersion(client, id, wheels))
     progress.update(++done, id.name)
     return outcome
@@ -140,20 +166,50 @@ async function fetchAll(
 
 async function fetchVersion(
   client: MarketplaceClient,
-  id: UpstreamVersionId,
+  { integrity, ...id }: Locked,
   wheels: string | undefined,
 ): Promise<Outcome> {
   const { protocol, name } = id
   try {
     const files = FORMATS[protocol].files === undefined ? [id.version] : await filesOf(client, id, wheels)
     let bytes = 0
-    for (const file of files) bytes += (await client.upstreams.store(protocol, name, file)).sizeBytes
+    let isLocked = integrity === undefined
+    for (const version of files) {
+      const { sha256, sizeBytes } = await client.upstreams.store(protocol, name, version)
+      bytes += sizeBytes
+      isLocked ||= await hasIntegrity(client, { ...id, version }, sha256, integrity ?? '')
+    }
+    if (!isLocked) throw otherHash()
     return { kind: 'cached', files: files.length, bytes }
   } catch (error) {
     if (!(error instanceof MarketplaceError)) throw error
     if (error.reason === 'PACKAGE_NOT_FOUND' && (await isOwn(client, protocol, name))) return { kind: 'own' }
     return { kind: 'failed', id, error }
   }
+}
+
+/** Whether a cached file has one of the hashes of a lock file. An algorithm that no package manager checks counts as right. */
+async function hasIntegrity(
+  { upstreams }: MarketplaceClient,
+  { protocol, name, version }: UpstreamVersionId,
+  sha256: string,
+  integrity: string,
+): Promise<boolean> {
+  const hashes = integrity.split(/\s+/)
+  const algorithm = ['sha256', 'sha512', 'sha384', 'sha1'].find((each) => integrity.includes(`${each}-`))
+  if (algorithm === undefined) return true
+  if (algorithm === 'sha256') return hashes.includes(integrityOf([sha256]) ?? '')
+  const hash = createHash(algorithm)
+  for await (const chunk of upstreams.download(protocol, name, version)) hash.update(chunk)
+  return hashes.includes(`${algorithm}-${hash.digest('base64')}`)
+}
+
+function otherHash(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'HASH_MISMATCH',
+    message: 'this registry has other bytes than the lock file names',
+    help: 'the lock may be from another registry. `ggen-market upstream show NAME` names the upstream here',
+  })
 }
 
 /** Lists the files of a version that has several. @throws VERSION_NOT_FOUND if none is left */

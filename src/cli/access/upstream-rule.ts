@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { toUpstreamName } from '../../access/upstream.js'
+import { toUpstreamName } from '../../access/upstream/upstream.js'
 import { type RuleOptions, readUpstreamRule } from '../../client/typed-upstream.js'
 import { ruleLine } from '../../client/upstream-text.js'
 import { type AddCommand, example } from '../add-command.js'

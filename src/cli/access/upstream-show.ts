@@ -5,7 +5,7 @@ import { type FormatFlags, formatIn, nativeNameIn } from '../../client/typed-ups
 import { ruleLine, wholenessText } from '../../client/upstream-text.js'
 import { FORMATS, type PackageManager } from '../../format/format.js'
 import { counted } from '../../model/count.js'
-import { MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError, undefinedOn } from '../../model/error.js'
 import { formatDigest, isImageName, OCI_PREFIX } from '../../model/image-name.js'
 import { splitAtVersion } from '../../model/package-id.js'
 import { formatBytes } from '../../model/size.js'
@@ -85,11 +85,12 @@ async function show(context: CommandContext, text: string, options: FormatFlags)
   const { ref: typed, rest: version } = splitAtVersion(text)
   const protocol = formatIn(options, typed)
   const name = nativeNameIn(protocol, typed)
-  const { found, rules } = await context.withCluster(async (client) => {
+  const { found, upstream, rules } = await context.withCluster(async (client) => {
     if (await isOwn(client, protocol, name)) throw ownPackage(name)
-    const { upstreams } = client
-    const [found, { rules }] = await Promise.all([upstreams.find(protocol, name), upstreams.list()])
-    return { found, rules }
+    return {
+      ...(await findWithUpstream(client, protocol, name)),
+      rules: (await client.upstreams.list()).rules,
+    }
   })
   if (found === undefined) return
   const states = byRelease({ protocol, name }, statesOf(found, protocol))
@@ -97,16 +98,38 @@ async function show(context: CommandContext, text: string, options: FormatFlags)
   const left = document === undefined ? 'Only the cached versions are listed' : 'This is its last answer'
   const notes = stale ? [`${failure ?? 'no upstream has this name now'}. ${left}.`] : []
   if (version === undefined)
-    return context.output.result({ protocol, name, stale, failure, versions: states }, [
+    return context.output.result({ protocol, name, upstream, stale, failure, versions: states }, [
       ...notes,
       ...overview(name, states, rules),
+      ...(upstream === undefined ? [] : [`upstream: ${upstream}`]),
     ])
   const state = states.find((each) => each.version === version)
   if (state === undefined) throw unknownVersion(name, version, protocol)
-  context.output.result({ protocol, name, stale, failure, ...state }, [
+  context.output.result({ protocol, name, upstream, stale, failure, ...state }, [
     ...notes,
     lineOf(name, state, rules, stale),
   ])
+}
+
+/** Also finds a package that its upstream has lost, and that installers are no longer shown. */
+async function findWithUpstream(
+  { upstreams }: MarketplaceClient,
+  protocol: PackageManager,
+  name: string,
+): Promise<{ readonly found: UpstreamPackage | undefined; readonly upstream: string | undefined }> {
+  const describe = () =>
+    upstreams
+      .describe(protocol, name, { mayAsk: false })
+      .catch(undefinedOn('PACKAGE_NOT_FOUND', 'UNSUPPORTED'))
+  try {
+    return { found: await upstreams.find(protocol, name), upstream: (await describe())?.upstream }
+  } catch (error) {
+    const { upstream, versions = [] } = (hasReason(error, 'PACKAGE_NOT_FOUND') && (await describe())) || {}
+    const withdrawn = versions.filter(({ sha256 }) => sha256 !== undefined).map(({ version }) => version)
+    if (withdrawn.length === 0 || FORMATS[protocol].files !== undefined) throw error
+    const lists = { hidden: [], kept: [], withdrawn, yanked: [] }
+    return { found: { ...lists, revision: '', document: undefined, stale: false }, upstream }
+  }
 }
 
 /** Whether this registry has a package of this name. Then no other registry may learn of it. */

@@ -9,6 +9,7 @@ import type { Ecosystem } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
 import { quietly } from '../../model/quietly.js'
+import { integrityOf } from './lock-hashes.js'
 import { isPypiLock, NAMED_PYLOCK, PYPI_LOCK_NAMES, readPypiLock } from './pypi-lock.js'
 
 /** A version that a project uses, by the name that its ecosystem gives to the package. */
@@ -16,6 +17,8 @@ export interface UsedVersion {
   readonly ecosystem: Ecosystem
   readonly name: string
   readonly version: string
+  /** The hashes of its files, such as `sha512-BASE64`, with spaces between them. */
+  readonly integrity?: string | undefined
 }
 
 /** What the lock of a project says. */
@@ -95,7 +98,12 @@ function ofNpmLock(path: string, text: string): ProjectLock {
   // Other files, such as package.json, have `dependencies` too. An audit of nothing must not look like good news.
   const isEmpty = lock?.packages.length === 0 && !Object.hasOwn(content, 'lockfileVersion')
   if (lock === undefined || isEmpty) throw unreadable(path, NO_LOCK)
-  const used = lock.packages.map(({ name, version }) => ({ ecosystem: 'npm' as const, name, version }))
+  const used = lock.packages.map(({ name, version, integrity }) => ({
+    ecosystem: 'npm' as const,
+    name,
+    version,
+    integrity,
+  }))
   return { path, used, leftOut: lock.leftOut, own: [] }
 }
 
@@ -113,10 +121,10 @@ function ofCargoLock(path: string, text: string): ProjectLock {
   const entries = tomlOf(path, text).package
   if (!Array.isArray(entries)) throw unreadable(path, NO_LOCK)
   const used = entries.flatMap((entry): UsedVersion[] => {
-    const { name, version, source } = entry as Readonly<Record<string, unknown>>
+    const { name, version, source, checksum } = entry as Readonly<Record<string, unknown>>
     const isFromRegistry = typeof source === 'string' && /^(registry|sparse)\+/.test(source)
     return isFromRegistry && typeof name === 'string' && typeof version === 'string'
-      ? [{ ecosystem: 'crates.io', name, version }]
+      ? [{ ecosystem: 'crates.io', name, version, integrity: integrityOf([checksum]) }]
       : []
   })
   return { path, own: [], used, leftOut: entries.length - used.length }

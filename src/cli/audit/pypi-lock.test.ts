@@ -34,6 +34,16 @@ it.each([
   })
 })
 
+it.each([
+  ['uv', 'sdist.hash = "sha256:HEX"'],
+  ['uv', 'wheels = [{ hash = "sha256:HEX" }]'],
+  ['poetry and pdm', 'files = [{ hash = "md5:00" }, { hash = "sha256:HEX" }]'],
+  ['PEP 751', 'wheels = [{ hashes = { sha256 = "HEX" } }]'],
+])('reads the hashes of %s in `%s`', (_, line) => {
+  const text = `version = 1\n${entries('package', [line.replace('HEX', '00'.repeat(32))])}`
+  expect(readPypiLock(parse(text))?.used).toMatchObject([{ integrity: `sha256-${'A'.repeat(43)}=` }])
+})
+
 it('takes no pyproject.toml for a lock', () => {
   expect(readPypiLock(parse('[project]\nrequires-python = ">=3.9"\n'))).toBeUndefined()
 })

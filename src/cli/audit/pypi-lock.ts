@@ -1,5 +1,6 @@
 import { normalPypiName } from '../../model/name-prefix.js'
 import { isTable, type Table } from '../../model/table.js'
+import { integrityOf } from './lock-hashes.js'
 import type { UsedVersion } from './project-lock.js'
 
 /** In one folder, the first one counts: a `pylock.toml` is often exported from another. */
@@ -21,12 +22,20 @@ export function readPypiLock(lock: Table): { used: UsedVersion[]; leftOut: numbe
   const used = entries
     .filter(isTable)
     .filter(isFromIndex)
-    .flatMap(({ name, version }): UsedVersion[] =>
-      typeof name === 'string' && typeof version === 'string'
-        ? [{ ecosystem: 'PyPI', name: normalPypiName(name), version }]
-        : [],
-    )
+    .flatMap((entry): UsedVersion[] => {
+      const { name, version } = entry
+      if (typeof name !== 'string' || typeof version !== 'string') return []
+      return [
+        { ecosystem: 'PyPI', name: normalPypiName(name), version, integrity: integrityOf(hashesIn(entry)) },
+      ]
+    })
   return { used, leftOut: entries.length - used.length }
+}
+
+/** uv and PEP 751 list files in `sdist` and `wheels`, poetry and pdm in `files`. Only PEP 751 has a table of hashes. */
+function hashesIn({ sdist, wheels, files }: Table): unknown[] {
+  const all = [sdist, wheels, files].flat().filter(isTable)
+  return all.map(({ hash, hashes }) => (isTable(hashes) ? hashes.sha256 : hash))
 }
 
 /** The keys of PEP 751 and of pdm for other origins. */

@@ -1,5 +1,5 @@
-import { toUpstreamName } from '../../access/upstream.js'
-import { DOCKER_HUB_URL, isDockerHub } from '../../access/upstream-image-names.js'
+import { toUpstreamName } from '../../access/upstream/upstream.js'
+import { DOCKER_HUB_URL, isDockerHub } from '../../access/upstream/upstream-image-names.js'
 import { silentLogger } from '../../runtime/logger.js'
 import { silentMetrics } from '../../runtime/metrics.js'
 import { nodeClock } from '../../runtime/node-clock.js'

@@ -1,5 +1,5 @@
-import type { NamePattern } from '../../access/upstream.js'
-import { covers } from '../../access/upstream-names.js'
+import type { NamePattern } from '../../access/upstream/upstream.js'
+import { covers } from '../../access/upstream/upstream-names.js'
 import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { allEntries } from '../../client/pages.js'
@@ -105,15 +105,16 @@ export async function warningsBeforeReserving(
   client: MarketplaceClient,
   patterns: readonly NamePattern[],
 ): Promise<string[]> {
-  const refs = patterns.flatMap((name) =>
-    PACKAGE_MANAGERS.flatMap(
-      (id) => unlessRefused(() => parsePackageRef(FORMATS[id].qualifiedName(name))) ?? [],
-    ),
-  )
-  return (await findHiding(client, refs))
-    .filter(({ isCached, isOwn, isReserved }) => isCached && !isOwn && !isReserved)
-    .map(
-      ({ name, upstream }) =>
-        `projects install ${name} from the upstream ${upstream}, and the reservation hides it. To undo it: ggen-market upstream release ${name}`,
+  const warnings: string[] = []
+  for (const pattern of patterns) {
+    const refs = PACKAGE_MANAGERS.flatMap(
+      (id) => unlessRefused(() => parsePackageRef(FORMATS[id].qualifiedName(pattern))) ?? [],
     )
+    for (const { name, upstream, isCached, isOwn, isReserved } of await findHiding(client, refs))
+      if (isCached && !isOwn && !isReserved)
+        warnings.push(
+          `projects install ${name} from the upstream ${upstream}, and the reservation hides it. To undo it: ggen-market upstream release ${pattern}`,
+        )
+  }
+  return warnings
 }

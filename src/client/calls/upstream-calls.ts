@@ -1,4 +1,4 @@
-import type { CacheLimit, UpstreamDemand } from '../../access/upstream.js'
+import type { CacheLimit, UpstreamDemand } from '../../access/upstream/upstream.js'
 import type { PackageManager } from '../../format/format.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Digest } from '../../model/content-hash.js'

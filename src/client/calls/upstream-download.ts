@@ -11,6 +11,8 @@ import { wrongBytes } from './download-call.js'
 
 /** Broken streams after which a download is given up. */
 const BREAKS_MAX = 10
+/** One call asks for this much. A reader that pauses would otherwise leave a whole flow-control window of 16 MiB in memory. */
+const CALL_BYTES = 2 * 1024 * 1024
 
 type Part = Received<'DownloadUpstreamFileResponse'>
 
@@ -66,12 +68,13 @@ async function* partsOf(
   const { stallMs } = caller.times
   const { protocol, name, version, minIndex } = request
   const open = async (endpoint: Endpoint) => {
-    const message = { protocol, name, version, minIndex, offset: offset() }
+    const message = { protocol, name, version, minIndex, offset: offset(), lengthBytes: CALL_BYTES }
     const call = endpoint.client(SERVICES.upstreams).downloadUpstreamFile(message, caller.metadata())
     const stream = new MessageStream<Part>(caller, endpoint, call)
     return { endpoint, stream, first: await stream.next(stallMs) }
   }
-  for (let breaks = 1; ; breaks++) {
+  for (let breaks = 0; ; ) {
+    const from = offset()
     let opened: Awaited<ReturnType<typeof open>>
     try {
       opened = await caller.attempts('read', open)
@@ -82,9 +85,9 @@ async function* partsOf(
     try {
       for (let next = opened.first; next.done !== true; next = await opened.stream.next(stallMs))
         yield next.value
-      return
+      if (offset() - from < CALL_BYTES) return
     } catch (error) {
-      if (breaks === BREAKS_MAX || !(error instanceof MarketplaceError) || !isCurable(error)) throw error
+      if (++breaks === BREAKS_MAX || !(error instanceof MarketplaceError) || !isCurable(error)) throw error
       caller.pool.leave(opened.endpoint)
     } finally {
       opened.stream.end()

@@ -28,7 +28,7 @@ const upstreams = {
     if (known === revision) return undefined
     return { revision, document: undefined, hidden: [], kept: [], withdrawn: [], yanked: [], stale: false }
   },
-  async fetch(_: string, name: string, version: string, minIndex = 0) {
+  async begin(_: string, name: string, version: string, minIndex = 0) {
     minIndexes.push(minIndex)
     asked.push(`fetch ${name} ${version}`)
     if (refused !== undefined) throw refusal(refused)
@@ -85,7 +85,7 @@ test('one call fetches an archive for all who ask at the same time, and a refusa
 })
 
 test('a question about an archive is asked again after a write, and if its node does not answer', async () => {
-  const stalled = { upstreams: { fetch: () => new Promise(() => {}) } } as unknown as MarketplaceClient
+  const stalled = { upstreams: { begin: () => new Promise(() => {}) } } as unknown as MarketplaceClient
   void upstreamCache.fetch(web, '1.0.0', new GatewayCaller(stalled, undefined))
   nowMs += 3_000
   await upstreamCache.fetch(web, '1.0.0', ada)

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify'
-import { isUpstreamPackageName } from '../../access/upstream-names.js'
+import { isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
 import type { PackageAnswer } from '../../interface/registry.js'
 import { MarketplaceError } from '../../model/error.js'
 import { foldName, npmNameOf, type PackageRef } from '../../model/package-id.js'

@@ -1,5 +1,5 @@
 import { readAcceptedChange, readSignedAtMs } from '../../access/signed-change.js'
-import { checkUpstreamRule } from '../../access/upstream-rule-check.js'
+import { checkUpstreamRule } from '../../access/upstream/upstream-rule-check.js'
 import { checkLicenseId } from '../../archive/license-id.js'
 import { isoTime } from '../../model/duration.js'
 import { MarketplaceError } from '../../model/error.js'

@@ -1,6 +1,6 @@
 import { EVERYWHERE, formatPolicyScope, type PolicyScope } from '../../access/policy-scope.js'
 import type { Requirable } from '../../access/publish-rules.js'
-import { fits } from '../../access/upstream-names.js'
+import { fits } from '../../access/upstream/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { prefixOf } from '../../model/name-prefix.js'

@@ -1,4 +1,4 @@
-import { isReserved, isUpstreamPackageName } from '../../access/upstream-names.js'
+import { isReserved, isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
 import { counted } from '../../model/count.js'
 import { matchesSpecifier } from '../../model/pep440-specifier.js'
 import { quoted } from '../../model/quoted.js'

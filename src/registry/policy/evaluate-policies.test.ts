@@ -13,7 +13,7 @@ import { openTestRegistry, type TestRegistry } from '../../../test/registry/test
 import { access, changes } from '../../../test/state/access.js'
 import type { PolicyChange } from '../../access/policy-change.js'
 import { toNameRule } from '../../access/publish-rules.js'
-import { toNamePattern, toUpstreamName } from '../../access/upstream.js'
+import { toNamePattern, toUpstreamName } from '../../access/upstream/upstream.js'
 import { inspectDistribution } from '../../archive/pypi/distribution.js'
 import { fileInMemory } from '../../archive/stored-file.js'
 import type { PackageMetadata } from '../../model/metadata.js'

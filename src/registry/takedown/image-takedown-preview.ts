@@ -1,4 +1,4 @@
-import { cachedImageName } from '../../access/upstream-image-names.js'
+import { cachedImageName } from '../../access/upstream/upstream-image-names.js'
 import type { Digest } from '../../model/content-hash.js'
 import { undefinedOn } from '../../model/error.js'
 import type { ImageManifest } from '../../model/image.js'

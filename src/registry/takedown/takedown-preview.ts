@@ -1,5 +1,5 @@
 import { formatTarget, isOfUpstream, type TakedownTarget } from '../../access/takedown-change.js'
-import { isUpstreamPackageName } from '../../access/upstream-names.js'
+import { isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
 import { FORMATS, upstreamNameOf } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, undefinedOn, unlessRefused } from '../../model/error.js'

@@ -1,5 +1,5 @@
-import type { CacheLimit } from '../../access/upstream.js'
-import { isReserved } from '../../access/upstream-names.js'
+import type { CacheLimit } from '../../access/upstream/upstream.js'
+import { isReserved } from '../../access/upstream/upstream-names.js'
 import type { Amount, CachedName, CacheKey, CacheUsage, UpstreamNamed } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import { dayOf } from '../../state/statistics/download-days.js'

@@ -1,4 +1,4 @@
-import { UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream-routing.js'
+import { UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream/upstream-routing.js'
 import type { UpstreamCommand } from '../../model/command.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { CachedVersion, UpstreamProtocol } from '../../model/upstream-package.js'

@@ -36,14 +36,19 @@ export async function readCachedImage(context: Context, name: string, digest: Di
   const platforms: string[] = []
   const lacking: string[] = []
   let sizeBytes = 0
-  for (const { digest: inner, platform = '' } of runnable(manifest).slice(0, PLATFORMS_MAX)) {
+  let isWhole = false
+  // The entries of an index of artifacts have no platform.
+  const entries = runnable(manifest).length > 0 ? runnable(manifest) : manifest.manifests
+  for (const { digest: inner, platform } of entries.slice(0, PLATFORMS_MAX)) {
     const child = await cachedManifest(context, name, inner)
     const found = child === undefined ? NOTHING : await cachedBlobs(context, name, child)
     sizeBytes += found.sizeBytes
+    isWhole ||= found.isWhole
+    if (platform === undefined) continue
     if (found.isWhole) platforms.push(platform)
     else lacking.push(platform)
   }
-  return { isWhole: platforms.length > 0, platforms, lacking, sizeBytes }
+  return { isWhole, platforms, lacking, sizeBytes }
 }
 
 /** Returns the image of a tag that serves best without the upstream: the present one, unless its fallback has what that lacks. */

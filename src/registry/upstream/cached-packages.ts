@@ -1,4 +1,4 @@
-import { isUpstreamPackageName } from '../../access/upstream-names.js'
+import { isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { toRepository } from '../../model/image-name.js'
 import { foldName } from '../../model/package-id.js'

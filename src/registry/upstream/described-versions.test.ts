@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { UpstreamDemand, UpstreamRule } from '../../access/upstream.js'
+import type { UpstreamDemand, UpstreamRule } from '../../access/upstream/upstream.js'
 import type { PackageAdvisory } from '../../model/advisory.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import { verdictOn } from '../../upstream/upstream-rules.js'

@@ -12,7 +12,7 @@ import {
   upstreamCommand,
 } from '../../../test/state/upstream-cache.js'
 import type { AccessChange } from '../../access/access-change.js'
-import { type CacheLimit, toNamePattern } from '../../access/upstream.js'
+import { type CacheLimit, toNamePattern } from '../../access/upstream/upstream.js'
 import type { Command } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { silentLogger } from '../../runtime/logger.js'

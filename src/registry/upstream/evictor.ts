@@ -1,4 +1,4 @@
-import { remoteName } from '../../access/upstream-image-names.js'
+import { remoteName } from '../../access/upstream/upstream-image-names.js'
 import type { UpstreamCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { newRequestId } from '../../model/request-id.js'

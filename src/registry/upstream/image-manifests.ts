@@ -1,5 +1,5 @@
-import { remoteName } from '../../access/upstream-image-names.js'
-import { UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream-routing.js'
+import { remoteName } from '../../access/upstream/upstream-image-names.js'
+import { UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream/upstream-routing.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { formatDigest, type ImageTag } from '../../model/image-name.js'
@@ -65,11 +65,11 @@ export class ImageManifests {
       return { known, isCached }
     })
     const { known, isCached } = read
-    const outcome = await this.upstreams.ask(place, isCached, (asked, patience) =>
+    const check = (asked: Asked, patience: Patience) =>
       this.#checks.get(`${asked.upstream.setIndex} ${asked.name} ${tag}`, () =>
         this.#check(asked, tag, known, patience),
-      ),
-    )
+      )
+    const outcome = await this.upstreams.ask(place, isCached, check, tag)
     const hasFailed = 'failure' in outcome || outcome.answer.found === 'doubtful'
     // An answer from the last minute does not help if the layers cannot be fetched now.
     const lacksLayers = known?.fallback !== undefined && this.upstreams.isDown(place)
@@ -99,7 +99,7 @@ export class ImageManifests {
       return { digest, mediaType, bytes: await readWhole(this.context, digest) }
     }
     if (cached !== undefined && !(await blobs.isLost(digest))) return readEntry(cached)
-    const asked = await this.upstreams.supplier(place, patience)
+    const asked = await this.upstreams.supplier(place, patience, formatDigest(digest))
     const { upstream, name } = asked
     const outcome = await this.#manifests.get(`${name} ${digest}`, async () => {
       const newest = await newestEntry(this.context, cachedImageKey(name, 'manifests', digest))

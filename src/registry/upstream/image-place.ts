@@ -1,5 +1,5 @@
-import { cachedImageName } from '../../access/upstream-image-names.js'
-import { patternFor } from '../../access/upstream-names.js'
+import { cachedImageName } from '../../access/upstream/upstream-image-names.js'
+import { patternFor } from '../../access/upstream/upstream-names.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import {

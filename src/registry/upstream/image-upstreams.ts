@@ -1,7 +1,8 @@
-import { remoteName } from '../../access/upstream-image-names.js'
+import { remoteName } from '../../access/upstream/upstream-image-names.js'
 import { toRepository } from '../../model/image-name.js'
 import { repositoryNotFound } from '../../state/image/image-refusals.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
+import type { CachedSource } from '../../upstream/group-documents.js'
 import type { Absence } from '../../upstream/oci-client.js'
 import { DOCUMENT_LIMITS } from '../../upstream/upstream-documents.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
@@ -30,6 +31,7 @@ export function ttlMsOf(found: unknown): number {
 /** Chooses the upstream of a repository, and limits the wait for it. */
 export class ImageUpstreams {
   readonly #tags: RecentAnswers<readonly string[] | Absence>
+  readonly #heads: RecentAnswers<object | Absence>
 
   constructor(
     private readonly context: Pick<RegistryContext, 'state' | 'ociClient' | 'upstreamClient' | 'clock'>,
@@ -40,6 +42,9 @@ export class ImageUpstreams {
       (each) => ttlMsOf('answer' in each ? each.answer : undefined),
       ({ length }) => length + 1,
     )
+    this.#heads = new RecentAnswers(context.clock, IMAGE_CACHE_LIMITS.checksMax, (each) =>
+      ttlMsOf('answer' in each ? each.answer : undefined),
+    )
   }
 
   tags({ upstream, name }: Asked, patience: Patience): Promise<Outcome<readonly string[] | Absence>> {
@@ -49,17 +54,20 @@ export class ImageUpstreams {
   }
 
   /**
-   * In a group, the first upstream that has tags of the repository supplies all its images. So does one that has supplied it before.
+   * In a group, the first upstream that has the repository supplies all its images. So does one that has supplied it before.
+   * @param reference the manifest that is wanted. Some registries list no tags
    * @throws PACKAGE_NOT_FOUND if no upstream is for the name; UPSTREAM_FAILED if an earlier one fails
    */
-  async supplier(place: Place, patience: Patience = {}): Promise<Asked> {
+  async supplier(place: Place, patience: Patience = {}, reference?: string): Promise<Asked> {
     const last = place.route.upstreams.at(-1)
     if (last === undefined) throw repositoryNotFound(toRepository(place.name))
     const earlier = place.route.upstreams.slice(0, -1)
-    const sources = earlier.length === 0 ? undefined : await this.#sources(place)
+    const sources = earlier.length === 0 ? [] : await this.#sources(place)
     for (const upstream of earlier) {
       const asked = { ...place, upstream }
-      if (sources?.has(upstream.upstream) || (await this.#mayHave(asked, patience))) return asked
+      if (sources.some(({ source }) => source === upstream.upstream)) return asked
+      if (await this.#mayHave(asked, patience)) return asked
+      if (reference !== undefined && (await this.#hasManifest(asked, patience, reference))) return asked
     }
     return { ...place, upstream: last }
   }
@@ -69,10 +77,11 @@ export class ImageUpstreams {
     place: Place,
     hasFallback: boolean,
     ask: (place: Asked, patience: Patience) => Promise<Outcome<T>>,
+    reference?: string,
   ): Promise<Outcome<T>> {
     const { clock } = this.context
     const patience = hasFallback ? { retryWithinMs: DOCUMENT_LIMITS.refreshRetryMs } : {}
-    const asking = outcomeOf(this.supplier(place, patience)).then((found) =>
+    const asking = outcomeOf(this.supplier(place, patience, reference)).then((found) =>
       'failure' in found ? found : ask(found.answer, patience),
     )
     const [first] = place.route.upstreams
@@ -98,7 +107,15 @@ export class ImageUpstreams {
     return outcome.answer !== 'absent' && outcome.answer.length > 0
   }
 
-  async #sources({ name, route }: Place): Promise<ReadonlySet<string>> {
+  async #hasManifest({ upstream, name }: Asked, patience: Patience, reference: string): Promise<boolean> {
+    const outcome = await this.#heads.get(`${upstream.setIndex} ${name} ${reference}`, () =>
+      this.context.ociClient.head(upstream, remoteName(upstream, name), `manifests/${reference}`, patience),
+    )
+    if ('failure' in outcome) throw outcome.failure
+    return !isAbsence(outcome.answer)
+  }
+
+  async #sources({ name, route }: Place): Promise<readonly CachedSource[]> {
     await using view = await this.context.state.view({ consistency: 'stale' })
     return await sourcesIn(view, { protocol: 'oci', name }, route)
   }

@@ -1,4 +1,4 @@
-import { cachedImageName, hostOf, isNamedWithPrefix } from '../../access/upstream-image-names.js'
+import { cachedImageName, hostOf, isNamedWithPrefix } from '../../access/upstream/upstream-image-names.js'
 import { hasReason, MarketplaceError, unlessRefused } from '../../model/error.js'
 import { repositoryName, toRepository } from '../../model/image-name.js'
 import { repositoryNotFound } from '../../state/image/image-refusals.js'
@@ -45,7 +45,10 @@ async function meaningsOf(
   const { hosts, groups } = view.upstreams.routing
   const namespace = hosts.find((each) => each.host === hostOf(host))?.namespace
   if (namespace !== undefined) {
-    const mapped = unlessRefused(() => toRepository(`${namespace}/${asked}`))
+    const inside = unlessRefused(() => toRepository(`${namespace}/${asked}`))
+    // With `override_path`, the name begins with the namespace already.
+    const isWhole = asked.startsWith(`${namespace}/`) && !(inside && view.images.in(inside).repository())
+    const mapped = isWhole ? ref : inside
     if (mapped === undefined || !view.visibility.seesNamed(`oci:${repositoryName(mapped)}`))
       throw repositoryNotFound(ref)
     throw new MarketplaceError({

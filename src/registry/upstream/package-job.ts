@@ -57,7 +57,13 @@ export function packageJob(
           `its manifest of ${what} has more than ${MANIFEST_BYTES_MAX} bytes`,
         )
       manifest = source.manifest
-      return download(remoteFile(context, upstream, id, source), (opened) => take(checked(opened)))
+      const file = remoteFile(context, upstream, id, source)
+      // Older pip accepts a body that is shorter than announced, and pages pass on only SHA-2 hashes.
+      const hidesSize = UPSTREAM_ADAPTERS[id.protocol].takesWeakHashes && !/^sha\d{3}-/.test(source.integrity)
+      return download(file, (opened) => {
+        const body = file.hash === undefined ? withSize(opened.body, source.sizeBytes, file) : opened.body
+        return take({ ...checked({ ...opened, body }), hidesSize })
+      })
     },
     async describe(file) {
       const { publishedAtMs, license } = offered
@@ -106,6 +112,22 @@ function remoteFile(
     mismatch: (found) => otherHash(upstream, what, integrity, found),
     unusable,
   }
+}
+
+/** Without a hash, only the size that its index states shows that a file was cut. No file is empty. */
+async function* withSize(
+  source: AsyncIterable<Uint8Array>,
+  statedBytes: number | undefined,
+  { unusable }: RemoteFile,
+): AsyncIterable<Uint8Array> {
+  let bytes = 0
+  for await (const chunk of source) {
+    bytes += chunk.length
+    yield chunk
+  }
+  if (bytes === 0) throw unusable('it sends an empty file')
+  if (statedBytes && bytes !== statedBytes)
+    throw unusable(`it sends ${bytes} bytes, and its page states ${statedBytes}`)
 }
 
 async function* withinLimit(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {

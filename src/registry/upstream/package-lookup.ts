@@ -1,5 +1,5 @@
-import { covers, isReserved, isUpstreamPackageName } from '../../access/upstream-names.js'
-import { UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream-routing.js'
+import { covers, isReserved, isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
+import { UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream/upstream-routing.js'
 import { FORMATS, type PackageManager } from '../../format/format.js'
 import type { PackageAdvisory } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -8,7 +8,12 @@ import { QUARANTINED, releaseOf, type UpstreamVersionId } from '../../model/upst
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import type { StoredRule } from '../../state/upstream/upstream-settings.js'
-import { findInGroup, type GroupResponse } from '../../upstream/group-documents.js'
+import {
+  type CachedSource,
+  findInGroup,
+  type GroupResponse,
+  type QuarantineStatus,
+} from '../../upstream/group-documents.js'
 import type { OfferedVersion } from '../../upstream/npm-document.js'
 import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
 import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-documents.js'
@@ -31,6 +36,8 @@ export interface PackageSettings {
   readonly rules: readonly StoredRule[]
   /** Includes {@link QUARANTINE} if the package is quarantined. */
   readonly malware: readonly PackageAdvisory[]
+  /** Addresses of the upstreams that have quarantined it. */
+  readonly quarantines: readonly string[]
   /** Each is a `releaseIdentity`. */
   readonly takenDown: readonly string[]
 }
@@ -48,8 +55,20 @@ const QUARANTINE: PackageAdvisory = {
   versions: [],
 }
 
-export function isQuarantined({ malware }: PackageSettings): boolean {
-  return malware.includes(QUARANTINE)
+export function isQuarantined({ quarantines }: PackageSettings): boolean {
+  return quarantines.length > 0
+}
+
+function withQuarantines(
+  settings: Omit<PackageSettings, 'quarantines'>,
+  quarantines: readonly string[],
+): PackageSettings {
+  const advisories = settings.malware.filter((each) => each !== QUARANTINE)
+  return {
+    ...settings,
+    quarantines,
+    malware: quarantines.length > 0 ? [...advisories, QUARANTINE] : advisories,
+  }
 }
 
 /** Finds out what the state and the upstreams say about a package. */
@@ -77,11 +96,11 @@ export class PackageLookup {
     const takenDown = 'version' in of ? [] : await view.takedowns.upstreamVersions(of)
     const rules = settings.rules.filter(({ packages }) => covers(packages, of))
     const route = routeIn(view, of, settings.upstreams)
-    const isUnsafe = this.#recordsQuarantines
-      ? view.upstreams.isQuarantined(of)
-      : saysQuarantined(this.peek(route, of))
-    const malware = [...malwareOf(view, of), ...(isUnsafe ? [QUARANTINE] : [])]
-    return { settings: { route, rules, malware, takenDown }, kept: await read(view) }
+    const quarantines = this.#recordsQuarantines
+      ? view.upstreams.quarantines(of)
+      : this.#rememberedQuarantines(route, of)
+    const unmarked = { route, rules, malware: malwareOf(view, of), takenDown }
+    return { settings: withQuarantines(unmarked, quarantines), kept: await read(view) }
   }
 
   /** Asks the upstreams, and records a quarantine that begins or ends. @returns the settings with that quarantine */
@@ -95,19 +114,20 @@ export class PackageLookup {
     if (route.upstreams.length === 0)
       return { settings, outcome: { kind: 'away', error: packageMissing(of), supplies: [] } }
     const question = { name: of.name, route, sources: await this.#sources(route, of) }
-    const outcome = await findInGroup(this.context.upstreamDocuments, question, options)
-    const isUnsafe = saysQuarantined(outcome)
-    // A package that is gone stays blocked: indexes delete malware after its quarantine.
-    const isKnown = isUnsafe || (outcome.kind === 'document' && outcome.staleBecause === undefined)
-    if (!isKnown || isUnsafe === isQuarantined(settings)) return { settings, outcome }
+    const { statuses, ...outcome } = await findInGroup(this.context.upstreamDocuments, question, options)
+    const changed = statuses.filter(
+      ({ url, isQuarantined }) => isQuarantined !== settings.quarantines.includes(url),
+    )
+    if (changed.length === 0) return { settings, outcome }
     // The cached answer may be older than what another node has recorded.
     if (options.isNew !== true) return this.ask(settings, of, { ...options, isNew: true })
-    await this.#recordQuarantine(of, isUnsafe)
-    const advisories = settings.malware.filter((each) => each !== QUARANTINE)
-    return {
-      settings: { ...settings, malware: isUnsafe ? [...advisories, QUARANTINE] : advisories },
-      outcome,
+    const quarantines = new Set(settings.quarantines)
+    for (const status of changed) {
+      await this.#recordQuarantine(of, status)
+      if (status.isQuarantined) quarantines.add(status.url)
+      else quarantines.delete(status.url)
     }
+    return { settings: withQuarantines(settings, [...quarantines]), outcome }
   }
 
   /** Returns the last answer of the first upstream that had the name, however old, and asks nobody. */
@@ -157,20 +177,33 @@ export class PackageLookup {
     return this.context.state.applied.clusterVersion >= UPSTREAM_GROUPS_CLUSTER_VERSION
   }
 
-  async #sources(route: StoredRoute<PackageManager>, of: UpstreamPackageId): Promise<ReadonlySet<string>> {
-    if (route.upstreams.length === 1) return new Set()
+  #rememberedQuarantines({ upstreams }: StoredRoute<PackageManager>, { name }: UpstreamPackageId): string[] {
+    const { upstreamDocuments } = this.context
+    return upstreams
+      .filter((each) => saysQuarantined(upstreamDocuments.peek(each, name)))
+      .map(({ url }) => url)
+  }
+
+  async #sources(
+    route: StoredRoute<PackageManager>,
+    of: UpstreamPackageId,
+  ): Promise<readonly CachedSource[]> {
+    if (route.upstreams.length === 1) return []
     await using view = await this.context.state.view({ consistency: 'stale' })
     return await sourcesIn(view, of, route)
   }
 
   /** If this fails, the next question about the package tries again. */
-  async #recordQuarantine({ protocol, name }: UpstreamPackageId, isQuarantined: boolean): Promise<void> {
+  async #recordQuarantine(
+    { protocol, name }: UpstreamPackageId,
+    { url, isQuarantined }: QuarantineStatus,
+  ): Promise<void> {
     const { state, random, logger } = this.context
     if (isQuarantined)
       logger.warn({ package: name }, 'an upstream has quarantined a package, so it is blocked')
     if (!this.#recordsQuarantines) return
     try {
-      const quarantine = { protocol, name, isQuarantined }
+      const quarantine = { protocol, name, url, isQuarantined }
       const { index } = await state.propose({ type: 'upstream', requestId: newRequestId(random), quarantine })
       await using _ = await state.view({ consistency: 'stale', minIndex: index })
     } catch (error) {

@@ -35,13 +35,18 @@ export interface FetchContext extends WriterContext, Pick<RegistryContext, 'isMi
   readonly openSpool: () => PartialStore
 }
 
+export interface JobDownload extends Download {
+  /** Whether clients must not learn the size before the file is verified. They then get it in chunks, whose end they cannot miss. */
+  readonly hidesSize?: boolean | undefined
+}
+
 /** What a format gives to have one file fetched and cached. */
 export interface FetchJob {
   readonly id: CacheKey
   /** Name of the upstream. */
   readonly source: string
   /** Opens the file at the upstream, as `download` does. Its body throws at its end if the bytes are wrong. */
-  download(take: (download: Download) => Promise<Received>): Promise<Received>
+  download(take: (download: JobDownload) => Promise<Received>): Promise<Received>
   /** Returns what the cache keeps beside the verified file. */
   describe(file: StoredFile): Promise<Pick<CachedVersion, 'manifest' | 'publishedAtMs' | 'license'>>
 }
@@ -124,12 +129,16 @@ export class UpstreamFetches {
     const pending = new Promise<Pending>((resolve) => {
       announce = resolve
     })
-    const share = ({ sizeBytes, body }: Download): AsyncIterable<Uint8Array> => {
+    const share = ({ sizeBytes, body, hidesSize }: JobDownload): AsyncIterable<Uint8Array> => {
       // A second try has other bytes than those that readers have got.
       if (partial !== undefined) return body
       const file = new PartialFile(openSpool(), clock)
       partial = file
-      const shared = { sizeBytes, read: (offset: number) => file.read(offset), finished: () => fetched }
+      const shared = {
+        sizeBytes: hidesSize ? undefined : sizeBytes,
+        read: (offset: number) => file.read(offset),
+        finished: () => fetched,
+      }
       if (!hasFailed) announce(shared)
       else
         void pause(clock, FETCH_LIMITS.retryWholeWithinMs, ended.signal).then(() => {
@@ -155,7 +164,7 @@ export class UpstreamFetches {
     return fetch
   }
 
-  async #fetch(job: FetchJob, share: (download: Download) => AsyncIterable<Uint8Array>): Promise<Fetched> {
+  async #fetch(job: FetchJob, share: (download: JobDownload) => AsyncIterable<Uint8Array>): Promise<Fetched> {
     const { blobs, clock, isMirror } = this.context
     const download = () => job.download((opened) => this.#receive(opened, share))
     this.#downloading++
@@ -174,8 +183,8 @@ export class UpstreamFetches {
   }
 
   async #receive(
-    { sizeBytes, body }: Download,
-    share: (download: Download) => AsyncIterable<Uint8Array>,
+    { sizeBytes, body, hidesSize }: JobDownload,
+    share: (download: JobDownload) => AsyncIterable<Uint8Array>,
   ): Promise<Received> {
     const { blobs } = this.context
     const { smallBytesMax, unstoredBytesMax } = FETCH_LIMITS
@@ -185,7 +194,7 @@ export class UpstreamFetches {
       return { sha256: hash('sha256', read) as Digest, sizeBytes: read.length, archive: read }
     const held = await (isSmall
       ? blobs.hold(once(read), { sizeBytes: read.length })
-      : blobs.hold(share({ sizeBytes, body: read }), sizeBytes === undefined ? {} : { sizeBytes }))
+      : blobs.hold(share({ sizeBytes, body: read, hidesSize }), sizeBytes === undefined ? {} : { sizeBytes }))
     return { sha256: held.digest, sizeBytes: held.sizeBytes }
   }
 

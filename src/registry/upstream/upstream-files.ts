@@ -27,6 +27,9 @@ import { routeOfFile } from './upstream-route.js'
 type Context = LookupContext &
   Pick<RegistryContext, 'blobs' | 'upstreamClient' | 'upstreamFetches' | 'upstreamUses'>
 
+/** As a `minIndex`, it reads what this node has, and asks no majority. */
+const ANY_INDEX = 1
+
 /** A version whose archive is here. */
 export interface FetchedVersion extends Received {
   readonly notice?: string | undefined
@@ -117,13 +120,11 @@ export class UpstreamFiles {
     refuseIfBlocked({ ...offered, ...id }, lookup.evaluateOffer(spelled, id, offered, false))
     const job = packageJob(this.context, id, { ...supply, offered }, kept?.sha256)
     const found = await this.context.upstreamFetches.fetch(job)
-    if (!isPending(found)) return this.#allowedNew(settings, id, found)
+    if (!isPending(found)) return this.#allowedNew(id, found)
     const finished = async () => {
       const fetched = await found.finished()
-      // A rule or a takedown may have come during the download.
       await tryCatchUp(this.context)
-      const now = await lookup.look(id, async () => {}, minIndex)
-      return this.#allowedNew(now.settings, id, fetched)
+      return this.#allowedNew(id, fetched)
     }
     return { ...found, finished }
   }
@@ -135,11 +136,9 @@ export class UpstreamFiles {
     return allowed
   }
 
-  async #allowedNew(
-    settings: PackageSettings,
-    id: UpstreamVersionId,
-    { entry, archive }: Fetched,
-  ): Promise<FetchedVersion> {
+  /** Reads the state again: a rule or a takedown may have come during the download. */
+  async #allowedNew(id: UpstreamVersionId, { entry, archive }: Fetched): Promise<FetchedVersion> {
+    const { settings } = await this.#lookup.look(id, async () => {}, ANY_INDEX)
     return { ...(await this.#allowed(settings, { ...entry, ...id, withdrawn: false })), archive }
   }
 

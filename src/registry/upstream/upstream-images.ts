@@ -1,4 +1,4 @@
-import { remoteName } from '../../access/upstream-image-names.js'
+import { remoteName } from '../../access/upstream/upstream-image-names.js'
 import { listedAnnotations, manifestContents } from '../../archive/oci/stored-manifest.js'
 import type { Digest } from '../../model/content-hash.js'
 import { EMPTY_DIGEST, formatDigest, type ManifestReference } from '../../model/image-name.js'
@@ -129,10 +129,10 @@ export class UpstreamImages {
     const newest = upstreamFetches.isRunning(id) ? undefined : await newestEntry(this.context, id)
     if (newest !== undefined && !(await blobs.isLost(digest))) return found(newest.sizeBytes, true)
     const file = await upstreamFetches.fetch(this.#job(asked, digest))
-    if (!isPending(file)) return { index, name, file, isCached: false }
+    // A rule or a takedown may come during the download.
+    if (!isPending(file)) return { index: (await look()).place.index, name, file, isCached: false }
     const finished = async () => {
       const fetched = await file.finished()
-      // A rule or a takedown may have come during the download.
       await tryCatchUp(this.context)
       await look()
       return fetched

@@ -1,4 +1,4 @@
-import { isReserved, upstreamFor } from '../../access/upstream-names.js'
+import { isReserved, upstreamFor } from '../../access/upstream/upstream-names.js'
 import { FORMATS, upstreamNameOf } from '../../format/format.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { toRepository } from '../../model/image-name.js'

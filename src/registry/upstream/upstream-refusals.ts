@@ -1,4 +1,4 @@
-import { patternFor, type Route } from '../../access/upstream-names.js'
+import { patternFor, type Route } from '../../access/upstream/upstream-names.js'
 import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import { quoted } from '../../model/quoted.js'

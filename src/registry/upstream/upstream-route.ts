@@ -1,8 +1,9 @@
-import type { Upstream } from '../../access/upstream.js'
-import { type Route, routeFor } from '../../access/upstream-names.js'
+import type { Upstream } from '../../access/upstream/upstream.js'
+import { type Route, routeFor } from '../../access/upstream/upstream-names.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
+import type { CachedSource } from '../../upstream/group-documents.js'
 
 /** The upstreams of one format that are asked for a name, with their secrets. */
 export type StoredRoute<Protocol extends UpstreamProtocol> = Route<StoredUpstream & Upstream<Protocol>>
@@ -21,14 +22,15 @@ export function routeIn<Protocol extends UpstreamProtocol>(
   return routeFor({ upstreams, groups: view.upstreams.routing.groups }, of)
 }
 
-/** Returns the names of the upstreams that the cached files of a name came from. Only a route with a choice needs them. */
+/** Returns the upstreams that the cached files of a name came from. Only a route with a choice needs them. */
 export async function sourcesIn<Protocol extends UpstreamProtocol>(
   view: StateView,
   of: Named<Protocol>,
   { upstreams }: StoredRoute<Protocol>,
-): Promise<ReadonlySet<string>> {
-  if (upstreams.length <= 1) return new Set()
-  return new Set((await view.upstreams.versions(of)).flatMap(({ source }) => source ?? []))
+): Promise<readonly CachedSource[]> {
+  if (upstreams.length <= 1) return []
+  const cached = await view.upstreams.versions(of)
+  return cached.flatMap(({ version, source }) => (source === undefined ? [] : [{ version, source }]))
 }
 
 /** Returns the route of one cached file: only the upstream that gave it, while that is asked for the name. */

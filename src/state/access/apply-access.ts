@@ -15,7 +15,7 @@ import {
 } from '../../access/people/self-grant.js'
 import { isPluginChange } from '../../access/plugin-change.js'
 import { isRetentionChange } from '../../access/policy-retention.js'
-import { isUpstreamChange } from '../../access/upstream-change.js'
+import { isUpstreamChange } from '../../access/upstream/upstream-change.js'
 import type { AccessCommand } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { verifyAcceptance } from '../../trust/acceptance.js'

@@ -4,7 +4,7 @@ import { NOON_MS, raise, register } from '../../../test/state/history.js'
 import { Replica } from '../../../test/state/replica.js'
 import type { AccessChange } from '../../access/access-change.js'
 import { toAccountName } from '../../access/account-name.js'
-import { toNamePattern, toUpstreamName } from '../../access/upstream.js'
+import { toNamePattern, toUpstreamName } from '../../access/upstream/upstream.js'
 import { parsePackageId, parsePackageRef } from '../../model/package-id.js'
 
 const { add, claim, grant, key, mode, revoke, token } = changes

@@ -8,7 +8,7 @@ import {
   type PublishRules,
   type Requirable,
 } from '../../access/publish-rules.js'
-import type { NamePattern } from '../../access/upstream.js'
+import type { NamePattern } from '../../access/upstream/upstream.js'
 import type { Decoder, Encoder } from '../../model/codec.js'
 import type { SignedStatement } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'

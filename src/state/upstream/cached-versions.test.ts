@@ -9,7 +9,7 @@ import {
   upstreamCommand,
 } from '../../../test/state/upstream-cache.js'
 import type { AccessChange } from '../../access/access-change.js'
-import { toNamePattern, toUpstreamName } from '../../access/upstream.js'
+import { toNamePattern, toUpstreamName } from '../../access/upstream/upstream.js'
 import { LIMITS } from '../../model/limit.js'
 import { dayOf } from '../statistics/download-days.js'
 import { changeCache } from './cache-settings.js'

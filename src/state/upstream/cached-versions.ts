@@ -1,4 +1,4 @@
-import { upstreamFor } from '../../access/upstream-names.js'
+import { upstreamFor } from '../../access/upstream/upstream-names.js'
 import { FORMATS, type PackageManager } from '../../format/format.js'
 import type { UpstreamCommand } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
@@ -187,15 +187,19 @@ function writeUpstreamTag(writer: StateWriter, { name, tag, digest }: UpstreamTa
   writer.put(keys.upstreamTag(name, tag), out.view())
 }
 
-export function isQuarantined(reader: StateReader, of: UpstreamNamed): boolean {
-  return reader.get(keys.upstreamQuarantine(of)) !== undefined
+/** Returns the addresses of the upstreams that have quarantined a package. */
+export function readQuarantines(reader: StateReader, of: UpstreamNamed): readonly string[] {
+  return readBody(reader, keys.upstreamQuarantine(of), (input) => input.list(() => input.text())) ?? []
 }
 
-function writeQuarantine(writer: StateWriter, quarantine: Quarantine): void {
-  if (quarantine.isQuarantined === isQuarantined(writer, quarantine)) return
-  if (quarantine.isQuarantined)
-    writer.put(keys.upstreamQuarantine(quarantine), bodyEncoder().bool(true).view())
-  else writer.delete(keys.upstreamQuarantine(quarantine))
+function writeQuarantine(writer: StateWriter, { url, isQuarantined, ...of }: Quarantine): void {
+  const before = readQuarantines(writer, of)
+  if (isQuarantined === before.includes(url)) return
+  const urls = isQuarantined ? [...before, url] : before.filter((each) => each !== url)
+  if (urls.length === 0) return writer.delete(keys.upstreamQuarantine(of))
+  const out = bodyEncoder()
+  out.list(urls, (each) => out.text(each))
+  writer.put(keys.upstreamQuarantine(of), out.view())
 }
 
 export function decodeStoredVersion(

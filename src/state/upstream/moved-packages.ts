@@ -1,5 +1,5 @@
 import type { MoveChange } from '../../access/move-change.js'
-import { isReserved } from '../../access/upstream-names.js'
+import { isReserved } from '../../access/upstream/upstream-names.js'
 import { upstreamNameOf } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { IndexAlias } from '../../model/index-alias.js'

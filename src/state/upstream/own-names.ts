@@ -1,4 +1,4 @@
-import { isReserved, patternFor, upstreamFor } from '../../access/upstream-names.js'
+import { isReserved, patternFor, upstreamFor } from '../../access/upstream/upstream-names.js'
 import { upstreamNameOf } from '../../format/format.js'
 import { isRepository, repositoryName } from '../../model/image-name.js'
 import type { PackageRef } from '../../model/package-id.js'

@@ -9,7 +9,7 @@ import {
   setNpmUpstream,
   upstreamCommand,
 } from '../../../test/state/upstream-cache.js'
-import { pinAttachments } from '../../access/lock-pins.js'
+import { pinAttachments } from '../../access/upstream/lock-pins.js'
 import { LIMITS } from '../../model/limit.js'
 
 const LEFT = 'npm left 1.0.0\n'

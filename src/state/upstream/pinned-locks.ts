@@ -1,4 +1,4 @@
-import { type LockPinChange, readPinAttachment } from '../../access/lock-pins.js'
+import { type LockPinChange, readPinAttachment } from '../../access/upstream/lock-pins.js'
 import { bytesToHex } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'

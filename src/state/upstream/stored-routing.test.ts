@@ -4,7 +4,7 @@ import { NOON_MS, raise } from '../../../test/state/history.js'
 import { Replica } from '../../../test/state/replica.js'
 import { mapHost, setGroup, setNpmUpstream } from '../../../test/state/upstream-cache.js'
 import type { AccessChange } from '../../access/access-change.js'
-import { toUpstreamName } from '../../access/upstream.js'
+import { toUpstreamName } from '../../access/upstream/upstream.js'
 import { LIMITS } from '../../model/limit.js'
 
 /** A registry with the admins ada and zoe, the npm upstreams a, b and c, and the image upstreams x and y. */
@@ -38,6 +38,7 @@ it.each([
   [setGroup('more', ['c', 'a']), 'the upstream a is in the group js'],
   [setGroup('js', ['a', 'gone']), 'there is no upstream gone'],
   [setGroup('js', ['a', 'x']), 'the formats npm and oci'],
+  [{ ...setNpmUpstream('a'), protocol: 'cargo' } as const, 'whose format is npm'],
   [setGroup('js', ['a']), 'different upstreams'],
   [setGroup('js', ['a', 'a']), 'different upstreams'],
   [setGroup('images', ['x', 'y'], ['*']), 'cannot be merged'],

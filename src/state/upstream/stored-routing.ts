@@ -1,5 +1,5 @@
-import type { NamePattern, Upstream, UpstreamName } from '../../access/upstream.js'
-import type { MappedHost, RoutingChange, UpstreamGroup } from '../../access/upstream-routing.js'
+import type { NamePattern, Upstream, UpstreamName } from '../../access/upstream/upstream.js'
+import type { MappedHost, RoutingChange, UpstreamGroup } from '../../access/upstream/upstream-routing.js'
 import { bytesToHex } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -37,6 +37,23 @@ export function changeRouting(
     hosts.push({ ...change, setIndex })
   }
   return replaceRouting(writer, before, { groups, hosts })
+}
+
+/** @throws INVALID_ARGUMENT if a member of a group would get another format */
+export function checkFormatOfMember(
+  reader: StateReader,
+  { upstream, protocol }: Upstream,
+  upstreams: readonly Upstream[],
+): void {
+  const before = upstreams.find((each) => each.upstream === upstream)?.protocol ?? protocol
+  const group = readRouting(reader).groups.find(({ members }) => members.includes(upstream))
+  if (before === protocol || group === undefined) return
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'arguments.protocol',
+    message: `the upstream ${upstream} is in the group ${group.group}, whose format is ${before}`,
+    help: 'name that format, or take it out of the group first',
+  })
 }
 
 /** Takes upstreams that are gone out of their groups. A group needs two members. */

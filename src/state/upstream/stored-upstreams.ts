@@ -20,11 +20,11 @@ import { type CacheSettings, readCacheSettings, readUsesSinceDay } from './cache
 import { readCachedFiles } from './cached-files.js'
 import {
   decodeStoredVersion,
-  isQuarantined,
   readCachedImages,
   readCachedVersion,
   readNpmKeys,
   readPauses,
+  readQuarantines,
   readUpstreamTag,
   type StoredTag,
   type StoredVersion,
@@ -61,9 +61,9 @@ export class StoredUpstreams {
     return isPinnedByLock(this.reader, id)
   }
 
-  /** Whether its upstream had quarantined a package when a node last asked. */
-  isQuarantined(of: UpstreamNamed): boolean {
-    return isQuarantined(this.reader, of)
+  /** Returns the addresses of the upstreams that have quarantined a package, and have not lifted that. */
+  quarantines(of: UpstreamNamed): readonly string[] {
+    return readQuarantines(this.reader, of)
   }
 
   get isEmpty(): boolean {

@@ -1,4 +1,4 @@
-import { isLockPinChange, type LockPinChange } from '../../access/lock-pins.js'
+import { isLockPinChange, type LockPinChange } from '../../access/upstream/lock-pins.js'
 import {
   type NamePattern,
   toUpstreamName,
@@ -6,9 +6,13 @@ import {
   type UpstreamDemand,
   type UpstreamName,
   type UpstreamRule,
-} from '../../access/upstream.js'
-import { type CacheChange, isCacheChange, type UpstreamChange } from '../../access/upstream-change.js'
-import { isRoutingChange, type RoutingChange } from '../../access/upstream-routing.js'
+} from '../../access/upstream/upstream.js'
+import {
+  type CacheChange,
+  isCacheChange,
+  type UpstreamChange,
+} from '../../access/upstream/upstream-change.js'
+import { isRoutingChange, type RoutingChange } from '../../access/upstream/upstream-routing.js'
 import { assertNever } from '../../model/assert.js'
 import { bytesToHex, Decoder, type Encoder } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -20,7 +24,7 @@ import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 import { changeCache } from './cache-settings.js'
 import { changeLockPins } from './pinned-locks.js'
-import { changeRouting, pruneGroups, removeDistrustedRouting } from './stored-routing.js'
+import { changeRouting, checkFormatOfMember, pruneGroups, removeDistrustedRouting } from './stored-routing.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -64,6 +68,7 @@ export function changeUpstreams(
   if (isLockPinChange(change)) return changeLockPins(writer, change, attachment)
   const before = readUpstreamSettings(writer)
   if (isRoutingChange(change)) return changeRouting(writer, change, before.upstreams, index)
+  if (change.action === 'setUpstream') checkFormatOfMember(writer, change, before.upstreams)
   const text =
     change.action === 'setUpstream' ? checkedToken(change.tokenSha256, attachment, clusterVersion) : undefined
   const after = changed(before, change, text, index)

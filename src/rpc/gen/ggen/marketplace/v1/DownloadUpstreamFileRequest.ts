@@ -8,6 +8,7 @@ export interface DownloadUpstreamFileRequest {
   'version'?: (string);
   'minIndex'?: (number | string | Long);
   'offset'?: (number | string | Long);
+  'lengthBytes'?: (number | string | Long);
 }
 
 export interface DownloadUpstreamFileRequest__Output {
@@ -16,4 +17,5 @@ export interface DownloadUpstreamFileRequest__Output {
   'version': (string);
   'minIndex': (number);
   'offset': (number);
+  'lengthBytes': (number);
 }

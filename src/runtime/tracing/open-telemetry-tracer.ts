@@ -9,9 +9,9 @@ import {
   SpanStatusCode,
   trace,
 } from '@opentelemetry/api'
-import { MarketplaceError } from '../model/error.js'
-import { readTraceparent, writeTraceparent } from './traceparent.js'
-import type { SpanFacts, Tracer } from './tracer.js'
+import { MarketplaceError } from '../../model/error.js'
+import { readTraceparent, writeTraceparent } from '../traceparent.js'
+import type { SpanFacts, Tracer } from '../tracer.js'
 
 const KINDS = { server: SpanKind.SERVER, client: SpanKind.CLIENT } as const
 

@@ -1,8 +1,8 @@
-import { MarketplaceError } from '../model/error.js'
-import { LIMITS } from '../model/limit.js'
-import { type Namespace, toNamespace } from '../model/package-id.js'
-import { quoted } from '../model/quoted.js'
-import type { JsonFields } from './json-fields.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import { type Namespace, toNamespace } from '../../model/package-id.js'
+import { quoted } from '../../model/quoted.js'
+import type { JsonFields } from '../json-fields.js'
 import { type NamePattern, toUpstreamName, toUpstreamPattern, type UpstreamName } from './upstream.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.

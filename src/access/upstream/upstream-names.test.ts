@@ -41,3 +41,9 @@ test('only names that the admin has written are merged, and no look-alikes', () 
   const isMerged = (name: string) => routeFor({ upstreams, groups }, { protocol: 'npm', name }).isMerged
   expect(['both-a', 'both_a', 'Both-a'].map(isMerged)).toEqual([true, false, false])
 })
+
+test('a merged name is asked for at all members that cover it, also before the longest pattern', () => {
+  const merging = [{ group: 'js', members: ['top', 'narrow'], merged: ['next'] }] as never
+  const route = routeFor({ upstreams, groups: merging }, { protocol: 'npm', name: 'next' })
+  expect(route.upstreams.map((each) => each.upstream)).toEqual(['top', 'narrow'])
+})

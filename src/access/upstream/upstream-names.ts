@@ -1,9 +1,9 @@
-import { FORMATS, type PackageManager } from '../format/format.js'
-import { OCI_PREFIX } from '../model/image-name.js'
-import { prefixOf } from '../model/name-prefix.js'
-import { foldName } from '../model/package-id.js'
-import { withoutLibrary } from '../model/upstream-image.js'
-import type { UpstreamNamed as Named, UpstreamProtocol } from '../model/upstream-package.js'
+import { FORMATS, type PackageManager } from '../../format/format.js'
+import { OCI_PREFIX } from '../../model/image-name.js'
+import { prefixOf } from '../../model/name-prefix.js'
+import { foldName } from '../../model/package-id.js'
+import { withoutLibrary } from '../../model/upstream-image.js'
+import type { UpstreamNamed as Named, UpstreamProtocol } from '../../model/upstream-package.js'
 import type { NamePattern, Upstream } from './upstream.js'
 import type { UpstreamGroup } from './upstream-routing.js'
 
@@ -92,7 +92,7 @@ export interface Route<T> {
 
 /**
  * Returns the upstream with the longest pattern, and the members after it in its group whose patterns cover the name too. Members before it
- * have shorter patterns, so they never learn of the name.
+ * have shorter patterns, so they never learn of the name, unless it is merged.
  */
 export function routeFor<T extends Upstream, Protocol extends UpstreamProtocol>(
   { upstreams, groups }: { readonly upstreams: readonly T[]; readonly groups: readonly UpstreamGroup[] },
@@ -105,9 +105,10 @@ export function routeFor<T extends Upstream, Protocol extends UpstreamProtocol>(
   const members = group.members
     .flatMap((member) => upstreams.find(({ upstream }) => upstream === member) ?? [])
     .filter((each): each is T & Upstream<Protocol> => patternLength(each, of) >= 0)
+  if (group.merged.some((pattern) => coversExactly(pattern, of)))
+    return { upstreams: members, isMerged: true }
   const first = members.findIndex((each) => patternLength(each, of) === patternLength(best, of))
-  const isMerged = group.merged.some((pattern) => coversExactly(pattern, of))
-  return { upstreams: members.slice(first), isMerged }
+  return { upstreams: members.slice(first), isMerged: false }
 }
 
 /** Returns the length of an upstream's longest pattern that covers a name; -1 if none does. */

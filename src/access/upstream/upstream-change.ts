@@ -1,9 +1,9 @@
-import { assertNever } from '../model/assert.js'
-import { bytesToHex } from '../model/codec.js'
-import { MarketplaceError } from '../model/error.js'
-import { LIMITS } from '../model/limit.js'
-import { UPSTREAM_PROTOCOLS } from '../model/upstream-package.js'
-import type { JsonFields } from './json-fields.js'
+import { assertNever } from '../../model/assert.js'
+import { bytesToHex } from '../../model/codec.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import { UPSTREAM_PROTOCOLS } from '../../model/upstream-package.js'
+import type { JsonFields } from '../json-fields.js'
 import {
   isLockPinChange,
   LOCK_PIN_ACTIONS,

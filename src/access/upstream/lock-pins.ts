@@ -1,10 +1,10 @@
-import { PACKAGE_MANAGERS } from '../format/format.js'
-import { bytesToHex } from '../model/codec.js'
-import { MarketplaceError } from '../model/error.js'
-import { LIMITS } from '../model/limit.js'
-import { quoted } from '../model/quoted.js'
-import type { UpstreamVersionId } from '../model/upstream-package.js'
-import type { JsonFields } from './json-fields.js'
+import { PACKAGE_MANAGERS } from '../../format/format.js'
+import { bytesToHex } from '../../model/codec.js'
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import { quoted } from '../../model/quoted.js'
+import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import type { JsonFields } from '../json-fields.js'
 import { isUpstreamPackageName } from './upstream-names.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.

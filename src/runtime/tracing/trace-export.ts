@@ -15,11 +15,11 @@ import {
   TraceIdRatioBasedSampler,
   TracerProvider,
 } from '@opentelemetry/sdk-trace'
-import { withoutCredentials } from '../model/address.js'
-import type { Logger } from './logger.js'
+import { withoutCredentials } from '../../model/address.js'
+import type { Logger } from '../logger.js'
+import { ProxyAgent, SecureProxyAgent } from '../outbound/proxy-agents.js'
+import type { Tracer } from '../tracer.js'
 import { OpenTelemetryTracer } from './open-telemetry-tracer.js'
-import { ProxyAgent, SecureProxyAgent } from './outbound/proxy-agents.js'
-import type { Tracer } from './tracer.js'
 
 export interface TraceExportOptions {
   /** Address of a collector that takes OTLP over HTTP, without `/v1/traces`. */

@@ -1,8 +1,8 @@
-import { MarketplaceError } from '../model/error.js'
-import { prefixOf } from '../model/name-prefix.js'
-import { type NamespaceRule, toFirstNamespace } from '../model/package-id.js'
-import { quoted } from '../model/quoted.js'
-import type { UpstreamProtocol } from '../model/upstream-package.js'
+import { MarketplaceError } from '../../model/error.js'
+import { prefixOf } from '../../model/name-prefix.js'
+import { type NamespaceRule, toFirstNamespace } from '../../model/package-id.js'
+import { quoted } from '../../model/quoted.js'
+import type { UpstreamProtocol } from '../../model/upstream-package.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 

@@ -1,10 +1,10 @@
 import validRange from 'semver/ranges/valid.js'
-import { managerOf } from '../format/format.js'
-import { MarketplaceError } from '../model/error.js'
-import { isImageName } from '../model/image-name.js'
-import { ruleSpecifiers } from '../model/pep440-specifier.js'
-import { quoted } from '../model/quoted.js'
-import type { UpstreamProtocol } from '../model/upstream-package.js'
+import { managerOf } from '../../format/format.js'
+import { MarketplaceError } from '../../model/error.js'
+import { isImageName } from '../../model/image-name.js'
+import { ruleSpecifiers } from '../../model/pep440-specifier.js'
+import { quoted } from '../../model/quoted.js'
+import type { UpstreamProtocol } from '../../model/upstream-package.js'
 import type { UpstreamRule } from './upstream.js'
 
 const SEMVER_RANGE = {

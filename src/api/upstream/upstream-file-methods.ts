@@ -1,17 +1,17 @@
-import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
-import { MarketplaceError } from '../model/error.js'
-import { toImageDigest, toRepository } from '../model/image-name.js'
-import { quoted } from '../model/quoted.js'
-import type { CallOptions, RegistryContext } from '../registry/context.js'
-import { checkIndex } from '../registry/read-view.js'
-import { partsOfFile } from '../registry/upstream/file-parts.js'
-import { isPending } from '../registry/upstream/upstream-fetches.js'
-import { type FetchedVersion, UpstreamFiles } from '../registry/upstream/upstream-files.js'
-import type { UpstreamServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
-import { type Received, type Sent, toCount } from '../wire/message.js'
-import { toBuffer } from '../wire/metadata-message.js'
-import { type ApiContext, serverStream, unary } from './call.js'
-import type { StreamLimits } from './call-limit.js'
+import { PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
+import { MarketplaceError } from '../../model/error.js'
+import { toImageDigest, toRepository } from '../../model/image-name.js'
+import { quoted } from '../../model/quoted.js'
+import type { CallOptions, RegistryContext } from '../../registry/context.js'
+import { checkIndex } from '../../registry/read-view.js'
+import { partsOfFile } from '../../registry/upstream/file-parts.js'
+import { isPending } from '../../registry/upstream/upstream-fetches.js'
+import { type FetchedVersion, UpstreamFiles } from '../../registry/upstream/upstream-files.js'
+import type { UpstreamServiceHandlers } from '../../rpc/gen/ggen/marketplace/v1/UpstreamService.js'
+import { type Received, type Sent, toCount } from '../../wire/message.js'
+import { toBuffer } from '../../wire/metadata-message.js'
+import { type ApiContext, serverStream, unary } from '../call.js'
+import type { StreamLimits } from '../call-limit.js'
 
 /** Implements the methods of ggen.marketplace.v1.UpstreamService that fetch files. */
 export function fileMethods(
@@ -37,8 +37,12 @@ export function fileMethods(
     options: CallOptions,
   ): AsyncIterable<Sent<'DownloadUpstreamFileResponse'>> {
     const offset = toCount(request.offset, 'offset')
-    for await (const part of partsOfFile(registry.blobs, await begin(request, options), offset))
+    let leftBytes = toCount(request.lengthBytes, 'length_bytes') || Number.POSITIVE_INFINITY
+    for await (const part of partsOfFile(registry.blobs, await begin(request, options), offset)) {
       yield 'chunk' in part ? { chunk: toBuffer(part.chunk) } : part
+      if ('chunk' in part) leftBytes -= part.chunk.length
+      if (leftBytes <= 0) return
+    }
   }
 
   return {

@@ -1,0 +1,27 @@
+import { randomBytes } from 'node:crypto'
+import { expect, test, vi } from 'vitest'
+import type { RegistryContext } from '../../src/registry/context.js'
+import { UpstreamFetches } from '../../src/registry/upstream/upstream-fetches.js'
+import { AdminSite } from './admin-site.js'
+import { FaultyUpstream, Halting } from './faulty-upstream.js'
+import { eventually } from './test-cluster.js'
+import { FORMATS, type Format } from './upstream-formats.js'
+
+test('if its node stops during a download, the client gets the rest from another', async () => {
+  const format = FORMATS[0] as Format
+  using upstream = await new FaultyUpstream(format).start()
+  await using site = await AdminSite.start(3)
+  await site.command(`upstream add slow ${upstream.url} --private-network`)
+  const bytes = upstream.publish('large', '1.0.0', randomBytes(3_000_000))
+  const halting = new Halting()
+  upstream.onFile = halting.send
+  using fetches = vi.spyOn(UpstreamFetches.prototype, 'fetch')
+  const answer = await site.get(format.filePath('large', '1.0.0', bytes))
+  const { nodeId } = (fetches.mock.contexts[0] as { context: RegistryContext }).context.state
+  const fetching = [0, 1, 2].find((at) => site.cluster.node(at).config.nodeId === nodeId) as number
+  const stopped = site.cluster.stopNode(fetching)
+  await eventually('another node downloads it', () => upstream.ranges.length === 2 || undefined)
+  halting.finish()
+  expect(Buffer.from(await answer.arrayBuffer()).equals(bytes)).toBe(true)
+  await stopped
+})
