@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads'
+import * as zlib from 'node:zlib'
 
 /** A function that uses nothing outside itself but its parameters and the modules of Node that {@link SideModules} has. */
 export type SideFunction = (modules: SideModules, ...parameters: never[]) => unknown
@@ -55,6 +56,15 @@ export class SideThread<Functions extends Readonly<Record<string, SideFunction>>
       this.#pending.push({ name, parameters, resolve: resolve as Pending['resolve'], reject })
       if (this.#pending.length === 1) this.#runNext()
     })
+  }
+
+  /** As {@link run}, on the calling thread. For little work, the messages cost more than the function. */
+  async runHere<Name extends keyof Functions & string>(
+    name: Name,
+    ...parameters: Rest<Functions[Name]>
+  ): Promise<Result<Functions[Name]>> {
+    const run = this.functions[name] as SideFunction
+    return run({ zlib, library: this.library }, ...(parameters as never[])) as Result<Functions[Name]>
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -26,7 +26,11 @@ interface UpstreamAdapter {
   readonly listsYanked: boolean
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
   sourceOf(
-    parts: Pick<DocumentParts, 'thread'> & { upstream: ReachedUpstream; settings(): Promise<CargoSettings> },
+    parts: {
+      thread: Pick<DocumentParts['thread'], 'run'>
+      upstream: ReachedUpstream
+      settings(): Promise<CargoSettings>
+    },
     document: Uint8Array,
     version: string,
   ): Promise<(Source & Pick<UpstreamRequest, 'needsToken'>) | undefined>

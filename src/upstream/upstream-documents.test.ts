@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { type Reply, ScriptedUpstream, UPSTREAM } from '../../test/sim/scripted-upstream.js'
 import { toNamePattern, toUpstreamName } from '../access/upstream/upstream.js'
 import { pause } from '../runtime/clock.js'
@@ -127,6 +127,16 @@ test('a caller gives up on a long download, which goes on for the next one', asy
   expect(await find()).toMatchObject({ error: { message: expect.stringContaining('not ended after 50 s') } })
   expect(await find()).toMatchObject({ kind: 'document' })
   expect(script.requests).toHaveLength(1)
+})
+
+test('only a large document goes to the side thread to find a version', async () => {
+  const script = new ScriptedUpstream()
+  using run = vi.spyOn(script.thread, 'run')
+  for (const more of [0, 1]) {
+    const text = documentWith('1.0.0').body.padEnd(DOCUMENT_LIMITS.smallTextBytesMax + more)
+    expect(await new UpstreamDocuments(script).sourceOf(UPSTREAM, gzipSync(text), '1.0.0')).toBeDefined()
+    expect(run).toHaveBeenCalledTimes(more)
+  }
 })
 
 test('two upstreams at one address share no answers', async () => {

@@ -56,6 +56,8 @@ export const DOCUMENT_LIMITS = {
   waitForPageMs: 3_000,
   /** Compressed documents that are cached in memory. */
   cachedBytesMax: 128 * 1024 * 1024,
+  /** A version is looked up on the main thread in a document whose text has up to this size. */
+  smallTextBytesMax: 32 * 1024,
   bodyBytesMax: 256 * 1024 * 1024,
   textBytesMax: 512 * 1024 * 1024,
 } as const
@@ -87,7 +89,7 @@ interface Known {
 export interface DocumentParts {
   readonly client: Pick<UpstreamClient, 'get' | 'isDown' | 'lastFailure'>
   readonly clock: Clock
-  readonly thread: Pick<SideThread<typeof DOCUMENT_FUNCTIONS>, 'run'>
+  readonly thread: Pick<SideThread<typeof DOCUMENT_FUNCTIONS>, 'run' | 'runHere'>
 }
 
 export interface FindOptions {
@@ -148,7 +150,7 @@ export class UpstreamDocuments {
     const last = this.#manifests.get(document)
     if (last?.version === version) return last.manifest
     const settings = async () => ({ template: '', isAuthRequired: false })
-    const parts = { thread: this.parts.thread, upstream, settings }
+    const parts = { thread: this.#threadFor(document), upstream, settings }
     const { manifest } = (await UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version)) ?? {}
     this.#manifests.set(document, { version, manifest })
     return manifest
@@ -156,7 +158,7 @@ export class UpstreamDocuments {
 
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
   sourceOf(upstream: ReachedUpstream, document: Uint8Array, version: string) {
-    const parts = { thread: this.parts.thread, upstream, settings: () => this.#settingsOf(upstream) }
+    const parts = { thread: this.#threadFor(document), upstream, settings: () => this.#settingsOf(upstream) }
     return UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version)
   }
 
@@ -186,6 +188,13 @@ export class UpstreamDocuments {
     const reduced = this.#reduced.get(document) ?? (await this.parts.thread.run(reduce, document))
     this.#reduced.set(document, reduced)
     return reduced
+  }
+
+  /** @param document one that this node has compressed, so its last four bytes truly state the size of its text */
+  #threadFor(document: Uint8Array): Pick<DocumentParts['thread'], 'run'> {
+    const { thread } = this.parts
+    const textBytes = Buffer.from(document.subarray(-4)).readUInt32LE()
+    return textBytes > DOCUMENT_LIMITS.smallTextBytesMax ? thread : { run: thread.runHere.bind(thread) }
   }
 
   #within(

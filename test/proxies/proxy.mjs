@@ -28,7 +28,11 @@ export function makeCertificate(folder) {
   const [certificate, key] = [join(folder, 'fullchain.pem'), join(folder, 'privkey.pem')]
   const kind = ['-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes']
   const name = ['-subj', `/CN=${NAME}`, '-addext', `subjectAltName=DNS:${NAME}`]
-  execFileSync('openssl', ['req', ...kind, ...name, '-keyout', key, '-out', certificate], { stdio: 'pipe' })
+  // uv refuses a server whose certificate is that of a CA.
+  const leaf = ['-addext', 'basicConstraints=critical,CA:FALSE']
+  execFileSync('openssl', ['req', ...kind, ...name, ...leaf, '-keyout', key, '-out', certificate], {
+    stdio: 'pipe',
+  })
   copyFileSync(key, `${certificate}.key`)
   return certificate
 }

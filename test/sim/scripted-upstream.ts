@@ -1,10 +1,10 @@
-import * as zlib from 'node:zlib'
 import { toNamePattern, toUpstreamName } from '../../src/access/upstream/upstream.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { pause } from '../../src/runtime/clock.js'
 import { silentLogger } from '../../src/runtime/logger.js'
 import { MemoryMetrics } from '../../src/runtime/memory-metrics.js'
 import type { OutboundDownload, OutboundStream } from '../../src/runtime/outbound/outbound.js'
+import { SideThread } from '../../src/runtime/side-thread.js'
 import { type ReachedUpstream, UpstreamClient } from '../../src/upstream/upstream-client.js'
 import {
   DOCUMENT_FUNCTIONS,
@@ -12,6 +12,9 @@ import {
   type DocumentParts,
 } from '../../src/upstream/upstream-documents.js'
 import { SimClock } from './sim-clock.js'
+
+const thread = new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY)
+const runHere = thread.runHere.bind(thread)
 
 export const UPSTREAM: ReachedUpstream = {
   upstream: toUpstreamName('main'),
@@ -51,13 +54,7 @@ export class ScriptedUpstream {
   })
 
   /** Runs the functions of the side thread at once. */
-  readonly thread = {
-    run: async (name: keyof typeof DOCUMENT_FUNCTIONS, ...rest: unknown[]) =>
-      (DOCUMENT_FUNCTIONS[name] as (...all: unknown[]) => unknown)(
-        { zlib, library: DOCUMENT_LIBRARY },
-        ...rest,
-      ),
-  } as DocumentParts['thread']
+  readonly thread: DocumentParts['thread'] = { run: runHere, runHere }
 
   /** Sets the next replies. The last one repeats. */
   reply(...replies: Reply[]): this {

@@ -93,14 +93,17 @@ export class PackageLookup {
     if (ownPackageNamed(view, of) !== undefined) throw nameIsOwn(of)
     const refusal = 'version' in of ? view.takedowns.refusal({ ...of, version: releaseOf(of) }) : undefined
     if (refusal !== undefined) throw refusal
-    const takenDown = 'version' in of ? [] : await view.takedowns.upstreamVersions(of)
+    const [takenDown, kept] = await Promise.all([
+      'version' in of ? [] : view.takedowns.upstreamVersions(of),
+      read(view),
+    ])
     const rules = settings.rules.filter(({ packages }) => covers(packages, of))
     const route = routeIn(view, of, settings.upstreams)
     const quarantines = this.#recordsQuarantines
       ? view.upstreams.quarantines(of)
       : this.#rememberedQuarantines(route, of)
     const unmarked = { route, rules, malware: malwareOf(view, of), takenDown }
-    return { settings: withQuarantines(unmarked, quarantines), kept: await read(view) }
+    return { settings: withQuarantines(unmarked, quarantines), kept }
   }
 
   /** Asks the upstreams, and records a quarantine that begins or ends. @returns the settings with that quarantine */

@@ -123,7 +123,8 @@ export class UpstreamFetches {
     const { clock, openSpool } = this.context
     const key = keyOf(job.id)
     const hasFailed = this.#failed.delete(key)
-    const ended = new AbortController()
+    // Only a fetch after a failure waits for anything. An abort costs a stack trace.
+    const ended = hasFailed ? new AbortController() : undefined
     let partial: PartialFile | undefined
     let announce: (pending: Pending) => void = () => {}
     const pending = new Promise<Pending>((resolve) => {
@@ -139,7 +140,7 @@ export class UpstreamFetches {
         read: (offset: number) => file.read(offset),
         finished: () => fetched,
       }
-      if (!hasFailed) announce(shared)
+      if (ended === undefined) announce(shared)
       else
         void pause(clock, FETCH_LIMITS.retryWholeWithinMs, ended.signal).then(() => {
           if (!ended.signal.aborted) announce(shared)
@@ -147,7 +148,7 @@ export class UpstreamFetches {
       return file.recording(body)
     }
     const fetched = this.#fetch(job, share).finally(() => {
-      ended.abort()
+      ended?.abort()
       void partial?.[Symbol.asyncDispose]()
     })
     const stored = fetched.then(
