@@ -42,6 +42,8 @@ interface UpstreamAdapter {
   readonly takesWeakHashes?: true
   /** Whether a registry may be a bucket of static files, which answers 403 for one that it lacks. */
   readonly deniesMissing?: true
+  /** Whether a small document can grow much as it is read, as links do by their base address. */
+  readonly mayExpand?: true
   readonly licenseIn: 'document' | 'archive'
   /** Whether the registries list keys at `/-/npm/v1/keys`. */
   readonly hasNpmKeys: boolean
@@ -104,6 +106,7 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
     hashIn: (file) => JSON.parse(file).hash,
     takesWeakHashes: true,
     deniesMissing: true,
+    mayExpand: true,
     licenseIn: 'archive',
     hasNpmKeys: false,
     // pip needs a list also for pinned versions.

@@ -20,14 +20,14 @@ import {
   UpstreamDocuments,
 } from './upstream-documents.js'
 
-test('a document is read on the side thread, and asked for once', async () => {
+test('a large document is read on the side thread, and asked for once', async () => {
   const versions = {
     '1.0.0': { name: 'x', version: '1.0.0', scripts: { install: 'make' }, dist: { tarball: 'http://a/x' } },
   }
   let asked = 0
   const server = createServer((_, response) => {
     asked++
-    response.end(JSON.stringify({ name: 'x', versions }))
+    response.end(JSON.stringify({ name: 'x', versions }).padEnd(DOCUMENT_LIMITS.smallTextBytesMax + 1))
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const outbound = new NodeOutbound()
@@ -137,6 +137,13 @@ test('only a large document goes to the side thread to find a version', async ()
     expect(await new UpstreamDocuments(script).sourceOf(UPSTREAM, gzipSync(text), '1.0.0')).toBeDefined()
     expect(run).toHaveBeenCalledTimes(more)
   }
+})
+
+test('a small answer that unpacks to a large document goes to the side thread', async () => {
+  const text = documentWith('1.0.0').body.padEnd(DOCUMENT_LIMITS.smallTextBytesMax + 1)
+  const { script, find } = scripted({ headers: { 'content-encoding': 'gzip' }, body: gzipSync(text) })
+  using run = vi.spyOn(script.thread, 'run')
+  expect([(await find()).kind, run.mock.calls.length]).toEqual(['document', 1])
 })
 
 test('two upstreams at one address share no answers', async () => {

@@ -56,7 +56,7 @@ export const DOCUMENT_LIMITS = {
   waitForPageMs: 3_000,
   /** Compressed documents that are cached in memory. */
   cachedBytesMax: 128 * 1024 * 1024,
-  /** A version is looked up on the main thread in a document whose text has up to this size. */
+  /** A document whose text has up to this size is read on the main thread. */
   smallTextBytesMax: 32 * 1024,
   bodyBytesMax: 256 * 1024 * 1024,
   textBytesMax: 512 * 1024 * 1024,
@@ -234,7 +234,7 @@ export class UpstreamDocuments {
     before: Known | undefined,
     canUseStale: boolean,
   ): Promise<Omit<Known, 'askedMs'>> {
-    const { accept, pathOf, read, deniesMissing } = UPSTREAM_ADAPTERS[upstream.protocol]
+    const { accept, pathOf, read, deniesMissing, mayExpand } = UPSTREAM_ADAPTERS[upstream.protocol]
     const headers = {
       accept,
       'accept-encoding': 'gzip, br',
@@ -260,12 +260,18 @@ export class UpstreamDocuments {
       const body = await readBody(upstream, response, DOCUMENT_LIMITS.bodyBytesMax)
       const encoding = String(headers['content-encoding'] ?? 'identity')
       const page = { url: response.url, type: String(headers['content-type']) }
-      const document = await this.parts.thread
-        .run(read, body, encoding, name, DOCUMENT_LIMITS.textBytesMax, page)
-        .catch((cause: Error) => {
-          const why = `asked for ${name}, it gives an answer of no use: ${cause.message}`
-          throw new UpstreamFailure(upstream, why, { cause })
-        })
+      const { thread } = this.parts
+      const { smallTextBytesMax, textBytesMax } = DOCUMENT_LIMITS
+      const readAside = () => thread.run(read, body, encoding, name, textBytesMax, page)
+      // A body that unpacks to more fails here, and gets its real limit on the side thread.
+      const reading =
+        mayExpand || body.length > smallTextBytesMax
+          ? readAside()
+          : thread.runHere(read, body, encoding, name, smallTextBytesMax, page).catch(readAside)
+      const document = await reading.catch((cause: Error) => {
+        const why = `asked for ${name}, it gives an answer of no use: ${cause.message}`
+        throw new UpstreamFailure(upstream, why, { cause })
+      })
       // A package that was taken back as a whole still has a document, without versions.
       const outcome: Known['outcome'] =
         document.versions.length === 0

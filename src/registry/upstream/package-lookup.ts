@@ -32,6 +32,8 @@ export type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
 
 /** What decides about the versions of one package. */
 export interface PackageSettings {
+  /** The log index at which they were read. */
+  readonly index: number
   readonly route: StoredRoute<PackageManager>
   readonly rules: readonly StoredRule[]
   /** Includes {@link QUARANTINE} if the package is quarantined. */
@@ -73,6 +75,9 @@ function withQuarantines(
 
 /** Finds out what the state and the upstreams say about a package. */
 export class PackageLookup {
+  /** Whether the state had any takedown at a log index. */
+  #takedowns = { index: -1, isEmpty: false }
+
   constructor(private readonly context: LookupContext) {}
 
   /**
@@ -94,7 +99,7 @@ export class PackageLookup {
     const refusal = 'version' in of ? view.takedowns.refusal({ ...of, version: releaseOf(of) }) : undefined
     if (refusal !== undefined) throw refusal
     const [takenDown, kept] = await Promise.all([
-      'version' in of ? [] : view.takedowns.upstreamVersions(of),
+      'version' in of ? [] : this.#takenDown(view, of),
       read(view),
     ])
     const rules = settings.rules.filter(({ packages }) => covers(packages, of))
@@ -102,7 +107,7 @@ export class PackageLookup {
     const quarantines = this.#recordsQuarantines
       ? view.upstreams.quarantines(of)
       : this.#rememberedQuarantines(route, of)
-    const unmarked = { route, rules, malware: malwareOf(view, of), takenDown }
+    const unmarked = { index: view.appliedIndex, route, rules, malware: malwareOf(view, of), takenDown }
     return { settings: withQuarantines(unmarked, quarantines), kept }
   }
 
@@ -178,6 +183,14 @@ export class PackageLookup {
 
   get #recordsQuarantines(): boolean {
     return this.context.state.applied.clusterVersion >= UPSTREAM_GROUPS_CLUSTER_VERSION
+  }
+
+  /** A range read costs more than all point reads of a request. An install has thousands of requests, and most registries no takedown. */
+  async #takenDown({ takedowns, appliedIndex: index }: StateView, of: UpstreamPackageId): Promise<string[]> {
+    const known =
+      this.#takedowns.index === index ? this.#takedowns : { index, isEmpty: await takedowns.isEmpty() }
+    this.#takedowns = known
+    return known.isEmpty ? [] : takedowns.upstreamVersions(of)
   }
 
   #rememberedQuarantines({ upstreams }: StoredRoute<PackageManager>, { name }: UpstreamPackageId): string[] {

@@ -27,9 +27,6 @@ import { routeOfFile } from './upstream-route.js'
 type Context = LookupContext &
   Pick<RegistryContext, 'blobs' | 'upstreamClient' | 'upstreamFetches' | 'upstreamUses'>
 
-/** As a `minIndex`, it reads what this node has, and asks no majority. */
-const ANY_INDEX = 1
-
 /** A version whose archive is here. */
 export interface FetchedVersion extends Received {
   readonly notice?: string | undefined
@@ -120,11 +117,11 @@ export class UpstreamFiles {
     refuseIfBlocked({ ...offered, ...id }, lookup.evaluateOffer(spelled, id, offered, false))
     const job = packageJob(this.context, id, { ...supply, offered }, kept?.sha256)
     const found = await this.context.upstreamFetches.fetch(job)
-    if (!isPending(found)) return this.#allowedNew(id, found)
+    if (!isPending(found)) return this.#allowedNew(settings, id, found)
     const finished = async () => {
       const fetched = await found.finished()
       await tryCatchUp(this.context)
-      return this.#allowedNew(id, fetched)
+      return this.#allowedNew(settings, id, fetched)
     }
     return { ...found, finished }
   }
@@ -136,9 +133,17 @@ export class UpstreamFiles {
     return allowed
   }
 
-  /** Reads the state again: a rule or a takedown may have come during the download. */
-  async #allowedNew(id: UpstreamVersionId, { entry, archive }: Fetched): Promise<FetchedVersion> {
-    const { settings } = await this.#lookup.look(id, async () => {}, ANY_INDEX)
+  /** Reads the state again if it has changed: a rule or a takedown may have come during the download. */
+  async #allowedNew(
+    before: PackageSettings,
+    id: UpstreamVersionId,
+    { entry, archive }: Fetched,
+  ): Promise<FetchedVersion> {
+    const { appliedIndex } = this.context.state.status()
+    const settings =
+      appliedIndex <= before.index
+        ? before
+        : (await this.#lookup.look(id, async () => {}, appliedIndex)).settings
     return { ...(await this.#allowed(settings, { ...entry, ...id, withdrawn: false })), archive }
   }
 
