@@ -37,7 +37,7 @@ test.each([
   expect([route.upstreams.map((each) => each.upstream).join(' '), route.isMerged]).toEqual([expected, false])
 })
 
-test('only names that the admin has written are merged, and no look-alikes', () => {
+test('only names that the admin has written are merged, in no other spelling', () => {
   const isMerged = (name: string) => routeFor({ upstreams, groups }, { protocol: 'npm', name }).isMerged
   expect(['both-a', 'both_a', 'Both-a'].map(isMerged)).toEqual([true, false, false])
 })
