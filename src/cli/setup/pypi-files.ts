@@ -2,10 +2,19 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { isOpenUrl } from '../../model/address.js'
 import { isTable } from '../../model/table.js'
-import { readIfAny } from '../../runtime/absent.js'
+import { looksLikeToken } from '../../trust/token-text.js'
 import type { FileSetting } from './file-setting.js'
 import { editIni, readIni } from './ini-text.js'
 import { editNetrc, readNetrc } from './netrc.js'
+import {
+  aboutLock,
+  aboutPipFiles,
+  aboutVariables,
+  isSameAddress,
+  mixed,
+  PIP_COMMANDS,
+  textOf,
+} from './pypi-conflicts.js'
 import type { FileFormat } from './settings-file.js'
 import { editToml, readToml } from './toml-text.js'
 import type { ToolFiles, ToolPlace } from './tool-files.js'
@@ -40,16 +49,20 @@ function pipFiles(place: ToolPlace): ToolFiles {
   // Otherwise pip ignores an index without TLS.
   if (isOpenUrl(url))
     settings.push({ at: ['global', 'trusted-host'], value: new URL(url).host, isEntry: true })
-  const text = readIfAny(path) ?? ''
-  const others = ['global', 'install'].some((section) => readIni(text, [section, 'extra-index-url']))
-  const isOverridden = readIni(text, ['install', 'index-url']) !== undefined
-  if (isOverridden) settings.push({ at: ['install', 'index-url'], value: registry })
+  const text = textOf(path)
+  for (const section of PIP_COMMANDS)
+    if (readIni(text, [section, 'index-url']) !== undefined)
+      settings.push({ at: [section, 'index-url'], value: registry })
   return {
     registry,
     project: [],
     user: [{ path, format: INI, settings }],
     ...netrcToken(place),
-    notes: [...mixed('pip', path, others ? ['extra-index-url'] : []), ...aboutAuthority(place)],
+    notes: [
+      ...aboutPipFiles(place, registry, path),
+      ...aboutVariables('pip', place, registry, ['PIP_INDEX_URL', 'PIP_EXTRA_INDEX_URL']),
+      ...aboutAuthority(place),
+    ],
   }
 }
 
@@ -67,18 +80,48 @@ function uvFiles(place: ToolPlace): ToolFiles {
     { at: at('index', NAME, 'publish-url'), value: `${url}/pypi/`, listAt: at('index') },
     { at: at('index', NAME, 'default'), value: true, listAt: at('index') },
   ]
-  const text = readIfAny(path) ?? ''
+  const text = textOf(path)
+  const indexes = readToml(text, at('index'))
+  // uv refuses two default indexes, and would prefer any other index to the default one.
+  const defaults = (Array.isArray(indexes) ? indexes.filter(isTable) : [])
+    .filter((each) => each.default === true && each.name !== NAME)
+    .map(({ name }) => name)
+  const named = defaults.filter((name) => typeof name === 'string')
+  for (const name of named)
+    settings.push(
+      { at: at('index', name, 'default'), value: false, listAt: at('index') },
+      { at: at('index', name, 'explicit'), value: true, listAt: at('index') },
+    )
+  const conflict =
+    named.length < defaults.length ? 'it has a default index without a name. Remove that' : undefined
   const others = [
-    ...otherIndexes(readToml(text, at('index')), ({ explicit }) => explicit === true),
+    ...otherIndexes(indexes, (each) => each.explicit === true || each.default === true),
     ...['index-url', 'extra-index-url'].filter((key) => readToml(text, at(key)) !== undefined),
   ]
   const trust = `uv has no setting for a private CA: set SSL_CERT_FILE=${authority ?? 'FILE'}`
   return {
     registry,
-    project: [{ path, format: TOML, settings }],
+    project: [{ path, format: TOML, settings, conflict }],
     user: [],
     ...netrcToken(place),
-    notes: [...mixed('uv', path, others), ...(authority || place.mayNeedAuthority ? [trust] : [])],
+    notes: [
+      ...named.map(
+        (name) => `the index ${name} was the default. Now uv asks it only for packages that name it`,
+      ),
+      ...mixed('uv', path, others),
+      ...aboutVariables('uv', place, registry, [
+        'UV_DEFAULT_INDEX',
+        'UV_INDEX',
+        'UV_INDEX_URL',
+        'UV_EXTRA_INDEX_URL',
+      ]),
+      ...aboutLock(
+        join(project, 'uv.lock'),
+        (lock) => /\bregistry = "/.test(lock) && !lock.includes(url),
+        'uv lock',
+      ),
+      ...(authority || place.mayNeedAuthority ? [trust] : []),
+    ],
   }
 }
 
@@ -96,7 +139,7 @@ function poetryFiles(place: ToolPlace): ToolFiles {
   // poetry sends the token to the host that this file names, whatever a cloned project calls by the same name.
   const settings: FileSetting[] = [{ at: ['repositories', NAME, 'url'], value: `${url}/pypi/` }]
   if (authority !== undefined) settings.push({ at: ['certificates', NAME, 'cert'], value: authority })
-  const others = otherIndexes(readToml(readIfAny(path) ?? '', listAt), (each) => each.priority === 'explicit')
+  const others = otherIndexes(readToml(textOf(path), listAt), (each) => each.priority === 'explicit')
   return {
     registry,
     project: [{ path, format: TOML, settings: source }],
@@ -105,6 +148,11 @@ function poetryFiles(place: ToolPlace): ToolFiles {
     beside: [{ at: ['http-basic', NAME, 'username'], value: USER }],
     notes: [
       ...mixed('poetry', path, others),
+      ...aboutLock(
+        join(project, 'poetry.lock'),
+        (lock) => lock.includes('[[package]]') && !lock.includes(url),
+        'poetry lock',
+      ),
       ...aboutAuthority(place),
       `publish with \`poetry publish -r ${NAME}\`: without -r, poetry uploads to PyPI`,
     ],
@@ -124,18 +172,31 @@ function pdmFiles(place: ToolPlace): ToolFiles {
   ]
   const own = resolve(project, env.PDM_CONFIG_FILE || join(platformFolder(place, 'pdm'), 'config.toml'))
   const settings: FileSetting[] = [{ at: ['repository', NAME, 'url'], value: `${url}/pypi/` }]
-  const stored = Object.entries(Object(readToml(readIfAny(own) ?? '', ['pypi'])))
-  const others = otherIndexes(readToml(readIfAny(path) ?? '', listAt), ({ name }) => name === 'pypi')
+  const stored = Object.entries(Object(readToml(textOf(own), ['pypi'])))
+  const others = otherIndexes(readToml(textOf(path), listAt), ({ name }) => name === 'pypi')
   const trust = `for a private CA, pdm needs REQUESTS_CA_BUNDLE=${authority ?? 'FILE'}`
+  const isMoved = !isSameAddress(String(readToml(textOf(path), [...listAt, 'pypi', 'url'])), registry)
+  // pdm sends the password for the name `pypi` to whatever address that source has.
+  const passwords = {
+    [`the source pypi in ${path}`]: readToml(textOf(path), [...listAt, 'pypi', 'password']),
+    [`pypi.password in ${own}`]: readToml(textOf(own), ['pypi', 'password']),
+    PDM_PYPI_PASSWORD: env.PDM_PYPI_PASSWORD,
+  }
+  const [holder] = Object.entries(passwords).find(([, each]) => each && !looksLikeToken(String(each))) ?? []
+  const conflict =
+    isMoved && holder !== undefined
+      ? `pdm would send the password of the old index to this registry. Remove it, with its user name, from ${holder}`
+      : undefined
   return {
     registry,
-    project: [{ path, format: TOML, settings: source }],
+    project: [{ path, format: TOML, settings: source, conflict }],
     user: [{ path: own, format: TOML, settings }],
     // pdm would send a password in its settings to any source of the same name. But `pdm publish` reads no `.netrc`.
     ...netrcToken(place),
     tokenCopy: { path: own, format: TOML, at: ['repository', NAME, 'password'] },
     notes: [
       ...mixed('pdm', path, others),
+      ...aboutLock(join(project, 'pdm.lock'), () => isMoved, 'pdm lock --update-reuse'),
       ...mixed(
         'pdm',
         own,
@@ -175,7 +236,13 @@ function twineFiles(place: ToolPlace): ToolFiles {
 function netrcToken({ url, project, home, env }: ToolPlace): Pick<ToolFiles, 'token' | 'beside'> {
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '')
   const path = resolve(project, env.NETRC || join(home, '.netrc'))
-  return { token: { path, format: NETRC, at: [host, USER] }, beside: [] }
+  const old = readNetrc(textOf(path), [host, USER])
+  // A host has one login, whatever its port.
+  const conflict =
+    old === undefined || looksLikeToken(old)
+      ? undefined
+      : `it has the password of another service for ${host}. Remove that, or give the registry a name of its own`
+  return { token: { path, format: NETRC, at: [host, USER], conflict }, beside: [] }
 }
 
 function configFolder({ home, env }: ToolPlace, tool: string): string {
@@ -197,13 +264,6 @@ function otherIndexes(
   return (Array.isArray(list) ? list.filter(isTable) : [])
     .filter((each) => each.name !== NAME && !isExplicit(each))
     .map(({ name }) => (name === undefined ? 'an index without a name' : `the index ${name}`))
-}
-
-function mixed(tool: string, path: string, others: readonly string[]): string[] {
-  return others.map(
-    (each) =>
-      `warning: ${path} also has ${each}, so ${tool} may take a package with the name of yours from there. Remove it, and add an upstream to the registry instead`,
-  )
 }
 
 function aboutAuthority({ mayNeedAuthority }: ToolPlace): string[] {

@@ -20,6 +20,8 @@ export interface SettingsFile {
   readonly settings: readonly FileSetting[]
   /** Only the user may read the file. */
   readonly isSecret?: true
+  /** Why the file must stay as it is, and what the user can do. */
+  readonly conflict?: string | undefined
 }
 
 export interface EditedFile {
@@ -34,7 +36,14 @@ const SECRET_MODE = 0o600
 const OTHERS = 0o077
 
 /** Puts the settings into the file. All other lines, and the way the file is saved, stay as they are. */
-export async function editFile({ path, format, settings, isSecret }: SettingsFile): Promise<EditedFile> {
+export async function editFile({
+  path,
+  format,
+  settings,
+  isSecret,
+  conflict,
+}: SettingsFile): Promise<EditedFile> {
+  if (conflict !== undefined) return { path, outcome: 'refused' }
   // The file may be a link into a folder of settings that the user keeps.
   const target = await realpath(path).catch(absent(() => path))
   const mode = (await stat(target).catch(absent(() => undefined)))?.mode

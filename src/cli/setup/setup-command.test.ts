@@ -83,7 +83,11 @@ describe('setup', () => {
     ['cargo', []],
   ])('without an address, warns that it replaces the one that %s had', async (tool, scope) => {
     const warning = async (...url: string[]) => (await setup([tool, ...url, ...scope, '--token', TOKEN])).err
-    expect([await warning(), await warning(), await warning('https://r.example/sub')]).toEqual(['', '', ''])
+    expect([await warning(), await warning(), await warning('https://r.example/sub')]).toEqual([
+      '',
+      '',
+      expect.stringMatching(/^(a setting in .* was replaced.*\n)+$/),
+    ])
     expect(await warning()).toContain(
       `To go back, run: ggen-market setup ${[tool, 'https://r.example/sub', ...scope].join(' ')}\n`,
     )
@@ -99,7 +103,7 @@ describe('setup', () => {
 
   it('never suggests a token for the address of another kind of registry', async () => {
     await writeFile(join(folder, '.npmrc'), 'registry=https://other.example/\n')
-    expect((await setup(['npm', '--token', TOKEN])).err).toBe('')
+    expect((await setup(['npm', '--token', TOKEN])).err).toMatch(/^a setting in .* was replaced.*\n$/)
   })
 
   it('without an address, warns if the cluster is on other machines', async () => {
@@ -295,7 +299,7 @@ describe('setup for Python', () => {
       'pyproject.toml',
       `[[tool.uv.index]] # ours\nname = "ggen-market"\nurl = "https://old.example"\n\n${torch}`,
     )
-    expect((await at('uv')).err).toBe('')
+    expect((await at('uv')).err).not.toContain('warning')
     const own = `name = "ggen-market"\nurl = "${INDEX}"\npublish-url = "${UPLOAD}"\ndefault = true\n`
     expect(await read('pyproject.toml')).toBe(
       `[[tool.uv.index]] # ours\n${own}\n${torch}\n[tool.uv]\npublish-url = "${UPLOAD}"\n`,
@@ -324,6 +328,77 @@ describe('setup for Python', () => {
     )
     expect(await modeOf('home/pdm.toml')).toBe(0o600)
   })
+
+  it('keeps a copy of a file in which it replaces a setting, and of no other', async () => {
+    const old = '[global]\nindex-url = https://me:secret@old.example/simple\n'
+    await write('pip.conf', old)
+    const [, copy = ''] =
+      /is kept as (\S+)/.exec((await setup(['pip', INDEX, '--token', TOKEN], { env })).err) ?? []
+    expect([await readFile(copy, 'utf8'), (await stat(copy)).mode & 0o777]).toEqual([old, 0o600])
+    const renewed = await setup(['pip', INDEX, '--token', formatToken(new Uint8Array(32))], { env })
+    expect(renewed.err).not.toContain('was replaced')
+  })
+
+  it("never overwrites another service's password for the same host and user", async () => {
+    const old = 'machine r.example login __token__ password of-the-old-index\n'
+    await write('home/.netrc', old)
+    const { code, out } = await at('pip')
+    expect([code, await read('home/.netrc')]).toEqual([EXIT.conflict, old])
+    expect(out).toContain('the password of another service for r.example')
+  })
+
+  it.each([
+    ['home/.pip/pip.conf', '\ufeff[global]\r\nextra-index-url = https://a.example\r\n', {}],
+    ['home/.pip/pip.conf', '[install]\nindex-url = https://a.example\n', {}],
+    ['xdg/pip/pip.conf', '[download]\nextra_index_url = https://a.example\n', { XDG_CONFIG_DIRS: 'xdg' }],
+    ['venv/pip.conf', '[global]\nindex-url = https://a.example\n', { VIRTUAL_ENV: 'venv' }],
+  ])('names another index of pip in %s', async (path, text, folders) => {
+    await mkdir(join(folder, path, '..'), { recursive: true })
+    await write(path, text)
+    const variables = Object.entries(folders).map(([name, value]) => [name, join(folder, String(value))])
+    const { err } = await setup(['pip', INDEX, '--token', TOKEN], { env: Object.fromEntries(variables) })
+    expect(err).toContain(`warning: ${join(folder, path)} also has`)
+  })
+
+  it.each([
+    ['pip', 'PIP_EXTRA_INDEX_URL'],
+    ['uv', 'UV_DEFAULT_INDEX'],
+  ])('names the variable that gives %s another index', async (tool, name) => {
+    const errWith = async (value: string) =>
+      (await setup([tool, INDEX, '--token', TOKEN], { env: { [name]: value } })).err
+    expect(await errWith('https://a.example')).toContain(`your environment also has ${name}`)
+    expect(await errWith(INDEX)).not.toContain(name)
+  })
+
+  it('leaves uv one default index, and names the lock that is stale now', async () => {
+    const company = '[[tool.uv.index]]\nname = "company"\nurl = "https://c.example"\n'
+    await write('pyproject.toml', `${company}default = true\n`)
+    await write('uv.lock', '[[package]]\nsource = { registry = "https://c.example" }\n')
+    expect((await at('uv')).err).toMatch(/the index company was the default.*Renew it: uv lock/s)
+    expect(await read('pyproject.toml')).toContain(`${company}default = false\nexplicit = true\n`)
+    const unnamed = '[[tool.uv.index]]\nurl = "https://c.example"\ndefault = true\n'
+    await write('pyproject.toml', unnamed)
+    const { code, out } = await at('uv')
+    expect([code, await read('pyproject.toml')]).toEqual([EXIT.conflict, unnamed])
+    expect(out).toContain('uv does not yet use')
+  })
+
+  it.each([
+    ['password = "old"\n', '', {}],
+    ['', '[pypi]\npassword = "old"\n', {}],
+    ['', '', { PDM_PYPI_PASSWORD: 'old' }],
+  ])(
+    'does not let pdm send the password of its old index here: %j %j %j',
+    async (more, settings, variables) => {
+      const old = `[[tool.pdm.source]]\nname = "pypi"\nurl = "https://old.example"\n${more}`
+      await write('pyproject.toml', old)
+      await write('home/pdm.toml', settings)
+      const env = { PDM_CONFIG_FILE: 'home/pdm.toml', ...variables }
+      const { code, out } = await setup(['pdm', INDEX, '--token', TOKEN], { env })
+      expect([code, await read('pyproject.toml')]).toEqual([EXIT.conflict, old])
+      expect(out).toContain('the password of the old index')
+    },
+  )
 
   it('adds to the list of twine', async () => {
     await write('home/.pypirc', '[distutils]\nindex-servers =\n    pypi\n\n[pypi]\nusername = me\n')

@@ -8,7 +8,7 @@ import { bareNamespace } from '../../model/typed-namespace.js'
 import { type AddCommand, example } from '../add-command.js'
 import { CommandContext, signerOfToken } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
-import { home } from '../user-folder.js'
+import { home, userFolder } from '../user-folder.js'
 import { replacesCratesIo } from './cargo-source-replacement.js'
 import { authorityFor, defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
 import { readImageLogin, writeImageLogin } from './image-login.js'
@@ -22,6 +22,7 @@ import {
   loginCommand,
 } from './image-tools.js'
 import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
+import { copyIfReplaced } from './replaced-files.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
 import {
   formatOfTool,
@@ -121,12 +122,12 @@ async function setup(
   const warning = given === undefined ? await warningAboutDefault(configured, tool, place, files) : undefined
   if (warning !== undefined && !context.output.json) context.output.note(`warning: ${warning}`)
   // The address comes first: without it, the next `npm publish` would go to the public registry.
-  const all = await editAll([...files.project, ...files.user])
+  const all = await editAll(context, [...files.project, ...files.user])
   const token = await tokenFor(context, tool, place, options.token).catch((error) => {
     if (!context.output.json) context.output.note(`${tool} uses ${files.registry} now, but has no new token`)
     throw error
   })
-  if (token.text !== undefined) all.push(...(await editAll(tokenFiles(files, token.text))))
+  if (token.text !== undefined) all.push(...(await editAll(context, tokenFiles(files, token.text))))
   // twine has the address and the token in one file.
   const edited = all.filter(
     ({ path, outcome }, at) =>
@@ -137,6 +138,7 @@ async function setup(
       ),
   )
   const refused = edited.filter(({ outcome }) => outcome === 'refused')
+  const uses = refused.some(({ file }) => !file.isSecret) ? 'does not yet use' : 'uses'
   context.output.result(
     {
       tool,
@@ -144,22 +146,26 @@ async function setup(
       files: edited.map(({ file, path, outcome }) => ({
         path,
         outcome,
-        ...(outcome === 'refused' && { lines: linesOf(file) }),
+        ...(outcome === 'refused' && { lines: linesOf(file), conflict: file.conflict }),
       })),
       hasToken: token.text !== undefined,
     },
     [
-      `${tool} uses ${files.registry}${scope === undefined ? '' : ` for ${scope}`} ${files.project.length === 0 ? 'in all your projects' : `in ${project}`}`,
+      `${tool} ${uses} ${files.registry}${scope === undefined ? '' : ` for ${scope}`} ${files.project.length === 0 ? 'in all your projects' : `in ${project}`}`,
       ...edited
         .filter(({ outcome }) => outcome !== 'refused')
         .map(
           ({ file, path, outcome }) =>
             `  ${outcome} ${path}${file.isSecret && outcome === 'changed' && token.origin !== undefined ? `: ${token.origin}` : ''}`,
         ),
-      ...refused.flatMap(({ file, path }) => [
-        `${path} cannot be changed safely. Add this by hand:`,
-        ...linesOf(file).map((line) => `  ${line}`),
-      ]),
+      ...refused.flatMap(({ file, path }) =>
+        file.conflict === undefined
+          ? [
+              `${path} cannot be changed safely. Add this by hand:`,
+              ...linesOf(file).map((line) => `  ${line}`),
+            ]
+          : [`${path} was not changed: ${file.conflict}, and repeat this command`],
+      ),
     ],
   )
   for (const note of [...(files.notes ?? []), token.hint])
@@ -239,9 +245,15 @@ async function registryAt(
   }
 }
 
-async function editAll(files: readonly SettingsFile[]) {
+async function editAll({ shell, output }: CommandContext, files: readonly SettingsFile[]) {
   const edited = []
-  for (const file of files) edited.push({ file, ...(await editFile(file)) })
+  for (const file of files) {
+    const copy = file.conflict === undefined ? await copyIfReplaced(file, userFolder(shell.env)) : undefined
+    const result = await editFile(file)
+    if (copy !== undefined && result.outcome === 'changed' && !output.json)
+      output.note(`a setting in ${file.path} was replaced. The old file is kept as ${copy}`)
+    edited.push({ file, ...result })
+  }
   return edited
 }
 
@@ -315,9 +327,13 @@ function sharedLogin(tool: ImageTool, place: ToolPlace, mayAsk: boolean): string
 }
 
 function tokenFiles({ token, tokenCopy, beside }: ToolFiles, text: string): SettingsFile[] {
-  const fileOf = ({ path, format, at }: ToolFiles['token'], more: ToolFiles['beside']): SettingsFile => ({
+  const fileOf = (
+    { path, format, at, conflict }: ToolFiles['token'],
+    more: ToolFiles['beside'],
+  ): SettingsFile => ({
     path,
     format,
+    conflict,
     isSecret: true,
     settings: [{ at, value: text }, ...more],
   })

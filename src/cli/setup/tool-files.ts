@@ -59,7 +59,7 @@ export interface ToolFiles {
   /** Files of the user, without any secret. */
   readonly user: readonly SettingsFile[]
   /** The file of the user for the token, and the place of the token in it. */
-  readonly token: Pick<SettingsFile, 'path' | 'format'> & { readonly at: FileSetting['at'] }
+  readonly token: Pick<SettingsFile, 'path' | 'format' | 'conflict'> & { readonly at: FileSetting['at'] }
   /** A second place for the token, if the tool installs with one and publishes with another. */
   readonly tokenCopy?: ToolFiles['token']
   /** What the tool needs beside the token. */
