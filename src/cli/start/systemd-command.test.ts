@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { backupScript, unitLines } from './systemd-command.js'
 
 test('paths with spaces, quotes, specifiers and variables reach the command as they are', () => {
-  expect(unitLines(['/usr/bin/node', '/opt/my "apps"/a\\b', '/srv/100%/$HOME'], 'ada')).toContain(
+  expect(unitLines(['/usr/bin/node', '/opt/my "apps"/a\\b', '/srv/100%/$HOME'], 'ada', '/srv')).toContain(
     String.raw`ExecStart=/usr/bin/node "/opt/my \"apps\"/a\\b" /srv/100%%/$$HOME`,
   )
 })
@@ -34,3 +34,12 @@ test.skipIf(process.platform === 'win32')(
     expect(readFileSync(join(units, 'ggen-market-backup.timer'), 'utf8')).toContain('OnCalendar=03:15\n')
   },
 )
+
+test('the unit waits for the mount of its data, and takes variables from a file', () => {
+  expect(unitLines(['node'], 'ada', '/mnt/100% full')).toEqual(
+    expect.arrayContaining([
+      'RequiresMountsFor="/mnt/100%% full"',
+      'EnvironmentFile=-/etc/default/ggen-market',
+    ]),
+  )
+})

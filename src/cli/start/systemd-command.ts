@@ -9,6 +9,10 @@ import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { DATA_OPTION, type StartOptions, startFolder } from './start-options.js'
 
+/** Not in the unit, which everybody can read: they may have passwords. */
+const VARIABLES_FILE = '/etc/default/ggen-market'
+const KEPT_VARIABLES = /^((https?|no)_proxy|NODE_EXTRA_CA_CERTS|GGEN_MARKET_GATEWAY_CLIENT_SECRETS)$/i
+
 /** `ggen-market systemd` */
 export const systemdCommand: AddCommand = (parent, context) => {
   parent
@@ -60,20 +64,29 @@ function print({ shell, output }: CommandContext, options: SystemdOptions): void
     return output.result({ script: `${script.join('\n')}\n` }, script)
   }
   const command = config === undefined ? ['start', '--data', folder] : ['serve', '--config', file]
-  const lines = unitLines([...program, ...command], user)
+  const data = config === undefined ? folder : settingsIn(file).dataFolder
+  const lines = unitLines([...program, ...command], user, data)
+  const lost = Object.keys(shell.env).filter((name) => KEPT_VARIABLES.test(name) && shell.env[name])
+  if (lost.length > 0 && !output.json)
+    output.note(
+      `warning: a unit gets no variable of this shell. Put these into ${VARIABLES_FILE}: ${lost.join(', ')}`,
+    )
   output.result({ unit: `${lines.join('\n')}\n` }, lines)
 }
 
-export function unitLines(command: readonly string[], user: string): string[] {
+/** @param data its mount comes first. On the bare mount point, `start` would found a new registry */
+export function unitLines(command: readonly string[], user: string, data: string): string[] {
   return [
     '[Unit]',
     'Description=ggen-marketplace registry',
     'Wants=network-online.target',
     'After=network-online.target',
+    mountLine(data),
     '',
     '[Service]',
     `User=${user}`,
     'Environment=MALLOC_ARENA_MAX=2',
+    `EnvironmentFile=-${VARIABLES_FILE}`,
     `ExecStart=${command.map(unitWord).join(' ')}`,
     '# The node stops its gateway itself, once transfers have finished.',
     'KillMode=mixed',
@@ -89,12 +102,7 @@ export function unitLines(command: readonly string[], user: string): string[] {
 
 /** The node's own secret allows this backup, so the job has no token that could expire. */
 function backupCommand(file: string, target: string): string[] {
-  const { dataFolder, listen, advertise, tls } = loadServerConfig({
-    configFile: file,
-    workFolder: dirname(file),
-    env: {},
-    flags: {},
-  }).config
+  const { dataFolder, listen, advertise, tls } = settingsIn(file)
   const endpoint = advertise.client ?? reachableAddress(listen.client, ['127.0.0.1:1']) ?? listen.client
   const authority = tls.mode === 'require' ? (tls.authority ?? 'system') : 'off'
   return ['cluster', 'backup', target, '--data', dataFolder, '--endpoint', endpoint, '--ca', authority]
@@ -108,7 +116,7 @@ export function backupScript(command: readonly string[], user: string, target: s
     '[Unit]',
     'Description=Backup of the ggen-marketplace registry',
     'After=ggen-market.service',
-    `RequiresMountsFor=${JSON.stringify(target.replaceAll('%', '%%'))}`,
+    mountLine(target),
     '',
     '[Service]',
     'Type=oneshot',
@@ -132,6 +140,14 @@ export function backupScript(command: readonly string[], user: string, target: s
     'systemctl enable --now ggen-market-backup.timer',
     'systemctl start ggen-market-backup.service',
   ]
+}
+
+function settingsIn(file: string) {
+  return loadServerConfig({ configFile: file, workFolder: dirname(file), env: {}, flags: {} }).config
+}
+
+function mountLine(folder: string): string {
+  return `RequiresMountsFor=${JSON.stringify(folder.replaceAll('%', '%%'))}`
 }
 
 /** Escapes an argument as systemd.service(5) demands under "Command lines". */
