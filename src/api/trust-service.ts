@@ -108,19 +108,18 @@ export function trustService(
       const statement = { text, publicKey, signature }
       const password = request.password.length === 0 ? undefined : request.password
       const attachment = request.attachment.length === 0 ? undefined : request.attachment
-      const { identityToken } = request
       const changed =
-        identityToken === ''
+        request.identityToken === ''
           ? await changeAccess(registry, statement, requestId, { ...options, password, attachment })
-          : await signIns.signIn(identityToken, statement, requestId, options)
+          : await signIns.signIn(request, statement, requestId, options)
       return { ...changed, historyId }
     }),
     ListIssuers: unary(api, 'ListIssuers', async (_request, options) => {
       const { index, issuers } = await signIns.issuers(options)
       return { index, historyId, issuers: issuers.map(issuerToMessage) }
     }),
-    FindIdentities: unary(api, 'FindIdentities', async ({ identityToken, account }, options) => {
-      const { index, found } = await signIns.find(identityToken, options, account || undefined)
+    FindIdentities: unary(api, 'FindIdentities', async (request, options) => {
+      const { index, found } = await signIns.find(request, options, request.account || undefined)
       return { index, historyId, identities: found.map(identityToMessage) }
     }),
     LogIn: unary(api, 'LogIn', async ({ account, proof }, options) => {

@@ -52,7 +52,10 @@ function countingRegistry() {
 }
 
 test.each<[string, (context: RegistryContext) => Promise<unknown>]>([
-  ['an issuer for its keys', (context) => new SignIns(context).find('token')],
+  [
+    'an issuer for its keys',
+    (context) => new SignIns(context).find({ identityToken: 'token', accessToken: '' }),
+  ],
   ['an upstream for its keys', (context) => new UpstreamKeys(context).npmKeys()],
   [
     'an upstream for attestations',

@@ -11,6 +11,7 @@ import { nodeClock } from '../runtime/node-clock.js'
 import { nodeRandom } from '../runtime/node-random.js'
 import { NodeOutbound } from '../runtime/outbound/node-outbound.js'
 import { SideThread } from '../runtime/side-thread.js'
+import { once } from '../runtime/streams.js'
 import { UPSTREAM_LIMITS, UpstreamClient } from './upstream-client.js'
 import {
   DOCUMENT_FUNCTIONS,
@@ -141,7 +142,7 @@ test('only a large document goes to the side thread to find a version', async ()
 
 test('a small answer that unpacks to a large document goes to the side thread', async () => {
   const text = documentWith('1.0.0').body.padEnd(DOCUMENT_LIMITS.smallTextBytesMax + 1)
-  const { script, find } = scripted({ headers: { 'content-encoding': 'gzip' }, body: gzipSync(text) })
+  const { script, find } = scripted({ headers: { 'content-encoding': 'gzip' }, body: once(gzipSync(text)) })
   using run = vi.spyOn(script.thread, 'run')
   expect([(await find()).kind, run.mock.calls.length]).toEqual(['document', 1])
 })

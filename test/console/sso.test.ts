@@ -8,7 +8,7 @@ import { type ClaimedSite, makeToken, press, refusalOn, startClaimedSite } from 
 const CLIENT = { id: 'console', secret: 'a secret of the client' }
 const BUTTON = 'Acme login'
 
-describe.skipIf(browserPath === undefined)('SSO with groups', () => {
+describe.skipIf(browserPath === undefined)('SSO with groups that are only at UserInfo', () => {
   let site: ClaimedSite
   let issuer: PeopleIssuer
   const setRule = (expiresDays: number) =>
@@ -22,7 +22,9 @@ describe.skipIf(browserPath === undefined)('SSO with groups', () => {
 
   beforeAll(async () => {
     site = await startClaimedSite({ clientSecrets: new Map([[CLIENT.id, CLIENT.secret]]) })
-    issuer = await PeopleIssuer.start({ ...CLIENT, redirect: `${site.url}/sign-in/callback` }, '')
+    issuer = await PeopleIssuer.start({ ...CLIENT, redirect: `${site.url}/sign-in/callback` }, '', {
+      isStrict: true,
+    })
     await site.change('setIssuer', {
       issuer: issuer.address,
       title: BUTTON,

@@ -204,7 +204,7 @@ describe.skipIf(browserPath === undefined)('upstreams in the web UI', () => {
     using hub = await new ScriptedOci().start()
     const { digest } = hub.offer('tools/web', imageOf(['layer']), '1.27')
     const address = { url: hub.url(), archiveOrigins: hub.url('tokens'), network: 'private' }
-    await site.change('setUpstream', { upstream: 'hub', protocol: 'oci', packages: 'hub/*', ...address })
+    await site.change('setUpstream', { upstream: 'hub', protocol: 'oci', packages: 'oci:hub/*', ...address })
     const headers = { authorization: `Bearer ${token}` }
     expect((await fetch(`${site.url}/v2/hub/tools/web/manifests/1.27`, { headers })).status).toBe(200)
     await open('/upstream')

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { AccessChange } from '../../src/access/access-change.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import type { Gateway } from '../../src/gateway/gateway.js'
@@ -137,6 +137,29 @@ test('the page learns that an issuer does not work', async () => {
   expect(await errorOf()).toContain('the issuer does not answer as it should')
   await new Promise((resolve) => broken.close(resolve))
   expect(await errorOf()).toContain('the issuer does not answer as it should')
+})
+
+test('the page learns the address by which an issuer calls itself', async () => {
+  await using client = clientOf(ada)
+  const address = issuer.address.replace('127.0.0.1', 'localhost')
+  const listed = { issuer: address, title: 'Alias', clientId: CLIENT.id, network: 'private' } as const
+  await client.access.change(ada, { action: 'setIssuer', ...listed })
+  const query = new URLSearchParams({ issuer: address, nonce: nonceOf(newSigner()) })
+  const { hash } = await new Browser().follow(`${gateway.publicUrl}/sign-in/start?${query}`, account())
+  expect(new URLSearchParams(hash.slice(1)).get('error')).toContain(`calls itself ${issuer.address}.`)
+})
+
+test('no header of the last answer has a token, and the page learns why a code was refused', async () => {
+  const callback = `${gateway.publicUrl}/sign-in/callback`
+  const browser = new Browser()
+  const back = await browser.follow(startOf(nonceOf(newSigner())), callback)
+  using fetches = vi.spyOn(globalThis, 'fetch')
+  expect((await browser.follow(back.href, account())).hash).toContain('id_token=ey')
+  const headers = fetches.mock.settledResults.flatMap(({ value }) => [...value.headers]).join()
+  expect(headers).toMatch(/^(?!.*id_token).*no-store/)
+  const again = await browser.follow(startOf(nonceOf(newSigner())), callback)
+  again.searchParams.set('code', 'made-up')
+  expect((await browser.follow(again.href, account())).hash).toContain('the+issuer+refused%3A+invalid_grant')
 })
 
 test('a sign-in needs the hash of a key, and an issuer that an admin has listed', async () => {

@@ -19,6 +19,8 @@ export class PeopleIssuer implements AsyncDisposable {
   static async start(
     client: { readonly id: string; readonly secret: string; readonly redirect: string },
     person: string,
+    /** `isStrict`: claims are only at UserInfo, and the client must send its secret with Basic. */
+    { isStrict = false } = {},
   ): Promise<PeopleIssuer> {
     const server = createServer()
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -27,7 +29,7 @@ export class PeopleIssuer implements AsyncDisposable {
     const provider = new Provider(address, {
       clients: [{ client_id: client.id, client_secret: client.secret, redirect_uris: [client.redirect] }],
       claims: { openid: ['sub'], profile: ['preferred_username'], groups: ['groups'] },
-      conformIdTokenClaims: false,
+      conformIdTokenClaims: isStrict,
       features: { devInteractions: { enabled: false } },
       interactions: { url: (_, { uid }) => `/interaction/${uid}` },
       findAccount: (_, accountId) => ({
@@ -43,6 +45,10 @@ export class PeopleIssuer implements AsyncDisposable {
     })
     const answer = provider.callback()
     server.on('request', (request, response) => {
+      if (isStrict && request.url === '/token' && request.headers.authorization === undefined)
+        return response
+          .writeHead(401, { 'content-type': 'application/json' })
+          .end('{"error":"invalid_client"}')
       if (request.url?.startsWith('/interaction/') !== true) return answer(request, response)
       return provider.interactionFinished(request, response, { login: { accountId: issuer.person } })
     })
@@ -72,8 +78,10 @@ export class Browser {
         const [pair = ''] = line.split(';')
         jar.set(pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1))
       }
-      const location = answer.headers.get('location')
-      if (location === null) throw new Error(`${next.href} answered ${answer.status}: ${await answer.text()}`)
+      const text = await answer.text()
+      const refresh = /"refresh" content="0; url=([^"]+)/.exec(text)?.[1]?.replaceAll('&#38;', '&')
+      const location = answer.headers.get('location') ?? refresh
+      if (location === undefined) throw new Error(`${next.href} answered ${answer.status}: ${text}`)
       next = new URL(location, next)
     }
     throw new Error(`too many redirects, the last one to ${next.href}`)

@@ -52,6 +52,14 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]()
 })
 
+test('an issuer is set up for people and for CI jobs one after the other, and each use ends only by its flag', async () => {
+  const add = (...flags: string[]) => expectDone(asAda('access', 'issuer', 'add', issuer.address, ...flags))
+  const both = { audience: gateway.publicUrl, clientId: 'packages', title: 'Test', network: 'private' }
+  expect(await add('--client-id', 'packages')).toMatchObject(both)
+  expect(await add('--public-url', gateway.publicUrl)).toMatchObject({ ...both, changed: false })
+  expect(await add('--no-client-id')).not.toHaveProperty('clientId')
+})
+
 test('a build that an account trusts publishes without a token, and its version installs with its chain of trust', async () => {
   const folder = await packageFolder('acme/web@1.0.0')
   const before = await run(['publish', folder], issuer.jobEnvironment)

@@ -4,7 +4,7 @@ import { fill } from './fill.js'
 import { explain, explainError } from './form-state.js'
 import type { Place } from './place.js'
 import { beginSession, goOn } from './session.js'
-import { Refusal, SignedCalls } from './signed-calls.js'
+import { type IssuedTokens, Refusal, SignedCalls } from './signed-calls.js'
 
 /** Where the browser keeps, during a visit to the issuer, which page asked for the sign-in. */
 const NEXT = 'next'
@@ -48,7 +48,11 @@ export function returnFromIssuer(page: HTMLElement, offer: HTMLElement, place: P
     explain(page, '')
     try {
       if (token === null) throw new Error(refusal ?? '')
-      const isNew = await signIn(place, token, name)
+      const isNew = await signIn(
+        place,
+        { identityToken: token, accessToken: answer.get('access_token') ?? undefined },
+        name,
+      )
       localStorage.removeItem(SIGNED_OUT)
       goOn(place, offer.dataset.next ?? (isNew ? '/account?welcome' : undefined))
     } catch (error) {
@@ -65,16 +69,16 @@ export function returnFromIssuer(page: HTMLElement, offer: HTMLElement, place: P
 }
 
 /** @returns whether this has made the account */
-async function signIn(place: Place, identityToken: string, name: string | undefined): Promise<boolean> {
+async function signIn(place: Place, tokens: IssuedTokens, name: string | undefined): Promise<boolean> {
   const key = await BrowserKey.findTemporary(place.clusterId)
   if (key === undefined) throw new Error('this sign-in was not started in this browser')
   const calls = new SignedCalls(key, place)
-  const identity = await calls.findIdentity(identityToken, name)
+  const identity = await calls.findIdentity(tokens, name)
   if (identity === undefined)
     throw new Error(
-      `no account here trusts this identity. Ask an admin to trust the claim sub=${subjectOf(identityToken)}`,
+      `no account here trusts this identity. Ask an admin to trust the claim sub=${subjectOf(tokens.identityToken)}`,
     )
-  await calls.change(signInChange(identity), { identityToken })
+  await calls.change(signInChange(identity), tokens)
   await beginSession(place, key, calls, identity.account)
   return identity.sso?.first === true
 }

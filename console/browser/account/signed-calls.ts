@@ -87,10 +87,10 @@ export class SignedCalls implements PackageCalls {
    * @param account the name for a new one. Default: that in the token
    * @throws Refusal
    */
-  async findIdentity(identityToken: string, account = ''): Promise<ShownIdentity | undefined> {
+  async findIdentity(tokens: IssuedTokens, account = ''): Promise<ShownIdentity | undefined> {
     const { identities: [found] = [] } = await this.#send<{ readonly identities?: readonly FoundIdentity[] }>(
       'FindIdentities',
-      { identityToken, account },
+      { ...tokens, account },
     )
     return found && { ...found, sso: found.sso && { groups: [], first: false, ...found.sso } }
   }
@@ -111,7 +111,7 @@ export class SignedCalls implements PackageCalls {
    */
   async change(
     change: AccessChange,
-    proof: { readonly identityToken?: string; readonly password?: string } = {},
+    proof: Partial<IssuedTokens> & { readonly password?: string } = {},
   ): Promise<void> {
     const signed = await this.#signChange(change.action, accessArguments(change))
     await this.#send('ChangeAccess', { ...signed, ...proof })
@@ -250,4 +250,10 @@ export class SignedCalls implements PackageCalls {
 function refusalIn({ message = 'the gateway gave no reason', details }: ConnectError): Refusal {
   const { reason = '', metadata = {} } = details?.[0]?.debug ?? {}
   return new Refusal(message, reason, metadata.help ?? '', metadata.certificate, metadata)
+}
+
+/** What an issuer has answered. A node needs the access token to ask its UserInfo. */
+export interface IssuedTokens {
+  readonly identityToken: string
+  readonly accessToken?: string | undefined
 }

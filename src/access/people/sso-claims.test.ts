@@ -15,6 +15,18 @@ test.each([
   ['an LDAP name', ruleOf(['groups=cn=staff,dc=example']), { groups: ['cn=staff,dc=example'] }, []],
   ['Google', ruleOf(['hd=example.org']), { hd: 'example.org' }, []],
   ['an address', ruleOf(['email=a@example.org']), { email: 'a@example.org', email_verified: true }, []],
+  [
+    'a nested claim',
+    { ...ruleOf(['realm.roles=staff'], 'web'), groupsClaim: 'realm.roles' },
+    { realm: { roles: ['staff', 'web'] } },
+    ['web'],
+  ],
+  [
+    'a claim with dots in its name',
+    ruleOf(['https://example.org/roles=a']),
+    { 'https://example.org/roles': 'a' },
+    [],
+  ],
   ['no groups that matter', ruleOf(['*'], 'web'), { groups: [] }, []],
 ])('%s is let in', (_, rule, token, groups) => {
   expect(admittedGroups(rule, token)).toEqual(groups)

@@ -1,5 +1,6 @@
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
+import { isTable } from '../../model/table.js'
 import { type AccountName, toAccountName } from '../account-name.js'
 import { EVERYBODY, type SsoRule } from './sso-rule.js'
 
@@ -14,8 +15,30 @@ const SHOWN = { valueLengthMax: 300, lengthMax: 1_500 } as const
 const TECHNICAL =
   /^(iss|aud|exp|iat|nbf|jti|azp|nonce|sid|typ|acr|auth_time|session_state|\w+_hash|_claim_sources)$/
 
+const NAME_CLAIMS = ['preferred_username', 'email', 'name']
+
+/** Dots lead into nested claims, as in `realm_access.roles`, unless a claim has that whole name. */
+function claimOf(token: IdToken, claim: string): unknown {
+  if (Object.hasOwn(token, claim)) return token[claim]
+  const inside = (outer: unknown, key: string) =>
+    isTable(outer) && Object.hasOwn(outer, key) ? outer[key] : undefined
+  return claim.split('.').reduce(inside, token)
+}
+
+/** Whether further claims could let a person in, or give them teams. */
+export function lacksClaims(rule: SsoRule, token: IdToken): boolean {
+  const isAbsent = (claim: string) => claimOf(token, claim) === undefined
+  if (rule.teams.length > 0 && isAbsent(rule.groupsClaim)) return true
+  const isRefused = admittedGroups(rule, token) instanceof MarketplaceError
+  return isRefused && rule.allow.some((each) => each !== EVERYBODY && isAbsent(each.split('=', 1)[0] ?? ''))
+}
+
+export function hasName(token: IdToken): boolean {
+  return NAME_CLAIMS.some((claim) => valuesOf(token, claim).length > 0)
+}
+
 function valuesOf(token: IdToken, claim: string): string[] {
-  const values = Object.hasOwn(token, claim) ? [token[claim]].flat() : []
+  const values = [claimOf(token, claim)].flat()
   return values.filter((each) => ['string', 'number', 'boolean'].includes(typeof each)).map(String)
 }
 
@@ -32,7 +55,7 @@ export function admittedGroups(rule: SsoRule, token: IdToken): string[] | Market
   if (!isAllowed && met.length > 0)
     return refused('it needs a verified email', token, 'verify your address at the issuer')
   const needsGroups = teams.length > 0 || (!isAllowed && conditions.some(([claim]) => claim === groupsClaim))
-  if (needsGroups && !Object.hasOwn(token, groupsClaim)) return withoutGroups(groupsClaim, token)
+  if (needsGroups && claimOf(token, groupsClaim) === undefined) return withoutGroups(groupsClaim, token)
   if (!isAllowed)
     return refused(`it needs ${allow.join(' or ')}`, token, 'ask whoever runs the issuer to add you there')
   const mapped = new Set(teams.map(({ group }) => group))
@@ -46,7 +69,7 @@ function withoutGroups(claim: string, token: IdToken): MarketplaceError {
   // Entra puts a link in place of more than 200 groups.
   const help = Object.hasOwn(Object(token._claim_names), claim)
     ? 'you have too many groups for a token. Let the issuer send only those that are assigned to this application'
-    : 'you may be in no group. If you are, an admin lets the issuer send this claim in ID tokens'
+    : 'you may be in no group. If you are, an admin lets the issuer send this claim in ID tokens or at UserInfo'
   return refused(`the token has no claim ${claim}`, token, help)
 }
 
@@ -64,17 +87,15 @@ function refused(why: string, token: IdToken, help: string): MarketplaceError {
 
 /** The name of a new account: `Ada.Byron@example.org` gives `ada-byron`. It is a label, and never finds an account. */
 export function accountNameOf(token: IdToken): AccountName {
-  const names = ['preferred_username', 'email', 'name']
-    .flatMap((claim) => valuesOf(token, claim))
-    .map((text) =>
-      (text.split('@', 1)[0] ?? '')
-        .normalize('NFKD')
-        .replace(/\p{M}/gu, '')
-        .toLowerCase()
-        .replace(/[^a-z0-9]+/g, '-')
-        .slice(0, NAME_LENGTH_MAX)
-        .replace(/^-|-$/g, ''),
-    )
+  const names = NAME_CLAIMS.flatMap((claim) => valuesOf(token, claim)).map((text) =>
+    (text.split('@', 1)[0] ?? '')
+      .normalize('NFKD')
+      .replace(/\p{M}/gu, '')
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, '-')
+      .slice(0, NAME_LENGTH_MAX)
+      .replace(/^-|-$/g, ''),
+  )
   return toAccountName(names.find((name) => name !== '') ?? 'user')
 }
 

@@ -10,8 +10,9 @@ import type { CommandContext } from '../command-context.js'
 const ISSUER = 'github, gitlab, or the address of another one, exactly as its tokens name it'
 
 interface IssuerOptions {
-  readonly publicUrl?: string
-  readonly clientId?: string
+  /** `false` removes it. */
+  readonly publicUrl?: string | false
+  readonly clientId?: string | false
   readonly title?: string
   readonly privateNetwork?: boolean
 }
@@ -25,11 +26,13 @@ export const addIssuerCommand: AddCommand = (parent, context) => {
     .command('add')
     .summary('Add an issuer, or change it')
     .description(
-      'Add an OIDC issuer, or change it. Nobody can sign in until an account trusts an identity: see `ggen-market access trust`. For SSO, use `ggen-market sso set`.',
+      'Add an OIDC issuer, or change it. One that is for CI jobs or for people stays so. Nobody can sign in until an account trusts an identity: see `ggen-market access trust`. For SSO, use `ggen-market sso set`.',
     )
     .argument('<issuer>', ISSUER)
     .option('--public-url <url>', 'Let CI jobs sign in. Their tokens must name this address of the registry')
+    .option('--no-public-url', 'Stop that')
     .option('--client-id <id>', 'Let people sign in, with this OAuth client')
+    .option('--no-client-id', 'Stop that')
     .option('--title <title>', 'Name that people see')
     .option('--private-network', 'The issuer may have an address of a private network, and plain HTTP')
     .addHelpText('after', example('access issuer add github --public-url https://packages.example.org'))
@@ -49,8 +52,13 @@ export const addIssuerCommand: AddCommand = (parent, context) => {
 }
 
 async function add(context: CommandContext, name: string, options: IssuerOptions): Promise<void> {
-  const { clientId } = options
-  const audience = options.publicUrl === undefined ? undefined : publicUrlOf(options.publicUrl)
+  const issuer = issuerOf(name)
+  const given = options.publicUrl && publicUrlOf(options.publicUrl)
+  const issuers = await context.withCluster(({ access }) => access.issuers())
+  // A GitLab server is the issuer of both people and CI jobs, and each is set up by itself.
+  const before = issuers.find((each) => each.issuer === issuer)
+  const audience = (given ?? before?.audience) || undefined
+  const clientId = (options.clientId ?? before?.clientId) || undefined
   if (audience === undefined && clientId === undefined)
     throw new MarketplaceError({
       reason: 'INVALID_ARGUMENT',
@@ -58,13 +66,16 @@ async function add(context: CommandContext, name: string, options: IssuerOptions
       message: 'neither CI jobs nor people could sign in',
       help: 'use --public-url for CI jobs, --client-id for people, or both',
     })
-  const issuer = issuerOf(name)
-  const title = options.title ?? Object.values(KNOWN_ISSUERS).find((each) => each.issuer === issuer)?.title
-  const network = options.privateNetwork === true ? 'private' : undefined
+  const title =
+    options.title ??
+    before?.title ??
+    Object.values(KNOWN_ISSUERS).find((each) => each.issuer === issuer)?.title
+  const network = options.privateNetwork || before?.privateNetwork ? 'private' : undefined
   const listed = { issuer, title: title ?? new URL(issuer).host, audience, clientId, network } as const
   const { changed, index } = await context.changeAccess({ action: 'setIssuer', ...listed })
   context.output.result({ ...listed, changed, index }, [
     `${listed.title} is an issuer${changed ? ' now' : ' already'}: ${issuer}`,
+    `it signs in ${usesOf(listed)}`,
     'link an identity to an account: ggen-market access trust',
   ])
 }
@@ -77,11 +88,14 @@ async function list(context: CommandContext): Promise<void> {
   )
 }
 
-function lineOf({ issuer, title, audience, clientId, privateNetwork }: ShownIssuer): string {
+function lineOf({ issuer, title, privateNetwork, ...uses }: ShownIssuer): string {
+  return `${title}: ${issuer}${privateNetwork ? ' (private network)' : ''}, ${usesOf(uses)}`
+}
+
+function usesOf({ audience, clientId }: Pick<ShownIssuer, 'audience' | 'clientId'>): string {
   const builds = audience === undefined ? [] : [`CI jobs for ${audience}`]
   const people = clientId === undefined ? [] : [`people by the client ${clientId}`]
-  const where = privateNetwork ? ' (private network)' : ''
-  return `${title}: ${issuer}${where}, ${[...builds, ...people].join(', ')}`
+  return [...builds, ...people].join(', ')
 }
 
 async function remove(context: CommandContext, name: string): Promise<void> {

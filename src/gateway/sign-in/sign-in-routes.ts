@@ -5,11 +5,13 @@ import { MarketplaceError } from '../../model/error.js'
 import { NodeOutbound } from '../../runtime/outbound/node-outbound.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest, notFound } from '../gateway-error.js'
-import { IssuerClients } from './issuer-client.js'
+import { IssuerClients, namedIssuerIn, refusalIn } from './issuer-client.js'
 import { endCookie, readCookie, setCookie } from './sign-in-cookie.js'
 
 /** The page that asks for a token, and gets it. */
 const PAGE = '/account'
+/** Of what an issuer says about a failure. */
+const REASON_LENGTH_MAX = 300
 /** SHA-256 in base64url. */
 const NONCE = /^[\w-]{43}$/
 
@@ -52,9 +54,9 @@ export function signInRoutes(
         throw notFound('people cannot sign in with this issuer', 'see `ggen-market access issuer list`')
       const configuration = await clients.find(issuer).catch((error: unknown) => {
         noteFailure(issuer.issuer, error)
+        return discoveryText(error)
       })
-      if (configuration === undefined)
-        return answer(reply, parts, { error: 'the issuer does not answer as it should: try again later' })
+      if (typeof configuration === 'string') return refuse(reply, parts, configuration)
       const [state, verifier] = [client.randomState(), client.randomPKCECodeVerifier()]
       const url = client.buildAuthorizationUrl(configuration, {
         redirect_uri: callback(reply),
@@ -75,23 +77,22 @@ export function signInRoutes(
       const started = readCookie(request.headers.cookie)
       const issuer = await issuerOf(parts, started?.issuer)
       if (started === undefined || issuer === undefined)
-        return answer(reply, parts, { error: 'this sign-in was not started here, or took too long' })
+        return refuse(reply, parts, 'this sign-in was not started here, or took too long')
       try {
         const { search } = new URL(request.url, parts.url('/'))
-        const tokens = await client.authorizationCodeGrant(
-          await clients.find(issuer),
-          new URL(`${callback(reply)}${search}`),
-          {
-            pkceCodeVerifier: started.verifier,
-            expectedState: started.state,
-            expectedNonce: started.nonce,
-            idTokenExpected: true,
-          },
-        )
-        return answer(reply, parts, { id_token: tokens.id_token ?? '' })
+        const tokens = await clients.redeem(issuer, new URL(`${callback(reply)}${search}`), {
+          pkceCodeVerifier: started.verifier,
+          expectedState: started.state,
+          expectedNonce: started.nonce,
+          idTokenExpected: true,
+        })
+        const fields = new URLSearchParams({ id_token: tokens.id_token ?? '' })
+        // Only an SSO rule asks for more than the scope `openid`, and needs UserInfo.
+        if (issuer.oauthScopes.length > 1) fields.set('access_token', tokens.access_token)
+        return sendTokens(reply, parts, fields)
       } catch (error) {
         noteFailure(issuer.issuer, error)
-        return answer(reply, parts, { error: textOf(error) })
+        return refuse(reply, parts, textOf(error))
       }
     })
   }
@@ -109,16 +110,34 @@ async function issuerOf(
   return found?.clientId === undefined ? undefined : { ...found, clientId: found.clientId }
 }
 
+function discoveryText(error: unknown): string {
+  const named = namedIssuerIn(error)?.slice(0, REASON_LENGTH_MAX)
+  if (named === undefined) return 'the issuer does not answer as it should: try again later'
+  return `the issuer calls itself ${named}. An admin must give exactly that address to \`ggen-market sso set\``
+}
+
 function textOf(error: unknown): string {
-  if (error instanceof client.AuthorizationResponseError) return `the issuer refused: ${error.error}`
+  const refusal = refusalIn(error)
+  if (refusal !== undefined)
+    return `the issuer refused: ${[refusal.code, refusal.description].filter(Boolean).join(': ').slice(0, REASON_LENGTH_MAX)}`
   if (error instanceof MarketplaceError) return error.message
   return 'the issuer did not confirm who you are'
 }
 
-function answer(
-  reply: FastifyReply,
-  parts: GatewayParts,
-  fields: { readonly id_token: string } | { readonly error: string },
-): FastifyReply {
-  return reply.redirect(`${parts.url(PAGE, reply.request)}#${new URLSearchParams(fields)}`)
+function refuse(reply: FastifyReply, parts: GatewayParts, error: string): FastifyReply {
+  return reply.redirect(`${parts.url(PAGE, reply.request)}#${new URLSearchParams({ error })}`)
+}
+
+/** Redirects in the body. A proxy has about 4 KiB for all headers of an answer, and a token with many groups is longer. */
+function sendTokens(reply: FastifyReply, parts: GatewayParts, fields: URLSearchParams): FastifyReply {
+  const address = `${parts.url(PAGE, reply.request)}#${fields}`.replace(
+    /[&"<>]/g,
+    (each) => `&#${each.charCodeAt(0)};`,
+  )
+  return reply
+    .type('text/html; charset=utf-8')
+    .header('content-security-policy', "default-src 'none'; frame-ancestors 'none'")
+    .send(
+      `<!doctype html><html lang="en"><title>Signing in</title><meta http-equiv="refresh" content="0; url=${address}"><a href="${address}">Continue</a></html>`,
+    )
 }

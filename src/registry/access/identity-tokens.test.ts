@@ -72,6 +72,11 @@ describe('a token', () => {
     expect(await refusalOf(await server.token(audience, claims))).toMatch(/^it is for another audience, or/)
   })
 
+  test('may last a day by a clock that is ahead', async () => {
+    const exp = Math.floor(Date.now() / 1_000) + 24 * 3_600 + 50
+    expect(await tokens.verify(await server.token(AUDIENCE, { exp }))).toMatchObject({ use: 'build' })
+  })
+
   test('is refused after its end, and if it has none soon', async () => {
     expect(await refusalOf(await server.token(AUDIENCE, {}, { nowMs: Date.now() - 3_600_000 }))).toBe(
       'it has expired',

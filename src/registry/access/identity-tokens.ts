@@ -86,7 +86,7 @@ export class IdentityTokens {
     const audiences = [aud].flat()
     const isForPerson = issuer.clientId !== undefined && audiences.includes(issuer.clientId)
     if (isForPerson && azp !== undefined && azp !== issuer.clientId) throw refused('it is for another client')
-    if (exp * 1_000 - this.parts.clock.wallMs() > LIMITS.identityTokenMs)
+    if (exp * 1_000 - this.parts.clock.wallMs() > LIMITS.identityTokenMs + SKEW_SECONDS * 1_000)
       throw refused('it can be used for more than a day', 'let the issuer make tokens that expire sooner')
     // Not the signature: several can be valid for one text.
     const unique = typeof jti === 'string' && jti !== '' ? jti : token.slice(0, token.lastIndexOf('.'))

@@ -16,10 +16,11 @@ const ANSWER_BYTES_MAX = 512 * 1024
 
 interface Fetched {
   readonly keys: JSONWebKeySet
+  readonly userInfoUrl: string | undefined
   readonly atMs: number
 }
 
-/** Fetches the keys with which issuers sign, and remembers them (OpenID Connect Discovery 1.0). */
+/** Fetches the keys with which issuers sign, and remembers them with the address of UserInfo (OpenID Connect Discovery 1.0). */
 export class IssuerKeys {
   readonly #fetched = new Map<string, Fetched>()
   readonly #triedMs = new Map<string, number>()
@@ -34,7 +35,7 @@ export class IssuerKeys {
    */
   async find(issuer: Issuer, after?: JSONWebKeySet): Promise<JSONWebKeySet> {
     const { clock } = this.parts
-    const name = `${issuer.network} ${issuer.issuer}`
+    const name = nameOf(issuer)
     const known = this.#fetched.get(name)
     const ageMs = clock.monotonicMs() - (known?.atMs ?? Number.NEGATIVE_INFINITY)
     if (known !== undefined && known.keys !== after && ageMs < FRESH_MS) return known.keys
@@ -49,11 +50,21 @@ export class IssuerKeys {
     }
   }
 
+  /** Asks for the claims about a person. Returns undefined if the issuer has no UserInfo. @throws as {@link find} */
+  async userInfo(
+    issuer: Issuer,
+    accessToken: string,
+  ): Promise<Readonly<Record<string, unknown>> | undefined> {
+    await this.find(issuer)
+    const url = this.#fetched.get(nameOf(issuer))?.userInfoUrl
+    return url === undefined ? undefined : this.#read(issuer, url, accessToken)
+  }
+
   #renew(name: string, issuer: Issuer): Promise<Fetched> {
     this.#triedMs.set(name, this.parts.clock.monotonicMs())
     const work = this.#fetch(issuer)
-      .then((keys) => {
-        const fetched = { keys, atMs: this.parts.clock.monotonicMs() }
+      .then((found) => {
+        const fetched = { ...found, atMs: this.parts.clock.monotonicMs() }
         this.#fetched.set(name, fetched)
         return fetched
       })
@@ -62,23 +73,27 @@ export class IssuerKeys {
     return work
   }
 
-  async #fetch(issuer: Issuer): Promise<JSONWebKeySet> {
+  async #fetch(issuer: Issuer): Promise<Omit<Fetched, 'atMs'>> {
     const address = issuer.issuer.replace(/\/$/, '')
     const about = await this.#read(issuer, `${address}/.well-known/openid-configuration`)
     if (about.issuer !== issuer.issuer) throw unexpected(issuer, 'describes another issuer')
     if (typeof about.jwks_uri !== 'string') throw unexpected(issuer, 'names no address of its keys')
     const { keys } = await this.#read(issuer, about.jwks_uri)
-    if (Array.isArray(keys)) return { keys }
-    throw unexpected(issuer, 'has no list of keys')
+    const userInfoUrl = typeof about.userinfo_endpoint === 'string' ? about.userinfo_endpoint : undefined
+    if (Array.isArray(keys)) return { keys: { keys }, userInfoUrl }
+    throw unexpected(issuer, 'has no list of keys', 'select a signing key for the client at the issuer')
   }
 
-  async #read(issuer: Issuer, url: string): Promise<Readonly<Record<string, unknown>>> {
+  async #read(issuer: Issuer, url: string, accessToken?: string): Promise<Readonly<Record<string, unknown>>> {
     const { status, body } = await this.parts.outbound
       .send({
         method: 'GET',
         url,
         // Kubernetes serves its keys only as the second type (RFC 7517, section 8.5.1).
-        headers: { accept: 'application/json, application/jwk-set+json' },
+        headers: {
+          accept: 'application/json, application/jwk-set+json',
+          ...(accessToken !== undefined && { authorization: `Bearer ${accessToken}` }),
+        },
         timeoutMs: TIMEOUT_MS,
         answerBytesMax: ANSWER_BYTES_MAX,
         mayBePrivate: issuer.network === 'private',
@@ -87,6 +102,8 @@ export class IssuerKeys {
         const isSilent = hasReason(error, 'UNREACHABLE', 'DEADLINE')
         throw isSilent ? unexpected(issuer, `does not answer: ${error.message}`) : error
       })
+    if (status !== 200 && accessToken !== undefined)
+      throw unexpected(issuer, `answered with status ${status} at UserInfo`, 'sign in again')
     if (status === 401 || status === 403)
       throw unexpected(
         issuer,
@@ -98,6 +115,10 @@ export class IssuerKeys {
     if (typeof answer === 'object' && answer !== null) return answer as Readonly<Record<string, unknown>>
     throw unexpected(issuer, 'did not answer with JSON')
   }
+}
+
+function nameOf({ network, issuer }: Issuer): string {
+  return `${network} ${issuer}`
 }
 
 /** Not UNREACHABLE: clients and gateways take that for a node that is down, and hide the message. */

@@ -14,11 +14,19 @@ import { type AccessChanged, changeAccess, checkStatementSize } from './access.j
 import { IdentityTokens, type VerifiedToken } from './identity-tokens.js'
 import { IssuerKeys } from './issuer-keys.js'
 import { allowedSignIn, type SsoContext, type SsoSignIn } from './sso.js'
+import { withUserInfo } from './user-info.js'
 
 export interface FoundIdentity extends AccountIdentity {
   readonly account: AccountName
   /** Set if the SSO rule lets the person in. Then they sign this, and not `signIn`. */
   readonly sso?: SsoSignIn | undefined
+}
+
+/** What an issuer has answered. */
+export interface IssuedTokens {
+  readonly identityToken: string
+  /** For UserInfo. May be empty. */
+  readonly accessToken: string
 }
 
 /** An issuer, with the OAuth scopes that its SSO rule needs. */
@@ -28,12 +36,14 @@ export interface ListedIssuer extends Issuer {
 
 /** Signs in CI jobs and people (SSO) by OIDC. */
 export class SignIns {
+  readonly #keys: IssuerKeys
   readonly #tokens: IdentityTokens
 
   constructor(private readonly context: SsoContext & Pick<RegistryContext, 'outbound'>) {
     const { state, clock } = context
     const issuers = () => state.applied.access?.issuers ?? []
-    this.#tokens = new IdentityTokens({ keys: new IssuerKeys(context), clock, issuers })
+    this.#keys = new IssuerKeys(context)
+    this.#tokens = new IdentityTokens({ keys: this.#keys, clock, issuers })
   }
 
   /** Returns the listed issuers. */
@@ -58,14 +68,14 @@ export class SignIns {
    * @throws CALLER_UNKNOWN, UNREACHABLE, and the errors of {@link allowedSignIn}
    */
   async find(
-    token: string,
+    tokens: IssuedTokens,
     options: CallOptions = {},
     newName?: string,
   ): Promise<{ readonly index: number; readonly found: readonly FoundIdentity[] }> {
     // Programs sign in right after the identity was added, and this node may not have applied that yet.
     const { index: minIndex } = await this.issuers(options)
     // This may ask the issuer for its keys, so no view is open yet.
-    const verified = await this.#tokens.verify(token)
+    const verified = await this.#verify(tokens)
     await using view = await openView(this.context, { consistency: 'stale', minIndex }, options)
     const { issuer, use, claims } = verified
     const names = new Set<AccountName>()
@@ -106,7 +116,7 @@ export class SignIns {
    * @throws CALLER_UNKNOWN, UNREACHABLE, INVALID_ARGUMENT, and the errors of {@link changeAccess}
    */
   async signIn(
-    token: string,
+    tokens: IssuedTokens,
     statement: SignedStatement,
     requestId: RequestId | undefined,
     options: CallOptions = {},
@@ -122,13 +132,23 @@ export class SignIns {
       })
     // The issuer may have been listed a moment ago, and this node may not have applied that yet.
     await this.issuers(options)
-    const verified = await this.#tokens.verify(token)
+    const verified = await this.#verify(tokens)
     if (change.issuer !== verified.issuer) throw otherIdentity()
     if (change.action === 'signInWithSso') await this.#checkRule(change, verified, options)
     else if (change.use === verified.use && hasClaims(change, verified.claims)) checkEvent(change, verified)
     else throw otherIdentity()
     if (verified.use === 'person') checkNonce(verified, statement.publicKey)
     return changeAccess(this.context, statement, requestId, { ...options, usedToken: verified.used })
+  }
+
+  /** Verifies the ID token, and adds what the SSO rule of its issuer needs from UserInfo. */
+  async #verify({ identityToken, accessToken }: IssuedTokens): Promise<VerifiedToken> {
+    const token = await this.#tokens.verify(identityToken)
+    if (token.use !== 'person') return token
+    const settings = this.context.state.applied.access
+    const issuer = settings?.issuers?.find((each) => each.issuer === token.issuer)
+    const rule = ssoRuleOf(settings, token.issuer)
+    return issuer && rule ? withUserInfo(this.#keys, { issuer, rule, token, accessToken }) : token
   }
 
   /** Checks that the rule allows exactly what was signed. */

@@ -8,6 +8,7 @@ export interface ChangeAccessRequest {
   'password'?: (Buffer | Uint8Array | string);
   'identityToken'?: (string);
   'attachment'?: (Buffer | Uint8Array | string);
+  'accessToken'?: (string);
   'requestId'?: (Buffer | Uint8Array | string);
 }
 
@@ -17,5 +18,6 @@ export interface ChangeAccessRequest__Output {
   'password': (Buffer);
   'identityToken': (string);
   'attachment': (Buffer);
+  'accessToken': (string);
   'requestId': (Buffer);
 }

@@ -4,9 +4,11 @@
 export interface FindIdentitiesRequest {
   'identityToken'?: (string);
   'account'?: (string);
+  'accessToken'?: (string);
 }
 
 export interface FindIdentitiesRequest__Output {
   'identityToken': (string);
   'account': (string);
+  'accessToken': (string);
 }
