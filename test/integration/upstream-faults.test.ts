@@ -157,6 +157,30 @@ describe.each(FORMATS)('$protocol', (format) => {
     expect([late.status, await outcomeOf(late, bytes.subarray(10, 20))]).toEqual([206, 'whole'])
   })
 
+  if (protocol !== 'oci')
+    test('a fetch that ends while another client waits for the document is not repeated', async () => {
+      const bytes = first.publish('overlap', '1.0.0', large())
+      const halting = new Halting()
+      first.onFile = halting.send
+      const file = protocol === 'pypi' ? 'overlap-1.0.0-py3-none-any.whl' : '1.0.0'
+      const running = site.client.upstreams.store(protocol, 'overlap', file)
+      await eventually('it is being fetched', () => first.ranges.length > 0 || undefined)
+      const asked = new Promise<ServerResponse>((resolve) => {
+        first.onDocument = (response) => {
+          resolve(response)
+          return true
+        }
+      })
+      const late = download('overlap', '1.0.0', bytes)
+      const waiting = await asked
+      first.onDocument = undefined
+      halting.finish()
+      await running
+      // The node asks again.
+      waiting.destroy()
+      expect([await late, first.ranges]).toEqual(['whole', ['']])
+    })
+
   test('a fetch goes on after its client has left', async () => {
     const bytes = first.publish('left', '1.0.0', large())
     const halting = new Halting()

@@ -115,6 +115,8 @@ export class UpstreamFiles {
     }
     const spelled = await lookup.withSpellings(settings, id, [offered])
     refuseIfBlocked({ ...offered, ...id }, lookup.evaluateOffer(spelled, id, offered, false))
+    const meanwhile = await this.#storedSince(settings, id, kept)
+    if (meanwhile !== undefined) return this.#use(settings, meanwhile)
     const job = packageJob(this.context, id, { ...supply, offered }, kept?.sha256)
     const found = await this.context.upstreamFetches.fetch(job)
     if (!isPending(found)) return this.#allowedNew(settings, id, found)
@@ -124,6 +126,21 @@ export class UpstreamFiles {
       return this.#allowedNew(settings, id, fetched)
     }
     return { ...found, finished }
+  }
+
+  /** Returns a version whose fetch has ended while the upstream was asked for its document. */
+  async #storedSince(
+    { index }: PackageSettings,
+    id: UpstreamVersionId,
+    before: StoredVersion | undefined,
+  ): Promise<StoredVersion | undefined> {
+    const { state, upstreamFetches } = this.context
+    const { appliedIndex: minIndex } = state.status()
+    const isLost = before !== undefined && !before.evicted
+    if (isLost || minIndex <= index || upstreamFetches.isRunning(id)) return undefined
+    await using view = await state.view({ consistency: 'stale', minIndex })
+    const found = view.upstreams.version(id)
+    return found?.evicted ? undefined : found
   }
 
   /** Gateways ask for each download, wherever they take the bytes from. So this sees every use. */
