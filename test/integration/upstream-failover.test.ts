@@ -17,11 +17,13 @@ test('if its node stops during a download, the client gets the rest from another
   upstream.onFile = halting.send
   using fetches = vi.spyOn(UpstreamFetches.prototype, 'fetch')
   const answer = await site.get(format.filePath('large', '1.0.0', bytes))
+  // A gateway notices that its node is gone only while its client reads.
+  const received = answer.arrayBuffer()
   const { nodeId } = (fetches.mock.contexts[0] as { context: RegistryContext }).context.state
   const fetching = [0, 1, 2].find((at) => site.cluster.node(at).config.nodeId === nodeId) as number
   const stopped = site.cluster.stopNode(fetching)
   await eventually('another node downloads it', () => upstream.ranges.length === 2 || undefined)
   halting.finish()
-  expect(Buffer.from(await answer.arrayBuffer()).equals(bytes)).toBe(true)
+  expect(Buffer.from(await received).equals(bytes)).toBe(true)
   await stopped
 })

@@ -3,7 +3,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { toImageDigest, toRepository } from '../../model/image-name.js'
 import { quoted } from '../../model/quoted.js'
 import type { CallOptions, RegistryContext } from '../../registry/context.js'
-import { checkIndex } from '../../registry/read-view.js'
+import { checkIndex, tryCatchUp } from '../../registry/read-view.js'
 import { partsOfFile } from '../../registry/upstream/file-parts.js'
 import { isPending } from '../../registry/upstream/upstream-fetches.js'
 import { type FetchedVersion, UpstreamFiles } from '../../registry/upstream/upstream-files.js'
@@ -37,6 +37,8 @@ export function fileMethods(
     options: CallOptions,
   ): AsyncIterable<Sent<'DownloadUpstreamFileResponse'>> {
     const offset = toCount(request.offset, 'offset')
+    // The rest of a file must not leave after a rule or a takedown that came since its start.
+    if (offset > 0) await tryCatchUp(registry)
     let leftBytes = toCount(request.lengthBytes, 'length_bytes') || Number.POSITIVE_INFINITY
     for await (const part of partsOfFile(registry.blobs, await begin(request, options), offset)) {
       yield 'chunk' in part ? { chunk: toBuffer(part.chunk) } : part
