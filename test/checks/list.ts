@@ -133,7 +133,7 @@ export const CHECKS: readonly Check[] = [
   // The other suites of `make test-long`.
   suite('formats', {
     needs: [],
-    seconds: 100,
+    seconds: 130,
     guards: [
       ...FORMATS,
       'src/upstream',
@@ -146,12 +146,12 @@ export const CHECKS: readonly Check[] = [
   }),
   suite('cluster', {
     needs: ['nginx', 'openssl'],
-    seconds: 100,
+    seconds: 140,
     guards: [...CLUSTER, 'src/gateway', 'src/join', 'src/transparency', 'src/trust', 'test/integration'],
   }),
   suite('data', {
     needs: [],
-    seconds: 110,
+    seconds: 160,
     guards: [
       ...CLUSTER,
       'src/access',
@@ -165,7 +165,7 @@ export const CHECKS: readonly Check[] = [
   }),
   suite('commands', {
     needs: ['root', 'chromium', 'lsof'],
-    seconds: 120,
+    seconds: 130,
     guards: [
       'src/cli',
       'src/config',
@@ -179,7 +179,7 @@ export const CHECKS: readonly Check[] = [
   }),
   suite('web-ui', {
     needs: ['chromium'],
-    seconds: 160,
+    seconds: 180,
     guards: WEB_UI,
   }),
   suite('sign-in', {
@@ -263,7 +263,7 @@ export const CHECKS: readonly Check[] = [
     proves: 'turning TLS on and off fails no call',
     command: 'make rolling-tls',
     needs: ['history'],
-    seconds: 180,
+    seconds: 130,
     guards: CHAOS,
   },
   {
