@@ -118,11 +118,15 @@ test('redirects have a limit, and another host gets neither the token nor a priv
   expect([script.requests[1]?.headers, script.open]).toEqual([{}, 0])
 })
 
-test('closing ends a backoff', async () => {
+test('closing ends a backoff, and no request follows', async () => {
   const script = scripted({ status: 429, headers: { 'retry-after': '10' } })
   script.clock.after(1_000, () => script.client.close())
   await expect(get(script)).rejects.toMatchObject({ reason: 'SHUTTING_DOWN' })
   expect([script.clock.monotonicMs(), script.clock.pending]).toEqual([1_000, 0])
+  await expect(
+    get(script, '/other', { ...UPSTREAM, url: 'https://other.example.org' }),
+  ).rejects.toMatchObject({ reason: 'SHUTTING_DOWN' })
+  expect(script.requests).toHaveLength(1)
 })
 
 test('a Python index gets its token with Basic, and the public host of its files gets none', async () => {

@@ -126,6 +126,7 @@ export class UpstreamClient {
     request: UpstreamRequest,
     read: (response: UpstreamResponse) => Promise<T>,
   ): Promise<T> {
+    this.#checkOpen()
     try {
       const result = await this.#retry(upstream, request, read)
       this.#succeeded(upstream)
@@ -338,6 +339,10 @@ export class UpstreamClient {
         const timer = this.parts.clock.after(delayMs, wake)
         this.#wakers.add(wake)
       })
+    this.#checkOpen()
+  }
+
+  #checkOpen(): void {
     if (this.#isClosed)
       throw new MarketplaceError({
         reason: 'SHUTTING_DOWN',

@@ -22,7 +22,8 @@ test('if its node stops during a download, the client gets the rest from another
   const { nodeId } = (fetches.mock.contexts[0] as { context: RegistryContext }).context.state
   const fetching = [0, 1, 2].find((at) => site.cluster.node(at).config.nodeId === nodeId) as number
   const stopped = site.cluster.stopNode(fetching)
-  await eventually('another node downloads it', () => upstream.ranges.length === 2 || undefined)
+  const downloads = () => upstream.ranges.filter((range) => range === '').length
+  await eventually('another node downloads it', () => downloads() > 1 || undefined)
   halting.finish()
   expect(Buffer.from(await received).equals(bytes)).toBe(true)
   await stopped
