@@ -45,6 +45,8 @@ export function changeInWords(change: AccessChange): string {
       return `linked ${change.name} to a person at ${change.issuer}`
     case 'setIssuer':
       return `let the registry accept ID tokens of ${change.issuer}`
+    case 'setClientSecret':
+      return `${change.secretSha256 === undefined ? 'removed' : 'set'} the client secret for ${change.issuer}`
     case 'trustIdentity':
       return change.use === 'build'
         ? `let CI jobs ${jobInWords(change)} publish in ${placeOf(change.scope)} as ${change.name}`

@@ -29,6 +29,7 @@ export const SUITES = {
       'people',
       'trusted-publishing',
       'login-link',
+      'sso-commands',
     ]),
   },
   released: {

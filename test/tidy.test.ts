@@ -35,6 +35,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
     code: ['access', 'model', 'archive/gunzipped', 'archive/oci/image-manifest'],
     types: ['runtime'],
   },
+  oidc: { code: ['model'], types: ['runtime'] },
   plugin: { code: ['model'], types: ['runtime'] },
   transparency: { code: ['state', 'trust', 'model', 'runtime'], types: ['node', 'rpc'] },
   registry: {
@@ -48,6 +49,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
       'resolver',
       'interface',
       'upstream',
+      'oidc',
       'search/query-text',
       'search/highlight',
       'webhooks/webhook-message',
@@ -63,6 +65,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
       'client',
       'interface',
       'model',
+      'oidc',
       'runtime',
       'trust',
       'rpc/named-method',

@@ -1,7 +1,7 @@
 import { KNOWN_ISSUERS } from '../../src/access/issuer.js'
 import { EVERYBODY, EXPIRES_DAYS_DEFAULT } from '../../src/access/people/sso-rule.js'
 import type { ShownIssuer, WhoAmI } from '../../src/client/calls/access-answers.js'
-import type { ShownSsoRule } from '../../src/client/calls/people-calls.js'
+import { countMappedPeople, type ShownSsoRule, type ShownTeam } from '../../src/client/calls/people-calls.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { AskedChange, Checkbox, Choice, Field, FoldedChange, NameField } from '../change-form.js'
 import { ifThere } from '../pages/package-data.js'
@@ -16,7 +16,7 @@ export async function readSso({ client }: GatewayCaller) {
     ifThere(client.people.settings()),
     ifThere(client.people.teams()),
   ])
-  return { issuers, rules: settings?.ssoRules ?? [], teams: teams.map(({ name }) => name) }
+  return { issuers, rules: settings?.ssoRules ?? [], teams }
 }
 
 export function SsoPage({
@@ -48,9 +48,8 @@ export function SsoPage({
         </p>
         <Command text={`${url}/sign-in/callback`} />
         <p class="intro soft">
-          If the client has a secret, restart each gateway with{' '}
-          <code>GGEN_MARKET_GATEWAY_CLIENT_SECRETS='CLIENT_ID=SECRET'</code>. The issuer is first asked at a
-          sign-in, so try one in a private window.
+          Saving tries the issuer. <code>ggen-market sso test</code> then shows which claims arrive, and which
+          teams would follow.
         </p>
         <FoldedChange title="Let people sign in" label="Save" change="setSso" values={{ listed, taken }}>
           <Field
@@ -88,6 +87,13 @@ function RuleFields({ issuer, rule }: Known) {
   return (
     <>
       <Field label="Client id" name="clientId" required value={issuer?.clientId} />
+      <Field
+        label="Client secret"
+        name="clientSecret"
+        type="password"
+        autocomplete="new-password"
+        placeholder={issuer?.hasClientSecret && 'unchanged'}
+      />
       <Field label="Name on the button" name="title" value={issuer?.title} />
       <label class="long">
         Who may sign in: one claim=value a line, or * for everybody
@@ -126,7 +132,7 @@ function IssuerPart({
   at,
 }: Known & {
   readonly issuer: ShownIssuer
-  readonly teams: readonly string[]
+  readonly teams: readonly ShownTeam[]
   readonly listed: string
   readonly at: number
 }) {
@@ -135,7 +141,7 @@ function IssuerPart({
   const facts = [
     ['Issuer', `${issuer}${shown.privateNetwork ? ' (private network)' : ''}`],
     ['CI jobs', audience && `with tokens for ${audience}`],
-    ['Client id', clientId],
+    ['Client id', clientId && `${clientId}${shown.hasClientSecret ? ', with a secret' : ''}`],
     ['May sign in', people ?? (clientId && 'only people whom an account trusts')],
     ['Accounts expire', rule && `${rule.expiresDays} days after the last sign-in`],
     ['Groups', rule && `from the claim ${rule.groupsClaim}; they can${rule.admins ? '' : 'not'} make admins`],
@@ -147,11 +153,12 @@ function IssuerPart({
       {rule && (
         <>
           <Table
-            columns={['Group', 'Gives the team', '']}
+            columns={['Group', 'Gives the team', 'People', '']}
             empty="No group gives a team yet, so people enter as readers."
             rows={rule.teams.map(({ group, team }, row) => [
               group,
               <Link to={`/accounts/${team}`}>{team}</Link>,
+              countMappedPeople(teams, { group, team }) || 'matches nobody so far',
               <AskedChange
                 id={`group-${at}-${row}`}
                 label="Remove"
@@ -170,7 +177,7 @@ function IssuerPart({
           ) : (
             <FoldedChange title="Map a group to a team" label="Map" change="mapGroup" values={{ issuer }}>
               <Field label="Group" name="group" required placeholder="frontend" />
-              <Choice label="Team" name="team" values={teams} />
+              <Choice label="Team" name="team" values={teams.map(({ name }) => name)} />
             </FoldedChange>
           )}
           <FoldedChange

@@ -25,6 +25,10 @@ export interface Signing {
   newSecret(): Uint8Array
   /** Says how far a long change is. */
   progress(text: string): void
+  /** Says what is wrong although the change is made. It stays on the page. */
+  warn(text: string): void
+  /** Returns what keeps people from signing in. @throws Refusal if the issuer calls itself by another address */
+  tryIssuer(issuer: string, privateNetwork: boolean): Promise<readonly string[]>
   readonly packages: PackageCalls
 }
 

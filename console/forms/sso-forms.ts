@@ -1,6 +1,9 @@
+import { checkClientSecret } from '../../src/access/client-secret.js'
 import { KNOWN_ISSUERS } from '../../src/access/issuer.js'
 import { EXPIRES_DAYS_DEFAULT } from '../../src/access/people/sso-rule.js'
 import type { ShownIssuer } from '../../src/client/calls/access-answers.js'
+import { clientSecretChange } from '../../src/client/salted-secret.js'
+import { bytesToBase64 } from '../../src/model/codec.js'
 import { command, type Form, flag, linesOf, option, refuseTaken, sign, type Typed } from './form.js'
 
 /** Returns an issuer as a form leaves it. The field `listed` has all issuers as JSON: one issuer can serve both people and CI jobs. */
@@ -34,6 +37,12 @@ function ruleIn({ allow, groupsClaim, oauthScopes = '', expiresDays, admins }: T
   }
 }
 
+/** An issuer that cannot be tried now does not keep an admin from saving a rule. */
+function unlessWrongAddress(error: { readonly reason?: string }): readonly string[] {
+  if (error.reason === 'INVALID_ARGUMENT') throw error
+  return ['the issuer was not tried']
+}
+
 const mapping = (verb: string): Form => ({
   commands: ({ issuer, group, team }) => [
     command(`sso ${verb}`, [group || 'GROUP', team || 'TEAM'], option('issuer', issuer)),
@@ -41,7 +50,7 @@ const mapping = (verb: string): Form => ({
   send: ({ issuer, group, team }, signing) => sign(signing, `${verb}Group`, { issuer, group, team }),
 })
 
-/** OpenID Connect issuers, and who may sign in through them. Saving one makes no request to it. */
+/** OpenID Connect issuers, and who may sign in through them. */
 export const SSO_FORMS = {
   setSso: {
     commands(typed) {
@@ -53,6 +62,7 @@ export const SSO_FORMS = {
           'sso',
           'set',
           ...issuerWords(typed),
+          ...option('client-secret-file', typed.clientSecret && (typed.secretFile ?? 'FILE')),
           ...option('allow', allow),
           ...option('groups-claim', groupsClaim),
           ...option('oauth-scope', oauthScopes),
@@ -64,13 +74,22 @@ export const SSO_FORMS = {
       ]
     },
     async send(typed, signing) {
-      const { issuer } = issuerIn(typed)
+      const { issuer, network } = issuerIn(typed)
       refuseTaken(issuer, typed.taken, 'a rule for')
       const rule = { issuer, ...ruleIn(typed) }
       // A wrong rule must not leave the issuer behind.
       await sign({ ...signing, change: async () => {} }, 'setSsoRule', rule)
+      const secret = typed.clientSecret && checkClientSecret(typed.clientSecret.trim(), 'clientSecret')
+      // This refuses a wrong address before anything is saved.
+      await signing.tryIssuer(issuer, network !== undefined).catch(unlessWrongAddress)
       await sign(signing, 'setIssuer', issuerIn(typed))
+      if (secret) {
+        const { change, attachment } = clientSecretChange(issuer, secret)
+        await signing.change(change, { attachment: bytesToBase64(attachment) })
+      }
       await sign(signing, 'setSsoRule', rule)
+      const problems = await signing.tryIssuer(issuer, network !== undefined).catch(unlessWrongAddress)
+      for (const problem of problems) signing.warn(problem)
     },
   },
   removeSsoRule: {

@@ -12,6 +12,7 @@ import { quoted } from '../model/quoted.js'
 import { type AccessScope, formatAccessScope, parseAccessScope } from './access-scope.js'
 import { type AccountName, toAccountName } from './account-name.js'
 import { type AdvisoryChange, advisoryChangeArguments, readAdvisoryChange } from './advisory-change.js'
+import { type ClientSecretChange, readClientSecretChange } from './client-secret.js'
 import { type IdentityChange, identityChangeArguments, readIdentityChange } from './identity-change.js'
 import { JsonFields } from './json-fields.js'
 import { ACCESS_MODES, type AccessMode } from './mode.js'
@@ -149,6 +150,7 @@ export type AccessChange =
     } & WebhookSettings)
   | { readonly action: 'removeWebhook'; readonly webhook: WebhookName; readonly scope: AccessScope }
   | IdentityChange
+  | ClientSecretChange
   | UpstreamChange
   | AdvisoryChange
   | PolicyChange
@@ -248,6 +250,8 @@ export function accessArguments(change: AccessChange): SignedArguments {
     case 'distrustIdentity':
     case 'signIn':
       return identityChangeArguments(change)
+    case 'setClientSecret':
+      return { issuer: change.issuer, secretSha256: change.secretSha256 }
     case 'importAdvisories':
       return advisoryChangeArguments(change)
     case 'setPolicy':
@@ -400,6 +404,8 @@ function readFields(action: string, fields: JsonFields): AccessChange {
     case 'mapImageHost':
     case 'unmapImageHost':
       return readUpstreamChange(action as UpstreamChange['action'], fields)
+    case 'setClientSecret':
+      return readClientSecretChange(fields)
     case 'takedown':
       return readTakedownChange(fields)
     case 'importAdvisories':

@@ -12,7 +12,10 @@ export class FinishedLogins {
   /** The oldest first. */
   readonly #logins = new Map<string, { readonly sealedToken: Uint8Array; readonly atMs: number }>()
 
-  constructor(private readonly nowMs: () => number) {}
+  constructor(
+    private readonly nowMs: () => number,
+    private readonly entriesMax: number = LOGIN_LIMITS.finishedMax,
+  ) {}
 
   /** @returns false if the login has another token already */
   finish(id: string, sealedToken: Uint8Array): boolean {
@@ -35,7 +38,7 @@ export class FinishedLogins {
 
   #forgetOld(): void {
     for (const [id, { atMs }] of this.#logins) {
-      if (this.nowMs() - atMs < LOGIN_LIMITS.loginMs && this.#logins.size <= LOGIN_LIMITS.finishedMax) return
+      if (this.nowMs() - atMs < LOGIN_LIMITS.loginMs && this.#logins.size <= this.entriesMax) return
       this.#logins.delete(id)
     }
   }

@@ -14,6 +14,9 @@ export const LOGIN_LIMITS = {
   finishedMax: 4_000,
   idLengthMax: 64,
   sealedBytesMax: 256,
+  /** Test sign-ins whose claims wait for an admin. Above that, the oldest is forgotten. */
+  ssoTestsMax: 100,
+  ssoTestBytesMax: 60_000,
 } as const
 
 /** Wrong passwords for one account. More machines do not help to guess. */

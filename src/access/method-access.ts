@@ -27,6 +27,9 @@ export const METHOD_ACCESS = {
   ListIssuers: 'nothing',
   // The token is checked.
   FindIdentities: 'nothing',
+  FinishSsoTest: 'nothing',
+  // The issuer checks the code.
+  RedeemSignInCode: 'nothing',
 
   Get: 'read',
   GetPackage: 'read',
@@ -144,6 +147,8 @@ export const METHOD_ACCESS = {
   SetQuota: 'administer',
   GetUsage: 'administer',
   ListWrites: 'administer',
+  TryIssuer: 'administer',
+  FindSsoTest: 'administer',
   PreviewDeletion: 'administer',
   PreviewTakedown: 'administer',
   PreviewImageTakedown: 'administer',

@@ -40,7 +40,7 @@ export interface ClusterParts {
   readonly heal: () => Healing
   readonly compactor: Pick<LogCompactor, 'now'>
   readonly restorer: NodeRestorer
-  readonly logins: Pick<LoginRelay, 'finish' | 'find'>
+  readonly logins: Pick<LoginRelay, 'finish' | 'find' | 'ssoTests'>
   /** Absent if the node has no members to ask. */
   readonly garbage?: OtherCollectors
 }

@@ -11,6 +11,7 @@ export function issuerToMessage(listed: ListedIssuer): Sent<'Issuer'> {
     clientId,
     privateNetwork: network === 'private',
     oauthScopes: [...oauthScopes],
+    hasClientSecret: listed.hasClientSecret,
   }
 }
 

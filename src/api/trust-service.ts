@@ -6,6 +6,7 @@ import { targetArguments } from '../access/takedown-change.js'
 import { MarketplaceError } from '../model/error.js'
 import { formatNamespaceScope } from '../model/prefix-scope.js'
 import { quietly } from '../model/quietly.js'
+import type { LoginRelay } from '../node/login-relay.js'
 import { changeAccess, listAccessChanges, listAccounts, whyRevoked } from '../registry/access/access.js'
 import { PasswordCheck } from '../registry/access/log-in.js'
 import { previewRevocation } from '../registry/access/revocation-preview.js'
@@ -39,6 +40,7 @@ import { identityToMessage, issuerToMessage } from './identity-message.js'
 import { loginMethods } from './login-methods.js'
 import { listDemand, pageToMessage } from './paging.js'
 import { peopleMethods } from './people-methods.js'
+import { ssoMethods } from './sso-methods.js'
 
 const MODES = {
   open: 'ACCESS_MODE_OPEN',
@@ -50,7 +52,7 @@ const MODES = {
 export function trustService(
   registry: RegistryContext,
   api: ApiContext,
-  logins: Parameters<typeof loginMethods>[0],
+  logins: Pick<LoginRelay, 'finish' | 'find' | 'ssoTests'>,
 ): TrustServiceHandlers {
   const { state } = registry
   const { historyId } = state
@@ -60,6 +62,7 @@ export function trustService(
   return {
     ...loginMethods(logins, api),
     ...peopleMethods(registry, api),
+    ...ssoMethods(registry, api, { signIns, relay: logins.ssoTests }),
     PreviewTakedown: unary(api, 'PreviewTakedown', async ({ version, upstream }, options) => {
       const found = await previewTakedown(registry, version, upstream, options)
       return {

@@ -91,7 +91,7 @@ export const SERVER_SETTINGS = {
   'gateway.clientSecrets': text({
     default: undefined,
     secret: true,
-    help: 'for issuers that want a secret when people sign in (SSO): OAuth client and secret as CLIENT_ID=SECRET, several separated by spaces',
+    help: 'for SSO, if `sso set` has given the nodes no secret: OAuth client and secret as CLIENT_ID=SECRET, several separated by spaces',
     check: (given) => {
       readClientSecrets(given)
       return given

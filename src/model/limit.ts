@@ -90,6 +90,7 @@ export const LIMITS = {
   /** Accounts that one token can sign in to, for each of its claims; and length of such a token. */
   identityAccountsMax: 100,
   identityTokenLengthMax: 16 * KIB,
+  clientSecretLengthMax: 4 * KIB,
   /** How long the key of a build, or of a person, can be used after a sign-in with a token of an issuer. */
   buildKeyMs: 15 * 60_000,
   personKeyMs: 12 * 60 * 60_000,

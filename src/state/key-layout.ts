@@ -146,6 +146,7 @@ const ACCESS = {
   sso: 14,
   invitation: 15,
   newestInvitation: 16,
+  clientSecret: 17,
 } as const
 
 const decoder = new TextDecoder()
@@ -262,6 +263,7 @@ export const keys = {
   accessSettings: () => builder.of(TABLE.access).byte(ACCESS.settings).finish(),
   account: (name: string) => builder.of(TABLE.access).byte(ACCESS.account).text(name).finish(),
   accountKey: (keyId: KeyId) => builder.of(TABLE.access).byte(ACCESS.key).raw(hexToBytes(keyId)).finish(),
+  clientSecret: (issuer: string) => builder.of(TABLE.access).byte(ACCESS.clientSecret).text(issuer).finish(),
   password: (name: string) => builder.of(TABLE.access).byte(ACCESS.password).text(name).finish(),
   keyUse: (keyId: KeyId) => builder.of(TABLE.access).byte(ACCESS.use).raw(hexToBytes(keyId)).finish(),
   ssoAccount: (issuer: string, subject: string) =>

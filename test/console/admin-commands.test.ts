@@ -20,9 +20,10 @@ it('the command of each form for admins signs what the form signs', async () => 
   await same('denyBackup', { name: 'ci', keyId: await token() })
   await same('allowBackup', { name: 'bob', keyId: '' })
 
-  const issuer = 'https://gitlab.com'
+  // Saving a rule tries its issuer, so this one is on this machine.
+  const issuer = 'https://localhost:1'
   const listed = async () => JSON.stringify((await run(['access', 'issuer', 'list'])).issuers)
-  const ci = { issuer: 'gitlab', audience: 'https://packages.example.org/' }
+  const ci = { issuer, audience: 'https://packages.example.org/' }
   await same('addIssuer', ci)
   const rule = { issuer, clientId: 'packages', allow: 'groups=a b\nhd=example.org' }
   await same('setSso', {
@@ -32,7 +33,9 @@ it('the command of each form for admins signs what the form signs', async () => 
     admins: 'on',
     expiresDays: '7',
   })
-  await same('setSso', { ...rule, listed: await listed(), hadScopes: 'a b', title: 'Us' })
+  const secret = { clientSecret: 'a secret', secretFile: '-' }
+  const changed = { ...rule, ...secret, listed: await listed(), hadScopes: 'a b', title: 'Us' }
+  await same('setSso', changed, { input: secret.clientSecret })
   await same('addIssuer', { ...ci, audience: 'https://new.example.org', listed: await listed() })
   expect(JSON.parse(await listed())).toMatchObject([{ clientId: 'packages', title: 'Us' }])
   await same('mapGroup', { issuer, group: 'front end', team: 'web' })
@@ -41,6 +44,7 @@ it('the command of each form for admins signs what the form signs', async () => 
   await same('linkAccount', { issuer, name: 'bob', subject: '-42' })
   await same('removeSsoRule', { issuer })
   await same('removeIssuer', { issuer })
+  await same('addIssuer', { ...ci, issuer: 'gitlab' })
   await same('setSso', { ...rule, issuer: 'http://localhost:1/realm', privateNetwork: 'on' })
 
   await same('restrictScope', { scope: 'payroll' })

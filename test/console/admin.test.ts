@@ -106,12 +106,10 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
   test('sets up SSO, and removes it', async () => {
     await go('/admin/sso')
     await page.getByText(`${site.url}/sign-in/callback`).waitFor()
-    await send('Let CI jobs sign in', { issuer: 'gitlab' })
-    await send('Let people sign in', {
-      issuer: 'https://gitlab.com',
-      clientId: 'packages',
-      allow: 'groups=dev',
-    })
+    // Saving a rule tries its issuer, so this one is on this machine.
+    const issuer = 'https://localhost:1'
+    await send('Let CI jobs sign in', { issuer })
+    await send('Let people sign in', { issuer, clientId: 'packages', allow: 'groups=dev' })
     await send('Map a group to a team', { group: 'accounting' })
     await send('Change who may sign in', { expiresDays: '7' })
     expect(await site.client.access.issuers()).toMatchObject([{ audience: site.url, clientId: 'packages' }])
@@ -121,7 +119,7 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
     await page.getByText('Change who may sign in').click()
     await expectFlawless('admin-sso')
     await agree(/^Remove the mapping/)
-    await agree('Remove the issuer GitLab')
+    await agree('Remove the issuer localhost:1')
     expect(await site.client.access.issuers()).toEqual([])
   })
 

@@ -21,6 +21,8 @@ export async function changesOf(
     setPassword: async () => {},
     newSecret: () => new Uint8Array(32),
     progress: () => {},
+    warn: () => {},
+    tryIssuer: async () => [],
     packages,
   })
   return changes

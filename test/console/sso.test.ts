@@ -1,5 +1,7 @@
 import type { Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { countMappedPeople } from '../../src/client/calls/people-calls.js'
+import { clientSecretChange } from '../../src/client/salted-secret.js'
 import { packageFixture } from '../integration/package-fixture.js'
 import { PeopleIssuer } from '../integration/people-issuer.js'
 import { barriersOf, browserPath } from './browser.js'
@@ -21,7 +23,7 @@ describe.skipIf(browserPath === undefined)('SSO with groups that are only at Use
     })
 
   beforeAll(async () => {
-    site = await startClaimedSite({ clientSecrets: new Map([[CLIENT.id, CLIENT.secret]]) })
+    site = await startClaimedSite()
     issuer = await PeopleIssuer.start({ ...CLIENT, redirect: `${site.url}/sign-in/callback` }, '', {
       isStrict: true,
     })
@@ -31,6 +33,8 @@ describe.skipIf(browserPath === undefined)('SSO with groups that are only at Use
       clientId: CLIENT.id,
       network: 'private',
     })
+    const { change, attachment } = clientSecretChange(issuer.address, CLIENT.secret)
+    await site.client.access.changeWith(site.ada, change, attachment)
     await setRule(30)
     const { metadata, content } = await packageFixture('acme/web@1.0.0')
     await site.client.publish({ metadata, signers: [site.ada] }, content)
@@ -68,6 +72,8 @@ describe.skipIf(browserPath === undefined)('SSO with groups that are only at Use
     const page = await signIn('bob', ['staff', 'frontend', 'other'])
     await page.getByText('--scope=@acme').first().waitFor()
     expect(await site.client.access.account('bob')).toMatchObject({ teams: ['web'] })
+    const mapping = { group: 'frontend', team: 'web' }
+    expect(countMappedPeople(await site.client.people.teams(), mapping)).toBe(1)
     expect(await page.getByText('tokens expire on').count()).toBe(0)
     const token = await makeToken(page)
     expect((await statusOfWrite(token))[0]).toBe(200)
@@ -125,6 +131,26 @@ describe.skipIf(browserPath === undefined)('SSO with groups that are only at Use
     )
     expect(page.url()).not.toContain('id_token')
     await expect(site.client.access.account('dan')).rejects.toMatchObject({ reason: 'ACCOUNT_UNKNOWN' })
+  })
+
+  test('the form of a rule refuses a wrong address, and says that the issuer refuses a secret', async () => {
+    const page = await site.join('root', { role: 'admin', teams: [] })
+    await page.goto(`${site.url}/admin/sso`)
+    await page.waitForSelector('html[data-key=signs]')
+    const save = async (title: string, fields: Record<string, string>) => {
+      const form = page.locator('details', { hasText: title })
+      await form.evaluate((details) => details.setAttribute('open', ''))
+      for (const [name, value] of Object.entries(fields)) await form.locator(`[name=${name}]`).fill(value)
+      for (const box of await form.locator('[name=privateNetwork]').all()) await box.check()
+      await form.getByRole('button', { name: 'Save' }).click()
+    }
+    await save('Change who may sign in', { clientSecret: 'mistyped' })
+    await page.getByText(/^Saved, but the issuer refused: invalid_client/).waitFor()
+    await save('Change who may sign in', { clientSecret: CLIENT.secret })
+    await page.getByText(/^Saved, but/).waitFor({ state: 'detached' })
+    await save('Let people sign in', { issuer: `${issuer.address}/`, clientId: 'other', allow: '*' })
+    expect(await refusalOn(page)).toContain(`calls itself ${issuer.address}.`)
+    expect(await site.client.access.issuers()).toHaveLength(1)
   })
 
   test('somebody whose account was deleted gets no new one', async () => {

@@ -82,7 +82,7 @@ const CASES = {
     POST /account, POST /account/sign-out,
     Heal, Restore, AddPeer, PromotePeer, RemovePeer, TransferLeadership, Snapshot, SetQuota, Upload, Delete, CopyTo, Compact, Register,
     RegisterMany, Publish, ChangePackage, UpdateMetadata, Yank, Unyank, AddOwner, RemoveOwner, TransferOwnership, RecordDownload, Rebuild, Optimize,
-    ChangeAccess, LogIn, FinishLogin, TryUpstream, PingWebhook`,
+    ChangeAccess, LogIn, FinishLogin, TryUpstream, PingWebhook, RedeemSignInCode, TryIssuer, FinishSsoTest, FindSsoTest`,
 }
 
 /** The kind of each case, by its route or method. */

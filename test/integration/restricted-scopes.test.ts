@@ -136,6 +136,8 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   FindLogin: NO_STATE,
   FinishLogin: NO_STATE,
   TryUpstream: NO_STATE,
+  FinishSsoTest: NO_STATE,
+  RedeemSignInCode: NO_STATE,
   Calls: 'runs the handlers of the other methods',
   FindIdentities: 'answers with the identities that the token of the request proves',
   Status: { varies: ANY },

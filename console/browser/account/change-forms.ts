@@ -68,6 +68,7 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
   let secret: string | undefined
   /** The secret, once the registry has it. */
   let made: string | undefined
+  const warnings: string[] = []
   const sent = formOf(form).send(typedIn(form), {
     nowMs: Date.now(),
     async change(change, proof) {
@@ -86,6 +87,8 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
       return bytes
     },
     progress: (text) => explain(form, text),
+    warn: (text) => warnings.push(text),
+    tryIssuer: (issuer, privateNetwork) => calls.tryIssuer(issuer, privateNetwork),
     packages: calls,
   })
   await sent.catch((error: unknown) => {
@@ -108,6 +111,22 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
   if (secret === undefined) document.querySelector<HTMLElement>('main')?.focus()
   else showToken(secret)
   sayDone()
+  showWarnings(warnings)
+}
+
+/** The form itself may be gone by now, so they stand at the top of the page. */
+function showWarnings(warnings: readonly string[]): void {
+  for (const old of document.querySelectorAll('[data-warning]')) old.remove()
+  for (const warning of warnings) {
+    const notice = Object.assign(document.createElement('p'), {
+      className: 'notice',
+      role: 'alert',
+      textContent: `Saved, but ${warning}.`,
+    })
+    notice.dataset.warning = ''
+    document.querySelector('main')?.prepend(notice)
+    notice.scrollIntoView()
+  }
 }
 
 /** A new element, so that its animation starts again and screen readers read it again. */

@@ -160,6 +160,16 @@ export class SignedCalls implements PackageCalls {
     return this.#send('PingWebhook', { name, requestId }, 'WebhookService')
   }
 
+  /** Only an admin may, so the call itself is signed. */
+  async tryIssuer(issuer: string, privateNetwork: boolean): Promise<readonly string[]> {
+    const request = { issuer, ...(privateNetwork && { privateNetwork }) }
+    const fields = { action: 'TryIssuer', arguments: request, requestId: newRequestId(webRandom) }
+    const { problems = [] } = await this.#withCertificate('call', fields, (authorization) =>
+      this.#post<{ readonly problems?: readonly string[] }>('TrustService/TryIssuer', request, authorization),
+    )
+    return problems
+  }
+
   /**
    * Reads a page that needs more than a session.
    * @param method the call that the gateway makes for the page and that only an admin may make; or `identify`, which proves who reads
@@ -206,16 +216,20 @@ export class SignedCalls implements PackageCalls {
   }
 
   #send<Answer>(method: string, message: object, service = 'TrustService'): Promise<Answer> {
-    return this.#withCertificate('proof', { action: 'identify' }, async (authorization) => {
-      const answer = await fetch(`${this.place.root}${PROTO_PACKAGE}.${service}/${method}`, {
-        method: 'POST',
-        headers: { authorization, 'content-type': 'application/json' },
-        body: JSON.stringify(message),
-      })
-      const json = await answer.json()
-      if (answer.ok) return json
-      throw refusalIn(json)
+    return this.#withCertificate('proof', { action: 'identify' }, (authorization) =>
+      this.#post<Answer>(`${service}/${method}`, message, authorization),
+    )
+  }
+
+  async #post<Answer>(path: string, message: object, authorization: string): Promise<Answer> {
+    const answer = await fetch(`${this.place.root}${PROTO_PACKAGE}.${path}`, {
+      method: 'POST',
+      headers: { authorization, 'content-type': 'application/json' },
+      body: JSON.stringify(message),
     })
+    const json = await answer.json()
+    if (answer.ok) return json
+    throw refusalIn(json)
   }
 
   /** Signs, and signs again if the gateway has another connection to the nodes than the signature names. */

@@ -37,7 +37,7 @@ export function hasName(token: IdToken): boolean {
   return NAME_CLAIMS.some((claim) => valuesOf(token, claim).length > 0)
 }
 
-function valuesOf(token: IdToken, claim: string): string[] {
+export function valuesOf(token: IdToken, claim: string): string[] {
   const values = [claimOf(token, claim)].flat()
   return values.filter((each) => ['string', 'number', 'boolean'].includes(typeof each)).map(String)
 }
@@ -73,15 +73,21 @@ function withoutGroups(claim: string, token: IdToken): MarketplaceError {
   return refused(`the token has no claim ${claim}`, token, help)
 }
 
+/** Leaves out the claims of the protocol. */
+export function personalClaims(token: IdToken): IdToken {
+  return Object.fromEntries(Object.entries(token).filter(([name]) => !TECHNICAL.test(name)))
+}
+
 function refused(why: string, token: IdToken, help: string): MarketplaceError {
-  const shown = Object.entries(token)
-    .filter(([name]) => !TECHNICAL.test(name))
-    .map(([name, value]) => `${name}=${JSON.stringify(value).slice(0, SHOWN.valueLengthMax)}`)
+  const shown = Object.entries(personalClaims(token)).map(
+    ([name, value]) => `${name}=${JSON.stringify(value).slice(0, SHOWN.valueLengthMax)}`,
+  )
   return new MarketplaceError({
     reason: 'NOT_ALLOWED',
     field: 'identity_token',
     message: `the SSO rule does not let you in: ${why}. These claims arrived: ${shown.join(', ').slice(0, SHOWN.lengthMax)}`,
     help,
+    details: { why },
   })
 }
 

@@ -52,7 +52,7 @@ export async function waitForApproval(context: CommandContext, signer: Ed25519Si
 }
 
 /** The registry may restart or elect a leader meanwhile. */
-function unlessPassing(error: unknown): undefined {
+export function unlessPassing(error: unknown): undefined {
   const passing = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED']
   if (!(error instanceof MarketplaceError && passing.includes(error.code))) throw error
 }

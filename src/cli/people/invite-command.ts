@@ -126,7 +126,7 @@ async function checkName(
 }
 
 /** A cluster does not tell its clients the address of its gateway. @throws INVALID_ARGUMENT, CONFIG_INVALID */
-async function linkUrl(context: CommandContext, given: string | undefined): Promise<string> {
+export async function linkUrl(context: CommandContext, given: string | undefined): Promise<string> {
   const endpoints = context.endpoints()
   const known = given ?? (await context.logins.find(endpoints))?.publicUrl ?? endpoints.find(isUrl)
   if (known === undefined && endpoints.some(isLoopback))

@@ -1,24 +1,13 @@
 import type { Command } from 'commander'
 import { toAccountName } from '../../access/account-name.js'
 import { EVERYBODY, EXPIRES_DAYS_DEFAULT } from '../../access/people/sso-rule.js'
-import type { ShownSsoRule } from '../../client/calls/people-calls.js'
 import { MarketplaceError } from '../../model/error.js'
-import { LIMITS } from '../../model/limit.js'
-import { quoted } from '../../model/quoted.js'
 import { issuerOf } from '../access/issuer-command.js'
 import { type AddCommand, example, repeated } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-
-interface SetOptions {
-  readonly clientId?: string
-  readonly title?: string
-  readonly privateNetwork?: true
-  readonly allow?: readonly string[]
-  readonly groupsClaim?: string
-  readonly oauthScope?: readonly string[]
-  readonly expires?: string
-  readonly admins?: boolean
-}
+import { ruleLines } from './sso-rule-lines.js'
+import { setSso } from './sso-set.js'
+import { testSso } from './sso-test.js'
 
 interface IssuerOption {
   readonly issuer?: string
@@ -33,10 +22,12 @@ export const ssoCommand: AddCommand = (parent, context) => {
     .command('set')
     .summary('Set who may sign in through an issuer')
     .description(
-      'Set who may sign in through an OpenID Connect issuer. Their first sign-in makes their account. What you leave out stays as it is.\n\nThe OAuth client needs the redirect address URL/sign-in/callback.',
+      'Set who may sign in through an OpenID Connect issuer, and try the issuer. Their first sign-in makes their account. What you leave out stays as it is.\n\nThe OAuth client needs the redirect address URL/sign-in/callback.',
     )
     .argument('<issuer>', 'Its address, exactly as its tokens name it')
     .option('--client-id <id>', 'The OAuth client of this registry')
+    .option('--client-secret-file <file>', 'File with its secret; - for standard input')
+    .option('--no-client-secret-file', 'Remove the secret from the nodes')
     .option(
       '--allow <claim=value>',
       `Who may enter, such as groups=developers or hd=example.org; '${EVERYBODY}' for everybody. Can be repeated`,
@@ -56,7 +47,18 @@ export const ssoCommand: AddCommand = (parent, context) => {
       'after',
       example('sso set https://login.example.org --client-id packages --allow groups=developers'),
     )
-    .action((issuer, options, command) => set(context(command), issuerOf(issuer), options))
+    .action((issuer, options, command) => setSso(context(command), issuerOf(issuer), options))
+  ofRule(sso.command('test'))
+    .summary('Show the claims that arrive, and the teams that would follow')
+    .description(
+      'Print a link, and wait until somebody has signed in at the issuer with it. Then show the claims that arrived, and the teams that would follow. Nobody is signed in, and nothing changes.',
+    )
+    .option('--url <url>', 'Address of the registry, for the link (default: that of the login)')
+    .addHelpText('after', example('sso test'))
+    .action(async (options, command) => {
+      const called = context(command)
+      await testSso(called, await issuerFor(called, options), options.url)
+    })
   for (const [verb, description] of [
     ['map', 'Let a group give a team, from the next sign-in on'],
     ['unmap', 'End that at once'],
@@ -86,70 +88,6 @@ export const ssoCommand: AddCommand = (parent, context) => {
     )
     .addHelpText('after', example('sso remove'))
     .action((options, command) => remove(context(command), options))
-}
-
-async function set(context: CommandContext, issuer: string, options: SetOptions): Promise<void> {
-  const { signer } = await context.signingKey(undefined, { make: false })
-  const { rule, changed } = await context.withCluster(async ({ access, people }) => {
-    const listed = (await access.issuers()).find((each) => each.issuer === issuer)
-    const before = (await people.settings()).ssoRules.find((each) => each.issuer === issuer)
-    const clientId = options.clientId ?? listed?.clientId
-    if (clientId === undefined)
-      throw bad('--client-id', 'the OAuth client is missing', 'create one at the issuer, and add --client-id')
-    const settings = {
-      issuer,
-      allow: checkedAllow(options.allow ?? before?.allow ?? []),
-      groupsClaim: options.groupsClaim ?? before?.groupsClaim ?? 'groups',
-      oauthScopes:
-        options.oauthScope?.flatMap((each) => each.split(' ').filter(Boolean)) ?? before?.oauthScopes ?? [],
-      expiresDays:
-        options.expires === undefined
-          ? (before?.expiresDays ?? EXPIRES_DAYS_DEFAULT)
-          : toDays(options.expires),
-      admins: (options.admins ?? before?.admins) || undefined,
-    }
-    const network = options.privateNetwork || listed?.privateNetwork ? 'private' : undefined
-    if (network === undefined && !issuer.startsWith('https:'))
-      throw bad(
-        'ISSUER',
-        `${issuer} does not begin with https:`,
-        'add --private-network if it is in a network that you trust',
-      )
-    const title = options.title ?? listed?.title ?? new URL(issuer).host
-    const first = await access.change(signer, {
-      action: 'setIssuer',
-      issuer,
-      title,
-      audience: listed?.audience,
-      clientId,
-      network,
-    })
-    const second = await access.change(signer, { action: 'setSsoRule', ...settings })
-    return { rule: { ...settings, teams: before?.teams ?? [] }, changed: first.changed || second.changed }
-  })
-  context.output.result({ ...rule, changed }, ruleLines(rule))
-  if (rule.teams.length === 0 && !context.output.json)
-    context.output.note('people enter as readers. Let a group give a team: ggen-market sso map GROUP TEAM')
-}
-
-function checkedAllow(allow: readonly string[]): readonly string[] {
-  const wrong = allow.find((each) => each !== EVERYBODY && !/^[^=]+=./.test(each))
-  if (allow.length > 0 && wrong === undefined) return allow
-  throw bad(
-    '--allow',
-    wrong === undefined ? 'the rule does not say who may enter' : `${quoted(wrong)} is not claim=value`,
-    `use --allow groups=NAME or --allow hd=example.org. If the issuer signs in only your own people, use --allow '${EVERYBODY}'`,
-  )
-}
-
-function toDays(text: string): number {
-  const days = Number(/^(\d+)d?$/.exec(text)?.[1])
-  if (days >= 1 && days <= LIMITS.ssoExpiresDaysMax) return days
-  throw bad(
-    '--expires',
-    `${quoted(text)} is not 1 to ${LIMITS.ssoExpiresDaysMax} days`,
-    'use a number, such as --expires 30',
-  )
 }
 
 /** Returns the issuer that a command means. */
@@ -190,10 +128,12 @@ async function link(
 }
 
 async function show(context: CommandContext): Promise<void> {
-  const { ssoRules: rules } = await context.withCluster(({ people }) => people.settings())
+  const [{ ssoRules: rules }, teams] = await context.withCluster(({ people }) =>
+    Promise.all([people.settings(), people.teams()]),
+  )
   context.output.result(
     { rules },
-    rules.length === 0 ? ['no issuer has an SSO rule'] : rules.flatMap(ruleLines),
+    rules.length === 0 ? ['no issuer has an SSO rule'] : rules.flatMap((rule) => ruleLines(rule, teams)),
   )
 }
 
@@ -201,25 +141,6 @@ async function remove(context: CommandContext, options: IssuerOption): Promise<v
   const issuer = await issuerFor(context, options)
   const { changed, index } = await context.changeAccess({ action: 'removeSsoRule', issuer })
   context.output.result({ issuer, changed, index }, [`${issuer} has no SSO rule any more`])
-}
-
-function ruleLines({
-  issuer,
-  allow,
-  groupsClaim,
-  oauthScopes,
-  expiresDays,
-  admins,
-  teams,
-}: ShownSsoRule): string[] {
-  return [
-    issuer,
-    `  allows   ${allow.includes(EVERYBODY) ? 'everybody whom it signs in' : allow.join(' or ')}`,
-    `  expires  ${expiresDays} days after the last sign-in`,
-    `  groups   from the claim ${groupsClaim}; they can${admins ? '' : 'not'} make admins`,
-    ...(oauthScopes.length === 0 ? [] : [`  scopes   ${oauthScopes.join(' ')}`]),
-    ...teams.map(({ group, team }) => `    ${group} gives the team ${team}`),
-  ]
 }
 
 function bad(field: string, message: string, help: string): MarketplaceError {

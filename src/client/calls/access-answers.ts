@@ -115,6 +115,8 @@ export interface ShownIssuer {
   readonly privateNetwork: boolean
   /** What the sign-in of a person asks for. Empty from nodes of an older release. */
   readonly oauthScopes: readonly string[]
+  /** Set if the nodes keep a secret for the OAuth client. */
+  readonly hasClientSecret?: true | undefined
 }
 
 /** An identity at an issuer, with the account that also acts through it. */
@@ -223,6 +225,7 @@ export function issuerFromMessage(message: Received<'Issuer'>): ShownIssuer {
     clientId: textOrAbsent(clientId),
     privateNetwork,
     oauthScopes,
+    hasClientSecret: message.hasClientSecret || undefined,
   }
 }
 

@@ -1,11 +1,12 @@
 import { toAccountName } from '../../access/account-name.js'
 import type { SsoSettings } from '../../access/people/sso-rule.js'
+import type { GroupMatches } from '../../access/people/sso-test.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { hasReason } from '../../model/error.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { acceptanceBytes } from '../../trust/acceptance.js'
-import { textOrAbsent } from '../../wire/message.js'
+import { type Received, type Sent, textOrAbsent } from '../../wire/message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import {
@@ -36,6 +37,15 @@ export interface ShownAccessSettings extends Reflected {
   readonly restrictedScopes: readonly string[]
   /** False while accounts and tokens from before cluster version 4 can take backups. */
   readonly backupsConfirmed: boolean
+}
+
+/** What a test sign-in has brought, and what a real one would do. */
+export interface ShownSsoTest extends GroupMatches {
+  /** From the ID token and from UserInfo. */
+  readonly claims: Readonly<Record<string, unknown>>
+  /** The account that the person has, or would get. Absent if a sign-in would be refused. */
+  readonly account: string | undefined
+  readonly refusal: string | undefined
 }
 
 /** What an account would leave behind. */
@@ -96,6 +106,41 @@ export class PeopleCalls {
     }
   }
 
+  /**
+   * Lets a node try an issuer, and returns what keeps people from signing in. Only admins can call it.
+   * @throws INVALID_ARGUMENT if the issuer calls itself by another address; UNSUPPORTED from nodes of earlier releases
+   */
+  async tryIssuer(issuer: string, privateNetwork: boolean): Promise<readonly string[]> {
+    const { problems } = await (await this.cluster()).read('trust', 'tryIssuer', { issuer, privateNetwork })
+    return problems
+  }
+
+  /** For gateways: lets a node exchange the code of a sign-in for tokens. @throws NOT_ALLOWED with the issuer's own error */
+  async redeemSignInCode(
+    code: Sent<'RedeemSignInCodeRequest'>,
+  ): Promise<Received<'RedeemSignInCodeResponse'>> {
+    return (await this.cluster()).read('trust', 'redeemSignInCode', code)
+  }
+
+  /** For gateways: leaves the claims of a test sign-in with the nodes. @throws CALLER_UNKNOWN */
+  async finishSsoTest(tokens: Sent<'FinishSsoTestRequest'>): Promise<void> {
+    await (await this.cluster()).read('trust', 'finishSsoTest', tokens)
+  }
+
+  /** Returns undefined while nobody has finished the test sign-in with this nonce. Only admins can call it. */
+  async findSsoTest(nonce: string): Promise<ShownSsoTest | undefined> {
+    const answer = await (await this.cluster()).read('trust', 'findSsoTest', { nonce })
+    if (!answer.finished) return undefined
+    return {
+      claims: JSON.parse(answer.claims),
+      account: textOrAbsent(answer.account),
+      refusal: textOrAbsent(answer.refusal),
+      teams: answer.teams,
+      unmappedGroups: answer.unmappedGroups,
+      absentGroups: answer.absentGroups,
+    }
+  }
+
   /** Only admins can call it. @throws ACCOUNT_UNKNOWN, DEADLINE */
   async previewDeletion(name: string): Promise<DeletionPreview> {
     const answer = await (await this.cluster()).read('trust', 'previewDeletion', { name })
@@ -120,4 +165,13 @@ export class PeopleCalls {
       throw hasReason(error, 'UNSUPPORTED') ? await explainedByVersion(caller, error) : error
     })
   }
+}
+
+/** Counts the people whom a mapping gives its team. A mistyped group has none. */
+export function countMappedPeople(
+  teams: readonly ShownTeam[],
+  { group, team }: ShownSsoRule['teams'][number],
+): number {
+  const members = teams.find(({ name }) => name === team)?.members ?? []
+  return members.filter((member) => member.group === group).length
 }

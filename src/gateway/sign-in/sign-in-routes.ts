@@ -1,19 +1,20 @@
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import * as client from 'openid-client'
+import { isTestNonce } from '../../access/people/sso-test.js'
 import type { ShownIssuer } from '../../client/calls/access-answers.js'
-import { MarketplaceError } from '../../model/error.js'
+import { IssuerClients } from '../../oidc/issuer-client.js'
+import { describeDiscovery, describeRefusal, ownErrorIn } from '../../oidc/issuer-failure.js'
 import { NodeOutbound } from '../../runtime/outbound/node-outbound.js'
 import type { GatewayParts } from '../gateway.js'
 import { badRequest, notFound } from '../gateway-error.js'
-import { IssuerClients, namedIssuerIn, refusalIn } from './issuer-client.js'
 import { endCookie, readCookie, setCookie } from './sign-in-cookie.js'
 
 /** The page that asks for a token, and gets it. */
 const PAGE = '/account'
-/** Of what an issuer says about a failure. */
-const REASON_LENGTH_MAX = 300
 /** SHA-256 in base64url. */
 const NONCE = /^[\w-]{43}$/
+const TEST_DONE =
+  '<main><h1>The test is done</h1><p>Nobody was signed in. The admin who ran <code>ggen-market sso test</code> now sees your claims and teams there. You can close this page.</p></main>'
 
 interface Start {
   readonly Querystring: { readonly issuer?: string; readonly nonce?: string; readonly prompt?: string }
@@ -23,6 +24,7 @@ interface Start {
  * Single sign-on (SSO) in a browser (OpenID Connect Core 1.0, section 3.1, with PKCE). The page makes a key, and passes the base64url SHA-256
  * of the public key as `nonce`. It gets the token of the issuer in the fragment of its address, which no server sees, and signs in with it. So
  * the gateway never has the key.
+ * @param secrets by client id, for issuers whose secret the nodes do not keep
  */
 export function signInRoutes(
   parts: GatewayParts,
@@ -31,15 +33,15 @@ export function signInRoutes(
   return async (app) => {
     const outbound = new NodeOutbound()
     app.addHook('onClose', async () => outbound.close())
-    const clients = new IssuerClients({ outbound, clock: parts.clock, secrets })
+    const clients = new IssuerClients({ outbound, clock: parts.clock })
+    const { people } = parts.anonymous.client
     // A browser keeps the cookie of a sign-in for one name, so it must come back to that one.
     const here = ({ request }: FastifyReply) => parts.url('/sign-in', request)
     const callback = (reply: FastifyReply) => `${here(reply)}/callback`
     const noteFailure = (issuer: string, error: unknown) => {
       // The errors of the library can have the answer of the issuer, so only their names go further.
-      const { code, cause } = error as { readonly code?: unknown; readonly cause?: unknown }
-      const reason = [error, cause].find((each) => each instanceof MarketplaceError)?.reason
-      parts.logger.info({ issuer, code, reason }, 'somebody could not sign in')
+      const { code } = error as { readonly code?: unknown }
+      parts.logger.info({ issuer, code, reason: ownErrorIn(error)?.reason }, 'somebody could not sign in')
     }
     app.addHook('onRequest', async (_request, reply) => {
       reply.header('cache-control', 'no-store').header('referrer-policy', 'no-referrer')
@@ -47,14 +49,14 @@ export function signInRoutes(
 
     app.get<Start>('/start', async ({ query }, reply) => {
       const { issuer: address, nonce = '' } = query
-      if (typeof nonce !== 'string' || !NONCE.test(nonce))
+      if (typeof nonce !== 'string' || !(NONCE.test(nonce) || isTestNonce(nonce)))
         throw badRequest('nonce is not a SHA-256 in base64url', 'pass that of the new public key')
       const issuer = await issuerOf(parts, address)
       if (issuer === undefined)
         throw notFound('people cannot sign in with this issuer', 'see `ggen-market access issuer list`')
       const configuration = await clients.find(issuer).catch((error: unknown) => {
         noteFailure(issuer.issuer, error)
-        return discoveryText(error)
+        return describeDiscovery(error)
       })
       if (typeof configuration === 'string') return refuse(reply, parts, configuration)
       const [state, verifier] = [client.randomState(), client.randomPKCECodeVerifier()]
@@ -78,21 +80,25 @@ export function signInRoutes(
       const issuer = await issuerOf(parts, started?.issuer)
       if (started === undefined || issuer === undefined)
         return refuse(reply, parts, 'this sign-in was not started here, or took too long')
+      const secret = secrets.get(issuer.clientId)
+      const { search } = new URL(request.url, parts.url('/'))
+      const { state, nonce, verifier: codeVerifier } = started
+      const code = { callbackUrl: `${callback(reply)}${search}`, codeVerifier, state, nonce }
       try {
-        const { search } = new URL(request.url, parts.url('/'))
-        const tokens = await clients.redeem(issuer, new URL(`${callback(reply)}${search}`), {
-          pkceCodeVerifier: started.verifier,
-          expectedState: started.state,
-          expectedNonce: started.nonce,
-          idTokenExpected: true,
-        })
-        const fields = new URLSearchParams({ id_token: tokens.id_token ?? '' })
+        const tokens = issuer.hasClientSecret
+          ? await people.redeemSignInCode({ issuer: issuer.issuer, ...code })
+          : await clients.redeem({ ...issuer, secret }, code)
+        if (isTestNonce(nonce)) {
+          await people.finishSsoTest(tokens)
+          return sendPage(reply, 'SSO test', TEST_DONE)
+        }
+        const fields = new URLSearchParams({ id_token: tokens.identityToken })
         // Only an SSO rule asks for more than the scope `openid`, and needs UserInfo.
-        if (issuer.oauthScopes.length > 1) fields.set('access_token', tokens.access_token)
+        if (issuer.oauthScopes.length > 1) fields.set('access_token', tokens.accessToken)
         return sendTokens(reply, parts, fields)
       } catch (error) {
         noteFailure(issuer.issuer, error)
-        return refuse(reply, parts, textOf(error))
+        return refuse(reply, parts, describeRefusal(error, secret))
       }
     })
   }
@@ -110,20 +116,6 @@ async function issuerOf(
   return found?.clientId === undefined ? undefined : { ...found, clientId: found.clientId }
 }
 
-function discoveryText(error: unknown): string {
-  const named = namedIssuerIn(error)?.slice(0, REASON_LENGTH_MAX)
-  if (named === undefined) return 'the issuer does not answer as it should: try again later'
-  return `the issuer calls itself ${named}. An admin must give exactly that address to \`ggen-market sso set\``
-}
-
-function textOf(error: unknown): string {
-  const refusal = refusalIn(error)
-  if (refusal !== undefined)
-    return `the issuer refused: ${[refusal.code, refusal.description].filter(Boolean).join(': ').slice(0, REASON_LENGTH_MAX)}`
-  if (error instanceof MarketplaceError) return error.message
-  return 'the issuer did not confirm who you are'
-}
-
 function refuse(reply: FastifyReply, parts: GatewayParts, error: string): FastifyReply {
   return reply.redirect(`${parts.url(PAGE, reply.request)}#${new URLSearchParams({ error })}`)
 }
@@ -134,10 +126,13 @@ function sendTokens(reply: FastifyReply, parts: GatewayParts, fields: URLSearchP
     /[&"<>]/g,
     (each) => `&#${each.charCodeAt(0)};`,
   )
+  const refresh = `<meta http-equiv="refresh" content="0; url=${address}">`
+  return sendPage(reply, 'Signing in', `${refresh}<a href="${address}">Continue</a>`)
+}
+
+function sendPage(reply: FastifyReply, title: string, html: string): FastifyReply {
   return reply
     .type('text/html; charset=utf-8')
     .header('content-security-policy', "default-src 'none'; frame-ancestors 'none'")
-    .send(
-      `<!doctype html><html lang="en"><title>Signing in</title><meta http-equiv="refresh" content="0; url=${address}"><a href="${address}">Continue</a></html>`,
-    )
+    .send(`<!doctype html><html lang="en"><title>${title}</title>${html}</html>`)
 }

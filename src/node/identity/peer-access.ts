@@ -42,6 +42,7 @@ export const PEER_ACCESS = {
     ['membership.transfer', MEMBERS],
     ['snapshot.part', ALSO_LATER],
     ['snapshot.pull', MEMBERS],
+    ['sso-test.finish', MEMBERS],
     ['state.hash', ALSO_LATER],
     ['upload.append', MEMBERS],
     ['upload.cancel', MEMBERS],

@@ -1,6 +1,7 @@
 import type { JSONWebKeySet } from 'jose'
 import type { Issuer } from '../../access/issuer.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
 import { quietly } from '../../model/quietly.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { Outbound } from '../../runtime/outbound/outbound.js'
@@ -13,6 +14,8 @@ const STALE_TTL_MS = 24 * 60 * 60_000
 const PAUSE_MS = 30_000
 const TIMEOUT_MS = 10_000
 const ANSWER_BYTES_MAX = 512 * 1024
+
+type IssuerPlace = Pick<Issuer, 'issuer' | 'network'>
 
 interface Fetched {
   readonly keys: JSONWebKeySet
@@ -60,6 +63,11 @@ export class IssuerKeys {
     return url === undefined ? undefined : this.#read(issuer, url, accessToken)
   }
 
+  /** Asks an issuer now, and caches nothing. @throws as {@link find}; with its own address in `details.issuer`, if that is another one */
+  async try(issuer: IssuerPlace): Promise<JSONWebKeySet> {
+    return (await this.#fetch(issuer)).keys
+  }
+
   #renew(name: string, issuer: Issuer): Promise<Fetched> {
     this.#triedMs.set(name, this.parts.clock.monotonicMs())
     const work = this.#fetch(issuer)
@@ -73,10 +81,11 @@ export class IssuerKeys {
     return work
   }
 
-  async #fetch(issuer: Issuer): Promise<Omit<Fetched, 'atMs'>> {
+  async #fetch(issuer: IssuerPlace): Promise<Omit<Fetched, 'atMs'>> {
     const address = issuer.issuer.replace(/\/$/, '')
     const about = await this.#read(issuer, `${address}/.well-known/openid-configuration`)
-    if (about.issuer !== issuer.issuer) throw unexpected(issuer, 'describes another issuer')
+    if (typeof about.issuer !== 'string') throw unexpected(issuer, 'does not describe itself')
+    if (about.issuer !== issuer.issuer) throw otherAddress(issuer, about.issuer)
     if (typeof about.jwks_uri !== 'string') throw unexpected(issuer, 'names no address of its keys')
     const { keys } = await this.#read(issuer, about.jwks_uri)
     const userInfoUrl = typeof about.userinfo_endpoint === 'string' ? about.userinfo_endpoint : undefined
@@ -84,7 +93,11 @@ export class IssuerKeys {
     throw unexpected(issuer, 'has no list of keys', 'select a signing key for the client at the issuer')
   }
 
-  async #read(issuer: Issuer, url: string, accessToken?: string): Promise<Readonly<Record<string, unknown>>> {
+  async #read(
+    issuer: IssuerPlace,
+    url: string,
+    accessToken?: string,
+  ): Promise<Readonly<Record<string, unknown>>> {
     const { status, body } = await this.parts.outbound
       .send({
         method: 'GET',
@@ -121,11 +134,21 @@ function nameOf({ network, issuer }: Issuer): string {
   return `${network} ${issuer}`
 }
 
+function otherAddress({ issuer }: IssuerPlace, given: string): MarketplaceError {
+  const named = given.slice(0, LIMITS.issuerTextLengthMax).replace(/[^!-~]/g, '?')
+  return new MarketplaceError({
+    reason: 'UPSTREAM_FAILED',
+    message: `the issuer ${issuer} calls itself ${named}`,
+    help: `tokens name that address, so an admin must give exactly ${named}`,
+    details: { issuer: named },
+  })
+}
+
 /** Not UNREACHABLE: clients and gateways take that for a node that is down, and hide the message. */
 function unexpected(
-  { issuer }: Issuer,
+  { issuer }: IssuerPlace,
   what: string,
-  help = 'check the address with `ggen-market access issuer list`',
+  help = 'check its address, and that the nodes can reach it',
 ): MarketplaceError {
   return new MarketplaceError({
     reason: 'UPSTREAM_FAILED',

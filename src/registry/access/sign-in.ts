@@ -32,6 +32,7 @@ export interface IssuedTokens {
 /** An issuer, with the OAuth scopes that its SSO rule needs. */
 export interface ListedIssuer extends Issuer {
   readonly oauthScopes: readonly string[]
+  readonly hasClientSecret: boolean
 }
 
 /** Signs in CI jobs and people (SSO) by OIDC. */
@@ -56,6 +57,7 @@ export class SignIns {
       const rule = ssoRuleOf(settings, each.issuer)
       return {
         ...each,
+        hasClientSecret: view.access.clientSecret(each.issuer) !== undefined,
         oauthScopes: [...new Set(['openid', ...(rule ? ['profile', 'email', ...rule.oauthScopes] : [])])],
       }
     })
@@ -75,7 +77,7 @@ export class SignIns {
     // Programs sign in right after the identity was added, and this node may not have applied that yet.
     const { index: minIndex } = await this.issuers(options)
     // This may ask the issuer for its keys, so no view is open yet.
-    const verified = await this.#verify(tokens)
+    const verified = await this.verify(tokens)
     await using view = await openView(this.context, { consistency: 'stale', minIndex }, options)
     const { issuer, use, claims } = verified
     const names = new Set<AccountName>()
@@ -132,7 +134,7 @@ export class SignIns {
       })
     // The issuer may have been listed a moment ago, and this node may not have applied that yet.
     await this.issuers(options)
-    const verified = await this.#verify(tokens)
+    const verified = await this.verify(tokens)
     if (change.issuer !== verified.issuer) throw otherIdentity()
     if (change.action === 'signInWithSso') await this.#checkRule(change, verified, options)
     else if (change.use === verified.use && hasClaims(change, verified.claims)) checkEvent(change, verified)
@@ -142,13 +144,16 @@ export class SignIns {
   }
 
   /** Verifies the ID token, and adds what the SSO rule of its issuer needs from UserInfo. */
-  async #verify({ identityToken, accessToken }: IssuedTokens): Promise<VerifiedToken> {
+  async verify(
+    { identityToken, accessToken }: IssuedTokens,
+    { wantsAll = false } = {},
+  ): Promise<VerifiedToken> {
     const token = await this.#tokens.verify(identityToken)
     if (token.use !== 'person') return token
     const settings = this.context.state.applied.access
     const issuer = settings?.issuers?.find((each) => each.issuer === token.issuer)
     const rule = ssoRuleOf(settings, token.issuer)
-    return issuer && rule ? withUserInfo(this.#keys, { issuer, rule, token, accessToken }) : token
+    return issuer && rule ? withUserInfo(this.#keys, { issuer, rule, token, accessToken, wantsAll }) : token
   }
 
   /** Checks that the rule allows exactly what was signed. */

@@ -1,7 +1,7 @@
 import { accessArguments } from '../../access/access-change.js'
 import { type AccountName, toAccountName } from '../../access/account-name.js'
 import type { PeopleChangeOf } from '../../access/people/people-change.js'
-import { accountNameOf, admittedGroups, isNameOf } from '../../access/people/sso-claims.js'
+import { accountNameOf, admittedGroups, type IdToken, isNameOf } from '../../access/people/sso-claims.js'
 import type { SsoRule } from '../../access/people/sso-rule.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -32,6 +32,27 @@ export async function allowedSignIn(
 ): Promise<SsoSignIn> {
   const { issuer, payload } = token
   const subject = token.claims.get('sub') ?? ''
+  const bound = view.access.ssoAccount(issuer, subject)
+  const account = bound && view.accessFacts().book.account(bound)
+  const isActive = account?.endedIndex === undefined && (account?.sso?.untilMs ?? 0) > view.logTimeMs
+  if (
+    subject !== '' &&
+    bound !== undefined &&
+    isActive &&
+    admittedGroups(rule, payload) instanceof MarketplaceError
+  )
+    await expire(context, { action: 'expireSsoAccount', name: bound, issuer, subject }, token, options)
+  return signInByRule(view, rule, { subject, payload }, wanted)
+}
+
+/** Does the same, and changes nothing. @throws as {@link allowedSignIn} */
+export async function signInByRule(
+  view: StateView,
+  rule: SsoRule,
+  { subject, payload }: { readonly subject: string; readonly payload: IdToken },
+  wanted?: string,
+): Promise<SsoSignIn> {
+  const { issuer } = rule
   if (subject === '')
     throw refused('CALLER_UNKNOWN', 'the identity token has no claim sub', 'let the issuer send it')
   const { book } = view.accessFacts()
@@ -48,11 +69,7 @@ export async function allowedSignIn(
       `an admin can invite you, and then run: ${link}`,
     )
   const groups = admittedGroups(rule, payload)
-  if (groups instanceof MarketplaceError) {
-    if (bound !== undefined && (account?.sso?.untilMs ?? 0) > view.logTimeMs)
-      await expire(context, { action: 'expireSsoAccount', name: bound, issuer, subject }, token, options)
-    throw groups
-  }
+  if (groups instanceof MarketplaceError) throw groups
   const signIn = { action: 'signInWithSso', issuer, subject, groups } as const
   if (bound !== undefined) return { ...signIn, name: bound }
   const own = accountNameOf(payload)

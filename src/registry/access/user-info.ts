@@ -14,6 +14,8 @@ export interface UserInfoQuestion {
   readonly token: VerifiedToken
   /** The one that the issuer gave with the ID token. Empty if the caller has sent none. */
   readonly accessToken: string
+  /** Set to ask also if the rule needs nothing more. */
+  readonly wantsAll?: boolean
 }
 
 /**
@@ -23,11 +25,11 @@ export interface UserInfoQuestion {
  */
 export async function withUserInfo(
   issuers: Pick<IssuerKeys, 'userInfo'>,
-  { issuer, rule, token, accessToken }: UserInfoQuestion,
+  { issuer, rule, token, accessToken, wantsAll }: UserInfoQuestion,
 ): Promise<VerifiedToken> {
   const { payload } = token
   const isNeeded = lacksClaims(rule, payload)
-  if (accessToken === '' || (!isNeeded && hasName(payload))) return token
+  if (accessToken === '' || (!isNeeded && !wantsAll && hasName(payload))) return token
   checkAccessToken(accessToken, payload.at_hash)
   const claims = await issuers.userInfo(issuer, accessToken).catch((error: unknown) => {
     // A name is only a label.

@@ -94,10 +94,14 @@ import type { FindIdentitiesRequest as ggen_marketplace_v1_FindIdentitiesRequest
 import type { FindIdentitiesResponse as ggen_marketplace_v1_FindIdentitiesResponse, FindIdentitiesResponse__Output as ggen_marketplace_v1_FindIdentitiesResponse__Output } from './ggen/marketplace/v1/FindIdentitiesResponse.js'
 import type { FindLoginRequest as ggen_marketplace_v1_FindLoginRequest, FindLoginRequest__Output as ggen_marketplace_v1_FindLoginRequest__Output } from './ggen/marketplace/v1/FindLoginRequest.js'
 import type { FindLoginResponse as ggen_marketplace_v1_FindLoginResponse, FindLoginResponse__Output as ggen_marketplace_v1_FindLoginResponse__Output } from './ggen/marketplace/v1/FindLoginResponse.js'
+import type { FindSsoTestRequest as ggen_marketplace_v1_FindSsoTestRequest, FindSsoTestRequest__Output as ggen_marketplace_v1_FindSsoTestRequest__Output } from './ggen/marketplace/v1/FindSsoTestRequest.js'
+import type { FindSsoTestResponse as ggen_marketplace_v1_FindSsoTestResponse, FindSsoTestResponse__Output as ggen_marketplace_v1_FindSsoTestResponse__Output } from './ggen/marketplace/v1/FindSsoTestResponse.js'
 import type { FindUpstreamPackageRequest as ggen_marketplace_v1_FindUpstreamPackageRequest, FindUpstreamPackageRequest__Output as ggen_marketplace_v1_FindUpstreamPackageRequest__Output } from './ggen/marketplace/v1/FindUpstreamPackageRequest.js'
 import type { FindUpstreamPackageResponse as ggen_marketplace_v1_FindUpstreamPackageResponse, FindUpstreamPackageResponse__Output as ggen_marketplace_v1_FindUpstreamPackageResponse__Output } from './ggen/marketplace/v1/FindUpstreamPackageResponse.js'
 import type { FinishLoginRequest as ggen_marketplace_v1_FinishLoginRequest, FinishLoginRequest__Output as ggen_marketplace_v1_FinishLoginRequest__Output } from './ggen/marketplace/v1/FinishLoginRequest.js'
 import type { FinishLoginResponse as ggen_marketplace_v1_FinishLoginResponse, FinishLoginResponse__Output as ggen_marketplace_v1_FinishLoginResponse__Output } from './ggen/marketplace/v1/FinishLoginResponse.js'
+import type { FinishSsoTestRequest as ggen_marketplace_v1_FinishSsoTestRequest, FinishSsoTestRequest__Output as ggen_marketplace_v1_FinishSsoTestRequest__Output } from './ggen/marketplace/v1/FinishSsoTestRequest.js'
+import type { FinishSsoTestResponse as ggen_marketplace_v1_FinishSsoTestResponse, FinishSsoTestResponse__Output as ggen_marketplace_v1_FinishSsoTestResponse__Output } from './ggen/marketplace/v1/FinishSsoTestResponse.js'
 import type { GetAccessSettingsRequest as ggen_marketplace_v1_GetAccessSettingsRequest, GetAccessSettingsRequest__Output as ggen_marketplace_v1_GetAccessSettingsRequest__Output } from './ggen/marketplace/v1/GetAccessSettingsRequest.js'
 import type { GetAccessSettingsResponse as ggen_marketplace_v1_GetAccessSettingsResponse, GetAccessSettingsResponse__Output as ggen_marketplace_v1_GetAccessSettingsResponse__Output } from './ggen/marketplace/v1/GetAccessSettingsResponse.js'
 import type { GetCheckpointRequest as ggen_marketplace_v1_GetCheckpointRequest, GetCheckpointRequest__Output as ggen_marketplace_v1_GetCheckpointRequest__Output } from './ggen/marketplace/v1/GetCheckpointRequest.js'
@@ -280,6 +284,8 @@ import type { RebuildRequest as ggen_marketplace_v1_RebuildRequest, RebuildReque
 import type { RebuildResponse as ggen_marketplace_v1_RebuildResponse, RebuildResponse__Output as ggen_marketplace_v1_RebuildResponse__Output } from './ggen/marketplace/v1/RebuildResponse.js'
 import type { RecordDownloadRequest as ggen_marketplace_v1_RecordDownloadRequest, RecordDownloadRequest__Output as ggen_marketplace_v1_RecordDownloadRequest__Output } from './ggen/marketplace/v1/RecordDownloadRequest.js'
 import type { RecordDownloadResponse as ggen_marketplace_v1_RecordDownloadResponse, RecordDownloadResponse__Output as ggen_marketplace_v1_RecordDownloadResponse__Output } from './ggen/marketplace/v1/RecordDownloadResponse.js'
+import type { RedeemSignInCodeRequest as ggen_marketplace_v1_RedeemSignInCodeRequest, RedeemSignInCodeRequest__Output as ggen_marketplace_v1_RedeemSignInCodeRequest__Output } from './ggen/marketplace/v1/RedeemSignInCodeRequest.js'
+import type { RedeemSignInCodeResponse as ggen_marketplace_v1_RedeemSignInCodeResponse, RedeemSignInCodeResponse__Output as ggen_marketplace_v1_RedeemSignInCodeResponse__Output } from './ggen/marketplace/v1/RedeemSignInCodeResponse.js'
 import type { RegisterManyRequest as ggen_marketplace_v1_RegisterManyRequest, RegisterManyRequest__Output as ggen_marketplace_v1_RegisterManyRequest__Output } from './ggen/marketplace/v1/RegisterManyRequest.js'
 import type { RegisterManyResponse as ggen_marketplace_v1_RegisterManyResponse, RegisterManyResponse__Output as ggen_marketplace_v1_RegisterManyResponse__Output } from './ggen/marketplace/v1/RegisterManyResponse.js'
 import type { RegisterRequest as ggen_marketplace_v1_RegisterRequest, RegisterRequest__Output as ggen_marketplace_v1_RegisterRequest__Output } from './ggen/marketplace/v1/RegisterRequest.js'
@@ -349,6 +355,8 @@ import type { TransferOwnershipResponse as ggen_marketplace_v1_TransferOwnership
 import type { TransparencyServiceClient as ggen_marketplace_v1_TransparencyServiceClient, TransparencyServiceDefinition as ggen_marketplace_v1_TransparencyServiceDefinition } from './ggen/marketplace/v1/TransparencyService.js'
 import type { TrendingPackage as ggen_marketplace_v1_TrendingPackage, TrendingPackage__Output as ggen_marketplace_v1_TrendingPackage__Output } from './ggen/marketplace/v1/TrendingPackage.js'
 import type { TrustServiceClient as ggen_marketplace_v1_TrustServiceClient, TrustServiceDefinition as ggen_marketplace_v1_TrustServiceDefinition } from './ggen/marketplace/v1/TrustService.js'
+import type { TryIssuerRequest as ggen_marketplace_v1_TryIssuerRequest, TryIssuerRequest__Output as ggen_marketplace_v1_TryIssuerRequest__Output } from './ggen/marketplace/v1/TryIssuerRequest.js'
+import type { TryIssuerResponse as ggen_marketplace_v1_TryIssuerResponse, TryIssuerResponse__Output as ggen_marketplace_v1_TryIssuerResponse__Output } from './ggen/marketplace/v1/TryIssuerResponse.js'
 import type { TryPluginRequest as ggen_marketplace_v1_TryPluginRequest, TryPluginRequest__Output as ggen_marketplace_v1_TryPluginRequest__Output } from './ggen/marketplace/v1/TryPluginRequest.js'
 import type { TryPluginResponse as ggen_marketplace_v1_TryPluginResponse, TryPluginResponse__Output as ggen_marketplace_v1_TryPluginResponse__Output } from './ggen/marketplace/v1/TryPluginResponse.js'
 import type { TryUpstreamRequest as ggen_marketplace_v1_TryUpstreamRequest, TryUpstreamRequest__Output as ggen_marketplace_v1_TryUpstreamRequest__Output } from './ggen/marketplace/v1/TryUpstreamRequest.js'
@@ -562,10 +570,14 @@ export interface Messages {
   'ggen.marketplace.v1.FindIdentitiesResponse': { input: ggen_marketplace_v1_FindIdentitiesResponse; output: ggen_marketplace_v1_FindIdentitiesResponse__Output }
   'ggen.marketplace.v1.FindLoginRequest': { input: ggen_marketplace_v1_FindLoginRequest; output: ggen_marketplace_v1_FindLoginRequest__Output }
   'ggen.marketplace.v1.FindLoginResponse': { input: ggen_marketplace_v1_FindLoginResponse; output: ggen_marketplace_v1_FindLoginResponse__Output }
+  'ggen.marketplace.v1.FindSsoTestRequest': { input: ggen_marketplace_v1_FindSsoTestRequest; output: ggen_marketplace_v1_FindSsoTestRequest__Output }
+  'ggen.marketplace.v1.FindSsoTestResponse': { input: ggen_marketplace_v1_FindSsoTestResponse; output: ggen_marketplace_v1_FindSsoTestResponse__Output }
   'ggen.marketplace.v1.FindUpstreamPackageRequest': { input: ggen_marketplace_v1_FindUpstreamPackageRequest; output: ggen_marketplace_v1_FindUpstreamPackageRequest__Output }
   'ggen.marketplace.v1.FindUpstreamPackageResponse': { input: ggen_marketplace_v1_FindUpstreamPackageResponse; output: ggen_marketplace_v1_FindUpstreamPackageResponse__Output }
   'ggen.marketplace.v1.FinishLoginRequest': { input: ggen_marketplace_v1_FinishLoginRequest; output: ggen_marketplace_v1_FinishLoginRequest__Output }
   'ggen.marketplace.v1.FinishLoginResponse': { input: ggen_marketplace_v1_FinishLoginResponse; output: ggen_marketplace_v1_FinishLoginResponse__Output }
+  'ggen.marketplace.v1.FinishSsoTestRequest': { input: ggen_marketplace_v1_FinishSsoTestRequest; output: ggen_marketplace_v1_FinishSsoTestRequest__Output }
+  'ggen.marketplace.v1.FinishSsoTestResponse': { input: ggen_marketplace_v1_FinishSsoTestResponse; output: ggen_marketplace_v1_FinishSsoTestResponse__Output }
   'ggen.marketplace.v1.GetAccessSettingsRequest': { input: ggen_marketplace_v1_GetAccessSettingsRequest; output: ggen_marketplace_v1_GetAccessSettingsRequest__Output }
   'ggen.marketplace.v1.GetAccessSettingsResponse': { input: ggen_marketplace_v1_GetAccessSettingsResponse; output: ggen_marketplace_v1_GetAccessSettingsResponse__Output }
   'ggen.marketplace.v1.GetCheckpointRequest': { input: ggen_marketplace_v1_GetCheckpointRequest; output: ggen_marketplace_v1_GetCheckpointRequest__Output }
@@ -745,6 +757,8 @@ export interface Messages {
   'ggen.marketplace.v1.RebuildResponse': { input: ggen_marketplace_v1_RebuildResponse; output: ggen_marketplace_v1_RebuildResponse__Output }
   'ggen.marketplace.v1.RecordDownloadRequest': { input: ggen_marketplace_v1_RecordDownloadRequest; output: ggen_marketplace_v1_RecordDownloadRequest__Output }
   'ggen.marketplace.v1.RecordDownloadResponse': { input: ggen_marketplace_v1_RecordDownloadResponse; output: ggen_marketplace_v1_RecordDownloadResponse__Output }
+  'ggen.marketplace.v1.RedeemSignInCodeRequest': { input: ggen_marketplace_v1_RedeemSignInCodeRequest; output: ggen_marketplace_v1_RedeemSignInCodeRequest__Output }
+  'ggen.marketplace.v1.RedeemSignInCodeResponse': { input: ggen_marketplace_v1_RedeemSignInCodeResponse; output: ggen_marketplace_v1_RedeemSignInCodeResponse__Output }
   'ggen.marketplace.v1.RegisterManyRequest': { input: ggen_marketplace_v1_RegisterManyRequest; output: ggen_marketplace_v1_RegisterManyRequest__Output }
   'ggen.marketplace.v1.RegisterManyResponse': { input: ggen_marketplace_v1_RegisterManyResponse; output: ggen_marketplace_v1_RegisterManyResponse__Output }
   'ggen.marketplace.v1.RegisterRequest': { input: ggen_marketplace_v1_RegisterRequest; output: ggen_marketplace_v1_RegisterRequest__Output }
@@ -810,6 +824,8 @@ export interface Messages {
   'ggen.marketplace.v1.TransferOwnershipRequest': { input: ggen_marketplace_v1_TransferOwnershipRequest; output: ggen_marketplace_v1_TransferOwnershipRequest__Output }
   'ggen.marketplace.v1.TransferOwnershipResponse': { input: ggen_marketplace_v1_TransferOwnershipResponse; output: ggen_marketplace_v1_TransferOwnershipResponse__Output }
   'ggen.marketplace.v1.TrendingPackage': { input: ggen_marketplace_v1_TrendingPackage; output: ggen_marketplace_v1_TrendingPackage__Output }
+  'ggen.marketplace.v1.TryIssuerRequest': { input: ggen_marketplace_v1_TryIssuerRequest; output: ggen_marketplace_v1_TryIssuerRequest__Output }
+  'ggen.marketplace.v1.TryIssuerResponse': { input: ggen_marketplace_v1_TryIssuerResponse; output: ggen_marketplace_v1_TryIssuerResponse__Output }
   'ggen.marketplace.v1.TryPluginRequest': { input: ggen_marketplace_v1_TryPluginRequest; output: ggen_marketplace_v1_TryPluginRequest__Output }
   'ggen.marketplace.v1.TryPluginResponse': { input: ggen_marketplace_v1_TryPluginResponse; output: ggen_marketplace_v1_TryPluginResponse__Output }
   'ggen.marketplace.v1.TryUpstreamRequest': { input: ggen_marketplace_v1_TryUpstreamRequest; output: ggen_marketplace_v1_TryUpstreamRequest__Output }

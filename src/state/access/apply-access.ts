@@ -33,6 +33,7 @@ import { recordAccessChange } from '../transparency/record-event.js'
 import { changeMove, MOVES_CLUSTER_VERSION } from '../upstream/moved-packages.js'
 import { changeUpstreams } from '../upstream/upstream-settings.js'
 import { accessReader } from './change-readers.js'
+import { changeClientSecret, removeStaleClientSecret } from './client-secrets.js'
 import { distrustKey } from './distrusted-keys.js'
 import { replaceInvitations } from './newest-invitation.js'
 import { changePassword, removePassword } from './passwords.js'
@@ -100,6 +101,8 @@ function makeSigned(
   if (change.action === 'setPassword') return changePassword(context, change, password) ? action : undefined
   if (change.action === 'setWebhook') return setWebhook(context, change, attachment) ? action : undefined
   if (change.action === 'removeWebhook') return removeWebhook(writer, change) ? action : undefined
+  if (change.action === 'setClientSecret')
+    return changeClientSecret(context, change, attachment) ? action : undefined
   if (isUpstreamChange(change)) return changeUpstreams(context, change, attachment) ? action : undefined
   if (change.action === 'takedown') return takeDown(context, change) ? action : undefined
   if (isMoveChange(change)) return changeMove(writer, change) ? action : undefined
@@ -125,6 +128,8 @@ function makeSigned(
     configuration === undefined ? [] : approvalOf(configuration),
   )
   if (change.action === 'invite') replaceInvitations(context, change.name)
+  if (change.action === 'setIssuer' || change.action === 'removeIssuer')
+    removeStaleClientSecret(writer, change.issuer)
   if (change.action === 'endAccount') removePassword(writer, change.name)
   if (changed) store.keepPublicKey(publicKey)
   if (token !== undefined) rememberSignIn(context, token, holder.keyId)

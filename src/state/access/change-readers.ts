@@ -1,4 +1,5 @@
 import { type AccessChange, readAccessChange, unknownAction } from '../../access/access-change.js'
+import { CLIENT_SECRETS_CLUSTER_VERSION } from '../../access/client-secret.js'
 import { JsonFields } from '../../access/json-fields.js'
 import { isMoveChange } from '../../access/move-change.js'
 import { ONE_TIME_CLUSTER_VERSION } from '../../access/one-time-token.js'
@@ -44,6 +45,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
 }
 
 function firstVersionWith(action: string): number {
+  if (action === 'setClientSecret') return CLIENT_SECRETS_CLUSTER_VERSION
   if (isMoveChange({ action })) return MOVES_CLUSTER_VERSION
   if (isPeopleChange({ action })) return PEOPLE_CLUSTER_VERSION
   if (isRoutingChange({ action }) || isLockPinChange({ action })) return UPSTREAM_GROUPS_CLUSTER_VERSION

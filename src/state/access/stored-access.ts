@@ -8,6 +8,7 @@ import { keys, ranges, successor, TABLE } from '../key-layout.js'
 import type { Counters } from '../meta.js'
 import type { RangeReader } from '../range-reader.js'
 import { decodeBody, readBody, type StateReader } from '../stored-value.js'
+import { readClientSecret } from './client-secrets.js'
 import { type KeyUse, readKeyUse } from './key-use.js'
 import { readPassword } from './passwords.js'
 import { changesSince, decodeRecordedChange, type RecordedChange } from './recorded-change.js'
@@ -59,6 +60,11 @@ export class StoredAccess {
   /** The password of an account; undefined if it has none that can be used. */
   password(name: AccountName): PasswordRecord | undefined {
     return readPassword(this.reader, name)
+  }
+
+  /** The secret of an issuer's OAuth client. No call may answer with it. */
+  clientSecret(issuer: string): string | undefined {
+    return readClientSecret(this.reader, issuer)
   }
 
   /** Signed changes to access after a log index, oldest first. */

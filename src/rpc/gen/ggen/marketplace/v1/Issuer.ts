@@ -8,6 +8,7 @@ export interface Issuer {
   'clientId'?: (string);
   'privateNetwork'?: (boolean);
   'oauthScopes'?: (string)[];
+  'hasClientSecret'?: (boolean);
 }
 
 export interface Issuer__Output {
@@ -17,4 +18,5 @@ export interface Issuer__Output {
   'clientId': (string);
   'privateNetwork': (boolean);
   'oauthScopes': (string)[];
+  'hasClientSecret': (boolean);
 }

@@ -10,8 +10,12 @@ import type { FindIdentitiesRequest as _ggen_marketplace_v1_FindIdentitiesReques
 import type { FindIdentitiesResponse as _ggen_marketplace_v1_FindIdentitiesResponse, FindIdentitiesResponse__Output as _ggen_marketplace_v1_FindIdentitiesResponse__Output } from '../../../ggen/marketplace/v1/FindIdentitiesResponse.js';
 import type { FindLoginRequest as _ggen_marketplace_v1_FindLoginRequest, FindLoginRequest__Output as _ggen_marketplace_v1_FindLoginRequest__Output } from '../../../ggen/marketplace/v1/FindLoginRequest.js';
 import type { FindLoginResponse as _ggen_marketplace_v1_FindLoginResponse, FindLoginResponse__Output as _ggen_marketplace_v1_FindLoginResponse__Output } from '../../../ggen/marketplace/v1/FindLoginResponse.js';
+import type { FindSsoTestRequest as _ggen_marketplace_v1_FindSsoTestRequest, FindSsoTestRequest__Output as _ggen_marketplace_v1_FindSsoTestRequest__Output } from '../../../ggen/marketplace/v1/FindSsoTestRequest.js';
+import type { FindSsoTestResponse as _ggen_marketplace_v1_FindSsoTestResponse, FindSsoTestResponse__Output as _ggen_marketplace_v1_FindSsoTestResponse__Output } from '../../../ggen/marketplace/v1/FindSsoTestResponse.js';
 import type { FinishLoginRequest as _ggen_marketplace_v1_FinishLoginRequest, FinishLoginRequest__Output as _ggen_marketplace_v1_FinishLoginRequest__Output } from '../../../ggen/marketplace/v1/FinishLoginRequest.js';
 import type { FinishLoginResponse as _ggen_marketplace_v1_FinishLoginResponse, FinishLoginResponse__Output as _ggen_marketplace_v1_FinishLoginResponse__Output } from '../../../ggen/marketplace/v1/FinishLoginResponse.js';
+import type { FinishSsoTestRequest as _ggen_marketplace_v1_FinishSsoTestRequest, FinishSsoTestRequest__Output as _ggen_marketplace_v1_FinishSsoTestRequest__Output } from '../../../ggen/marketplace/v1/FinishSsoTestRequest.js';
+import type { FinishSsoTestResponse as _ggen_marketplace_v1_FinishSsoTestResponse, FinishSsoTestResponse__Output as _ggen_marketplace_v1_FinishSsoTestResponse__Output } from '../../../ggen/marketplace/v1/FinishSsoTestResponse.js';
 import type { GetAccessSettingsRequest as _ggen_marketplace_v1_GetAccessSettingsRequest, GetAccessSettingsRequest__Output as _ggen_marketplace_v1_GetAccessSettingsRequest__Output } from '../../../ggen/marketplace/v1/GetAccessSettingsRequest.js';
 import type { GetAccessSettingsResponse as _ggen_marketplace_v1_GetAccessSettingsResponse, GetAccessSettingsResponse__Output as _ggen_marketplace_v1_GetAccessSettingsResponse__Output } from '../../../ggen/marketplace/v1/GetAccessSettingsResponse.js';
 import type { GetTrustChainRequest as _ggen_marketplace_v1_GetTrustChainRequest, GetTrustChainRequest__Output as _ggen_marketplace_v1_GetTrustChainRequest__Output } from '../../../ggen/marketplace/v1/GetTrustChainRequest.js';
@@ -38,6 +42,10 @@ import type { PreviewRevocationRequest as _ggen_marketplace_v1_PreviewRevocation
 import type { PreviewRevocationResponse as _ggen_marketplace_v1_PreviewRevocationResponse, PreviewRevocationResponse__Output as _ggen_marketplace_v1_PreviewRevocationResponse__Output } from '../../../ggen/marketplace/v1/PreviewRevocationResponse.js';
 import type { PreviewTakedownRequest as _ggen_marketplace_v1_PreviewTakedownRequest, PreviewTakedownRequest__Output as _ggen_marketplace_v1_PreviewTakedownRequest__Output } from '../../../ggen/marketplace/v1/PreviewTakedownRequest.js';
 import type { PreviewTakedownResponse as _ggen_marketplace_v1_PreviewTakedownResponse, PreviewTakedownResponse__Output as _ggen_marketplace_v1_PreviewTakedownResponse__Output } from '../../../ggen/marketplace/v1/PreviewTakedownResponse.js';
+import type { RedeemSignInCodeRequest as _ggen_marketplace_v1_RedeemSignInCodeRequest, RedeemSignInCodeRequest__Output as _ggen_marketplace_v1_RedeemSignInCodeRequest__Output } from '../../../ggen/marketplace/v1/RedeemSignInCodeRequest.js';
+import type { RedeemSignInCodeResponse as _ggen_marketplace_v1_RedeemSignInCodeResponse, RedeemSignInCodeResponse__Output as _ggen_marketplace_v1_RedeemSignInCodeResponse__Output } from '../../../ggen/marketplace/v1/RedeemSignInCodeResponse.js';
+import type { TryIssuerRequest as _ggen_marketplace_v1_TryIssuerRequest, TryIssuerRequest__Output as _ggen_marketplace_v1_TryIssuerRequest__Output } from '../../../ggen/marketplace/v1/TryIssuerRequest.js';
+import type { TryIssuerResponse as _ggen_marketplace_v1_TryIssuerResponse, TryIssuerResponse__Output as _ggen_marketplace_v1_TryIssuerResponse__Output } from '../../../ggen/marketplace/v1/TryIssuerResponse.js';
 import type { WhoAmIRequest as _ggen_marketplace_v1_WhoAmIRequest, WhoAmIRequest__Output as _ggen_marketplace_v1_WhoAmIRequest__Output } from '../../../ggen/marketplace/v1/WhoAmIRequest.js';
 import type { WhoAmIResponse as _ggen_marketplace_v1_WhoAmIResponse, WhoAmIResponse__Output as _ggen_marketplace_v1_WhoAmIResponse__Output } from '../../../ggen/marketplace/v1/WhoAmIResponse.js';
 
@@ -78,6 +86,15 @@ export interface TrustServiceClient extends grpc.Client {
   findLogin(argument: _ggen_marketplace_v1_FindLoginRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindLoginResponse__Output>): grpc.ClientUnaryCall;
   findLogin(argument: _ggen_marketplace_v1_FindLoginRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FindLoginResponse__Output>): grpc.ClientUnaryCall;
   
+  FindSsoTest(argument: _ggen_marketplace_v1_FindSsoTestRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  FindSsoTest(argument: _ggen_marketplace_v1_FindSsoTestRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FindSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  FindSsoTest(argument: _ggen_marketplace_v1_FindSsoTestRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  FindSsoTest(argument: _ggen_marketplace_v1_FindSsoTestRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FindSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  findSsoTest(argument: _ggen_marketplace_v1_FindSsoTestRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  findSsoTest(argument: _ggen_marketplace_v1_FindSsoTestRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FindSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  findSsoTest(argument: _ggen_marketplace_v1_FindSsoTestRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  findSsoTest(argument: _ggen_marketplace_v1_FindSsoTestRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FindSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  
   FinishLogin(argument: _ggen_marketplace_v1_FinishLoginRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishLoginResponse__Output>): grpc.ClientUnaryCall;
   FinishLogin(argument: _ggen_marketplace_v1_FinishLoginRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishLoginResponse__Output>): grpc.ClientUnaryCall;
   FinishLogin(argument: _ggen_marketplace_v1_FinishLoginRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishLoginResponse__Output>): grpc.ClientUnaryCall;
@@ -86,6 +103,15 @@ export interface TrustServiceClient extends grpc.Client {
   finishLogin(argument: _ggen_marketplace_v1_FinishLoginRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishLoginResponse__Output>): grpc.ClientUnaryCall;
   finishLogin(argument: _ggen_marketplace_v1_FinishLoginRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishLoginResponse__Output>): grpc.ClientUnaryCall;
   finishLogin(argument: _ggen_marketplace_v1_FinishLoginRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishLoginResponse__Output>): grpc.ClientUnaryCall;
+  
+  FinishSsoTest(argument: _ggen_marketplace_v1_FinishSsoTestRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  FinishSsoTest(argument: _ggen_marketplace_v1_FinishSsoTestRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  FinishSsoTest(argument: _ggen_marketplace_v1_FinishSsoTestRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  FinishSsoTest(argument: _ggen_marketplace_v1_FinishSsoTestRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  finishSsoTest(argument: _ggen_marketplace_v1_FinishSsoTestRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  finishSsoTest(argument: _ggen_marketplace_v1_FinishSsoTestRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  finishSsoTest(argument: _ggen_marketplace_v1_FinishSsoTestRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishSsoTestResponse__Output>): grpc.ClientUnaryCall;
+  finishSsoTest(argument: _ggen_marketplace_v1_FinishSsoTestRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FinishSsoTestResponse__Output>): grpc.ClientUnaryCall;
   
   GetAccessSettings(argument: _ggen_marketplace_v1_GetAccessSettingsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetAccessSettingsResponse__Output>): grpc.ClientUnaryCall;
   GetAccessSettings(argument: _ggen_marketplace_v1_GetAccessSettingsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetAccessSettingsResponse__Output>): grpc.ClientUnaryCall;
@@ -204,6 +230,24 @@ export interface TrustServiceClient extends grpc.Client {
   previewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
   previewTakedown(argument: _ggen_marketplace_v1_PreviewTakedownRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_PreviewTakedownResponse__Output>): grpc.ClientUnaryCall;
   
+  RedeemSignInCode(argument: _ggen_marketplace_v1_RedeemSignInCodeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_RedeemSignInCodeResponse__Output>): grpc.ClientUnaryCall;
+  RedeemSignInCode(argument: _ggen_marketplace_v1_RedeemSignInCodeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_RedeemSignInCodeResponse__Output>): grpc.ClientUnaryCall;
+  RedeemSignInCode(argument: _ggen_marketplace_v1_RedeemSignInCodeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_RedeemSignInCodeResponse__Output>): grpc.ClientUnaryCall;
+  RedeemSignInCode(argument: _ggen_marketplace_v1_RedeemSignInCodeRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_RedeemSignInCodeResponse__Output>): grpc.ClientUnaryCall;
+  redeemSignInCode(argument: _ggen_marketplace_v1_RedeemSignInCodeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_RedeemSignInCodeResponse__Output>): grpc.ClientUnaryCall;
+  redeemSignInCode(argument: _ggen_marketplace_v1_RedeemSignInCodeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_RedeemSignInCodeResponse__Output>): grpc.ClientUnaryCall;
+  redeemSignInCode(argument: _ggen_marketplace_v1_RedeemSignInCodeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_RedeemSignInCodeResponse__Output>): grpc.ClientUnaryCall;
+  redeemSignInCode(argument: _ggen_marketplace_v1_RedeemSignInCodeRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_RedeemSignInCodeResponse__Output>): grpc.ClientUnaryCall;
+  
+  TryIssuer(argument: _ggen_marketplace_v1_TryIssuerRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_TryIssuerResponse__Output>): grpc.ClientUnaryCall;
+  TryIssuer(argument: _ggen_marketplace_v1_TryIssuerRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_TryIssuerResponse__Output>): grpc.ClientUnaryCall;
+  TryIssuer(argument: _ggen_marketplace_v1_TryIssuerRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_TryIssuerResponse__Output>): grpc.ClientUnaryCall;
+  TryIssuer(argument: _ggen_marketplace_v1_TryIssuerRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_TryIssuerResponse__Output>): grpc.ClientUnaryCall;
+  tryIssuer(argument: _ggen_marketplace_v1_TryIssuerRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_TryIssuerResponse__Output>): grpc.ClientUnaryCall;
+  tryIssuer(argument: _ggen_marketplace_v1_TryIssuerRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_TryIssuerResponse__Output>): grpc.ClientUnaryCall;
+  tryIssuer(argument: _ggen_marketplace_v1_TryIssuerRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_TryIssuerResponse__Output>): grpc.ClientUnaryCall;
+  tryIssuer(argument: _ggen_marketplace_v1_TryIssuerRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_TryIssuerResponse__Output>): grpc.ClientUnaryCall;
+  
   WhoAmI(argument: _ggen_marketplace_v1_WhoAmIRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_WhoAmIResponse__Output>): grpc.ClientUnaryCall;
   WhoAmI(argument: _ggen_marketplace_v1_WhoAmIRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_WhoAmIResponse__Output>): grpc.ClientUnaryCall;
   WhoAmI(argument: _ggen_marketplace_v1_WhoAmIRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_WhoAmIResponse__Output>): grpc.ClientUnaryCall;
@@ -224,7 +268,11 @@ export interface TrustServiceHandlers extends grpc.UntypedServiceImplementation 
   
   FindLogin: grpc.handleUnaryCall<_ggen_marketplace_v1_FindLoginRequest__Output, _ggen_marketplace_v1_FindLoginResponse>;
   
+  FindSsoTest: grpc.handleUnaryCall<_ggen_marketplace_v1_FindSsoTestRequest__Output, _ggen_marketplace_v1_FindSsoTestResponse>;
+  
   FinishLogin: grpc.handleUnaryCall<_ggen_marketplace_v1_FinishLoginRequest__Output, _ggen_marketplace_v1_FinishLoginResponse>;
+  
+  FinishSsoTest: grpc.handleUnaryCall<_ggen_marketplace_v1_FinishSsoTestRequest__Output, _ggen_marketplace_v1_FinishSsoTestResponse>;
   
   GetAccessSettings: grpc.handleUnaryCall<_ggen_marketplace_v1_GetAccessSettingsRequest__Output, _ggen_marketplace_v1_GetAccessSettingsResponse>;
   
@@ -252,6 +300,10 @@ export interface TrustServiceHandlers extends grpc.UntypedServiceImplementation 
   
   PreviewTakedown: grpc.handleUnaryCall<_ggen_marketplace_v1_PreviewTakedownRequest__Output, _ggen_marketplace_v1_PreviewTakedownResponse>;
   
+  RedeemSignInCode: grpc.handleUnaryCall<_ggen_marketplace_v1_RedeemSignInCodeRequest__Output, _ggen_marketplace_v1_RedeemSignInCodeResponse>;
+  
+  TryIssuer: grpc.handleUnaryCall<_ggen_marketplace_v1_TryIssuerRequest__Output, _ggen_marketplace_v1_TryIssuerResponse>;
+  
   WhoAmI: grpc.handleUnaryCall<_ggen_marketplace_v1_WhoAmIRequest__Output, _ggen_marketplace_v1_WhoAmIResponse>;
   
 }
@@ -261,7 +313,9 @@ export interface TrustServiceDefinition extends grpc.ServiceDefinition {
   CheckPublisher: MethodDefinition<_ggen_marketplace_v1_CheckPublisherRequest, _ggen_marketplace_v1_CheckPublisherResponse, _ggen_marketplace_v1_CheckPublisherRequest__Output, _ggen_marketplace_v1_CheckPublisherResponse__Output>
   FindIdentities: MethodDefinition<_ggen_marketplace_v1_FindIdentitiesRequest, _ggen_marketplace_v1_FindIdentitiesResponse, _ggen_marketplace_v1_FindIdentitiesRequest__Output, _ggen_marketplace_v1_FindIdentitiesResponse__Output>
   FindLogin: MethodDefinition<_ggen_marketplace_v1_FindLoginRequest, _ggen_marketplace_v1_FindLoginResponse, _ggen_marketplace_v1_FindLoginRequest__Output, _ggen_marketplace_v1_FindLoginResponse__Output>
+  FindSsoTest: MethodDefinition<_ggen_marketplace_v1_FindSsoTestRequest, _ggen_marketplace_v1_FindSsoTestResponse, _ggen_marketplace_v1_FindSsoTestRequest__Output, _ggen_marketplace_v1_FindSsoTestResponse__Output>
   FinishLogin: MethodDefinition<_ggen_marketplace_v1_FinishLoginRequest, _ggen_marketplace_v1_FinishLoginResponse, _ggen_marketplace_v1_FinishLoginRequest__Output, _ggen_marketplace_v1_FinishLoginResponse__Output>
+  FinishSsoTest: MethodDefinition<_ggen_marketplace_v1_FinishSsoTestRequest, _ggen_marketplace_v1_FinishSsoTestResponse, _ggen_marketplace_v1_FinishSsoTestRequest__Output, _ggen_marketplace_v1_FinishSsoTestResponse__Output>
   GetAccessSettings: MethodDefinition<_ggen_marketplace_v1_GetAccessSettingsRequest, _ggen_marketplace_v1_GetAccessSettingsResponse, _ggen_marketplace_v1_GetAccessSettingsRequest__Output, _ggen_marketplace_v1_GetAccessSettingsResponse__Output>
   GetTrustChain: MethodDefinition<_ggen_marketplace_v1_GetTrustChainRequest, _ggen_marketplace_v1_GetTrustChainResponse, _ggen_marketplace_v1_GetTrustChainRequest__Output, _ggen_marketplace_v1_GetTrustChainResponse__Output>
   IsRevoked: MethodDefinition<_ggen_marketplace_v1_IsRevokedRequest, _ggen_marketplace_v1_IsRevokedResponse, _ggen_marketplace_v1_IsRevokedRequest__Output, _ggen_marketplace_v1_IsRevokedResponse__Output>
@@ -275,5 +329,7 @@ export interface TrustServiceDefinition extends grpc.ServiceDefinition {
   PreviewDeletion: MethodDefinition<_ggen_marketplace_v1_PreviewDeletionRequest, _ggen_marketplace_v1_PreviewDeletionResponse, _ggen_marketplace_v1_PreviewDeletionRequest__Output, _ggen_marketplace_v1_PreviewDeletionResponse__Output>
   PreviewRevocation: MethodDefinition<_ggen_marketplace_v1_PreviewRevocationRequest, _ggen_marketplace_v1_PreviewRevocationResponse, _ggen_marketplace_v1_PreviewRevocationRequest__Output, _ggen_marketplace_v1_PreviewRevocationResponse__Output>
   PreviewTakedown: MethodDefinition<_ggen_marketplace_v1_PreviewTakedownRequest, _ggen_marketplace_v1_PreviewTakedownResponse, _ggen_marketplace_v1_PreviewTakedownRequest__Output, _ggen_marketplace_v1_PreviewTakedownResponse__Output>
+  RedeemSignInCode: MethodDefinition<_ggen_marketplace_v1_RedeemSignInCodeRequest, _ggen_marketplace_v1_RedeemSignInCodeResponse, _ggen_marketplace_v1_RedeemSignInCodeRequest__Output, _ggen_marketplace_v1_RedeemSignInCodeResponse__Output>
+  TryIssuer: MethodDefinition<_ggen_marketplace_v1_TryIssuerRequest, _ggen_marketplace_v1_TryIssuerResponse, _ggen_marketplace_v1_TryIssuerRequest__Output, _ggen_marketplace_v1_TryIssuerResponse__Output>
   WhoAmI: MethodDefinition<_ggen_marketplace_v1_WhoAmIRequest, _ggen_marketplace_v1_WhoAmIResponse, _ggen_marketplace_v1_WhoAmIRequest__Output, _ggen_marketplace_v1_WhoAmIResponse__Output>
 }
