@@ -7,6 +7,7 @@ x-node: &node
   restart: unless-stopped
   # Transfers get 30 s to finish.
   stop_grace_period: 60s
+  # So each node has a volume at /tmp, where large uploads wait.
   read_only: true
   cap_drop: [ALL]
   # Ready, not just alive: so `up --wait node-1` ends only when the next node may restart.
@@ -48,15 +49,15 @@ services:
   node-1:
     <<: *node
     environment: { <<: *settings, GGEN_MARKET_NODE_ID: node-1 }
-    volumes: ["node-1:/var/lib/ggen-market", "settings:/etc/ggen-market:ro"]
+    volumes: ["node-1:/var/lib/ggen-market", "settings:/etc/ggen-market:ro", /tmp]
   node-2:
     <<: *node
     environment: { <<: *settings, GGEN_MARKET_NODE_ID: node-2 }
-    volumes: ["node-2:/var/lib/ggen-market", "settings:/etc/ggen-market:ro"]
+    volumes: ["node-2:/var/lib/ggen-market", "settings:/etc/ggen-market:ro", /tmp]
   node-3:
     <<: *node
     environment: { <<: *settings, GGEN_MARKET_NODE_ID: node-3 }
-    volumes: ["node-3:/var/lib/ggen-market", "settings:/etc/ggen-market:ro"]
+    volumes: ["node-3:/var/lib/ggen-market", "settings:/etc/ggen-market:ro", /tmp]
 
   proxy:
     image: ${PROXY_IMAGE:-caddy:2}

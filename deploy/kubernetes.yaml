@@ -244,6 +244,11 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/ggen-market
+            - name: ggen-market-tmp
+              mountPath: /tmp
+      volumes:
+        - name: ggen-market-tmp
+          emptyDir: {}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -53,6 +53,8 @@ nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 podAnnotations: {}
+# Whether pods run as the user 10001. false: the platform chooses one. auto: false on OpenShift, else true.
+fixedUser: auto
 
 # Encryption for clients. The members always encrypt what they send each other.
 tls:
@@ -81,6 +83,9 @@ gateway:
   publicUrl: ""
   # Networks of the pods of your controller, such as 10.244.0.0/16. Nodes believe them that a client used HTTPS.
   trustedProxies: ""
+  # Whether a pod stays ready without a majority, and so serves installs. A pod that is cut off from the others then gets publishes
+  # too, which fail.
+  serveWithoutMajority: false
   # An HTTPRoute of the Gateway API.
   route:
     # Such as packages.example.org. Without a host there is no route.

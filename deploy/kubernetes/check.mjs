@@ -101,6 +101,28 @@ function checkSettings(name, manifest) {
 
 expect(/^ {2}replicas: 0$/m.test(render('--set', 'replicas=0')), 'replicas=0 does not stop all pods')
 
+const podOf = (...flags) =>
+  parseAllDocuments(render(...flags))
+    .map((each) => each.toJS())
+    .find((each) => each?.kind === 'StatefulSet').spec.template.spec
+const OPENSHIFT = ['--api-versions', 'security.openshift.io/v1']
+for (const [flags, user] of [
+  [[], 10001],
+  [OPENSHIFT, undefined],
+  [['--set', 'fixedUser=false'], undefined],
+  [[...OPENSHIFT, '--set', 'fixedUser=true'], 10001],
+]) {
+  const { runAsUser, fsGroup } = podOf(...flags).securityContext
+  expect(runAsUser === user && fsGroup === user, `with ${flags}, pods have the user ${runAsUser}`)
+}
+
+const OWN_TMP =
+  'extraVolumes[0].name=own,extraVolumes[0].emptyDir.medium=Memory,extraVolumeMounts[0].name=own'
+for (const flags of [[], ['--set', `${OWN_TMP},extraVolumeMounts[0].mountPath=/tmp`]]) {
+  const atTmp = podOf(...flags).containers[0].volumeMounts.filter(({ mountPath }) => mountPath === '/tmp')
+  expect(atTmp.length === 1, `with ${flags}, a node has ${atTmp.length} volumes at /tmp`)
+}
+
 const alerts = join(root, 'deploy/monitoring/alerts.yaml')
 expect(
   !existsSync(alerts) ||

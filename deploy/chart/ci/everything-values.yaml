@@ -22,7 +22,9 @@ tolerations: [{ key: registry, operator: Exists }]
 priorityClassName: system-cluster-critical
 podAnnotations: { example.org/team: tools }
 tls: { mode: require, secret: certificate }
+fixedUser: false
 gateway:
+  serveWithoutMajority: true
   trustedProxies: 10.244.0.0/16
   ingress:
     host: packages.example.org

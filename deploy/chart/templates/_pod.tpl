@@ -19,9 +19,15 @@ tolerations:
 {{- end }}
 securityContext:
   runAsNonRoot: true
+  {{- /* OpenShift gives each namespace users of its own, and refuses others. */}}
+  {{- $isOpenShift := .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
+  {{- /* `helm upgrade --reuse-values` leaves out values that the earlier chart did not have. */}}
+  {{- $fixedUser := toString .Values.fixedUser }}
+  {{- if or (eq $fixedUser "true") (and (ne $fixedUser "false") (not $isOpenShift)) }}
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile:
     type: RuntimeDefault
@@ -110,7 +116,7 @@ securityContext:
 {{- define "ggen-market.check-volumes" -}}
 {{- $names := list }}
 {{- range .Values.extraVolumes }}
-{{- if has .name (list "data" "tls" "backup" "outbound-ca") }}
+{{- if has .name (list "data" "tls" "backup" "outbound-ca" "ggen-market-tmp") }}
 {{- fail (printf "extraVolumes has the name %s, which the chart uses itself. Choose another one" .name) }}
 {{- end }}
 {{- $names = append $names .name }}
@@ -133,6 +139,18 @@ securityContext:
 {{ end -}}
 - name: NO_PROXY
   value: {{ list ".svc" (printf ".%s" .Values.cluster.domain) .Values.outbound.noProxy | compact | join "," | quote }}
+{{- end -}}
+
+{{/* The root is read-only, and large uploads wait in a file. A volume of the user at /tmp takes the place of this one. */}}
+{{- define "ggen-market.tmp-mount" -}}
+{{- $isOwn := false }}
+{{- range . }}
+{{- $isOwn = or $isOwn (eq (clean .mountPath) "/tmp") }}
+{{- end }}
+{{- if not $isOwn -}}
+- name: ggen-market-tmp
+  mountPath: /tmp
+{{- end }}
 {{- end -}}
 
 {{- define "ggen-market.tls-volume" -}}

@@ -40,10 +40,13 @@ spec:
               volumeMounts:
                 - name: backup
                   mountPath: /backup
+                {{- include "ggen-market.tmp-mount" list | nindent 16 }}
                 {{- if include "ggen-market.encrypts" $ }}
                 {{- include "ggen-market.tls-mount" $ | nindent 16 }}
                 {{- end }}
           volumes:
+            - name: ggen-market-tmp
+              emptyDir: {}
             - name: backup
               persistentVolumeClaim:
                 claimName: {{ include "ggen-market.backup-claim" $ }}

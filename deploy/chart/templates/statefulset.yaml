@@ -68,6 +68,7 @@ spec:
             - name: backup
               mountPath: /backup
               readOnly: true
+            {{- include "ggen-market.tmp-mount" $.Values.extraVolumeMounts | nindent 12 }}
             {{- if include "ggen-market.encrypts" $ }}
             {{- include "ggen-market.tls-mount" $ | nindent 12 }}
             {{- end }}
@@ -102,18 +103,32 @@ spec:
             {{- if .Values.gateway.enabled }}
             - { name: gateway, containerPort: 7701 }
             {{- end }}
+          {{- $servesAlone := and .Values.gateway.enabled .Values.gateway.serveWithoutMajority }}
+          {{- if $servesAlone }}
+          # A rollout must still wait until a node has caught up. So it has started only then, however long that takes.
+          startupProbe:
+            httpGet: { path: /readyz, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 3
+            failureThreshold: 1000000
+          {{- else }}
           # A node that waits for others or fetches what it lacks is alive, but not ready.
           startupProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 2
             failureThreshold: 300
+          {{- end }}
           livenessProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
+            {{- if $servesAlone }}
+            httpGet: { path: "/readyz?consistency=stale", port: gateway, scheme: {{ include "ggen-market.encrypts" . | empty | ternary "HTTP" "HTTPS" }} }
+            {{- else }}
             httpGet: { path: /readyz, port: http }
+            {{- end }}
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
@@ -126,6 +141,7 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/ggen-market
+            {{- include "ggen-market.tmp-mount" .Values.extraVolumeMounts | nindent 12 }}
             {{- if include "ggen-market.encrypts" . }}
             {{- include "ggen-market.tls-mount" . | nindent 12 }}
             {{- end }}
@@ -137,8 +153,9 @@ spec:
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-      {{- if or (include "ggen-market.encrypts" .) .Values.restore.claim $outbound.caConfigMap .Values.extraVolumes }}
       volumes:
+        - name: ggen-market-tmp
+          emptyDir: {}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -156,7 +173,6 @@ spec:
             claimName: {{ . }}
             readOnly: true
         {{- end }}
-      {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data
