@@ -26,7 +26,10 @@ const CLAIMS = {
 export type CiService = keyof typeof CLAIMS
 
 function claimsIn(typed: Typed): Claims {
-  const claims = Object.entries(CLAIMS[(typed.service ?? 'github') as CiService](typed))
+  const claims = Object.entries({
+    ...CLAIMS[(typed.service ?? 'github') as CiService](typed),
+    ref_protected: typed.onlyProtected && 'true',
+  })
   return Object.fromEntries(claims.flatMap(([name, value]) => (value ? [[name, value]] : [])))
 }
 

@@ -2,7 +2,7 @@ import { type AccessScope, coversScope, parseAccessScope } from '../../src/acces
 import { includesRole } from '../../src/access/role.js'
 import type { ShownIdentity, ShownIssuer } from '../../src/client/calls/access-answers.js'
 import { managerOf } from '../../src/format/format.js'
-import { AskedChange, Field, FoldedChange } from '../change-form.js'
+import { AskedChange, Checkbox, Field, FoldedChange } from '../change-form.js'
 import type { CiService } from '../forms/publisher-forms.js'
 import { Command, Link } from '../parts.js'
 import { useSite } from '../site.js'
@@ -176,9 +176,10 @@ function AddPublisher({
       <Field label="Environment" name="environment" placeholder="release" />
       <Field label="Branch" name="branch" placeholder="any" />
       <Field label="Workflow file" name="workflow" placeholder={file} />
+      <Checkbox label="Only protected branches and tags" name="onlyProtected" checked />
       <p class="hint">
-        Name an environment or a branch, or every job of the {noun.toLowerCase()} can publish. A workflow file
-        needs a branch.
+        Without that box, whoever can push to the {noun.toLowerCase()} can publish, unless the branch or the
+        environment is protected. A workflow file needs a branch.
       </p>
     </FoldedChange>
   )

@@ -43,7 +43,7 @@ export const addTrustCommands: AddCommand = (parent, context) => {
     .addHelpText(
       'after',
       example(
-        'access trust ada acme/web --github acme/web --environment release',
+        'access trust ada acme/web --github acme/web --environment release --claim ref_protected=true',
         'access trust bob --person --issuer https://login.example.org --claim sub=1234',
       ),
     )
@@ -84,6 +84,11 @@ async function trust(
       `${name} trusts ${identityText(identity)}${use === 'person' ? '' : ` in ${where}`}${changed ? '' : ' already'}`,
     ],
   )
+  const isOfForge = claims.repository_id !== undefined || claims.project_id !== undefined
+  if (isOfForge && claims.ref_protected !== 'true' && !context.output.json)
+    context.output.note(
+      'warning: a job of an unprotected branch or tag may publish too. To prevent that, trust it with --claim ref_protected=true, and remove this with `ggen-market access distrust`',
+    )
 }
 
 async function provenBy(context: CommandContext, options: TrustOptions) {
