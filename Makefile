@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients python images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -147,6 +147,12 @@ rolling-tls: build ## from each release (one: FROM=c377fdf) to this build, while
 
 clients: build ## npm, pnpm, bun, yarn and cargo through the gateway of each node, then while the leader is killed every 20 s; [QUICK=1]: through one
 	@node test/clients/main.mjs $(if $(QUICK),--quick)
+
+settings: build .build/.stamp ## `setup` on settings files as people have them, judged by each real tool; needs python3
+	@node test/settings/main.mjs
+
+issuers: build ## SSO with 200 groups at real Keycloak and Hydra, in Chromium through the manual's nginx; needs root, Java 17, Maven and Go
+	@node test/issuers/main.mjs
 
 python: build .build/.stamp ## pip, uv, twine, poetry and pdm while the leader is killed every 20 s; real distributions as from pypiserver; [QUICK=1]: under a minute; needs python3
 	@node test/python/main.mjs $(if $(QUICK),--quick)

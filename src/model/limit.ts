@@ -87,9 +87,10 @@ export const LIMITS = {
   accountIdentitiesMax: 256,
   identityClaimsMax: 16,
   issuerTextLengthMax: 512,
-  /** Accounts that one token can sign in to, for each of its claims; and length of such a token. */
+  /** Accounts that one token can sign in to, for each of its claims. */
   identityAccountsMax: 100,
-  identityTokenLengthMax: 16 * KIB,
+  /** An ID token and an access token must fit into the body of an anonymous request together. */
+  identityTokenLengthMax: 28 * KIB,
   clientSecretLengthMax: 4 * KIB,
   /** How long the key of a build, or of a person, can be used after a sign-in with a token of an issuer. */
   buildKeyMs: 15 * 60_000,

@@ -49,6 +49,7 @@ const NEEDS = {
   iptables: program('iptables'),
   jq: program('jq'),
   lsof: program('lsof'),
+  maven: { probe: 'type mvn java', packages: ['maven', 'default-jre-headless'] },
   nginx: program('nginx'),
   openssl: program('openssl'),
   prometheus: program('prometheus'),

@@ -3,7 +3,8 @@ import { MarketplaceError } from '../../model/error.js'
 import { quietly } from '../../model/quietly.js'
 import { isTable, type Table } from '../../model/table.js'
 import { readIfAny } from '../../runtime/absent.js'
-import { editFile, type FileFormat } from './settings-file.js'
+import { looksLikeToken } from '../../trust/token-text.js'
+import type { EditedFile, FileFormat, SettingsFile } from './settings-file.js'
 import type { ToolPlace } from './tool-files.js'
 
 export const IMAGE_USER = '__token__'
@@ -33,8 +34,8 @@ const AUTHS: FileFormat = {
     return `${JSON.stringify({ ...file, auths: { ...auths, [host]: entry } }, undefined, indent)}\n`
   },
   read(text, [host]) {
-    const auth = valueAt(tableOf(text), 'auths', host, 'auth')
-    return typeof auth === 'string' ? /:(.+)/s.exec(Buffer.from(auth, 'base64').toString())?.[1] : undefined
+    const { auth = '', identitytoken } = Object(valueAt(tableOf(text), 'auths', host))
+    return identitytoken || /:(.+)/s.exec(Buffer.from(String(auth), 'base64').toString())?.[1]
   },
 }
 
@@ -61,10 +62,27 @@ export function readImageLogin(login: ImageLogin): string | undefined {
   return typeof found === 'string' && found !== '' ? found : undefined
 }
 
-/** Stores a token as `docker login` does. @throws CONFIG_INVALID */
-export async function writeImageLogin(login: ImageLogin, token: string): Promise<'changed' | 'unchanged'> {
+/**
+ * Stores a token as `docker login` does.
+ * @param edit changes the file, and keeps a copy if that replaces a password
+ * @throws CONFIG_INVALID
+ */
+export async function writeImageLogin(
+  login: ImageLogin,
+  token: string,
+  edit: (file: SettingsFile) => Promise<readonly EditedFile[]>,
+): Promise<'changed' | 'unchanged'> {
   const { path, host, helper } = login
-  const isForHelper = helper !== undefined && readImageLogin(login) !== token
+  const stored = helper === undefined ? undefined : readImageLogin(login)
+  const isForHelper = helper !== undefined && stored !== token
+  // A copy would take the password out of its keychain.
+  if (isForHelper && stored !== undefined && !looksLikeToken(stored))
+    throw new MarketplaceError({
+      reason: 'CONFIG_INVALID',
+      field: path,
+      message: `${helper} has the password of another service for ${host}`,
+      help: `if you need it no more, log out of ${host}, and repeat this`,
+    })
   if (isForHelper) {
     const secret = JSON.stringify({ ServerURL: host, Username: IMAGE_USER, Secret: token })
     const { status, error, stdout, stderr } = askHelper(login, helper, 'store', secret)
@@ -79,8 +97,8 @@ export async function writeImageLogin(login: ImageLogin, token: string): Promise
     }
   }
   const settings = [{ at: [host], value: helper === undefined ? token : '' }] as const
-  const { outcome } = await editFile({ path, format: AUTHS, settings, isSecret: true })
-  if (outcome !== 'refused') return isForHelper ? 'changed' : outcome
+  const [edited] = await edit({ path, format: AUTHS, settings, isSecret: true })
+  if (edited !== undefined && edited.outcome !== 'refused') return isForHelper ? 'changed' : edited.outcome
   throw new MarketplaceError({
     reason: 'CONFIG_INVALID',
     field: path,

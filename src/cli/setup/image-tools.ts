@@ -55,7 +55,6 @@ export function imageNotes(tool: ImageTool, place: ToolPlace): string[] {
     ...(pathname === '/'
       ? []
       : [`warning: ${tool} ignores the path ${pathname}. The load balancer must also pass on ${origin}/v2/`]),
-    ...(tool === 'podman' ? aboutEarlierLogin(place) : []),
   ]
 }
 
@@ -82,14 +81,16 @@ function aboutAuthority(tool: ImageTool, { url, authority, mayNeedAuthority }: T
   return [`if the registry has a private CA, ${step}`]
 }
 
-/** podman reads the file of `podman login` first. */
-function aboutEarlierLogin(place: ToolPlace): string[] {
-  const { url, env } = place
-  if (env.REGISTRY_AUTH_FILE) return []
+/** Names a login that the tool prefers to that of `setup`. */
+export function winningLogin(tool: ImageTool, { url, env }: ToolPlace): string | undefined {
+  const host = imageHost(url)
+  if (tool === 'docker' && env.DOCKER_AUTH_CONFIG?.includes(`"${host}"`))
+    return 'docker prefers the login in DOCKER_AUTH_CONFIG. Remove it there'
+  // podman reads the file of `podman login` first.
+  if (tool !== 'podman' || env.REGISTRY_AUTH_FILE) return undefined
   const path = env.XDG_RUNTIME_DIR
     ? join(env.XDG_RUNTIME_DIR, 'containers/auth.json')
     : `/run/containers/${process.getuid?.()}/auth.json`
-  const host = imageHost(url)
-  if (readImageLogin({ path, host, helper: undefined, env }) === undefined) return []
-  return [`warning: podman prefers the login in ${path}. Run \`podman logout ${host}\``]
+  if (readImageLogin({ path, host, helper: undefined, env }) === undefined) return undefined
+  return `podman prefers the login in ${path}. Run \`podman logout ${host}\``
 }

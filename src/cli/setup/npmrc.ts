@@ -30,6 +30,11 @@ export function readNpmrc(text: string, key: string): string | undefined {
   return linesOf(text).findLast((line) => line.key === key)?.value
 }
 
+/** Returns all values by their keys. */
+export function readAllNpmrc(text: string): Record<string, string> {
+  return Object.fromEntries(linesOf(text).map(({ key, value }) => [key, value]))
+}
+
 function linesOf(text: string): NpmrcLine[] {
   let offset = 0
   return text

@@ -7,14 +7,15 @@ import type { FileSetting } from './file-setting.js'
 import { editIni, readIni } from './ini-text.js'
 import { editNetrc, readNetrc } from './netrc.js'
 import {
-  aboutLock,
-  aboutPipFiles,
-  aboutVariables,
+  ENVIRONMENT,
   isSameAddress,
-  mixed,
-  PIP_COMMANDS,
+  namingOthers,
+  passwordConflict,
+  type StaleLock,
   textOf,
-} from './pypi-conflicts.js'
+  variablesOf,
+} from './other-settings.js'
+import { otherIndexes, otherPipSettings, otherUvSettings, PIP_COMMANDS } from './pypi-settings.js'
 import type { FileFormat } from './settings-file.js'
 import { editToml, readToml } from './toml-text.js'
 import type { ToolFiles, ToolPlace } from './tool-files.js'
@@ -23,9 +24,9 @@ import type { ToolFiles, ToolPlace } from './tool-files.js'
 const NAME = 'ggen-market'
 const USER = '__token__'
 
-const INI: FileFormat = { edit: editIni, read: readIni }
-const NETRC: FileFormat = { edit: editNetrc, read: readNetrc }
-const TOML: FileFormat = { edit: editToml, read: readToml }
+const INI: FileFormat = { edit: editIni, read: readIni, forbidsMark: true }
+const NETRC: FileFormat = { edit: editNetrc, read: readNetrc, forbidsMark: true }
+const TOML: FileFormat = { edit: editToml, read: readToml, forbidsMark: true }
 
 /** Returns the files of each tool for Python. */
 export const PYPI_TOOLS = {
@@ -58,11 +59,8 @@ function pipFiles(place: ToolPlace): ToolFiles {
     project: [],
     user: [{ path, format: INI, settings }],
     ...netrcToken(place),
-    notes: [
-      ...aboutPipFiles(place, registry, path),
-      ...aboutVariables('pip', place, registry, ['PIP_INDEX_URL', 'PIP_EXTRA_INDEX_URL']),
-      ...aboutAuthority(place),
-    ],
+    otherSettings: () => otherPipSettings(place, registry, path),
+    notes: aboutAuthority(place),
   }
 }
 
@@ -92,33 +90,27 @@ function uvFiles(place: ToolPlace): ToolFiles {
       { at: at('index', name, 'default'), value: false, listAt: at('index') },
       { at: at('index', name, 'explicit'), value: true, listAt: at('index') },
     )
+  const publishesHere = isSameAddress(String(readToml(text, at('publish-url'))), `${url}/pypi/`)
+  const passwords = publishesHere ? {} : variablesOf(place.env, 'UV_PUBLISH_TOKEN', 'UV_PUBLISH_PASSWORD')
   const conflict =
-    named.length < defaults.length ? 'it has a default index without a name. Remove that' : undefined
-  const others = [
-    ...otherIndexes(indexes, (each) => each.explicit === true || each.default === true),
-    ...['index-url', 'extra-index-url'].filter((key) => readToml(text, at(key)) !== undefined),
-  ]
+    named.length < defaults.length
+      ? 'it has a default index without a name. Remove that'
+      : passwordConflict('uv', passwords, 'Unset it')
   const trust = `uv has no setting for a private CA: set SSL_CERT_FILE=${authority ?? 'FILE'}`
   return {
     registry,
     project: [{ path, format: TOML, settings, conflict }],
     user: [],
     ...netrcToken(place),
+    otherSettings: () => otherUvSettings(place, registry, { path, table: isAlone ? [] : ['tool', 'uv'] }),
+    staleLocks: staleLock(
+      join(project, 'uv.lock'),
+      'uv lock',
+      (lock) => /\bregistry = "/.test(lock) && !lock.includes(url),
+    ),
     notes: [
       ...named.map(
         (name) => `the index ${name} was the default. Now uv asks it only for packages that name it`,
-      ),
-      ...mixed('uv', path, others),
-      ...aboutVariables('uv', place, registry, [
-        'UV_DEFAULT_INDEX',
-        'UV_INDEX',
-        'UV_INDEX_URL',
-        'UV_EXTRA_INDEX_URL',
-      ]),
-      ...aboutLock(
-        join(project, 'uv.lock'),
-        (lock) => /\bregistry = "/.test(lock) && !lock.includes(url),
-        'uv lock',
       ),
       ...(authority || place.mayNeedAuthority ? [trust] : []),
     ],
@@ -139,20 +131,34 @@ function poetryFiles(place: ToolPlace): ToolFiles {
   // poetry sends the token to the host that this file names, whatever a cloned project calls by the same name.
   const settings: FileSetting[] = [{ at: ['repositories', NAME, 'url'], value: `${url}/pypi/` }]
   if (authority !== undefined) settings.push({ at: ['certificates', NAME, 'cert'], value: authority })
-  const others = otherIndexes(readToml(textOf(path), listAt), (each) => each.priority === 'explicit')
   return {
     registry,
     project: [{ path, format: TOML, settings: source }],
     user: [{ path: join(folder, 'config.toml'), format: TOML, settings }],
     token: { path: join(folder, 'auth.toml'), format: TOML, at: ['http-basic', NAME, 'password'] },
     beside: [{ at: ['http-basic', NAME, 'username'], value: USER }],
-    notes: [
-      ...mixed('poetry', path, others),
-      ...aboutLock(
-        join(project, 'poetry.lock'),
-        (lock) => lock.includes('[[package]]') && !lock.includes(url),
-        'poetry lock',
+    otherSettings: () => [
+      ...otherIndexes(registry, path, readToml(textOf(path), listAt), (each) => each.priority !== 'explicit'),
+      ...namingOthers(
+        `${url}/pypi/`,
+        ENVIRONMENT,
+        'publish',
+        variablesOf(env, 'POETRY_REPOSITORIES_GGEN_MARKET_URL'),
       ),
+      ...namingOthers(`${url}/pypi/`, join(project, 'poetry.toml'), 'publish', {
+        [`the repository ${NAME}`]: readToml(textOf(join(project, 'poetry.toml')), [
+          'repositories',
+          NAME,
+          'url',
+        ]),
+      }),
+    ],
+    staleLocks: staleLock(
+      join(project, 'poetry.lock'),
+      'poetry lock',
+      (lock) => lock.includes('[[package]]') && !lock.includes(url),
+    ),
+    notes: [
       ...aboutAuthority(place),
       `publish with \`poetry publish -r ${NAME}\`: without -r, poetry uploads to PyPI`,
     ],
@@ -172,21 +178,22 @@ function pdmFiles(place: ToolPlace): ToolFiles {
   ]
   const own = resolve(project, env.PDM_CONFIG_FILE || join(platformFolder(place, 'pdm'), 'config.toml'))
   const settings: FileSetting[] = [{ at: ['repository', NAME, 'url'], value: `${url}/pypi/` }]
-  const stored = Object.entries(Object(readToml(textOf(own), ['pypi'])))
-  const others = otherIndexes(readToml(textOf(path), listAt), ({ name }) => name === 'pypi')
+  const settingsFiles = [own, join(project, 'pdm.toml')]
+  const indexesIn = (file: string) =>
+    Object.entries(Object(readToml(textOf(file), ['pypi'])))
+      .map(([name, index]) => ({ ...Object(index), name }))
+      .filter(({ url }) => url !== undefined)
   const trust = `for a private CA, pdm needs REQUESTS_CA_BUNDLE=${authority ?? 'FILE'}`
   const isMoved = !isSameAddress(String(readToml(textOf(path), [...listAt, 'pypi', 'url'])), registry)
   // pdm sends the password for the name `pypi` to whatever address that source has.
   const passwords = {
     [`the source pypi in ${path}`]: readToml(textOf(path), [...listAt, 'pypi', 'password']),
-    [`pypi.password in ${own}`]: readToml(textOf(own), ['pypi', 'password']),
+    ...Object.fromEntries(
+      settingsFiles.map((file) => [`pypi.password in ${file}`, readToml(textOf(file), ['pypi', 'password'])]),
+    ),
     PDM_PYPI_PASSWORD: env.PDM_PYPI_PASSWORD,
   }
-  const [holder] = Object.entries(passwords).find(([, each]) => each && !looksLikeToken(String(each))) ?? []
-  const conflict =
-    isMoved && holder !== undefined
-      ? `pdm would send the password of the old index to this registry. Remove it, with its user name, from ${holder}`
-      : undefined
+  const conflict = isMoved ? passwordConflict('pdm', passwords, 'Remove it, with its user name') : undefined
   return {
     registry,
     project: [{ path, format: TOML, settings: source, conflict }],
@@ -194,14 +201,12 @@ function pdmFiles(place: ToolPlace): ToolFiles {
     // pdm would send a password in its settings to any source of the same name. But `pdm publish` reads no `.netrc`.
     ...netrcToken(place),
     tokenCopy: { path: own, format: TOML, at: ['repository', NAME, 'password'] },
+    otherSettings: () => [
+      ...otherIndexes(registry, path, readToml(textOf(path), listAt), () => true),
+      ...settingsFiles.flatMap((file) => otherIndexes(registry, file, indexesIn(file), () => true)),
+    ],
+    staleLocks: staleLock(join(project, 'pdm.lock'), 'pdm lock --update-reuse', () => isMoved),
     notes: [
-      ...mixed('pdm', path, others),
-      ...aboutLock(join(project, 'pdm.lock'), () => isMoved, 'pdm lock --update-reuse'),
-      ...mixed(
-        'pdm',
-        own,
-        stored.filter(([, each]) => isTable(each) && 'url' in each).map(([name]) => `the index ${name}`),
-      ),
       ...(authority || place.mayNeedAuthority ? [trust] : []),
       `publish with \`pdm publish -r ${NAME}\`: without -r, pdm uploads to PyPI`,
     ],
@@ -209,7 +214,7 @@ function pdmFiles(place: ToolPlace): ToolFiles {
 }
 
 function twineFiles(place: ToolPlace): ToolFiles {
-  const { url, home, authority } = place
+  const { url, home, env, authority } = place
   const registry = `${url}/pypi/`
   const path = join(home, '.pypirc')
   const settings: FileSetting[] = [
@@ -219,12 +224,18 @@ function twineFiles(place: ToolPlace): ToolFiles {
     { at: [NAME, 'repository'], value: registry },
   ]
   if (authority !== undefined) settings.push({ at: [NAME, 'ca_cert'], value: authority })
+  const isMoved = !isSameAddress(readIni(textOf(path), [NAME, 'repository']) ?? '', registry)
+  const conflict = isMoved
+    ? passwordConflict('twine', variablesOf(env, 'TWINE_PASSWORD'), 'Unset it')
+    : undefined
   return {
     registry,
     project: [],
-    user: [{ path, format: INI, settings }],
-    token: { path, format: INI, at: [NAME, 'password'] },
+    user: [{ path, format: INI, settings, conflict }],
+    token: { conflict, path, format: INI, at: [NAME, 'password'] },
     beside: [{ at: [NAME, 'username'], value: USER }],
+    otherSettings: () =>
+      namingOthers(registry, ENVIRONMENT, 'wins', variablesOf(env, 'TWINE_REPOSITORY_URL')),
     notes: [
       ...aboutAuthority(place),
       `publish with \`twine upload -r ${NAME} dist/*\`: without -r, twine uploads to PyPI`,
@@ -256,14 +267,9 @@ function platformFolder(place: ToolPlace, tool: string): string {
     : configFolder(place, tool)
 }
 
-/** @param isExplicit whether only the packages that name an index come from it */
-function otherIndexes(
-  list: unknown,
-  isExplicit: (index: Readonly<Record<string, unknown>>) => boolean,
-): string[] {
-  return (Array.isArray(list) ? list.filter(isTable) : [])
-    .filter((each) => each.name !== NAME && !isExplicit(each))
-    .map(({ name }) => (name === undefined ? 'an index without a name' : `the index ${name}`))
+function staleLock(path: string, command: string, isStale: (text: string) => boolean): StaleLock[] {
+  const text = textOf(path)
+  return text !== '' && isStale(text) ? [{ path, command }] : []
 }
 
 function aboutAuthority({ mayNeedAuthority }: ToolPlace): string[] {

@@ -86,7 +86,7 @@ describe('setup', () => {
     expect([await warning(), await warning(), await warning('https://r.example/sub')]).toEqual([
       '',
       '',
-      expect.stringMatching(/^(a setting in .* was replaced.*\n)+$/),
+      expect.stringMatching(/^(the old token .*\n)?(a setting in .* was replaced.*\n)+$/),
     ])
     expect(await warning()).toContain(
       `To go back, run: ggen-market setup ${[tool, 'https://r.example/sub', ...scope].join(' ')}\n`,
@@ -209,6 +209,35 @@ describe('setup', () => {
     await setup(['npm'])
     expect(await read('kept')).toBe('\ufefffund=false\r\nregistry=http://localhost:7701/npm/\r\n')
     expect(await modeOf('kept')).toBe(0o640)
+  })
+
+  it.each([
+    ['echo https://me:secret@other.example/', EXIT.conflict, 'says that it uses https://other.example\n'],
+    [
+      'echo bad https://me:secret@a.example >&2; exit 1',
+      EXIT.ok,
+      'could not be asked: bad https://a.example\n',
+    ],
+  ])('believes the tool more than the files: %s', async (script, code, text) => {
+    await writeFile(join(folder, 'home/npm'), `#!/bin/sh\n${script}`, { mode: 0o755 })
+    const env = { PATH: join(folder, 'home') }
+    const ran = await setup(['npm', '--token', TOKEN], { env })
+    expect(ran).toMatchObject({ code, err: expect.stringContaining(text) })
+    expect(ran.out).not.toContain('npm uses')
+    expect((await setup(['npm', '--check'], { env })).code).toBe(EXIT.conflict)
+  })
+
+  it('--check writes nothing', async () => {
+    expect((await setup(['cargo', '--check'])).code).toBe(EXIT.conflict)
+    await expect(read('.cargo/config.toml')).rejects.toThrow('ENOENT')
+  })
+
+  it.each([
+    ['npm', 'NODE_EXTRA_CA_CERTS'],
+    ['cargo', 'CARGO_HTTP_CAINFO'],
+  ])('says how %s comes to trust a private CA', async (tool, variable) => {
+    const { err } = await setup([tool, 'https://r.example', '--token', TOKEN, '--ca', 'ca.pem'])
+    expect(err).toContain(`${variable}=${join(folder, 'ca.pem')}`)
   })
 
   it('names a file that it cannot change safely, with the lines to add', async () => {
@@ -357,7 +386,7 @@ describe('setup for Python', () => {
     await write(path, text)
     const variables = Object.entries(folders).map(([name, value]) => [name, join(folder, String(value))])
     const { err } = await setup(['pip', INDEX, '--token', TOKEN], { env: Object.fromEntries(variables) })
-    expect(err).toContain(`warning: ${join(folder, path)} also has`)
+    expect(err).toContain(`${join(folder, path)} ${/extra/.test(text) ? 'also has' : 'wins'}`)
   })
 
   it.each([
@@ -366,7 +395,7 @@ describe('setup for Python', () => {
   ])('names the variable that gives %s another index', async (tool, name) => {
     const errWith = async (value: string) =>
       (await setup([tool, INDEX, '--token', TOKEN], { env: { [name]: value } })).err
-    expect(await errWith('https://a.example')).toContain(`your environment also has ${name}`)
+    expect(await errWith('https://a.example')).toContain(name)
     expect(await errWith(INDEX)).not.toContain(name)
   })
 
@@ -374,7 +403,7 @@ describe('setup for Python', () => {
     const company = '[[tool.uv.index]]\nname = "company"\nurl = "https://c.example"\n'
     await write('pyproject.toml', `${company}default = true\n`)
     await write('uv.lock', '[[package]]\nsource = { registry = "https://c.example" }\n')
-    expect((await at('uv')).err).toMatch(/the index company was the default.*Renew it: uv lock/s)
+    expect((await at('uv')).err).toMatch(/Renew it: uv lock.*the index company was the default/s)
     expect(await read('pyproject.toml')).toContain(`${company}default = false\nexplicit = true\n`)
     const unnamed = '[[tool.uv.index]]\nurl = "https://c.example"\ndefault = true\n'
     await write('pyproject.toml', unnamed)
@@ -396,7 +425,7 @@ describe('setup for Python', () => {
       const env = { PDM_CONFIG_FILE: 'home/pdm.toml', ...variables }
       const { code, out } = await setup(['pdm', INDEX, '--token', TOKEN], { env })
       expect([code, await read('pyproject.toml')]).toEqual([EXIT.conflict, old])
-      expect(out).toContain('the password of the old index')
+      expect(out).toContain('the password of the old registry')
     },
   )
 
@@ -449,6 +478,25 @@ describe('setup for images', () => {
     await write(CONFIG, file({ identitytoken: 'old' }))
     await at('docker')
     expect(await read(CONFIG)).toBe(file(AUTH))
+  })
+
+  it('keeps a copy of a password that it replaces, and replaces none in a credential helper', async () => {
+    const old = JSON.stringify({ auths: { 'r.example': { auth: btoa('me:old') } } })
+    await write(CONFIG, old)
+    const [, copy = ''] = /is kept as (\S+)/.exec((await at('docker')).err) ?? []
+    expect(await readFile(copy, 'utf8')).toBe(old)
+    await write(CONFIG, '{"credsStore":"safe"}')
+    await write('bin/docker-credential-safe.kept', '{"Secret":"old"}')
+    expect((await at('docker', await withHelper())).err).toContain('the password of another service')
+    expect(await json('bin/docker-credential-safe.kept')).toEqual({ Secret: 'old' })
+  })
+
+  it('--check fails without a login, and if another one wins', async () => {
+    const check = async (env = {}) => (await setup(['docker', 'https://r.example', '--check'], { env })).code
+    expect(await check()).toBe(EXIT.conflict)
+    await at('docker')
+    expect(await check()).toBe(EXIT.ok)
+    expect(await check({ DOCKER_AUTH_CONFIG: '{"auths":{"r.example":{}}}' })).toBe(EXIT.conflict)
   })
 
   it('removes a byte order mark, with which the tools cannot read the file', async () => {

@@ -1,14 +1,16 @@
-import { Argument, InvalidArgumentError } from 'commander'
+import { Argument, InvalidArgumentError, Option } from 'commander'
 import { readPublicUrl } from '../../config/gateway-setting.js'
 import { Refusal } from '../../config/setting.js'
 import { FORMATS } from '../../format/format.js'
-import { isOpenUrl, isUrl } from '../../model/address.js'
+import { isUrl } from '../../model/address.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
+import { looksLikeToken } from '../../trust/token-text.js'
 import { type AddCommand, example } from '../add-command.js'
 import { CommandContext, signerOfToken } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
 import { home, userFolder } from '../user-folder.js'
+import { askTool } from './ask-tool.js'
 import { replacesCratesIo } from './cargo-source-replacement.js'
 import { authorityFor, defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
 import { readImageLogin, writeImageLogin } from './image-login.js'
@@ -20,25 +22,21 @@ import {
   isImageTool,
   LOGIN_SHARED_WITH,
   loginCommand,
+  winningLogin,
 } from './image-tools.js'
+import { isSameAddress } from './other-settings.js'
 import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
 import { copyIfReplaced } from './replaced-files.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
-import {
-  formatOfTool,
-  SETUPS,
-  TOOLS,
-  type Tool,
-  type ToolFiles,
-  type ToolPlace,
-  toolFiles,
-} from './tool-files.js'
-import { findSigner, findToolToken, type ToolToken } from './tool-token.js'
+import { headlineOf, type Verdict, verdictOf } from './setup-check.js'
+import { keepKey, movedToken, tokenFor } from './stored-tokens.js'
+import { formatOfTool, TOOLS, type Tool, type ToolFiles, type ToolPlace, toolFiles } from './tool-files.js'
 
 interface SetupOptions {
   readonly scope?: string
   readonly token?: string
   readonly print?: boolean
+  readonly check?: boolean
   readonly allCrates?: boolean
 }
 
@@ -54,6 +52,7 @@ export const setupCommand: AddCommand = (parent, context) => {
         'The address goes into a file of the project, which you can commit. A token goes into your own file.\n\n' +
         'pip and twine have no such file, so they are set up for your user. With --ca, pip, poetry and twine trust that CA.\n\n' +
         'docker, podman and helm are logged in for your user, through their credential helper if they have one.\n\n' +
+        'Afterwards it asks the tool which registry it will use, and names any setting that wins.\n\n' +
         'yarn1 is yarn 1. If the project has its lock file, yarn means the same.',
     )
     .addArgument(toolArgument())
@@ -65,6 +64,11 @@ export const setupCommand: AddCommand = (parent, context) => {
       'Let cargo take the crates of crates.io through the registry too (default: if it has an upstream for them)',
     )
     .option('--print', 'Print the lines and write nothing')
+    .addOption(
+      new Option('--check', 'Write nothing, and fail unless the tool uses this registry alone').conflicts(
+        'print',
+      ),
+    )
     .addHelpText(
       'after',
       example(
@@ -72,6 +76,7 @@ export const setupCommand: AddCommand = (parent, context) => {
         'setup pnpm https://packages.example.org --scope @acme',
         'setup cargo --print',
         'setup uv',
+        'setup pip --check',
         'setup docker',
       ),
     )
@@ -105,12 +110,13 @@ async function setup(
   const scope = options.scope === undefined ? undefined : npmScope(options.scope, tool)
   if (options.token !== undefined) signerOfToken(options.token, '--token')
   const context = await registryAt(configured, url, given !== undefined, options)
-  const isForAllCrates = await replacesCratesIo(context, tool, options.allCrates)
+  const isForAllCrates = await replacesCratesIo(context, tool, options.check ? false : options.allCrates)
   const isOldPnpm = tool === 'pnpm' && usesOldPnpm(project, env)
   const place = {
     url,
     scope,
     project,
+    workFolder,
     home: home(),
     env,
     isForAllCrates,
@@ -119,12 +125,15 @@ async function setup(
   }
   const files = toolFiles(tool, place)
   if (options.print) return print(context, tool, files, options.token)
+  if (options.check) return check(context, tool, place, files)
   const warning = given === undefined ? await warningAboutDefault(configured, tool, place, files) : undefined
   if (warning !== undefined && !context.output.json) context.output.note(`warning: ${warning}`)
+  const moved = await removeMovedToken(context, tool, place)
   // The address comes first: without it, the next `npm publish` would go to the public registry.
   const all = await editAll(context, [...files.project, ...files.user])
-  const token = await tokenFor(context, tool, place, options.token).catch((error) => {
-    if (!context.output.json) context.output.note(`${tool} uses ${files.registry} now, but has no new token`)
+  const token = await tokenFor(context, tool, place, options.token, moved).catch((error) => {
+    if (!context.output.json)
+      context.output.note(`${tool} has the address ${files.registry} now, but no new token`)
     throw error
   })
   if (token.text !== undefined) all.push(...(await editAll(context, tokenFiles(files, token.text))))
@@ -138,7 +147,7 @@ async function setup(
       ),
   )
   const refused = edited.filter(({ outcome }) => outcome === 'refused')
-  const uses = refused.some(({ file }) => !file.isSecret) ? 'does not yet use' : 'uses'
+  const verdict = await verify(tool, place, files)
   context.output.result(
     {
       tool,
@@ -149,9 +158,10 @@ async function setup(
         ...(outcome === 'refused' && { lines: linesOf(file), conflict: file.conflict }),
       })),
       hasToken: token.text !== undefined,
+      ...verdict,
     },
     [
-      `${tool} ${uses} ${files.registry}${scope === undefined ? '' : ` for ${scope}`} ${files.project.length === 0 ? 'in all your projects' : `in ${project}`}`,
+      headlineOf(verdict, tool, files.registry, reachOf(place, files)),
       ...edited
         .filter(({ outcome }) => outcome !== 'refused')
         .map(
@@ -168,9 +178,61 @@ async function setup(
       ),
     ],
   )
-  for (const note of [...(files.notes ?? []), token.hint])
-    if (note !== undefined && !context.output.json) context.output.note(note)
-  if (refused.length > 0) throw new ToldInResult(EXIT.conflict)
+  tell(context, [...warningsOf(verdict), ...(files.notes ?? []), token.hint])
+  if (refused.length > 0 || verdict.uses === 'not') throw new ToldInResult(EXIT.conflict)
+}
+
+async function check(context: CommandContext, tool: Tool, place: ToolPlace, files: ToolFiles): Promise<void> {
+  const { registry, staleLocks = [] } = files
+  const verdict = await verify(tool, place, files)
+  context.output.result({ tool, registry, ...verdict }, [
+    headlineOf(verdict, tool, registry, reachOf(place, files)),
+  ])
+  const advice = verdict.uses === 'not' ? 'to set it up, run this command without --check' : undefined
+  tell(context, [...warningsOf(verdict), advice])
+  if (verdict.uses !== 'only' || staleLocks.length > 0) throw new ToldInResult(EXIT.conflict)
+}
+
+async function verify(tool: Tool, place: ToolPlace, files: ToolFiles): Promise<Verdict> {
+  const { registry, staleLocks = [] } = files
+  const [file] = [...files.project, ...files.user]
+  const at = file?.settings.find(({ value }) => value === registry)?.at
+  const written = file && at && (await readSetting(file, at))
+  return verdictOf({
+    tool,
+    registry,
+    isWritten: isSameAddress(written ?? '', registry),
+    otherSettings: files.otherSettings(),
+    staleLocks,
+    answer: await askTool(tool, place, registry),
+  })
+}
+
+function reachOf({ scope, project }: ToolPlace, files: ToolFiles): string {
+  const where = files.project.length === 0 ? 'in all your projects' : `in ${project}`
+  return scope === undefined ? where : `for ${scope} ${where}`
+}
+
+function warningsOf({ warnings }: Verdict): string[] {
+  return warnings.map((warning) => `warning: ${warning}`)
+}
+
+function tell({ output }: CommandContext, notes: readonly (string | undefined)[]): void {
+  for (const note of notes) if (note !== undefined && !output.json) output.note(note)
+}
+
+/** Otherwise the tool would send the token of one registry to the next. @returns the token */
+async function removeMovedToken(
+  context: CommandContext,
+  tool: Tool,
+  place: ToolPlace,
+): Promise<string | undefined> {
+  const moved = await movedToken(tool, place)
+  if (moved === undefined) return undefined
+  await keepKey(context, moved)
+  const { token, tokenCopy = token } = toolFiles(tool, place)
+  await editAll(context, [{ ...tokenCopy, isSecret: true, settings: [{ at: tokenCopy.at, value: '' }] }])
+  return moved
 }
 
 async function logIn(
@@ -189,20 +251,32 @@ async function logIn(
     url,
     scope: undefined,
     project: workFolder,
+    workFolder,
     home: home(),
     env,
     ...authorityFor(configured, url),
   }
   const login = imageLogin(tool, place)
   const { host: registry, path, helper } = login
-  const notes: (string | undefined)[] = imageNotes(tool, place)
+  const winning = winningLogin(tool, place)
+  const notes = [...imageNotes(tool, place), winning && `warning: ${winning}`]
+  if (options.check) {
+    const hasToken = looksLikeToken(readImageLogin(login) ?? '') && winning === undefined
+    output.result({ tool, registry, hasToken }, [
+      `${tool} is ${hasToken ? '' : 'not '}logged in to ${registry}`,
+    ])
+    tell(context, notes)
+    if (!hasToken) throw new ToldInResult(EXIT.conflict)
+    return
+  }
   if (options.print) {
     const command = `echo ${options.token?.trim() ?? 'TOKEN'} | ${loginCommand(tool, url)}`
     output.result({ tool, registry, command }, [command])
     if (options.token === undefined) notes.push(FOR_TOKEN)
   } else {
     const { text, origin, hint } = await tokenFor(context, tool, place, options.token)
-    const outcome = text === undefined ? undefined : await writeImageLogin(login, text)
+    const outcome =
+      text === undefined ? undefined : await writeImageLogin(login, text, (file) => editAll(context, [file]))
     const files = outcome === undefined ? [] : [{ path, outcome, helper }]
     output.result({ tool, registry, files, hasToken: text !== undefined }, [
       `${tool} is ${text === undefined ? 'not ' : ''}logged in to ${registry}`,
@@ -212,7 +286,7 @@ async function logIn(
     ])
     notes.push(hint)
   }
-  for (const note of notes) if (note !== undefined && !output.json) output.note(note)
+  tell(context, notes)
 }
 
 /**
@@ -223,13 +297,13 @@ async function registryAt(
   context: CommandContext,
   url: string,
   isGiven: boolean,
-  { token, print }: SetupOptions,
+  { token, print, check }: SetupOptions,
 ): Promise<CommandContext> {
   const endpoints = context.hasCluster ? context.endpoints() : []
   const usesNodes =
     endpoints.length > 0 && !endpoints.some(isUrl) && (await context.logins.find([url])) === undefined
   // These need no answer, so they also work without a network.
-  const isOffline = print === true || token !== undefined
+  const isOffline = print === true || check === true || token !== undefined
   if (usesNodes || context.options.local === true || (endpoints.length === 0 && (isOffline || !isGiven)))
     return context
   const there = context.at(url)
@@ -255,75 +329,6 @@ async function editAll({ shell, output }: CommandContext, files: readonly Settin
     edited.push({ file, ...result })
   }
   return edited
-}
-
-async function tokenFor(
-  context: CommandContext,
-  tool: Tool | ImageTool,
-  place: ToolPlace,
-  given: string | undefined,
-): Promise<ToolToken> {
-  const { url } = place
-  if (isOpenUrl(url)) {
-    const why = `${url} is not encrypted, and a token would be readable on the way`
-    if (given === undefined) return { hint: `no token was written: ${why}. Use https` }
-    throw new MarketplaceError({
-      reason: 'INVALID_ARGUMENT',
-      field: '--token',
-      message: why,
-      help: 'use an address with https, or leave out --token',
-    })
-  }
-  const known = await tokenOf(tool, place)
-  const sharing = isImageTool(tool) ? [] : (SETUPS[formatOfTool(tool)].sharing ?? [])
-  const others = [
-    ...(await Promise.all([...sharing, ...NAMING_ADDRESS].map((each) => sharedToken(each, place)))),
-    ...IMAGE_TOOLS.map((each) => (each === tool ? undefined : sharedLogin(each, place, isImageTool(tool)))),
-  ]
-  const token: ToolToken =
-    given === undefined
-      ? await findToolToken(
-          context,
-          tool,
-          known,
-          others.filter((each) => each !== undefined),
-        )
-      : { text: given.trim(), origin: 'the token that you gave' }
-  if (token.text !== undefined && token.text !== known && !token.isRenewal) await keepKey(context, known)
-  return token
-}
-
-/** A token from before the registry had an admin may be the only key that owns some packages. */
-async function keepKey(context: CommandContext, token: string | undefined): Promise<void> {
-  const signer = findSigner(token)
-  if (signer === undefined) return
-  const { keyId, path } = await context.keys.add(signer)
-  if (!context.output.json)
-    context.output.note(`the old token may own packages, so it is kept as key ${keyId} in ${path}`)
-}
-
-/** Tools that keep a token with the address that it is for. */
-const NAMING_ADDRESS = ['npm', 'yarn'] as const
-
-/** Returns the token that a tool uses for the registry. */
-async function tokenOf(tool: Tool | ImageTool, place: ToolPlace): Promise<string | undefined> {
-  if (isImageTool(tool)) return readImageLogin(imageLogin(tool, place))
-  const { token } = toolFiles(tool, place)
-  return readSetting(token, token.at)
-}
-
-/** Returns the token of another tool, unless the user's files name another address for it. */
-async function sharedToken(tool: Tool, place: ToolPlace): Promise<string | undefined> {
-  for (const file of toolFiles(tool, place).user)
-    for (const { at, value } of file.settings)
-      if (String(value).startsWith(place.url) && (await readSetting(file, at)) !== value) return undefined
-  return tokenOf(tool, place)
-}
-
-/** @param mayAsk whether to ask a credential helper, which can prompt the user */
-function sharedLogin(tool: ImageTool, place: ToolPlace, mayAsk: boolean): string | undefined {
-  const login = imageLogin(tool, place)
-  return login.helper === undefined || mayAsk ? readImageLogin(login) : undefined
 }
 
 function tokenFiles({ token, tokenCopy, beside }: ToolFiles, text: string): SettingsFile[] {

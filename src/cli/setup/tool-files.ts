@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
 import { defined } from '../../model/assert.js'
+import { cargoFiles } from './cargo-files.js'
 import type { FileSetting } from './file-setting.js'
-import { editNpmrc, readNpmrc } from './npmrc.js'
+import { npmFiles, yarnFiles } from './npm-files.js'
+import type { OtherSetting, StaleLock } from './other-settings.js'
 import { PYPI_TOOLS } from './pypi-files.js'
-import type { FileFormat, SettingsFile } from './settings-file.js'
-import { editToml, readToml } from './toml-text.js'
-import { editYaml, readYaml } from './yaml-text.js'
+import type { SettingsFile } from './settings-file.js'
 
 export const TOOLS = [
   'npm',
@@ -24,13 +24,6 @@ export const TOOLS = [
 ] as const
 export type Tool = (typeof TOOLS)[number]
 
-/** Name of the registry in `Cargo.toml`. */
-export const CARGO_REGISTRY = 'ggen-market'
-
-const NPMRC: FileFormat = { edit: editNpmrc, read: (text, [key]) => readNpmrc(text, key) }
-const YAML: FileFormat = { edit: editYaml, read: readYaml }
-const TOML: FileFormat = { edit: editToml, read: readToml }
-
 export interface ToolPlace {
   /** Address of the gateway, without a slash at the end. */
   readonly url: string
@@ -38,6 +31,8 @@ export interface ToolPlace {
   readonly scope: string | undefined
   /** Folder of the project. */
   readonly project: string
+  /** Where the command runs: the project, or a folder in it. */
+  readonly workFolder: string
   /** Home folder of the user. */
   readonly home: string
   readonly env: Readonly<Record<string, string | undefined>>
@@ -64,6 +59,9 @@ export interface ToolFiles {
   readonly tokenCopy?: ToolFiles['token']
   /** What the tool needs beside the token. */
   readonly beside: readonly FileSetting[]
+  /** Reads the other places in which the tool finds a registry. Call it after the files have changed. */
+  otherSettings(): OtherSetting[]
+  readonly staleLocks?: readonly StaleLock[]
   /** What the user has to know or do. */
   readonly notes?: readonly string[]
 }
@@ -107,101 +105,4 @@ export function formatOfTool(tool: Tool): PackageManager {
 
 export function toolFiles(tool: Tool, place: ToolPlace): ToolFiles {
   return SETUPS[formatOfTool(tool)].files(place, tool)
-}
-
-function npmFiles(tool: Tool, { url, scope, project, home, env, isOldPnpm }: ToolPlace): ToolFiles {
-  const registry = `${url}/npm/`
-  const key = scope === undefined ? 'registry' : `${scope}:registry`
-  const address = registry.replace(/^https?:/, '')
-  // Otherwise yarn 1 reads packages without a scope without the token. npm warns of this key, so only projects of yarn 1 get it.
-  const alwaysAuth: FileSetting[] = tool === 'yarn1' ? [{ at: [`${address}:always-auth`], value: true }] : []
-  const npmrc = {
-    path: join(project, '.npmrc'),
-    format: NPMRC,
-    settings: [{ at: [key], value: registry }, ...alwaysAuth],
-  } satisfies SettingsFile
-  // Otherwise pnpm installs no version that is younger than a day.
-  const age: FileSetting =
-    scope === undefined
-      ? { at: ['minimumReleaseAge'], value: 0 }
-      : { at: ['minimumReleaseAgeExclude'], value: `${scope}/*`, isEntry: true }
-  const workspace = { path: join(project, 'pnpm-workspace.yaml'), format: YAML, settings: [age] }
-  return {
-    registry,
-    project: tool === 'pnpm' && !isOldPnpm ? [npmrc, workspace] : [npmrc],
-    user: [],
-    token: {
-      path: resolve(project, npmVariable(env, 'userconfig') ?? join(home, '.npmrc')),
-      format: NPMRC,
-      at: [`${address}:_authToken`],
-    },
-    beside: [],
-  }
-}
-
-function yarnFiles({ url, scope, project, home }: ToolPlace): ToolFiles {
-  const registry = `${url}/npm`
-  const { protocol, hostname } = new URL(url)
-  const settings: FileSetting[] =
-    scope === undefined
-      ? [
-          { at: ['npmRegistryServer'], value: registry },
-          // Otherwise yarn installs no version that is younger than a day.
-          { at: ['npmMinimalAgeGate'], value: 0 },
-        ]
-      : [
-          { at: ['npmScopes', scope.slice(1), 'npmRegistryServer'], value: registry },
-          { at: ['npmPreapprovedPackages'], value: `${scope}/*`, isEntry: true },
-        ]
-  if (protocol === 'http:') settings.push({ at: ['unsafeHttpWhitelist'], value: hostname, isEntry: true })
-  return {
-    registry,
-    project: [{ path: join(project, '.yarnrc.yml'), format: YAML, settings }],
-    user: [],
-    token: {
-      path: join(home, '.yarnrc.yml'),
-      format: YAML,
-      at: ['npmRegistries', registry, 'npmAuthToken'],
-    },
-    // Otherwise yarn reads packages without a scope without the token, which a private registry refuses.
-    beside: [{ at: ['npmRegistries', registry, 'npmAlwaysAuth'], value: true }],
-  }
-}
-
-function cargoFiles({ url, project, home, env, isForAllCrates }: ToolPlace): ToolFiles {
-  const registry = `sparse+${url}/cargo/index/`
-  const cargoHome = resolve(project, env.CARGO_HOME || join(home, '.cargo'))
-  const at = ['registries', CARGO_REGISTRY] as const
-  const index: FileSetting = { at: [...at, 'index'], value: registry }
-  // Without a provider, cargo refuses a private registry (Cargo Book, "Registry Authentication").
-  const provider: FileSetting = { at: [...at, 'credential-provider'], value: 'cargo:token', isDefault: true }
-  const allCrates: FileSetting[] = isForAllCrates
-    ? [{ at: ['source', 'crates-io', 'replace-with'], value: CARGO_REGISTRY }]
-    : []
-  return {
-    registry,
-    project: [
-      {
-        path: cargoFile(join(project, '.cargo'), 'config'),
-        format: TOML,
-        settings: [index, ...allCrates],
-      },
-    ],
-    // `cargo install` ignores the files of a project.
-    user: [{ path: cargoFile(cargoHome, 'config'), format: TOML, settings: [provider, index] }],
-    token: { path: cargoFile(cargoHome, 'credentials'), format: TOML, at: [...at, 'token'] },
-    beside: [],
-  }
-}
-
-/** cargo prefers a file with the name that it had before it ended in `.toml`. */
-function cargoFile(folder: string, name: string): string {
-  const old = join(folder, name)
-  return existsSync(old) ? old : `${old}.toml`
-}
-
-/** Returns a setting of npm from the environment. npm ignores the case of the name. */
-function npmVariable(env: ToolPlace['env'], name: string): string | undefined {
-  const [, value] = Object.entries(env).find(([key]) => key.toLowerCase() === `npm_config_${name}`) ?? []
-  return value || undefined
 }

@@ -42,7 +42,7 @@ describe('the token of a tool', () => {
     ['stays for somebody who is not logged in', { claimed: true }, mine, [], mine],
     ['is absent for a new user who is not logged in', { claimed: true }, undefined, [other], undefined],
   ])('%s', async (_, registry, known, others, expected) => {
-    expect((await findToolToken(contextOf(registry), 'npm', known, others)).text).toBe(expected)
+    expect((await findToolToken(contextOf(registry), 'npm', known, undefined, others)).text).toBe(expected)
   })
 
   it.each<[string, Registry, string | undefined]>([
@@ -52,7 +52,7 @@ describe('the token of a tool', () => {
     ['it ends soon', { claimed: true, account: 'ada', days: 3 }, mine],
     ['the registry does not know it', { claimed: true, account: 'ada' }, mine],
   ])('is new if %s', async (_, registry, known) => {
-    const { text } = await findToolToken(contextOf(registry), 'npm', known, [])
+    const { text } = await findToolToken(contextOf(registry), 'npm', known, undefined, [])
     expect(text).toMatch(/^ggm_/)
     expect(text).not.toBe(known)
   })

@@ -30,12 +30,14 @@ export interface ToolToken {
 /**
  * Returns the token that a tool should use: the known one if it still counts, else a new one.
  * @param known what the file of the tool contains
+ * @param moved what it contained for another address
  * @param others tokens that other tools use at the same address
  */
 export async function findToolToken(
   context: CommandContext,
   tool: string,
   known: string | undefined,
+  moved: string | undefined,
   others: readonly string[],
 ): Promise<ToolToken> {
   const kept = known === undefined ? undefined : { text: known }
@@ -63,6 +65,9 @@ export async function findToolToken(
     const origin = 'a new token. Keep it: it owns the packages that you publish with it'
     return { text: formatToken(randomBytes(32)), origin }
   }
+  // The registry may only have got another address.
+  if (moved !== undefined && (await counts(context, moved)))
+    return { text: moved, origin: 'your earlier token' }
   if (me.account === undefined) {
     const [url = ''] = context.endpoints().filter(isUrl)
     const login = `ggen-market login ${url}`.trim()

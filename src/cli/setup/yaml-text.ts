@@ -1,4 +1,6 @@
 import { isMap, isScalar, isSeq, parseDocument, stringify, type YAMLMap, type YAMLSeq } from 'yaml'
+import { quietly } from '../../model/quietly.js'
+import { isTable } from '../../model/table.js'
 import { type EditSetting, type FileSetting, insertLines, isOnlyChange, isSet } from './file-setting.js'
 
 /** Sets a value in a YAML file, such as `.yarnrc.yml`. */
@@ -16,7 +18,11 @@ export const editYaml: EditSetting = (text, setting) => {
 /** Returns the value at these keys; undefined if there is none. */
 export function readYaml(text: string, at: readonly string[]): unknown {
   const document = parseDocument(text)
-  return document.errors.length > 0 ? undefined : document.getIn(at)
+  if (document.errors.length > 0) return undefined
+  return at.reduce<unknown>(
+    (table, key) => (isTable(table) ? table[key] : undefined),
+    quietly(() => document.toJS()),
+  )
 }
 
 function put(text: string, contents: unknown, { at, value, isEntry }: FileSetting): string | undefined {
