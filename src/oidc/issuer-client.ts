@@ -101,9 +101,15 @@ export class IssuerClients {
       for (const allow of execute) allow(configuration)
       return configuration
     }
-    const basic = configured(client.ClientSecretBasic(secret))
+    const basic = configured(basicAuthentication(secret))
     return takesPost ? [configured(client.ClientSecretPost(secret)), basic] : [basic]
   }
+}
+
+/** The library also encodes `-`, `_` and `.`, which OAuth does not demand. Some issuers decode nothing, and most ids and secrets have these. */
+function basicAuthentication(secret: string): client.ClientAuth {
+  return (_server, { client_id: clientId }, _body, headers) =>
+    headers.set('authorization', `Basic ${btoa([clientId, secret].map(encodeURIComponent).join(':'))}`)
 }
 
 /** An issuer may list both ways to send a secret, and hold each client to one of them. The way that works comes first from then on. */

@@ -17,16 +17,33 @@ function refusalIn(
 
 /** Whether an issuer has refused the client's id or secret. Keycloak calls a wrong secret `unauthorized_client`. */
 export function isUnknownClient(error: unknown): boolean {
-  return ['invalid_client', 'unauthorized_client'].includes(refusalIn(error)?.code ?? '')
+  return (
+    statusIn(error) === 401 ||
+    ['invalid_client', 'unauthorized_client'].includes(refusalIn(error)?.code ?? '')
+  )
+}
+
+/** Whether the token endpoint has answered as OAuth says, whatever it has refused. */
+export function isOauthRefusal(error: unknown): boolean {
+  return refusalIn(error) !== undefined
+}
+
+function statusIn(error: unknown): number | undefined {
+  const { status, cause } = Object(error)
+  return cause instanceof Response ? cause.status : status
 }
 
 /** Says why a code gave no tokens. @param secret is left out, should the issuer repeat it */
 export function describeRefusal(error: unknown, secret: string | undefined): string {
   const refusal = refusalIn(error)
-  if (refusal === undefined) return ownErrorIn(error)?.message ?? 'the issuer did not confirm who you are'
+  if (refusal === undefined) {
+    const status = statusIn(error)
+    const answer = status === undefined ? '' : `: its token endpoint answered with status ${status}`
+    return ownErrorIn(error)?.message ?? `the issuer did not confirm who you are${answer}`
+  }
   const text = [refusal.code, refusal.description].filter(Boolean).join(': ')
   const redacted = secret === undefined ? text : text.replaceAll(secret, '…')
-  return `the issuer refused: ${redacted.slice(0, REASON_LENGTH_MAX)}`
+  return `the issuer refused: ${redacted.slice(0, REASON_LENGTH_MAX).replace(/\.$/, '')}`
 }
 
 /** Says why an issuer could not be discovered. */

@@ -1,4 +1,7 @@
 import { createHash } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { LOGIN_LIMITS } from '../../src/access/login-limits.js'
@@ -79,14 +82,46 @@ test('sso set saves the rule of an issuer that is down, and says so', async () =
   await run('access issuer remove http://127.0.0.1:1')
 })
 
+test.each([
+  [400, 'text/html', '<h1>no</h1>', /token endpoint answered with status 400/],
+  [401, 'application/json', '{"error":"unauthorized"}', /refused: unauthorized.*set its secret again/],
+])('sso set says that a token endpoint answers with %d', async (status, type, body, warning) => {
+  const sent: unknown[] = []
+  const server = createServer((request, response) => {
+    if (request.url === '/token') {
+      sent.push(request.headers.authorization)
+      return response.writeHead(status, { 'content-type': type }).end(body)
+    }
+    const about = {
+      issuer: address,
+      jwks_uri: `${address}/keys`,
+      token_endpoint: `${address}/token`,
+      keys: [{}],
+    }
+    return response.setHeader('content-type', 'application/json').end(JSON.stringify(about))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const address: string = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const flags = '--client-id my-id --allow * --private-network --client-secret-file -'
+  const { err } = await run(`sso set ${address} ${flags}`, { input: 'a-b_c' })
+  await run(`access issuer remove ${address}`)
+  server.close().closeAllConnections()
+  expect(err).toMatch(warning)
+  expect(sent).toEqual([`Basic ${btoa('my-id:a-b_c')}`])
+})
+
 test('sso set tells a missing and a wrong secret from the right one, which works without a restart', async () => {
   const flags = '--client-id packages --allow groups=staff --oauth-scope groups --private-network'
   expect((await run(`sso set ${issuer.address} ${flags}`)).err).toMatch(
     /invalid_client.*--client-secret-file/,
   )
-  expect((await setSecret('mistyped')).err).toMatch(/invalid_client.*set its secret again/)
+  expect(await setSecret('mistyped')).toMatchObject({
+    code: 4,
+    err: expect.stringMatching(/set its secret again/),
+  })
   expect((await signIn()).get('error')).toMatch(/^the issuer refused: invalid_client/)
   expect((await setSecret(`\ufeff${CLIENT.secret}\r\n`)).err).not.toContain('warning')
+  expect((await run(`sso set ${issuer.address} --client-id mistyped`)).err).toContain('would lose the secret')
   expect([...(await signIn()).keys()]).toEqual(['id_token', 'access_token'])
 })
 
@@ -131,7 +166,10 @@ test('the token of a real sign-in finishes no test, and a test says why a sign-i
   await using client = anonymous()
   await expect(client.people.finishSsoTest(tokens)).rejects.toMatchObject({ reason: 'CALLER_UNKNOWN' })
   issuer.claims.set('7', { preferred_username: 'kim', groups: ['other'] })
-  expect((await runTest()).out).toContain('this person cannot sign in: it needs groups=staff: ask')
+  expect(await runTest()).toMatchObject({
+    code: 7,
+    out: expect.stringContaining('would read: it needs groups=staff'),
+  })
 })
 
 test('claims above the limit of a test are refused on the page', async () => {

@@ -42,6 +42,25 @@ const npm = [
       hasLock: true,
       uses: 'only',
     },
+    {
+      tool,
+      about: 'a lock of a registry with another layout',
+      files: { '.npmrc': 'registry=OLD/\n' },
+      hasLock: true,
+      oldArchive: '/download/@acme/core/1.0.0/abcdef.tgz',
+      uses: 'only',
+    },
+    {
+      tool,
+      about: 'a project beside the members of a workspace',
+      files: {
+        'package.json': '{"private": true, "workspaces": ["packages/*"]}',
+        'examples/a/package.json': '{}',
+      },
+      folder: 'examples/a',
+      uses: 'only',
+      says: 'changed ~/project/examples/a/.npmrc',
+    },
   ]),
   ...[
     ['npm', 'NPM_CONFIG_REGISTRY'],
@@ -129,6 +148,32 @@ const npm = [
   },
 ]
 
+const MEMBER = {
+  'package.json': '{"private": true, "workspaces": ["packages/*"]}',
+  'packages/a/package.json': '{"name": "a", "version": "1.0.0"}',
+  'packages/a/.npmrc': 'registry=OLD/\n',
+}
+
+npm.push(
+  { tool: 'npm', about: 'the file of a member', files: MEMBER, folder: 'packages/a', uses: 'only' },
+  {
+    tool: 'yarn1',
+    about: 'the file of a member',
+    files: MEMBER,
+    folder: 'packages/a',
+    uses: 'not',
+    says: 'packages/a/.npmrc wins',
+  },
+  {
+    tool: 'npm',
+    about: "a token in the project's file, from a variable that is not set",
+    files: { '.npmrc': `OUR_HOST/npm/:_authToken=\${NPM_TOKEN}\n` },
+    uses: 'only',
+    says: 'wins over your token',
+    failsCheck: true,
+  },
+)
+
 const cargo = [
   {
     tool: 'cargo',
@@ -190,10 +235,13 @@ const pip = [
   },
   { about: 'PIP_FIND_LINKS', env: { PIP_FIND_LINKS: 'OLD/' }, uses: 'also', says: 'has PIP_FIND_LINKS' },
   {
-    about: 'an extra index in requirements.txt',
-    files: { 'requirements.txt': '--extra-index-url OLD/\nacme-core\n' },
+    about: 'an extra index in a file that requirements.txt includes',
+    files: {
+      'requirements.txt': '-r lists/base.txt\n',
+      'lists/base.txt': '--extra-index-url OLD/\nacme-core\n',
+    },
     uses: 'also',
-    says: 'requirements.txt also has --extra-index-url',
+    says: 'base.txt also has --extra-index-url',
   },
 ].map((each) => ({ tool: 'pip', ...each }))
 

@@ -17,6 +17,7 @@ import { runWithLoopbackOnly } from '../upstream/loopback-only.mjs'
 import { CASES, TOOLS } from './cases.mjs'
 
 const SECRET = 'password-of-the-old-registry'
+const ARCHIVE = '/@acme/core/-/core-1.0.0.tgz'
 const COMMAND_MS_MAX = 120_000
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const python = pythonPrograms('clients')
@@ -31,13 +32,13 @@ const archive = tarGzOf([['package/package.json', '{"name": "@acme/core", "versi
 const wheel = wheelOf({ name: 'acme-core', version: '1.0' })
 
 /** A registry with one npm package, which notes each request. cargo sends a token only after a 401. */
-async function startRegistry(npmPath) {
+async function startRegistry(archivePath) {
   const requests = []
   const server = createServer((request, response) => {
     const { authorization = '' } = request.headers
     requests.push(`${authorization} ${Buffer.from(authorization.slice('Basic '.length), 'base64')}`)
     request.resume()
-    const dist = { tarball: `${url}${npmPath}/@acme/core/-/core-1.0.0.tgz`, shasum: hash('sha1', archive) }
+    const dist = { tarball: `${url}${archivePath}`, shasum: hash('sha1', archive) }
     const versions = { '1.0.0': { name: '@acme/core', version: '1.0.0', dist } }
     const time = { '1.0.0': '2020-01-01T00:00:00Z' }
     if (request.url.endsWith('.tgz')) response.end(archive)
@@ -61,12 +62,13 @@ function pathFor(tool, home) {
 }
 
 /** A user with the files and variables of a case. */
-function userOf({ tool, files, env = {} }, oldUrl) {
+function userOf({ tool, files, env = {}, folder = '' }, oldUrl, ourUrl) {
   const home = mkdtempSync(join(work, `${tool}-`))
   const filled = (text) =>
     text
       .replaceAll('OLD_LOGIN', oldUrl.replace('//', '//me:SECRET@'))
       .replaceAll('OLD_HOST', oldUrl.replace('http:', ''))
+      .replaceAll('OUR_HOST', ourUrl.replace('http:', ''))
       .replaceAll('OLD', oldUrl)
       .replaceAll('SECRET', SECRET)
   mkdirSync(join(home, 'project'))
@@ -94,7 +96,11 @@ function userOf({ tool, files, env = {} }, oldUrl) {
   }
   const run = (program, args, more = {}) =>
     new Promise((resolve) => {
-      const options = { cwd: join(home, 'project'), env: { ...variables, ...more }, timeout: COMMAND_MS_MAX }
+      const options = {
+        cwd: join(home, 'project', folder),
+        env: { ...variables, ...more },
+        timeout: COMMAND_MS_MAX,
+      }
       const done = (error, stdout, stderr) =>
         resolve({ code: error?.code ?? 0, stdout, said: `${stdout}${stderr}`.replaceAll(home, '~') })
       execFile(program, args, options, done).stdin.end()
@@ -105,7 +111,7 @@ function userOf({ tool, files, env = {} }, oldUrl) {
 async function tryCase(each, ours, old) {
   const { tool, flags = [] } = each
   const { command, fromLock } = { ...TOOLS[tool], ...each }
-  const user = userOf(each, old.url)
+  const user = userOf(each, old.url, ours.url)
   const setup = (more, env) =>
     user.run(
       process.execPath,
@@ -130,7 +136,11 @@ async function tryCase(each, ours, old) {
   }
   const checked = await setup(['--check', '--json'])
   const withoutTool = await setup(['--check', '--json'], { PATH: '' })
-  expect(checked.code, each.uses === 'only' ? 0 : 4, `the exit code of --check: ${checked.said}`)
+  expect(
+    checked.code,
+    each.uses === 'only' && !each.failsCheck ? 0 : 4,
+    `the exit code of --check: ${checked.said}`,
+  )
   expect(JSON.parse(withoutTool.stdout).uses, each.uses, 'what the files alone say')
   if (each.uses !== 'not')
     expect(JSON.parse(checked.stdout).askedTool, tool !== 'twine', 'the tool was asked')
@@ -148,7 +158,10 @@ const waiting = CASES.filter(({ tool }) => named.length === 0 || named.includes(
 let failures = 0
 async function tryWaiting() {
   for (let each = waiting.shift(); each !== undefined; each = waiting.shift()) {
-    const registries = [await startRegistry('/npm'), await startRegistry('')]
+    const registries = [
+      await startRegistry(`/npm${ARCHIVE}`),
+      await startRegistry(each.oldArchive ?? ARCHIVE),
+    ]
     const failure = await tryCase(each, ...registries).catch((error) => error)
     for (const registry of registries) registry.close()
     console.log(

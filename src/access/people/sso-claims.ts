@@ -15,7 +15,7 @@ const SHOWN = { valueLengthMax: 300, lengthMax: 1_500 } as const
 const TECHNICAL =
   /^(iss|aud|exp|iat|nbf|jti|azp|nonce|sid|typ|acr|auth_time|session_state|\w+_hash|_claim_sources)$/
 
-const NAME_CLAIMS = ['preferred_username', 'email', 'name']
+const NAME_CLAIMS = ['preferred_username', 'email', 'name', 'username', 'cognito:username']
 
 /** Dots lead into nested claims, as in `realm_access.roles`, unless a claim has that whole name. */
 function claimOf(token: IdToken, claim: string): unknown {

@@ -92,9 +92,16 @@ function lineOf({ issuer, title, privateNetwork, ...uses }: ShownIssuer): string
   return `${title}: ${issuer}${privateNetwork ? ' (private network)' : ''}, ${usesOf(uses)}`
 }
 
-function usesOf({ audience, clientId }: Pick<ShownIssuer, 'audience' | 'clientId'>): string {
+function usesOf({
+  audience,
+  clientId,
+  hasClientSecret,
+}: Pick<ShownIssuer, 'audience' | 'clientId' | 'hasClientSecret'>): string {
   const builds = audience === undefined ? [] : [`CI jobs for ${audience}`]
-  const people = clientId === undefined ? [] : [`people by the client ${clientId}`]
+  const people =
+    clientId === undefined
+      ? []
+      : [`people by the client ${clientId}${hasClientSecret ? ', with a secret' : ''}`]
   return [...builds, ...people].join(', ')
 }
 

@@ -45,7 +45,9 @@ export const ssoCommand: AddCommand = (parent, context) => {
     .option('--private-network', 'The issuer may have an address of a private network, and plain HTTP')
     .addHelpText(
       'after',
-      example('sso set https://login.example.org --client-id packages --allow groups=developers'),
+      example(
+        'sso set https://login.example.org --client-id packages --client-secret-file secret.txt --allow groups=developers',
+      ),
     )
     .action((issuer, options, command) => setSso(context(command), issuerOf(issuer), options))
   ofRule(sso.command('test'))
@@ -140,7 +142,10 @@ async function show(context: CommandContext): Promise<void> {
 async function remove(context: CommandContext, options: IssuerOption): Promise<void> {
   const issuer = await issuerFor(context, options)
   const { changed, index } = await context.changeAccess({ action: 'removeSsoRule', issuer })
-  context.output.result({ issuer, changed, index }, [`${issuer} has no SSO rule any more`])
+  context.output.result({ issuer, changed, index }, [
+    `${issuer} has no SSO rule any more`,
+    `to remove its button too: ggen-market access issuer remove ${issuer}`,
+  ])
 }
 
 function bad(field: string, message: string, help: string): MarketplaceError {

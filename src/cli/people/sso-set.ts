@@ -9,6 +9,8 @@ import { decodeFileText } from '../../model/file-text.js'
 import { LIMITS } from '../../model/limit.js'
 import { quoted } from '../../model/quoted.js'
 import type { CommandContext, Shell } from '../command-context.js'
+import { EXIT, ToldInResult } from '../exit-code.js'
+import type { Output } from '../output.js'
 import { ruleLines } from './sso-rule-lines.js'
 
 export interface SetOptions {
@@ -38,6 +40,12 @@ export async function setSso(context: CommandContext, issuer: string, options: S
     const clientId = options.clientId ?? listed?.clientId
     if (clientId === undefined)
       throw bad('--client-id', 'the OAuth client is missing', 'create one at the issuer, and add --client-id')
+    if (listed?.hasClientSecret && clientId !== listed.clientId && clientSecretFile === undefined)
+      throw bad(
+        '--client-id',
+        `another client would lose the secret of ${listed.clientId}`,
+        'add --client-secret-file, or --no-client-secret-file if the new client has none',
+      )
     const settings = settingsOf(issuer, options, before)
     const isPrivate = options.privateNetwork ?? listed?.privateNetwork ?? false
     if (!isPrivate && !issuer.startsWith('https:'))
@@ -73,9 +81,14 @@ export async function setSso(context: CommandContext, issuer: string, options: S
   })
   const { output } = context
   output.result({ ...rule, changed, problems }, ruleLines(rule, teams))
-  if (output.json) return
+  if (!output.json) advise(output, problems, rule.teams.length > 0)
+  // A script that replaces the secret must not take this for a success.
+  if (secret !== undefined && problems.length > 0) throw new ToldInResult(EXIT.conflict)
+}
+
+function advise(output: Output, problems: readonly string[], mapsGroups: boolean): void {
   for (const problem of problems) output.note(`warning: ${problem}`)
-  if (rule.teams.length === 0)
+  if (!mapsGroups)
     output.note('people enter as readers. Let a group give a team: ggen-market sso map GROUP TEAM')
   if (problems.length === 0) output.note('the issuer answers. See which claims arrive: ggen-market sso test')
 }

@@ -6,6 +6,7 @@ import type { ShownSsoTest } from '../../client/calls/people-calls.js'
 import { MarketplaceError } from '../../model/error.js'
 import { unlessPassing } from '../access/web-login.js'
 import type { CommandContext } from '../command-context.js'
+import { EXIT, ToldInResult } from '../exit-code.js'
 import { linkUrl } from './invite-command.js'
 
 /** `ggen-market sso test` */
@@ -36,6 +37,7 @@ export async function testSso(
     })
   })
   output.result({ issuer, ...result }, testLines(result))
+  if (result.refusal !== undefined) throw new ToldInResult(EXIT.denied)
 }
 
 /** Claims and groups are written as JSON, so that spaces and control characters can be seen. */
@@ -56,6 +58,6 @@ export function testLines(result: ShownSsoTest): string[] {
     ...absentGroups.map(absentLine),
     refusal === undefined
       ? `this person can sign in, as ${account}`
-      : `this person cannot sign in: ${refusal}`,
+      : `a sign-in would be refused. The person would read: ${refusal}`,
   ]
 }

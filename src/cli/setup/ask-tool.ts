@@ -40,7 +40,8 @@ type Question = (run: Run, place: ToolPlace, registry: string) => Promise<string
 
 /** twine has no command that says it. */
 const QUESTIONS: Readonly<Partial<Record<Tool, Question>>> = {
-  npm: (run, { scope }) => askNpmConfig(run, ['npm', 'config', 'get', '--no-workspaces'], scope),
+  // In a member of a workspace, npm reads only the settings of its root, and refuses `config`.
+  npm: (run, { scope, project }) => askNpmConfig(run, ['npm', 'config', 'get', '--prefix', project], scope),
   pnpm: (run, { scope }) => askNpmConfig(run, ['pnpm', 'config', 'get'], scope),
   yarn: askYarn,
   yarn1: askYarn1,

@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { quietly } from '../../model/quietly.js'
 import type { FileSetting } from './file-setting.js'
 import { staleNpmLocks } from './npm-locks.js'
 import {
@@ -35,7 +37,7 @@ export function npmFiles(tool: Tool, place: ToolPlace): ToolFiles {
   // Otherwise pnpm installs no version that is younger than a day.
   const age: FileSetting =
     scope === undefined
-      ? { at: ['minimumReleaseAge'], value: 0 }
+      ? { at: ['minimumReleaseAge'], value: 0, isDefault: true }
       : { at: ['minimumReleaseAgeExclude'], value: `${scope}/*`, isEntry: true }
   const workspace = { path: join(project, 'pnpm-workspace.yaml'), format: YAML, settings: [age] }
   return {
@@ -63,7 +65,7 @@ export function yarnFiles(place: ToolPlace): ToolFiles {
       ? [
           { at: ['npmRegistryServer'], value: registry },
           // Otherwise yarn installs no version that is younger than a day.
-          { at: ['npmMinimalAgeGate'], value: 0 },
+          { at: ['npmMinimalAgeGate'], value: 0, isDefault: true },
         ]
       : [
           { at: ['npmScopes', scope.slice(1), 'npmRegistryServer'], value: registry },
@@ -94,4 +96,12 @@ export function yarnFiles(place: ToolPlace): ToolFiles {
 function aboutAuthority({ authority, env }: ToolPlace, tool: Tool): string[] {
   if (authority === undefined || env.NODE_EXTRA_CA_CERTS) return []
   return [`for a private CA, ${tool} needs NODE_EXTRA_CA_CERTS=${authority}`]
+}
+
+export function npmWorkspaceMembers(manifest: string, folder: string): string[] | undefined {
+  const ofPnpm = join(folder, 'pnpm-workspace.yaml')
+  const { workspaces } = Object(quietly(() => JSON.parse(manifest.replace(/^\ufeff/, ''))))
+  if (workspaces === undefined && !existsSync(ofPnpm)) return undefined
+  const lists = [workspaces?.packages ?? workspaces, readYaml(textOf(ofPnpm), ['packages'])]
+  return lists.flat().filter((each) => typeof each === 'string')
 }

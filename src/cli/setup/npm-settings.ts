@@ -1,6 +1,7 @@
 // The places beside those of `setup` in which npm, pnpm, yarn and bun find a registry or a password.
 import { dirname, join, resolve } from 'node:path'
 import { quietly } from '../../model/quietly.js'
+import { looksLikeToken } from '../../trust/token-text.js'
 import { readAllNpmrc } from './npmrc.js'
 import {
   ENVIRONMENT,
@@ -37,18 +38,34 @@ export function userNpmrc({ env, project, home }: ToolPlace): string {
 
 /** For the tools that read `.npmrc`. */
 export function otherNpmSettings(tool: Tool, place: ToolPlace, registry: string): OtherSetting[] {
-  const { project, home, env } = place
-  const ofFile = (path: string) => inNpmrc(path, false, readAllNpmrc(textOf(path)), [''])
+  const { project, workFolder, home, env } = place
+  const nested = tool === 'yarn1' ? foldersBelow(project, workFolder) : []
+  const ofFile = (path: string, wins = false) => inNpmrc(path, wins, readAllNpmrc(textOf(path)), [''])
   const all = [
     inNpmrc(ENVIRONMENT, true, env, variablePrefixes(tool, place)),
     ...(tool === 'pnpm' ? [inPnpmWorkspace(join(project, 'pnpm-workspace.yaml'))] : []),
     ...(tool === 'bun' ? [inBunfig(join(project, 'bunfig.toml'))] : []),
     ...(tool === 'bun' ? [inBunfig(join(env.XDG_CONFIG_HOME || home, '.bunfig.toml'))] : []),
+    ...nested.map((folder) => ofFile(join(folder, '.npmrc'), true)),
     ofFile(join(project, '.npmrc')),
     ofFile(userNpmrc(place)),
     ...(tool === 'yarn1' ? [project, home].map((folder) => inYarn1rc(join(folder, '.yarnrc'))) : []),
   ]
-  return [...othersAmong(all, place, registry), ...inManifest(place, registry)]
+  return [
+    ...othersAmong(all, place, registry),
+    ...inManifest(place, registry),
+    ...tokenInProject(place, registry),
+  ]
+}
+
+function tokenInProject({ project, env }: ToolPlace, registry: string): OtherSetting[] {
+  const path = join(project, '.npmrc')
+  const name = `${registry.replace(/^https?:/, '')}:_authToken`
+  const token = readAllNpmrc(textOf(path))[name]?.replace(
+    /\$\{(\w+)\??\}/g,
+    (_, variable) => env[variable] ?? '',
+  )
+  return token === undefined || looksLikeToken(token) ? [] : [{ place: path, name, effect: 'token' }]
 }
 
 export function otherYarnSettings(place: ToolPlace, registry: string): OtherSetting[] {

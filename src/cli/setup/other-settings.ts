@@ -4,7 +4,7 @@ import { quietly } from '../../model/quietly.js'
 import { readIfAny } from '../../runtime/absent.js'
 import { looksLikeToken } from '../../trust/token-text.js'
 
-/** A setting that names another registry. */
+/** A setting that names another registry, or another token. */
 export interface OtherSetting {
   /** A file, or {@link ENVIRONMENT}. */
   readonly place: string
@@ -15,8 +15,9 @@ export interface OtherSetting {
    * - `adds`: it asks both, and may take a package with a private name from the other.
    * - `scope`: one scope of npm comes from there.
    * - `publish`: the tool publishes there.
+   * - `token`: the tool sends that token, and not the one of `setup`.
    */
-  readonly effect: 'wins' | 'adds' | 'scope' | 'publish'
+  readonly effect: 'wins' | 'adds' | 'scope' | 'publish' | 'token'
   /** Such as `@icons`, if the setting is about one. */
   readonly scope?: string
 }
@@ -83,6 +84,13 @@ export function passwordConflict(
   const [holder] = Object.entries(passwords).find(([, each]) => each && !looksLikeToken(String(each))) ?? []
   if (holder === undefined) return undefined
   return `${tool} would send the password of the old registry to this one: ${holder}. ${help}`
+}
+
+/** Returns the variables with a password that the tool sends here in place of its token. */
+export function otherTokens(variables: Readonly<Record<string, string | undefined>>): OtherSetting[] {
+  return Object.entries(variables)
+    .filter(([, value]) => value && !looksLikeToken(value))
+    .map(([name]) => ({ place: ENVIRONMENT, name, effect: 'token' }))
 }
 
 /** Returns the folders from one up to another that holds it, without the latter. */

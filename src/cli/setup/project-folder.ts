@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { readIfAny } from '../../runtime/absent.js'
 import { formatOfTool, SETUPS, type Tool, type ToolPlace } from './tool-files.js'
 
@@ -16,9 +16,23 @@ export function projectFolder(from: string, tool: Tool): string {
   for (let folder = from; ; folder = dirname(folder)) {
     const manifest = readIfAny(join(folder, setup.manifest))
     if (manifest !== undefined) nearest ??= folder
-    if (setup.isWorkspace(manifest ?? '', folder)) return folder
+    const members = setup.workspaceMembers(manifest ?? '', folder)
+    if (members !== undefined)
+      return isMember(members, relative(folder, nearest ?? folder)) ? folder : (nearest ?? folder)
     if (existsSync(join(folder, '.git')) || dirname(folder) === folder) return nearest ?? from
   }
+}
+
+/** @param patterns folders with `*` and `**`. One that begins with `!` excludes */
+function isMember(patterns: readonly string[], path: string): boolean {
+  const fits = (pattern: string) => {
+    const plain = pattern.replace(/^!?(\.\/)?|\/$/g, '').replace(/[.+^$()|[\]\\]/g, '\\$&')
+    const choices = plain.replace(/\{([^{}]*)\}/g, (_, list) => `(${list.replaceAll(',', '|')})`)
+    const source = choices.replace(/\*\*\/?|[*?]/g, (stars) => (stars.length > 1 ? '.*' : '[^/]*'))
+    return new RegExp(`^${source}$`).test(path.replaceAll('\\', '/'))
+  }
+  const matching = patterns.filter(fits)
+  return path === '' || (matching.length > 0 && !matching.some((pattern) => pattern.startsWith('!')))
 }
 
 /** Whether a project says that it uses yarn 1, which ignores the settings of later releases. */

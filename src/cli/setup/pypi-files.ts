@@ -10,6 +10,7 @@ import {
   ENVIRONMENT,
   isSameAddress,
   namingOthers,
+  otherTokens,
   passwordConflict,
   type StaleLock,
   textOf,
@@ -202,7 +203,8 @@ function pdmFiles(place: ToolPlace): ToolFiles {
     ...netrcToken(place),
     tokenCopy: { path: own, format: TOML, at: ['repository', NAME, 'password'] },
     otherSettings: () => [
-      ...otherIndexes(registry, path, readToml(textOf(path), listAt), () => true),
+      ...otherIndexes(registry, path, readToml(textOf(path), listAt), ({ name }) => name !== 'pypi'),
+      ...otherTokens(variablesOf(env, 'PDM_PYPI_PASSWORD', 'PDM_PUBLISH_PASSWORD')),
       ...settingsFiles.flatMap((file) => otherIndexes(registry, file, indexesIn(file), () => true)),
     ],
     staleLocks: staleLock(join(project, 'pdm.lock'), 'pdm lock --update-reuse', () => isMoved),
@@ -234,8 +236,10 @@ function twineFiles(place: ToolPlace): ToolFiles {
     user: [{ path, format: INI, settings, conflict }],
     token: { conflict, path, format: INI, at: [NAME, 'password'] },
     beside: [{ at: [NAME, 'username'], value: USER }],
-    otherSettings: () =>
-      namingOthers(registry, ENVIRONMENT, 'wins', variablesOf(env, 'TWINE_REPOSITORY_URL')),
+    otherSettings: () => [
+      ...namingOthers(registry, ENVIRONMENT, 'wins', variablesOf(env, 'TWINE_REPOSITORY_URL')),
+      ...otherTokens(variablesOf(env, 'TWINE_PASSWORD')),
+    ],
     notes: [
       ...aboutAuthority(place),
       `publish with \`twine upload -r ${NAME} dist/*\`: without -r, twine uploads to PyPI`,
@@ -274,4 +278,11 @@ function staleLock(path: string, command: string, isStale: (text: string) => boo
 
 function aboutAuthority({ mayNeedAuthority }: ToolPlace): string[] {
   return mayNeedAuthority ? ['if the registry has a private CA, repeat this with --ca FILE'] : []
+}
+
+export function uvWorkspaceMembers(manifest: string): string[] | undefined {
+  const workspace = readToml(manifest.replace(/^\ufeff/, ''), ['tool', 'uv', 'workspace'])
+  if (!isTable(workspace)) return undefined
+  const patterns = (key: string) => [workspace[key] ?? []].flat().map(String)
+  return [...patterns('members'), ...patterns('exclude').map((each) => `!${each}`)]
 }

@@ -1,6 +1,6 @@
 // The places beside those of `setup` in which Python's tools find an index.
 import { readdirSync } from 'node:fs'
-import { delimiter, join, resolve } from 'node:path'
+import { delimiter, dirname, join, resolve } from 'node:path'
 import { quietly } from '../../model/quietly.js'
 import { isTable, type Table } from '../../model/table.js'
 import { readIni } from './ini-text.js'
@@ -9,6 +9,7 @@ import {
   isSameAddress,
   namingOthers,
   type OtherSetting,
+  otherTokens,
   textOf,
   variablesOf,
 } from './other-settings.js'
@@ -93,6 +94,10 @@ export function otherUvSettings(
     }),
     ...namingOthers(registry, ENVIRONMENT, 'adds', variablesOf(env, 'UV_INDEX', 'UV_EXTRA_INDEX_URL')),
     ...namingOthers(`${place.url}/pypi/`, ENVIRONMENT, 'publish', variablesOf(env, 'UV_PUBLISH_URL')),
+    ...namingOthers(registry, ENVIRONMENT, 'adds', {
+      UV_FIND_LINKS: env.UV_FIND_LINKS?.split(',').filter(isRemote),
+    }),
+    ...otherTokens(variablesOf(env, 'UV_PUBLISH_TOKEN', 'UV_PUBLISH_PASSWORD')),
     ...inRequirements(place, registry),
   ]
 }
@@ -115,16 +120,23 @@ export function otherIndexes(
 
 /** An option in such a file counts whenever the file is installed. */
 function inRequirements({ project }: ToolPlace, registry: string): OtherSetting[] {
-  const names = quietly(() => readdirSync(project)) ?? []
-  return names
-    .filter((name) => /^(requirements|constraints).*\.(txt|in)$/.test(name))
-    .flatMap((name) => {
-      const path = join(project, name)
-      const options = textOf(path).matchAll(/^\s*(-i|--index-url|--extra-index-url)[\s=]*(\S+)/gm)
-      return [...options].flatMap(([, option = '', url]) =>
-        namingOthers(registry, path, 'adds', { [option]: url }),
-      )
-    })
+  const filesIn = (folder: string, pattern: RegExp) =>
+    (quietly(() => readdirSync(folder)) ?? [])
+      .filter((name) => pattern.test(name))
+      .map((name) => join(folder, name))
+  // The set grows while it is read.
+  const paths = new Set([
+    ...filesIn(project, /(requirements|constraints).*\.(txt|in)$/),
+    ...filesIn(join(project, 'requirements'), /\.(txt|in)$/),
+  ])
+  const found: OtherSetting[] = []
+  for (const path of paths)
+    for (const [, option = '', value = ''] of textOf(path).matchAll(/^\s*(--[\w-]+|-\w)[ \t=]*(\S+)/gm)) {
+      if (/^(-r|-c|--requirement|--constraint)$/.test(option)) paths.add(resolve(dirname(path), value))
+      if (/^(-i|--index-url|--extra-index-url)$/.test(option))
+        found.push(...namingOthers(registry, path, 'adds', { [option]: value }))
+    }
+  return found
 }
 
 function systemFiles({ env }: ToolPlace, name: string): string[] {

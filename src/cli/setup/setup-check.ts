@@ -48,6 +48,7 @@ function warningAbout(tool: string, { place, name, effect }: OtherSetting): stri
     wins: `${name} in ${place} wins over this registry. Remove it`,
     adds: `${place} also has ${name}, so ${tool} may take a package with the name of yours from there. Remove it, and add an upstream to the registry instead`,
     scope: `${name} in ${place} sends that scope to another registry`,
+    token: `${name} in ${place} wins over your token, and is none of this registry. Remove it before ${tool} sends it here`,
     publish: `${name} in ${place} lets ${tool} publish to another registry`,
   }[effect]
 }

@@ -227,6 +227,24 @@ describe('setup', () => {
     expect((await setup(['npm', '--check'], { env })).code).toBe(EXIT.conflict)
   })
 
+  it('keeps a minimum age that the project has chosen', async () => {
+    await writeFile(join(folder, 'pnpm-workspace.yaml'), 'minimumReleaseAge: 4320\n')
+    await writeFile(join(folder, '.yarnrc.yml'), 'npmMinimalAgeGate: 3d\n')
+    for (const tool of ['pnpm', 'yarn']) await setup([tool, '--token', TOKEN])
+    expect(await read('pnpm-workspace.yaml')).toBe('minimumReleaseAge: 4320\n')
+    expect(await read('.yarnrc.yml')).toContain('npmMinimalAgeGate: 3d\n')
+  })
+
+  it.each([
+    ['uv', 'UV_PUBLISH_TOKEN'],
+    ['twine', 'TWINE_PASSWORD'],
+  ])('names an old password that %s would send to a project that is set up already', async (tool, name) => {
+    await setup([tool, '--token', TOKEN])
+    const env = { [name]: 'old' }
+    expect((await setup([tool, '--token', TOKEN], { env })).err).toContain(`warning: ${name} in your`)
+    expect((await setup([tool, '--check'], { env })).code).toBe(EXIT.conflict)
+  })
+
   it('--check writes nothing', async () => {
     expect((await setup(['cargo', '--check'])).code).toBe(EXIT.conflict)
     await expect(read('.cargo/config.toml')).rejects.toThrow('ENOENT')

@@ -168,18 +168,17 @@ async function setup(
           ({ file, path, outcome }) =>
             `  ${outcome} ${path}${file.isSecret && outcome === 'changed' && token.origin !== undefined ? `: ${token.origin}` : ''}`,
         ),
-      ...refused.flatMap(({ file, path }) =>
-        file.conflict === undefined
-          ? [
-              `${path} cannot be changed safely. Add this by hand:`,
-              ...linesOf(file).map((line) => `  ${line}`),
-            ]
-          : [`${path} was not changed: ${file.conflict}, and repeat this command`],
-      ),
+      ...[...new Set(refused.map(({ file }) => refusalOf(file)))].flatMap((text) => text.split('\n')),
     ],
   )
   tell(context, [...warningsOf(verdict), ...(files.notes ?? []), token.hint])
   if (refused.length > 0 || verdict.uses === 'not') throw new ToldInResult(EXIT.conflict)
+}
+
+function refusalOf(file: SettingsFile): string {
+  const { path, conflict } = file
+  if (conflict !== undefined) return `${path} was not changed: ${conflict}, and repeat this command`
+  return [`${path} cannot be changed safely. Add this by hand:`, ...linesOf(file)].join('\n  ')
 }
 
 async function check(context: CommandContext, tool: Tool, place: ToolPlace, files: ToolFiles): Promise<void> {
@@ -188,9 +187,12 @@ async function check(context: CommandContext, tool: Tool, place: ToolPlace, file
   context.output.result({ tool, registry, ...verdict }, [
     headlineOf(verdict, tool, registry, reachOf(place, files)),
   ])
-  const advice = verdict.uses === 'not' ? 'to set it up, run this command without --check' : undefined
+  const effects = files.otherSettings().map(({ effect }) => effect)
+  const isMissing = verdict.uses === 'not' && !effects.includes('wins')
+  const advice = isMissing ? 'to set it up, run this command without --check' : undefined
   tell(context, [...warningsOf(verdict), advice])
-  if (verdict.uses !== 'only' || staleLocks.length > 0) throw new ToldInResult(EXIT.conflict)
+  if (verdict.uses !== 'only' || staleLocks.length > 0 || effects.includes('token'))
+    throw new ToldInResult(EXIT.conflict)
 }
 
 async function verify(tool: Tool, place: ToolPlace, files: ToolFiles): Promise<Verdict> {

@@ -1,12 +1,10 @@
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
 import { defined } from '../../model/assert.js'
 import { cargoFiles } from './cargo-files.js'
 import type { FileSetting } from './file-setting.js'
-import { npmFiles, yarnFiles } from './npm-files.js'
+import { npmFiles, npmWorkspaceMembers, yarnFiles } from './npm-files.js'
 import type { OtherSetting, StaleLock } from './other-settings.js'
-import { PYPI_TOOLS } from './pypi-files.js'
+import { PYPI_TOOLS, uvWorkspaceMembers } from './pypi-files.js'
 import type { SettingsFile } from './settings-file.js'
 
 export const TOOLS = [
@@ -71,8 +69,8 @@ interface FormatSetup {
   /** Further tools whose token one of these takes in a registry without accounts. */
   readonly sharing?: readonly Tool[]
   readonly manifest: string
-  /** Whether a folder with this text in its manifest is the root of a workspace. */
-  isWorkspace(manifest: string, folder: string): boolean
+  /** Returns the patterns of the folders that read the settings of this one; undefined if it is no root of a workspace. */
+  workspaceMembers(manifest: string, folder: string): readonly string[] | undefined
   files(place: ToolPlace, tool: Tool): ToolFiles
 }
 
@@ -80,20 +78,21 @@ export const SETUPS: Readonly<Record<PackageManager, FormatSetup>> = {
   npm: {
     tools: ['npm', 'pnpm', 'yarn', 'bun', 'yarn1'],
     manifest: 'package.json',
-    isWorkspace: (text, at) => /"workspaces"\s*:/.test(text) || existsSync(join(at, 'pnpm-workspace.yaml')),
+    workspaceMembers: npmWorkspaceMembers,
     files: (place, tool) => (tool === 'yarn' ? yarnFiles(place) : npmFiles(tool, place)),
   },
   cargo: {
     tools: ['cargo'],
     manifest: 'Cargo.toml',
-    isWorkspace: (text) => /^\s*\[workspace[\].]/m.test(text),
+    // cargo reads the settings of all folders above.
+    workspaceMembers: (text) => (/^\s*\[workspace[\].]/m.test(text) ? ['**'] : undefined),
     files: cargoFiles,
   },
   pypi: {
     tools: ['pip', 'uv', 'poetry', 'pdm', 'twine'],
     sharing: ['uv', 'poetry', 'twine'],
     manifest: 'pyproject.toml',
-    isWorkspace: (text) => /^\s*\[tool\.uv\.workspace\]/m.test(text),
+    workspaceMembers: uvWorkspaceMembers,
     files: (place, tool) => PYPI_TOOLS[tool as keyof typeof PYPI_TOOLS](place),
   },
 }

@@ -50,6 +50,8 @@ export class IssuerCalls {
     } catch (error) {
       if (!(error instanceof MarketplaceError)) throw error
       const { message, help, details } = error
+      if (error.reason === 'NOT_ALLOWED')
+        return [`${message}: if you trust that network, add --private-network`]
       if (details.issuer === undefined) return [`${message}: ${help}`]
       throw new MarketplaceError({ reason: 'INVALID_ARGUMENT', field: 'issuer', message, help, details })
     }
@@ -57,10 +59,15 @@ export class IssuerCalls {
   }
 
   async #tryClient(oauthClient: OauthClient): Promise<string[]> {
-    const { clients, describeRefusal, isUnknownClient } = await this.#load()
+    const { clients, describeRefusal, isOauthRefusal, isUnknownClient } = await this.#load()
     const { clientId, secret } = oauthClient
     const refusal = await clients.offerUnknownCode(oauthClient).catch((error: unknown) => error)
-    if (!isUnknownClient(refusal)) return []
+    if (!isUnknownClient(refusal)) {
+      const isFine = refusal === undefined || isOauthRefusal(refusal)
+      return isFine
+        ? []
+        : [`${describeRefusal(refusal, secret)}. Check that the nodes reach its token endpoint`]
+    }
     const help =
       secret === undefined
         ? `If the client ${clientId} has a secret, and the gateways do not, add it with --client-secret-file`

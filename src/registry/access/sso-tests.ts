@@ -1,3 +1,4 @@
+import { restoredRefusal } from '../../access/apply-identity-change.js'
 import { LOGIN_LIMITS } from '../../access/login-limits.js'
 import { type IdToken, personalClaims } from '../../access/people/sso-claims.js'
 import { ssoRuleOf } from '../../access/people/sso-rule.js'
@@ -51,16 +52,16 @@ export class SsoTests {
       new TextDecoder().decode(result),
     )
     await using view = await openView(this.context, {}, options)
-    const rule = ssoRuleOf(view.accessFacts().book.settings, issuer)
+    const { settings } = view.accessFacts().book
+    const rule = ssoRuleOf(settings, issuer)
     if (rule === undefined) throw refused('NOT_ALLOWED', `${issuer} has no SSO rule`)
     const found = { claims, ...matchGroups(rule, claims) }
     try {
+      if (rule.index <= (settings?.restoredIndex ?? 0)) throw restoredRefusal()
       const { name } = await signInByRule(view, rule, { subject: String(claims.sub ?? ''), payload: claims })
       return { ...found, account: name, refusal: '' }
     } catch (error) {
       if (!(error instanceof MarketplaceError)) throw error
-      // The person only has to choose another name.
-      if (error.details.free !== undefined) return { ...found, account: error.details.free, refusal: '' }
       return { ...found, account: '', refusal: `${error.details.why ?? error.message}: ${error.help}` }
     }
   }
