@@ -56,7 +56,7 @@ const cluster = await makeCluster({
   [PROFILE_FILE]: join(folder, 'profile'),
 })
 // The compiled files as they are: `dist` has them bundled, and a profile could not tell their folders.
-cluster.program = fileURLToPath(rootFile('.build/src/cli/main.js'))
+cluster.program = fileURLToPath(rootFile('.build/src/main.js'))
 try {
   await cluster.start()
   await report(cluster)

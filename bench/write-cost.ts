@@ -23,7 +23,7 @@ export async function writeCost(bed: Bed): Promise<Figure[]> {
   try {
     for (const cluster of clusters) {
       // In the bundle, no part could be replaced.
-      cluster.program = fileURLToPath(rootFile('.build/src/cli/main.js'))
+      cluster.program = fileURLToPath(rootFile('.build/src/main.js'))
       await cluster.start()
     }
     const results = await rounds(bed.rounds, async (round) => {

@@ -1,11 +1,11 @@
 import type { ComponentChildren } from 'preact'
-import type { FormatId } from '../src/format/format.js'
-import type { SearchFormat } from '../src/format/search-format.js'
 import { formatAge } from '../src/model/age.js'
 import { formatCount } from '../src/model/count.js'
 import type { MarketplaceError } from '../src/model/error.js'
+import type { FormatId } from '../src/model/format.js'
 import type { ImageKind } from '../src/model/image.js'
 import type { PackageId, PackageRef } from '../src/model/package-id.js'
+import type { SearchFormat } from '../src/model/search-format.js'
 import type { TextPart } from '../src/model/search-hit.js'
 import { type PackagePart, packagePage, shownName, useSite } from './site.js'
 

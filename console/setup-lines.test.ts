@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { pypiSetupLines } from './release/pypi-lines.js'
+import { pypiSetupLines } from '../src/formats/pypi/client/pypi-lines.js'
 import { setupLines, tokenLines } from './setup-lines.js'
 
 const URL = 'https://packages.example.org'

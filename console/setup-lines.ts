@@ -1,8 +1,8 @@
 import { parseAccessScope } from '../src/access/access-scope.js'
 import { includesRole } from '../src/access/role.js'
 import type { ShownRole } from '../src/client/calls/access-answers.js'
-import { FORMATS, managerOf } from '../src/format/format.js'
-import { cargoConfig } from '../src/gateway/cargo/login-page.js'
+import { cargoConfig } from '../src/formats/cargo/gateway/login-page.js'
+import { FORMATS, managerOf } from '../src/model/format.js'
 
 /** Stands for the token in `tokenLines`. No address has it. */
 export const TOKEN = '<token>'

@@ -1,6 +1,7 @@
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import { FORMATS, type FormatId } from '../src/format/format.js'
+import { nameInPath } from '../src/gateway/rest/package-path.js'
+import { FORMATS, type FormatId } from '../src/model/format.js'
 import { formatImage, type ManifestReference, repositoryName } from '../src/model/image-name.js'
 import type { PackageId, PackageRef } from '../src/model/package-id.js'
 import type { SearchFacet } from '../src/model/search-facet.js'
@@ -42,7 +43,7 @@ export function packagePage(
   part?: PackagePart,
 ): string {
   const end = [version, part].flatMap((each) => (each === undefined ? [] : [encodeURIComponent(each)]))
-  return ['/packages', namespace ?? '_', name, ...end].join('/')
+  return ['/packages', namespace ?? '_', nameInPath(name), ...end].join('/')
 }
 
 /**
@@ -71,7 +72,7 @@ export function imagePage(ref: PackageRef, reference?: ManifestReference): strin
 }
 
 export function namespacePage(namespace: string): string {
-  return `/namespaces/${namespace}`
+  return `/namespaces/${nameInPath(namespace)}`
 }
 
 export function searchPage(query: string): string {

@@ -15,14 +15,14 @@ export function ToolTabs({
         <legend class="unseen">Tool</legend>
         {tools.map(([tool], at) => (
           <label>
-            <input type="radio" name="tool" value={tool} checked={at === 0} />
+            <input type="radio" name="tool" value={tool} data-tab={at} checked={at === 0} />
             {tool}
           </label>
         ))}
       </fieldset>
-      {tools.flatMap(([tool, all]) =>
+      {tools.flatMap(([tool, all], at) =>
         all.map((line) => (
-          <p data-tool={tool}>
+          <p data-tool={tool} data-tab={at}>
             <code>{line}</code>
             <button type="button" class="copy">
               Copy

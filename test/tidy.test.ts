@@ -1,16 +1,15 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, normalize, relative, resolve, sep } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { CRATES_NAMESPACE } from '../src/format/cargo.js'
-import { FORMAT_IDS, FORMATS, type FormatId } from '../src/format/format.js'
+import { CRATES_NAMESPACE } from '../src/formats/cargo/model/cargo-format.js'
+import { FORMAT_IDS, FORMATS, type FormatId } from '../src/model/format.js'
 
 /**
  * Which folder of src may import which: the table of docs/architecture.md. `types` are allowed for `import type` only.
- * A folder may always import itself, and `format`.
+ * A folder may always import itself. `formats/ID/LAYER/` counts as a part of the folder LAYER.
  */
 const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] }> = {
   model: { code: [] },
-  format: { code: ['model/package-id', 'model/name-prefix', 'model/pep440', 'model/quietly'] },
   raft: { code: ['model'] },
   trust: { code: ['model', 'access'], types: ['interface'] },
   access: { code: ['model'] },
@@ -32,7 +31,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
   wire: { code: ['model'], types: ['rpc'] },
   webhooks: { code: ['access', 'model', 'runtime'], types: ['state', 'node'] },
   upstream: {
-    code: ['access', 'model', 'archive/gunzipped', 'archive/oci/image-manifest'],
+    code: ['access', 'model', 'archive'],
     types: ['runtime'],
   },
   oidc: { code: ['model'], types: ['runtime'] },
@@ -128,13 +127,13 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
 }
 
 /** What the pages for people, which are beside src, may import from it. */
-const CONSOLE = ['gateway', 'archive', 'access', 'client', 'trust', 'interface', 'model', 'format']
+const CONSOLE = ['gateway', 'archive', 'access', 'client', 'trust', 'interface', 'model']
 
 /** They put everything together, and may know every implementation. */
-const COMPOSITION_ROOTS = ['server', 'compose', 'embedded', 'order', 'index']
+const COMPOSITION_ROOTS = ['server', 'compose', 'embedded', 'order', 'index', 'main']
 
 /** Folders that stay deterministic and synchronous. */
-const PURE = ['model', 'format', 'raft', 'trust', 'state']
+const PURE = ['model', 'raft', 'trust', 'state']
 /** Their files that may wait, but have no clock and no chance either. Apply itself never waits. */
 const WAITING_FILES = [
   // Hands signatures to other threads, for callers outside of apply.
@@ -180,7 +179,6 @@ const THROUGH_RUNTIME = [
 ]
 const NODE_MODULES_ALLOWED: Record<string, readonly string[]> = {
   model: [],
-  format: [],
   interface: [],
   raft: ['node:crypto', 'node:assert'],
   trust: ['node:crypto'],
@@ -257,7 +255,7 @@ function linesWith(forbidden: RegExp, source: string): string[] {
 
 /** The comparisons with a name of a format. */
 function comparisonsWith(format: FormatId, source: string): string[] {
-  const texts = [format, ...(format === 'ggen' ? [] : [FORMATS[format].osvEcosystem])]
+  const texts = [format, ...(format === 'ggen' ? [] : [FORMATS[format].osvEcosystem ?? []].flat())]
   const names = texts.map((text) => `'${text.replaceAll('.', '\\.')}'`)
   if (format === 'cargo') names.push('CRATES_NAMESPACE', `'${CRATES_NAMESPACE}/?'`)
   const name = `(${names.join('|')})`
@@ -267,7 +265,9 @@ function comparisonsWith(format: FormatId, source: string): string[] {
 
 const files = sourceFiles(src)
 const imports = files.flatMap(importsOf)
-const roomOf = (file: string) => (file.includes(sep) ? (file.split(sep)[0] ?? '') : file.replace(/\.ts$/, ''))
+/** `formats/pypi/gateway/x` becomes `gateway/x`. */
+const inLayer = (file: string) => file.replace(/^formats\/[^/]+\//, '')
+const roomOf = (file: string) => (inLayer(file).split(sep)[0] ?? '').replace(/\.ts$/, '')
 
 describe('tidy', () => {
   test('there is something to hold', () => {
@@ -278,11 +278,10 @@ describe('tidy', () => {
   test('imports go one way, along the table', () => {
     const wrong = imports.flatMap((entry) => {
       if (!entry.target.startsWith('.')) return []
-      const target = normalize(join(dirname(entry.file), entry.target)).replace(/\.js$/, '')
+      const target = inLayer(normalize(join(dirname(entry.file), entry.target))).replace(/\.js$/, '')
       const from = roomOf(entry.file)
       const to = target.split(sep)[0] ?? ''
-      if (from === 'cli' && target === '../console/routes') return []
-      if (from === to || to === 'format' || COMPOSITION_ROOTS.includes(from)) return []
+      if (from === to || COMPOSITION_ROOTS.includes(from)) return []
       const row = ROWS[from]
       if (row === undefined) return [`${entry.file}: ${from} has no row in the table`]
       const fits = (allowed: string) => to === allowed || target === allowed
@@ -293,11 +292,11 @@ describe('tidy', () => {
     expect(wrong).toEqual([])
   })
 
-  test('the pages for people use the gateway and its client, and only the command line loads them', () => {
+  test('the pages for people use the gateway and its client, and no other layer', () => {
     const pages = sourceFiles(join(root, 'console'))
     const used = pages.flatMap((path) =>
       importsOf(path).flatMap(({ file, target }) => {
-        const [, room] = /^(?:\.\.\/)+src\/([\w-]+)/.exec(target) ?? []
+        const [, room] = /^(?:\.\.\/)+src\/(?:formats\/\w+\/)?([\w-]+)/.exec(target) ?? []
         return room === undefined || CONSOLE.includes(room) ? [] : [`${file} imports ${target}`]
       }),
     )
@@ -305,12 +304,12 @@ describe('tidy', () => {
     expect(used).toEqual([])
   })
 
-  test('composition roots are imported by each other, server.ts also by the command line; cli by nobody', () => {
+  test('composition roots are imported by each other, server.ts also by the command line; cli by the program alone', () => {
     const wrong = imports.filter((entry) => {
       if (!entry.target.startsWith('.')) return false
-      const target = normalize(join(dirname(entry.file), entry.target)).replace(/\.js$/, '')
+      const target = inLayer(normalize(join(dirname(entry.file), entry.target))).replace(/\.js$/, '')
       const from = roomOf(entry.file)
-      if (target.startsWith(`cli${sep}`)) return from !== 'cli'
+      if (target.startsWith(`cli${sep}`)) return from !== 'cli' && from !== 'main'
       const isRoot = COMPOSITION_ROOTS.includes(target) || target.startsWith(`compose${sep}`)
       if (!isRoot || COMPOSITION_ROOTS.includes(from)) return false
       return (
@@ -384,11 +383,11 @@ describe('tidy', () => {
 
   // What is not npm need not be cargo. A table that lacks a format does not compile: docs/design/formats.md.
   test.each(FORMAT_IDS)(
-    'only src/format, and files with %s in their path, compare with that format',
+    'only the list of formats, and files with %s in their path, compare with that format',
     (format) => {
       const wrong = [...files, ...sourceFiles(join(root, 'console'))].flatMap((path) => {
         const file = relative(src, path)
-        if (roomOf(file) === 'format' || file.split(/\W/).includes(format)) return []
+        if (file === 'model/format.ts' || file.split(/\W/).includes(format)) return []
         return comparisonsWith(format, readFileSync(path, 'utf8')).map((text) => `${file}: ${text}`)
       })
       expect(wrong).toEqual([])
@@ -405,6 +404,16 @@ describe('tidy', () => {
     ["const id = { protocol: 'cargo', name }", 0],
   ])('in `%s`, the search for comparisons with cargo finds %i', (line, count) => {
     expect(comparisonsWith('cargo', line)).toHaveLength(count)
+  })
+
+  test('only the lists import a format that came after Python, so each is one folder', () => {
+    const later = FORMAT_IDS.slice(FORMAT_IDS.indexOf('pypi') + 1)
+    const all = [...imports, ...sourceFiles(join(root, 'console')).flatMap(importsOf)]
+    const wrong = all.filter(({ file, target }) => {
+      const id = later.find((each) => target.includes(`formats/${each}/`))
+      return id !== undefined && !/(file-formats|upstream-adapters|cli\/program)\.ts$/.test(file)
+    })
+    expect(wrong).toEqual([])
   })
 
   test('files are named for what they hold', () => {

@@ -1,18 +1,17 @@
 import type { ComponentChildren, VNode } from 'preact'
-import { FORMATS } from '../../src/format/format.js'
+import { toolsOf } from '../../src/client/file-formats.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { GatewayParts } from '../../src/gateway/gateway.js'
 import { notFound } from '../../src/gateway/gateway-error.js'
 import { LATEST, refIn, releaseFilePath, versionPath } from '../../src/gateway/rest/package-path.js'
 import type { Digest } from '../../src/model/content-hash.js'
-import { hasFiles } from '../../src/model/name-prefix.js'
+import { FORMATS } from '../../src/model/format.js'
 import type { DescribedFile } from '../../src/model/package-description.js'
 import { quoted } from '../../src/model/quoted.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'
 import { formatBytes } from '../../src/model/size.js'
 import { type PackageData, readPackageAt } from '../pages/package-data.js'
 import { PackageFrame } from '../pages/package-frame.js'
-import { counterpartOf, packingOf, usualFile } from '../release/pypi-files.js'
 import { OtherFiles, ReleaseFiles, releaseFilePage } from '../release/release-files.js'
 import { packagePage } from '../site.js'
 import type { UpstreamData } from '../upstream/upstream-data.js'
@@ -48,7 +47,7 @@ export async function browseVersion(
   caller: GatewayCaller,
   params: VersionParams,
 ): Promise<BrowsedVersion> {
-  const isFile = hasFiles(refIn(params)) && /\.(whl|zip|tar\.gz)$/.test(params.version)
+  const isFile = toolsOf(refIn(params))?.browsing?.isFileName(params.version) === true
   return readPackageAt(gateway, caller, isFile ? { ...params, version: LATEST } : params).then(
     (data) => (isFile ? namedFile(caller, data, params.version) : ownVersion(caller, data)),
     async (absence) =>
@@ -59,7 +58,7 @@ export async function browseVersion(
 export function ownVersion(caller: GatewayCaller, data: PackageData): BrowsedVersion {
   const { metadata, content } = data.shown.version
   const { files = [] } = data.shown
-  const file = usualFile(files)
+  const file = toolsOf(metadata.id)?.browsing?.usualFile(files) ?? files[0]
   if (file !== undefined)
     return {
       ...releaseFile(caller, data, file),
@@ -98,16 +97,14 @@ function namedFile(caller: GatewayCaller, data: PackageData, name: string): Brow
 
 function releaseFile(caller: GatewayCaller, data: PackageData, file: DescribedFile): BrowsedVersion {
   const { id } = data.shown.version.metadata
-  const packing = packingOf(file.name)
+  const browsing = toolsOf(id)?.browsing
   return {
     version: file.name,
     page: releaseFilePage(id, file),
-    archive:
-      packing === 'zip' && file.sizeBytes > FILE_LIMITS.zipBytesMax
-        ? `This file has more than ${formatBytes(FILE_LIMITS.zipBytesMax)}. Download it to see what is in it.`
-        : { ...storedArchive(caller, file.sha256, data.demand), packing },
+    archive: archiveOf(caller, data, file),
     download: releaseFilePath(id, file.name),
-    versions: () => data.versions.flatMap(({ files = [] }) => counterpartOf(file, files)?.name ?? []),
+    versions: () =>
+      data.versions.flatMap(({ files = [] }) => browsing?.counterpartOf(file, files)?.name ?? []),
     framed: (part, children) => (
       <PackageFrame data={data} part={part}>
         <OtherFiles id={id} files={data.shown.files?.filter((each) => each !== file) ?? []} part={part} />
@@ -115,6 +112,14 @@ function releaseFile(caller: GatewayCaller, data: PackageData, file: DescribedFi
       </PackageFrame>
     ),
   }
+}
+
+function archiveOf(caller: GatewayCaller, data: PackageData, file: DescribedFile): VersionArchive | string {
+  const packing = toolsOf(data.ref)?.browsing?.packingOf(file.name)
+  if (packing === undefined) return 'Download this file to see what is in it.'
+  if (packing === 'zip' && file.sizeBytes > FILE_LIMITS.zipBytesMax)
+    return `This file has more than ${formatBytes(FILE_LIMITS.zipBytesMax)}. Download it to see what is in it.`
+  return { ...storedArchive(caller, file.sha256, data.demand), packing }
 }
 
 /** Nodes name the hash only of an archive that is cached, and that no rule holds back. */

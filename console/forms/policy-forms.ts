@@ -3,6 +3,7 @@ import { parsePolicyScope } from '../../src/access/policy-scope.js'
 import { toUpstreamName } from '../../src/access/upstream/upstream.js'
 import { NEVER, newPolicyOf, OFF } from '../../src/client/typed-policy.js'
 import { conditionsOf } from '../../src/client/typed-retention.js'
+import type { QuotaScope } from '../../src/model/quota-scope.js'
 import { parseQuotaScope } from '../../src/model/quota-scope.js'
 import { type Form, flag, linesOf, option, sign, type Typed } from './form.js'
 
@@ -37,7 +38,8 @@ function conditionsIn(typed: Typed): Typed {
 /** Reads the fields of a retention rule. @throws INVALID_ARGUMENT, INVALID_NAME */
 export function retentionRuleIn(typed: Typed): RetentionRule {
   const options = { ...conditionsIn(typed), ...(typed.releases !== undefined && { releases: true as const }) }
-  return { rule: toUpstreamName(typed.rule ?? '', 'rule'), ...conditionsOf(options) }
+  const scope = typed.namespace as QuotaScope
+  return { rule: toUpstreamName(typed.rule ?? '', 'rule'), ...conditionsOf(options, scope) }
 }
 
 /** Rules for new versions, and retention. `namespace` is `/` for the packages without one, and `*` for all. */

@@ -1,4 +1,5 @@
 import type { Claims } from '../../src/access/trusted-identity.js'
+import type { CiService } from '../../src/client/format-tools.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { type Form, option, scopeOf, sign, type Typed } from './form.js'
 
@@ -22,8 +23,6 @@ const CLAIMS = {
       `${issuer.replace(/^https?:\/\/|\/$/g, '')}/${repository}//${workflow}@refs/heads/${branch || 'BRANCH'}`,
   }),
 }
-
-export type CiService = keyof typeof CLAIMS
 
 function claimsIn(typed: Typed): Claims {
   const claims = Object.entries({

@@ -1,6 +1,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { type CacheLimit, toUpstreamName } from '../../src/access/upstream/upstream.js'
 import {
+  formatFlags,
   isUpstreamToken,
   parsePatternArgument,
   readCacheLimit,
@@ -11,16 +12,8 @@ import {
 } from '../../src/client/typed-upstream.js'
 import { bytesToHex } from '../../src/model/codec.js'
 import { MarketplaceError } from '../../src/model/error.js'
-import type { UpstreamProtocol } from '../../src/model/upstream-package.js'
+import { UPSTREAM_PROTOCOLS } from '../../src/model/upstream-package.js'
 import { command, type Form, flag, option, refuseTaken, type Typed } from './form.js'
-
-/** How `upstream add` is told the format. */
-const ADD_FLAGS: Record<UpstreamProtocol, readonly string[]> = {
-  npm: [],
-  cargo: ['--cargo'],
-  pypi: ['--pypi'],
-  oci: ['--oci'],
-}
 
 /** Changes one name or prefix after the other. */
 function patternsForm(
@@ -65,7 +58,7 @@ export const UPSTREAM_FORMS = {
         'add',
         name || 'NAME',
         url.replace(/\/\/[^/]*@/, '//') || 'URL',
-        ...(ADD_FLAGS[protocol as UpstreamProtocol] ?? []),
+        ...(protocol && protocol !== UPSTREAM_PROTOCOLS[0] ? formatFlags(protocol) : []),
         ...option('packages', packages),
         ...flag('private-network', privateNetwork),
         ...option('archive-host', archiveHost),
@@ -116,7 +109,7 @@ export const UPSTREAM_FORMS = {
         ...({ minimumAge: ['--min-age', days || 'DAYS'], licenses: ['--licenses', licenses || 'LIST'] }[
           demand
         ] ?? [`--${demand}`]),
-        ...(protocol ? [`--${protocol}`] : []),
+        ...(protocol ? formatFlags(protocol) : []),
         ...option('comment', comment),
       ],
     ],

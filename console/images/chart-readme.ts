@@ -1,6 +1,6 @@
-import { CHART_LAYER_TYPE } from '../../src/archive/oci/image-details.js'
-import type { ParsedManifest } from '../../src/archive/oci/image-manifest.js'
 import type { ImageCalls } from '../../src/client/calls/image-calls.js'
+import { CHART_LAYER_TYPE } from '../../src/formats/oci/archive/image-details.js'
+import type { ParsedManifest } from '../../src/formats/oci/archive/image-manifest.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { RepositoryRef } from '../../src/model/image-name.js'
 import { LIMITS } from '../../src/model/limit.js'

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact'
-import type { Annotations, Descriptor } from '../../src/archive/oci/image-manifest.js'
-import { manifestContents } from '../../src/archive/oci/stored-manifest.js'
 import type { ImageCalls } from '../../src/client/calls/image-calls.js'
 import { describeEach } from '../../src/client/image-overview.js'
+import type { Annotations, Descriptor } from '../../src/formats/oci/archive/image-manifest.js'
+import { manifestContents } from '../../src/formats/oci/archive/stored-manifest.js'
 import { formatCount } from '../../src/model/count.js'
 import { undefinedOn } from '../../src/model/error.js'
 import {

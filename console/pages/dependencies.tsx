@@ -1,6 +1,6 @@
-import { ARCHIVE_MANAGERS, PACKAGE_MANAGERS } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { MarketplaceError, type StatusCode } from '../../src/model/error.js'
+import { ARCHIVE_MANAGERS, PACKAGE_MANAGERS } from '../../src/model/format.js'
 import type { PackageMetadata } from '../../src/model/metadata.js'
 import { type PackageId, packageKey } from '../../src/model/package-id.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'

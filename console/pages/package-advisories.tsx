@@ -1,6 +1,6 @@
 import type { ShownAdvisory } from '../../src/client/calls/advisory-calls.js'
-import { FORMATS, PACKAGE_MANAGERS } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
+import { FORMATS, PACKAGE_MANAGERS } from '../../src/model/format.js'
 import { ifThere, type PackageData } from './package-data.js'
 
 /** Reads the advisories about some versions, the most severe first. There are none until an admin imports them. */
@@ -12,6 +12,7 @@ export async function readAdvisories(
   const manager = PACKAGE_MANAGERS.find((id) => id === format)
   if (manager === undefined || versions.length === 0) return []
   const { osvEcosystem, nativeName } = FORMATS[manager]
+  if (osvEcosystem === undefined) return []
   const found = await ifThere(
     client.advisories.find(osvEcosystem, new Map([[nativeName(ref), versions]]), demand),
   )

@@ -1,4 +1,3 @@
-import { formatOf } from '../../src/format/format.js'
 import { PackageAbsent } from '../../src/gateway/cache/package-cache.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import type { GatewayParts } from '../../src/gateway/gateway.js'
@@ -6,6 +5,7 @@ import { throwTakedownOr } from '../../src/gateway/gateway-error.js'
 import { versionIn } from '../../src/gateway/rest/package-path.js'
 import type { PackageAnswer } from '../../src/interface/registry.js'
 import { MarketplaceError } from '../../src/model/error.js'
+import { formatOf } from '../../src/model/format.js'
 import { versionsOf } from '../../src/model/name-prefix.js'
 import type { PackageQuery, ReadDemand } from '../../src/model/read-demand.js'
 

@@ -114,8 +114,8 @@ export function InstallLines({ lines }: { readonly lines: readonly InstallLine[]
       <details>
         <summary>If your project does not use this registry yet</summary>
         <p>Run this first, in its folder:</p>
-        {lines.map(({ tool }) => (
-          <p data-tool={tool}>
+        {lines.map(({ tool }, at) => (
+          <p data-tool={tool} data-tab={at}>
             <code>{setupLine(tool, url)}</code>
           </p>
         ))}

@@ -1,5 +1,5 @@
-import { FORMAT_IDS, type FormatId } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
+import { FORMAT_IDS, type FormatId } from '../../src/model/format.js'
 import { PACKAGE_ORDERS, type PackageOrder, toListChoice } from '../../src/model/summary.js'
 import { Layout } from '../layout.js'
 import { Link, NextPage } from '../parts.js'

@@ -1,9 +1,10 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { allHits, type RepositoryHit } from '../../src/client/search-hits.js'
-import { isSearchFormat } from '../../src/format/search-format.js'
 import { counted } from '../../src/model/count.js'
+import { FILE_FORMATS_AND_IMAGES } from '../../src/model/format.js'
 import { repositoryName } from '../../src/model/image-name.js'
 import type { FacetValue, SearchFacet } from '../../src/model/search-facet.js'
+import { isSearchFormat } from '../../src/model/search-format.js'
 import type { TextPart } from '../../src/model/search-hit.js'
 import { Layout } from '../layout.js'
 import { Age, Count, Flags, FormatLabel, Link, Matched } from '../parts.js'
@@ -21,7 +22,10 @@ const FACETS = {
 const VALUES_SHOWN = 7
 const HITS_SHOWN = 20
 /** `format:npm,cargo` or `pypi:*`. It also matches quoted text, which has no group and stays. */
-const FORMAT_QUALIFIER = /"[^"]*"|(?<!\S)(?:formats?:([a-z,]+)|(pypi|oci):\*)(?:\s+|$)/gi
+const FORMAT_QUALIFIER = new RegExp(
+  String.raw`"[^"]*"|(?<!\S)(?:formats?:([a-z,]+)|(${FILE_FORMATS_AND_IMAGES.join('|')}):\*)(?:\s+|$)`,
+  'gi',
+)
 
 /** Splits a query into the formats that it chooses, and the rest. */
 export function formatsIn(query: string): { readonly chosen: readonly string[]; readonly rest: string } {

@@ -1,8 +1,8 @@
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
+import { formatSetupLines } from '../../src/client/file-formats.js'
 import { ChangeForm, Choice, DaysField, Field } from '../change-form.js'
 import { imageSetupLines } from '../images/setup-lines.js'
 import { Link } from '../parts.js'
-import { pypiSetupLines } from '../release/pypi-lines.js'
 import { TOKEN, tokenLines } from '../setup-lines.js'
 import { useSite } from '../site.js'
 import { ToolTabs } from '../tool-tabs.js'
@@ -16,9 +16,9 @@ export function StartSetup({ me, scopes }: { readonly me: WhoAmI; readonly scope
       .split(TOKEN)
       .flatMap((part, at) => (at === 0 ? [part] : [<span data-fill="token">TOKEN</span>, part]))
   const { 'ggen-market': own = [], ...others } = tokenLines(url, scopes, account !== undefined)
-  const python = pypiSetupLines(url, account === undefined ? undefined : TOKEN)
+  const withFiles = formatSetupLines(url, account === undefined ? undefined : TOKEN)
   const images = imageSetupLines(url, account === undefined ? undefined : TOKEN)
-  const lines = Object.entries({ ...others, ...python, ...images, 'ggen-market': own })
+  const lines = Object.entries({ ...others, ...withFiles, ...images, 'ggen-market': own })
   return (
     <section class="setup">
       <h2>Set up your tool</h2>

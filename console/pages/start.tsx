@@ -1,5 +1,5 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
-import { FORMATS } from '../../src/format/format.js'
+import { FORMATS } from '../../src/model/format.js'
 import type { PackageSummary, VersionSummary } from '../../src/model/summary.js'
 import { RepositoryLines } from '../images/image-parts.js'
 import { Layout, SearchField } from '../layout.js'

@@ -1,3 +1,4 @@
+import { toolsOf } from '../../src/client/file-formats.js'
 import { releaseFilePath } from '../../src/gateway/rest/package-path.js'
 import type { DescribedFile } from '../../src/model/package-description.js'
 import type { PackageId, PackageRef } from '../../src/model/package-id.js'
@@ -27,7 +28,11 @@ export function ReleaseFiles({
         columns={['File', { name: 'Size', class: 'number' }, 'Published', 'By', '']}
         rows={files.map((file) => [
           <>
-            <Link to={`${releaseFilePage(id, file)}/files`}>{file.name}</Link>
+            {toolsOf(id)?.browsing ? (
+              <Link to={`${releaseFilePage(id, file)}/files`}>{file.name}</Link>
+            ) : (
+              file.name
+            )}
             <span class="soft hash">
               SHA-256 <code>{file.sha256}</code>
             </span>

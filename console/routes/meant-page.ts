@@ -1,7 +1,7 @@
-import { CRATES_NAMESPACE } from '../../src/format/cargo.js'
+import { CRATES_NAMESPACE } from '../../src/formats/cargo/model/cargo-format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { NO_NAMESPACE, refIn } from '../../src/gateway/rest/package-path.js'
-import { PYPI_PREFIX } from '../../src/model/name-prefix.js'
+import { FILE_FORMATS } from '../../src/model/file-formats.js'
 import { ifThere } from '../pages/package-data.js'
 import { readUpstreamPackage } from '../upstream/upstream-data.js'
 import { nativeNameIn } from '../upstream/upstream-formats.js'
@@ -10,7 +10,7 @@ import { nativeNameIn } from '../upstream/upstream-formats.js'
 const PLACES = [
   [NO_NAMESPACE, ''],
   [CRATES_NAMESPACE, ''],
-  [NO_NAMESPACE, PYPI_PREFIX],
+  ...Object.values(FILE_FORMATS).map(({ prefix }) => [NO_NAMESPACE, prefix] as const),
 ] as const
 /** `/packages/NAME`, or `/packages/NAME/VERSION` and the rest. Another route has put `latest` in front of some tabs. */
 const SHORT =

@@ -1,6 +1,6 @@
 import { rangeMatcher } from '../../src/client/deprecation-range.js'
-import { FORMATS, managerOf } from '../../src/format/format.js'
 import { MarketplaceError } from '../../src/model/error.js'
+import { FORMATS, managerOf } from '../../src/model/format.js'
 import type { PackageVersion } from '../../src/model/metadata.js'
 import { hasFiles } from '../../src/model/name-prefix.js'
 import { packageKey } from '../../src/model/package-id.js'

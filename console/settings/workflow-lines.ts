@@ -1,5 +1,7 @@
-import type { PackageManager } from '../../src/format/format.js'
-import type { CiService } from '../forms/publisher-forms.js'
+import { FORMAT_TOOLS } from '../../src/client/file-formats.js'
+import type { CiService } from '../../src/client/format-tools.js'
+import type { FileFormatId } from '../../src/model/file-formats.js'
+import type { ArchiveManager, PackageManager } from '../../src/model/format.js'
 
 interface Job {
   /** The public address of the registry, as the issuer has it. */
@@ -8,10 +10,9 @@ interface Job {
 }
 
 const npmPublish = (url: string) => `npm publish --registry ${url}/npm/ --no-provenance`
-const uvPublish = (url: string) => `uv publish --trusted-publishing always --publish-url ${url}/pypi/`
 
 /** The steps that publish, as in docs/trusted-publishing.md. */
-const STEPS: Readonly<Record<PackageManager, Record<CiService, (url: string) => string>>> = {
+const STEPS: Readonly<Record<ArchiveManager, Record<CiService, (url: string) => string>>> = {
   npm: {
     github: (url) => `
       - uses: actions/setup-node@v5
@@ -45,25 +46,6 @@ const STEPS: Readonly<Record<PackageManager, Record<CiService, (url: string) => 
   script:
     - ggen-market publish`,
   },
-  pypi: {
-    github: (url) => `
-      - uses: astral-sh/setup-uv@v7
-      - run: uv build
-      - run: ${uvPublish(url)}
-      # Or, in place of the last step:
-      # - uses: pypa/gh-action-pypi-publish@release/v1
-      #   with:
-      #     repository-url: ${url}/pypi/
-      #     attestations: false`,
-    gitlab: (url) => `
-  image: ghcr.io/astral-sh/uv:debian
-  id_tokens:
-    ${url.toUpperCase().replace(/[^A-Z0-9]/g, '_')}_ID_TOKEN:
-      aud: ${url}
-  script:
-    - uv build
-    - ${uvPublish(url)}`,
-  },
 }
 
 const JOBS: Readonly<Record<CiService, (environment: (indent: string) => string) => string>> = {
@@ -86,5 +68,7 @@ export function workflowLines(
 ): string {
   const line = (indent: string) =>
     environment === undefined ? '' : `\n${indent}environment: ${JSON.stringify(environment)}`
-  return JOBS[service](line) + STEPS[manager][service](url)
+  const steps =
+    manager in STEPS ? STEPS[manager as ArchiveManager] : FORMAT_TOOLS[manager as FileFormatId].ciSteps
+  return JOBS[service](line) + steps[service](url)
 }

@@ -6,7 +6,7 @@ import type {
   UpstreamTrial,
 } from '../../src/client/calls/upstream-calls.js'
 import { groupText, ruleText } from '../../src/client/upstream-text.js'
-import { PACKAGE_MANAGERS } from '../../src/format/format.js'
+import { PACKAGE_MANAGERS } from '../../src/model/format.js'
 import { UPSTREAM_PROTOCOLS } from '../../src/model/upstream-package.js'
 import { AdminFrame } from '../admin/admin-frame.js'
 import { AskedChange, ChangeForm, Checkbox, Choice, Field, FoldedChange, takenIn } from '../change-form.js'

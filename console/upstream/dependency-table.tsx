@@ -1,5 +1,5 @@
 import type { ShownUpstreamRule } from '../../src/client/calls/upstream-calls.js'
-import type { PackageManager } from '../../src/format/format.js'
+import type { PackageManager } from '../../src/model/format.js'
 import { Link } from '../parts.js'
 import { Table } from '../table.js'
 import type { Source } from './dependency-sources.js'
@@ -48,7 +48,7 @@ export function DependencyTables({
   ]
   const shown = sources.slice(0, ROWS_MAX)
   const [needed, dev] = [shown.filter(({ isDev }) => !isDev), shown.filter(({ isDev }) => isDev)]
-  const [tool] = Object.keys(UPSTREAM_FORMATS[protocol].install('', ''))
+  const [tool] = Object.keys(UPSTREAM_FORMATS[protocol].install('', '', ''))
   const columns = ['Package', 'Requires', 'Gets']
   return (
     <section class="wide">

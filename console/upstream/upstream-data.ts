@@ -1,7 +1,7 @@
-import { FORMATS } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { notFound } from '../../src/gateway/gateway-error.js'
 import { MarketplaceError } from '../../src/model/error.js'
+import { FORMATS } from '../../src/model/format.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'
 import { LATEST_TAG } from '../../src/model/tag-name.js'
 import { latestOf } from '../../src/model/upstream-description.js'

@@ -1,11 +1,14 @@
 import semver from 'semver'
-import { FORMATS, managerOf, type PackageManager } from '../../src/format/format.js'
-import { isOwnIndex } from '../../src/gateway/cargo/index-file.js'
+import { FORMAT_TOOLS } from '../../src/client/file-formats.js'
+import type { FormatTools } from '../../src/client/format-tools.js'
+import { isOwnIndex } from '../../src/formats/cargo/gateway/index-file.js'
+import type { FileFormatId } from '../../src/model/file-formats.js'
+import { FILE_FORMAT_IDS, FILE_FORMATS } from '../../src/model/file-formats.js'
+import { FORMATS, managerOf, type PackageManager } from '../../src/model/format.js'
 import { isAliased } from '../../src/model/index-alias.js'
 import type { IndexMetadata, NamedText, NpmIndexMetadata } from '../../src/model/index-metadata.js'
 import type { PackageMetadata } from '../../src/model/metadata.js'
-import { PEP_440 } from '../../src/model/pep440.js'
-import { matchesSpecifier } from '../../src/model/pep440-specifier.js'
+import { hasSlashes } from '../../src/model/name-prefix.js'
 import { quietly } from '../../src/model/quietly.js'
 import { parseRequirement, requirementMatcher } from '../../src/model/requirement.js'
 import { LATEST_TAG } from '../../src/model/tag-name.js'
@@ -37,9 +40,9 @@ type Fields = Readonly<Record<string, unknown>>
 /** What pages need to know of a package manager. */
 interface UpstreamFormat {
   /** The public registry, as docs/upstreams.md adds it. */
-  readonly preset: { readonly title: string; readonly name: string; readonly url: string }
+  readonly preset: FormatTools['preset']
   /** Returns the command of each tool. @param at `@1.2.0`, or empty for the latest version */
-  install(name: string, at: string): Readonly<Record<string, string>>
+  install(name: string, at: string, url: string): Readonly<Record<string, string>>
   /** @param aliases old addresses of this registry */
   declaredHere(
     facts: IndexMetadata,
@@ -118,25 +121,35 @@ export const UPSTREAM_FORMATS: Readonly<Record<PackageManager, UpstreamFormat>> 
       return versions.filter(({ version }) => matches?.(version as Version))
     },
   },
-  pypi: {
-    preset: { title: 'pypi.org', name: 'pypi', url: 'https://pypi.org/simple' },
-    install(name, at) {
-      const wanted = name + at.replace('@', '==')
-      return { pip: `pip install ${wanted}`, uv: `uv add ${wanted}`, poetry: `poetry add ${wanted}` }
+  ...(Object.fromEntries(FILE_FORMAT_IDS.map((id) => [id, withFiles(id)])) as Record<
+    FileFormatId,
+    UpstreamFormat
+  >),
+}
+
+/** Returns the same for a format whose versions have files. The manifests of its cached files list dependencies as `requires`. */
+function withFiles(id: FileFormatId): UpstreamFormat {
+  const { nativeName, ranges, versions: scheme } = FILE_FORMATS[id]
+  const { preset, installArguments, readDependency } = FORMAT_TOOLS[id]
+  const declared = (name: string, text: string) => (readDependency ? [{ name, ...readDependency(text) }] : [])
+  const rank = ({ version }: UpstreamVersion) => Number(scheme.isPrerelease(version as Version))
+  return {
+    preset,
+    install(name, at, url) {
+      const byTool = Object.entries(installArguments(name, at.slice(1) || undefined, url))
+      return Object.fromEntries(byTool.map(([tool, rest]) => [tool, `${tool} ${rest}`]))
     },
     declaredHere: (_, __, metadata) =>
-      metadata.map((each) => pythonDependency(FORMATS.pypi.nativeName(each), each.originalRequirement ?? '')),
+      metadata.flatMap((each) => declared(nativeName(each), each.originalRequirement ?? '')),
     declaredThere: ({ requires }) =>
-      (Array.isArray(requires) ? requires : []).map(([name, text]) => pythonDependency(name, text)),
-    listsDependencies: ({ requires }) => requires !== undefined,
+      (Array.isArray(requires) ? requires : []).flatMap(([name, text]) => declared(name, text)),
+    listsDependencies: ({ requires }) => requires !== undefined || readDependency === undefined,
     // Installers take a pre-release only if nothing else fits.
     matching(versions, requirement) {
-      const rank = ({ version }: UpstreamVersion) => Number(PEP_440.isPrerelease(version as Version))
-      return versions
-        .filter(({ version }) => requirement === '*' || matchesSpecifier(requirement, version))
-        .sort((one, other) => rank(one) - rank(other))
+      const fits = ranges.parse(requirement)
+      return versions.filter(({ version }) => fits?.(version)).sort((one, other) => rank(one) - rank(other))
     },
-  },
+  }
 }
 
 /** Returns the name that the path of a page stands for. Upstreams have names that no package here can have. */
@@ -149,7 +162,8 @@ export function nativeNameIn(namespace: string, name: string): NativeName {
 
 /** Returns the path of a page of a package, as `packagePage` does. */
 export function nativePage({ protocol, name }: NativeName, ...end: readonly (string | undefined)[]): string {
-  const parts = FORMATS[protocol].qualifiedName(name).replace(/^@/, '').split('/')
+  const qualified = FORMATS[protocol].qualifiedName(name)
+  const parts = hasSlashes(qualified) ? [qualified] : qualified.replace(/^@/, '').split('/')
   const all = [...(parts.length === 1 ? ['_'] : []), ...parts, ...end.flatMap((each) => each ?? [])]
   return `/packages/${all.map(encodeURIComponent).join('/')}`
 }
@@ -202,14 +216,6 @@ function crateDependency(each: Fields): Declared {
       ? { withoutUpstream: 'from crates.io directly' }
       : registry !== '' && { elsewhere: `from the registry ${registry}` }),
   }
-}
-
-/** @param text what follows the name (PEP 508), such as `[socks]>=2; extra == "net"` */
-function pythonDependency(name: string, text: string): Declared {
-  const [, extras, wanted = '', marker] = /^\s*(\[[^\]]*\])?([^;]*)(?:;(.*))?/s.exec(text) ?? []
-  const requirement = wanted.replace(/[()]/g, '').trim() || '*'
-  const notes = [extras, marker?.trim()].flatMap((note) => note || [])
-  return { name, requirement, notes, ...(requirement.startsWith('@') && { elsewhere: 'from that URL' }) }
 }
 
 function textsIn(value: unknown): NamedText[] {

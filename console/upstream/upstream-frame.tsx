@@ -24,7 +24,11 @@ export function UpstreamFrame({
   // The version that people miss: the newest one, if something holds it back.
   const newest = versions.find(({ tags }) => tags.includes('latest')) ?? versions[0]
   const held = shown.hold === undefined ? (shown === latest && newest?.hold ? newest : undefined) : shown
-  const commands = UPSTREAM_FORMATS[of.protocol].install(of.name, shown === latest ? '' : `@${shown.version}`)
+  const commands = UPSTREAM_FORMATS[of.protocol].install(
+    of.name,
+    shown === latest ? '' : `@${shown.version}`,
+    useSite().url,
+  )
   // An upstream can put anything into a version, and this goes into a shell. A tool reads a name such as `-g` as a flag.
   const isPlain = /^[\w.+-]+$/.test(shown.version) && !of.name.startsWith('-')
   const exception = new URLSearchParams({

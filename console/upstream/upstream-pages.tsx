@@ -1,9 +1,9 @@
 import type { VNode } from 'preact'
 import type { ShownAdvisory } from '../../src/client/calls/advisory-calls.js'
-import { FORMATS } from '../../src/format/format.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { HttpError, notFound } from '../../src/gateway/gateway-error.js'
 import { hasReason } from '../../src/model/error.js'
+import { FORMATS } from '../../src/model/format.js'
 import { formatBytes } from '../../src/model/size.js'
 import type { UpstreamVersion } from '../../src/model/upstream-description.js'
 import { Advisories } from '../pages/package-advisories.js'
@@ -63,9 +63,9 @@ export async function upstreamPageOr(
   switch (asked.part) {
     case undefined: {
       const installed = new Map([[data.name, [shown.version]]])
-      const found = await ifThere(
-        caller.client.advisories.find(FORMATS[of.protocol].osvEcosystem, installed, demand),
-      )
+      const { osvEcosystem } = FORMATS[of.protocol]
+      const found =
+        osvEcosystem && (await ifThere(caller.client.advisories.find(osvEcosystem, installed, demand)))
       return <OverviewPage data={data} advisories={found && (found.packages[0]?.advisories ?? [])} />
     }
     case 'versions':

@@ -1,4 +1,7 @@
+import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
+import { isPath } from '../model/name-prefix.js'
+import { quoted } from '../model/quoted.js'
 import type { AccessScope } from './access-scope.js'
 import { checkPatterns } from './image-rules.js'
 import type { JsonFields } from './json-fields.js'
@@ -21,6 +24,8 @@ export interface PolicyChange extends PublishRuleChange {
   readonly signersMin?: number | undefined
   /** Tags of images that cannot be moved or deleted, as `TAG` or `REPOSITORY:TAG` with `*`. One that begins with `!` excludes. */
   readonly immutableTags?: readonly string[] | undefined
+  /** Paths that can get another content, as patterns with `*` below the scope. */
+  readonly replaceable?: readonly string[] | undefined
 }
 
 /** Whether a change of rules needs an admin, whoever owns its scope. */
@@ -41,6 +46,7 @@ export function policyChangeArguments(change: PolicyChange) {
     purgePrereleasesDays,
     signersMin,
     immutableTags: change.immutableTags?.join(','),
+    replaceable: change.replaceable?.join(','),
     ...publishRuleArguments(change),
   }
 }
@@ -53,7 +59,9 @@ export function readPolicyChange(fields: JsonFields): PolicyChange {
   const published = readPublishRules(fields)
   const immutableTags = listOf(fields, 'immutableTags')
   checkPatterns('immutableTags', immutableTags ?? [], 'arguments.immutableTags')
-  const rules = { ...published, ...(immutableTags && { immutableTags }) }
+  const replaceable = listOf(fields, 'replaceable')
+  checkReplaceable(namespace, replaceable ?? [], 'arguments.replaceable')
+  const rules = { ...published, ...(immutableTags && { immutableTags }), ...(replaceable && { replaceable }) }
   if (purgePrereleasesDays === undefined && signersMin === undefined && Object.keys(rules).length === 0)
     throw fields.refused('signersMin', 'or another rule must be given')
   if (purgePrereleasesDays !== undefined && purgePrereleasesDays > LIMITS.purgeDaysMax)
@@ -63,4 +71,24 @@ export function readPolicyChange(fields: JsonFields): PolicyChange {
   if (signersMin !== undefined && (signersMin < 1 || signersMin > SIGNERS_MAX))
     throw fields.refused('signersMin', `is ${signersMin}, not 1 or ${SIGNERS_MAX}`)
   return { action: 'setPolicy', namespace, purgePrereleasesDays, signersMin, ...rules }
+}
+
+/** A path as it is stored, with `*` for any text. */
+const PATH_PATTERN = /^(?!\/)[\w.~+%*/-]*[\w.~+%*-]$/
+
+/** @throws INVALID_ARGUMENT */
+export function checkReplaceable(scope: PolicyScope, patterns: readonly string[], field: string): void {
+  const refuse = (message: string, help: string) =>
+    new MarketplaceError({ reason: 'INVALID_ARGUMENT', field, message, help })
+  if (patterns.length > 0 && scope !== EVERYWHERE && !isPath({ name: scope ?? '' }))
+    throw refuse(
+      `${formatPolicyScope(scope)} has no paths, and a published version never changes`,
+      'set the rule for a folder of plain files',
+    )
+  const wrong = patterns.find((pattern) => !PATH_PATTERN.test(pattern))
+  if (wrong !== undefined)
+    throw refuse(
+      `${quoted(wrong)} is not a pattern of paths`,
+      "write paths below the folder as in a URL, with * for any text: 'latest/*,*.json'",
+    )
 }

@@ -1,5 +1,6 @@
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
+import { hasSlashes } from '../model/name-prefix.js'
 import { isPrefixScope } from '../model/prefix-scope.js'
 import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../model/quota-scope.js'
 import { quoted } from '../model/quoted.js'
@@ -86,7 +87,7 @@ export function readRetentionChange(action: RetentionChange['action'], fields: J
     versions: listOf(fields, 'versions') ?? [],
     releases: fields.flag('releases') ?? false,
   }
-  checkConditions(conditions, (name) => `arguments.${name}`)
+  checkConditions(conditions, (name) => `arguments.${name}`, namespace)
   return { action, namespace, rule, ...conditions }
 }
 
@@ -103,11 +104,14 @@ const NUMBERS_MAX = [
   ['notDownloadedDays', LIMITS.purgeDaysMax],
 ] as const
 const PATTERN = /^[A-Za-z0-9._*-]+$/
+/** For a format whose names have slashes. */
+const PATH_PATTERN = /^[\w.~+%*/-]+$/
 
 /** @param fieldOf returns what the caller calls a condition @throws INVALID_ARGUMENT */
 export function checkConditions(
   conditions: RetentionConditions,
   fieldOf: (name: keyof RetentionConditions) => string,
+  scope: QuotaScope,
 ): void {
   const refused = (name: keyof RetentionConditions, message: string, help: string) =>
     new MarketplaceError({ reason: 'INVALID_ARGUMENT', field: fieldOf(name), message, help })
@@ -115,7 +119,8 @@ export function checkConditions(
     if (!(conditions[name] >= 0 && conditions[name] <= max))
       throw refused(name, `${fieldOf(name)} is ${conditions[name]}`, `use a number from 1 to ${max}`)
   for (const name of ['packages', 'versions'] as const) {
-    const wrong = conditions[name].find((pattern) => !PATTERN.test(pattern))
+    const valid = name === 'packages' && hasSlashes(scope ?? '') ? PATH_PATTERN : PATTERN
+    const wrong = conditions[name].find((pattern) => !valid.test(pattern))
     const help = "use patterns such as 'web-*' without the namespace, or '*-nightly.*'. Ranges do not work"
     if (wrong !== undefined) throw refused(name, `${quoted(wrong)} is not a pattern of ${name}`, help)
     if (conditions[name].join(',').length > LIMITS.ruleTextLengthMax)

@@ -1,6 +1,6 @@
-import { FORMATS, PACKAGE_MANAGERS } from '../format/format.js'
 import { UNKNOWN_DIGEST } from '../model/blob-upload.js'
 import type { Digest } from '../model/content-hash.js'
+import { FORMATS, PACKAGE_MANAGERS } from '../model/format.js'
 import {
   EMPTY_DIGEST,
   formatDigest,

@@ -1,7 +1,8 @@
 import { parse } from 'semver'
 import { type AffectedRange, type AffectedVersions, affects, type Ecosystem } from '../model/advisory.js'
 import { unlessRefused } from '../model/error.js'
-import { PEP_440 } from '../model/pep440.js'
+import type { FileFormat } from '../model/file-format.js'
+import { FILE_FORMATS } from '../model/file-formats.js'
 import { compareVersionParts, splitVersion, type VersionParts } from '../model/version.js'
 
 /** A moment in the life of a vulnerability, as OSV writes it. */
@@ -35,15 +36,17 @@ const SEMVER: Versions = {
     compareVersionParts(splitVersion(one) as VersionParts, splitVersion(other) as VersionParts),
 }
 
-const VERSIONS: Readonly<Record<Ecosystem, Versions>> = {
+const VERSIONS = {
   npm: SEMVER,
   'crates.io': SEMVER,
-  PyPI: {
-    name: 'PEP 440',
-    first: '0.dev0',
-    read: (text) => unlessRefused(() => PEP_440.parse(text)),
-    compare: PEP_440.compare,
-  },
+  ...Object.fromEntries(Object.values(FILE_FORMATS).flatMap(versionsOfFormat)),
+} as Readonly<Record<Ecosystem, Versions>>
+
+function versionsOfFormat({ advisories, versions }: FileFormat): [string, Versions][] {
+  if (advisories === undefined) return []
+  const read = (text: string) => unlessRefused(() => versions.parse(text))
+  const { ecosystem, scheme: name, lowestVersion: first } = advisories
+  return [[ecosystem, { name, first, read, compare: versions.compare }]]
 }
 
 type Kind = 'fixed' | 'introduced' | 'last_affected'

@@ -20,30 +20,34 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
   return {
     ListPolicies: unary(api, 'ListPolicies', async (request, options) => {
       const { index, policies } = await listPolicies(registry, readDemandFromMessage(request), options)
-      const shown = policies.map(({ scope, purge, signersMin, publish, retention, ...ofImages }) => ({
-        namespace: formatPolicyScope(scope),
-        purgePrereleasesDays: purge?.days ?? 0,
-        signersMin,
-        licenses: [...publish.licenses],
-        names: [...publish.names],
-        required: [...publish.required],
-        minDependencyAgeDays: publish.minDependencyAgeDays,
-        retentionRules: retention.map(ruleToMessage),
-        cleanupRules: ofImages.cleanup.map((rule) => ({
-          ...rule,
-          repositories: [...rule.repositories],
-          tags: [...rule.tags],
-        })),
-        immutableTags: [...ofImages.immutableTags],
-      }))
+      const shown = policies.map(
+        ({ scope, purge, signersMin, publish, retention, replaceable, ...ofImages }) => ({
+          namespace: formatPolicyScope(scope),
+          purgePrereleasesDays: purge?.days ?? 0,
+          signersMin,
+          licenses: [...publish.licenses],
+          names: [...publish.names],
+          required: [...publish.required],
+          minDependencyAgeDays: publish.minDependencyAgeDays,
+          retentionRules: retention.map(ruleToMessage),
+          cleanupRules: ofImages.cleanup.map((rule) => ({
+            ...rule,
+            repositories: [...rule.repositories],
+            tags: [...rule.tags],
+          })),
+          immutableTags: [...ofImages.immutableTags],
+          replaceable: [...replaceable],
+        }),
+      )
       return { index, historyId, policies: shown }
     }),
     PreviewPurge: unary(api, 'PreviewPurge', async (request, options) => {
       const { rule, ruleName, purgePrereleasesDays } = request
-      if (rule) checkConditions(rule, fieldOfRule)
+      const scope = parseQuotaScope(request.namespace)
+      if (rule) checkConditions(rule, fieldOfRule, scope)
       const { versions, rules, ...found } = await previewPurge(
         registry,
-        parseQuotaScope(request.namespace),
+        scope,
         rule ?? (ruleName || prereleaseRule(purgePrereleasesDays)),
         readDemandFromMessage(request),
         options,

@@ -131,7 +131,12 @@ export function registryService(
     ListPackages: unary(api, 'ListPackages', async (request, options) => {
       const text = textOrAbsent(request.namespace)
       const namespace = text === undefined ? undefined : toNamespace(text)
-      const demand = { ...listDemand(request), order: request.order, format: request.format }
+      const demand = {
+        ...listDemand(request),
+        order: request.order,
+        format: request.format,
+        folder: request.folder,
+      }
       const page = await listPackages(registry, namespace, demand, options)
       return { ...pageToMessage(page, historyId), packages: page.entries.map(packageSummaryToMessage) }
     }),

@@ -1,4 +1,6 @@
 import { posix } from 'node:path'
+import { checkTargets } from '../formats/cargo/archive/cargo-toml.js'
+import { checkCommandCount, dependencyEntries } from '../formats/npm/archive/package-json.js'
 import type {
   CargoDependency,
   CargoIndexMetadata,
@@ -6,11 +8,9 @@ import type {
   NamedText,
   NpmIndexMetadata,
 } from '../model/index-metadata.js'
-import { checkTargets } from './cargo/cargo-toml.js'
 import { PATH_BYTES_MAX } from './entry-path.js'
 import type { ManifestName } from './manifest.js'
 import { decodeManifest, parseJson, parseToml } from './manifest-text.js'
-import { checkCommandCount, dependencyEntries } from './npm/package-json.js'
 import { asTable, asText, entryOf, type Table, tableOf, textOf, textsOf } from './plain-value.js'
 
 /** Scripts that npm runs when it installs a package. */

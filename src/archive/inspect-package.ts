@@ -1,6 +1,7 @@
-import { ARCHIVE_MANAGERS } from '../format/format.js'
+import { npmManifestOf } from '../formats/npm/archive/npm-manifest.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError } from '../model/error.js'
+import { ARCHIVE_MANAGERS } from '../model/format.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { ContentDigests, PackageMetadata } from '../model/metadata.js'
 import { packageKey } from '../model/package-id.js'
@@ -8,7 +9,6 @@ import { compareManifest } from './compare-manifest.js'
 import { type ArchiveContents, noManifest, readArchive } from './inspect.js'
 import type { Manifest, ManifestOptions } from './manifest.js'
 import { decodeManifest, parseJson } from './manifest-text.js'
-import { npmManifestOf } from './npm/npm-manifest.js'
 import { asTable } from './plain-value.js'
 
 /** What package managers need to know of the manifests of an archive. */

@@ -1,7 +1,9 @@
-import { type ArchiveManager, FORMATS } from '../format/format.js'
+import { readCargoToml } from '../formats/cargo/archive/cargo-toml.js'
+import { isPackageManifest, readPackageJson } from '../formats/npm/archive/package-json.js'
 import { assertNever, defined } from '../model/assert.js'
 import type { Digest } from '../model/content-hash.js'
 import { MarketplaceError, unlessRefused } from '../model/error.js'
+import { type ArchiveManager, FORMATS } from '../model/format.js'
 import { LIMITS } from '../model/limit.js'
 import type { Dependency, DependencyKind, PackageMetadata } from '../model/metadata.js'
 import { mayDependOn, UNRESOLVABLE } from '../model/metadata-rules.js'
@@ -15,12 +17,10 @@ import {
 } from '../model/package-id.js'
 import { QUOTED_LENGTH_MAX, quoted, startOfText } from '../model/quoted.js'
 import { parseVersion } from '../model/version.js'
-import { readCargoToml } from './cargo/cargo-toml.js'
 import { readGgenManifest } from './ggen/ggen-manifest.js'
 import { readPackageToml } from './ggen/package-toml.js'
 import { MANIFEST_NAMES, type ManifestName } from './manifest-names.js'
 import { decodeManifest, parseToml } from './manifest-text.js'
-import { isPackageManifest, readPackageJson } from './npm/package-json.js'
 import { manifestInvalid, manifestTooLarge, type RawDependency, type RawManifest } from './raw-manifest.js'
 
 export { MANIFEST_NAMES, type ManifestName }

@@ -1,16 +1,16 @@
 // Small inputs that would take a multiple of their size in memory or time.
 import { describe, expect, test } from 'vitest'
 import { tarGzOf } from '../../test/integration/wheel-fixture.js'
+import { npmManifestOf } from '../formats/npm/archive/npm-manifest.js'
+import { parseManifest } from '../formats/oci/archive/image-manifest.js'
+import { listedAnnotations, manifestContents } from '../formats/oci/archive/stored-manifest.js'
+import { readCoreMetadata } from '../formats/pypi/archive/core-metadata.js'
+import { markdownOf } from '../formats/pypi/archive/long-description.js'
 import { LIMITS } from '../model/limit.js'
 import { once } from '../runtime/streams.js'
 import { factsOf, readBin } from './index-metadata.js'
 import { readArchive } from './inspect.js'
 import { type ManifestName, readManifest } from './manifest.js'
-import { npmManifestOf } from './npm/npm-manifest.js'
-import { parseManifest } from './oci/image-manifest.js'
-import { listedAnnotations, manifestContents } from './oci/stored-manifest.js'
-import { readCoreMetadata } from './pypi/core-metadata.js'
-import { markdownOf } from './pypi/long-description.js'
 import { namedReadme } from './readme.js'
 
 const keys = (count: number): string[] => Array.from({ length: count }, (_, at) => `k${at}`)

@@ -1,11 +1,7 @@
 import type { FileHandle } from 'node:fs/promises'
-import { defined } from '../model/assert.js'
 import { LIMITS } from '../model/limit.js'
 import type { PackageMetadata } from '../model/metadata.js'
-import { PYPI_PREFIX, prefixOf } from '../model/name-prefix.js'
-import type { PackageId } from '../model/package-id.js'
 import type { AddedFile } from '../model/release-file.js'
-import { inspectDistribution } from './pypi/distribution.js'
 
 /** Bytes that can be read from any offset: in memory, on a disk, or in the blob store. */
 export interface StoredFile {
@@ -44,15 +40,4 @@ export interface InspectedFile extends Pick<AddedFile, 'identity' | 'pypi'> {
   /** That of the version, if this file is its first. */
   readonly metadata: PackageMetadata
   readonly readme: Uint8Array | undefined
-}
-
-type Inspector = (name: string, file: StoredFile) => Promise<InspectedFile>
-
-const INSPECTORS: Readonly<Record<string, Inspector>> = {
-  [PYPI_PREFIX]: inspectDistribution,
-}
-
-/** Reads and checks a file for a package whose versions have files. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED */
-export function inspectFile(id: PackageId, name: string, file: StoredFile): Promise<InspectedFile> {
-  return defined(INSPECTORS[prefixOf(id.name) ?? ''], 'the format of a package with files')(name, file)
 }

@@ -1,5 +1,5 @@
+import { translateCaretRequirement } from '../formats/cargo/archive/caret-requirement.js'
 import { nearest } from '../model/nearest.js'
-import { translateCaretRequirement } from './cargo/caret-requirement.js'
 import { asTable, entryOf, textOf } from './plain-value.js'
 import { manifestInvalid, type RawDependency } from './raw-manifest.js'
 import { statedText } from './stated-text.js'

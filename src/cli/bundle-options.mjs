@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 /** rolldown's options for both bundles of the command line: dist/cli and dist/cli.tgz. */
 export const BUNDLE = {
   cwd: fileURLToPath(new URL('../..', import.meta.url)),
-  input: 'src/cli/main.ts',
+  input: 'src/main.ts',
   tsconfig: 'tsconfig.json',
   platform: 'node',
   transform: { target: 'node20.19' },

@@ -1,6 +1,7 @@
 import type { AccessChange } from '../access/access-change.js'
 import type { WhoAmI } from '../client/calls/access-answers.js'
 import type { MarketplaceClient } from '../client/marketplace-client.js'
+import type { GatewayOptions } from '../gateway/gateway.js'
 import { MarketplaceError, unlessRefused } from '../model/error.js'
 import type { PackageRef } from '../model/package-id.js'
 import { isNativeModuleHere } from '../runtime/native-module.js'
@@ -63,6 +64,8 @@ export interface Shell {
   readonly stdin?: AsyncIterable<Uint8Array> | undefined
   /** Asks the user a question; absent if there is no terminal. A hidden answer does not appear on the screen. */
   readonly ask?: ((question: string, how?: { readonly hidden: boolean }) => Promise<string>) | undefined
+  /** Returns the web UI for a gateway; absent if there is none. @param assets folder with the files that its pages load */
+  readonly loadPages?: (assets: string) => Promise<GatewayOptions['pages']>
 }
 
 /** A key that can sign. */

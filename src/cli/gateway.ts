@@ -72,21 +72,15 @@ export const gatewayCommand: AddCommand = (parent, context) => {
 }
 
 async function serveGateway(context: CommandContext, options: GatewayCommandOptions): Promise<void> {
-  const [
-    { Gateway },
-    { GATEWAY_TIMES },
-    { consolePages },
-    { clusterBuilder },
-    { createPinoLogger },
-    { nodeClock },
-  ] = await Promise.all([
-    import('../gateway/gateway.js'),
-    import('../gateway/callers.js'),
-    import('../../console/routes.js'),
-    import('./registry-place.js'),
-    import('../runtime/pino-logger.js'),
-    import('../runtime/node-clock.js'),
-  ])
+  const [{ Gateway }, pages, { GATEWAY_TIMES }, { clusterBuilder }, { createPinoLogger }, { nodeClock }] =
+    await Promise.all([
+      import('../gateway/gateway.js'),
+      context.shell.loadPages?.(CONSOLE_FILES),
+      import('../gateway/callers.js'),
+      import('./registry-place.js'),
+      import('../runtime/pino-logger.js'),
+      import('../runtime/node-clock.js'),
+    ])
   const { listen, publicUrl, trustedProxies } = options
   // The gateway keeps serving if nothing reads its log, or the log cannot be written.
   if (context.shell.stderr === process.stderr) StandardOutput.takeOver()
@@ -129,13 +123,13 @@ async function serveGateway(context: CommandContext, options: GatewayCommandOpti
     trustedProxies: trustedProxies && checked('--trusted-proxies', trustedProxies, readProxies),
     certificate: certificates && (() => certificates.certificate),
     packages: options.packages,
-    pages: consolePages(CONSOLE_FILES),
     clientSecrets,
     cache,
     connect,
     clock: nodeClock,
     logger,
     tracer: traces?.tracer,
+    pages,
   })
   letYoungGenerationGrow()
   if (context.shell.stderr === process.stderr) setTimeout(releaseGarbage, SETTLE_MS).unref()

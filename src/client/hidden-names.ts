@@ -1,9 +1,10 @@
-import { hasNpmName, managerOf } from '../format/format.js'
 import { MarketplaceError } from '../model/error.js'
+import { hasNpmName, managerOf } from '../model/format.js'
 import { prefixOf } from '../model/name-prefix.js'
 import { type PackageRef, parsePackageRef } from '../model/package-id.js'
 import type { SharedName } from '../model/upstream-package.js'
 import type { MarketplaceClient } from './marketplace-client.js'
+import { formatFlags } from './typed-upstream.js'
 
 /** Names in one warning. */
 const NAMED_MAX = 10
@@ -62,7 +63,7 @@ function warningOf(first: SharedName, names: readonly string[]): string {
     : `any package of the same name in the upstream ${upstream}`
   const name = names.length === 1 ? first.name : 'NAME'
   const ref = parsePackageRef(first.package)
-  const flag = hasNpmName(ref) ? '' : ` --${managerOf(ref)}`
+  const flag = hasNpmName(ref) ? '' : ` ${formatFlags(managerOf(ref)).join(' ')}`
   const confirm = isReserved
     ? ''
     : `confirm that with \`ggen-market upstream reserve ${prefixOf(ref.name) ?? ''}${name}\`, or `

@@ -1,7 +1,7 @@
-import { FORMATS, formatOf } from '../format/format.js'
-import type { SearchFormat } from '../format/search-format.js'
 import type { RepositoryHit, SearchAnswer } from '../interface/search-engine.js'
+import { FORMATS, formatOf } from '../model/format.js'
 import { repositoryName } from '../model/image-name.js'
+import type { SearchFormat } from '../model/search-format.js'
 
 export type { RepositoryHit }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { licenseOf } from '../archive/pypi/license.js'
+import { licenseOf } from '../formats/pypi/archive/license.js'
 import { checkedLicense } from './typed-policy.js'
 
 test.each(['BSD License', 'GNU General Public License (GPL)', 'Zope Public License', 'Public Domain'])(

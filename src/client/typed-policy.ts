@@ -17,6 +17,7 @@ export interface PolicyOptions {
   readonly minDependencyAge?: string
   readonly signers?: string
   readonly immutableTags?: string
+  readonly replaceable?: string
   readonly purgePrereleases?: string
 }
 
@@ -27,6 +28,9 @@ export function newPolicyOf(options: PolicyOptions): Omit<PolicyChange, 'action'
   checkPatterns('immutableTags', immutableTags ?? [], '--immutable-tags')
   return {
     ...(immutableTags && { immutableTags }),
+    ...(options.replaceable !== undefined && {
+      replaceable: listOf(options.replaceable).map(withoutEndingSlash),
+    }),
     licenses: licenses === undefined ? undefined : listOf(licenses).map(checkedLicense),
     names: names === undefined ? undefined : listOf(names).map((name) => toNameRule(name, '--names')),
     required: required === undefined ? undefined : listOf(required).map(checkedField),
@@ -37,6 +41,11 @@ export function newPolicyOf(options: PolicyOptions): Omit<PolicyChange, 'action'
     signersMin: signers === undefined ? undefined : parseSigners(signers),
     purgePrereleasesDays: purgePrereleases === undefined ? undefined : parsePurge(purgePrereleases, NEVER),
   }
+}
+
+/** A folder stands for everything in it. */
+function withoutEndingSlash(pattern: string): string {
+  return pattern.replace(/\/$/, '/*')
 }
 
 function listOf(text: string): readonly string[] {

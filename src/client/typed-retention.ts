@@ -2,6 +2,7 @@ import { checkConditions, type RetentionConditions } from '../access/policy-rete
 import { counted } from '../model/count.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
+import type { QuotaScope } from '../model/quota-scope.js'
 import { quoted } from '../model/quoted.js'
 import { formatBytes } from '../model/size.js'
 import type { PurgePreview } from './calls/policy-calls.js'
@@ -42,7 +43,7 @@ const KEPT = new Map([
 ])
 
 /** @throws INVALID_ARGUMENT */
-export function conditionsOf(options: ConditionOptions): RetentionConditions {
+export function conditionsOf(options: ConditionOptions, scope: QuotaScope): RetentionConditions {
   const { keepLast, olderThan, notDownloadedFor, packages, versions, releases = false } = options
   const days = (text: string | undefined, flag: string) =>
     text === undefined ? 0 : parseDays(text, flag, LIMITS.purgeDaysMax)
@@ -55,7 +56,7 @@ export function conditionsOf(options: ConditionOptions): RetentionConditions {
     versions: list(versions),
     releases,
   }
-  checkConditions(conditions, (name) => FLAGS[name])
+  checkConditions(conditions, (name) => FLAGS[name], scope)
   return conditions
 }
 

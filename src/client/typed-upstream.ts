@@ -13,22 +13,34 @@ import {
 import type { UpstreamChange } from '../access/upstream/upstream-change.js'
 import { DOCKER_HUB_URL, isDockerHub } from '../access/upstream/upstream-image-names.js'
 import { checkUpstreamRule, protocolOfRule } from '../access/upstream/upstream-rule-check.js'
-import { FORMATS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
 import { withoutCredentials } from '../model/address.js'
 import { parseByteSize } from '../model/byte-size.js'
 import { MarketplaceError } from '../model/error.js'
+import {
+  FORMATS,
+  fileFormatNamed,
+  managerOf,
+  PACKAGE_MANAGERS,
+  type PackageManager,
+} from '../model/format.js'
 import { isImageName, OCI_PREFIX } from '../model/image-name.js'
-import { prefixOf } from '../model/name-prefix.js'
+import { hasSlashes, prefixOf } from '../model/name-prefix.js'
 import { normalPattern } from '../model/prefix-scope.js'
-import { typedNamespace } from '../model/typed-namespace.js'
+import { toListChoice } from '../model/summary.js'
+import { typedNamespace, withStar } from '../model/typed-namespace.js'
 import { UPSTREAM_PROTOCOLS, type UpstreamProtocol } from '../model/upstream-package.js'
 import { checkedLicense } from './typed-policy.js'
 
 /** Flags such as `--cargo`. */
-export type FormatFlags = Readonly<Partial<Record<PackageManager, boolean>>>
+export type FormatFlags = Readonly<Partial<Record<PackageManager, boolean>>> & FormatOption
+
+/** `--format ID`, which every format has. */
+interface FormatOption {
+  readonly format?: string | undefined
+}
 
 /** The same, and `--oci`. */
-type ProtocolFlags = Readonly<Partial<Record<UpstreamProtocol, boolean>>>
+type ProtocolFlags = Readonly<Partial<Record<UpstreamProtocol, boolean>>> & FormatOption
 
 /** An upstream as people type it into a command or a form. */
 export interface UpstreamOptions extends ProtocolFlags {
@@ -55,12 +67,16 @@ export function readUpstream(name: string, url: string, options: UpstreamOptions
   const protocol = flagged(options, UPSTREAM_PROTOCOLS) ?? formatIn({})
   const address = addressIn(url)
   const isHub = protocol === 'oci' && isDockerHub(address)
+  const isPaths = fileFormatNamed(protocol)?.identifiedBy === 'path'
+  if (isPaths && options.packages === undefined) throw needsPaths()
   const { packages = protocol === 'oci' && !isHub ? `${name}/*` : '*' } = options
   return {
     upstream: toUpstreamName(name, 'NAME'),
     protocol,
     url: isHub ? DOCKER_HUB_URL : toUpstreamUrl(address, mayBePrivate, 'URL'),
-    packages: packages.split(',').map((each) => patternOf(protocol, each.trim())),
+    packages: packages
+      .split(',')
+      .map((each) => patternOf(protocol, isPaths ? inFolder(protocol, name, each.trim()) : each.trim())),
     mayBePrivate,
     ...(options.archiveHost !== undefined && {
       archiveOrigins: toArchiveOrigins(options.archiveHost.split(',').map(originIn), '--archive-host'),
@@ -82,7 +98,7 @@ export function isUpstreamToken(token: string): boolean {
 
 /** @throws INVALID_NAME, INVALID_ARGUMENT, INVALID_REQUIREMENT */
 export function readUpstreamRule(name: string, options: RuleOptions): UpstreamRule {
-  const named = UPSTREAM_PROTOCOLS.filter((id) => options[id] === true)
+  const named = UPSTREAM_PROTOCOLS.filter((id) => options[id] === true || options.format === id)
   // `--npm --cargo` has always meant all formats.
   const protocol =
     named.length > 1 && named.every((id) => id !== 'oci' && FORMATS[id].files === undefined)
@@ -120,6 +136,7 @@ export function readCacheLimit({
 /** Reads names of an upstream that the user typed. Every spelling of a namespace becomes `@acme/*`. @throws INVALID_NAME */
 export function parsePatternArgument(text: string, field: string): NamePattern {
   if (isImageName(text)) return toUpstreamPattern(text.replace(/\/$/, '/*'), field)
+  if (hasSlashes(text)) return toUpstreamPattern(withStar(text), field)
   const namespace = typedNamespace(text)
   // Patterns name crates without their namespace, so `crates/` would silently match none of them.
   const isScope =
@@ -135,8 +152,33 @@ export function unpinChange(text: string, field: string): UpstreamChange {
   return { action: 'unpinUpstreamLock', lock: toLockName(text.slice(LOCK_PIN_PREFIX.length), field) }
 }
 
+/** Paths of an upstream are typed as they follow its address. Here they are in the folder of its name. */
+function inFolder(protocol: UpstreamProtocol, name: string, text: string): string {
+  return text.startsWith(`${protocol}:`) ? text : `${protocol}:${name}/${text.replace(/^\//, '')}`
+}
+
+function needsPaths(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: '--packages',
+    message:
+      'an upstream of files needs the paths that may be fetched. Otherwise it would open its whole server',
+    help: "name them as they follow the address, such as --packages 'v22.*,v24.*', or --packages '*' for all",
+  })
+}
+
+/** Returns how a command is told a format. The first formats have flags of their own. */
+export function formatFlags(protocol: string): string[] {
+  return WITH_OWN_FLAG.includes(protocol) ? [`--${protocol}`] : ['--format', protocol]
+}
+
+const WITH_OWN_FLAG: readonly string[] = UPSTREAM_PROTOCOLS.slice(0, UPSTREAM_PROTOCOLS.indexOf('oci') + 1)
+
 /** With `--oci`, `acme/*` stands for `oci:acme/*`. */
 function patternOf(protocol: UpstreamProtocol, text: string): NamePattern {
+  const prefix = fileFormatNamed(protocol)?.prefix ?? ''
+  const lacksPrefix = hasSlashes(prefix) && text !== '*' && !text.startsWith(prefix)
+  if (lacksPrefix) return parsePatternArgument(prefix + text, '--packages')
   const isBare = protocol === 'oci' && !/^(\*$|@|oci:)/.test(text)
   return parsePatternArgument(isBare ? OCI_PREFIX + text : text, '--packages')
 }
@@ -171,12 +213,13 @@ export function nativeNameIn(protocol: PackageManager, text: string): string {
 }
 
 function flagged<Id extends UpstreamProtocol>(flags: ProtocolFlags, ids: readonly Id[]): Id | undefined {
-  const [first, second] = ids.filter((id) => flags[id] === true)
+  const format = toListChoice(ids, flags.format, '--format')
+  const [first, second] = ids.filter((id) => flags[id] === true || id === format)
   if (second === undefined) return first
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: `--${second}`,
-    message: `--${first} and --${second} name two formats`,
+    message: `${formatFlags(first ?? '').join(' ')} and ${formatFlags(second).join(' ')} name two formats`,
     help: 'use one of them',
   })
 }

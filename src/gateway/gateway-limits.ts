@@ -4,6 +4,8 @@ const MIB = 1024 * KIB
 /** Limits on what clients can occupy. Those of bodies are in edge/route-table.ts. */
 export const GATEWAY_LIMITS = {
   headerBytesMax: 16 * KIB,
+  /** Of one part of a path. The longest name of a package fits, encoded. */
+  pathPartLengthMax: 4 * KIB,
   connectionsMax: 4_096,
   headersMs: 10_000,
   /** A request or an answer that moves no byte for this long ends. */

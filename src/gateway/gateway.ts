@@ -8,8 +8,14 @@ import Fastify, {
   type FastifyPluginAsync,
   type FastifyRequest,
 } from 'fastify'
-import { PACKAGE_MANAGERS, type PackageManager } from '../format/format.js'
+import { cargoRoutes } from '../formats/cargo/gateway/cargo-routes.js'
+import { LoginSessions } from '../formats/npm/gateway/login-sessions.js'
+import { npmRoutes, npmUrl } from '../formats/npm/gateway/npm-routes.js'
+import { refuseOci } from '../formats/oci/gateway/oci-refusal.js'
+import { ociRoutes } from '../formats/oci/gateway/oci-routes.js'
+import { isOciUrl, ociUrl } from '../formats/oci/gateway/oci-url.js'
 import { splitAddress } from '../model/address.js'
+import { FILE_FORMAT_IDS, FILE_FORMATS } from '../model/file-formats.js'
 import type { Clock } from '../runtime/clock.js'
 import { listenError } from '../runtime/listen-error.js'
 import type { Logger } from '../runtime/logger.js'
@@ -24,7 +30,6 @@ import { PackageCache } from './cache/package-cache.js'
 import { SharedDocuments } from './cache/shared-documents.js'
 import { UpstreamCache } from './cache/upstream-cache.js'
 import { Callers, type Connect, type GatewayCaller } from './callers.js'
-import { cargoRoutes } from './cargo/cargo-routes.js'
 import { clientPackageRoutes } from './client-package.js'
 import { connectRoutes } from './connect/connect-routes.js'
 import { Authorizer } from './edge/authorizer.js'
@@ -32,30 +37,19 @@ import { setCacheControl } from './edge/cache-control.js'
 import { Connections } from './edge/connections.js'
 import { Edge } from './edge/edge.js'
 import type { RequestState } from './edge/request-state.js'
+import { FORMAT_ROUTES } from './file-formats.js'
 import { keepClientProtocol } from './forwarded-protocol.js'
 import { notFound } from './gateway-error.js'
 import { GATEWAY_LIMITS } from './gateway-limits.js'
 import { graphqlRoutes } from './graphql/graphql-routes.js'
 import { healthRoutes } from './health-routes.js'
 import { logRoutes } from './log-routes.js'
-import { LoginSessions } from './npm/login-sessions.js'
-import { npmRoutes, npmUrl } from './npm/npm-routes.js'
-import { refuseOci } from './oci/oci-refusal.js'
-import { ociRoutes } from './oci/oci-routes.js'
-import { isOciUrl, ociUrl } from './oci/oci-url.js'
 import { type AskedName, PublicUrls } from './public-urls.js'
-import { pypiRoutes, pypiUrl } from './pypi/pypi-routes.js'
 import { refuse } from './refusal.js'
 import { traceRequests } from './request-trace.js'
 import { restRoutes } from './rest/rest-routes.js'
 import { SecureServer } from './secure-server.js'
 import { signInRoutes } from './sign-in/sign-in-routes.js'
-
-const ROUTES: Record<PackageManager, typeof npmRoutes> = {
-  npm: npmRoutes,
-  cargo: cargoRoutes,
-  pypi: pypiRoutes,
-}
 
 export interface GatewayOptions {
   /** The gateway prepares everything, and listens once this has resolved. */
@@ -140,7 +134,7 @@ export class Gateway implements AsyncDisposable {
       trustProxy: trustedProxies ?? false,
       schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
       genReqId: requestIds(),
-      rewriteUrl: ({ url = '/' }: IncomingMessage) => ociUrl(pypiUrl(npmUrl(originForm(url)))),
+      rewriteUrl: ({ url = '/' }: IncomingMessage) => routeUrl(originForm(url)),
       // Such a request passes no hook, so nothing else would stop its body.
       frameworkErrors: (error, request, reply) => {
         if (request.raw.httpVersionMajor === 1) reply.header('connection', 'close')
@@ -150,7 +144,7 @@ export class Gateway implements AsyncDisposable {
       },
       connectionTimeout: GATEWAY_LIMITS.silenceMs,
       keepAliveTimeout: GATEWAY_LIMITS.keepAliveMs,
-      routerOptions: { maxParamLength: 1_024, querystringParser: firstValues },
+      routerOptions: { maxParamLength: GATEWAY_LIMITS.pathPartLengthMax, querystringParser: firstValues },
       http: {
         maxHeaderSize: GATEWAY_LIMITS.headerBytesMax,
         headersTimeout: GATEWAY_LIMITS.headersMs,
@@ -223,7 +217,10 @@ export class Gateway implements AsyncDisposable {
         logger,
       ),
     )
-    for (const id of PACKAGE_MANAGERS) app.register(ROUTES[id](parts), { prefix: `/${id}` })
+    app.register(npmRoutes(parts), { prefix: '/npm' })
+    app.register(cargoRoutes(parts), { prefix: '/cargo' })
+    for (const id of FILE_FORMAT_IDS)
+      app.register(FORMAT_ROUTES[id].plugin(parts), { prefix: FILE_FORMATS[id].basePath })
     app.register(ociRoutes(parts), { prefix: '/v2' })
     app.register(restRoutes(parts), { prefix: '/api' })
     app.register(signInRoutes(parts, options.clientSecrets), { prefix: '/sign-in' })
@@ -267,6 +264,13 @@ function requestIds(): () => string {
   const start = randomBytes(5).toString('hex')
   let count = 0
   return () => `${start}-${(count++).toString(36)}`
+}
+
+/** Writes an address as the routes have it. */
+function routeUrl(given: string): string {
+  let url = npmUrl(given)
+  for (const id of FILE_FORMAT_IDS) url = FORMAT_ROUTES[id].rewriteUrl?.(url) ?? url
+  return ociUrl(url)
 }
 
 /** Returns the path and query of a target. A proxy may send the whole URL (RFC 9112 §3.2.2). */

@@ -52,6 +52,10 @@ interface SentAs {
   readonly type: string
   /** Name of the file that a browser saves. */
   readonly name?: string
+  /** Set if the address can have other bytes later. Clients then ask each time whether their copy is still right. */
+  readonly mayChange?: boolean
+  /** For `Last-Modified`. Each content of an address needs another second. */
+  readonly modifiedAtMs?: number | undefined
 }
 
 /** Says which archive a version of this registry has. @throws PACKAGE_NOT_FOUND, INVALID_VERSION, VERSION_DISTRUSTED */
@@ -110,27 +114,32 @@ export async function sendArchive(
   caller: GatewayCaller,
   found: Archive | PendingArchive,
   reply: FastifyReply,
-  { type, name }: SentAs = { type: 'application/octet-stream' },
+  { type, name, mayChange = false, modifiedAtMs }: SentAs = { type: 'application/octet-stream' },
 ): Promise<FastifyReply> {
   if (isPendingArchive(found) && canSendPending(found, reply)) return sendPending(found, reply, type)
   const archive = isPendingArchive(found) ? await found.whole() : found
   const { sha256, sizeBytes, notice } = archive
   const { headers, method } = reply.request
   const etag = `"${sha256}"`
+  const modified = modifiedAtMs === undefined ? undefined : new Date(modifiedAtMs).toUTCString()
   // A part is useful only together with parts of the same file.
-  const isSame = (headers['if-range'] ?? etag) === etag
+  const isSame = [undefined, etag, modified].includes(headers['if-range'] as string | undefined)
   const range = method === 'GET' && isSame ? rangeIn(headers.range, sizeBytes) : undefined
   if (range === 'beyond') {
     reply.header('content-range', `bytes */${sizeBytes}`)
     throw beyond(headers.range, sizeBytes)
   }
   const { from, to } = range ?? { from: 0, to: sizeBytes }
+  const lifetime = mayChange ? 'no-cache' : 'public, max-age=31536000, immutable'
   reply
     .header('accept-ranges', 'bytes')
     .header('etag', etag)
     // npm prints no notice of an answer that it may keep. The edge makes it private if the request has a token.
-    .header('cache-control', notice === undefined ? 'public, max-age=31536000, immutable' : 'no-store')
-  if (hasTag(headers['if-none-match'], etag)) {
+    .header('cache-control', notice === undefined ? lifetime : 'no-store')
+  if (modified !== undefined) reply.header('last-modified', modified)
+  // Only the very date counts: an address can go back to an earlier content.
+  const hasDate = modified !== undefined && headers['if-modified-since'] === modified
+  if (headers['if-none-match'] === undefined ? hasDate : hasTag(headers['if-none-match'], etag)) {
     // The client installs its own copy, so retention rules must see the version as used.
     if (method === 'GET') count(caller, archive.counted)
     return reply.code(304).send()
@@ -166,6 +175,10 @@ async function bytesOf(
   { sha256, sizeBytes, counted: id, repository, needsNode, stale = false, restricted, refetch }: Archive,
   { from, to }: ByteRange,
 ): Promise<Buffer | Readable> {
+  if (sizeBytes === 0) {
+    count({ client }, id)
+    return Buffer.alloc(0)
+  }
   // The hash says which bytes are right, so they can come from a node that has lost the majority.
   const demand = stale ? ({ consistency: 'stale' } as const) : undefined
   const fromNode = (offset: number, countedAs?: PackageId) =>

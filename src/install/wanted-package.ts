@@ -1,6 +1,7 @@
-import { translateCaretRequirement } from '../archive/cargo/caret-requirement.js'
+import { translateCaretRequirement } from '../formats/cargo/archive/caret-requirement.js'
+import { PYPI_PREFIX } from '../formats/pypi/model/pypi-format.js'
 import { MarketplaceError } from '../model/error.js'
-import { PYPI_PREFIX, prefixOf } from '../model/name-prefix.js'
+import { isPath, prefixOf } from '../model/name-prefix.js'
 import { type PackageRef, refuseRepository, splitAtVersion } from '../model/package-id.js'
 import { quoted } from '../model/quoted.js'
 import { requirementHint } from '../model/requirement-hint.js'
@@ -19,6 +20,7 @@ export interface WantedPackage {
  */
 export function parseWanted(text: string): WantedPackage {
   if (prefixOf(text) === PYPI_PREFIX) throw forPython(text)
+  if (isPath({ name: text })) throw forPath(text)
   const { ref: name, rest } = splitAtVersion(text)
   const ref = parseTypedPackage(name, 'NAME')
   refuseRepository(ref, 'NAME')
@@ -42,5 +44,14 @@ function forPython(text: string): MarketplaceError {
     field: 'NAME',
     message: `${quoted(text)} is a Python package, which pip, uv or poetry installs`,
     help: `run \`ggen-market setup pip\`, and then \`pip install ${name}\``,
+  })
+}
+
+function forPath(text: string): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INVALID_NAME',
+    field: 'NAME',
+    message: `${quoted(text)} is a plain file, which a project cannot depend on`,
+    help: `run \`ggen-market download ${text}\``,
   })
 }

@@ -1,7 +1,7 @@
-import type { FormatId } from '../format/format.js'
 import type { RequestId, SignedStatement } from '../model/command.js'
 import type { ContentHash } from '../model/content-hash.js'
 import type { MarketplaceError } from '../model/error.js'
+import type { FormatId } from '../model/format.js'
 import type { KeyId, PackageVersion } from '../model/metadata.js'
 import type { ClusterId, HistoryId } from '../model/node-id.js'
 import type { OwnerScope } from '../model/owner-scope.js'
@@ -144,6 +144,8 @@ export interface PackageListOptions extends ListOptions {
   readonly order?: PackageOrder | undefined
   /** Only packages of this format. */
   readonly format?: FormatId | undefined
+  /** Only what is in this folder of paths, which begins with its format. The first path below each subfolder stands for that subfolder. */
+  readonly folder?: string | undefined
 }
 
 export interface StatsOptions extends ReadDemand {

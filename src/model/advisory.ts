@@ -1,11 +1,14 @@
-import { FORMATS, PACKAGE_MANAGERS } from '../format/format.js'
-import { PREFIXED_NAMES_CLUSTER_VERSION } from './name-prefix.js'
-import { comparePep440, type Pep440Parts, splitPep440 } from './pep440.js'
+import type { FileFormat } from './file-format.js'
+import { FILE_FORMATS } from './file-formats.js'
+import { type Ecosystem, FORMATS, PACKAGE_MANAGERS } from './format.js'
 import { compareVersionParts, splitVersion, type VersionParts } from './version.js'
 
-/** The ecosystems of OSV whose packages this registry serves. The order is part of stored formats. */
-export const ECOSYSTEMS = PACKAGE_MANAGERS.map((id) => FORMATS[id].osvEcosystem)
-export type Ecosystem = (typeof ECOSYSTEMS)[number]
+export type { Ecosystem }
+
+/** The order is part of stored formats. */
+export const ECOSYSTEMS: readonly Ecosystem[] = PACKAGE_MANAGERS.flatMap(
+  (id) => FORMATS[id].osvEcosystem ?? [],
+)
 
 /** Compares a version with the one in the text, which must be valid. */
 type Comparison = (text: string) => number
@@ -32,23 +35,19 @@ const SEMVER_RULES: EcosystemRules = {
 }
 
 /** How each ecosystem spells names and orders versions. Apply uses it. */
-export const ECOSYSTEM_RULES: Readonly<Record<Ecosystem, EcosystemRules>> = {
+export const ECOSYSTEM_RULES = {
   npm: SEMVER_RULES,
   'crates.io': SEMVER_RULES,
-  PyPI: {
-    since: PREFIXED_NAMES_CLUSTER_VERSION,
-    storedName: FORMATS.pypi.canonicalName,
-    comparing(version) {
-      const parts = splitPep440(version)
-      if (parts === undefined) return undefined
-      return (text) => {
-        const other = splitPep440(text) as Pep440Parts
-        // As in a specifier of PEP 440: `2.0+cpu` is a build of `2.0`, and has its vulnerabilities.
-        return comparePep440(other.local.length > 0 ? parts : { ...parts, local: [] }, other)
-      }
-    },
-    and: ',',
-  },
+  ...Object.fromEntries(Object.values(FILE_FORMATS).flatMap(rulesOfFormat)),
+} as Readonly<Record<Ecosystem, EcosystemRules>>
+
+function rulesOfFormat({
+  advisories,
+  sinceClusterVersion,
+  canonicalName,
+}: FileFormat): [string, EcosystemRules][] {
+  if (advisories === undefined) return []
+  return [[advisories.ecosystem, { ...advisories, since: sinceClusterVersion, storedName: canonicalName }]]
 }
 
 /** Returns the ecosystems that a cluster version has. Later ones come last, so the positions stay. */

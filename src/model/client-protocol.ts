@@ -1,22 +1,20 @@
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
+import { FILE_FORMATS_AND_IMAGES, fileFormatNamed } from './format.js'
+import { IMAGES_CLUSTER_VERSION } from './image-name.js'
 
 /** How callers reach a node (`door` in fields). One is stored as its position in this list, so a new one goes last. */
-const CLIENT_PROTOCOLS = ['grpc', 'npm', 'cargo', 'http', 'pypi', 'oci'] as const
+const CLIENT_PROTOCOLS = ['grpc', 'npm', 'cargo', 'http', ...FILE_FORMATS_AND_IMAGES] as const
 export type ClientProtocol = (typeof CLIENT_PROTOCOLS)[number]
 
-/** The first cluster version whose members can all decode a protocol. */
-const SINCE_CLUSTER_VERSION: Readonly<Record<ClientProtocol, number>> = {
-  grpc: 0,
-  npm: 0,
-  cargo: 0,
-  http: 0,
-  pypi: 4,
-  oci: 4,
+/** Returns the first cluster version whose members can all decode a protocol. */
+function firstVersionWith(protocol: ClientProtocol): number {
+  if (protocol === 'oci') return IMAGES_CLUSTER_VERSION
+  return fileFormatNamed(protocol)?.sinceClusterVersion ?? 0
 }
 
 /** Returns a protocol as a command may name it. An older member would stop at one that it does not know, so that counts as `http`. */
 export function protocolAt(clusterVersion: number, protocol: ClientProtocol): ClientProtocol {
-  return clusterVersion < SINCE_CLUSTER_VERSION[protocol] ? 'http' : protocol
+  return clusterVersion < firstVersionWith(protocol) ? 'http' : protocol
 }
 
 /** Header in which a gateway names the protocol of its caller. */

@@ -1,6 +1,6 @@
-import { ARCHIVE_MANAGERS, type ArchiveManager } from '../format/format.js'
 import { DecodeError, Decoder, Encoder } from './codec.js'
 import { MarketplaceError } from './error.js'
+import { ARCHIVE_MANAGERS, type ArchiveManager } from './format.js'
 import { LIMITS } from './limit.js'
 
 /** A name in a manifest and what it stands for there. Lists of these are sorted by name. */

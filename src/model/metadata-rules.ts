@@ -144,7 +144,10 @@ export function checkBlobSize(sizeBytes: number): void {
 const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._+!-]*$/
 
 /** @throws INVALID_ARGUMENT, LIMIT_EXCEEDED */
-export function checkFileHead({ name, sizeBytes, content }: Omit<SignedFile, 'signatures' | 'sha256'>): void {
+export function checkFileHead(
+  { name, sizeBytes, content }: Omit<SignedFile, 'signatures' | 'sha256'>,
+  { mayBeEmpty = false } = {},
+): void {
   const refuse = (reason: 'INVALID_ARGUMENT' | 'LIMIT_EXCEEDED', problem: string, help: string) =>
     new MarketplaceError({ reason, field: 'file', message: `file ${quoted(name)} ${problem}`, help })
   const { fileNameLengthMax, inlineFileBytesMax } = LIMITS
@@ -154,7 +157,7 @@ export function checkFileHead({ name, sizeBytes, content }: Omit<SignedFile, 'si
       'has an invalid name',
       `use up to ${fileNameLengthMax} letters, digits and . _ + ! -`,
     )
-  if (!Number.isSafeInteger(sizeBytes) || sizeBytes <= 0)
+  if (!Number.isSafeInteger(sizeBytes) || sizeBytes < (mayBeEmpty ? 0 : 1))
     throw refuse('INVALID_ARGUMENT', 'is empty', 'build it again')
   if ((content?.length ?? 0) > inlineFileBytesMax)
     throw refuse(

@@ -1,8 +1,9 @@
 import { MarketplaceError } from './error.js'
 import { extended } from './extended.js'
+import type { FileFormat } from './file-format.js'
 import { isImageName, OCI_PREFIX, repositoryInScope, repositoryName } from './image-name.js'
 import { LIMITS } from './limit.js'
-import { normalPrefixedName, prefixOf, versionsOf } from './name-prefix.js'
+import { fileFormatOf, hasSlashes, normalPrefixedName, prefixOf, versionsOf } from './name-prefix.js'
 import { quoted } from './quoted.js'
 import type { Version } from './version.js'
 
@@ -43,7 +44,11 @@ const FIRST_NAME = /^[A-Za-z0-9][A-Za-z0-9._+-]*$/
 export const NPM_SCOPES_CLUSTER_VERSION = 4
 
 /** Checks a namespace. @throws INVALID_NAME */
-export type NamespaceRule = (text: string, field?: string) => Namespace
+export interface NamespaceRule {
+  (text: string, field?: string): Namespace
+  /** Set for apply. Formats of later cluster versions are unknown to it. */
+  readonly clusterVersion?: number
+}
 
 /** @throws INVALID_NAME. Apply stores this refusal with the request, so its texts never change. */
 export function toNamespace(text: string, field = 'namespace'): Namespace {
@@ -55,9 +60,17 @@ export function toFirstNamespace(text: string, field = 'namespace'): Namespace {
   return checkedNamespace(text, field, FIRST_NAMESPACE, 'letters, digits and hyphens')
 }
 
+/** Returns the format whose prefix a text has, unless the cluster version of a rule does not know it. */
+export function formatUnder(rule: NamespaceRule | undefined, text: string): FileFormat | undefined {
+  const format = rule === toFirstNamespace ? undefined : fileFormatOf(text)
+  const { clusterVersion = Number.POSITIVE_INFINITY } = rule ?? {}
+  return format !== undefined && format.sinceClusterVersion <= clusterVersion ? format : undefined
+}
+
 /** Returns the rule by which apply checks namespaces. */
 export function namespaceRuleOf(clusterVersion: number): NamespaceRule {
-  return clusterVersion < NPM_SCOPES_CLUSTER_VERSION ? toFirstNamespace : toNamespace
+  if (clusterVersion < NPM_SCOPES_CLUSTER_VERSION) return toFirstNamespace
+  return Object.assign((text: string, field?: string) => toNamespace(text, field), { clusterVersion })
 }
 
 /** Whether a namespace has `.` or `_`, which programs of cluster version 3 refuse. */
@@ -116,11 +129,13 @@ function checkedName(text: string, field: string, rule: RegExp): PackageName {
  */
 export function parsePackageRef(text: string, field = 'name', rule: NamespaceRule = toNamespace): PackageRef {
   const plain = text.startsWith('@') ? text.slice(1) : text
+  const format = formatUnder(rule, plain)
+  if (format !== undefined && hasSlashes(plain)) return { name: toLoneName(plain, field) }
   const repository = rule === toFirstNamespace ? undefined : repositoryInScope(plain, field)
   if (repository !== undefined) return repository
   const slash = plain.indexOf('/')
-  // Cluster versions with the first rule for namespaces know no formats in names.
-  if (slash < 0 && rule === toFirstNamespace && prefixOf(plain)) return { name: toPackageName(plain, field) }
+  // A format that the cluster version does not know is part of an invalid name.
+  if (slash < 0 && format === undefined && prefixOf(plain)) return { name: toPackageName(plain, field) }
   if (slash < 0) return { name: toRefName(plain, undefined, field) }
   return {
     namespace: rule(plain.slice(0, slash), field),
@@ -174,8 +189,9 @@ export function formatPackageId(id: PackageId): string {
   return `${packageKey(id)}@${id.version}`
 }
 
-/** Returns the form in which names are compared: lower case, and `-` instead of `_`. For images, those two differ. */
+/** Returns the form in which names are compared: lower case, and `-` instead of `_`. For images, those two differ. Some formats keep their names as they are. */
 export function foldName(text: string): string {
+  if (fileFormatOf(text)?.keepsCase) return text
   const lower = text.toLowerCase()
   // Every key of the state has a folded name, and few names have an underscore: the search costs a fifth of replacing.
   return lower.includes('_') && !isImageName(lower) ? lower.replaceAll('_', '-') : lower

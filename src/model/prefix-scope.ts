@@ -1,7 +1,7 @@
 import { MarketplaceError } from './error.js'
 import { LIMITS } from './limit.js'
-import { normalPrefixedName, prefixOf } from './name-prefix.js'
-import { type Namespace, type NamespaceRule, toFirstNamespace, toNamespace } from './package-id.js'
+import { fileFormatOf, normalPrefixedName, prefixOf } from './name-prefix.js'
+import { formatUnder, type Namespace, type NamespaceRule, toNamespace } from './package-id.js'
 import { quietly } from './quietly.js'
 import { quoted } from './quoted.js'
 
@@ -24,12 +24,13 @@ export function isPrefixScope(namespace: string | undefined): boolean {
  */
 export function namespacesOf({ namespace, name }: Place): readonly (Namespace | undefined)[] {
   const text = namespace ?? name ?? ''
-  const format = prefixOf(text)
+  const format = fileFormatOf(text)
   if (format === undefined) return [namespace as Namespace | undefined]
-  const found = [`${format}*`]
-  for (let end = text.indexOf('-'); end >= 0 && found.length <= LIMITS.prefixWordsMax; ) {
+  const found = [`${format.prefix}*`]
+  const { scopeSeparator } = format
+  for (let end = text.indexOf(scopeSeparator); end >= 0 && found.length <= LIMITS.prefixWordsMax; ) {
     found.unshift(`${text.slice(0, end + 1)}*`)
-    end = text.indexOf('-', end + 1)
+    end = text.indexOf(scopeSeparator, end + 1)
   }
   return found as Namespace[]
 }
@@ -39,9 +40,9 @@ export function formatNamespaceScope(namespace: string): string {
   return isPrefixScope(namespace) ? namespace : `${namespace}/`
 }
 
-/** Whether a text is meant as a prefix, valid or not. Cluster versions with the first rule for namespaces know none. */
+/** Whether a text is meant as a prefix, valid or not. A cluster version knows only those of its own formats. */
 export function looksLikePrefix(text: string, rule: NamespaceRule = toNamespace): boolean {
-  return rule !== toFirstNamespace && isPrefixScope(text) && text.includes('*')
+  return formatUnder(rule, text) !== undefined && text.includes('*')
 }
 
 /** Returns the normal form of a name with a format, which may end in a star. Undefined for other texts. */
@@ -57,14 +58,16 @@ export function toNamespaceOrPrefix(
   field = 'namespace',
   rule: NamespaceRule = toNamespace,
 ): Namespace {
-  const format = rule === toFirstNamespace ? undefined : prefixOf(text)
+  const format = formatUnder(rule, text)
   if (format === undefined) return rule(text, field)
   const normal = normalPattern(text) as Namespace | undefined
   if (normal !== undefined && namespacesOf({ namespace: normal })[0] === normal) return normal
+  const { prefix, scopeSeparator } = format
+  const separator = scopeSeparator === '-' ? 'a hyphen' : scopeSeparator
   throw new MarketplaceError({
     reason: 'INVALID_NAME',
     field,
     message: `prefix ${quoted(text)} is not valid`,
-    help: `write 1 to ${LIMITS.prefixWordsMax} words, each followed by a hyphen, and then a star, as in ${format}acme-*; or ${format}* for all`,
+    help: `write 1 to ${LIMITS.prefixWordsMax} words, each followed by ${separator}, and then a star, as in ${prefix}acme${scopeSeparator}*; or ${prefix}* for all`,
   })
 }

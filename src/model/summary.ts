@@ -1,6 +1,6 @@
-import type { FormatId } from '../format/format.js'
 import type { ContentHash } from './content-hash.js'
 import { MarketplaceError } from './error.js'
+import type { FormatId } from './format.js'
 import type { PackageId } from './package-id.js'
 import { quoted } from './quoted.js'
 
@@ -40,6 +40,8 @@ export interface PackageSummary {
   readonly format?: FormatId | undefined
   /** In the last 90 days. Only in a list that is ordered by them, and absent if there were none. */
   readonly downloads?: number | undefined
+  /** Set for a path. `contentHash` is then that of its file. */
+  readonly sizeBytes?: number | undefined
 }
 
 /** `name`: as their tools write it. `recent`: the newest publish first. `downloads`: most in the last 90 days first. */

@@ -1,4 +1,5 @@
 import { MarketplaceError } from './error.js'
+import { hasSlashes } from './name-prefix.js'
 import { type PackageRef, parsePackageRef } from './package-id.js'
 import { quoted } from './quoted.js'
 
@@ -9,19 +10,25 @@ const NAMESPACE = /^(?:@([^/@*]+)(?:\/\*?)?|([^/@*]+)\/\*?)$/
 
 /** Returns `acme` for `@acme`, `@acme/`, `@acme/*`, `acme/` and `acme/*`, without checking the name. Undefined for other texts. */
 export function typedNamespace(text: string): string | undefined {
+  if (hasSlashes(text)) return undefined
   const [, withAt, withSlash] = NAMESPACE.exec(text) ?? []
   return withAt ?? withSlash
 }
 
 /** For places that take only a namespace, so that a plain word is one too: returns `acme` for all its spellings, and other texts unchanged. */
 export function bareNamespace(text: string): string {
-  return typedNamespace(text) ?? text
+  return typedNamespace(text) ?? withStar(text)
 }
 
 /** For places that take a package or a namespace: returns `acme/` for all spellings of the namespace, and other texts unchanged. */
 export function canonicalScope(text: string): string {
   const namespace = typedNamespace(text)
-  return namespace === undefined ? text : `${namespace}/`
+  return namespace === undefined ? withStar(text) : `${namespace}/`
+}
+
+/** A folder stands for the prefix of all names in it: `FORMAT:acme/` becomes `FORMAT:acme/*`. Other texts stay. */
+export function withStar(text: string): string {
+  return hasSlashes(text) && text.endsWith('/') ? `${text}*` : text
 }
 
 /** For places that take only a package. @throws INVALID_NAME, also for a namespace */

@@ -1,5 +1,5 @@
-import type { PackageManager } from '../format/format.js'
 import type { Digest } from './content-hash.js'
+import type { PackageManager } from './format.js'
 import { LATEST_TAG } from './tag-name.js'
 import {
   type Amount,

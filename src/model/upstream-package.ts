@@ -1,11 +1,11 @@
-import { FORMATS, type PackageManager } from '../format/format.js'
 import { DecodeError, type Decoder, type Encoder } from './codec.js'
 import type { Digest } from './content-hash.js'
+import { FILE_FORMATS_AND_IMAGES, FORMATS, type PackageManager } from './format.js'
 import { versionsOf } from './name-prefix.js'
 import type { Version, VersionScheme } from './version.js'
 
 /** The kinds of upstream registries: all package managers, and images. Positions are stored, so a new one goes last. */
-export const UPSTREAM_PROTOCOLS = ['npm', 'cargo', 'pypi', 'oci'] as const
+export const UPSTREAM_PROTOCOLS = ['npm', 'cargo', ...FILE_FORMATS_AND_IMAGES] as const
 export type UpstreamProtocol = (typeof UPSTREAM_PROTOCOLS)[number]
 
 /** Names a version of another registry. */

@@ -113,7 +113,8 @@ export function decodePageToken<T>(
   }
 }
 
-const TOKEN_LENGTH_MAX = 1_024
+/** A place can have the longest name twice. */
+const TOKEN_LENGTH_MAX = 4_096
 
 function binding(query: ListingQuery): Uint8Array {
   const out = new Encoder(128).text(query.method)

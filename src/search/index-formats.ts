@@ -1,5 +1,5 @@
-import { formatMark, SEARCH_FORMATS, type SearchFormat } from '../format/search-format.js'
 import type { FacetCounts } from '../model/search-facet.js'
+import { formatMark, SEARCH_FORMATS, type SearchFormat } from '../model/search-format.js'
 import {
   type FacetQuery,
   type FacetResult,

@@ -1,7 +1,7 @@
-import { isSearchFormat } from '../format/search-format.js'
 import { isImageName, OCI_PREFIX } from '../model/image-name.js'
 import { prefixOf } from '../model/name-prefix.js'
 import { ALL_FACETS, type SearchFacet } from '../model/search-facet.js'
+import { isSearchFormat } from '../model/search-format.js'
 import { bareNamespace } from '../model/typed-namespace.js'
 import type { PackageTraits, SearchConditions } from './search-conditions.js'
 import { SEARCH_LIMITS } from './search-index.js'

@@ -1,12 +1,13 @@
 import type { AccessContext } from '../access/access-store.js'
 import { SEES_ALL, type Visibility } from '../access/people/visibility.js'
-import { formatOf } from '../format/format.js'
 import type { MarketplaceError } from '../model/error.js'
 import { extended } from '../model/extended.js'
+import { formatOf } from '../model/format.js'
 import type { IndexMetadata } from '../model/index-metadata.js'
 import type { Dependency, KeyId, PackageVersion } from '../model/metadata.js'
 import { decodePackageId } from '../model/metadata-codec.js'
 import type { NpmSignature } from '../model/npm-signature.js'
+import type { PackageName } from '../model/package-id.js'
 import { foldedKey, type PackageId, type PackageRef } from '../model/package-id.js'
 import type { FileHead, ReleaseFile } from '../model/release-file.js'
 import type { Version } from '../model/version.js'
@@ -18,6 +19,7 @@ import { StoredWebhooks } from './access/webhooks.js'
 import { type AuditRecord, readAudit } from './audit.js'
 import { BodyCache } from './body-cache.js'
 import { StoredChanges } from './change-feed.js'
+import type { RefusedResult } from './command-result.js'
 import { StoredImages } from './image/stored-images.js'
 import { keys, ranges, successor, TABLE } from './key-layout.js'
 import type { KeyRange, KeyValueSnapshot, KeyValueStore } from './key-value-store.js'
@@ -38,6 +40,7 @@ import {
   readPackage,
   type VersionListing,
 } from './package/packages.js'
+import { checkReplacing } from './package/replace-path.js'
 import { readKey, type SigningKey } from './package/signing-keys.js'
 import { taggedLatestOf } from './package/tags.js'
 import { readShownVersion, readVersion, type ShownVersion } from './package/versions.js'
@@ -203,6 +206,11 @@ export class StateView implements AsyncDisposable {
     return this.files(id).some(({ name, sha256 }) => name === file.name && sha256 === file.sha256)
   }
 
+  /** Returns what apply would say to a new content of a path. */
+  replacingRefusal(id: PackageId): RefusedResult | undefined {
+    return checkReplacing(this.#reader, id)
+  }
+
   npmManifest(id: PackageId): string | undefined {
     return readNpmManifest(this.#reader, id)
   }
@@ -312,6 +320,12 @@ export class StateView implements AsyncDisposable {
     const range = namespace === undefined ? ranges.table(TABLE.package) : ranges.packagesOf(namespace)
     const from = after === undefined ? range.from : successor(keys.package(after))
     return this.#ranges.list({ ...range, from, limit }, (key, body) => this.#decoded(key, body))
+  }
+
+  /** The packages whose names begin with a prefix such as `pypi:acme-`, from a name on, in the order of their names. */
+  async *recordsFrom(prefix: string, first: string): AsyncIterable<PackageRecord> {
+    const range = { ...ranges.packagesOf(`${prefix}*`), from: keys.package({ name: first as PackageName }) }
+    for await (const [key, body] of this.#ranges.pairs(range)) yield this.#decoded(key, body)
   }
 
   /** Every package with all its versions, in listing order. */

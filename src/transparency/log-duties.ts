@@ -1,7 +1,7 @@
 import type { NodeId } from '../model/node-id.js'
 import { newRequestId } from '../model/request-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
-import { pause } from '../runtime/clock.js'
+import { LeaderTask } from '../runtime/leader-task.js'
 import type { Runtime } from '../runtime/runtime.js'
 import { isSameSigners, type SignerSet, type StoredCheckpoint } from '../state/transparency/log-signers.js'
 import { TREE_CLUSTER_VERSION } from '../state/transparency/record-event.js'
@@ -33,14 +33,18 @@ export class LogDuties implements AsyncDisposable {
   /** Since when a change of members waits for the signatures of the old ones. */
   #changedMs: number | undefined
   #expectedUntilMs = 0
-  readonly #stop = new AbortController()
-  #running: Promise<void> = Promise.resolve()
+  readonly #task: LeaderTask
+  /** Why the last run failed. The log has each cause once. */
+  #trouble = ''
   #witnessing: Promise<void> | undefined
 
-  constructor(private readonly parts: LogDutiesParts) {}
+  constructor(private readonly parts: LogDutiesParts) {
+    const what = 'keep the transparency log'
+    this.#task = new LeaderTask(parts, { what, run: () => this.#runAndReport(), everyMs: DUTY_MS })
+  }
 
   start(): void {
-    this.#running = this.#forEver()
+    this.#task.runIn()
   }
 
   /**
@@ -66,26 +70,20 @@ export class LogDuties implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#stop.abort()
+    const ending = this.#task[Symbol.asyncDispose]()
     this.parts.witnesses?.close()
-    await this.#running
+    await ending
     await this.#witnessing
   }
 
-  async #forEver(): Promise<void> {
-    const { clock, state, logger } = this.parts
-    let trouble = ''
-    while (!this.#stop.signal.aborted) {
-      await pause(clock, DUTY_MS, this.#stop.signal)
-      if (this.#stop.signal.aborted || state.status().role !== 'leader') continue
-      try {
-        await this.#run()
-        trouble = ''
-      } catch (error) {
-        const { message } = error as Error
-        if (message !== trouble) logger.warn({ error: message }, 'the transparency log waits')
-        trouble = message
-      }
+  async #runAndReport(): Promise<void> {
+    try {
+      await this.#run()
+      this.#trouble = ''
+    } catch (error) {
+      const { message } = error as Error
+      if (message !== this.#trouble) this.parts.logger.warn({ error: message }, 'the transparency log waits')
+      this.#trouble = message
     }
   }
 

@@ -1,13 +1,10 @@
 import type { exceededJsonLimit } from '../model/json-limits.js'
 import type { SideModules } from '../runtime/side-thread.js'
-import type { readProjectStatus, readSimplePage } from './pypi-page.js'
 
 /** What the readers of documents can call on the side thread. */
 export interface DocumentLibrary {
   readonly documentText: typeof documentText
   readonly exceededJsonLimit: typeof exceededJsonLimit
-  readonly readSimplePage: typeof readSimplePage
-  readonly readProjectStatus: typeof readProjectStatus
 }
 
 /**

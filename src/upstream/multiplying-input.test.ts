@@ -3,18 +3,18 @@
 import * as zlib from 'node:zlib'
 import { expect, test } from 'vitest'
 import { ScriptedUpstream, UPSTREAM } from '../../test/sim/scripted-upstream.js'
+import { readCargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
+import { readIndexDocument } from '../formats/cargo/upstream/index-document.js'
+import { readNpmDocument } from '../formats/npm/upstream/npm-document.js'
+import { readSimplePage } from '../formats/pypi/upstream/pypi-page.js'
 import { SideThread } from '../runtime/side-thread.js'
-import { readCargoSettings } from './cargo-settings.js'
-import { readIndexDocument } from './index-document.js'
-import { readNpmDocument } from './npm-document.js'
-import { readSimplePage } from './pypi-page.js'
 import { DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY, DOCUMENT_LIMITS } from './upstream-documents.js'
 import { isLicensed } from './upstream-rules.js'
 
 const PAGE = { url: 'https://example.org/simple/a/', type: '' }
 const { textBytesMax } = DOCUMENT_LIMITS
 
-test.each(['readNpmDocument', 'readIndexDocument', 'readPypiDocument'] as const)(
+test.each(['npm.read', 'cargo.read', 'pypi.read'] as const)(
   '%s refuses a document that unpacks to too many bytes, values or levels',
   async (reader) => {
     await using thread = new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY)

@@ -1,39 +1,68 @@
-import { indexPathOf } from '../format/cargo.js'
-import type { PackageManager } from '../format/format.js'
-import { npmArchiveUrl } from '../model/archive-url.js'
-import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
-import { hashInManifest } from './integrity.js'
-import type { Source } from './npm-document.js'
-import { pingNpm } from './npm-ping.js'
-import { SIMPLE_ACCEPT } from './pypi-page.js'
-import { probeSimpleIndex } from './pypi-probe.js'
-import type { ReachedUpstream, UpstreamClient, UpstreamRequest } from './upstream-client.js'
-import type { DocumentParts } from './upstream-documents.js'
+import type { StoredFile } from '../archive/stored-file.js'
+import type { CargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
+import type { CachedVersion } from '../model/upstream-package.js'
+import type { SideModules } from '../runtime/side-thread.js'
+import type { ReachedUpstream, UpstreamClient, UpstreamRequest, UpstreamResponse } from './upstream-client.js'
+import type { MergedPart, ReadDocument, Source } from './upstream-document.js'
 import type { UpstreamFailure } from './upstream-failure.js'
 
+/** The functions that work on the documents of a format. They run on a side thread, so they use nothing outside themselves. */
+export interface DocumentFunctions {
+  /** Reads a body as it was received. Absent if the adapter reads only headers. */
+  readonly read?: (
+    modules: SideModules,
+    body: Uint8Array,
+    encoding: string,
+    name: string,
+    textBytesMax: number,
+    page: { readonly url: string; readonly type: string },
+  ) => ReadDocument
+  /** Finds a version in a document. @param template of download addresses, if the registry has one */
+  readonly find: (
+    modules: SideModules,
+    document: Uint8Array,
+    version: string,
+    template: string,
+  ) => Source | undefined
+  /** Joins the documents of a group. Absent if no two upstreams can have the same name. */
+  readonly merge?: (modules: SideModules, parts: readonly MergedPart[]) => Uint8Array
+  /** Shrinks a document for callers that take no large answers. */
+  readonly reduce?: (modules: SideModules, document: Uint8Array) => Uint8Array
+}
+
+/** What nodes read from the archives of upstreams. An archive that they cannot read is cached all the same. */
+export interface CachedContents {
+  /** Returns what the document does not say. */
+  inspect?(
+    name: string,
+    file: StoredFile,
+    manifest: string,
+  ): Promise<Partial<Pick<CachedVersion, 'license' | 'manifest'>>>
+  /** Returns the metadata file; undefined if there is none, or not the one that the manifest announces. */
+  copyOut?(name: string, file: StoredFile, manifest?: string): Promise<Uint8Array | undefined>
+}
+
 /** How the registries of one format are asked. */
-interface UpstreamAdapter {
+export interface UpstreamAdapter {
   /** Returns the path of the document of a package. */
   pathOf(name: string): string
-  /** Media type of a document. */
-  readonly accept: string
-  /** The functions of the side thread that read a document, and that shrink it for callers that take no large answers. */
-  readonly read: 'readNpmDocument' | 'readIndexDocument' | 'readPypiDocument'
-  readonly reduce: 'reduceNpmDocument' | undefined
-  /** The function of the side thread that joins the documents of a group. */
-  readonly merge: 'mergeNpmDocuments' | 'mergeIndexDocuments' | 'mergePypiDocuments'
+  /** Sent with the request for a document. */
+  readonly headers: Readonly<Record<string, string>>
+  readonly functions: DocumentFunctions
+  /** What those functions can call as `modules.library`, beside the {@link DocumentLibrary}. */
+  readonly library?: Readonly<Record<string, (...parameters: never[]) => unknown>>
+  /** For registries without documents: makes one from the head of an answer. Returns undefined for a status that it does not expect. */
+  readHead?(response: Pick<UpstreamResponse, 'status' | 'headers'>, name: string): ReadDocument | undefined
   /** Whether its lists can mark a version as yanked. */
   readonly listsYanked: boolean
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
-  sourceOf(
-    parts: {
-      thread: Pick<DocumentParts['thread'], 'run'>
-      upstream: ReachedUpstream
-      settings(): Promise<CargoSettings>
-    },
-    document: Uint8Array,
-    version: string,
-  ): Promise<(Source & Pick<UpstreamRequest, 'needsToken'>) | undefined>
+  sourceOf(parts: {
+    /** Runs `functions.find` for the version. */
+    find(template?: string): Promise<Source | undefined>
+    readonly upstream: ReachedUpstream
+    settings(): Promise<CargoSettings>
+  }): Promise<(Source & Pick<UpstreamRequest, 'needsToken'>) | undefined>
+  readonly contents?: CachedContents
   /** Returns `OfferedVersion.hash`, given `Source.manifest`. */
   hashIn(manifest: string): string
   /** Returns the name in a `Source.manifest`, if it can differ from the one that was asked for. */
@@ -55,62 +84,4 @@ interface UpstreamAdapter {
     upstream: ReachedUpstream,
     limits: Pick<UpstreamRequest, 'retryWithinMs' | 'silenceMs'>,
   ): Promise<string | undefined>
-}
-
-export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>> = {
-  npm: {
-    pathOf: (name) => name.replace('/', '%2f'),
-    accept: 'application/json',
-    read: 'readNpmDocument',
-    reduce: 'reduceNpmDocument',
-    merge: 'mergeNpmDocuments',
-    listsYanked: false,
-    async sourceOf({ thread, upstream }, document, version) {
-      const source = await thread.run('findNpmSource', document, version)
-      return source && { ...source, url: npmArchiveUrl(upstream.url, source.url) }
-    },
-    hashIn: hashInManifest,
-    licenseIn: 'document',
-    hasNpmKeys: true,
-    listsCachedAfter: (kind) => kind === 'unreachable' || kind === 'timeout',
-    probe: pingNpm,
-  },
-  cargo: {
-    pathOf: indexPathOf,
-    accept: 'text/plain',
-    read: 'readIndexDocument',
-    reduce: undefined,
-    merge: 'mergeIndexDocuments',
-    listsYanked: true,
-    async sourceOf({ thread, settings }, document, version) {
-      const { template, isAuthRequired } = await settings()
-      const source = await thread.run('findIndexSource', document, version, template)
-      return source && { ...source, needsToken: isAuthRequired }
-    },
-    hashIn: hashInManifest,
-    spellingIn: (line) => JSON.parse(line).name,
-    licenseIn: 'archive',
-    hasNpmKeys: false,
-    // cargo needs a list also with a lock file.
-    listsCachedAfter: (kind) => kind !== 'throttled',
-    probe: (...all) => readCargoSettings(...all).then(() => undefined),
-  },
-  pypi: {
-    pathOf: (name) => `${name}/`,
-    accept: SIMPLE_ACCEPT,
-    read: 'readPypiDocument',
-    reduce: undefined,
-    merge: 'mergePypiDocuments',
-    listsYanked: true,
-    sourceOf: ({ thread }, document, file) => thread.run('findPypiSource', document, file),
-    hashIn: (file) => JSON.parse(file).hash,
-    takesWeakHashes: true,
-    deniesMissing: true,
-    mayExpand: true,
-    licenseIn: 'archive',
-    hasNpmKeys: false,
-    // pip needs a list also for pinned versions.
-    listsCachedAfter: (kind) => kind !== 'throttled' && kind !== 'unusable',
-    probe: probeSimpleIndex,
-  },
 }

@@ -1,7 +1,7 @@
 import type { Upstream } from '../access/upstream/upstream.js'
-import { FORMATS, type PackageManager } from '../format/format.js'
 import { withSchemeOf } from '../model/archive-url.js'
 import { MarketplaceError } from '../model/error.js'
+import { FORMATS, type PackageManager } from '../model/format.js'
 import type { UpstreamProtocol } from '../model/upstream-package.js'
 import type { Outbound, OutboundStream } from '../runtime/outbound/outbound.js'
 import type { Random } from '../runtime/random.js'

@@ -1,42 +1,37 @@
 import { LRUCache } from 'lru-cache'
+import { type CargoSettings, readCargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
 import { defined } from '../model/assert.js'
+import type { PackageManager } from '../model/format.js'
 import { exceededJsonLimit } from '../model/json-limits.js'
 import type { Clock } from '../runtime/clock.js'
 import type { SideThread } from '../runtime/side-thread.js'
-import { type CargoSettings, readCargoSettings } from './cargo-settings.js'
 import { type DocumentLibrary, documentText } from './document-text.js'
 import type { Supply } from './group-documents.js'
-import { findIndexSource, readIndexDocument } from './index-document.js'
-import type { MergedPart } from './merged-document.js'
-import { mergeIndexDocuments, mergeNpmDocuments, mergePypiDocuments } from './merged-document.js'
-import { findNpmSource, type ReadDocument, readNpmDocument } from './npm-document.js'
-import { findPypiSource, readPypiDocument } from './pypi-document.js'
-import { readProjectStatus, readSimplePage } from './pypi-page.js'
-import { reduceNpmDocument } from './reduced-document.js'
-import { UPSTREAM_ADAPTERS } from './upstream-adapter.js'
+import type { DocumentFunctions } from './upstream-adapter.js'
+import { UPSTREAM_ADAPTERS } from './upstream-adapters.js'
+import type { UpstreamResponse as HttpResponse } from './upstream-client.js'
 import { type ReachedUpstream, readBody, type UpstreamClient } from './upstream-client.js'
+import type { MergedPart, ReadDocument } from './upstream-document.js'
 import { UpstreamFailure, unexpectedStatus } from './upstream-failure.js'
 
-/** What runs on the side thread. */
-export const DOCUMENT_FUNCTIONS = {
-  readNpmDocument,
-  readIndexDocument,
-  readPypiDocument,
-  findNpmSource,
-  findIndexSource,
-  findPypiSource,
-  reduceNpmDocument,
-  mergeNpmDocuments,
-  mergeIndexDocuments,
-  mergePypiDocuments,
-} as const
+/** What runs on the side thread, by format and job: `npm.read`. */
+export const DOCUMENT_FUNCTIONS = Object.fromEntries(
+  Object.entries(UPSTREAM_ADAPTERS).flatMap(([protocol, { functions }]) =>
+    Object.entries(functions).map(([job, run]) => [`${protocol}.${job}`, run]),
+  ),
+) as {
+  readonly [Job in keyof DocumentFunctions as `${PackageManager}.${Job}`]-?: NonNullable<
+    DocumentFunctions[Job]
+  >
+}
 
 /** What those functions call. */
 export const DOCUMENT_LIBRARY = {
+  ...Object.fromEntries(
+    Object.values(UPSTREAM_ADAPTERS).flatMap(({ library = {} }) => Object.entries(library)),
+  ),
   documentText,
   exceededJsonLimit,
-  readSimplePage,
-  readProjectStatus,
 } satisfies DocumentLibrary
 
 export const DOCUMENT_LIMITS = {
@@ -150,16 +145,22 @@ export class UpstreamDocuments {
     const last = this.#manifests.get(document)
     if (last?.version === version) return last.manifest
     const settings = async () => ({ template: '', isAuthRequired: false })
-    const parts = { thread: this.#threadFor(document), upstream, settings }
-    const { manifest } = (await UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version)) ?? {}
+    const { manifest } = (await this.sourceOf(upstream, document, version, settings)) ?? {}
     this.#manifests.set(document, { version, manifest })
     return manifest
   }
 
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */
-  sourceOf(upstream: ReachedUpstream, document: Uint8Array, version: string) {
-    const parts = { thread: this.#threadFor(document), upstream, settings: () => this.#settingsOf(upstream) }
-    return UPSTREAM_ADAPTERS[upstream.protocol].sourceOf(parts, document, version)
+  sourceOf(
+    upstream: ReachedUpstream,
+    document: Uint8Array,
+    version: string,
+    settings = () => this.#settingsOf(upstream),
+  ) {
+    const { protocol } = upstream
+    const find = (template = '') =>
+      this.#threadFor(document).run(`${protocol}.find`, document, version, template)
+    return UPSTREAM_ADAPTERS[protocol].sourceOf({ find, upstream, settings })
   }
 
   /** Returns one document with the versions that each upstream supplies. It is made again only after a change. */
@@ -173,7 +174,7 @@ export class UpstreamDocuments {
     const isSame = ({ document, versions }: MergedPart, at: number) =>
       document === parts[at]?.document && versions.join() === parts[at].versions.join()
     if (last?.from.length === parts.length && last.from.every(isSame)) return last.merged
-    const document = await this.parts.thread.run(UPSTREAM_ADAPTERS[first.upstream.protocol].merge, parts)
+    const document = await this.parts.thread.run(`${first.upstream.protocol}.merge`, parts)
     // Tags come from the first upstream alone.
     const later = supplies.slice(1).flatMap(({ versions }) => versions.map((each) => ({ ...each, tags: [] })))
     const merged = { document, versions: [...first.versions, ...later] }
@@ -183,9 +184,9 @@ export class UpstreamDocuments {
 
   /** Returns a document with only what installers read. */
   async reduced(protocol: ReachedUpstream['protocol'], document: Uint8Array): Promise<Uint8Array> {
-    const { reduce } = UPSTREAM_ADAPTERS[protocol]
-    if (reduce === undefined) return document
-    const reduced = this.#reduced.get(document) ?? (await this.parts.thread.run(reduce, document))
+    if (UPSTREAM_ADAPTERS[protocol].functions.reduce === undefined) return document
+    const reduced =
+      this.#reduced.get(document) ?? (await this.parts.thread.run(`${protocol}.reduce`, document))
     this.#reduced.set(document, reduced)
     return reduced
   }
@@ -234,10 +235,11 @@ export class UpstreamDocuments {
     before: Known | undefined,
     canUseStale: boolean,
   ): Promise<Omit<Known, 'askedMs'>> {
-    const { accept, pathOf, read, deniesMissing, mayExpand } = UPSTREAM_ADAPTERS[upstream.protocol]
+    const adapter = UPSTREAM_ADAPTERS[upstream.protocol]
+    const { pathOf, deniesMissing } = adapter
     const headers = {
-      accept,
       'accept-encoding': 'gzip, br',
+      ...adapter.headers,
       ...(before?.etag !== undefined && { 'if-none-match': before.etag }),
     }
     const retryWithinMs = canUseStale ? DOCUMENT_LIMITS.refreshRetryMs : undefined
@@ -256,28 +258,36 @@ export class UpstreamDocuments {
         before?.outcome.kind !== 'document'
       )
         return { outcome: { kind: 'absent', isDoubtful: true } }
-      if (status !== 200) throw unexpectedStatus(upstream, name, status)
-      const body = await readBody(upstream, response, DOCUMENT_LIMITS.bodyBytesMax)
-      const encoding = String(headers['content-encoding'] ?? 'identity')
-      const page = { url: response.url, type: String(headers['content-type']) }
-      const { thread } = this.parts
-      const { smallTextBytesMax, textBytesMax } = DOCUMENT_LIMITS
-      const readAside = () => thread.run(read, body, encoding, name, textBytesMax, page)
-      // A body that unpacks to more fails here, and gets its real limit on the side thread.
-      const reading =
-        mayExpand || body.length > smallTextBytesMax
-          ? readAside()
-          : thread.runHere(read, body, encoding, name, smallTextBytesMax, page).catch(readAside)
-      const document = await reading.catch((cause: Error) => {
-        const why = `asked for ${name}, it gives an answer of no use: ${cause.message}`
-        throw new UpstreamFailure(upstream, why, { cause })
-      })
+      const document = adapter.readHead?.(response, name) ?? (await this.#readBody(upstream, name, response))
       // A package that was taken back as a whole still has a document, without versions.
       const outcome: Known['outcome'] =
         document.versions.length === 0
           ? { kind: 'absent', ...(document.status && { status: document.status }) }
           : { kind: 'document', ...document }
       return { outcome, etag: typeof headers.etag === 'string' ? headers.etag : undefined }
+    })
+  }
+
+  /** @throws UPSTREAM_FAILED */
+  async #readBody(upstream: ReachedUpstream, name: string, response: HttpResponse): Promise<ReadDocument> {
+    const { status, headers } = response
+    const { mayExpand } = UPSTREAM_ADAPTERS[upstream.protocol]
+    const read = `${upstream.protocol}.read` as const
+    if (status !== 200) throw unexpectedStatus(upstream, name, status)
+    const body = await readBody(upstream, response, DOCUMENT_LIMITS.bodyBytesMax)
+    const encoding = String(headers['content-encoding'] ?? 'identity')
+    const page = { url: response.url, type: String(headers['content-type']) }
+    const { thread } = this.parts
+    const { smallTextBytesMax, textBytesMax } = DOCUMENT_LIMITS
+    const readAside = () => thread.run(read, body, encoding, name, textBytesMax, page)
+    // A body that unpacks to more fails here, and gets its real limit on the side thread.
+    const reading =
+      mayExpand || body.length > smallTextBytesMax
+        ? readAside()
+        : thread.runHere(read, body, encoding, name, smallTextBytesMax, page).catch(readAside)
+    return reading.catch((cause: Error) => {
+      const why = `asked for ${name}, it gives an answer of no use: ${cause.message}`
+      throw new UpstreamFailure(upstream, why, { cause })
     })
   }
 

@@ -1,7 +1,7 @@
+import { probeOciRegistry } from '../formats/oci/upstream/oci-client.js'
 import { hasReason } from '../model/error.js'
 import { isOfPackage, type UpstreamProtocol } from '../model/upstream-package.js'
-import { probeOciRegistry } from './oci-client.js'
-import { UPSTREAM_ADAPTERS } from './upstream-adapter.js'
+import { UPSTREAM_ADAPTERS } from './upstream-adapters.js'
 import type { ReachedUpstream, UpstreamClient } from './upstream-client.js'
 
 /** An admin waits for the result. */

@@ -1,12 +1,13 @@
 import satisfiesLicenses from 'spdx-satisfies'
 import type { UpstreamRule } from '../access/upstream/upstream.js'
 import { covers, coversExactly } from '../access/upstream/upstream-names.js'
-import { FORMATS, type PackageManager } from '../format/format.js'
 import { affects, type PackageAdvisory } from '../model/advisory.js'
+import { FORMATS, type PackageManager } from '../model/format.js'
+import { isPath } from '../model/name-prefix.js'
 import { quietly } from '../model/quietly.js'
 import { releaseOf } from '../model/upstream-package.js'
-import type { OfferedVersion } from './npm-document.js'
-import { VERSION_RANGES } from './version-ranges.js'
+import { rangesOf } from '../model/version-ranges.js'
+import type { OfferedVersion } from './upstream-document.js'
 
 const DAY_MS = 86_400_000
 
@@ -36,18 +37,25 @@ export function verdictOn(
   nowMs: number,
   advisories: readonly PackageAdvisory[] = [],
 ): Verdict {
-  const ranges = VERSION_RANGES[protocol]
+  const { qualifiedName, osvEcosystem } = FORMATS[protocol]
+  const ranges = rangesOf({ name: qualifiedName(name) })
+  const hasLicenses = !isPath({ name: qualifiedName(name) })
   // Most packages have no rule about versions, and thousands of files.
   const version = () => releaseOf({ protocol, name, version: offered.version })
+  const isInRange = (range: string, { kind }: UpstreamRule['demand']) => {
+    if (range === version()) return true
+    // If nobody can read the range, every version counts: a rule must not overlook one.
+    return ranges.parse(range)?.(version()) ?? kind !== 'allow'
+  }
   const own = rules.filter(
     ({ demand, packages, versions, protocol: only = protocol }) =>
       only === protocol &&
+      (hasLicenses || demand.kind !== 'licenses') &&
       (demand.kind === 'allow' ? coversExactly : covers)(packages, { protocol, name }) &&
-      // If nobody can read the range, every version counts: a rule must not overlook one.
-      (versions === undefined || (ranges.includes(versions, version()) ?? demand.kind !== 'allow')),
+      (versions === undefined || isInRange(versions, demand)),
   )
   const allowing = own.filter(({ demand }) => demand.kind === 'allow')
-  const malware = advisories.find((each) => affects(each, version(), FORMATS[protocol].osvEcosystem))
+  const malware = osvEcosystem && advisories.find((each) => affects(each, version(), osvEcosystem))
   const isExcepted = allowing.some(
     ({ packages, versions }) =>
       !packages.endsWith('*') && versions !== undefined && ranges.isOnly(versions, version()),

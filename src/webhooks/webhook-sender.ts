@@ -3,6 +3,7 @@ import { newRequestId } from '../model/request-id.js'
 import { hasArrived, type WebhookDelivery, type WebhookUpdate } from '../model/webhook-delivery.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { Timer } from '../runtime/clock.js'
+import { LeaderTask } from '../runtime/leader-task.js'
 import type { Outbound } from '../runtime/outbound/outbound.js'
 import type { Runtime } from '../runtime/runtime.js'
 import type { Webhook } from '../state/access/webhooks.js'
@@ -55,60 +56,37 @@ export class WebhookSender implements AsyncDisposable {
   #noting = false
   #notedMs = Number.NEGATIVE_INFINITY
   #noteTimer: Timer | undefined
-  #looking: Promise<void> | undefined
-  #lookTimer: { readonly atMs: number; readonly timer: Timer } | undefined
+  readonly #task: LeaderTask
   #unlisten: (() => void) | undefined
-  #stopped = false
 
-  constructor(private readonly parts: WebhookSenderParts) {}
+  constructor(private readonly parts: WebhookSenderParts) {
+    const what = 'read what webhooks are to be told'
+    this.#task = new LeaderTask(parts, { what, run: () => this.#look(), retryMs: NOTE_MS })
+  }
 
   start(): void {
-    this.#unlisten = this.parts.state.onLanded(() => this.#lookIn(GATHER_MS))
-    this.#lookIn(GATHER_MS)
+    this.#unlisten = this.parts.state.onLanded(() => this.#task.runIn(GATHER_MS))
+    this.#task.runIn(GATHER_MS)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#stopped = true
+    const ending = this.#task[Symbol.asyncDispose]()
     this.#unlisten?.()
-    this.#lookTimer?.timer.cancel()
     this.#noteTimer?.cancel()
     this.parts.outbound.close()
-    await this.#looking
+    await ending
     if (this.#updates.length > 0) await this.#note()
   }
 
-  /** Looks for something to send after this time, unless that happens earlier. */
-  #lookIn(delayMs: number): void {
-    const atMs = this.parts.clock.monotonicMs() + delayMs
-    if (this.#stopped || (this.#lookTimer !== undefined && this.#lookTimer.atMs <= atMs)) return
-    this.#lookTimer?.timer.cancel()
-    const timer = this.parts.clock.after(delayMs, () => {
-      this.#lookTimer = undefined
-      if (this.#looking !== undefined) return this.#lookIn(GATHER_MS)
-      this.#looking = this.#look().finally(() => {
-        this.#looking = undefined
-      })
-    })
-    this.#lookTimer = { atMs, timer }
-  }
-
   async #look(): Promise<void> {
-    const { state, logger } = this.parts
+    const { state } = this.parts
     // Only a claimed registry has webhooks.
-    if (state.status().role !== 'leader' || state.applied.access === undefined) return
-    try {
-      if (!(await this.#hasWebhooks())) return
-      // The view may lack what is noted from now on.
-      const busy = new Set(this.#busy)
-      // A linearizable view, because a leader that was replaced must not send anything.
-      await using view = await state.view({ deadlineMs: VIEW_MS })
-      await this.#sendWhatIsDue(view, busy)
-    } catch (error) {
-      if (this.#stopped) return
-      if (!(error instanceof MarketplaceError)) throw error
-      logger.debug({ reason: error.reason }, 'could not read what webhooks are to be told; trying again')
-      this.#lookIn(NOTE_MS)
-    }
+    if (state.applied.access === undefined || !(await this.#hasWebhooks())) return
+    // The view may lack what is noted from now on.
+    const busy = new Set(this.#busy)
+    // A linearizable view, because a leader that was replaced must not send anything.
+    await using view = await state.view({ deadlineMs: VIEW_MS })
+    await this.#sendWhatIsDue(view, busy)
   }
 
   /** Most registries have none, and then need not ask the other members anything. */
@@ -132,7 +110,7 @@ export class WebhookSender implements AsyncDisposable {
       const nowMs = clock.wallMs()
       const all = await read(position)
       const feed = { ...all, changes: all.changes && visibleChanges(view, webhook, all.changes, nowMs) }
-      if (this.#stopped) return
+      if (this.#task.signal.aborted) return
       const fileNameAt: FileNameAt = (id, index) => view.fileAt(id, index)?.name
       const round = nextRound(webhook, progress, position, { ...feed, fileNameAt }, nowMs)
       const { handledIndex } = round
@@ -144,9 +122,9 @@ export class WebhookSender implements AsyncDisposable {
       positions.set(addedIndex, handledIndex)
       if (handledIndex - progress.handledIndex >= UNNOTED_INDEXES_MAX)
         this.#update({ webhook: webhook.webhook, addedIndex, handledIndex, deliveries: [] })
-      if (feed.changes?.length === FEED_INDEXES_MAX && handledIndex > position) this.#lookIn(0)
+      if (feed.changes?.length === FEED_INDEXES_MAX && handledIndex > position) this.#task.runIn(0)
       const dueMs = nextDueMs(progress)
-      if (dueMs !== undefined) this.#lookIn(Math.max(dueMs - nowMs, GATHER_MS))
+      if (dueMs !== undefined) this.#task.runIn(Math.max(dueMs - nowMs, GATHER_MS))
     }
     this.#positions = positions
   }
@@ -170,7 +148,7 @@ export class WebhookSender implements AsyncDisposable {
   async #send(webhook: Webhook, { messages, handledIndex }: WebhookRound): Promise<void> {
     const deliveries = await Promise.all(messages.map((message) => this.#try(webhook, message)))
     // Closed connections say nothing about the receiver. The next leader sends these again.
-    if (this.#stopped) return
+    if (this.#task.signal.aborted) return
     this.#update({ webhook: webhook.webhook, addedIndex: webhook.addedIndex, handledIndex, deliveries })
   }
 
@@ -201,7 +179,7 @@ export class WebhookSender implements AsyncDisposable {
     )
     const durationMs = Math.round(clock.monotonicMs() - beganMs)
     const delivery = deliveryAfter(message, { triedAtMs, durationMs, ...answer }, retryAfter)
-    if (hasArrived(delivery) || this.#stopped) return delivery
+    if (hasArrived(delivery) || this.#task.signal.aborted) return delivery
     const outcome = delivery.next === undefined ? 'given_up' : 'retried'
     const help = 'Events that a webhook did not take. They are tried again, or were given up.'
     metrics.counter('webhook_failures_total', help, 1, { webhook, outcome })
@@ -217,7 +195,13 @@ export class WebhookSender implements AsyncDisposable {
   }
 
   #noteSoon(): void {
-    if (this.#noteTimer !== undefined || this.#noting || this.#stopped || this.#updates.length === 0) return
+    if (
+      this.#noteTimer !== undefined ||
+      this.#noting ||
+      this.#task.signal.aborted ||
+      this.#updates.length === 0
+    )
+      return
     const leftMs = this.#notedMs + NOTE_MS - this.parts.clock.monotonicMs()
     this.#noteTimer = this.parts.clock.after(Math.max(leftMs, 0), () => {
       this.#noteTimer = undefined
@@ -233,10 +217,10 @@ export class WebhookSender implements AsyncDisposable {
     this.#notedMs = clock.monotonicMs()
     try {
       const requestId = newRequestId(random)
-      const deadlineMs = this.#stopped ? STOP_MS : undefined
+      const deadlineMs = this.#task.signal.aborted ? STOP_MS : undefined
       await state.propose({ type: 'webhookDeliveries', requestId, updates }, { deadlineMs })
       for (const { webhook } of updates) this.#busy.delete(webhook)
-      this.#lookIn(0)
+      this.#task.runIn(0)
     } catch (error) {
       if (!(error instanceof MarketplaceError)) throw error
       this.#updates.unshift(...updates)

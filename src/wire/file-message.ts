@@ -19,7 +19,9 @@ function headFromMessage({ name, sha256, sizeBytes, signatures }: Head): SignedF
 
 /** @throws INVALID_ARGUMENT */
 export function signedFileFromMessage(message: Received<'SignedFile'>): SignedFile {
-  return { ...headFromMessage(message), ...(message.content.length > 0 && { content: message.content }) }
+  const head = headFromMessage(message)
+  const isInline = message.content.length > 0 || head.sizeBytes === 0
+  return isInline ? { ...head, content: message.content } : head
 }
 
 export function signedFileToMessage({ signatures, content, ...head }: SignedFile): Sent<'SignedFile'> {

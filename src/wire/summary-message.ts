@@ -1,5 +1,6 @@
-import { FORMAT_IDS } from '../format/format.js'
+import { FORMAT_IDS } from '../model/format.js'
 import { logTimeOf } from '../model/metadata.js'
+import { isPath } from '../model/name-prefix.js'
 import type { PackageSummary, VersionSummary } from '../model/summary.js'
 import { type Received, type Sent, textOrAbsent } from './message.js'
 import { registeredFromMessage } from './metadata-message.js'
@@ -50,6 +51,7 @@ export function packageSummaryToMessage(summary: PackageSummary): Sent<'PackageS
     keywords: [...summary.keywords],
     format: summary.format ?? '',
     downloads: summary.downloads ?? 0,
+    sizeBytes: summary.sizeBytes ?? 0,
     publishedAtMs: summary.publishedAtMs,
     contentHash: summary.contentHash === undefined ? null : contentHashToMessage(summary.contentHash),
     yanked: summary.yanked,
@@ -59,8 +61,10 @@ export function packageSummaryToMessage(summary: PackageSummary): Sent<'PackageS
 
 /** @throws INVALID_ARGUMENT and other reasons, if the server sent something that this build does not understand */
 export function packageSummaryFromMessage(message: Received<'PackageSummary'>): PackageSummary {
+  const id = packageIdFromMessage(message.id, 'package.id')
   return {
-    id: packageIdFromMessage(message.id, 'package.id'),
+    id,
+    ...(isPath(id) && { sizeBytes: message.sizeBytes }),
     kind: message.kind,
     description: textOrAbsent(message.description),
     license: textOrAbsent(message.license),

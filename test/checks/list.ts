@@ -24,7 +24,7 @@ const CHAOS = [...CLUSTER, 'test/chaos']
 const FORMATS = [
   'src/archive',
   'src/client',
-  'src/format',
+  'src/formats',
   'src/gateway',
   'src/model',
   'src/registry',
@@ -289,13 +289,13 @@ export const CHECKS: readonly Check[] = [
     command: 'make fuzz QUICK=1',
     needs: ['python', 'network'],
     seconds: 200,
-    guards: ['src/gateway', 'src/api', 'src/search', 'console', 'native', 'test/fuzz'],
+    guards: ['src/gateway', 'src/formats', 'src/api', 'src/search', 'console', 'native', 'test/fuzz'],
   },
   mutants('consensus', ['src/raft', 'src/storage', 'src/runtime'], 420),
   mutants('node', ['src/node'], 150),
   mutants('state', ['src/state', 'src/model'], 380),
   mutants('registry', ['src/registry', 'src/blob', 'src/access', 'src/webhooks', 'src/transparency'], 240),
-  mutants('edge', ['src/gateway', 'src/archive', 'src/upstream', 'src/trust'], 120),
+  mutants('edge', ['src/gateway', 'src/archive', 'src/upstream', 'src/trust', 'src/formats'], 120),
 
   // Real clients.
   {
@@ -320,7 +320,7 @@ export const CHECKS: readonly Check[] = [
     command: 'make settings',
     needs: ['python', 'ip', 'network'],
     seconds: 80,
-    guards: ['src/cli/setup', 'test/settings'],
+    guards: ['src/cli/setup', 'src/formats', 'test/settings'],
   },
   {
     name: 'python',
@@ -345,7 +345,7 @@ export const CHECKS: readonly Check[] = [
     needs: ['root', 'go', 'ip', 'image-tools', 'network'],
     seconds: 120,
     guards: [
-      'src/gateway/oci',
+      'src/formats/oci/gateway',
       'src/registry',
       'src/upstream',
       'src/cli/moving',
@@ -367,7 +367,7 @@ export const CHECKS: readonly Check[] = [
     command: 'make moving',
     needs: ['jq', 'network'],
     seconds: 60,
-    guards: ['src/cli/moving', 'src/gateway/npm', 'docs/moving.md', 'test/moving'],
+    guards: ['src/cli/moving', 'src/formats/npm/gateway', 'docs/moving.md', 'test/moving'],
   },
   {
     name: 'python-client',

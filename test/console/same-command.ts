@@ -22,7 +22,9 @@ export async function startCommandRegistry() {
       ask: async () => 'yes',
       ...more,
     })
-    expect(ran.code, `${words.join(' ')}: ${ran.out}${ran.err}`).toBe(0)
+    // No issuer runs here, so `sso set` saves a secret and then reports that it could not try it.
+    const code = words.includes('--client-secret-file=-') ? 4 : 0
+    expect(ran.code, `${words.join(' ')}: ${ran.out}${ran.err}`).toBe(code)
     return ran.json
   }
   await run(['keys', 'generate'])

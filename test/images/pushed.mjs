@@ -1,6 +1,6 @@
 // What became of the acknowledged pushes. Plain requests, since the tools keep what they have pulled once.
 import { hash } from 'node:crypto'
-import { MANIFEST_TYPES } from '../../.build/src/archive/oci/image-manifest.js'
+import { MANIFEST_TYPES } from '../../.build/src/formats/oci/archive/image-manifest.js'
 import { until } from '../proxies/condition.mjs'
 import { headersOf } from '../python/registry.mjs'
 

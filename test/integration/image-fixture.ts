@@ -1,7 +1,7 @@
 // Small images, as bytes.
 import { hash } from 'node:crypto'
-import { MANIFEST_TYPES } from '../../src/archive/oci/image-manifest.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
+import { MANIFEST_TYPES } from '../../src/formats/oci/archive/image-manifest.js'
 import type { Signer } from '../../src/interface/crypto-verifier.js'
 import type { Digest } from '../../src/model/content-hash.js'
 import { toImageTag, toRepository } from '../../src/model/image-name.js'

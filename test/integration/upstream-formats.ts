@@ -1,6 +1,6 @@
 // What the suite for upstreams needs to know of each format. A new format is one entry in FORMATS.
 import { hash } from 'node:crypto'
-import { indexPathOf } from '../../src/format/cargo.js'
+import { indexPathOf } from '../../src/formats/cargo/model/cargo-format.js'
 import type { UpstreamProtocol } from '../../src/model/upstream-package.js'
 import { imageOf } from './image-fixture.js'
 

@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto'
 import { crc32, deflateRawSync, gzipSync } from 'node:zlib'
-import { inspectDistribution } from '../../src/archive/pypi/distribution.js'
 import { fileInMemory } from '../../src/archive/stored-file.js'
 import { encodePaxRecord, encodeTarHeader } from '../../src/archive/tar-header.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
+import { inspectDistribution } from '../../src/formats/pypi/archive/distribution.js'
 import type { Digest } from '../../src/model/content-hash.js'
 
 export interface DistributionOptions {

@@ -54,10 +54,10 @@ export const EDGE_FAULTS = [
   },
   {
     name: 'the hashes that npm declares are not compared',
-    file: 'src/gateway/npm/package-body.ts',
+    file: 'src/formats/npm/gateway/package-body.ts',
     find: 'if (said !== found)',
     replace: 'if (false)',
-    runner: ['vitest', 'run', 'src/gateway/npm/package-body.test.ts'],
+    runner: ['vitest', 'run', 'src/formats/npm/gateway/package-body.test.ts'],
   },
   {
     name: 'an archive with another hash is extracted',
@@ -75,10 +75,10 @@ export const EDGE_FAULTS = [
   },
   {
     name: 'an upstream manifest may have another digest',
-    file: 'src/upstream/oci-client.ts',
+    file: 'src/formats/oci/upstream/oci-client.ts',
     find: 'digest !== expected',
     replace: 'false',
-    runner: ['vitest', 'run', 'src/upstream/oci-client.test.ts'],
+    runner: ['vitest', 'run', 'src/formats/oci/upstream/oci-client.test.ts'],
   },
 
   // Archive limits.
@@ -184,7 +184,7 @@ export const EDGE_FAULTS = [
   },
   {
     name: 'a registry behind a redirect gets the password',
-    file: 'src/upstream/oci-authentication.ts',
+    file: 'src/formats/oci/upstream/oci-authentication.ts',
     find: '{ ...registry, token: undefined }',
     replace: 'registry',
     runner: ['vitest', 'run', 'test/integration/oci-mirror.test.ts'],

@@ -2,8 +2,8 @@
 // Usage: node test/python/versions.mjs PYTHON [COUNT] [SEED]
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { normalPep440, PEP_440 } from '../../dist/model/pep440.js'
-import { isSpecifier, matchesSpecifier } from '../../dist/model/pep440-specifier.js'
+import { normalPep440, PEP_440 } from '../../dist/formats/pypi/model/pep440.js'
+import { isSpecifier, matchesSpecifier } from '../../dist/formats/pypi/model/pep440-specifier.js'
 
 const ORACLE = `
 import json, sys

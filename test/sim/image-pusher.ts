@@ -1,5 +1,5 @@
 import type { AccessChange } from '../../src/access/access-change.js'
-import { MANIFEST_TYPES } from '../../src/archive/oci/image-manifest.js'
+import { MANIFEST_TYPES } from '../../src/formats/oci/archive/image-manifest.js'
 import { bytesToHex } from '../../src/model/codec.js'
 import type { Command, RequestId, SignedStatement } from '../../src/model/command.js'
 import type { Digest } from '../../src/model/content-hash.js'

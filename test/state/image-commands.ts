@@ -1,6 +1,6 @@
 // Commands for images in few words. A blob or manifest is named by a text: its digest is the hash of that, and its size the length.
 import type { AccessChange } from '../../src/access/access-change.js'
-import { MANIFEST_TYPES } from '../../src/archive/oci/image-manifest.js'
+import { MANIFEST_TYPES } from '../../src/formats/oci/archive/image-manifest.js'
 import type { CleanupCommand, Command, ImageCommand } from '../../src/model/command.js'
 import type { Digest } from '../../src/model/content-hash.js'
 import { type ImageTag, type RepositoryRef, toRepository } from '../../src/model/image-name.js'

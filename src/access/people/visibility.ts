@@ -1,3 +1,4 @@
+import { hasSlashes } from '../../model/name-prefix.js'
 import { foldedKey, type Namespace, type PackageRef } from '../../model/package-id.js'
 import { isPrefixScope, namespacesOf, normalPattern } from '../../model/prefix-scope.js'
 import { type AccessScope, formatAccessScope } from '../access-scope.js'
@@ -51,7 +52,7 @@ export class Visibility {
    * `pypi:Acme_*`.
    */
   seesNamed(text: string): boolean {
-    const withFormat = normalPattern(text.replace(/^@|[@/].*/g, ''))
+    const withFormat = normalPattern(text.replace(hasSlashes(text) ? /@.*/ : /^@|[@/].*/g, ''))
     if (withFormat !== undefined) return this.sees({ name: withFormat } as AccessScope)
     const [, namespace, name] = /^@?([^/]+)\/([^@]*)/.exec(text.replace(/^@?oci:([^/]*\/)/, '$1oci:')) ?? []
     return this.sees({ namespace: namespace?.toLowerCase(), name } as AccessScope)

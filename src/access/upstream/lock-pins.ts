@@ -1,6 +1,6 @@
-import { PACKAGE_MANAGERS } from '../../format/format.js'
 import { bytesToHex } from '../../model/codec.js'
 import { MarketplaceError } from '../../model/error.js'
+import { PACKAGE_MANAGERS } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import { quoted } from '../../model/quoted.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'

@@ -1,7 +1,8 @@
-import { FORMATS, type PackageManager } from '../../format/format.js'
+import { FORMATS, type PackageManager } from '../../model/format.js'
 import { OCI_PREFIX } from '../../model/image-name.js'
-import { prefixOf } from '../../model/name-prefix.js'
+import { hasSlashes, prefixOf } from '../../model/name-prefix.js'
 import { foldName } from '../../model/package-id.js'
+import { normalPattern } from '../../model/prefix-scope.js'
 import { withoutLibrary } from '../../model/upstream-image.js'
 import type { UpstreamNamed as Named, UpstreamProtocol } from '../../model/upstream-package.js'
 import type { NamePattern, Upstream } from './upstream.js'
@@ -12,6 +13,10 @@ const NAME_LENGTH_MAX = 214
 
 /** Whether an upstream registry can have a package of this name. */
 export function isUpstreamPackageName(protocol: PackageManager, name: string): boolean {
+  const qualified = FORMATS[protocol].qualifiedName(name)
+  // Such names become paths, so only the normal form is certain to stay below the address of the upstream.
+  if (hasSlashes(qualified))
+    return FORMATS[protocol].upstreamNames.test(name) && normalPattern(qualified) === qualified
   return name.length <= NAME_LENGTH_MAX && FORMATS[protocol].upstreamNames.test(name)
 }
 

@@ -1,28 +1,27 @@
-import validRange from 'semver/ranges/valid.js'
-import { managerOf } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
+import { FORMATS, managerOf } from '../../model/format.js'
 import { isImageName } from '../../model/image-name.js'
-import { ruleSpecifiers } from '../../model/pep440-specifier.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import { quoted } from '../../model/quoted.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
+import { rangesOf } from '../../model/version-ranges.js'
 import type { UpstreamRule } from './upstream.js'
 
-const SEMVER_RANGE = {
-  isRange: (text: string) => validRange(text, { includePrerelease: true, loose: true }) !== null,
-  help: "use one such as '<1.2.3', or several versions such as '1.0.0 || 1.0.1'. For Python versions, add --pypi",
-}
-const RANGES: Readonly<Record<UpstreamProtocol, typeof SEMVER_RANGE>> = {
-  npm: SEMVER_RANGE,
-  cargo: SEMVER_RANGE,
-  pypi: {
-    isRange: (text) => ruleSpecifiers(text) !== undefined,
-    help: "use one such as '>=1.2,<2', or several versions such as '1.0 || 1.0.post1'",
-  },
-  oci: {
-    isRange: (text) =>
-      text.split('||').every((each) => /^(\*|\w[\w.-]*\*?|sha256:[0-9a-f]{64})$/.test(each.trim())),
-    help: "use tags, their start with a star, or digests, such as 'latest || 1.2.* || sha256:…'",
-  },
+/** Images have tags and digests in place of versions. */
+const IMAGE_REFERENCE = /^(\*|\w[\w.-]*\*?|sha256:[0-9a-f]{64})$/
+
+/** Returns how to write the versions of a rule, or undefined if they are right. */
+function helpForVersions(protocol: UpstreamProtocol, versions: string): string | undefined {
+  if (protocol === 'oci') {
+    const isValid = versions.split('||').every((each) => IMAGE_REFERENCE.test(each.trim()))
+    return isValid
+      ? undefined
+      : "use tags, their start with a star, or digests, such as 'latest || 1.2.* || sha256:…'"
+  }
+  const name = FORMATS[protocol].qualifiedName('')
+  const { parse, help } = rangesOf({ name })
+  if (parse(versions) !== undefined) return undefined
+  return hasFiles({ name }) ? help : `${help}. For Python versions, add --pypi`
 }
 
 /** Returns the protocol in whose syntax a rule names packages and versions. */
@@ -48,8 +47,8 @@ export function checkUpstreamRule(
       message: 'registries do not say when an image was published, or under which license',
       help: 'use --block or --allow',
     })
-  const { isRange, help } = RANGES[protocol]
-  if (!versions || isRange(versions)) return
+  const help = versions ? helpForVersions(protocol, versions) : undefined
+  if (!versions || help === undefined) return
   throw new MarketplaceError({
     reason: 'INVALID_REQUIREMENT',
     field: fields.versions,

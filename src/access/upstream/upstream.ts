@@ -1,6 +1,7 @@
 import { MarketplaceError } from '../../model/error.js'
-import { prefixOf } from '../../model/name-prefix.js'
-import { type NamespaceRule, toFirstNamespace } from '../../model/package-id.js'
+import { hasSlashes, normalPrefixedName } from '../../model/name-prefix.js'
+import { formatUnder, type NamespaceRule, toFirstNamespace } from '../../model/package-id.js'
+import { normalPattern } from '../../model/prefix-scope.js'
 import { quoted } from '../../model/quoted.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
 
@@ -91,7 +92,12 @@ export function toNamePattern(text: string, field = 'packages'): NamePattern {
 /** As {@link toNamePattern}, and also `pypi:acme-*` and `oci:acme/*`, unless the cluster version has the first rule for namespaces. @throws INVALID_NAME */
 export function toUpstreamPattern(text: string, field: string, rule?: NamespaceRule): NamePattern {
   if (rule !== toFirstNamespace && IMAGE_PATTERN.test(text)) return text as NamePattern
-  const prefix = rule === toFirstNamespace || text.includes('@') ? '' : (prefixOf(text) ?? '')
+  const format = formatUnder(rule, text)
+  if (format !== undefined && hasSlashes(text)) {
+    // The refusal of a name says what is wrong with it.
+    return (normalPattern(text) ?? normalPrefixedName(text.replace(/\*$/, 'x'), field)) as NamePattern
+  }
+  const prefix = text.includes('@') ? '' : (format?.prefix ?? '')
   return (prefix + toNamePattern(text.slice(prefix.length), field)) as NamePattern
 }
 

@@ -1,5 +1,5 @@
-import { PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
+import { PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
 import { toImageDigest, toRepository } from '../../model/image-name.js'
 import { quoted } from '../../model/quoted.js'
 import type { CallOptions, RegistryContext } from '../../registry/context.js'

@@ -30,11 +30,11 @@ export async function chooseFiles(
       return packFiles(folder, manifest)
     // The libraries of the next two are loaded only when a package needs them, so that other commands start faster.
     case 'package.json': {
-      const { npmFiles } = await import('./npm-files.js')
+      const { npmFiles } = await import('../../formats/npm/archive/npm-files.js')
       return npmFiles(folder, asTable(JSON.parse(text())) ?? {})
     }
     case 'Cargo.toml': {
-      const { cargoFiles } = await import('./cargo-files.js')
+      const { cargoFiles } = await import('../../formats/cargo/archive/cargo-files.js')
       return cargoFiles(folder, parseToml(manifest, text()))
     }
     default:

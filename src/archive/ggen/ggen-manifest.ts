@@ -1,6 +1,6 @@
+import { translateCaretRequirement } from '../../formats/cargo/archive/caret-requirement.js'
 import { nearest } from '../../model/nearest.js'
 import { quoted } from '../../model/quoted.js'
-import { translateCaretRequirement } from '../cargo/caret-requirement.js'
 import { asTable, asText, entryOf, type Table, tableOf, textOf, textsOf } from '../plain-value.js'
 import { manifestInvalid, type RawDependency, type RawManifest } from '../raw-manifest.js'
 import { statedText, statedTexts } from '../stated-text.js'

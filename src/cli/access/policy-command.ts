@@ -1,3 +1,4 @@
+import { checkReplaceable } from '../../access/policy-change.js'
 import { EVERYWHERE, formatPolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
 import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { NamespacePolicy, NewPolicy } from '../../client/calls/policy-calls.js'
@@ -31,6 +32,10 @@ export const policyCommand: AddCommand = (parent, context) => {
     .option(
       '--immutable-tags <list>',
       `Tags of images that cannot be moved or deleted: 'v*,web:stable', or ${OFF}`,
+    )
+    .option(
+      '--replaceable <list>',
+      `Paths of plain files that can get another content: 'latest/*', or ${OFF}`,
     )
     .addOption(keyOption())
     .addHelpText(
@@ -69,6 +74,7 @@ async function set(context: CommandContext, name: string, options: PolicyOptions
   const rules = newPolicyOf(options)
   if (Object.values(rules).every((rule) => rule === undefined)) throw nothingSet(name)
   if (namespace === EVERYWHERE && rules.purgePrereleasesDays) throw oneAtATime()
+  checkReplaceable(namespace, rules.replaceable ?? [], '--replaceable')
   if (namespace !== EVERYWHERE) warnOfFullNames(context, namespace, rules.immutableTags ?? [])
   await send(context, { namespace, ...rules }, options.key)
 }
@@ -77,12 +83,16 @@ async function remove(context: CommandContext, name: string, { key }: KeyOption)
   const namespace = parsePolicyScope(bareNamespace(name), 'NAMESPACE')
   const { policies } = await context.withCluster((client) => client.policies.list())
   // Only an admin may change the signers, and an owner need not do so if one person is enough.
-  const { signersMin, retentionRules, cleanupRules, immutableTags } = policyOf(policies, namespace)
+  const { signersMin, retentionRules, cleanupRules, immutableTags, replaceable } = policyOf(
+    policies,
+    namespace,
+  )
   const none = { licenses: [], names: [], required: [], minDependencyAgeDays: 0, purgePrereleasesDays: 0 }
   const change = { namespace, ...none, signersMin: signersMin === 1 ? undefined : 1 }
-  // Older clusters do not know the field.
+  // Older clusters do not know these fields.
   const ofImages = immutableTags.length > 0 && { immutableTags: [] }
-  await send(context, { ...change, ...ofImages }, key, [...retentionRules, ...cleanupRules])
+  const ofPaths = replaceable.length > 0 && { replaceable: [] }
+  await send(context, { ...change, ...ofImages, ...ofPaths }, key, [...retentionRules, ...cleanupRules])
 }
 
 async function removeOne(
@@ -155,6 +165,7 @@ function policyOf(
       retentionRules: [],
       cleanupRules: [],
       immutableTags: [],
+      replaceable: [],
     }
   )
 }
@@ -170,6 +181,7 @@ function lines(policy: NamespacePolicy): readonly string[] {
     required.length > 0 && `required: ${required.join(', ')}`,
     ageDays > 0 && `dependencies are at least ${counted(ageDays, 'day')} old`,
     policy.immutableTags.length > 0 && `immutable tags: ${policy.immutableTags.join(', ')}`,
+    policy.replaceable.length > 0 && `replaceable paths: ${policy.replaceable.join(', ')}`,
   ].filter((rule) => rule !== false)
   const named = [
     ...policy.retentionRules.map((rule) => ruleLine(namespace as QuotaScope, rule)),

@@ -67,7 +67,7 @@ async function set(
   options: ConditionOptions & KeyOption & { readonly yes?: true },
 ): Promise<void> {
   const namespace = oneNamespace(name)
-  const rule = { rule: toUpstreamName(ruleName, 'RULE'), ...conditionsOf(options) }
+  const rule = { rule: toUpstreamName(ruleName, 'RULE'), ...conditionsOf(options, namespace) }
   const { signer } = await context.signingKey(options.key, { make: false })
   await context.withCluster(async ({ policies }) => {
     const found = await policies.preview(namespace, rule)
@@ -101,7 +101,7 @@ async function preview(
     )
   const days = purgePrereleases === undefined ? undefined : parsePurge(purgePrereleases)
   // No rule can be named `?`, so it replaces none.
-  const wanted = isDescribed ? { rule: rule ?? '?', ...conditionsOf(options) } : (rule ?? days)
+  const wanted = isDescribed ? { rule: rule ?? '?', ...conditionsOf(options, namespace) } : (rule ?? days)
   const found = await context.withCluster((client) => client.policies.preview(namespace, wanted))
   context.output.result(jsonOf(found), previewLines(found, wanted === undefined))
 }

@@ -2,11 +2,13 @@ import { type NamePattern, toUpstreamName } from '../../access/upstream/upstream
 import type { ShownUpstream, UpstreamTrial } from '../../client/calls/upstream-calls.js'
 import { parsePatternArgument, readUpstream, type UpstreamOptions } from '../../client/typed-upstream.js'
 import { groupText, ruleLine } from '../../client/upstream-text.js'
-import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
+import { FORMATS } from '../../model/format.js'
+import { UPSTREAM_PROTOCOLS } from '../../model/upstream-package.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { formatOption } from '../format-option.js'
 import {
   addUpstreamMoveCommands,
   warningsAboutUpstream,
@@ -33,6 +35,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
     )
     .argument('<name>', 'Its name in this registry, such as npmjs')
     .argument('<url>', 'Its address, such as https://registry.npmjs.org or https://index.crates.io')
+    .addOption(formatOption(UPSTREAM_PROTOCOLS))
     .option('--cargo', 'It has crates; the address is that of its sparse index')
     .option('--pypi', 'It has Python packages; the address is that of its simple index')
     .option('--oci', 'It has container images or Helm charts')

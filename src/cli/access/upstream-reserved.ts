@@ -1,6 +1,6 @@
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { pagesOf } from '../../client/pages.js'
-import { FORMATS, managerOf } from '../../format/format.js'
+import { FORMATS, managerOf } from '../../model/format.js'
 
 /**
  * Returns the scopes that have packages here, and whose other names are not reserved: `@acme/*`.

@@ -2,8 +2,10 @@ import type { Command } from 'commander'
 import { toUpstreamName } from '../../access/upstream/upstream.js'
 import { type RuleOptions, readUpstreamRule } from '../../client/typed-upstream.js'
 import { ruleLine } from '../../client/upstream-text.js'
+import { UPSTREAM_PROTOCOLS } from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { formatOption } from '../format-option.js'
 
 /** `ggen-market upstream rule` */
 export const addUpstreamRuleCommand: AddCommand = (parent: Command, context) => {
@@ -21,6 +23,7 @@ export const addUpstreamRuleCommand: AddCommand = (parent: Command, context) => 
     .option('--block', 'Block the versions')
     .option('--allow', 'Let the versions through, whatever other rules say')
     .option('--comment <text>', 'Why. People see it when the rule stops them')
+    .addOption(formatOption(UPSTREAM_PROTOCOLS))
     .option('--npm', 'Only packages of npm registries')
     .option('--cargo', 'Only crates')
     .option('--pypi', 'Only Python packages')

@@ -3,9 +3,9 @@ import type { ShownUpstreamRule, UpstreamPackage } from '../../client/calls/upst
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { type FormatFlags, formatIn, nativeNameIn } from '../../client/typed-upstream.js'
 import { ruleLine, wholenessText } from '../../client/upstream-text.js'
-import { FORMATS, type PackageManager } from '../../format/format.js'
 import { counted } from '../../model/count.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../../model/error.js'
+import { FORMATS, PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
 import { formatDigest, isImageName, OCI_PREFIX } from '../../model/image-name.js'
 import { splitAtVersion } from '../../model/package-id.js'
 import { formatBytes } from '../../model/size.js'
@@ -21,6 +21,7 @@ import {
 } from '../../model/upstream-package.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { formatOption } from '../format-option.js'
 
 /** Versions in one line. */
 const SHOWN_MAX = 10
@@ -42,6 +43,7 @@ export const addUpstreamShowCommand: AddCommand = (parent, context) => {
     .command('show')
     .description('Show which versions of a package the upstreams have, and which rules block some')
     .argument('<package>', 'Name of the package there, optionally with @VERSION')
+    .addOption(formatOption(PACKAGE_MANAGERS))
     .option('--cargo', 'It is a crate')
     .option('--pypi', 'It is a Python package')
     .option('--oci', 'It is a repository of images; its cached tags are shown')

@@ -1,7 +1,7 @@
 import { relative, resolve } from 'node:path'
-import { versionsByName } from '../../archive/npm/npm-lock.js'
 import type { ShownAdvisory } from '../../client/calls/advisory-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { versionsByName } from '../../formats/npm/archive/npm-lock.js'
 import type { LockedPackage } from '../../install/lock-file.js'
 import { ECOSYSTEMS, type Ecosystem, SEVERITIES, type Severity } from '../../model/advisory.js'
 import { counted } from '../../model/count.js'

@@ -2,15 +2,15 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { parse, TomlError } from 'smol-toml'
-import { readNpmLock } from '../../archive/npm/npm-lock.js'
-import { FORMAT_IDS, FORMATS, type FormatId, upstreamNameOf } from '../../format/format.js'
+import { readNpmLock } from '../../formats/npm/archive/npm-lock.js'
+import { isPypiLock, NAMED_PYLOCK, PYPI_LOCK_NAMES, readPypiLock } from '../../formats/pypi/cli/pypi-lock.js'
 import { LOCK_NAME, type LockedPackage, readLockAt } from '../../install/lock-file.js'
 import type { Ecosystem } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
+import { FORMATS, upstreamNameOf } from '../../model/format.js'
 import { quietly } from '../../model/quietly.js'
 import { integrityOf } from './lock-hashes.js'
-import { isPypiLock, NAMED_PYLOCK, PYPI_LOCK_NAMES, readPypiLock } from './pypi-lock.js'
 
 /** A version that a project uses, by the name that its ecosystem gives to the package. */
 export interface UsedVersion {
@@ -38,7 +38,8 @@ interface LockReader {
   read(path: string, text: string): ProjectLock | Promise<ProjectLock>
 }
 
-const LOCKS: Readonly<Record<FormatId, LockReader>> = {
+/** By format, for those that have lock files. */
+const LOCKS: Readonly<Record<string, LockReader>> = {
   ggen: { names: [LOCK_NAME], recognizes: () => true, read: ofOwnLock },
   npm: { names: ['npm-shrinkwrap.json', 'package-lock.json'], recognizes: isNpmLock, read: ofNpmLock },
   cargo: { names: ['Cargo.lock'], recognizes: (_, text) => !isJson(text), read: ofCargoLock },
@@ -46,7 +47,7 @@ const LOCKS: Readonly<Record<FormatId, LockReader>> = {
 }
 
 /** In one folder, the first one counts: npm too prefers its shrinkwrap. */
-const NAMES = FORMAT_IDS.flatMap((id) => LOCKS[id].names)
+const NAMES = Object.values(LOCKS).flatMap(({ names }) => names)
 
 const NO_LOCK = 'it is no lock of npm, cargo, Python or ggen-market'
 
@@ -79,8 +80,8 @@ export function findProjectLock(folder: string): {
 export async function readProjectLock(path: string): Promise<ProjectLock> {
   if (basename(path) in COMMANDS) throw foreign(path)
   const text = decodeFileText(await readFile(path), (why, cause) => unreadable(path, why, cause))
-  const format = FORMAT_IDS.reduce((found, id) => (LOCKS[id].recognizes(path, text) ? id : found))
-  return LOCKS[format].read(path, text)
+  const reader = Object.values(LOCKS).reduce((found, each) => (each.recognizes(path, text) ? each : found))
+  return reader.read(path, text)
 }
 
 function isJson(text: string): boolean {
@@ -109,9 +110,10 @@ function ofNpmLock(path: string, text: string): ProjectLock {
 
 async function ofOwnLock(path: string): Promise<ProjectLock> {
   const own = (await readLockAt(path))?.packages ?? []
-  const used = own.map(({ id }): UsedVersion => {
+  const used = own.flatMap(({ id }): UsedVersion[] => {
     const { protocol, name } = upstreamNameOf(id)
-    return { ecosystem: FORMATS[protocol].osvEcosystem, name, version: id.version }
+    const ecosystem = FORMATS[protocol].osvEcosystem
+    return ecosystem === undefined ? [] : [{ ecosystem, name, version: id.version }]
   })
   return { path, used, leftOut: 0, own }
 }

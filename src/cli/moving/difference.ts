@@ -1,6 +1,6 @@
 import type { PackageAnswer } from '../../client/marketplace-client.js'
-import { FORMATS } from '../../format/format.js'
 import { isoTime } from '../../model/duration.js'
+import { FORMATS } from '../../model/format.js'
 import { logTimeOf, type PackageVersion } from '../../model/metadata.js'
 import { versionsOf } from '../../model/name-prefix.js'
 import type { DescribedVersion } from '../../model/package-description.js'

@@ -1,4 +1,4 @@
-import { isOwnIndex } from '../../gateway/cargo/index-file.js'
+import { isOwnIndex } from '../../formats/cargo/gateway/index-file.js'
 import { isAliased } from '../../model/index-alias.js'
 import type { CargoDependency } from '../../model/index-metadata.js'
 import type { PackageDescription } from '../../model/package-description.js'

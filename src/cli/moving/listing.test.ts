@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { serve } from '../../../test/moving/local-server.js'
-import { CargoSource } from './cargo-source.js'
-import { NpmSource } from './npm-source.js'
+import { CargoSource } from '../../formats/cargo/cli/cargo-source.js'
+import { NpmSource } from '../../formats/npm/cli/npm-source.js'
 import { SourceServer } from './source-server.js'
 
 const namesOf = (count: number) => Array.from({ length: count }, (_, at) => `name-${at}`)

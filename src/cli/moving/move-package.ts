@@ -1,6 +1,6 @@
 import type { PackageAnswer } from '../../client/marketplace-client.js'
-import { FORMATS } from '../../format/format.js'
 import { hasReason } from '../../model/error.js'
+import { FORMATS } from '../../model/format.js'
 import { isAliased, toIndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
 import { versionsOf } from '../../model/name-prefix.js'

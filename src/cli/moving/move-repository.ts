@@ -1,12 +1,14 @@
-import { createdAtMsOf, kindOf, runnable } from '../../archive/oci/image-details.js'
+import type { ImagePage, ShownTag } from '../../client/calls/image-calls.js'
+import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { createdAtMsOf, kindOf, runnable } from '../../formats/oci/archive/image-details.js'
 import {
   type Descriptor,
   MANIFEST_TYPES,
   manifestInvalid,
   parseManifest,
-} from '../../archive/oci/image-manifest.js'
-import type { ImagePage, ShownTag } from '../../client/calls/image-calls.js'
-import type { MarketplaceClient } from '../../client/marketplace-client.js'
+} from '../../formats/oci/archive/image-manifest.js'
+import type { OciSource } from '../../formats/oci/cli/oci-source.js'
+import type { Absence } from '../../formats/oci/upstream/oci-client.js'
 import type { Digest } from '../../model/content-hash.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import {
@@ -21,8 +23,6 @@ import {
 import { LIMITS } from '../../model/limit.js'
 import type { Semaphore } from '../../runtime/semaphore.js'
 import type { Signer } from '../../trust/signer.js'
-import type { Absence } from '../../upstream/oci-client.js'
-import type { OciSource } from './oci-source.js'
 import type { Refused } from './source.js'
 import { SourceTrouble } from './source-server.js'
 

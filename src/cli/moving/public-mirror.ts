@@ -1,10 +1,10 @@
 import { asTable, entryOf, tableOf, textOf } from '../../archive/plain-value.js'
-import type { PackageManager } from '../../format/format.js'
+import type { PackageManager } from '../../model/format.js'
 import { quietly } from '../../model/quietly.js'
 import { type SourceServer, SourceTrouble } from './source-server.js'
 
 /** Names that a team hardly publishes itself, and that every mirror of a public registry has after its first installs. */
-const PUBLIC_NAMES: Readonly<Record<PackageManager, readonly string[]>> = {
+const PUBLIC_NAMES: Readonly<Partial<Record<PackageManager, readonly string[]>>> = {
   npm: ['debug', 'ms', 'semver', 'chalk', 'lodash', 'react', 'typescript', 'tslib', 'glob', 'minimatch'],
   cargo: ['serde', 'syn', 'quote', 'proc-macro2', 'libc', 'cfg-if', 'log', 'rand', 'itoa', 'memchr'],
   pypi: ['pip', 'setuptools', 'wheel', 'packaging', 'requests', 'urllib3', 'idna', 'certifi', 'six', 'numpy'],
@@ -21,7 +21,7 @@ export function refusePublicNames(
   names: readonly string[],
 ): void {
   const listed = new Set(names)
-  const found = PUBLIC_NAMES[manager].filter((name) => listed.has(name))
+  const found = (PUBLIC_NAMES[manager] ?? []).filter((name) => listed.has(name))
   if (found.length > PUBLIC_NAMES_MAX) throw listsMirror(server, `its list has ${found.join(', ')}`)
 }
 

@@ -1,5 +1,5 @@
-import type { PackageManager } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
+import type { PackageManager } from '../../model/format.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { TagName } from '../../model/tag-name.js'
 import type { Version } from '../../model/version.js'

@@ -4,14 +4,15 @@ import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { allEntries } from '../../client/pages.js'
 import { formatIn, nativeNameIn } from '../../client/typed-upstream.js'
-import { FORMATS, PACKAGE_MANAGERS, type PackageManager, upstreamNameOf } from '../../format/format.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
+import { FORMATS, PACKAGE_MANAGERS, type PackageManager, upstreamNameOf } from '../../model/format.js'
 import { toIndexAlias } from '../../model/index-alias.js'
 import { type PackageRef, packageKey, parsePackageRef } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import type { Signer } from '../../trust/signer.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { formatOption } from '../format-option.js'
 
 /** `ggen-market upstream alias URL` and `ggen-market upstream unhide NAME…`: they correct a move. */
 export const addUpstreamMoveCommands: AddCommand = (parent, context) => {
@@ -32,6 +33,7 @@ export const addUpstreamMoveCommands: AddCommand = (parent, context) => {
       "Let npm and cargo get an upstream's package instead of the one here with the same name. That one stays, and `upstream reserve` brings it back.",
     )
     .argument('<names...>', 'Names, such as lodash or @types/node')
+    .addOption(formatOption(PACKAGE_MANAGERS))
     .option('--cargo', 'They are crates')
     .option('--pypi', 'They are Python packages')
     .addHelpText('after', example('upstream unhide lodash', 'upstream unhide serde --cargo'))

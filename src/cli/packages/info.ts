@@ -1,4 +1,6 @@
+import { toolsOf } from '../../client/file-formats.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import { hintAtPypi, releaseOfFile } from '../../formats/pypi/cli/release.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../../model/error.js'
 import { namesImage, OCI_PREFIX, toRepository } from '../../model/image-name.js'
 import type { PackageVersion } from '../../model/metadata.js'
@@ -8,7 +10,6 @@ import { quietly } from '../../model/quietly.js'
 import { isPrerelease } from '../../model/version.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
-import { hintAtPypi, howToInstallRelease, releaseOfFile } from '../pypi/release.js'
 import { describeMerit, formatMerit } from './format-quality.js'
 import {
   describeFiles,
@@ -141,7 +142,8 @@ function ifOffered<T>(answer: Promise<T>): Promise<T | undefined> {
 function howToInstall(version: PackageVersion, named: boolean): string[] {
   const { id } = version.metadata
   if (version.yanked) return []
-  if (hasFiles(id)) return howToInstallRelease(id, named)
+  const tools = toolsOf(id)
+  if (tools !== undefined) return tools.advice(id, named)
   if (version.content === undefined) return []
   const requirement = named ? `@=${id.version}` : isPrerelease(id.version) ? `@${id.version}` : ''
   return [`(install it with \`ggen-market add ${packageKey(id)}${requirement}\`)`]

@@ -23,9 +23,9 @@ import type { Signer } from '../../trust/signer.js'
 import { warnOfEnd } from '../access/ending-key.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { PUBLISHERS } from '../file-formats.js'
 import type { Output } from '../output.js'
 import { startProgress } from '../progress.js'
-import { findDistributions, publishDistributions } from '../pypi/publish-distributions.js'
 import { looksLikeCredentials } from './credential-name.js'
 import { fileLines, type ListedFile } from './file-list.js'
 import { formatHash, formatId } from './format-version.js'
@@ -78,6 +78,7 @@ export const publishCommand: AddCommand = (parent, context) => {
       ),
     )
     .action((paths, options) => publish(context(command), paths, options))
+  for (const publisher of Object.values(PUBLISHERS)) publisher.addOptions?.(command)
   addManifestFlags(command)
 }
 
@@ -88,9 +89,8 @@ async function publish(
 ): Promise<void> {
   const { output, shell } = context
   const [absolute = shell.workFolder, ...others] = paths.map((path) => resolve(shell.workFolder, path))
-  const isOther = (options.manifest ?? options.plugin) !== undefined && others.length === 0
-  const distributions = isOther ? [] : await findDistributions([absolute, ...others])
-  if (distributions.length > 0) return publishDistributions(context, distributions, options)
+  for (const publisher of Object.values(PUBLISHERS).reverse())
+    if (await publisher.publish(context, [absolute, ...others], options)) return
   await using prepared = await prepare(
     absolute,
     manifestOptionsOf(options),

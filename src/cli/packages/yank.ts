@@ -1,7 +1,7 @@
+import { releaseOfFile } from '../../formats/pypi/cli/release.js'
 import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { releaseOfFile } from '../pypi/release.js'
 import { formatId } from './format-version.js'
 import { parseExactId } from './package-argument.js'
 

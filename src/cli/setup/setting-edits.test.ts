@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { editNpmrc, readNpmrc } from '../../formats/npm/cli/npmrc.js'
 import type { EditSetting, FileSetting } from './file-setting.js'
-import { editNpmrc, readNpmrc } from './npmrc.js'
 import { editToml, readToml } from './toml-text.js'
 import { editYaml, readYaml } from './yaml-text.js'
 

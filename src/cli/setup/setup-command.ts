@@ -1,19 +1,8 @@
 import { Argument, InvalidArgumentError, Option } from 'commander'
 import { readPublicUrl } from '../../config/gateway-setting.js'
 import { Refusal } from '../../config/setting.js'
-import { FORMATS } from '../../format/format.js'
-import { isUrl } from '../../model/address.js'
-import { hasReason, MarketplaceError } from '../../model/error.js'
-import { bareNamespace } from '../../model/typed-namespace.js'
-import { looksLikeToken } from '../../trust/token-text.js'
-import { type AddCommand, example } from '../add-command.js'
-import { CommandContext, signerOfToken } from '../command-context.js'
-import { EXIT, ToldInResult } from '../exit-code.js'
-import { home, userFolder } from '../user-folder.js'
-import { askTool } from './ask-tool.js'
-import { replacesCratesIo } from './cargo-source-replacement.js'
-import { authorityFor, defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
-import { readImageLogin, writeImageLogin } from './image-login.js'
+import { replacesCratesIo } from '../../formats/cargo/cli/cargo-source-replacement.js'
+import { readImageLogin, writeImageLogin } from '../../formats/oci/cli/image-login.js'
 import {
   IMAGE_TOOLS,
   type ImageTool,
@@ -23,7 +12,18 @@ import {
   LOGIN_SHARED_WITH,
   loginCommand,
   winningLogin,
-} from './image-tools.js'
+} from '../../formats/oci/cli/image-tools.js'
+import { isUrl } from '../../model/address.js'
+import { hasReason, MarketplaceError } from '../../model/error.js'
+import { FORMATS } from '../../model/format.js'
+import { bareNamespace } from '../../model/typed-namespace.js'
+import { looksLikeToken } from '../../trust/token-text.js'
+import { type AddCommand, example } from '../add-command.js'
+import { CommandContext, signerOfToken } from '../command-context.js'
+import { EXIT, ToldInResult } from '../exit-code.js'
+import { home, userFolder } from '../user-folder.js'
+import { askTool } from './ask-tool.js'
+import { authorityFor, defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
 import { isSameAddress } from './other-settings.js'
 import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
 import { copyIfReplaced } from './replaced-files.js'

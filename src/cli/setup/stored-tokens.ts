@@ -1,9 +1,10 @@
 // The tokens that tools have already, and what becomes of them.
+
+import { readImageLogin } from '../../formats/oci/cli/image-login.js'
+import { IMAGE_TOOLS, type ImageTool, imageLogin, isImageTool } from '../../formats/oci/cli/image-tools.js'
 import { isOpenUrl } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
-import { readImageLogin } from './image-login.js'
-import { IMAGE_TOOLS, type ImageTool, imageLogin, isImageTool } from './image-tools.js'
 import { readSetting } from './settings-file.js'
 import { formatOfTool, SETUPS, type Tool, type ToolPlace, toolFiles } from './tool-files.js'
 import { findSigner, findToolToken, type ToolToken } from './tool-token.js'

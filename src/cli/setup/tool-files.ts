@@ -1,10 +1,10 @@
-import { PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
+import { cargoFiles } from '../../formats/cargo/cli/cargo-files.js'
+import { npmFiles, npmWorkspaceMembers, yarnFiles } from '../../formats/npm/cli/npm-files.js'
+import { PYPI_TOOLS, uvWorkspaceMembers } from '../../formats/pypi/cli/pypi-files.js'
 import { defined } from '../../model/assert.js'
-import { cargoFiles } from './cargo-files.js'
+import type { PackageManager } from '../../model/format.js'
 import type { FileSetting } from './file-setting.js'
-import { npmFiles, npmWorkspaceMembers, yarnFiles } from './npm-files.js'
 import type { OtherSetting, StaleLock } from './other-settings.js'
-import { PYPI_TOOLS, uvWorkspaceMembers } from './pypi-files.js'
 import type { SettingsFile } from './settings-file.js'
 
 export const TOOLS = [
@@ -74,7 +74,10 @@ interface FormatSetup {
   files(place: ToolPlace, tool: Tool): ToolFiles
 }
 
-export const SETUPS: Readonly<Record<PackageManager, FormatSetup>> = {
+/** The formats whose tools have settings files. */
+type SetupFormat = Extract<PackageManager, 'npm' | 'cargo' | 'pypi'>
+
+export const SETUPS: Readonly<Record<SetupFormat, FormatSetup>> = {
   npm: {
     tools: ['npm', 'pnpm', 'yarn', 'bun', 'yarn1'],
     manifest: 'package.json',
@@ -97,8 +100,8 @@ export const SETUPS: Readonly<Record<PackageManager, FormatSetup>> = {
   },
 }
 
-export function formatOfTool(tool: Tool): PackageManager {
-  const format = PACKAGE_MANAGERS.find((id) => SETUPS[id].tools.includes(tool))
+export function formatOfTool(tool: Tool): SetupFormat {
+  const format = (Object.keys(SETUPS) as SetupFormat[]).find((id) => SETUPS[id].tools.includes(tool))
   return defined(format, `format of ${tool}`)
 }
 

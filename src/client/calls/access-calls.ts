@@ -54,7 +54,7 @@ import {
   type WhoAmI,
   writeFromMessage,
 } from './access-answers.js'
-import { explainedByVersion, isTooNew } from './outdated-members.js'
+import { explainedByVersion, isTooNew, versionNamedBy } from './outdated-members.js'
 import { listToMessage, pageOf, reflected } from './paging.js'
 import { signInChange } from './sign-in-change.js'
 import {
@@ -177,7 +177,7 @@ export class AccessCalls {
       requestId: requestIdToMessage(requestId),
     }
     const answer = await caller.write('trust', 'changeAccess', request).catch(async (error: unknown) => {
-      throw isTooNew(error, change) ? await explainedByVersion(caller, error) : error
+      throw isTooNew(error, change) ? await explainedByVersion(caller, error, versionNamedBy(change)) : error
     })
     return { changed: answer.changed, ...reflected(answer) }
   }

@@ -1,4 +1,4 @@
-import type { Annotations } from '../../archive/oci/image-manifest.js'
+import type { Annotations } from '../../formats/oci/archive/image-manifest.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { UNKNOWN_DIGEST, type UploadState } from '../../model/blob-upload.js'

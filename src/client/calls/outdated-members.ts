@@ -2,7 +2,8 @@ import { type AccessChange, accessArguments } from '../../access/access-change.j
 import { CLUSTER_VERSION } from '../../model/command.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { namesImage } from '../../model/image-name.js'
-import { prefixOf } from '../../model/name-prefix.js'
+import { fileFormatOf, prefixOf } from '../../model/name-prefix.js'
+import { PATHS_CLUSTER_VERSION } from '../../model/path-contents.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 
 /** The first cluster version with images, Python packages, people and takedowns. */
@@ -17,15 +18,30 @@ export function isTooNew(error: unknown, change: AccessChange): boolean {
   if (!hasReason(error, 'INVALID_ARGUMENT')) return false
   if (change.action === 'setWebhook' && error.field === 'arguments.events') return true
   if (change.action === 'grantRole') return change.role === 'reader' && error.field === 'arguments.scope'
-  return ['action', 'arguments.backup', 'arguments.protocol'].includes(error.field ?? '')
+  return ['action', 'arguments.backup', 'arguments.protocol', 'arguments.replaceable'].includes(
+    error.field ?? '',
+  )
 }
 
-/** Returns MEMBERS_OUTDATED if the cluster version is too old for the refused call, and otherwise the error itself. */
-export async function explainedByVersion(caller: RpcClient, error: unknown): Promise<unknown> {
+/** Returns the first cluster version that has the formats and rules which a change names. */
+export function versionNamedBy(change: AccessChange): number {
+  if (change.action === 'setPolicy' && change.replaceable !== undefined) return PATHS_CLUSTER_VERSION
+  const texts = Object.entries(accessArguments(change)).flatMap(([name, value]) =>
+    name === 'protocol' ? `${value}:` : String(value).split(','),
+  )
+  return Math.max(0, ...texts.map((text) => fileFormatOf(text)?.sinceClusterVersion ?? 0))
+}
+
+/** Returns MEMBERS_OUTDATED if the cluster version is too old for the refused call, and otherwise the error itself. @param namedVersion that the call needs at least */
+export async function explainedByVersion(
+  caller: RpcClient,
+  error: unknown,
+  namedVersion = 0,
+): Promise<unknown> {
   const status = await caller.read('cluster', 'status', {}).catch(() => undefined)
   // Anonymous callers are not told the members.
   if (status === undefined || status.nodes.length === 0) return error
-  const needed = neededVersion(error, status.clusterVersion)
+  const needed = Math.max(namedVersion, neededVersion(error, status.clusterVersion))
   if (status.clusterVersion >= needed) return error
   const members = status.nodes.filter((node) => node.clusterVersionMax < needed).map(({ id }) => id)
   return new MarketplaceError({

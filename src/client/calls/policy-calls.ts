@@ -39,6 +39,8 @@ export interface NamespacePolicy {
   readonly cleanupRules: readonly (CleanupRule & { readonly suspended: boolean })[]
   /** Tags of images that cannot be moved or deleted, such as `v*`. */
   readonly immutableTags: readonly string[]
+  /** Paths that can get another content, such as `latest/*`. */
+  readonly replaceable: readonly string[]
 }
 
 /** A cleanup rule for images with its name, and at least one condition. */

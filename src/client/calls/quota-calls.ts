@@ -1,5 +1,6 @@
 import type { ListOptions, Page, Reflected } from '../../interface/answer.js'
 import type { Quota } from '../../model/command.js'
+import { fileFormatOf } from '../../model/name-prefix.js'
 import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { newRequestId } from '../../model/request-id.js'
@@ -66,7 +67,9 @@ export class QuotaCalls {
   #explain(namespace: QuotaScope): (error: unknown) => Promise<never> {
     return async (error) => {
       const isOutdated = isTooNew(error, { action: 'setQuota', namespace, quota: {} })
-      throw isOutdated ? await explainedByVersion(await this.cluster(), error) : error
+      throw isOutdated
+        ? await explainedByVersion(await this.cluster(), error, fileFormatOf(namespace)?.sinceClusterVersion)
+        : error
     }
   }
 

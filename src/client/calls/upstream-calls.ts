@@ -1,7 +1,7 @@
 import type { CacheLimit, UpstreamDemand } from '../../access/upstream/upstream.js'
-import type { PackageManager } from '../../format/format.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Digest } from '../../model/content-hash.js'
+import type { PackageManager } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'

@@ -22,6 +22,7 @@ import type { Digest } from '../../model/content-hash.js'
 import { hasReason } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import { blobMissing } from '../../model/missing-blob.js'
+import { fileFormatOf } from '../../model/name-prefix.js'
 import type { ClusterId, HistoryId } from '../../model/node-id.js'
 import { type OwnerScope, toOwnerScope } from '../../model/owner-scope.js'
 import type { PackageDemand } from '../../model/package-description.js'
@@ -92,7 +93,13 @@ export class ClusterRegistry implements Registry {
     )('registry', 'register', request).catch(async (error: unknown) => {
       // A member of an earlier release knows no names with a format.
       const isTooNew = version.file !== undefined && hasReason(error, 'INVALID_NAME')
-      throw isTooNew ? await explainedByVersion(this.caller, error) : error
+      throw isTooNew
+        ? await explainedByVersion(
+            this.caller,
+            error,
+            fileFormatOf(version.metadata.id.name)?.sinceClusterVersion,
+          )
+        : error
     })
     return receiptFromMessage(answer)
   }
@@ -232,11 +239,15 @@ export class ClusterRegistry implements Registry {
     }
   }
 
-  async listPackages(namespace?: Namespace, { order, format, ...options }: PackageListOptions = {}) {
+  async listPackages(
+    namespace?: Namespace,
+    { order, format, folder = '', ...options }: PackageListOptions = {},
+  ) {
     const request = {
       namespace: namespace ?? '',
       order: order ?? '',
       format: format ?? '',
+      folder,
       ...listToMessage(options),
     }
     const answer = await this.caller.read('registry', 'listPackages', request)

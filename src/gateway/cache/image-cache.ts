@@ -1,9 +1,9 @@
 import { LRUCache } from 'lru-cache'
+import type { FoundManifest } from '../../formats/oci/gateway/image-lookup.js'
 import type { Digest } from '../../model/content-hash.js'
 import { formatImage, type ManifestReference, type RepositoryRef } from '../../model/image-name.js'
 import type { GatewayCaller } from '../callers.js'
 import type { Authorizer, Grant } from '../edge/authorizer.js'
-import type { FoundManifest } from '../oci/image-lookup.js'
 import type { ChangeFeed } from './change-feed.js'
 
 /** About what an entry occupies without the bytes of a manifest. */

@@ -1,11 +1,11 @@
 import type { FastifyRequest } from 'fastify'
-import { PACKAGE_MANAGERS } from '../../format/format.js'
+import { hasOtherLogin, isAnonymousToken } from '../../formats/oci/gateway/oci-challenge.js'
+import { isOciUrl } from '../../formats/oci/gateway/oci-url.js'
 import type { ClientProtocol } from '../../model/client-protocol.js'
 import type { MarketplaceError } from '../../model/error.js'
+import { fileFormatNamed, PACKAGE_MANAGERS } from '../../model/format.js'
 import type { Callers, GatewayCaller } from '../callers.js'
 import type { ProofOfRequest } from '../forwarded-proof.js'
-import { hasOtherLogin, isAnonymousToken } from '../oci/oci-challenge.js'
-import { isOciUrl } from '../oci/oci-url.js'
 import { refuseOpenToken } from '../request-guard.js'
 import { sessionIn } from '../session-cookie.js'
 import type { Authorizer, Grant } from './authorizer.js'
@@ -108,5 +108,7 @@ export class RequestState {
 
 function protocolOf({ url }: FastifyRequest): ClientProtocol {
   if (isOciUrl(url)) return 'oci'
-  return PACKAGE_MANAGERS.find((id) => url.startsWith(`/${id}/`)) ?? 'http'
+  return (
+    PACKAGE_MANAGERS.find((id) => url.startsWith(`${fileFormatNamed(id)?.basePath ?? `/${id}`}/`)) ?? 'http'
+  )
 }

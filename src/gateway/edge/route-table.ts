@@ -1,21 +1,18 @@
 import { METHOD_ACCESS, methodOfPath } from '../../access/method-access.js'
+import { parseCrateName } from '../../formats/cargo/gateway/crate-name.js'
+import { parseNpmName } from '../../formats/npm/gateway/npm-name.js'
+import { FILE_FORMAT_IDS, FILE_FORMATS } from '../../model/file-formats.js'
 import { LIMITS } from '../../model/limit.js'
-import { parseCrateName } from '../cargo/crate-name.js'
 import { connectMethods, isSafe } from '../connect/connect-methods.js'
+import { FORMAT_ROUTES } from '../file-formats.js'
 import { GATEWAY_LIMITS } from '../gateway-limits.js'
 import { GRAPHQL_LIMITS } from '../graphql/query-limits.js'
-import { parseNpmName } from '../npm/npm-name.js'
 import { refIn } from '../rest/package-path.js'
 import type { BodyRule, RouteRole, RouteRule } from './route-rule.js'
+import { ANYONE, LARGE, MOVING, PACKAGE_READ, PUBLISH, READ, SMALL } from './row-parts.js'
 
 const KIB = 1024
 const MIB = 1024 * KIB
-
-const SMALL = { bytesMax: 64 * KIB, depthMax: 32, valuesMax: 10_000, arrivalMs: 30_000 } as const
-const LARGE = { depthMax: 256, valuesMax: 1_000_000 } as const
-/** About 1 KiB a second. */
-const MOVING = { arrivalMs: GATEWAY_LIMITS.silenceMs, stepBytes: 64 * KIB } as const
-const PUBLISH = { ...LARGE, ...MOVING, format: 'stream' } as const
 
 /** The bodies that routes take. */
 export const BODIES = {
@@ -35,12 +32,6 @@ export const BODIES = {
     ...PUBLISH,
     bytesMax: LIMITS.blobBytesMax + GATEWAY_LIMITS.crateDescriptionBytesMax,
     tooLarge: { what: 'crate', help: 'leave out files with `exclude` in Cargo.toml' },
-  },
-  /** The largest wheel, with its form. */
-  distribution: {
-    ...PUBLISH,
-    bytesMax: LIMITS.largeBlobBytesMax + GATEWAY_LIMITS.uploadFormBytesMax,
-    tooLarge: { what: 'file', help: 'split the package' },
   },
   /** A blob of an image, or a part of one. */
   imageBlob: {
@@ -80,10 +71,6 @@ export const BODIES = {
   backup: { ...SMALL, ...MOVING, format: 'envelopes', bytesMax: Number.MAX_SAFE_INTEGER },
 } as const satisfies Record<string, BodyRule>
 
-const ANYONE: RouteRule = { role: 'anyone' }
-const READ: RouteRule = { role: 'reader' }
-/** Answered from the caches of the gateway. */
-const PACKAGE_READ: RouteRule = { role: 'reader', consistency: 'linearizable' }
 const API_READ: RouteRule = { role: 'reader', consistency: 'header' }
 const PAGE: RouteRule = { role: 'reader', isPage: true }
 const PACKAGE_PAGE: RouteRule = { ...PACKAGE_READ, isPage: true }
@@ -164,17 +151,6 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'DELETE /cargo/api/v1/crates/:name/owners': { ...READ, body: BODIES.bytes },
   'POST /cargo/api/v1/trusted_publishing/tokens': { ...ANYONE, body: BODIES.bytes },
   'DELETE /cargo/api/v1/trusted_publishing/tokens': TOKEN,
-
-  'GET /pypi/simple': READ,
-  'GET /pypi/simple/': PACKAGE_READ,
-  'GET /pypi/simple/:name': READ,
-  'GET /pypi/simple/:name/': PACKAGE_READ,
-  'GET /pypi/files/:name/:file': PACKAGE_READ,
-  'POST /pypi/': { role: 'publisher', body: BODIES.distribution },
-  'GET /pypi/_/oidc/audience': ANYONE,
-  'POST /pypi/_/oidc/mint-token': { ...ANYONE, body: BODIES.bytes },
-  // The token to end is in the body.
-  'POST /pypi/_/oidc/burn-token': { ...ANYONE, body: BODIES.bytes },
 
   // Their handlers also refuse a token that does not count.
   // After a 200, docker and podman would never send their credentials.
@@ -277,6 +253,16 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'GET /manual/*': ANYONE,
 }
 
+/** Returns the rows of the formats with files, whose paths are below their own. */
+function formatRows(): [string, RouteRule][] {
+  return FILE_FORMAT_IDS.flatMap((id) =>
+    Object.entries(FORMAT_ROUTES[id].rows).map(([route, rule]): [string, RouteRule] => [
+      route.replace(' ', ` ${FILE_FORMATS[id].basePath}`),
+      rule,
+    ]),
+  )
+}
+
 /** Returns the rows of the gRPC methods. They follow from the table by which nodes decide. */
 function connectRows(): [string, RouteRule][] {
   return connectMethods().flatMap((method) => {
@@ -299,5 +285,5 @@ function connectRows(): [string, RouteRule][] {
 
 /** Returns the rule of every route, by its method and path. A gateway does not start with a route that has none. */
 export function routeTable(): ReadonlyMap<string, RouteRule> {
-  return new Map([...Object.entries(ROWS), ...connectRows()])
+  return new Map([...Object.entries(ROWS), ...formatRows(), ...connectRows()])
 }

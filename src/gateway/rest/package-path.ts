@@ -1,4 +1,5 @@
-import { upstreamNameOf } from '../../format/format.js'
+import { defined } from '../../model/assert.js'
+import { fileFormatOf } from '../../model/name-prefix.js'
 import {
   type PackageId,
   type PackageRef,
@@ -37,12 +38,20 @@ export function versionPath({ version, ...ref }: PackageId): string {
 }
 
 /** Returns the path at which installers get a file of a version, below the address of the gateway. */
-export function releaseFilePath(ref: PackageRef, file: string): string {
-  const { protocol, name } = upstreamNameOf(ref)
-  return `/${protocol}/files/${name}/${encodeURIComponent(file)}`
+export function releaseFilePath(id: PackageId, file: string): string {
+  const { basePath, downloadPath, nativeName } = defined(
+    fileFormatOf(id.name),
+    'the format of a version with files',
+  )
+  return basePath + downloadPath(nativeName(id), id.version, file)
 }
 
 /** Returns the path of a package below `/api/v1`. */
 export function packagePath({ namespace = NO_NAMESPACE as never, name }: PackageRef): string {
-  return `/packages/${namespace}/${name}`
+  return `/packages/${namespace}/${nameInPath(name)}`
+}
+
+/** Returns a name as one part of a path. Only the names of some formats have characters that must be encoded. */
+export function nameInPath(name: string): string {
+  return name.replace(/[%/]/g, encodeURIComponent)
 }

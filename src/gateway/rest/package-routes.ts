@@ -1,5 +1,5 @@
-import { FORMAT_IDS } from '../../format/format.js'
 import { hasReason, type MarketplaceError } from '../../model/error.js'
+import { FORMAT_IDS } from '../../model/format.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import { toNamespace } from '../../model/package-id.js'
 import { toListChoice } from '../../model/summary.js'

@@ -325,11 +325,11 @@ function formatSignature({ keyId, algorithm, value }: Signature): ValueOf<typeof
   return { keyId, algorithm, value: bytesToBase64(value) }
 }
 
-function formatFile(ref: PackageRef, file: DescribedFile) {
+function formatFile(id: PackageId, file: DescribedFile) {
   const { name, sha256, sizeBytes, publisher } = file
   return {
     name,
-    path: releaseFilePath(ref, name),
+    path: releaseFilePath(id, name),
     sha256,
     sizeBytes,
     publisher,

@@ -1,8 +1,8 @@
 import { allHits, foundItem } from '../../client/search-hits.js'
-import { SEARCH_FORMATS } from '../../format/search-format.js'
 import { parsePackageId, parsePackageRef, splitAtVersion } from '../../model/package-id.js'
 import type { ResolvedDependency } from '../../model/resolution.js'
 import { ALL_FACETS } from '../../model/search-facet.js'
+import { SEARCH_FORMATS } from '../../model/search-format.js'
 import type { TextPart } from '../../model/search-hit.js'
 import { versionPageShape } from './package-routes.js'
 import {

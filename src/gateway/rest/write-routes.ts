@@ -1,6 +1,5 @@
-import { managerOf } from '../../format/format.js'
 import type { ChangeReceipt, PublishReceipt } from '../../interface/registry.js'
-import { hasFiles } from '../../model/name-prefix.js'
+import { fileFormatOf, hasFiles } from '../../model/name-prefix.js'
 import { type PackageId, withVersionText } from '../../model/package-id.js'
 import { quietly } from '../../model/quietly.js'
 import { toTagName } from '../../model/tag-name.js'
@@ -54,7 +53,7 @@ export const writeRoutes: readonly Route[] = [
       if (hasFiles(wanted.id))
         throw badRequest(
           `the versions of ${wanted.id.name} have files instead of one archive`,
-          `upload each file to ${parts.url(`/${managerOf(wanted.id)}/`, request)} with its own tool`,
+          `upload each file to ${parts.url(`${fileFormatOf(wanted.id.name)?.basePath}/`, request)} with its own tool`,
           'name',
         )
       await using archive = new ReceivedArchive(caller, wanted.id, request.body as StreamedBody, parts)

@@ -4,7 +4,7 @@ import {
   MANIFEST_TYPES,
   manifestInvalid,
   parseManifest,
-} from '../../archive/oci/image-manifest.js'
+} from '../../formats/oci/archive/image-manifest.js'
 import { assert } from '../../model/assert.js'
 import type { UploadState } from '../../model/blob-upload.js'
 import type { RequestId, SignedStatement } from '../../model/command.js'

@@ -1,10 +1,10 @@
 import type { CleanupCommand } from '../../model/command.js'
-import { MarketplaceError } from '../../model/error.js'
 import { type RepositoryRef, repositoryName } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { Flush, ReplicatedState } from '../../node/replicated-state.js'
-import { pause, type Timer } from '../../runtime/clock.js'
+import { pause } from '../../runtime/clock.js'
+import { LeaderTask } from '../../runtime/leader-task.js'
 import type { Runtime } from '../../runtime/runtime.js'
 import { rowsOf } from '../../state/image/cleanup-rule.js'
 import { LongWork } from '../long-work.js'
@@ -32,10 +32,8 @@ export interface CleanerParts extends Omit<Runtime, 'metrics'> {
  * after a push to it. Without images and writes it has no timer.
  */
 export class ImageCleaner implements AsyncDisposable {
-  readonly #ended = new AbortController()
+  readonly #task: LeaderTask
   #unsubscribe: (() => void) | undefined
-  #next: { readonly timer: Timer; readonly atMs: number } | undefined
-  #looking: Promise<void> | undefined
   /** Whether something was written since the last look began. */
   #written = false
   /** The term and the rules for which the last round began, and when the next one is due. */
@@ -46,27 +44,24 @@ export class ImageCleaner implements AsyncDisposable {
   readonly #pushed = new Map<string, RepositoryRef>()
   readonly #restsUntilMs = new Map<string, number>()
 
-  constructor(private readonly parts: CleanerParts) {}
+  constructor(private readonly parts: CleanerParts) {
+    const run = () => this.#look()
+    this.#task = new LeaderTask(parts, { what: 'clean up images', run, retryMs: LOOK_MS, restMs: LOOK_MS })
+  }
 
   start(): void {
     this.#unsubscribe = this.parts.state.onLanded((flush) => this.#landed(flush))
     // The entry of this leader's election may have landed already.
-    if (this.#leads) this.#lookIn(LOOK_MS)
+    if (this.#task.leads) this.#task.runIn(LOOK_MS)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#ended.abort()
     this.#unsubscribe?.()
-    this.#next?.timer.cancel()
-    await this.#looking
-  }
-
-  get #leads(): boolean {
-    return !this.#ended.signal.aborted && this.parts.state.status().role === 'leader'
+    await this.#task[Symbol.asyncDispose]()
   }
 
   #landed({ changes = [] }: Flush): void {
-    if (!this.#leads) return
+    if (!this.#task.leads) return
     for (const { records } of changes)
       for (const record of records) {
         if (!('digest' in record)) continue
@@ -75,22 +70,7 @@ export class ImageCleaner implements AsyncDisposable {
           this.#pushed.set(repositoryName(record.scope), record.scope)
       }
     this.#written = true
-    this.#lookIn(LOOK_MS)
-  }
-
-  #lookIn(delayMs: number): void {
-    const { clock } = this.parts
-    const atMs = clock.monotonicMs() + delayMs
-    if (this.#looking !== undefined || atMs >= (this.#next?.atMs ?? Number.POSITIVE_INFINITY)) return
-    this.#next?.timer.cancel()
-    const timer = clock.after(delayMs, () => {
-      this.#next = undefined
-      this.#looking = this.#look().finally(() => {
-        this.#looking = undefined
-        if (this.#leads) this.#lookIn(Math.max(LOOK_MS, this.#dueMs() - clock.monotonicMs()))
-      })
-    })
-    this.#next = { timer, atMs }
+    this.#task.runIn(LOOK_MS)
   }
 
   #dueMs(): number {
@@ -100,26 +80,21 @@ export class ImageCleaner implements AsyncDisposable {
   }
 
   async #look(): Promise<void> {
-    const { clock, logger } = this.parts
+    const { clock } = this.parts
     this.#written = false
-    try {
-      if (this.#leads) await this.#beginRoundIfDue()
-      // A long round must not keep pushes and new rules waiting.
-      const endMs = clock.monotonicMs() + LOOK_MS
-      for (const [name, ref] of [...this.#pushed]) {
-        if ((this.#restsUntilMs.get(name) ?? 0) > clock.monotonicMs()) continue
-        this.#pushed.delete(name)
-        await this.#clean(ref, true)
-      }
-      do {
-        const ref = this.#left.pop()
-        if (ref !== undefined) await this.#clean(ref, false)
-      } while (this.#left.length > 0 && clock.monotonicMs() < endMs)
-    } catch (error) {
-      if (!(error instanceof MarketplaceError)) throw error
-      this.#written = true
-      logger.debug({ reason: error.reason }, 'could not clean up images; trying again')
+    await this.#beginRoundIfDue()
+    // A long round must not keep pushes and new rules waiting.
+    const endMs = clock.monotonicMs() + LOOK_MS
+    for (const [name, ref] of [...this.#pushed]) {
+      if ((this.#restsUntilMs.get(name) ?? 0) > clock.monotonicMs()) continue
+      this.#pushed.delete(name)
+      await this.#clean(ref, true)
     }
+    do {
+      const ref = this.#left.pop()
+      if (ref !== undefined) await this.#clean(ref, false)
+    } while (this.#left.length > 0 && clock.monotonicMs() < endMs)
+    this.#task.runIn(Math.max(0, this.#dueMs() - clock.monotonicMs()))
   }
 
   async #beginRoundIfDue(): Promise<void> {
@@ -141,12 +116,12 @@ export class ImageCleaner implements AsyncDisposable {
 
   async #clean(ref: RepositoryRef, tagsOnly: boolean): Promise<void> {
     const { state, random, clock, logger } = this.parts
-    if (!this.#leads) return
+    if (!this.#task.leads) return
     try {
       const batches = await this.#scan(ref, tagsOnly)
       for (const [at, batch] of batches.entries()) {
         if (at > 0) await pause(clock, CALM_MS)
-        if (!this.#leads) return
+        if (!this.#task.leads) return
         await state.propose({ type: 'cleanup', requestId: newRequestId(random), ref, ...batch })
       }
       if (batches.length === 0) return
@@ -187,7 +162,7 @@ export class ImageCleaner implements AsyncDisposable {
   }
 
   #work(): LongWork {
-    const { signal } = this.#ended
+    const { signal } = this.#task
     return new LongWork(this.parts.clock, 'the search for images to remove', ROUND_MS, { signal })
   }
 }

@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache'
-import { detailsOf, kindOf, NO_DETAILS, runnable } from '../../archive/oci/image-details.js'
-import { type Annotations, parseManifest } from '../../archive/oci/image-manifest.js'
-import { listedAnnotations } from '../../archive/oci/stored-manifest.js'
+import { detailsOf, kindOf, NO_DETAILS, runnable } from '../../formats/oci/archive/image-details.js'
+import { type Annotations, parseManifest } from '../../formats/oci/archive/image-manifest.js'
+import { listedAnnotations } from '../../formats/oci/archive/stored-manifest.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type {

@@ -1,4 +1,4 @@
-import type { Annotations } from '../../archive/oci/image-manifest.js'
+import type { Annotations } from '../../formats/oci/archive/image-manifest.js'
 import type { Digest } from '../../model/content-hash.js'
 import {
   type ImageManifest,

@@ -164,12 +164,13 @@ export class InProcessRegistry implements Registry {
     return this.#reflecting(await listOwners(this.context, toOwnerScope(scope, 'scope'), options))
   }
 
-  async listPackages(namespace?: Namespace, { order, format, ...options }: PackageListOptions = {}) {
+  async listPackages(namespace?: Namespace, { order, format, folder, ...options }: PackageListOptions = {}) {
     return this.#page(
       await listPackages(this.context, namespace && toNamespace(namespace), {
         ...listDemand(options),
         order,
         format,
+        folder,
       }),
     )
   }

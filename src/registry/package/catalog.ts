@@ -1,4 +1,4 @@
-import { FORMATS, type FormatId } from '../../format/format.js'
+import { FORMATS, type FormatId } from '../../model/format.js'
 import { foldedKey, type PackageRef } from '../../model/package-id.js'
 import type { PackageOrder } from '../../model/summary.js'
 import { type PackageRecord, shownOf } from '../../state/package/packages.js'

@@ -1,5 +1,5 @@
 import { isRestricted } from '../../access/authority.js'
-import { CARGO } from '../../format/cargo.js'
+import { CARGO } from '../../formats/cargo/model/cargo-format.js'
 import { NO_INDEX_METADATA } from '../../model/index-metadata.js'
 import type { DescribedVersion, PackageDemand, PackageHead } from '../../model/package-description.js'
 import type { PackageRef } from '../../model/package-id.js'

@@ -1,9 +1,12 @@
-import { FORMAT_IDS } from '../../format/format.js'
 import { assert } from '../../model/assert.js'
 import { sha256Hash } from '../../model/content-hash.js'
+import { MarketplaceError } from '../../model/error.js'
+import { FORMAT_IDS } from '../../model/format.js'
 import { logTimeOf } from '../../model/metadata.js'
-import { versionsOf } from '../../model/name-prefix.js'
+import { hasSlashes, isPath, versionsOf } from '../../model/name-prefix.js'
 import { foldName, type Namespace, type PackageRef } from '../../model/package-id.js'
+import { normalPattern } from '../../model/prefix-scope.js'
+import { quoted } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import {
   PACKAGE_ORDERS,
@@ -13,7 +16,7 @@ import {
 } from '../../model/summary.js'
 import type { Version } from '../../model/version.js'
 import { foldAuthor } from '../../state/package/authors.js'
-import { type PackageRecord, shownOf } from '../../state/package/packages.js'
+import { latestOf, type PackageRecord, shownOf } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { numberPlace, type Page, type PlaceCodec, packagePlace, requestedPage } from '../page.js'
@@ -26,6 +29,7 @@ export type ListDemand = ReadDemand & { readonly page: PageDemand }
 type PackagesDemand = ListDemand & {
   readonly order?: string | undefined
   readonly format?: string | undefined
+  readonly folder?: string | undefined
 }
 
 /**
@@ -39,6 +43,7 @@ export function listPackages(
   demand: PackagesDemand,
   options: CallOptions = {},
 ): Promise<Page<PackageSummary>> {
+  if (demand.folder) return listFolder(context, demand.folder, demand, options)
   if (demand.order || demand.format) return listInOrder(context, namespace, demand, options)
   const query = { method: 'ListPackages', arguments: namespace === undefined ? [] : [namespace] }
   return pageOfPackages(context, query, demand, options, async (view, after, limit) => {
@@ -48,6 +53,55 @@ export function listPackages(
       limit,
     })
     return found.map(shown)
+  })
+}
+
+/** Follows the slash in ASCII, so a folder's name with it comes after everything in that folder. */
+const AFTER_SLASH = '0'
+
+/**
+ * Lists the packages in a folder of a format whose names have slashes. The first package below each subfolder stands for that subfolder.
+ * Packages without a latest version are left out.
+ */
+async function listFolder(
+  context: RegistryContext,
+  text: string,
+  demand: ListDemand,
+  options: CallOptions,
+): Promise<Page<PackageSummary>> {
+  const folder = toFolder(text)
+  const query = { method: 'ListPackages', arguments: ['', '', '', folder] }
+  const { size, after, tokenAfter } = requestedPage(context, query, demand.page, packagePlace)
+  await using view = await openView(context, demand, options)
+  const entries: PackageSummary[] = []
+  // A page token names the first entry of its page.
+  let from: string | undefined = after?.name ?? folder
+  while (from !== undefined) {
+    const records = view.recordsFrom(folder, from)
+    from = undefined
+    for await (const record of records) {
+      if (latestOf(record) === undefined) continue
+      if (entries.length === size)
+        return { index: view.appliedIndex, entries, nextPageToken: tokenAfter(record.ref) }
+      entries.push(summarizePackage(view, record))
+      const slash = record.ref.name.indexOf('/', folder.length)
+      if (slash < 0) continue
+      from = record.ref.name.slice(0, slash) + AFTER_SLASH
+      break
+    }
+  }
+  return { index: view.appliedIndex, entries, nextPageToken: '' }
+}
+
+/** @throws INVALID_NAME */
+function toFolder(text: string): string {
+  const pattern = hasSlashes(text) && /[:/]$/.test(text) ? normalPattern(`${text}*`) : undefined
+  if (pattern !== undefined) return pattern.slice(0, -1)
+  throw new MarketplaceError({
+    reason: 'INVALID_NAME',
+    field: 'folder',
+    message: `${quoted(text)} is not a folder`,
+    help: 'write a format whose names have slashes, a colon, and a path that ends with a slash',
   })
 }
 
@@ -185,6 +239,8 @@ export function summarizePackage(
   assert(listing !== undefined, 'a package has at least one version')
   const id = { ...record.ref, version: listing.version }
   const { metadata, content, publishedAtMs, yanked, deprecated } = view.dated(shownVersion(view, id))
+  const [file] = isPath(id) ? view.contents(id) : []
+  const sha256 = (content ?? file)?.sha256
   return {
     id: metadata.id,
     kind: metadata.kind,
@@ -192,7 +248,8 @@ export function summarizePackage(
     license: metadata.license,
     keywords: metadata.keywords,
     publishedAtMs,
-    contentHash: content === undefined ? undefined : sha256Hash(content.sha256),
+    contentHash: sha256 === undefined ? undefined : sha256Hash(sha256),
+    ...(file && { sizeBytes: file.sizeBytes }),
     yanked,
     deprecated,
     format: formatAt(view, id, content !== undefined),

@@ -1,11 +1,11 @@
-import { type FormatId, formatOf } from '../../format/format.js'
 import type { VersionSummaryAnswer, YankedAnswer } from '../../interface/registry.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { sha256Hash } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
+import { type FormatId, formatOf } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageVersion } from '../../model/metadata.js'
-import { hasFiles } from '../../model/name-prefix.js'
+import { hasFiles, isPath } from '../../model/name-prefix.js'
 import type { DescribedFile } from '../../model/package-description.js'
 import { formatPackageId, type PackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
@@ -162,6 +162,13 @@ export async function resolveVersion(
 /** Which file fits depends on the machine, so only an installer can choose. @throws INVALID_ARGUMENT */
 export function checkResolvable(ref: PackageRef, field: string): void {
   if (!hasFiles(ref)) return
+  if (isPath(ref))
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field,
+      message: `${packageKey(ref)} is a path, not a package with dependencies`,
+      help: `download it: ggen-market download ${packageKey(ref)}`,
+    })
   throw new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field,
@@ -285,6 +292,13 @@ function noVersionMeets(record: PackageRecord, requirement: string): Marketplace
 }
 
 function allYanked(record: PackageRecord): MarketplaceError {
+  if (isPath(record.ref))
+    return new MarketplaceError({
+      reason: 'ALL_YANKED',
+      field: 'version',
+      message: `${record.ref.name} was deleted`,
+      help: `\`ggen-market info ${record.ref.name} --versions\` lists the contents that it has had`,
+    })
   return new MarketplaceError({
     reason: 'ALL_YANKED',
     field: 'version',

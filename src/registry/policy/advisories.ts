@@ -1,4 +1,3 @@
-import { FORMATS, PACKAGE_MANAGERS } from '../../format/format.js'
 import {
   affectedRange,
   affects,
@@ -10,6 +9,7 @@ import {
   SEVERITIES,
 } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
+import { FORMATS, PACKAGE_MANAGERS } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import { quoted } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'

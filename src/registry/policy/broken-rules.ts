@@ -3,7 +3,7 @@ import type { Requirable } from '../../access/publish-rules.js'
 import { fits } from '../../access/upstream/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
-import { prefixOf } from '../../model/name-prefix.js'
+import { isPath, prefixOf } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
 import type { Policy } from '../../state/policy/policies.js'
@@ -24,8 +24,10 @@ export function brokenRules(
   metadata: PackageMetadata,
   isNewPackage: boolean,
 ): readonly BrokenRule[] {
-  const { licenses, names, required } = publish
   const { id, license } = metadata
+  // A path has no manifest that could state anything, and its name is no name of a package.
+  if (isPath(id)) return []
+  const { licenses, names, required } = publish
   const broken: BrokenRule[] = []
   if (licenses.length > 0 && (license === undefined || !isLicensed(license, licenses))) {
     const what = license === undefined ? 'it has no license' : `its license is ${quoted(license)}`

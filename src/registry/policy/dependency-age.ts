@@ -1,6 +1,6 @@
 import { isReserved, isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
 import { counted } from '../../model/count.js'
-import { matchesSpecifier } from '../../model/pep440-specifier.js'
+import { fileFormatNamed } from '../../model/format.js'
 import { quoted } from '../../model/quoted.js'
 import { parseRequirement, requirementMatcher } from '../../model/requirement.js'
 import { releaseOf } from '../../model/upstream-package.js'
@@ -16,15 +16,12 @@ const DAY_MS = 86_400_000
 /** Packages that upstream registries are asked about at once. */
 const QUESTIONS_MAX = 16
 
-function semverMatcher(requirement: string): (version: string) => boolean {
+/** An upstream may list texts that are no versions. They meet no requirement. */
+function matcherOf({ protocol, requirement = '*' }: WantedPackage): (version: string) => boolean {
+  const format = fileFormatNamed(protocol)
+  if (format !== undefined) return format.ranges.parse(requirement) ?? (() => false)
   const fits = requirementMatcher(parseRequirement(requirement))
   return (version) => splitVersion(version) !== undefined && fits(version as Version)
-}
-
-const MATCHERS: Readonly<Record<WantedPackage['protocol'], typeof semverMatcher>> = {
-  npm: semverMatcher,
-  cargo: semverMatcher,
-  pypi: (requirement) => (version) => matchesSpecifier(requirement === '*' ? '' : requirement, version),
 }
 
 /** A package that only an upstream registry can have. */
@@ -101,11 +98,11 @@ export async function askForAges(
 /** A version whose time nobody knows may be from today. */
 function hasOldEnough(
   offered: readonly { readonly version: string; readonly publishedAtMs?: number | undefined }[],
-  { protocol, requirement = '*' }: WantedPackage,
+  wanted: WantedPackage,
   days: number,
   nowMs: number,
 ): boolean {
-  const fits = MATCHERS[protocol](requirement)
+  const fits = matcherOf(wanted)
   return offered.some(
     ({ version, publishedAtMs = nowMs }) => nowMs - publishedAtMs >= days * DAY_MS && fits(version),
   )

@@ -8,6 +8,7 @@ import { namespacesOf } from '../../model/prefix-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { FileHead } from '../../model/release-file.js'
 import type { SignedVersion } from '../../model/signed-write.js'
+import { refusalError } from '../../state/command-result.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
@@ -96,7 +97,9 @@ export async function checkVersion(
 ): Promise<{ readonly index: number }> {
   checkMetadata(metadata)
   const view = await openView(context, demand, options)
+  const replacing = view.replacingRefusal(metadata.id)
   const { refusal, index } = await judge(context, view, metadata, { again: true })
+  if (replacing !== undefined) throw refusalError(replacing)
   if (refusal !== undefined) throw refusal
   const { plugins } = context
   if (!plugins.isEmpty) await plugins.beforePublish(newVersionFor({ metadata, signatures: [] }))

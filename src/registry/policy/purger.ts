@@ -1,9 +1,9 @@
-import { MarketplaceError } from '../../model/error.js'
 import { formatPackageId, type PackageId, type PackageRef } from '../../model/package-id.js'
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
-import { pause, type Timer } from '../../runtime/clock.js'
+import { pause } from '../../runtime/clock.js'
+import { LeaderTask } from '../../runtime/leader-task.js'
 import type { Runtime } from '../../runtime/runtime.js'
 import { LongWork } from '../long-work.js'
 import { outdatedPackages, type PurgeSearch, purgeableVersions } from './purge-search.js'
@@ -28,53 +28,41 @@ export interface PurgerParts extends Omit<Runtime, 'metrics'> {
  * not found any more.
  */
 export class Purger implements AsyncDisposable {
-  #timer: Timer | undefined
-  #looking: Promise<void> | undefined
-  readonly #ended = new AbortController()
+  readonly #task: LeaderTask
   /** The policies of the last complete round, and when it began. */
   #done: { readonly policies: string; readonly atMs: number } | undefined
 
-  constructor(private readonly parts: PurgerParts) {}
-
-  start(): void {
-    this.#timer = this.parts.clock.after(LOOK_MS, () => {
-      this.#looking = this.#look().finally(() => {
-        if (!this.#ended.signal.aborted) this.start()
-      })
+  constructor(private readonly parts: PurgerParts) {
+    this.#task = new LeaderTask(parts, {
+      what: 'purge versions',
+      everyMs: LOOK_MS,
+      run: () => this.#look(),
+      onFollower: () => {
+        this.#done = undefined
+      },
     })
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#ended.abort()
-    this.#timer?.cancel()
-    await this.#looking
+  start(): void {
+    this.#task.runIn()
   }
 
-  get #leads(): boolean {
-    return !this.#ended.signal.aborted && this.parts.state.status().role === 'leader'
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#task[Symbol.asyncDispose]()
   }
 
   async #look(): Promise<void> {
-    if (!this.#leads) {
-      this.#done = undefined
-      return
-    }
-    const { state, clock, logger } = this.parts
+    const { state, clock } = this.parts
     const atMs = clock.monotonicMs()
-    try {
-      const found = await (async () => {
-        // Stale is enough: apply checks the policy again, and the next look sees a new one.
-        await using view = await state.view({ consistency: 'stale' })
-        return await view.policies.retention()
-      })()
-      const policies = JSON.stringify(found)
-      if (this.#done?.policies === policies && atMs - this.#done.atMs < ROUND_MS) return
-      for (const { scope, rules } of found) await this.#purge(scope, rules)
-      if (this.#leads) this.#done = { policies, atMs }
-    } catch (error) {
-      if (!(error instanceof MarketplaceError)) throw error
-      logger.debug({ reason: error.reason }, 'could not purge versions; trying again')
-    }
+    const found = await (async () => {
+      // Stale is enough: apply checks the policy again, and the next look sees a new one.
+      await using view = await state.view({ consistency: 'stale' })
+      return await view.policies.retention()
+    })()
+    const policies = JSON.stringify(found)
+    if (this.#done?.policies === policies && atMs - this.#done.atMs < ROUND_MS) return
+    for (const { scope, rules } of found) await this.#purge(scope, rules)
+    if (this.#task.leads) this.#done = { policies, atMs }
   }
 
   async #purge(scope: QuotaScope, rules: Rules): Promise<void> {
@@ -83,7 +71,7 @@ export class Purger implements AsyncDisposable {
     let count = 0
     let lastFirst: string | undefined
     let purgedIndex = 0
-    while (left.length > 0 && this.#leads) {
+    while (left.length > 0 && this.#task.leads) {
       const { seenIndex, ids, done } = await this.#nextBatch(left, rules, purgedIndex)
       const first = ids[0] && formatPackageId(ids[0])
       if (first !== undefined && first === lastFirst) {
@@ -135,7 +123,7 @@ export class Purger implements AsyncDisposable {
 
   #search(rules: Rules): PurgeSearch {
     const { clock } = this.parts
-    const { signal } = this.#ended
+    const { signal } = this.#task
     const work = new LongWork(clock, 'the search for versions to purge', ROUND_MS, { signal })
     return { rules, nowMs: clock.wallMs(), work }
   }

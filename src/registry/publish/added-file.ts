@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
-import { fileInMemory, inspectFile, type StoredFile } from '../../archive/stored-file.js'
+import { inspectFile } from '../../archive/file-formats.js'
+import { fileInMemory, type StoredFile } from '../../archive/stored-file.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { versionsOf } from '../../model/name-prefix.js'

@@ -2,6 +2,7 @@ import { isRestricted } from '../../access/authority.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { checkFileHead, checkMetadata } from '../../model/metadata-rules.js'
+import { isPath } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { SignedVersion } from '../../model/signed-write.js'
 import { type RefusedResult, refusalError } from '../../state/command-result.js'
@@ -48,7 +49,7 @@ export async function admitVersion(
   const { metadata, contentHash, signatures, publicKeys, readme, file } = version
   const wrongKind = checkContentKind({ metadata, content: contentHash, file })
   if (wrongKind !== undefined) throw refusalError(wrongKind)
-  if (file !== undefined) checkFileHead(file)
+  if (file !== undefined) checkFileHead(file, { mayBeEmpty: isPath(metadata.id) })
   checkMetadata(metadata)
   checkReadme(metadata, readme)
   const { claims, verdict } = publishClaims({ metadata, contentHash, signatures, publicKeys, file })
@@ -160,7 +161,8 @@ async function checkOwnerAndQuota(
     ) ??
     (view.has(id, version.file)
       ? undefined
-      : (view.owners.signerCountRefusal(id, signers) ??
+      : (view.replacingRefusal(id) ??
+        view.owners.signerCountRefusal(id, signers) ??
         view.quotas.refusal(id, sizeBytes, isNew(view) ? 1 : 0)))
   if (sizeBytes <= STALE_CHECK_BYTES_MAX) {
     await using view = await state.view({ consistency: 'stale' })

@@ -1,4 +1,4 @@
-import { prefixOf, withoutPrefix } from '../../model/name-prefix.js'
+import { isPath, prefixOf, withoutPrefix } from '../../model/name-prefix.js'
 import { foldName, type PackageRef } from '../../model/package-id.js'
 
 /**
@@ -10,10 +10,10 @@ const LENGTH_MIN = 5
  * Whether one name is easily mistaken for the other: they are one typing error apart, look alike,
  * or have the same words. Compares the names of two packages without a namespace. If both have one,
  * compares the namespaces, and only if the names are equal. Packages in the same namespace have the
- * same owners, so they are never confusable. Nor are those of two formats.
+ * same owners, so they are never confusable. Nor are those of two formats, or paths.
  */
 export function isConfusable(a: PackageRef, b: PackageRef): boolean {
-  if (prefixOf(a.name) !== prefixOf(b.name)) return false
+  if (prefixOf(a.name) !== prefixOf(b.name) || isPath(a)) return false
   const [name, other] = [foldName(withoutPrefix(a.name)), foldName(withoutPrefix(b.name))]
   if (a.namespace === b.namespace) return a.namespace === undefined && isConfusableText(name, other)
   if (a.namespace === undefined || b.namespace === undefined) return false

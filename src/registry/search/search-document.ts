@@ -1,6 +1,6 @@
-import { formatMark } from '../../format/search-format.js'
 import type { RepositorySummary } from '../../model/image.js'
 import { packageKey } from '../../model/package-id.js'
+import { formatMark } from '../../model/search-format.js'
 import type { SearchDocument } from '../../search/search-index.js'
 import { authorForms } from '../../state/package/authors.js'
 import type { PackageDocument } from '../../state/state-view.js'

@@ -1,12 +1,12 @@
 import { formatTarget, isOfUpstream, type TakedownTarget } from '../../access/takedown-change.js'
 import { isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
-import { FORMATS, upstreamNameOf } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError, undefinedOn, unlessRefused } from '../../model/error.js'
+import { FORMATS, upstreamNameOf } from '../../model/format.js'
 import { formatImage } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageVersion } from '../../model/metadata.js'
-import { normalPrefixedName, versionsOf } from '../../model/name-prefix.js'
+import { hasSlashes, normalPrefixedName, versionsOf } from '../../model/name-prefix.js'
 import {
   foldedKey,
   formatPackageId,
@@ -162,7 +162,7 @@ async function findTarget(
 
 /** @param typed `lodash`, `@types/node`, `types/node`, `crates/serde` or `pypi:requests` */
 function upstreamPackageNamed(typed: string): Omit<UpstreamVersionId, 'version'> | undefined {
-  const [, namespace, name = typed] = /^@?([^/]+)\/(.+)$/.exec(typed) ?? []
+  const [, namespace, name = typed] = (!hasSlashes(typed) && /^@?([^/]+)\/(.+)$/.exec(typed)) || []
   const ref = { namespace, name: normalPrefixedName(name, 'version') ?? name } as PackageRef
   const { protocol, name: native } = upstreamNameOf(ref)
   if (!isUpstreamPackageName(protocol, native)) return undefined

@@ -1,5 +1,5 @@
-import { runnable } from '../../archive/oci/image-details.js'
-import { type ParsedManifest, parseManifest } from '../../archive/oci/image-manifest.js'
+import { runnable } from '../../formats/oci/archive/image-details.js'
+import { type ParsedManifest, parseManifest } from '../../formats/oci/archive/image-manifest.js'
 import type { Digest } from '../../model/content-hash.js'
 import { undefinedOn } from '../../model/error.js'
 import { EMPTY_DIGEST } from '../../model/image-name.js'

@@ -1,4 +1,4 @@
-import { FORMATS } from '../../format/format.js'
+import { FORMATS } from '../../model/format.js'
 import { highestFirst, type UpstreamVersion } from '../../model/upstream-description.js'
 import {
   containerOf,
@@ -7,7 +7,7 @@ import {
   type UpstreamVersionId,
 } from '../../model/upstream-package.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
-import type { OfferedVersion } from '../../upstream/npm-document.js'
+import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import type { Verdict } from '../../upstream/upstream-rules.js'
 
 const DAY_MS = 86_400_000

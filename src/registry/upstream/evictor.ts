@@ -1,15 +1,16 @@
 import { remoteName } from '../../access/upstream/upstream-image-names.js'
+import type { OciClient } from '../../formats/oci/upstream/oci-client.js'
 import type { UpstreamCommand } from '../../model/command.js'
-import { MarketplaceError } from '../../model/error.js'
+import { fileFormatNamed } from '../../model/format.js'
 import { newRequestId } from '../../model/request-id.js'
 import { type CacheKey, isOfPackage } from '../../model/upstream-package.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
-import { pause, type Timer } from '../../runtime/clock.js'
+import { pause } from '../../runtime/clock.js'
+import { LeaderTask } from '../../runtime/leader-task.js'
 import type { Runtime } from '../../runtime/runtime.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
-import type { OciClient } from '../../upstream/oci-client.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { UpstreamDocuments, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import { bytesOf, type CacheEntry, cacheEntries, exceeds, mayAskFor } from './cache-usage.js'
@@ -61,35 +62,40 @@ interface Batch {
  * withdrawal is noticed only by asking. The next leader begins again.
  */
 export class Evictor implements AsyncDisposable {
-  #timer: Timer | undefined
-  #looking: Promise<void> | undefined
-  #stopped = false
+  readonly #task: LeaderTask
   /** Ends the wait for an upstream. */
   #interrupt: (() => void) | undefined
   /** The settings of the last complete round, and when it ended. */
   #done: { readonly settings: string; readonly atMs: number } | undefined
 
-  constructor(private readonly parts: EvictorParts) {}
-
-  start(): void {
-    this.#timer = this.parts.clock.after(EVICTION_LIMITS.lookMs, () => {
-      this.#looking = this.#look().finally(() => {
-        if (!this.#stopped) this.start()
-      })
+  constructor(private readonly parts: EvictorParts) {
+    this.#task = new LeaderTask(parts, {
+      what: 'evict cached versions',
+      everyMs: EVICTION_LIMITS.lookMs,
+      run: async () => {
+        if (await this.#isDue()) await this.run()
+      },
+      onFollower: () => {
+        if (this.#done !== undefined) this.#report(0, 0, 0)
+        this.#done = undefined
+      },
     })
   }
 
+  start(): void {
+    this.#task.runIn()
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#stopped = true
-    this.#timer?.cancel()
+    const ending = this.#task[Symbol.asyncDispose]()
     this.#interrupt?.()
-    await this.#looking
+    await ending
   }
 
   /** Runs one round now, if this node leads. It ends early if the settings change. @throws the errors of `propose` and `view` */
   async run(): Promise<void> {
     const { state, clock } = this.parts
-    if (!this.#leads) return
+    if (!this.#task.leads) return
     const { entries, limit, pauses, ...seen } = await this.#read()
     const cachedBytes = bytesOf(entries)
     const round: Round = {
@@ -122,25 +128,7 @@ export class Evictor implements AsyncDisposable {
     this.#done = { settings: round.settings, atMs: clock.monotonicMs() }
   }
 
-  get #leads(): boolean {
-    return !this.#stopped && this.parts.state.status().role === 'leader'
-  }
-
-  async #look(): Promise<void> {
-    try {
-      if (await this.#isDue()) await this.run()
-    } catch (error) {
-      if (!(error instanceof MarketplaceError)) throw error
-      this.parts.logger.debug({ reason: error.reason }, 'could not evict cached versions; trying again')
-    }
-  }
-
   async #isDue(): Promise<boolean> {
-    if (!this.#leads) {
-      if (this.#done !== undefined) this.#report(0, 0, 0)
-      this.#done = undefined
-      return false
-    }
     // Stale is enough: the next look sees a change.
     await using view = await this.parts.state.view({ consistency: 'stale' })
     return (
@@ -164,7 +152,7 @@ export class Evictor implements AsyncDisposable {
       const manifest = await this.#manifestOf(round, entry)
       if (manifest === undefined) return false
       const answer = await this.#unlessStopped(() => this.#askGroup(batch, upstream, entry, manifest))
-      if (answer === undefined || !this.#leads) return false
+      if (answer === undefined || !this.#task.leads) return false
       if (typeof answer === 'string') {
         failures.delete(upstream.upstream)
         if (answer === 'doubtful') return true
@@ -184,7 +172,7 @@ export class Evictor implements AsyncDisposable {
 
   /** Undefined if the round is outdated. The read is linearizable, since no upstream may learn of a name that was just reserved. */
   async #manifestOf(round: Round, entry: CacheEntry): Promise<string | undefined> {
-    if (!this.#leads) return undefined
+    if (!this.#task.leads) return undefined
     await using view = await this.parts.state.view()
     const isCurrent = settingsOf(view) === round.settings && mayAskFor(view, entry)
     return isCurrent ? view.upstreams.version(entry)?.manifest : undefined
@@ -223,6 +211,8 @@ export class Evictor implements AsyncDisposable {
     if (answer.kind === 'absent') return answer.isDoubtful ? 'doubtful' : 'absent'
     if (answer.staleBecause !== undefined) return { failure: answer.staleBecause }
     const offered = answer.versions.find((each) => each.version === version)
+    // The path has another content now, so no client can ask for this one.
+    if (offered === undefined && fileFormatNamed(upstream.protocol)?.identifiedBy === 'path') return 'same'
     if (offered === undefined) return 'absent'
     return offered.hash === UPSTREAM_ADAPTERS[upstream.protocol].hashIn(manifest) ? 'same' : 'other'
   }
@@ -230,7 +220,7 @@ export class Evictor implements AsyncDisposable {
   #unlessStopped<T>(ask: () => Promise<T>): Promise<T | undefined> {
     return new Promise((resolve, reject) => {
       this.#interrupt = () => resolve(undefined)
-      if (this.#stopped) resolve(undefined)
+      if (this.#task.signal.aborted) resolve(undefined)
       else ask().then(resolve, reject)
     })
   }

@@ -1,16 +1,15 @@
-import { FORMATS } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
+import { FORMATS, fileFormatNamed } from '../../model/format.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
 import { type Download, download, isFileStatus, type RemoteFile } from '../../upstream/download.js'
 import { strongestHash, withHash } from '../../upstream/integrity.js'
-import type { OfferedVersion } from '../../upstream/npm-document.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { ReachedUpstream, UpstreamRequest } from '../../upstream/upstream-client.js'
+import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import { UpstreamFailure, unexpectedStatus } from '../../upstream/upstream-failure.js'
 import type { RegistryContext } from '../context.js'
-import { CACHED_CONTENTS } from './cached-contents.js'
 import type { FetchJob } from './upstream-fetches.js'
 
 /** Of what is kept beside an archive. It is part of the log. */
@@ -59,15 +58,18 @@ export function packageJob(
       manifest = source.manifest
       const file = remoteFile(context, upstream, id, source)
       // Older pip accepts a body that is shorter than announced, and pages pass on only SHA-2 hashes.
-      const hidesSize = UPSTREAM_ADAPTERS[id.protocol].takesWeakHashes && !/^sha\d{3}-/.test(source.integrity)
+      const hasWeakHash =
+        UPSTREAM_ADAPTERS[id.protocol].takesWeakHashes && !/^sha\d{3}-/.test(source.integrity)
+      const hidesSize = hasWeakHash && !isAnyFile(id)
       return download(file, (opened) => {
-        const body = file.hash === undefined ? withSize(opened.body, source.sizeBytes, file) : opened.body
+        const body =
+          file.hash === undefined ? withSize(opened.body, source.sizeBytes, file, isAnyFile(id)) : opened.body
         return take({ ...checked({ ...opened, body }), hidesSize })
       })
     },
     async describe(file) {
       const { publishedAtMs, license } = offered
-      const inside = await CACHED_CONTENTS[id.protocol].inspect?.(id.version, file, manifest)
+      const inside = await UPSTREAM_ADAPTERS[id.protocol].contents?.inspect?.(id.version, file, manifest)
       return { manifest, publishedAtMs, license, ...inside }
     },
   }
@@ -99,6 +101,7 @@ function remoteFile(
         // Without a hash, a page for signing in would be kept for ever.
         if (
           hash === undefined &&
+          !(isAnyFile({ protocol }) && mayBeWebPage(name)) &&
           status === 200 &&
           /^text\/html/.test(String(response.headers['content-type']))
         )
@@ -114,18 +117,29 @@ function remoteFile(
   }
 }
 
-/** Without a hash, only the size that its index states shows that a file was cut. No file is empty. */
+/** Whether the format takes every file at a path, and not only archives. */
+function isAnyFile({ protocol }: Pick<UpstreamVersionId, 'protocol'>): boolean {
+  return fileFormatNamed(protocol)?.identifiedBy === 'path'
+}
+
+/** Whether a path has the ending of a web page, or none. */
+function mayBeWebPage(path: string): boolean {
+  return /\.x?html?$|\/[^/.]*$/i.test(path)
+}
+
+/** Without a hash, only the size that its index states shows that a file was cut. No file of a package is empty. */
 async function* withSize(
   source: AsyncIterable<Uint8Array>,
   statedBytes: number | undefined,
   { unusable }: RemoteFile,
+  mayBeEmpty: boolean,
 ): AsyncIterable<Uint8Array> {
   let bytes = 0
   for await (const chunk of source) {
     bytes += chunk.length
     yield chunk
   }
-  if (bytes === 0) throw unusable('it sends an empty file')
+  if (bytes === 0 && !mayBeEmpty) throw unusable('it sends an empty file')
   if (statedBytes && bytes !== statedBytes)
     throw unusable(`it sends ${bytes} bytes, and its page states ${statedBytes}`)
 }

@@ -1,8 +1,8 @@
 import { covers, isReserved, isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
 import { UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream/upstream-routing.js'
-import { FORMATS, type PackageManager } from '../../format/format.js'
 import type { PackageAdvisory } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
+import { FORMATS, type PackageManager } from '../../model/format.js'
 import { newRequestId } from '../../model/request-id.js'
 import { QUARANTINED, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
@@ -14,8 +14,8 @@ import {
   type GroupResponse,
   type QuarantineStatus,
 } from '../../upstream/group-documents.js'
-import type { OfferedVersion } from '../../upstream/npm-document.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
@@ -234,7 +234,8 @@ function saysQuarantined(answer: UpstreamResponse | undefined): boolean {
 }
 
 function malwareOf(view: StateView, { protocol, name }: UpstreamPackageId): PackageAdvisory[] {
-  return view.advisories.of({ ecosystem: FORMATS[protocol].osvEcosystem, name }).filter(isMalware)
+  const ecosystem = FORMATS[protocol].osvEcosystem
+  return ecosystem === undefined ? [] : view.advisories.of({ ecosystem, name }).filter(isMalware)
 }
 
 const versionMaps = new WeakMap<object, ReadonlyMap<string, OfferedVersion>>()

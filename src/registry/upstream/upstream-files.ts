@@ -1,15 +1,16 @@
 import { hash } from 'node:crypto'
-import { FORMATS } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
+import { FORMATS } from '../../model/format.js'
 import { containerOf, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import { verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
 import { tryCatchUp } from '../read-view.js'
-import { CACHED_CONTENTS, storedFileOf } from './cached-contents.js'
+import { storedFileOf } from './cached-contents.js'
 import { packageJob } from './package-job.js'
 import {
   isQuarantined,
@@ -79,7 +80,7 @@ export class UpstreamFiles {
     manifest?: string,
   ): Promise<FetchedVersion | undefined> {
     const file = storedFileOf(this.context.blobs, await this.fetch(id, minIndex))
-    const archive = await CACHED_CONTENTS[id.protocol].copyOut?.(id.version, file, manifest)
+    const archive = await UPSTREAM_ADAPTERS[id.protocol].contents?.copyOut?.(id.version, file, manifest)
     return archive && { sha256: hash('sha256', archive) as Digest, sizeBytes: archive.length, archive }
   }
 

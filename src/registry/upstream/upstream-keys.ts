@@ -1,6 +1,6 @@
 import { newRequestId } from '../../model/request-id.js'
 import { isOfPackage } from '../../model/upstream-package.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapter.js'
+import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import { type ReachedUpstream, readBody } from '../../upstream/upstream-client.js'
 import type { RegistryContext } from '../context.js'
 import { readStale, tryCatchUp } from '../read-view.js'

@@ -1,6 +1,6 @@
 import { isReserved, upstreamFor } from '../../access/upstream/upstream-names.js'
-import { FORMATS, upstreamNameOf } from '../../format/format.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
+import { FORMATS, upstreamNameOf } from '../../model/format.js'
 import { toRepository } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { parsePackageRef } from '../../model/package-id.js'

@@ -1,10 +1,10 @@
 import { patternFor, type Route } from '../../access/upstream/upstream-names.js'
-import { FORMATS } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
+import { FORMATS } from '../../model/format.js'
 import { quoted } from '../../model/quoted.js'
 import { QUARANTINED, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
-import type { OfferedVersion } from '../../upstream/npm-document.js'
 import type { ReachedUpstream } from '../../upstream/upstream-client.js'
+import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import type { Verdict } from '../../upstream/upstream-rules.js'
 
 type UpstreamPackageId = Omit<UpstreamVersionId, 'version'>
@@ -84,6 +84,7 @@ export function packageMissing(
       asked === undefined
         ? 'check the name'
         : `check the name. The upstream ${asked.upstream} was asked, at ${asked.url}${asked.token === undefined ? '' : '. It may also answer so if its token has expired'}${group}`,
+    details: asked === undefined ? {} : { upstream: asked.upstream },
   })
 }
 

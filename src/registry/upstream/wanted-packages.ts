@@ -1,8 +1,9 @@
-import { translateNpmRange } from '../../archive/npm/npm-range.js'
-import { type PackageManager, upstreamNameOf } from '../../format/format.js'
+import { translateNpmRange } from '../../formats/npm/archive/npm-range.js'
+import { hasNpmName, upstreamNameOf } from '../../model/format.js'
 import type { IndexMetadata } from '../../model/index-metadata.js'
 import type { Dependency, PackageMetadata } from '../../model/metadata.js'
 import { UNRESOLVABLE } from '../../model/metadata-rules.js'
+import { fileFormatOf } from '../../model/name-prefix.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
 
 /** A package that is installed together with a version, by the name that its package manager uses. */
@@ -32,18 +33,9 @@ function ofMetadata(dependency: Dependency): WantedPackage {
   const { requirement, originalRequirement = '' } = dependency
   const named = upstreamNameOf(dependency)
   if (requirement !== UNRESOLVABLE) return { ...named, requirement }
-  return ORIGINALS[named.protocol](named.name, originalRequirement)
-}
-
-/** Reads a requirement that semver cannot express. */
-const ORIGINALS: Readonly<Record<PackageManager, (name: string, text: string) => WantedPackage>> = {
-  npm: ofNpm,
-  cargo: (name) => ({ protocol: 'cargo', name, requirement: undefined }),
-  pypi(name, text) {
-    // Extras come before the versions or the address, and markers after them (PEP 508).
-    const specifier = text.replace(/^\[[^\]]*\]|;.*/g, '').trim()
-    return { protocol: 'pypi', name, requirement: specifier.startsWith('@') ? undefined : specifier || '*' }
-  },
+  // Semver cannot express it.
+  if (hasNpmName(dependency)) return ofNpm(named.name, originalRequirement)
+  return { ...named, requirement: fileFormatOf(dependency.name)?.dependencies?.rangeIn(originalRequirement) }
 }
 
 /** Reads an entry of a `package.json`: a range, a tag, an address, or another package such as `npm:@acme/web@^1`. */

@@ -1,5 +1,5 @@
-import { FORMAT_IDS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
+import { FORMAT_IDS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import { namespacesOf } from '../../model/prefix-scope.js'

@@ -9,10 +9,11 @@ import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
 import { isLockPinChange } from '../../access/upstream/lock-pins.js'
 import { isCacheChange } from '../../access/upstream/upstream-change.js'
 import { isRoutingChange, UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream/upstream-routing.js'
-import { ARCHIVE_MANAGERS, PACKAGE_MANAGERS } from '../../format/format.js'
+import { FILE_FORMATS } from '../../model/file-formats.js'
 import { IMAGES_CLUSTER_VERSION } from '../../model/image-name.js'
 import { PREFIXED_NAMES_CLUSTER_VERSION } from '../../model/name-prefix.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
+import { PATHS_CLUSTER_VERSION } from '../../model/path-contents.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
 import { EVICTION_CLUSTER_VERSION } from '../upstream/cache-settings.js'
 import { MOVES_CLUSTER_VERSION } from '../upstream/moved-packages.js'
@@ -22,7 +23,11 @@ import { UPSTREAM_HOSTS_CLUSTER_VERSION } from '../upstream/upstream-settings.js
 
 type ReadChange<Change> = (action: string, given: unknown) => Change
 
-const LATER_PROTOCOLS = PACKAGE_MANAGERS.slice(ARCHIVE_MANAGERS.length).map((id) => `protocol=${id}`)
+/** Returns the choices that name a format which a cluster version does not have. */
+function laterFormats(clusterVersion: number): string[] {
+  const later = Object.values(FILE_FORMATS).filter((format) => format.sinceClusterVersion > clusterVersion)
+  return later.flatMap(({ id }) => [`protocol=${id}`, `upstream=${id}`])
+}
 
 export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
   const unknown = [
@@ -30,7 +35,9 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
     ...(clusterVersion < ONE_TIME_CLUSTER_VERSION ? ['nodeKey', 'purpose=link', 'purpose=invitation'] : []),
     ...(clusterVersion < UPSTREAM_GROUPS_CLUSTER_VERSION ? ['scope=capitals'] : []),
     ...(clusterVersion < PEOPLE_CLUSTER_VERSION ? ['backup'] : []),
-    ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added', ...LATER_PROTOCOLS] : []),
+    ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added'] : []),
+    ...(clusterVersion < PATHS_CLUSTER_VERSION ? ['replaceable'] : []),
+    ...laterFormats(clusterVersion),
     ...(clusterVersion < IMAGES_CLUSTER_VERSION
       ? ['events=image.pushed', 'events=image.deleted', 'immutableTags', 'protocol=oci']
       : []),

@@ -1,8 +1,9 @@
 import { MarketplaceError } from '../../model/error.js'
 import { IMAGES_CLUSTER_VERSION, repositoryNamed } from '../../model/image-name.js'
-import { hasFiles, PREFIXED_NAMES_CLUSTER_VERSION, versionsOf } from '../../model/name-prefix.js'
+import { hasFiles, versionsOf } from '../../model/name-prefix.js'
 import type { OwnerScope } from '../../model/owner-scope.js'
 import {
+  formatUnder,
   namespaceRuleOf,
   type PackageId,
   toFirstPackageName,
@@ -41,11 +42,11 @@ export function checkScopeNames(context: ApplyContext, scope: OwnerScope): Refus
 }
 
 function checkNames({ clusterVersion }: ApplyContext, { namespace, name }: OwnerScope, field: string): void {
-  if (namespace !== undefined) namespaceRuleOf(clusterVersion)(namespace, `${field}.namespace`)
+  const rule = namespaceRuleOf(clusterVersion)
+  if (namespace !== undefined) rule(namespace, `${field}.namespace`)
   if (name === undefined) return
   if (clusterVersion < NPM_NAMES_CLUSTER_VERSION) toFirstPackageName(name, `${field}.name`)
-  else if (clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION && hasFiles({ name }))
-    toPackageName(name, `${field}.name`)
+  else if (hasFiles({ name }) && formatUnder(rule, name) === undefined) toPackageName(name, `${field}.name`)
   else checkNormal(name, toRefName(name, namespace, `${field}.name`), `${field}.name`)
 }
 

@@ -1,5 +1,5 @@
 import { holderOf, isAdmin } from '../../access/authority.js'
-import { CARGO } from '../../format/cargo.js'
+import { CARGO } from '../../formats/cargo/model/cargo-format.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import { versionsOf } from '../../model/name-prefix.js'

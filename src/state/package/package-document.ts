@@ -1,4 +1,4 @@
-import type { FormatId } from '../../format/format.js'
+import type { FormatId } from '../../model/format.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import type { PackageRef } from '../../model/package-id.js'
 import type { PackageRecord } from './packages.js'

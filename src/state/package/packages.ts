@@ -1,5 +1,5 @@
 import type { Decoder } from '../../model/codec.js'
-import { versionsOf } from '../../model/name-prefix.js'
+import { isPath, versionsOf } from '../../model/name-prefix.js'
 import type { VersionTag } from '../../model/package-description.js'
 import type { Namespace, PackageName, PackageRef } from '../../model/package-id.js'
 import type { TagName } from '../../model/tag-name.js'
@@ -159,10 +159,11 @@ export function withFlags(
 
 /**
  * The version that a package name alone stands for: the highest release that is not yanked, or else the highest such
- * pre-release.
+ * pre-release. A path never goes back to an earlier content.
  */
 export function latestOf(record: PackageRecord): VersionListing | undefined {
-  const standing = record.versions.filter((listing) => !listing.yanked)
+  const candidates = isPath(record.ref) ? record.versions.slice(-1) : record.versions
+  const standing = candidates.filter((listing) => !listing.yanked)
   return (
     standing.findLast((listing) => !versionsOf(record.ref).isPrerelease(listing.version)) ?? standing.at(-1)
   )

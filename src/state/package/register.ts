@@ -6,6 +6,7 @@ import { LIMITS } from '../../model/limit.js'
 import type { PackageMetadata, PackageVersion } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
+import { PATHS_CLUSTER_VERSION } from '../../model/path-contents.js'
 import { checkSignerCount, checkSigners, isHiddenFromSigners } from '../access/signer-check.js'
 import { type ApplyContext, accessFacts } from '../apply-context.js'
 import { addBlobReference } from '../blob/blob-references.js'
@@ -37,12 +38,13 @@ import {
 } from './packages.js'
 import { writeImportRank } from './publish-order.js'
 import { indexRecent } from './recent.js'
+import { checkReplacing } from './replace-path.js'
 import { readVersion, writeVersion } from './versions.js'
 
 /**
  * Creates one version, or adds a file to one. Checks replicated facts only, by point reads, in this order: name and version syntax, spelling
  * (NAME_TAKEN), a name of an upstream (NAME_NOT_RESERVED), ownership (NOT_OWNER), existence (the same content succeeds and changes nothing, other content is
- * VERSION_EXISTS), takedowns, rules that evaluated it (RULES_CHANGED), number of signers (SECOND_SIGNATURE_MISSING), blob holders (BLOB_MISSING), lease (LEASE_EXPIRED), versions per package and
+ * VERSION_EXISTS), takedowns, replacing a path (VERSION_EXISTS), rules that evaluated it (RULES_CHANGED), number of signers (SECOND_SIGNATURE_MISSING), blob holders (BLOB_MISSING), lease (LEASE_EXPIRED), versions per package and
  * size of the index metadata (LIMIT_EXCEEDED), sizes of the signature for npm, quota of the namespace (QUOTA_EXCEEDED), the tag that the
  * publish sets. A refused tag refuses the whole publish.
  */
@@ -70,6 +72,7 @@ export function applyRegister(context: ApplyContext, command: RegisterCommand): 
   const digests = blobsOf(command).map(([digest]) => digest)
   const blocked =
     checkNotTakenDown(context, id, digests, command.leaseEndMs) ??
+    checkReplacing(writer, id) ??
     checkRulesIndex(context, command) ??
     checkSignerCount(writer, facts, id, command.verifiedKeys, ownership) ??
     (digests.length === 0 ? undefined : checkHolders(context, command)) ??
@@ -180,7 +183,11 @@ function checkVersionCount(
   id: PackageId,
 ): RefusedResult | undefined {
   const limit = context.settings.versionsPerPackageMax
-  if ((before?.versions.length ?? 0) < limit) return undefined
+  const { versions = [] } = before ?? {}
+  if (versions.length < limit) return undefined
+  // Builds and replaced paths come without end, so versions that retention has purged make room.
+  const countsPurged = context.clusterVersion < PATHS_CLUSTER_VERSION || !hasFiles(id)
+  if (!countsPurged && versions.filter(({ unpublished }) => !unpublished).length < limit) return undefined
   return refused({
     reason: 'LIMIT_EXCEEDED',
     field: 'metadata.id',

@@ -1,6 +1,6 @@
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
-import { versionsOf } from '../../model/name-prefix.js'
+import { isPath, versionsOf } from '../../model/name-prefix.js'
 import type { VersionTag } from '../../model/package-description.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { LATEST_TAG, type TagName } from '../../model/tag-name.js'
@@ -18,7 +18,9 @@ export function tagsOf(record: PackageRecord): readonly VersionTag[] {
   const { tags = [] } = record
   const stored = tags.find(({ name }) => name === LATEST_TAG)
   const isYanked = record.versions.some(({ version, yanked }) => yanked && version === stored?.version)
-  const shown = latestOf(record) ?? record.versions.findLast(({ unpublished }) => !unpublished)
+  // A deleted path has no `latest`.
+  const earlier = isPath(record.ref) ? [] : record.versions
+  const shown = latestOf(record) ?? earlier.findLast(({ unpublished }) => !unpublished)
   if (shown === undefined || (stored !== undefined && !isYanked)) return tags
   return [{ name: LATEST_TAG, version: shown.version }, ...tags.filter((tag) => tag !== stored)]
 }
@@ -34,7 +36,7 @@ export function taggedLatestOf(record: PackageRecord): VersionListing | undefine
 /**
  * The record after a change of tags; the same object if the change is already in place.
  * @param known the record that the signer can know: without the version that the same entry publishes
- * @throws VERSION_NOT_FOUND, PACKAGE_CHANGED, LIMIT_EXCEEDED
+ * @throws VERSION_NOT_FOUND, PACKAGE_CHANGED, LIMIT_EXCEEDED, INVALID_ARGUMENT
  */
 export function withTagChange(
   record: PackageRecord,
@@ -42,6 +44,7 @@ export function withTagChange(
   known = record,
 ): PackageRecord {
   checkExpected(known, change.expectedIndex)
+  if (isPath(record.ref)) throw pathHasNoTags(record)
   const tag = change.action === 'setTag' ? listed(record, change) : undefined
   return withTag(record, change.tag, tag)
 }
@@ -113,5 +116,15 @@ function tooMany({ ref }: PackageRecord): MarketplaceError {
     message: `${packageKey(ref)} has ${LIMITS.tagsPerPackageMax} tags, the limit`,
     help: 'remove one first',
     details: { limit: String(LIMITS.tagsPerPackageMax) },
+  })
+}
+
+/** Moving `latest` would replace the content without a rule. */
+function pathHasNoTags({ ref }: PackageRecord): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'arguments.tag',
+    message: `${ref.name} is a path, which has no tags`,
+    help: 'upload the content to another path',
   })
 }

@@ -55,6 +55,8 @@ export interface Policy {
   /** For images, by name. No retention rule has the same name. */
   readonly cleanup: readonly SignedCleanupRule[]
   readonly immutableTags: readonly string[]
+  /** Paths that can get another content, as patterns below the scope. */
+  readonly replaceable: readonly string[]
   /** How many people must sign a version. */
   readonly signersMin: number
   /** What new versions must be like. */
@@ -70,6 +72,7 @@ export function readPolicy(reader: StateReader, scope: PolicyScope): Policy {
       retention: [],
       cleanup: [],
       immutableTags: [],
+      replaceable: [],
     }
   )
 }
@@ -87,12 +90,13 @@ export function changePolicy(
   const sameDays = days === (before.purge?.days ?? 0)
   const publish = changedRules(before.publish, change)
   const sameRules = JSON.stringify(publish) === JSON.stringify(before.publish)
-  const { immutableTags = before.immutableTags } = change
+  const { immutableTags = before.immutableTags, replaceable = before.replaceable } = change
   const sameTags = immutableTags.join() === before.immutableTags.join()
-  if (sameDays && sameRules && sameTags && signers === before.signersMin) return false
+  const samePaths = replaceable.join() === before.replaceable.join()
+  if (sameDays && sameRules && sameTags && samePaths && signers === before.signersMin) return false
   const rule = { days, keyId: keyIdOf(publicKey), proofSha256: proofOfSignature(signature) }
   const purge = sameDays ? before.purge : days === 0 ? undefined : rule
-  writePolicy(writer, { ...before, purge, signersMin: signers, publish, immutableTags })
+  writePolicy(writer, { ...before, purge, signersMin: signers, publish, immutableTags, replaceable })
   if (!sameTags) writer.put(keys.cleanupIndex(), encodeNumber(index))
   if (!sameRules) noteRuleChange(writer, index)
   return true
@@ -199,8 +203,9 @@ function namedCount({ retention, cleanup }: Policy): number {
 }
 
 function writePolicy(writer: StateWriter, policy: Policy): void {
-  const { scope, purge, signersMin, publish, retention, cleanup, immutableTags } = policy
-  const forImages = cleanup.length + immutableTags.length > 0
+  const { scope, purge, signersMin, publish, retention, cleanup, immutableTags, replaceable } = policy
+  // Each list at the end needs those before it.
+  const forImages = cleanup.length + immutableTags.length + replaceable.length > 0
   const { licenses, names, required, minDependencyAgeDays } = publish
   const hasRules =
     licenses.length + names.length + required.length + minDependencyAgeDays + retention.length > 0
@@ -215,6 +220,7 @@ function writePolicy(writer: StateWriter, policy: Policy): void {
   if (retention.length > 0 || forImages) out.list(retention, (rule) => encodeRule(out, rule))
   if (forImages)
     out.list(cleanup, (rule) => encodeCleanupRule(out, rule)).list(immutableTags, (tag) => out.text(tag))
+  if (replaceable.length > 0) out.list(replaceable, (pattern) => out.text(pattern))
   writer.put(keys.policy(scope), out.view())
 }
 
@@ -278,6 +284,7 @@ function decodePolicy(input: Decoder): Policy {
     retention: input.remaining === 0 ? [] : input.list(() => decodeRule(input)),
     cleanup: input.remaining === 0 ? [] : input.list(() => decodeCleanupRule(input)),
     immutableTags: input.remaining === 0 ? [] : input.list(() => input.text()),
+    replaceable: input.remaining === 0 ? [] : input.list(() => input.text()),
   }
 }
 

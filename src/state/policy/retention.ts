@@ -1,7 +1,8 @@
 import type { RetentionConditions } from '../../access/policy-retention.js'
-import { hasFiles, prefixOf, versionsOf } from '../../model/name-prefix.js'
+import { hasFiles, isPath, prefixOf, versionsOf, withoutPrefix } from '../../model/name-prefix.js'
 import { foldName, type PackageId } from '../../model/package-id.js'
 import type { PackageRecord, VersionListing } from '../package/packages.js'
+import { changedAtMsOf } from '../package/packages.js'
 import type { PublishOrder } from '../package/publish-order.js'
 import { tagsOf } from '../package/tags.js'
 import { DAY_MS, dayOf } from '../statistics/download-days.js'
@@ -34,6 +35,7 @@ export function keptBy(
   facts: RetentionFacts,
 ): (listing: VersionListing) => KeptReason | undefined {
   const { ref } = record
+  if (isPath(ref)) return contentKeptBy(rule, record, facts)
   const { identity, isPrerelease } = versionsOf(ref)
   const name = ref.name.slice(prefixOf(ref.name)?.length)
   if (!fitsAny(rule.packages.map(foldName), foldName(name))) return () => 'pattern'
@@ -58,16 +60,55 @@ export function keptBy(
     // The builds of one release, such as 2.0+cpu and 2.0+gpu, do not replace each other.
     if (majors.get(majorOf(listing))?.version.split('+')[0] === version.split('+')[0]) return 'newestOfMajor'
     const publishedAtMs = facts.lastFileAtMs({ ...ref, version }) ?? listing.publishedAtMs
-    if (rule.olderThanDays > 0 && facts.nowMs - publishedAtMs <= rule.olderThanDays * DAY_MS) return 'young'
-    if (rule.notDownloadedDays === 0) return undefined
-    // Only whole days count.
-    const firstDay = dayOf(facts.nowMs) - rule.notDownloadedDays
-    if (dayOf(publishedAtMs) >= firstDay) return 'young'
-    if ((facts.lastDownloadDay({ ...record.ref, version }) ?? -1) >= firstDay) return 'downloaded'
-    // A version without content is used without any download.
-    const isKnown = listing.hasContent && (facts.recordedSinceDay ?? firstDay) < firstDay
-    return isKnown ? undefined : 'downloadsUnknown'
+    return keptByUse(rule, { ...ref, version }, listing, publishedAtMs, facts)
   }
+}
+
+/**
+ * The same for a path. Earlier and deleted contents count as pre-releases, whose age begins when they were replaced or deleted. The
+ * present content counts as a release.
+ */
+function contentKeptBy(
+  rule: RetentionConditions,
+  record: PackageRecord,
+  facts: RetentionFacts,
+): (listing: VersionListing) => KeptReason | undefined {
+  const { ref, versions } = record
+  if (!fitsAny(rule.packages, withoutPrefix(ref.name))) return () => 'pattern'
+  const standing = versions.filter(({ yanked }) => !yanked)
+  const last = new Set(rule.keepLast === 0 ? [] : standing.slice(-rule.keepLast))
+  const successors = new Map(versions.map((listing, at) => [listing, versions[at + 1]]))
+  return (listing) => {
+    const { version, yanked, publishedAtMs } = listing
+    const successor = successors.get(listing)
+    const isPresent = successor === undefined && !yanked
+    if (!fitsAny(rule.versions, version)) return 'pattern'
+    if (isPresent && !rule.releases) return 'release'
+    if (last.has(listing)) return 'keepLast'
+    // A rule that only counts or names contents is about earlier ones.
+    if (isPresent && rule.olderThanDays + rule.notDownloadedDays === 0) return 'newest'
+    const sinceMs = isPresent ? publishedAtMs : (successor?.publishedAtMs ?? changedAtMsOf(record))
+    return keptByUse(rule, { ...ref, version }, listing, sinceMs, facts)
+  }
+}
+
+/** Says why the age or the downloads of a version keep it. @param sinceMs when its age began */
+function keptByUse(
+  rule: RetentionConditions,
+  id: PackageId,
+  { hasContent }: VersionListing,
+  sinceMs: number,
+  facts: RetentionFacts,
+): KeptReason | undefined {
+  if (rule.olderThanDays > 0 && facts.nowMs - sinceMs <= rule.olderThanDays * DAY_MS) return 'young'
+  if (rule.notDownloadedDays === 0) return undefined
+  // Only whole days count.
+  const firstDay = dayOf(facts.nowMs) - rule.notDownloadedDays
+  if (dayOf(sinceMs) >= firstDay) return 'young'
+  if ((facts.lastDownloadDay(id) ?? -1) >= firstDay) return 'downloaded'
+  // A version without content is used without any download.
+  const isKnown = hasContent && (facts.recordedSinceDay ?? firstDay) < firstDay
+  return isKnown ? undefined : 'downloadsUnknown'
 }
 
 /** The highest versions, and the last published ones, so that a backport stays. Yanked ones among them take no place. */

@@ -1,5 +1,6 @@
 import { isImageTarget, isOfUpstream, type TakedownChange } from '../../access/takedown-change.js'
 import type { Digest } from '../../model/content-hash.js'
+import { EMPTY_DIGEST } from '../../model/image-name.js'
 import { encodeIndexMetadata } from '../../model/index-metadata.js'
 import type { PackageId } from '../../model/package-id.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
@@ -45,10 +46,12 @@ export function takeDown(context: ApplyContext, { target, reason }: TakedownChan
   const takedown = { index, atMs: counters.logTimeMs, reason, sha256 }
   for (const file of isOfUpstream(target) ? readCachedFiles(writer, target) : []) {
     evictVersion(context, file)
-    blockCachedFile(writer, file.sha256, takedown)
+    if (file.sha256 !== EMPTY_DIGEST) blockCachedFile(writer, file.sha256, takedown)
   }
   blockArchive(writer, target, takedown)
-  for (const file of isOfUpstream(target) ? [] : readFiles(writer, target))
+  const files = isOfUpstream(target) ? [] : readFiles(writer, target)
+  // All empty files have the same hash, and nothing to remove.
+  for (const file of files.filter((each) => each.sha256 !== EMPTY_DIGEST))
     writeTakedown(writer, keys.blobTakedown(file.sha256), { ...takedown, sha256: file.sha256 })
   if (readmeSha256 === undefined || readBlobReference(writer, readmeSha256) !== undefined) return true
   if (readBlobTakedown(writer, readmeSha256)?.sha256 !== readmeSha256)

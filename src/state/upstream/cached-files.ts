@@ -1,5 +1,5 @@
-import { FORMATS } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
+import { FORMATS } from '../../model/format.js'
 import type { CachedVersion, UpstreamVersionId } from '../../model/upstream-package.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'

@@ -1,7 +1,7 @@
 import { upstreamFor } from '../../access/upstream/upstream-names.js'
-import { FORMATS, type PackageManager } from '../../format/format.js'
 import type { UpstreamCommand } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
+import { FORMATS, type PackageManager } from '../../model/format.js'
 import { cachedImageKey, type UpstreamTag } from '../../model/upstream-image.js'
 import {
   type CachedVersion,

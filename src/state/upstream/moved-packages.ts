@@ -1,7 +1,7 @@
 import type { MoveChange } from '../../access/move-change.js'
 import { isReserved } from '../../access/upstream/upstream-names.js'
-import { upstreamNameOf } from '../../format/format.js'
 import { MarketplaceError } from '../../model/error.js'
+import { upstreamNameOf } from '../../model/format.js'
 import type { IndexAlias } from '../../model/index-alias.js'
 import { LIMITS } from '../../model/limit.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'

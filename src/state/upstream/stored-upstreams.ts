@@ -1,8 +1,9 @@
 import type { AccessScope } from '../../access/access-scope.js'
 import { isRestricted } from '../../access/authority.js'
-import { FORMATS } from '../../format/format.js'
 import type { Digest } from '../../model/content-hash.js'
+import { FORMATS } from '../../model/format.js'
 import type { IndexAlias } from '../../model/index-alias.js'
+import { hasFiles } from '../../model/name-prefix.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { normalPattern } from '../../model/prefix-scope.js'
 import type {
@@ -100,9 +101,9 @@ export class StoredUpstreams {
 
   /** Whether a name is in a restricted scope. No upstream is asked for it. */
   isRestricted({ protocol, name }: UpstreamNamed): boolean {
-    const text = protocol === 'oci' ? name : FORMATS[protocol].qualifiedName(name).toLowerCase()
-    const [, namespace] = /^@?([^/]+)\//.exec(text) ?? []
-    const scope = { namespace, name: normalPattern(text) } as AccessScope
+    const text = protocol === 'oci' ? name : FORMATS[protocol].qualifiedName(name)
+    const [, namespace] = /^@?([^/]+)\//.exec(text.toLowerCase()) ?? []
+    const scope = (hasFiles({ name: text }) ? { name: normalPattern(text) } : { namespace }) as AccessScope
     return isRestricted({ settings: readAccessSettings(this.reader) }, scope)
   }
 

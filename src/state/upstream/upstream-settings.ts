@@ -23,6 +23,7 @@ import { sha256 } from '../chain-hash.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 import { changeCache } from './cache-settings.js'
+import { checkFolderOfUpstream } from './own-names.js'
 import { changeLockPins } from './pinned-locks.js'
 import { changeRouting, checkFormatOfMember, pruneGroups, removeDistrustedRouting } from './stored-routing.js'
 
@@ -68,7 +69,10 @@ export function changeUpstreams(
   if (isLockPinChange(change)) return changeLockPins(writer, change, attachment)
   const before = readUpstreamSettings(writer)
   if (isRoutingChange(change)) return changeRouting(writer, change, before.upstreams, index)
-  if (change.action === 'setUpstream') checkFormatOfMember(writer, change, before.upstreams)
+  if (change.action === 'setUpstream') {
+    checkFormatOfMember(writer, change, before.upstreams)
+    checkFolderOfUpstream(writer, change)
+  }
   const text =
     change.action === 'setUpstream' ? checkedToken(change.tokenSha256, attachment, clusterVersion) : undefined
   const after = changed(before, change, text, index)

@@ -9,6 +9,7 @@ export interface ListPackagesRequest {
   'pageToken'?: (string);
   'order'?: (string);
   'format'?: (string);
+  'folder'?: (string);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -20,6 +21,7 @@ export interface ListPackagesRequest__Output {
   'pageToken': (string);
   'order': (string);
   'format': (string);
+  'folder': (string);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

@@ -16,6 +16,7 @@ export interface PackageSummary {
   'deprecated'?: (string);
   'format'?: (string);
   'downloads'?: (number | string | Long);
+  'sizeBytes'?: (number | string | Long);
 }
 
 export interface PackageSummary__Output {
@@ -30,4 +31,5 @@ export interface PackageSummary__Output {
   'deprecated': (string);
   'format': (string);
   'downloads': (number);
+  'sizeBytes': (number);
 }

@@ -14,6 +14,7 @@ export interface Policy {
   'retentionRules'?: (_ggen_marketplace_v1_RetentionRule)[];
   'cleanupRules'?: (_ggen_marketplace_v1_CleanupRule)[];
   'immutableTags'?: (string)[];
+  'replaceable'?: (string)[];
 }
 
 export interface Policy__Output {
@@ -27,4 +28,5 @@ export interface Policy__Output {
   'retentionRules': (_ggen_marketplace_v1_RetentionRule__Output)[];
   'cleanupRules': (_ggen_marketplace_v1_CleanupRule__Output)[];
   'immutableTags': (string)[];
+  'replaceable': (string)[];
 }

@@ -1,0 +1,20 @@
+import { PYPI_TOOL_LINES } from '../formats/pypi/client/pypi-lines.js'
+import type { FileFormatId } from '../model/file-formats.js'
+import { fileFormatOf } from '../model/name-prefix.js'
+import type { FormatTools } from './format-tools.js'
+
+/** What people are told about each format whose versions have files. */
+export const FORMAT_TOOLS: Readonly<Record<FileFormatId, FormatTools>> = {
+  pypi: PYPI_TOOL_LINES,
+}
+
+/** Returns the lines for the format of a name; undefined if its versions have no files. */
+export function toolsOf({ name }: { readonly name: string }): FormatTools | undefined {
+  const id = fileFormatOf(name)?.id as FileFormatId | undefined
+  return id && FORMAT_TOOLS[id]
+}
+
+/** Returns the setup commands of the tools of all these formats. */
+export function formatSetupLines(url: string, token: string | undefined): Record<string, string[]> {
+  return Object.assign({}, ...Object.values(FORMAT_TOOLS).map((tools) => tools.setupLines(url, token)))
+}

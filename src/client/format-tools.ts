@@ -1,0 +1,35 @@
+import type { PackageId } from '../model/package-id.js'
+import type { FileHead } from '../model/release-file.js'
+
+/** The CI services whose jobs can publish without a stored secret. */
+export type CiService = 'github' | 'gitlab'
+
+/** What the command line and the web UI tell people about a format whose versions have files. */
+export interface FormatTools {
+  /**
+   * Returns, by tool, the arguments with which it gets a package from this registry. The usual tool comes first.
+   * @param version undefined for the latest one
+   * @param url of the gateway
+   */
+  installArguments(name: string, version: string | undefined, url: string): Record<string, string>
+  /** Returns, by tool, the commands that point it at the registry. The first one needs no token. */
+  setupLines(url: string, token: string | undefined): Record<string, string[]>
+  /** Returns the last lines of `ggen-market info`. @param isNamed whether the user named the version */
+  advice(id: PackageId, isNamed: boolean): string[]
+  /** The YAML of the steps that publish in a CI job, as in docs/trusted-publishing.md. */
+  readonly ciSteps: Readonly<Record<CiService, (url: string) => string>>
+  /** The public registry that the web UI offers as an upstream. */
+  readonly preset?: { readonly title: string; readonly name: string; readonly url: string }
+  /** Splits what a manifest says after the name of a dependency. Absent: the format has no dependencies. */
+  readDependency?(text: string): { requirement: string; notes: string[]; elsewhere?: string }
+  /** Absent: the web UI does not look into its files. */
+  readonly browsing?: {
+    /** Whether a text is the name of a file, as opposed to a version. */
+    isFileName(text: string): boolean
+    packingOf(fileName: string): 'zip' | 'sdist'
+    /** Returns the file to show if the reader has chosen none. */
+    usualFile<File extends FileHead>(files: readonly File[]): File | undefined
+    /** Returns the file of another version to compare one with. */
+    counterpartOf<File extends FileHead>(file: File, others: readonly File[]): File | undefined
+  }
+}

@@ -1,0 +1,91 @@
+import type { SideModules } from '../../../runtime/side-thread.js'
+import type { DocumentLibrary } from '../../../upstream/document-text.js'
+import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
+
+/**
+ * Reads the file of a crate in the index of a cargo registry. Lines that no cargo can use are left out. Runs on a side thread, so it uses nothing
+ * outside itself.
+ */
+export function readIndexDocument(
+  modules: SideModules,
+  body: Uint8Array,
+  encoding: string,
+  name: string,
+  textBytesMax: number,
+): ReadDocument {
+  const library = modules.library as DocumentLibrary
+  const text = library.documentText(modules, body, encoding, textBytesMax)
+  const lines: string[] = []
+  const versions: OfferedVersion[] = []
+  for (const [line] of text.matchAll(/[^\n]+/g)) {
+    if (line.trim() === '') continue
+    let entry: Readonly<Record<string, unknown>> | null
+    try {
+      entry = JSON.parse(line)
+    } catch {
+      throw new Error(`it is not the index of a crate, and has the line ${JSON.stringify(line.slice(0, 40))}`)
+    }
+    if (typeof entry?.name !== 'string' || typeof entry.vers !== 'string' || typeof entry.cksum !== 'string')
+      continue
+    // The address of a download can repeat both many times.
+    const fieldLengthMax = 256
+    if (entry.vers.length > fieldLengthMax || entry.cksum.length > fieldLengthMax) continue
+    if (entry.name.toLowerCase() !== name.toLowerCase()) throw new Error(`it is not the index of ${name}`)
+    lines.push(line)
+    const publishedAtMs = Date.parse(String(entry.pubtime))
+    versions.push({
+      version: entry.vers,
+      hash: entry.cksum,
+      ...(publishedAtMs > 0 && { publishedAtMs }),
+      ...(entry.name !== name && { spelling: entry.name }),
+      ...(entry.yanked === true && { isYanked: true }),
+    })
+  }
+  // A copy, as in `readNpmDocument`.
+  return { document: new Uint8Array(modules.zlib.gzipSync(`${lines.join('\n')}\n`)), versions }
+}
+
+/**
+ * Finds out where a version is. Runs on a side thread, so it uses nothing outside itself.
+ * @param template `dl` of the registry's settings (Cargo Book, "Index configuration")
+ */
+export function findIndexSource(
+  { zlib }: SideModules,
+  document: Uint8Array,
+  version: string,
+  template: string,
+): Source | undefined {
+  for (const line of zlib.gunzipSync(document).toString().split('\n')) {
+    if (!line.includes(JSON.stringify(version))) continue
+    const { name, vers, cksum } = JSON.parse(line)
+    if (vers !== version) continue
+    const lower = name.toLowerCase()
+    const prefixOf = (text: string) =>
+      text.length <= 3
+        ? `${text.length}${text.length === 3 ? `/${text[0]}` : ''}`
+        : `${text.slice(0, 2)}/${text.slice(2, 4)}`
+    const markers: Readonly<Record<string, string>> = {
+      '{crate}': name,
+      '{version}': version,
+      '{prefix}': prefixOf(name),
+      '{lowerprefix}': prefixOf(lower),
+      '{sha256-checksum}': cksum,
+    }
+    const hasMarker = Object.keys(markers).some((marker) => template.includes(marker))
+    const url = hasMarker
+      ? template.replace(/\{[a-z0-9-]+\}/g, (marker) => markers[marker] ?? marker)
+      : `${template}/${name}/${version}/download`
+    return { url, integrity: `sha256-${Buffer.from(cksum, 'hex').toString('base64')}`, manifest: line }
+  }
+  return undefined
+}
+
+/** Joins the lines of several indexes. Runs on a side thread. */
+export function mergeIndexDocuments({ zlib }: SideModules, parts: readonly MergedPart[]): Uint8Array {
+  const lines = parts.flatMap(({ document, versions }) => {
+    const taken = new Set(versions)
+    const all = zlib.gunzipSync(document).toString().split('\n')
+    return all.filter((line) => line !== '' && taken.has(JSON.parse(line).vers))
+  })
+  return new Uint8Array(zlib.gzipSync(`${lines.join('\n')}\n`))
+}

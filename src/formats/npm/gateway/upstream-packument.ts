@@ -1,0 +1,125 @@
+import type { KeptUpstreamVersion, UpstreamPackage } from '../../../client/calls/upstream-calls.js'
+import { LATEST_TAG } from '../../../model/tag-name.js'
+import { compareVersionParts, splitVersion } from '../../../model/version.js'
+import { abbreviated } from './abbreviated-version.js'
+
+/** What another registry says about a version. Everything that is not named here is passed on. */
+interface UpstreamPackumentVersion {
+  readonly dist?: Readonly<Record<string, unknown>>
+  readonly [field: string]: unknown
+}
+
+/** What another registry says about a package. */
+interface UpstreamPackument {
+  readonly 'dist-tags'?: Readonly<Record<string, string>>
+  readonly versions: Readonly<Record<string, UpstreamPackumentVersion>>
+  readonly time?: Readonly<Record<string, string>>
+  readonly [field: string]: unknown
+}
+
+export interface UpstreamPackumentOptions {
+  /** The document of the upstream. Absent if it does not answer. */
+  readonly text: string | undefined
+  /** Address of the npm registry, without a slash at the end. */
+  readonly registryUrl: string
+  /** Only what installers read. */
+  readonly short: boolean
+}
+
+/**
+ * Returns what npm clients read about a package of another registry. Versions that a rule hides are left out, and those that are kept here are
+ * added.
+ * @returns undefined if that leaves no version
+ */
+export function upstreamPackumentOf(
+  name: string,
+  { hidden, kept }: Pick<UpstreamPackage, 'hidden' | 'kept'>,
+  { text, registryUrl, short }: UpstreamPackumentOptions,
+): object | undefined {
+  const document: UpstreamPackument = text === undefined ? { versions: {} } : JSON.parse(text)
+  const { versions: given, time, 'dist-tags': tags, ...rest } = document
+  const held = new Set(hidden.map(({ version }) => version))
+  const all = [...Object.entries(given), ...kept.map(keptEntry)].filter(([version]) => !held.has(version))
+  if (all.length === 0) return undefined
+  const versions = Object.fromEntries(
+    all.map(([version, manifest]) => {
+      const tarball = `${registryUrl}/${name}/-/${upstreamTarballName(name, version)}`
+      const shown = { ...manifest, dist: { ...manifest.dist, tarball } }
+      return [version, short ? abbreviated(shown) : shown]
+    }),
+  )
+  // The document has the readme of the latest version.
+  const isGone = hidden.some(({ version, rule }) => rule === 'takedown' && version === tags?.[LATEST_TAG])
+  const times = timesOf(time ?? {}, kept, held)
+  const shared = { name, 'dist-tags': formatTags(tags ?? {}, versions), versions }
+  // pnpm asks for the full document as well if the short one has no times.
+  return short
+    ? { ...shared, modified: times.modified, time: times }
+    : { _id: name, ...rest, ...(isGone && { readme: '' }), ...shared, time: times }
+}
+
+/** The name of an archive in its URL: without the scope. Clients make such addresses themselves. */
+export function upstreamTarballName(name: string, version: string): string {
+  return `${name.slice(name.indexOf('/') + 1)}-${version}.tgz`
+}
+
+function keptEntry({ version, manifest }: KeptUpstreamVersion): [string, UpstreamPackumentVersion] {
+  return [version, JSON.parse(manifest) as UpstreamPackumentVersion]
+}
+
+function timesOf(
+  given: Readonly<Record<string, string>>,
+  kept: readonly KeptUpstreamVersion[],
+  hidden: ReadonlySet<string>,
+): Readonly<Record<string, string>> {
+  const known = kept.flatMap(({ version, publishedAtMs }) =>
+    publishedAtMs === undefined ? [] : [[version, new Date(publishedAtMs).toISOString()] as const],
+  )
+  const published = [...known, ...Object.entries(given)].filter(([version]) => !hidden.has(version))
+  const sorted = published.flatMap(([, time]) => (typeof time === 'string' ? [time] : [])).sort()
+  const { created = sorted[0], modified = sorted.at(-1) } = given
+  return {
+    ...(created !== undefined && { created }),
+    ...(modified !== undefined && { modified }),
+    ...Object.fromEntries(published),
+  }
+}
+
+/** Tags that lead to a version that is shown. There is always a latest one. */
+function formatTags(
+  tags: Readonly<Record<string, string>>,
+  versions: Readonly<Record<string, UpstreamPackumentVersion>>,
+): Readonly<Record<string, string>> {
+  const shown = Object.fromEntries(
+    Object.entries(tags).filter(([, version]) => Object.hasOwn(versions, version)),
+  )
+  return { [LATEST_TAG]: shown[LATEST_TAG] ?? insteadOf(tags[LATEST_TAG], versions), ...shown }
+}
+
+/** A higher version than the latest is one that its authors have not made the latest, so a lower one takes its place if there is any. */
+function insteadOf(
+  latest: string | undefined,
+  versions: Readonly<Record<string, UpstreamPackumentVersion>>,
+): string {
+  const limit = splitVersion(String(latest))
+  const all = Object.keys(versions)
+  const lower = all.filter((version) => {
+    const parts = splitVersion(version)
+    return limit === undefined || (parts !== undefined && compareVersionParts(parts, limit) <= 0)
+  })
+  const current = lower.filter((version) => !versions[version]?.deprecated && !version.includes('-'))
+  return highestOf([current, lower].find(({ length }) => length > 0) ?? all)
+}
+
+/** Returns the highest release, or the highest version if there is no release. */
+export function highestOf(versions: readonly string[]): string {
+  const known = versions.flatMap((text) => {
+    const parts = splitVersion(text)
+    return parts === undefined ? [] : [{ text, parts }]
+  })
+  const releases = known.filter(({ parts }) => parts.prerelease.length === 0)
+  const [first, ...others] = releases.length > 0 ? releases : known
+  if (first === undefined) return versions.at(-1) ?? ''
+  return others.reduce((high, each) => (compareVersionParts(each.parts, high.parts) > 0 ? each : high), first)
+    .text
+}

@@ -1,0 +1,28 @@
+import {
+  type ReachedUpstream,
+  readBody,
+  type UpstreamClient,
+  type UpstreamRequest,
+} from '../../../upstream/upstream-client.js'
+import { UpstreamFailure, unexpectedStatus } from '../../../upstream/upstream-failure.js'
+
+const ANSWER_BYTES_MAX = 1024 * 1024
+
+/** Not every registry has this route. @returns a doubt if there is no answer to it. @throws UPSTREAM_FAILED */
+export function pingNpm(
+  client: Pick<UpstreamClient, 'get'>,
+  upstream: ReachedUpstream,
+  limits: Pick<UpstreamRequest, 'retryWithinMs' | 'silenceMs'>,
+): Promise<string | undefined> {
+  const request = { url: `${upstream.url}/-/ping`, headers: { accept: 'application/json' }, ...limits }
+  return client.get(upstream, request, async (response) => {
+    const { status } = response
+    if ([401, 403, 407].includes(status)) throw unexpectedStatus(upstream, '/-/ping', status)
+    if (status !== 200)
+      return `${upstream.url} answers, but not to \`npm ping\`: the path may be wrong. Try a package: ggen-market upstream show NAME`
+    if (!/^\s*</.test(String(await readBody(upstream, response, ANSWER_BYTES_MAX)))) return undefined
+    throw new UpstreamFailure(upstream, 'it answers with a web page', {
+      help: 'use the address that npm gets as `registry`, and check whether it needs a token',
+    })
+  })
+}

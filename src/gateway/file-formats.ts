@@ -1,0 +1,8 @@
+import { PYPI_ROUTES } from '../formats/pypi/gateway/pypi-routes.js'
+import type { FileFormatId } from '../model/file-formats.js'
+import type { FormatRoutes } from './files/format-routes.js'
+
+/** What the gateway serves for each format whose versions have files. */
+export const FORMAT_ROUTES: Readonly<Record<FileFormatId, FormatRoutes>> = {
+  pypi: PYPI_ROUTES,
+}

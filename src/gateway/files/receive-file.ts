@@ -1,0 +1,84 @@
+import { createHash } from 'node:crypto'
+import type { StoredFile } from '../../archive/stored-file.js'
+import { fileInMemory } from '../../archive/stored-file.js'
+import type { NewVersion, PublishReceipt } from '../../client/marketplace-client.js'
+import { contentOf } from '../../interface/whole-content.js'
+import type { Digest } from '../../model/content-hash.js'
+import { LIMITS } from '../../model/limit.js'
+import type { AddedFile } from '../../model/release-file.js'
+import { ArchiveUpload, holdIfSmall } from '../archive-upload.js'
+import type { GatewayCaller } from '../callers.js'
+import type { StreamedBody } from '../edge/streamed-body.js'
+import type { GatewayParts } from '../gateway.js'
+import { upTo } from '../package-file.js'
+
+/** A file that has arrived. Nothing is stored for good until it is added to a version. */
+export interface ReceivedFile extends StoredFile, AsyncDisposable {
+  readonly sha256: Digest
+  /** Publishes it in the name of the caller. After a refusal, it can be added to another version. @throws every error of `addFile` */
+  addTo(
+    version: Pick<NewVersion, 'metadata' | 'readme'>,
+    file: Pick<AddedFile, 'name' | 'identity'>,
+  ): Promise<PublishReceipt>
+}
+
+interface Upload {
+  /** Asks whether the caller may publish, once it is known that a file comes. Absent: that was asked before. */
+  readonly checkRight?: () => Promise<void>
+  /** The bytes of the file. */
+  readonly content: AsyncIterable<Uint8Array>
+  /** The request body that they come from. */
+  readonly body: StreamedBody
+}
+
+/**
+ * Receives the file of an upload. A small one stays in memory, and a large one goes to a node while it arrives.
+ * @throws LIMIT_EXCEEDED, OVERLOADED; every error of the content and of `checkRight`
+ */
+export async function receiveFile(
+  parts: Pick<GatewayParts, 'local' | 'logger'>,
+  caller: GatewayCaller,
+  { checkRight, content, body }: Upload,
+): Promise<ReceivedFile> {
+  const chunks = await holdIfSmall(content, body, LIMITS.inlineFileBytesMax)
+  await checkRight?.()
+  if (Array.isArray(chunks)) return heldFile(caller, Buffer.concat(chunks.splice(0)))
+  const upload = new ArchiveUpload(caller.client, parts, LIMITS.largeBlobBytesMax)
+  try {
+    return await sentFile(caller, upload, upload.send(chunks, body.signal))
+  } catch (error) {
+    await upload[Symbol.asyncDispose]()
+    throw error
+  }
+}
+
+function heldFile({ client, requiredSigner }: GatewayCaller, bytes: Uint8Array): ReceivedFile {
+  const sha256 = createHash('sha256').update(bytes).digest('hex') as Digest
+  return {
+    ...fileInMemory(bytes),
+    sha256,
+    addTo: (version, { name }) =>
+      client.addFile({ ...version, signers: [requiredSigner] }, name, contentOf(bytes, sha256)),
+    [Symbol.asyncDispose]: async () => {},
+  }
+}
+
+async function sentFile(
+  { requiredSigner }: GatewayCaller,
+  upload: ArchiveUpload,
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<ReceivedFile> {
+  const hash = createHash('sha256')
+  let sizeBytes = 0
+  for await (const chunk of chunks) {
+    hash.update(chunk)
+    sizeBytes += chunk.length
+  }
+  const head = { sizeBytes, sha256: hash.digest('hex') as Digest }
+  return {
+    ...head,
+    read: (offset, lengthBytes) => upTo(lengthBytes, upload.read(head, offset)),
+    addTo: (version, file) => upload.addFile({ ...version, signers: [requiredSigner] }, { ...head, ...file }),
+    [Symbol.asyncDispose]: () => upload[Symbol.asyncDispose](),
+  }
+}

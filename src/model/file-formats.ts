@@ -1,0 +1,10 @@
+import { PYPI } from '../formats/pypi/model/pypi-format.js'
+
+/** The formats whose versions have files, by their ids. Positions are stored, so a new one goes last. */
+export const FILE_FORMATS = {
+  pypi: PYPI,
+} as const
+
+export type FileFormatId = keyof typeof FILE_FORMATS
+
+export const FILE_FORMAT_IDS = Object.keys(FILE_FORMATS) as readonly FileFormatId[]

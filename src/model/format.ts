@@ -1,0 +1,106 @@
+import { CARGO } from '../formats/cargo/model/cargo-format.js'
+import { GGEN } from '../formats/ggen/model/ggen-format.js'
+import { NPM } from '../formats/npm/model/npm-format.js'
+import type { FileFormat } from './file-format.js'
+import { FILE_FORMAT_IDS, FILE_FORMATS, type FileFormatId } from './file-formats.js'
+import { fileFormatOf, prefixOf } from './name-prefix.js'
+import type { PackageRef } from './package-id.js'
+
+/** All package formats. Positions are stored, so a new one goes last. docs/design/formats.md says how to add one. */
+export const FORMAT_IDS = ['ggen', 'npm', 'cargo', ...FILE_FORMAT_IDS] as const
+export type FormatId = (typeof FORMAT_IDS)[number]
+
+/** The formats with tools and public registries of their own: all but the first. */
+export const [, ...PACKAGE_MANAGERS] = FORMAT_IDS
+export type PackageManager = (typeof PACKAGE_MANAGERS)[number]
+
+/** The package managers whose versions have one archive with a manifest. The others have files, and their format in the name. */
+export const ARCHIVE_MANAGERS = ['npm', 'cargo'] as const satisfies readonly PackageManager[]
+export type ArchiveManager = (typeof ARCHIVE_MANAGERS)[number]
+
+/** The formats with files, and images, in the order in which they came. Stored lists of protocols end so. */
+export const FILE_FORMATS_AND_IMAGES: readonly (FileFormatId | 'oci')[] = [
+  ...FILE_FORMAT_IDS.slice(0, 1),
+  'oci',
+  ...FILE_FORMAT_IDS.slice(1),
+]
+
+type InNamespace = { readonly namespace?: string | undefined; readonly name?: string | undefined }
+
+/** What all layers know of a format. Apply uses it, so its results for released names never change. */
+export interface Format {
+  /** Returns the name by which the tools of the format know a package. */
+  nativeName(ref: PackageRef): string
+}
+
+/** The ecosystems of OSV whose packages this registry serves. */
+export type Ecosystem = 'npm' | 'crates.io' | NonNullable<(typeof FILE_FORMATS)[FileFormatId]['osvEcosystem']>
+
+export interface PackageManagerFormat<OsvEcosystem extends string = Ecosystem> extends Format {
+  /** Whether a name of this registry is one of the format. If several say so, the last one has it. */
+  hasName(ref: InNamespace): boolean
+  /** The reverse of `nativeName`: returns a text for `parsePackageRef`, without checking it. */
+  qualifiedName(nativeName: string): string
+  /** Returns one spelling for all that its registries take for the same name. */
+  canonicalName(nativeName: string): string
+  /** Whether its registries can have two packages such as `a-b` and `a_b`. */
+  readonly hasSimilarNames: boolean
+  /** What the first publish in a namespace claims. */
+  readonly ownedBy: 'namespace' | 'name'
+  /** Undefined if no advisories are about its packages. */
+  readonly osvEcosystem: OsvEcosystem | undefined
+  /** What messages call a package. */
+  readonly noun: string
+  /** Whether its tools know namespaces, as `@acme`. */
+  readonly hasScopes: boolean
+  readonly hasTags: boolean
+  /** The names that its registries can have. They become parts of URLs, so they must not lead anywhere else. */
+  readonly upstreamNames: RegExp
+  /** Returns the `Authorization` header with which its tools send a token. */
+  authorization(token: string): string
+  /** Lists the versions in the document that its registries have for a package. */
+  versionsIn(document: string): string[]
+  /** Set if a version has several files. Each is then cached by itself, with its name as `UpstreamVersionId.version`. */
+  readonly files?: {
+    /** Returns the version of a file in normal form; undefined if it is no file of the package. */
+    versionOf(nativeName: string, file: string): string | undefined
+    /** Returns the file that another one was copied out of; undefined for a file of its own. */
+    containerOf(file: string): string | undefined
+  }
+}
+
+export const FORMATS: Readonly<Record<FormatId, Format> & Record<PackageManager, PackageManagerFormat>> = {
+  ggen: GGEN,
+  npm: NPM,
+  cargo: CARGO,
+  ...FILE_FORMATS,
+}
+
+/** Returns the package manager that has a name. ggen's own packages share their names with npm. */
+export function managerOf(ref: InNamespace): PackageManager {
+  return PACKAGE_MANAGERS.reduce((found, id) => (FORMATS[id].hasName(ref) ? id : found))
+}
+
+/** Returns the format that a version is shown with: that of its package manager, if its name says so or it has a manifest for it. */
+export function formatOf(
+  ref: InNamespace,
+  manifests?: Readonly<Partial<Record<PackageManager, unknown>>>,
+): FormatId {
+  const manager = managerOf(ref)
+  return prefixOf(ref.name) === undefined && manifests?.[manager] === undefined ? 'ggen' : manager
+}
+
+export function hasNpmName(ref: PackageRef): boolean {
+  return managerOf(ref) === 'npm'
+}
+
+/** Returns the package manager of a package, and the name that it and its upstreams use. */
+export function upstreamNameOf(ref: PackageRef): { protocol: PackageManager; name: string } {
+  const protocol = managerOf(ref)
+  return { protocol, name: FORMATS[protocol].nativeName(ref) }
+}
+
+/** Returns the rules of a format whose versions have files; undefined for any other text. */
+export function fileFormatNamed(id: string): FileFormat | undefined {
+  return fileFormatOf(`${id}:`)
+}

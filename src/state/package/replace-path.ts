@@ -1,0 +1,48 @@
+// The errors of this file are stored with their requests and hashed, so released texts never change.
+
+import type { PolicyScope } from '../../access/policy-scope.js'
+import { EVERYWHERE } from '../../access/policy-scope.js'
+import { isPath, versionsOf, withoutPrefix } from '../../model/name-prefix.js'
+import type { PackageId } from '../../model/package-id.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
+import type { RefusedResult } from '../command-result.js'
+import { refused } from '../command-result.js'
+import { readPolicy } from '../policy/policies.js'
+import { fitsPattern } from '../policy/retention.js'
+import type { StateReader } from '../stored-value.js'
+import { readPackage } from './packages.js'
+
+/**
+ * Refuses a new content for a path that has had one, unless a rule allows that. A deleted path counts too: whoever has its address
+ * expects the same bytes. Accepts every version of other formats.
+ */
+export function checkReplacing(reader: StateReader, id: PackageId): RefusedResult | undefined {
+  const newest = isPath(id) ? readPackage(reader, id)?.versions.at(-1) : undefined
+  if (newest === undefined) return undefined
+  if (versionsOf(id).compare(id.version, newest.version) <= 0)
+    return refused({
+      reason: 'VERSION_EXISTS',
+      field: 'metadata.id.version',
+      message: `${id.name} has had version ${newest.version} already`,
+      help: 'publish a higher one',
+    })
+  const scopes = namespacesOf(id).filter((scope) => scope !== undefined)
+  if (([...scopes, EVERYWHERE] as const).some((scope) => allowsReplacing(reader, scope, id))) return undefined
+  const widest = scopes.at(-2) ?? EVERYWHERE
+  return refused({
+    reason: 'VERSION_EXISTS',
+    field: 'metadata.id.name',
+    message: `${id.name} ${newest.yanked ? 'had another content before it was deleted' : 'has another content'}, and no rule allows replacing it`,
+    help: `use another path. Or an owner or an admin adds it to the rule: ggen-market policy set '${widest}' --replaceable '${pathIn(widest, id)}'`,
+    details: { rule: 'replaceable' },
+  })
+}
+
+function allowsReplacing(reader: StateReader, scope: NonNullable<PolicyScope>, id: PackageId): boolean {
+  return readPolicy(reader, scope).replaceable.some((pattern) => fitsPattern(pattern, pathIn(scope, id)))
+}
+
+/** Returns the part of a path that follows a scope. */
+function pathIn(scope: NonNullable<PolicyScope>, { name }: PackageId): string {
+  return scope === EVERYWHERE ? withoutPrefix(name) : name.slice(scope.length - 1)
+}
