@@ -52,7 +52,11 @@ export interface UpstreamAdapter {
   /** What those functions can call as `modules.library`, beside the {@link DocumentLibrary}. */
   readonly library?: Readonly<Record<string, (...parameters: never[]) => unknown>>
   /** For registries without documents: makes one from the head of an answer. Returns undefined for a status that it does not expect. */
-  readHead?(response: Pick<UpstreamResponse, 'status' | 'headers'>, name: string): ReadDocument | undefined
+  readHead?(
+    response: Pick<UpstreamResponse, 'status' | 'headers'>,
+    name: string,
+    nowMs: number,
+  ): ReadDocument | undefined
   /** Whether its lists can mark a version as yanked. */
   readonly listsYanked: boolean
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */

@@ -258,7 +258,8 @@ export class UpstreamDocuments {
         before?.outcome.kind !== 'document'
       )
         return { outcome: { kind: 'absent', isDoubtful: true } }
-      const document = adapter.readHead?.(response, name) ?? (await this.#readBody(upstream, name, response))
+      const fromHead = adapter.readHead?.(response, name, this.parts.clock.wallMs())
+      const document = fromHead ?? (await this.#readBody(upstream, name, response))
       // A package that was taken back as a whole still has a document, without versions.
       const outcome: Known['outcome'] =
         document.versions.length === 0

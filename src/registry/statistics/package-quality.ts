@@ -1,5 +1,7 @@
+import { MarketplaceError } from '../../model/error.js'
 import type { Dependency, PackageVersion } from '../../model/metadata.js'
 import { UNRESOLVABLE } from '../../model/metadata-rules.js'
+import { isPath } from '../../model/name-prefix.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import type { PackageQuality } from '../../model/package-quality.js'
 import type { ReadDemand } from '../../model/read-demand.js'
@@ -18,7 +20,7 @@ const DEPENDENCIES_CHECKED = 100
 
 /**
  * Returns the quality of a package and what its owner can do to raise it, all from one state.
- * @throws PACKAGE_NOT_FOUND, ALL_YANKED
+ * @throws PACKAGE_NOT_FOUND, ALL_YANKED, UNSUPPORTED
  */
 export async function getQuality(
   context: RegistryContext,
@@ -26,6 +28,12 @@ export async function getQuality(
   demand: ReadDemand,
   options: CallOptions = {},
 ): Promise<PackageQuality & { readonly index: number }> {
+  if (isPath(ref))
+    throw new MarketplaceError({
+      reason: 'UNSUPPORTED',
+      message: `${ref.name} is a path, which has no quality score`,
+      help: 'ask for that of a package',
+    })
   const { index, latest, facts } = await readFacts(context, ref, demand, options)
   // Plugins get replicated facts alone, so all nodes get the same score.
   const scores = context.plugins.isEmpty ? [] : await context.plugins.score(storedVersionFor(latest))

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { configuration, NOON_MS, register, sha256, verifiedKey } from '../../../test/state/history.js'
+import { access, changes } from '../../../test/state/access.js'
+import { configuration, NOON_MS, raise, register, sha256, verifiedKey } from '../../../test/state/history.js'
+import { addFile } from '../../../test/state/release-file.js'
 import { Replica } from '../../../test/state/replica.js'
 import type { RegisterCommand } from '../../model/command.js'
 import type { PackageMetadata } from '../../model/metadata.js'
@@ -259,6 +261,19 @@ describe('register', () => {
     await replica.apply(register('acme/web@1.0.0'))
     await replica.apply(register('acme/web@1.1.0'))
     expect(await replica.apply(register('acme/web@1.2.0'))).toMatchObject({ reason: 'LIMIT_EXCEEDED' })
+  })
+
+  it.each([
+    [4, 'refused'],
+    [5, 'registered'],
+  ])('in the place of a purged release at cluster version %i is %s', async (version, type) => {
+    const replica = await Replica.open({ versionsPerPackageMax: 1 })
+    await replica.apply(raise(version))
+    await replica.apply(access(changes.claim('anna'), 'anna'))
+    await replica.apply(addFile('pypi:web@1.0', 'web-1.0.tar.gz'))
+    const target = parsePackageId('pypi:web@1.0')
+    await replica.apply(access({ action: 'takedown', target, reason: 'secret' }, 'anna', { request: 77 }))
+    expect(await replica.apply(addFile('pypi:web@2.0', 'web-2.0.tar.gz'))).toMatchObject({ type })
   })
 
   it('with a name or version that no admission lets through is refused, not thrown', async () => {
