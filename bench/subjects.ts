@@ -9,6 +9,7 @@ import { emptyNode } from './empty-node.js'
 import { encryption } from './encryption.js'
 import { failover } from './failover.js'
 import type { Figure } from './figure.js'
+import { files } from './files.js'
 import { flood } from './flood.js'
 import { floors } from './floors.js'
 import { gateway, largePublishes } from './gateway.js'
@@ -165,6 +166,13 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       "One node and its gateway, with a publisher's token. Debian's docker-registry has its cache of blob descriptors, no login and no log of requests. A layer has 256 MiB, and is pushed as docker does it. The gateway reads it from the node's disk once a manifest names it.",
     needs: [NEEDS.dockerRegistry],
     measure: images,
+  },
+  files: {
+    title: 'Plain files, beside crates, layers and nginx',
+    about:
+      'One node and its gateway. One client downloads the same bytes in turns, as a plain file, as a crate and as a layer. nginx sends them with `sendfile`, and checks neither a token nor a hash.',
+    needs: [NEEDS.nginx],
+    measure: files,
   },
   'upstream-file': {
     title: 'An uncached file of 1 GiB',

@@ -40,8 +40,10 @@ export const SUITES = {
     ],
   },
   formats: {
-    about: 'npm, cargo, Python and images in depth, with upstreams and imports',
+    about: 'every format in depth, with upstreams and imports',
     files: inFolder('test/integration', [
+      'all-formats',
+      'plain-files',
       'oci-upstream',
       'oci-mirror',
       'cargo-gateway',

@@ -190,7 +190,7 @@ const NODE_MODULES_ALLOWED: Record<string, readonly string[]> = {
   resolver: ['node:assert'],
   webhooks: ['node:crypto'],
   transparency: [],
-  upstream: ['node:crypto'],
+  upstream: ['node:crypto', 'node:zlib'],
 }
 /** The Node-bound halves of storage: LevelDB's folder and the process lock. */
 const AT_THE_RIM = ['storage/level/', 'storage/folder-lock']
@@ -259,7 +259,9 @@ function comparisonsWith(format: FormatId, source: string): string[] {
   const names = texts.map((text) => `'${text.replaceAll('.', '\\.')}'`)
   if (format === 'cargo') names.push('CRATES_NAMESPACE', `'${CRATES_NAMESPACE}/?'`)
   const name = `(${names.join('|')})`
-  const pattern = `([=!]==|\\bcase|\\.(includes|has|startsWith)\\()\\s*${name}|${name}\\s*[=!]==`
+  const anyComparison = `([=!]==|\\bcase|\\.(includes|has|startsWith)\\()\\s*${name}|${name}\\s*[=!]==`
+  // Entries of archives, and the origins of settings, are called files too.
+  const pattern = format === 'file' ? `\\b(protocol|format|manager|id)\\s*[=!]==\\s*${name}` : anyComparison
   return withoutComments(source).match(new RegExp(pattern, 'g')) ?? []
 }
 

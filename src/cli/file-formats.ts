@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { FILE_PUBLISHER } from '../formats/file/cli/upload-files.js'
 import { PYPI_PUBLISHER } from '../formats/pypi/cli/publish-distributions.js'
 import type { FileFormatId } from '../model/file-formats.js'
 import type { CommandContext } from './command-context.js'
@@ -15,4 +16,5 @@ export interface FormatPublisher {
 /** If several would take the same paths, the last one does. */
 export const PUBLISHERS: Readonly<Record<FileFormatId, FormatPublisher>> = {
   pypi: PYPI_PUBLISHER,
+  file: FILE_PUBLISHER,
 }

@@ -35,6 +35,10 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       summary: 'Install packages into this project',
       load: async () => (await import('./install/add.js')).addCommand,
     },
+    download: {
+      summary: 'Download plain files',
+      load: async () => (await import('../formats/file/cli/download-command.js')).downloadCommand,
+    },
     list: {
       summary: 'List installed packages',
       load: async () => (await import('./install/list.js')).listCommand,

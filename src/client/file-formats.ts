@@ -1,3 +1,4 @@
+import { FILE_TOOL_LINES } from '../formats/file/client/file-lines.js'
 import { PYPI_TOOL_LINES } from '../formats/pypi/client/pypi-lines.js'
 import type { FileFormatId } from '../model/file-formats.js'
 import { fileFormatOf } from '../model/name-prefix.js'
@@ -6,6 +7,7 @@ import type { FormatTools } from './format-tools.js'
 /** What people are told about each format whose versions have files. */
 export const FORMAT_TOOLS: Readonly<Record<FileFormatId, FormatTools>> = {
   pypi: PYPI_TOOL_LINES,
+  file: FILE_TOOL_LINES,
 }
 
 /** Returns the lines for the format of a name; undefined if its versions have no files. */

@@ -1,3 +1,4 @@
+import { FILE_ROUTES } from '../formats/file/gateway/file-routes.js'
 import { PYPI_ROUTES } from '../formats/pypi/gateway/pypi-routes.js'
 import type { FileFormatId } from '../model/file-formats.js'
 import type { FormatRoutes } from './files/format-routes.js'
@@ -5,4 +6,5 @@ import type { FormatRoutes } from './files/format-routes.js'
 /** What the gateway serves for each format whose versions have files. */
 export const FORMAT_ROUTES: Readonly<Record<FileFormatId, FormatRoutes>> = {
   pypi: PYPI_ROUTES,
+  file: FILE_ROUTES,
 }

@@ -1,8 +1,10 @@
+import { FILE } from '../formats/file/model/file-format.js'
 import { PYPI } from '../formats/pypi/model/pypi-format.js'
 
 /** The formats whose versions have files, by their ids. Positions are stored, so a new one goes last. */
 export const FILE_FORMATS = {
   pypi: PYPI,
+  file: FILE,
 } as const
 
 export type FileFormatId = keyof typeof FILE_FORMATS

@@ -133,8 +133,8 @@ export const CHECKS: readonly Check[] = [
 
   // The other suites of `make test-long`.
   suite('formats', {
-    needs: [],
-    seconds: 130,
+    needs: ['wget'],
+    seconds: 170,
     guards: [
       ...FORMATS,
       'src/upstream',

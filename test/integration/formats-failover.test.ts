@@ -82,6 +82,17 @@ const FORMATS: Record<string, Format> = {
       return new URL(file.url, page).href
     },
   },
+  files: {
+    async publish(url, version) {
+      const bytes = randomBytes(100)
+      await send(`${url}/files/web/${version}.zip`, { method: 'PUT', body: bytes as BodyInit })
+      return bytes
+    },
+    async locate(url, version) {
+      const { entries } = await readJson(`${url}/files/web/`)
+      return entries.find(({ name }: { name: string }) => name === `${version}.zip`).url
+    },
+  },
   images: {
     async publish(url, version) {
       const image = sampleImage(`the layer of ${version}`)

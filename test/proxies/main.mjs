@@ -13,6 +13,7 @@ import { FAULTS, failDuringWork, loseMajority, partitionOne } from './faults.mjs
 import { carryImage, pushBesideRemoved } from './images.mjs'
 import { isolate, Network } from './network.mjs'
 import { publishPackages } from './packages.mjs'
+import { carryPlainFile } from './plain-file.mjs'
 import { makeCertificate, PROXIES, ReverseProxy } from './proxy.mjs'
 import { uploadPython } from './python-upload.mjs'
 import { startRegistry } from './registry.mjs'
@@ -70,6 +71,8 @@ async function main() {
   steps.push(['a push and a pull of an image', images])
   const python = () => Promise.all(developers.map((developer) => uploadPython(developer)))
   steps.push(['a Python upload, and its download', python])
+  const files = () => Promise.all(developers.map((developer) => carryPlainFile(developer, sizeBytes)))
+  steps.push(['a plain file, there and back', files])
   if (slow !== undefined)
     steps.push([
       'pip and uv install a wheel that takes five minutes',

@@ -9,6 +9,7 @@ import * as scopes from '../../src/access/access-scope.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
 import type * as library from '../../src/index.js'
+import { contentOf } from '../../src/interface/whole-content.js'
 import { CLUSTER_VERSION } from '../../src/model/command.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { toRepository } from '../../src/model/image-name.js'
@@ -20,10 +21,12 @@ import {
   toFirstNamespace,
   toNamespace,
 } from '../../src/model/package-id.js'
+import { contentFileName, contentMetadata } from '../../src/model/path-contents.js'
 import { toTagName } from '../../src/model/tag-name.js'
 import type { RepositoryChange, WatchedKind } from '../../src/model/watched-change.js'
 import { StateMachine } from '../../src/state/state-machine.js'
 import { StateView } from '../../src/state/state-view.js'
+import { sha256Hex } from '../../src/trust/sha256.js'
 import * as events from '../../src/trust/transparency/registry-event.js'
 import { releaseOf } from '../chaos/builds.mjs'
 import { ProcessCluster } from '../chaos/process-cluster.mjs'
@@ -145,6 +148,13 @@ describe.each(CLIENT_RELEASES)('release %s', (commit) => {
       await pushImage(present, signer, name, imageOf(['names']), 'names')
       await present.addOwner(toRepository(name), newSigner().publicKey, signer)
     }
+    const path = parsePackageId('file:plain/names@1')
+    const bytes = Buffer.from('names')
+    await present.addFile(
+      { metadata: contentMetadata(path), signers: [signer] },
+      contentFileName(path),
+      contentOf(bytes, sha256Hex(bytes)),
+    )
     const { index } = await register('plain/names@1.0.0')
     const listings = async (client: MarketplaceClient) => [
       await client.registry.listPackages(),
@@ -178,6 +188,8 @@ describe.each(CLIENT_RELEASES)('release %s', (commit) => {
       if (event.type !== 'existing' || event.complete) break
     }
     expect(JSON.stringify(await watched(index, present))).toContain('manifestPushed')
+    expect(JSON.stringify(await listings(present))).toContain(path.name)
+    expect(JSON.stringify(answers)).not.toContain(path.name)
     for (const prefix of ['pypi:', 'oci:'])
       expect(JSON.stringify(answers).includes(prefix), prefix).toBe(releasedVersion >= 4)
   })
@@ -394,6 +406,8 @@ describe.each(CLIENT_RELEASES)('release %s', (commit) => {
       ['token', 'create', 'wheels', '--scope', 'pypi:acme-*'],
       ['cluster', 'quota', 'pypi:acme-*', '--versions', '5'],
       ['policy', 'set', 'pypi:*', '--licenses', 'MIT'],
+      ['policy', 'set', 'file:tools/', '--replaceable', 'latest/*'],
+      ['access', 'grant', 'ada', 'publisher', 'file:tools/'],
       ['access', 'backups', 'confirm', '--yes'],
       ['access', 'restrict', 'pypi:acme-*'],
       ['owner', 'list', 'pypi:NAMES'],

@@ -18,6 +18,7 @@ import { MemoryKeyValueStore } from '../state/memory-key-value-store.js'
 import { newestHistory } from '../state/newest-history.js'
 import { packageChange, setTag, unpublish } from '../state/package-change.js'
 import { histories } from '../state/random-history.js'
+import { addContent } from '../state/release-file.js'
 import { CLIENT_RELEASES, clusterVersionOfRelease, released } from './released-build.js'
 
 /** The cluster version of c377fdf. The tests of refusals compare with that release. */
@@ -242,3 +243,40 @@ test.each(CLIENT_RELEASES)(
     expect(results.at(-1)?.result).toMatchObject({ changed: true })
   },
 )
+
+test('plain files, their scopes and their upstreams are refused as release 4d5fe09 refuses them, and accepted at version 5', async () => {
+  const untilMs = 4_000_000_000_000
+  const scope = { name: 'file:tools/*' }
+  const rule = { action: 'setUpstreamRule', rule: 'bad', packages: '*', demand: { kind: 'block' } }
+  const signed = [
+    { ...changes.grant('anna', 'owner'), scope },
+    { ...changes.token('anna', 'token', '*', untilMs), scope },
+    { action: 'setQuota', namespace: scope.name, quota: { versionsMax: 9 } },
+    { action: 'setPolicy', namespace: scope.name, signersMin: 2 },
+    {
+      action: 'setUpstream',
+      upstream: 'node',
+      url: 'https://example.org',
+      protocol: 'file',
+      packages: ['file:node/*'],
+    },
+    { ...rule, protocol: 'file' },
+    { ...rule, packages: 'file:node/a' },
+    { action: 'reserveNames', packages: 'file:node/own/*' },
+    { action: 'takedown', target: { protocol: 'file', name: 'node/a', version: '1' }, reason: 'secret' },
+  ] as AccessChange[]
+  const logAt = (version: number) => {
+    const log = new Log().configuration().command(raise(version))
+    log.command(access(changes.claim('anna'), 'anna', { request: 1 }), addContent('file:builds/a@1'))
+    for (const [at, change] of signed.entries()) log.command(access(change, 'anna', { request: 2 + at }))
+    return log.entries
+  }
+  const refusals = async (version: number) =>
+    (await machines.StateMachine.open(new MemoryKeyValueStore()))
+      .apply(logAt(version))
+      .results.filter(({ result }) => result?.type === 'refused')
+  expect(await refusals(4)).toHaveLength(signed.length + 1)
+  expect(await refusals(5)).toEqual([])
+  const itsMachines = released<typeof machines>('state/state-machine', CLIENT_RELEASES.at(-1))
+  expect(await written(machines, logAt(4))).toEqual(await written(itsMachines, logAt(4)))
+})

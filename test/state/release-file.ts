@@ -1,5 +1,6 @@
 import type { Command, RegisterCommand } from '../../src/model/command.js'
 import { parsePackageId } from '../../src/model/package-id.js'
+import { CONTENT_IDENTITY, contentFileName } from '../../src/model/path-contents.js'
 import { access, realKey } from './access.js'
 import { NOON_MS, register, sha256 } from './history.js'
 
@@ -29,6 +30,12 @@ export function addFile(
     },
     ...rest,
   })
+}
+
+/** The same for a content of a path. */
+export function addContent(id: string): RegisterCommand {
+  const { file, ...command } = addFile(id, contentFileName(parsePackageId(id)))
+  return { ...command, file: file && { ...file, identity: CONTENT_IDENTITY, pypi: undefined } }
 }
 
 /** Versions with files, from cluster version 4. Golden files hold their bytes. */

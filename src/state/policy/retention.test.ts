@@ -53,6 +53,19 @@ describe('which versions a rule purges', () => {
   })
 
   it.each([
+    [{ olderThanDays: 1 }, '1 2 3', '1 2'],
+    [{ olderThanDays: 1 }, '1 2!', '1 2'],
+    [all, '1 2', '1 2'],
+    [two, '8 9 10', '8'],
+    [{ versions: ['*'], releases: true }, '1 2', '1'],
+    [{ ...all, keepLast: 1 }, '1 2', '1'],
+    [{ ...all, packages: ['a/*'] }, '1', ''],
+    [{ ...all, packages: ['A/*'] }, '1', '1'],
+  ])('of a path with %j and the contents %s', (conditions, published, expected) => {
+    expect(purged(conditions, published, 'file:A/b')).toBe(expected)
+  })
+
+  it.each([
     ['no releases without the flag', { keepLast: 1 }, '1.0.0-a 1.0.0 1.0.1-a 1.0.1 1.0.2', '1.0.0-a'],
     ['pre-releases push no release out', two, '1.0.0 1.1.0 1.2.0 2.0.0-a 2.0.0-b 2.0.0-c', '1.0.0 2.0.0-a'],
     [

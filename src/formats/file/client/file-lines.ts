@@ -1,0 +1,37 @@
+import type { FormatTools } from '../../../client/format-tools.js'
+import { formatPackageId } from '../../../model/package-id.js'
+import { FILE } from '../model/file-format.js'
+
+const upload = 'ggen-market publish dist --to file:builds/'
+
+/** curl and wget need only the address, and a token in `~/.netrc`. */
+export const FILE_TOOL_LINES: FormatTools = {
+  installArguments(path, version, url) {
+    const address = `${url}${FILE.basePath}/${path}`
+    const wanted = version === undefined ? address : `'${address}?version=${version}'`
+    return { curl: `-fnO ${wanted}`, wget: `--content-disposition ${wanted}` }
+  },
+  setupLines(url, token) {
+    const entry = `machine ${new URL(url).hostname} login token password ${token ?? 'TOKEN'}`
+    const lines = [`(umask 077; echo ${entry} >> ~/.netrc)`]
+    return { curl: lines, wget: lines }
+  },
+  advice: (id, isNamed) => [
+    `(get it with \`ggen-market download ${isNamed ? formatPackageId(id) : id.name}\`)`,
+  ],
+  ciSteps: {
+    github: (url) => `
+      - run: npm install --global ${url}/cli.tgz
+      - run: ${upload}\${{ github.run_id }}/
+        env:
+          GGEN_MARKET_ENDPOINTS: ${url}`,
+    gitlab: (url) => `
+  variables:
+    GGEN_MARKET_ENDPOINTS: ${url}
+  id_tokens:
+    GGEN_MARKET_ID_TOKEN:
+      aud: ${url}
+  script:
+    - ${upload}$CI_PIPELINE_ID/`,
+  },
+}
