@@ -42,7 +42,7 @@ export async function readPackage(
   if (shown === undefined)
     throw new MarketplaceError({
       reason: 'VERSION_NOT_FOUND',
-      message: `${described.ref.name} has no version ${wanted ?? ''}`,
+      message: `${described.ref.name} has no version ${wanted ?? 'left: retention or a takedown has removed them'}`,
       help: 'see its versions',
     })
   const isLatest = shown.version.metadata.id.version === latest

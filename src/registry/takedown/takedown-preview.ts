@@ -6,7 +6,7 @@ import { FORMATS, upstreamNameOf } from '../../model/format.js'
 import { formatImage } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageVersion } from '../../model/metadata.js'
-import { hasSlashes, normalPrefixedName, versionsOf } from '../../model/name-prefix.js'
+import { hasSlashes, isPath, normalPrefixedName, versionsOf } from '../../model/name-prefix.js'
 import {
   foldedKey,
   formatPackageId,
@@ -150,13 +150,25 @@ async function findTarget(
       releaseIdentity(each) === releaseIdentity({ ...upstream, version })
     const cached = (await view.upstreams.versions(upstream)).find(isSame)
     const target = { ...upstream, version: cached === undefined ? version : releaseOf(cached) }
-    if (ofUpstream || cached !== undefined || view.takedowns.of(target) !== undefined) return { target, ref }
+    if (cached !== undefined || view.takedowns.of(target) !== undefined) return { target, ref }
+    // The number of a cached content is made here, so nobody can know it beforehand.
+    if (isPath({ name: typed })) throw noSuchContent(typed, version)
+    if (ofUpstream) return { target, ref }
   }
   throw new MarketplaceError({
     reason: 'VERSION_NOT_FOUND',
     field: 'version',
     message: `${text} was neither published here nor cached from an upstream`,
     help: "check the name and the version; a crate is crates/NAME. To keep an upstream's version from being fetched, add --upstream",
+  })
+}
+
+function noSuchContent(name: string, version: string): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'VERSION_NOT_FOUND',
+    field: 'version',
+    message: `${name} has no content ${version}, neither uploaded nor cached`,
+    help: `\`ggen-market info ${name} --versions\` lists uploaded ones, and \`ggen-market upstream show ${name}\` cached ones`,
   })
 }
 

@@ -158,11 +158,19 @@ export class UpstreamFiles {
     { entry, archive }: Fetched,
   ): Promise<FetchedVersion> {
     const { appliedIndex } = this.context.state.status()
+    await this.#refuseIfTakenDown(entry.sha256)
     const settings =
       appliedIndex <= before.index
         ? before
         : (await this.#lookup.look(id, async () => {}, appliedIndex)).settings
     return { ...(await this.#allowed(settings, { ...entry, ...id, withdrawn: false })), archive }
+  }
+
+  /** Bytes that were taken down can come under another name or version. @throws PURGED */
+  async #refuseIfTakenDown(sha256: Digest): Promise<void> {
+    await using view = await this.context.state.view({ consistency: 'stale' })
+    const refusal = view.takedowns.archiveRefusal(sha256)
+    if (refusal !== undefined) throw new MarketplaceError(refusal)
   }
 
   async #allowed(settings: PackageSettings, version: StoredVersion): Promise<FetchedVersion> {

@@ -29,11 +29,13 @@ export function checkReplacing(reader: StateReader, id: PackageId): RefusedResul
   const scopes = namespacesOf(id).filter((scope) => scope !== undefined)
   if (([...scopes, EVERYWHERE] as const).some((scope) => allowsReplacing(reader, scope, id))) return undefined
   const widest = scopes.at(-2) ?? EVERYWHERE
+  // The command replaces the list.
+  const patterns = [...readPolicy(reader, widest).replaceable, pathIn(widest, id)]
   return refused({
     reason: 'VERSION_EXISTS',
     field: 'metadata.id.name',
     message: `${id.name} ${newest.yanked ? 'had another content before it was deleted' : 'has another content'}, and no rule allows replacing it`,
-    help: `use another path. Or an owner or an admin adds it to the rule: ggen-market policy set '${widest}' --replaceable '${pathIn(widest, id)}'`,
+    help: `use another path. Or an owner or an admin adds it to the rule: ggen-market policy set '${widest}' --replaceable '${patterns.join(',')}'`,
     details: { rule: 'replaceable' },
   })
 }
