@@ -130,7 +130,9 @@ describe('hosted', () => {
     await site.command('policy set file:builds/ --replaceable latest/')
     for (const path of ['builds/latest/a', 'builds/1.0/a', 'builds2/latest/a']) await put(path, 'one')
     expect(await put('builds/latest/a', 'two')).toMatch(/^201 .*replaced/)
-    for (const path of ['builds/1.0/a', 'builds2/latest/a']) expect(await put(path, 'two')).toMatch(/^409 /)
+    expect(await put('builds/1.0/a', 'two')).toMatch(/^409 .*--replaceable 'latest\/\*,1.0\/a'/)
+    expect(await put('builds2/latest/a', 'two')).toMatch(/^409 /)
+    expect(await send('POST', 'builds/latest/a', 'two')).toMatch(/^404 .*curl -f -T/)
     expect([await get('builds/latest/a'), await get('builds/latest/a?version=1')]).toEqual([
       '200 two',
       '200 one',
@@ -372,6 +374,18 @@ describe('cached', () => {
     expect(await get('dist/v1/a.zip')).toMatch(/^50\d .*web page/)
     fault = undefined
     expect(await get('dist/v1/a.zip')).toBe('200 the whole file')
+  })
+
+  test('bytes that were taken down come under no other path, and an unknown content cannot be taken down', async () => {
+    for (const name of ['leak', 'copy']) served.set(`/base/v1/${name}`, 'a secret')
+    await get('dist/v1/leak')
+    await stored('dist/v1/leak', 8)
+    const takedown = (version: string) =>
+      site.run(`takedown file:dist/v1/leak@${version} --upstream --reason secret --yes`)
+    expect((await takedown('1')).json.error.reason).toBe('VERSION_NOT_FOUND')
+    const [version = ''] = /\d{20}/.exec((await site.run('upstream show file:dist/v1/leak')).out) ?? []
+    expect(await takedown(version)).toMatchObject({ code: 0 })
+    expect(await get('dist/v1/copy')).toMatch(/^410 .*taken down/)
   })
 
   test('rules about licenses do not count, and a block does', async () => {

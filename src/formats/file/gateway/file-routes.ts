@@ -4,7 +4,7 @@ import { PACKAGE_READ, PUBLISH, READ } from '../../../gateway/edge/row-parts.js'
 import type { StreamedBody } from '../../../gateway/edge/streamed-body.js'
 import type { FormatRoutes } from '../../../gateway/files/format-routes.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
-import { badRequest } from '../../../gateway/gateway-error.js'
+import { badRequest, notFound } from '../../../gateway/gateway-error.js'
 import { LIMITS } from '../../../model/limit.js'
 import type { PackageRef } from '../../../model/package-id.js'
 import { parsePackageRef } from '../../../model/package-id.js'
@@ -62,6 +62,10 @@ function fileRoutes(parts: GatewayParts): FastifyPluginAsync {
     app.put<{ Body: StreamedBody }>('/*', async (request, reply) =>
       putFile(parts, request, reply, fileAt(pathOf(request))),
     )
+
+    app.setNotFoundHandler(async ({ method }) => {
+      throw notFound(`there is no ${method} here`, 'upload with PUT: curl -f -T FILE URL')
+    })
 
     app.delete('/*', async (request, reply) => {
       const ref = fileAt(pathOf(request))

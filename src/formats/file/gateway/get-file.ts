@@ -66,7 +66,7 @@ export async function sendFile(
 export function fileMissing(ref: PackageRef): HttpError {
   return notFound(
     `there is no file ${FILE.nativeName(ref)}`,
-    'check the path. To list a folder, end its address with a slash',
+    'check the path. The address of a folder ends with a slash. A cache has only the paths that `ggen-market upstream list` shows',
   )
 }
 
