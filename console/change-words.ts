@@ -63,6 +63,10 @@ export function changeInWords(change: AccessChange): string {
       return `restricted ${placeOf(change.scope)}`
     case 'unrestrictScope':
       return `opened ${placeOf(change.scope)} to all readers`
+    case 'linkPrefix':
+      return `linked ${change.prefix} to ${placeOf(change.scope)}`
+    case 'unlinkPrefix':
+      return `unlinked ${change.prefix} from ${placeOf(change.scope)}`
     case 'allowBackup':
     case 'denyBackup':
       return `${change.action === 'allowBackup' ? 'allowed' : 'denied'} backups to ${change.keyId === undefined ? '' : 'a token of '}${change.name}`

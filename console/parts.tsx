@@ -54,7 +54,11 @@ export function PackageLink({
 
 /** Says which tools a package is for. */
 export function FormatLabel({ of }: { readonly of: SearchFormat | ImageKind | undefined }) {
-  return of === undefined ? null : <span class="format">{of}</span>
+  return of === undefined ? null : (
+    <span class="format" data-format={of}>
+      {of}
+    </span>
+  )
 }
 
 /** How long ago something was. The exact time shows when one points at it. */

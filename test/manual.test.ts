@@ -208,7 +208,8 @@ async function helpOfAll(): Promise<ReadonlyMap<string, string>> {
     const write = (text: string) => {
       out += text
     }
-    await run([...words, '--help'], { env: {}, workFolder: root, stdout: { write }, stderr: { write } })
+    const args = words.length === 0 ? ['help', '--all'] : [...words, '--help']
+    await run(args, { env: {}, workFolder: root, stdout: { write }, stderr: { write } })
     return out
   }
   const namesIn = (help: string) =>

@@ -44,6 +44,7 @@ export const SUITES = {
     files: inFolder('test/integration', [
       'all-formats',
       'plain-files',
+      'namespaces',
       'oci-upstream',
       'oci-mirror',
       'cargo-gateway',

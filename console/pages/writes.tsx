@@ -2,6 +2,7 @@ import type { ShownWrite, WhoAmI } from '../../src/client/calls/access-answers.j
 import type { Page } from '../../src/interface/answer.js'
 import { unlessRefused } from '../../src/model/error.js'
 import { repositoryInScope, repositoryName } from '../../src/model/image-name.js'
+import { formatBytes } from '../../src/model/size.js'
 import { actionInWords } from '../../src/model/write-filter.js'
 import { AdminFrame } from '../admin/admin-frame.js'
 import { Checkbox, Field } from '../change-form.js'
@@ -53,8 +54,9 @@ function Scope({ of: scope }: { readonly of: string }) {
   return <strong>{ref === undefined ? scope : <Link to={imagePage(ref)}>{repositoryName(ref)}</Link>}</strong>
 }
 
-/** Leaves out the seconds of a time, and the end of a digest. */
-function shortened(value: string): string {
+/** Gives a size its unit. Leaves out the seconds of a time, and the end of a digest. */
+function valueInWords(name: string, value: string): string {
+  if (/bytes/i.test(name) && /^\d+$/.test(value)) return formatBytes(Number(value))
   return value.replace(/:\d\d\.\d{3}Z$/, 'Z').replace(/^(sha256:[0-9a-f]{12})[0-9a-f]{52}$/, '$1…')
 }
 
@@ -80,7 +82,7 @@ export function Writes({ page, query }: { readonly page: Page<ShownWrite>; reado
                 const [name = '', ...value] = detail.split('=')
                 return (
                   <>
-                    <span class="soft">{actionInWords(name)}</span> {shortened(value.join('='))}{' '}
+                    <span class="soft">{actionInWords(name)}</span> {valueInWords(name, value.join('='))}{' '}
                   </>
                 )
               })}

@@ -71,7 +71,7 @@ export function NamespaceSettingsPage(props: Props) {
   )
 }
 
-function rulesInWords(policy: NamespacePolicy | undefined, note = ''): string[][] {
+export function rulesInWords(policy: NamespacePolicy | undefined, note = ''): string[][] {
   if (policy === undefined) return []
   const { licenses, names, required, minDependencyAgeDays: days, signersMin } = policy
   return [

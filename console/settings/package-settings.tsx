@@ -27,7 +27,7 @@ interface Props {
 
 export function PackageSettingsPage(props: Props) {
   const { data, settings } = props
-  const [namespace] = namespacesOf(data.ref)
+  const namespace = settings.linked ?? data.ref.namespace ?? namespacesOf(data.ref)[0]
   const { rights } = useSite()
   return (
     <PackageFrame data={data} part="settings" signsFor={settings.me.clusterId}>

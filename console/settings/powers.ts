@@ -18,16 +18,19 @@ export interface Ownership {
   /** Set if a package in a namespace has owners by key of its own: those of the namespace. */
   readonly above?: readonly PackageOwner[] | undefined
   readonly restricted?: boolean | undefined
+  /** The namespace that its prefix is linked to. */
+  readonly linked?: string | undefined
 }
 
 export function powersIn(
   { viewer, rights }: Pick<Site, 'viewer' | 'rights'>,
   scope: AccessScope,
-  { owners, above, restricted }: Ownership,
+  { owners, above, restricted, linked }: Ownership,
 ): Powers {
   const roles = rights.roles.filter(
     (each) =>
-      coversScope(parseAccessScope(each.scope), scope) &&
+      (coversScope(parseAccessScope(each.scope), scope) ||
+        (linked !== undefined && each.scope === `${linked}/`)) &&
       !(restricted && each.scope === '*' && each.role !== 'admin'),
   )
   const has = (needed: Role, among = roles) => among.some(({ role }) => includesRole(role, needed))
@@ -38,7 +41,7 @@ export function powersIn(
       owns(owners) ||
       has(
         'publisher',
-        roles.filter((each) => !(above && each.scope.endsWith('/'))),
+        roles.filter((each) => !(above && each.scope === `${scope.namespace}/`)),
       ),
     governs: owns(owners) || owns(above) || has('owner'),
   }

@@ -1,5 +1,6 @@
 import { NO_CONDITIONS, type RetentionRule } from '../../src/access/policy-retention.js'
 import type { NamespacePolicy, PurgePreview } from '../../src/client/calls/policy-calls.js'
+import { cleanedInWords } from '../../src/client/typed-cleanup.js'
 import { keptLines, purgedInWords, purgeTotal } from '../../src/client/typed-retention.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { MarketplaceError } from '../../src/model/error.js'
@@ -16,6 +17,7 @@ import { settingsPage } from './powers.js'
 import { Setting } from './settings-parts.js'
 
 const PREVIEW_VERSIONS_MAX = 100
+const SUSPENDED = '; suspended until an admin confirms the tokens of this restored registry'
 const KEPT_WORDS = {
   keepLast: 'among the last that the rule keeps',
   release: 'releases, and the rule is for pre-releases',
@@ -73,12 +75,16 @@ export function RetentionPart({
   readonly previewed: Previewed
 }) {
   const { path, rights } = useSite()
-  const { retentionRules: rules = [], purgePrereleasesDays: olderThanDays = 0 } = policy ?? {}
+  const {
+    retentionRules: rules = [],
+    cleanupRules = [],
+    purgePrereleasesDays: olderThanDays = 0,
+  } = policy ?? {}
   const unnamed = olderThanDays === 0 ? [] : [{ ...NO_CONDITIONS, rule: '', olderThanDays, suspended: false }]
   const here = settingsPage(namespace)
   const row = (rule: (typeof rules)[number], at: number): Row => [
     rule.rule || <span class="soft">without a name</span>,
-    `${purgedInWords(rule)}${rule.suspended ? '; suspended until an admin confirms the tokens of this restored registry' : ''}`,
+    `${purgedInWords(rule)}${rule.suspended ? SUSPENDED : ''}`,
     governs && (
       <div class="actions">
         {rule.rule !== '' && (
@@ -94,6 +100,21 @@ export function RetentionPart({
           It purges nothing more. What it has purged does not come back.
         </AskedChange>
       </div>
+    ),
+  ]
+  const cleanupRow = (rule: (typeof cleanupRules)[number], at: number): Row => [
+    rule.rule,
+    `${cleanedInWords(rule)}${rule.suspended ? SUSPENDED : ''}`,
+    governs && (
+      <AskedChange
+        id={`cleanup-${at}`}
+        label="Remove"
+        title={`Remove the rule ${rule.rule}`}
+        change="removeRetentionRule"
+        values={{ namespace: formatQuotaScope(namespace), rule: rule.rule }}
+      >
+        It removes no more images. What it has removed does not come back.
+      </AskedChange>
     ),
   ]
   const number = (label: string, name: string) => (
@@ -113,7 +134,7 @@ export function RetentionPart({
     >
       <Table
         columns={['Rule', 'Purges', '']}
-        rows={[...unnamed, ...rules].map(row)}
+        rows={[...[...unnamed, ...rules].map(row), ...cleanupRules.map(cleanupRow)]}
         empty={`No rule, so all versions stay.${governs ? ' Add one, and see first what it would purge.' : ''}`}
       />
       {governs && (

@@ -1,8 +1,11 @@
 import { type AccessScope, formatAccessScope, isWholeRegistry } from '../../src/access/access-scope.js'
+import { linkOf } from '../../src/access/people/namespace-links.js'
+import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { type GatewayCaller, tokenMissing } from '../../src/gateway/callers.js'
 import { accountsIn } from '../../src/gateway/package-owners.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { OwnerScope } from '../../src/model/owner-scope.js'
+import type { Namespace } from '../../src/model/package-id.js'
 import { formatNamespaceScope, namespacesOf } from '../../src/model/prefix-scope.js'
 import { ifThere } from '../pages/package-data.js'
 import { rightsOf } from '../rights.js'
@@ -24,7 +27,8 @@ export async function readSettings({ client }: GatewayCaller, where: AccessScope
     (each) => each === scope || starts.some((start) => each.startsWith(start)),
   )
   const rights = rightsOf(me.roles, nowMs)
-  const powers = powersIn({ viewer: me.account, rights }, where, { owners, above, restricted })
+  const linked = me.claimed && where.name !== undefined ? await linkedNamespace(client, where) : undefined
+  const powers = powersIn({ viewer: me.account, rights }, where, { owners, above, restricted, linked })
   if (!powers.publishes && !powers.governs)
     throw new MarketplaceError({
       reason: 'NOT_ALLOWED',
@@ -53,11 +57,19 @@ export async function readSettings({ client }: GatewayCaller, where: AccessScope
     ...powers,
     governs,
     restricted,
+    linked,
     owners,
     keyScope,
     accounts,
     issuers: issuers ?? [],
   }
+}
+
+async function linkedNamespace(
+  client: MarketplaceClient,
+  where: AccessScope,
+): Promise<Namespace | undefined> {
+  return linkOf(await ifThere(client.people.settings()), where)?.namespace
 }
 
 export type Settings = Awaited<ReturnType<typeof readSettings>>

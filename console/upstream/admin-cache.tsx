@@ -7,7 +7,7 @@ import { formatBytes } from '../../src/model/size.js'
 import { isOfPackage } from '../../src/model/upstream-package.js'
 import { AdminFrame } from '../admin/admin-frame.js'
 import { AskedChange, Field, FoldedChange } from '../change-form.js'
-import { Link, Prose, Refusal } from '../parts.js'
+import { FormatLabel, Link, Prose, Refusal } from '../parts.js'
 import { useSite } from '../site.js'
 import { Table } from '../table.js'
 import { Patterns } from './admin-upstreams.js'
@@ -38,7 +38,7 @@ export function CachePage({
           empty="The cache is empty. Installs fill it."
           rows={usage.map(({ upstream = 'none any more', protocol, cached, pinned, withdrawn }) => [
             <>
-              <b>{upstream}</b> <span class="format">{protocol}</span>
+              <b>{upstream}</b> <FormatLabel of={protocol} />
             </>,
             ...[cached, pinned, withdrawn].map((each) =>
               each.versions === 0 ? undefined : amountText(each),

@@ -12,7 +12,7 @@ import { AdminFrame } from '../admin/admin-frame.js'
 import { AskedChange, ChangeForm, Checkbox, Choice, Field, FoldedChange, takenIn } from '../change-form.js'
 import type { Typed } from '../forms/form.js'
 import type { FormName } from '../forms/forms.js'
-import { Link, Prose } from '../parts.js'
+import { FormatLabel, Link, Prose } from '../parts.js'
 import { Table } from '../table.js'
 import { UPSTREAM_FORMATS } from './upstream-formats.js'
 
@@ -145,7 +145,7 @@ function upstreamRow(upstream: ShownUpstream, trial: UpstreamTrial | undefined) 
   const { name, protocol, url, packages, hasToken } = upstream
   return [
     <>
-      <b>{name}</b> <span class="format">{protocol}</span> {hasToken && <span class="flag plain">token</span>}
+      <b>{name}</b> <FormatLabel of={protocol} /> {hasToken && <span class="flag plain">token</span>}
       <div class="soft address">{url}</div>
     </>,
     packages.includes('*') ? 'all names' : packages.join(', '),

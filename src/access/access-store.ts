@@ -7,6 +7,7 @@ import type { AccountName } from './account-name.js'
 import type { ApprovedMember } from './approved-members.js'
 import type { Issuer } from './issuer.js'
 import type { AccessMode } from './mode.js'
+import type { NamespaceLink } from './people/namespace-links.js'
 import type { InvitationTerms } from './people/people-change.js'
 import type { SsoRule } from './people/sso-rule.js'
 import type { Role } from './role.js'
@@ -114,6 +115,8 @@ export interface AccessSettings {
   readonly ssoRules?: readonly SsoRule[] | undefined
   /** Namespaces that only admins, and accounts with a role there, can read. Sorted. */
   readonly restricted?: readonly Namespace[] | undefined
+  /** Prefixes of other formats that are part of a namespace. Sorted. Absent if there are none. */
+  readonly links?: readonly NamespaceLink[] | undefined
   /** Set once accounts and tokens can no longer back up just because they are from before cluster version 4. */
   readonly backupsConfirmed?: true | undefined
 }

@@ -3,10 +3,13 @@ import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
 import { namespacesOf } from '../model/prefix-scope.js'
-import { type AccessScope, coversScope, isWholeRegistry } from './access-scope.js'
+import type { QuotaScope } from '../model/quota-scope.js'
+import { type AccessScope, coversScope, isWholeRegistry, sameScope } from './access-scope.js'
 import type { AccessContext, AccessReader, Account, AccountKey, GrantedRole } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { accountUntilMs, type HeldRole, rolesOf } from './people/membership.js'
+import type { NamespaceLink } from './people/namespace-links.js'
+import { linkBetween, linkOf } from './people/namespace-links.js'
 import { includesRole, lesserRole, type Role } from './role.js'
 
 /** Whoever uses a key: an account, or only the key itself. */
@@ -57,7 +60,10 @@ export function holderOf(context: AccessContext, keyId: KeyId): KeyHolder {
 
 /** The highest role that a holder has in a scope, by its roles there and above. Ownership by key is not part of it. */
 export function grantedRole(context: AccessContext, holder: KeyHolder, scope: AccessScope): Role | undefined {
-  return cappedByToken(roleOfAccount(context, holder, scope), holder, scope)
+  const role = roleOfAccount(context, holder, scope)
+  const token = holder.key?.token
+  if (role === undefined || token === undefined) return role
+  return isInTokenScope(context.book, holder, scope) ? lesserRole(role, token.role) : undefined
 }
 
 /** The same, whatever the limits of the holder's token are. */
@@ -71,8 +77,20 @@ export function roleOfAccount(
 
 /** Below admin, a role from outside gives nothing in a restricted scope: one in the whole registry, or in a shorter prefix. */
 function holdsIn({ book, nowMs }: AccessContext, role: GrantedRole, scope: AccessScope): boolean {
-  if (!coversScope(role.scope, scope) || !isInForce(role, nowMs)) return false
+  if (!isInForce(role, nowMs)) return false
+  if (!coversScope(role.scope, scope)) return openLink(book, role.scope, scope) !== undefined
   return role.role === 'admin' || reaches(book, role.scope, scope)
+}
+
+/** Returns the link through which a namespace reaches a scope. It reaches none that is restricted by itself. */
+export function openLink(
+  { settings }: Pick<AccessReader, 'settings'>,
+  outer: AccessScope,
+  inner: AccessScope,
+): NamespaceLink | undefined {
+  const link = linkBetween(settings, outer, inner)
+  const isClosed = link && namespacesOf(inner).some((each) => each && settings?.restricted?.includes(each))
+  return isClosed ? undefined : link
 }
 
 /** Whether no restricted scope is between a scope and one that covers it. */
@@ -89,15 +107,32 @@ export function isRestricted(book: Pick<AccessReader, 'settings'>, scope: Access
   return restrictionOf(book, scope) !== undefined
 }
 
-/** The scopes whose retention rules hold for a package. Owners of a shorter prefix must not purge what they cannot read. */
-export function retentionScopesOf(book: Pick<AccessReader, 'settings'>, ref: PackageRef) {
-  return namespacesOf(ref).filter((namespace) => reaches(book, { namespace }, ref))
+/**
+ * Whether a retention rule of a scope holds for a package. Owners of a shorter prefix must not purge what they cannot read, and a rule
+ * must not purge what was linked after its preview.
+ * @param setIndex of the rule. Absent for the one without a name
+ */
+export function retentionReaches(
+  book: Pick<AccessReader, 'settings'>,
+  namespace: QuotaScope,
+  { setIndex = 0 }: { readonly setIndex?: number | undefined },
+  ref: PackageRef,
+): boolean {
+  if (namespacesOf(ref).includes(namespace)) return reaches(book, { namespace }, ref)
+  const link = openLink(book, { namespace }, ref)
+  return link !== undefined && link.index < setIndex
 }
 
-/** Of restricted prefixes within each other, the longest one decides. */
+/** Of restricted prefixes within each other, the longest one decides. A linked one is restricted with its namespace. */
 function restrictionOf({ settings }: Pick<AccessReader, 'settings'>, scope: AccessScope) {
   const restricted = settings?.restricted
-  return restricted && namespacesOf(scope).find((each) => each !== undefined && restricted.includes(each))
+  if (restricted === undefined) return undefined
+  const link = linkOf(settings, scope)
+  const linked =
+    link?.namespace !== undefined && restricted.includes(link.namespace) ? link.prefix : undefined
+  return namespacesOf(scope).find(
+    (each) => each !== undefined && (each === linked || restricted.includes(each)),
+  )
 }
 
 /** Whether a scope is restricted, and the holder has no role for it. Then owning it by key gives nothing either. */
@@ -128,7 +163,9 @@ export function isAdmin(context: AccessContext, holder: KeyHolder): boolean {
 /** Whether a holder owns a scope, directly or from above. Owners change roles and owners there. */
 export function governs(context: AccessContext, holder: KeyHolder, scope: AccessScope): boolean {
   if (holder.key?.token !== undefined || isHiddenFrom(context, holder, scope)) return false
-  if (includesRole(grantedRole(context, holder, scope), 'owner')) return true
+  // What is set for a prefix also covers longer ones, which may belong to other namespaces. So a link gives no say over a prefix.
+  const roles = holder.roles.filter((each) => scope.name !== undefined || coversScope(each.scope, scope))
+  if (includesRole(roleOfAccount(context, { roles }, scope), 'owner')) return true
   const { book } = context
   const { namespace, name } = scope
   const own =
@@ -148,14 +185,14 @@ export function publishes(
   owners: { readonly keyIds: readonly KeyId[]; readonly areSeparate: boolean } | undefined,
 ): boolean {
   const { book } = context
-  if (!tokenCovers(holder, ref, 'publisher') || isHiddenFrom(context, holder, ref)) return false
+  if (!tokenCovers(book, holder, ref, 'publisher') || isHiddenFrom(context, holder, ref)) return false
   if (owners === undefined && isFree(book, ref)) return true
   if (isOwner(book, owners?.keyIds, holder)) return true
   return holder.roles.some(
     (each) =>
       includesRole(each.role, 'publisher') &&
       holdsIn(context, each, ref) &&
-      !(owners?.areSeparate === true && each.scope.name === undefined && !isWholeRegistry(each.scope)),
+      !(owners?.areSeparate === true && sameScope(each.scope, { namespace: ref.namespace })),
   )
 }
 
@@ -175,16 +212,30 @@ function isOwner(
   return account !== undefined && keyIds.some((each) => book.key(each)?.account === account.name)
 }
 
-function tokenCovers({ key }: KeyHolder, scope: AccessScope, needed: Role): boolean {
-  const token = key?.token
+function tokenCovers(book: AccessReader, holder: KeyHolder, scope: AccessScope, needed: Role): boolean {
+  const token = holder.key?.token
   if (token === undefined) return true
-  return token.purpose === undefined && includesRole(token.role, needed) && coversScope(token.scope, scope)
+  return (
+    token.purpose === undefined && includesRole(token.role, needed) && isInTokenScope(book, holder, scope)
+  )
 }
 
-function cappedByToken(role: Role | undefined, { key }: KeyHolder, scope: AccessScope): Role | undefined {
+/** Whether the scope of a holder's token covers another one. It covers only the links that were there before it. True without a token. */
+export function isInTokenScope(
+  { settings }: Pick<AccessReader, 'settings'>,
+  { key, account }: KeyHolder,
+  scope: AccessScope,
+): boolean {
   const token = key?.token
-  if (role === undefined || token === undefined) return role
-  return coversScope(token.scope, scope) ? lesserRole(role, token.role) : undefined
+  if (key === undefined || token === undefined || coversScope(token.scope, scope)) return true
+  const link = linkBetween(settings, token.scope, scope)
+  if (link === undefined) return false
+  if (key.signedIn !== 'build') return link.index < key.addedIndex
+  // A CI job gets a new token each time. So what counts is when the jobs of this scope were trusted.
+  const identities = (account?.identities ?? []).filter(
+    (each) => each.use === 'build' && sameScope(each.scope, token.scope),
+  )
+  return identities.length > 0 && identities.every(({ index }) => link.index < index)
 }
 
 function highest(roles: readonly GrantedRole[]): Role | undefined {

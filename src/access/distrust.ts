@@ -5,6 +5,7 @@ import type { AccessReader, AccessSettings, AccessStore, Account, AccountKey } f
 import type { AccountName } from './account-name.js'
 import { hasLastingAdmin } from './authority.js'
 import { type ChangeTime, lastAdmin, without } from './change-maker.js'
+import { withoutLink } from './people/namespace-links.js'
 import type { PolicyScope } from './policy-scope.js'
 import { sameIdentity } from './trusted-identity.js'
 import type { WebhookName } from './webhook.js'
@@ -133,6 +134,7 @@ export function distrustedBy(
         policies.add(change.namespace)
         break
       case 'createTeam':
+      case 'linkPrefix':
       case 'mapGroup':
       case 'setUpstream':
       case 'setUpstreamRule':
@@ -201,7 +203,7 @@ export function distrust(store: AccessStore, distrusted: Distrusted, at: ChangeT
       !accounts.has(name) &&
       (nextAccounts.get(name) ?? store.account(name))?.roles.some(({ role }) => role === 'admin')
     const lost = settings.admins.filter((name) => isAdmin(name) !== true)
-    const next = { ...lost.reduce(without, withoutRules(settings, distrusted)), changedIndex: at.index }
+    const next = { ...lost.reduce(without, trustedSettings(settings, distrusted)), changedIndex: at.index }
     const book: AccessReader = {
       settings: next,
       account: (name) => nextAccounts.get(name) ?? store.account(name),
@@ -221,14 +223,15 @@ function unlinked({ sso }: Account): Account['sso'] {
   return sso?.isProvisioned === true ? { ...sso, subject: '', groups: [] } : undefined
 }
 
-function withoutRules(settings: AccessSettings, { indexes, unrestricted }: Distrusted): AccessSettings {
+function trustedSettings(settings: AccessSettings, { indexes, unrestricted }: Distrusted): AccessSettings {
   const isKept = ({ index }: { readonly index: number }) => !indexes.has(index)
   const { ssoRules, restricted } = settings
-  return {
+  const withoutRules: AccessSettings = {
     ...settings,
     ...(ssoRules && {
       ssoRules: ssoRules.filter(isKept).map((rule) => ({ ...rule, teams: rule.teams.filter(isKept) })),
     }),
     ...(restricted && { restricted: [...new Set([...restricted, ...unrestricted])].sort() }),
   }
+  return (settings.links ?? []).filter((link) => !isKept(link)).reduce(withoutLink, withoutRules)
 }

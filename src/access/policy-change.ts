@@ -1,6 +1,7 @@
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { isPath } from '../model/name-prefix.js'
+import { isPrefixScope } from '../model/prefix-scope.js'
 import { quoted } from '../model/quoted.js'
 import type { AccessScope } from './access-scope.js'
 import { checkPatterns } from './image-rules.js'
@@ -80,10 +81,12 @@ const PATH_PATTERN = /^(?!\/)[\w.~+%*/-]*[\w.~+%*-]$/
 export function checkReplaceable(scope: PolicyScope, patterns: readonly string[], field: string): void {
   const refuse = (message: string, help: string) =>
     new MarketplaceError({ reason: 'INVALID_ARGUMENT', field, message, help })
-  if (patterns.length > 0 && scope !== EVERYWHERE && !isPath({ name: scope ?? '' }))
+  // A namespace has the paths of its linked folders.
+  const mayHavePaths = scope !== undefined && (!isPrefixScope(scope) || isPath({ name: scope }))
+  if (patterns.length > 0 && !mayHavePaths)
     throw refuse(
       `${formatPolicyScope(scope)} has no paths, and a published version never changes`,
-      'set the rule for a folder of plain files',
+      'set the rule for a folder of plain files, or for its namespace',
     )
   const wrong = patterns.find((pattern) => !PATH_PATTERN.test(pattern))
   if (wrong !== undefined)

@@ -1,5 +1,6 @@
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
+import { namespacesOf } from '../model/prefix-scope.js'
 import type { AccessChange } from './access-change.js'
 import { type AccessScope, coversScope, formatAccessScope, sameScope } from './access-scope.js'
 import type { AccountName } from './account-name.js'
@@ -40,7 +41,12 @@ const PROVING: ReadonlySet<AccessChange['action']> = new Set([
     'createServiceToken',
   ] as const),
   ...(['setSsoRule', 'removeSsoRule', 'mapGroup', 'unmapGroup', 'linkAccount', 'signInWithSso'] as const),
+  ...(['linkPrefix', 'unlinkPrefix'] as const),
 ])
+
+/** What a chain may use beside the roles of accounts. Each includes the one before it, and fewer released clients can verify it. */
+export const CHAIN_KINDS = ['accounts', 'teams', 'links'] as const
+export type ChainKind = (typeof CHAIN_KINDS)[number]
 
 /**
  * The signed changes of a registry in memory, to find the few that allowed a key to publish. A registry with many builds has one token each, so reading
@@ -90,19 +96,21 @@ export class RoleHistory {
   /**
    * Returns the log indexes of the changes that decide whether these keys may publish a package at an index, oldest first. They begin with the claim of the
    * registry. Empty if nobody had claimed it.
-   * @param withTeams whether the roles of teams count. Released clients can verify a chain without them
    */
   deciding(
     ref: PackageRef,
     signers: readonly KeyId[],
     atIndex: number,
-    withTeams = false,
+    kind: ChainKind = 'accounts',
   ): readonly number[] {
     const found: number[] = []
+    const links = kind === 'links' ? this.#linksAround(ref) : []
+    const covers = (scope: AccessScope) =>
+      coversScope(scope, ref) || links.some((link) => sameScope(link.scope, scope))
     const needs = new Needs(
       this.#accountOf,
-      ref,
-      (name) => (withTeams ? this.#teams.of(name, ref) : []),
+      covers,
+      (name) => (kind === 'accounts' ? [] : this.#teams.of(name, covers)),
       (name) => this.#teams.isProvisioned(name),
     )
     for (const signer of signers) needs.add(signer)
@@ -112,7 +120,7 @@ export class RoleHistory {
       const { index, signer, change, undoneIndex = atIndex } = known
       if (index >= atIndex || undoneIndex < atIndex) continue
       const isClaim = change.action === 'claimRegistry'
-      if (!isClaim && !needs.meet(known)) continue
+      if (!isClaim && !links.some((link) => link === change) && !needs.meet(known)) continue
       found.push(index)
       // After a restore without an admin there is a second claim. What came before it was granted by others.
       if (isClaim) return found.reverse()
@@ -120,6 +128,14 @@ export class RoleHistory {
       if (change.action !== 'signInWithSso') needs.add(signer)
     }
     return []
+  }
+
+  /** The changes that linked or unlinked a prefix of a package. */
+  #linksAround(ref: PackageRef) {
+    const prefixes = namespacesOf(ref)
+    return this.#changes.flatMap(({ change }) =>
+      'prefix' in change && prefixes.includes(change.prefix) ? [change] : [],
+    )
   }
 }
 
@@ -138,7 +154,8 @@ class Needs {
 
   constructor(
     private readonly accountOf: ReadonlyMap<KeyId, AccountName>,
-    private readonly ref: PackageRef,
+    /** Whether a role in a scope may count for the package. */
+    private readonly covers: (scope: AccessScope) => boolean,
     private readonly teamsOf: (name: AccountName) => readonly AccountName[],
     private readonly expires: (name: AccountName) => boolean,
   ) {}
@@ -161,7 +178,7 @@ class Needs {
         return this.#accounts.has(change.name) && (isFirst || this.#keys.has(keyId))
       case 'createServiceToken': {
         if (!this.#accounts.has(change.name)) return false
-        const grants = change.role === 'publisher' && coversScope(change.scope, this.ref)
+        const grants = change.role === 'publisher' && this.covers(change.scope)
         const isNewest = grants && this.#isNewest(change.name, formatAccessScope(change.scope))
         return isNewest || isFirst || this.#keys.has(keyId)
       }
@@ -212,7 +229,7 @@ class Needs {
       case 'withdrawRole': {
         const known = this.#accounts.get(change.name)
         const { scope } = change
-        if (known === undefined || !coversScope(scope, this.ref)) return false
+        if (known === undefined || !this.covers(scope)) return false
         if (known.some((each) => sameScope(each, scope))) return false
         known.push(scope)
         return true

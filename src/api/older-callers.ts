@@ -1,5 +1,6 @@
 import type { Metadata } from '@grpc/grpc-js'
 import type { ApiMethod } from '../access/method-access.js'
+import { CRATE_PREFIXES_CLUSTER_VERSION, isCratePrefix } from '../formats/cargo/model/crate-prefix.js'
 import { FILE_FORMATS } from '../model/file-formats.js'
 import { IMAGES_CLUSTER_VERSION } from '../model/image-name.js'
 import { fileFormatOf } from '../model/name-prefix.js'
@@ -57,6 +58,7 @@ function hasLaterName(value: unknown, version: number): boolean {
 function versionOfName(name: unknown): number {
   if (typeof name !== 'string') return 0
   if (/^([^/]*\/)?oci:/.test(name)) return IMAGES_CLUSTER_VERSION
+  if (isCratePrefix(name)) return CRATE_PREFIXES_CLUSTER_VERSION
   return fileFormatOf(name)?.sinceClusterVersion ?? 0
 }
 

@@ -61,6 +61,11 @@ export function peopleMethods(
         index,
         historyId,
         restrictedScopes: (settings?.restricted ?? []).map(formatNamespaceScope),
+        links: (settings?.links ?? []).map(({ prefix, namespace = '', index }) => ({
+          prefix,
+          namespace,
+          index,
+        })),
         backupsConfirmed: settings?.backupsConfirmed === true,
         ssoRules: (settings?.ssoRules ?? []).map((rule) => ({
           issuer: rule.issuer,

@@ -1,4 +1,4 @@
-import { toNamespace } from '../model/package-id.js'
+import { toNamespaceOrPrefix } from '../model/prefix-scope.js'
 import type { RegistryContext } from '../registry/context.js'
 import { change } from '../registry/package/change.js'
 import {
@@ -130,7 +130,7 @@ export function registryService(
     }),
     ListPackages: unary(api, 'ListPackages', async (request, options) => {
       const text = textOrAbsent(request.namespace)
-      const namespace = text === undefined ? undefined : toNamespace(text)
+      const namespace = text === undefined ? undefined : toNamespaceOrPrefix(text)
       const demand = {
         ...listDemand(request),
         order: request.order,

@@ -15,6 +15,11 @@ export function staleOption(): Option {
   )
 }
 
+/** `--dry-run` for a command that has had another flag for that, which it then sets. */
+export function dryRunOption(olderFlag: 'preview' | 'check'): Option {
+  return new Option('--dry-run', `The same as --${olderFlag}`).implies({ [olderFlag]: true })
+}
+
 export interface KeyOption {
   readonly key?: string
 }

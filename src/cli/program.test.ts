@@ -9,6 +9,7 @@ import { LevelFolderLock } from '../storage/level/level-folder-lock.js'
 import { Ed25519Signer } from '../trust/signer.js'
 import { findEndpoints } from './endpoints.js'
 import { EXIT, exitCodeOf } from './exit-code.js'
+import { COMMANDS_ELSEWHERE } from './help/first-help.js'
 import { KeyFolder } from './key-folder.js'
 import { parseExactId, parseNameAndVersion } from './packages/package-argument.js'
 import { run } from './program.js'
@@ -254,7 +255,34 @@ describe('the command line', () => {
       expect(ran).toMatchObject({ code: EXIT.ok, err: '' })
       expect(ran.out).toMatch(new RegExp(`Examples:\\n {2}\\$ ggen-market ${name}`))
     }
-    for (const name of names) expect((await cli(['--help'])).out).toContain(`\n  ${name}`)
+    for (const name of names) expect((await cli(['help', '--all'])).out).toContain(`\n  ${name}`)
+  })
+
+  it('has a first help of one screen, which begins with start and names only commands that exist', async () => {
+    const { out } = await cli(['--help'])
+    const names = [...out.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name)
+    expect(out.split('\n').length).toBeLessThanOrEqual(24)
+    expect(out).not.toMatch(/.{81}/)
+    expect(names[0]).toBe('start')
+    for (const name of names) expect((await cli(['help', String(name)])).code).toBe(EXIT.ok)
+  })
+
+  it.each([...COMMANDS_ELSEWHERE])('points from %s to %s', async (typed, command) => {
+    expect((await cli([typed, 'x'])).err).toContain(`try: run \`ggen-market ${command}\``)
+    expect((await cli(['help', ...command.split(' ')])).code).toBe(EXIT.ok)
+  })
+
+  it.each([
+    ['name', 'namespace'],
+    ['namespace c', 'create'],
+    ['--json namespace create acme --d', '--dry-run'],
+    ['help comp', 'completion'],
+    ['completion z', 'zsh'],
+    ['publish --key ', ''],
+  ])('completes "%s" with "%s"', async (line, expected) => {
+    expect((await cli(['completion', 'bash', '--complete', '--', ...line.split(' ')])).out.trim()).toBe(
+      expected,
+    )
   })
 
   it('shows every setting with its variable, and every limit', async () => {
@@ -423,6 +451,9 @@ describe('package arguments', () => {
       name: 'web',
       version: '1.2.0',
     })
+    expect(parseNameAndVersion('npm:@acme/web@1.2.0')).toEqual(parseNameAndVersion('acme/web@1.2.0'))
+    expect(parseNameAndVersion('cargo:serde@1.0.0')).toEqual(parseNameAndVersion('crates/serde@1.0.0'))
+    expect(() => parseNameAndVersion('npm:@crates/serde')).toThrow(/not valid/)
     expect(parseNameAndVersion('web')).toEqual({ name: 'web' })
     expect(parseWanted('acme/web@1.2')).toEqual({
       ref: { namespace: 'acme', name: 'web' },

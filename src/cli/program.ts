@@ -5,6 +5,7 @@ import { nearest } from '../model/nearest.js'
 import { type AddCommand, example } from './add-command.js'
 import type { GlobalOptions, Shell } from './command-context.js'
 import { EXIT, type ExitCode, exitCodeOf, ToldInResult } from './exit-code.js'
+import { COMMANDS_ELSEWHERE, FIRST_HELP } from './help/first-help.js'
 import { asMarketplaceError, Output } from './output.js'
 import { refuseRepeatedFlags } from './repeated-flags.js'
 import { CHANGE_SECONDS_DEFAULT, TIMEOUT_SECONDS_DEFAULT } from './time-limit.js'
@@ -13,59 +14,87 @@ import { visibleLines } from './visible-text.js'
 /** A command as the list in the help shows it. Its own file is loaded only if the command line names it, so that every command starts fast. */
 interface ListedCommand {
   readonly summary: string
-  readonly load: () => Promise<AddCommand>
+  readonly load: (shell: Shell) => Promise<AddCommand>
 }
 
 /** The commands by their heading in the help, in its order. */
 const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> = {
-  'Find and install packages:': {
-    search: {
-      summary: 'Search for packages',
-      load: async () => (await import('./packages/search.js')).searchCommand,
+  'Run a registry:': {
+    start: {
+      summary: 'Run a registry on this machine, without any settings',
+      load: async () => (await import('./start/start-command.js')).startCommand,
     },
-    info: {
-      summary: 'Show details of a package',
-      load: async () => (await import('./packages/info.js')).infoCommand,
+    systemd: {
+      summary: 'Print a systemd unit that keeps the registry running',
+      load: async () => (await import('./start/systemd-command.js')).systemdCommand,
     },
-    trending: {
-      summary: 'List the most downloaded packages',
-      load: async () => (await import('./packages/trending.js')).trendingCommand,
+    plugin: {
+      summary: 'Manage the plugins that all nodes run',
+      load: async () => (await import('./access/plugin-command.js')).pluginCommand,
     },
-    add: {
-      summary: 'Install packages into this project',
-      load: async () => (await import('./install/add.js')).addCommand,
+    serve: {
+      summary: 'Run a node of a cluster',
+      load: async () => (await import('./serve.js')).serveCommand,
     },
-    download: {
-      summary: 'Download plain files',
-      load: async () => (await import('../formats/file/cli/download-command.js')).downloadCommand,
+    gateway: {
+      summary: 'Serve npm, cargo and the HTTP API in front of a cluster',
+      load: async () => (await import('./gateway.js')).gatewayCommand,
     },
-    list: {
-      summary: 'List installed packages',
-      load: async () => (await import('./install/list.js')).listCommand,
+    cluster: {
+      summary: 'Manage the nodes of a cluster',
+      load: async () => (await import('./cluster/cluster-command.js')).clusterCommand,
     },
-    outdated: {
-      summary: 'Show packages that have a newer version',
-      load: async () => (await import('./install/outdated.js')).outdatedCommand,
+    migrate: {
+      summary: 'Move a registry to another cluster or store',
+      load: async () => (await import('./migrate.js')).migrateCommand,
     },
-    audit: {
-      summary: 'Find known vulnerabilities in the packages of this project',
-      load: async () => (await import('./audit/audit-command.js')).auditCommand,
+    doctor: {
+      summary: 'Check a machine, its node and the cluster',
+      load: async () => (await import('./doctor/doctor-command.js')).doctorCommand,
     },
-    log: {
-      summary: 'Check the transparency log',
-      load: async () => (await import('./log/log-command.js')).logCommand,
+    upstream: {
+      summary: 'Proxy and cache packages of upstream registries',
+      load: async () => (await import('./access/upstream-command.js')).upstreamCommand,
     },
-    update: {
-      summary: 'Update packages to newer versions',
-      load: async () => (await import('./install/update.js')).updateCommand,
+  },
+  'Manage people:': {
+    invite: {
+      summary: 'Print a link that gives a person an account',
+      load: async () => (await import('./people/invite-command.js')).inviteCommand,
     },
-    remove: {
-      summary: 'Remove packages from this project',
-      load: async () => (await import('./install/remove.js')).removeCommand,
+    namespace: {
+      summary: 'Give a team its names in every format',
+      load: async () => (await import('./people/namespace-command.js')).namespaceCommand,
     },
-    resolve: {
-      summary: 'Show which versions `add` would choose',
-      load: async () => (await import('./install/resolve.js')).resolveCommand,
+    team: {
+      summary: 'Manage teams, whose roles hold for their members',
+      load: async () => (await import('./people/team-command.js')).teamCommand,
+    },
+    sso: {
+      summary: 'Let a company sign in, with teams from its groups',
+      load: async () => (await import('./people/sso-command.js')).ssoCommand,
+    },
+    access: {
+      summary: 'Manage who can do what in a cluster',
+      load: async () => (await import('./access/access-command.js')).accessCommand,
+    },
+  },
+  'Log in:': {
+    login: {
+      summary: 'Use your key or a token at this registry',
+      load: async () => (await import('./access/login.js')).loginCommand,
+    },
+    logout: {
+      summary: 'Log out of this registry',
+      load: async () => (await import('./access/login.js')).logoutCommand,
+    },
+    whoami: {
+      summary: 'Show who you are to this registry, and what you can do',
+      load: async () => (await import('./access/login.js')).whoamiCommand,
+    },
+    token: {
+      summary: 'Manage tokens, for CI jobs and other programs',
+      load: async () => (await import('./access/token-command.js')).tokenCommand,
     },
   },
   'Use npm, cargo or pip:': {
@@ -124,84 +153,65 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>
       load: async () => (await import('./access/webhook-command.js')).webhookCommand,
     },
   },
-  'Log in:': {
-    login: {
-      summary: 'Use your key or a token at this registry',
-      load: async () => (await import('./access/login.js')).loginCommand,
+  'Find and install packages:': {
+    search: {
+      summary: 'Search for packages',
+      load: async () => (await import('./packages/search.js')).searchCommand,
     },
-    logout: {
-      summary: 'Log out of this registry',
-      load: async () => (await import('./access/login.js')).logoutCommand,
+    info: {
+      summary: 'Show details of a package',
+      load: async () => (await import('./packages/info.js')).infoCommand,
     },
-    whoami: {
-      summary: 'Show who you are to this registry, and what you can do',
-      load: async () => (await import('./access/login.js')).whoamiCommand,
+    trending: {
+      summary: 'List the most downloaded packages',
+      load: async () => (await import('./packages/trending.js')).trendingCommand,
     },
-    token: {
-      summary: 'Manage tokens, for CI jobs and other programs',
-      load: async () => (await import('./access/token-command.js')).tokenCommand,
+    add: {
+      summary: 'Install packages into this project',
+      load: async () => (await import('./install/add.js')).addCommand,
     },
-  },
-  'Manage people:': {
-    invite: {
-      summary: 'Print a link that gives a person an account',
-      load: async () => (await import('./people/invite-command.js')).inviteCommand,
+    download: {
+      summary: 'Download plain files',
+      load: async () => (await import('../formats/file/cli/download-command.js')).downloadCommand,
     },
-    team: {
-      summary: 'Manage teams, whose roles hold for their members',
-      load: async () => (await import('./people/team-command.js')).teamCommand,
+    list: {
+      summary: 'List installed packages',
+      load: async () => (await import('./install/list.js')).listCommand,
     },
-    sso: {
-      summary: 'Let a company sign in, with teams from its groups',
-      load: async () => (await import('./people/sso-command.js')).ssoCommand,
+    outdated: {
+      summary: 'Show packages that have a newer version',
+      load: async () => (await import('./install/outdated.js')).outdatedCommand,
     },
-    access: {
-      summary: 'Manage who can do what in a cluster',
-      load: async () => (await import('./access/access-command.js')).accessCommand,
+    audit: {
+      summary: 'Find known vulnerabilities in the packages of this project',
+      load: async () => (await import('./audit/audit-command.js')).auditCommand,
     },
-  },
-  'Run a registry:': {
-    start: {
-      summary: 'Run a registry on this machine, without any settings',
-      load: async () => (await import('./start/start-command.js')).startCommand,
+    log: {
+      summary: 'Check the transparency log',
+      load: async () => (await import('./log/log-command.js')).logCommand,
     },
-    systemd: {
-      summary: 'Print a systemd unit that keeps the registry running',
-      load: async () => (await import('./start/systemd-command.js')).systemdCommand,
+    update: {
+      summary: 'Update packages to newer versions',
+      load: async () => (await import('./install/update.js')).updateCommand,
     },
-    plugin: {
-      summary: 'Manage the plugins that all nodes run',
-      load: async () => (await import('./access/plugin-command.js')).pluginCommand,
+    remove: {
+      summary: 'Remove packages from this project',
+      load: async () => (await import('./install/remove.js')).removeCommand,
     },
-    serve: {
-      summary: 'Run a node of a cluster',
-      load: async () => (await import('./serve.js')).serveCommand,
-    },
-    gateway: {
-      summary: 'Serve npm, cargo and the HTTP API in front of a cluster',
-      load: async () => (await import('./gateway.js')).gatewayCommand,
-    },
-    cluster: {
-      summary: 'Manage the nodes of a cluster',
-      load: async () => (await import('./cluster/cluster-command.js')).clusterCommand,
-    },
-    migrate: {
-      summary: 'Move a registry to another cluster or store',
-      load: async () => (await import('./migrate.js')).migrateCommand,
-    },
-    doctor: {
-      summary: 'Check a machine, its node and the cluster',
-      load: async () => (await import('./doctor/doctor-command.js')).doctorCommand,
-    },
-    upstream: {
-      summary: 'Proxy and cache packages of upstream registries',
-      load: async () => (await import('./access/upstream-command.js')).upstreamCommand,
+    resolve: {
+      summary: 'Show which versions `add` would choose',
+      load: async () => (await import('./install/resolve.js')).resolveCommand,
     },
   },
   'Other commands:': {
     config: {
       summary: 'Show all settings',
       load: async () => (await import('./config.js')).configCommand,
+    },
+    completion: {
+      summary: 'Print a script for Tab completion in bash, zsh or fish',
+      load: async (shell) =>
+        (await import('./help/completion.js')).completionCommand((args) => buildProgram(shell, false, args)),
     },
     help: { summary: 'Show help for a command', load: async () => helpCommand },
   },
@@ -242,6 +252,15 @@ function endOfParsing(
   const { command, path } = namedCommand(program, args)
   const incomplete = error.code === 'commander.help'
   if (incomplete && !output.json) return EXIT.usage
+  const isUnknown = error.code === 'commander.unknownCommand'
+  const elsewhere = isUnknown ? COMMANDS_ELSEWHERE.get(program.args[0] ?? '') : undefined
+  if (elsewhere !== undefined) {
+    const message = `unknown command '${program.args[0]}'`
+    output.error(
+      new MarketplaceError({ reason: 'INVALID_ARGUMENT', message, help: `run \`ggen-market ${elsewhere}\`` }),
+    )
+    return EXIT.usage
+  }
   output.error(
     new MarketplaceError({
       reason: 'INVALID_ARGUMENT',
@@ -300,7 +319,7 @@ export async function buildProgram(shell: Shell, json: boolean, args: readonly s
     })
     .exitOverride()
     .showSuggestionAfterError()
-    .addHelpText('after', AFTER_HELP)
+  program.helpInformation = () => FIRST_HELP
   const named = mayNameCommand(args)
   for (const [heading, commands] of Object.entries(COMMANDS)) {
     program.commandsGroup(heading)
@@ -328,7 +347,7 @@ function mayNameCommand(args: readonly string[]): readonly string[] {
 }
 
 async function addCommand(program: Command, shell: Shell, load: ListedCommand['load']): Promise<void> {
-  const [add, { CommandContext }] = await Promise.all([load(), import('./command-context.js')])
+  const [add, { CommandContext }] = await Promise.all([load(shell), import('./command-context.js')])
   add(program, (command) => new CommandContext(shell, command.optsWithGlobals<GlobalOptions>()))
 }
 
@@ -340,7 +359,7 @@ function packageVersion(): string {
   return version
 }
 
-const AFTER_HELP = `${example('search json schema', 'add acme/web-framework', 'publish ./web-framework', 'help add')}
+const AFTER_HELP = `${example('start', 'namespace create acme', 'setup npm', 'help add')}
 
 A command uses the first registry in this list that is set:
   1. --local, or the cluster named by --endpoint
@@ -356,14 +375,21 @@ Exit codes:
   2  wrong usage or settings        6  verification failed
   3  not found                      7  permission denied`
 
+function showAllHelp(program: Command): void {
+  program.helpInformation = Command.prototype.helpInformation
+  program.addHelpText('after', AFTER_HELP).outputHelp()
+}
+
 /** `ggen-market help [COMMAND…]` */
 function helpCommand(program: Command): void {
   program
     .command('help')
     .description('Show help for a command')
     .argument('[command...]', 'Name of the command')
-    .addHelpText('after', example('help add', 'help keys generate'))
-    .action((names: readonly string[]) => {
+    .option('--all', 'List all commands, the global options and the exit codes')
+    .addHelpText('after', example('help add', 'help keys generate', 'help --all'))
+    .action((names: readonly string[], { all }: { readonly all?: true }) => {
+      if (all && names.length === 0) return showAllHelp(program)
       let command = program
       for (const name of names) {
         const next = command.commands.find((each) => each.name() === name)

@@ -13,6 +13,8 @@ import {
 import type { UpstreamChange } from '../access/upstream/upstream-change.js'
 import { DOCKER_HUB_URL, isDockerHub } from '../access/upstream/upstream-image-names.js'
 import { checkUpstreamRule, protocolOfRule } from '../access/upstream/upstream-rule-check.js'
+import { CRATES_NAMESPACE } from '../formats/cargo/model/cargo-format.js'
+import { isCratePrefix } from '../formats/cargo/model/crate-prefix.js'
 import { withoutCredentials } from '../model/address.js'
 import { parseByteSize } from '../model/byte-size.js'
 import { MarketplaceError } from '../model/error.js'
@@ -203,12 +205,16 @@ export function originIn(given: string): string {
 
 /** Returns the format that a flag names, or else that of a name such as `pypi:requests`. Default: npm. @throws INVALID_ARGUMENT */
 export function formatIn(flags: FormatFlags, name = ''): PackageManager {
-  return flagged(flags, PACKAGE_MANAGERS) ?? managerOf({ name })
+  return (
+    flagged(flags, PACKAGE_MANAGERS) ??
+    managerOf(isCratePrefix(name) ? { namespace: CRATES_NAMESPACE } : { name })
+  )
 }
 
 /** Returns the name in a text that may begin with its format. Other spellings of a Python name become the normal one. */
 export function nativeNameIn(protocol: PackageManager, text: string): string {
   const { files, canonicalName } = FORMATS[protocol]
+  if (text.startsWith(`${protocol}:`) && files === undefined) return text.slice(protocol.length + 1)
   return files === undefined ? text : canonicalName(text.slice(prefixOf(text)?.length))
 }
 

@@ -79,6 +79,8 @@ export const LIMITS = {
   /** Longest time that a sign-in with SSO keeps an account from expiring. */
   ssoExpiresDaysMax: 3_650,
   restrictedScopesMax: 1_000,
+  /** Prefixes that are linked to namespaces. */
+  linkedPrefixesMax: 4_000,
   /**
    * Issuers that can say who somebody is; identities of one account at them, and claims of an identity; length of their names and claims.
    * Apply uses these limits, so they may change only with a new cluster version.

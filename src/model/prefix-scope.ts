@@ -1,7 +1,21 @@
+import { CRATES_NAMESPACE } from '../formats/cargo/model/cargo-format.js'
+import {
+  CARGO_PREFIX,
+  CRATE_PREFIXES_CLUSTER_VERSION,
+  foldedCrate,
+  isCrate,
+  isCratePrefix,
+} from '../formats/cargo/model/crate-prefix.js'
 import { MarketplaceError } from './error.js'
 import { LIMITS } from './limit.js'
 import { fileFormatOf, normalPrefixedName, prefixOf } from './name-prefix.js'
-import { formatUnder, type Namespace, type NamespaceRule, toNamespace } from './package-id.js'
+import {
+  formatUnder,
+  type Namespace,
+  type NamespaceRule,
+  toFirstNamespace,
+  toNamespace,
+} from './package-id.js'
 import { quietly } from './quietly.js'
 import { quoted } from './quoted.js'
 
@@ -15,25 +29,40 @@ interface Place {
 }
 
 export function isPrefixScope(namespace: string | undefined): boolean {
-  return prefixOf(namespace) !== undefined
+  return prefixOf(namespace) !== undefined || isCratePrefix(namespace)
 }
 
 /**
  * Returns the namespaces that cover a place, the most specific first. That is its own one, or undefined if it has none. For
- * `pypi:acme-web-ui`, and for `pypi:acme-web-*`, they are `pypi:acme-web-*`, `pypi:acme-*` and `pypi:*`.
+ * `pypi:acme-web-ui`, and for `pypi:acme-web-*`, they are `pypi:acme-web-*`, `pypi:acme-*` and `pypi:*`. Those of a crate end with `crates`.
  */
 export function namespacesOf({ namespace, name }: Place): readonly (Namespace | undefined)[] {
   const text = namespace ?? name ?? ''
   const format = fileFormatOf(text)
-  if (format === undefined) return [namespace as Namespace | undefined]
-  const found = [`${format.prefix}*`]
-  const { scopeSeparator } = format
-  for (let end = text.indexOf(scopeSeparator); end >= 0 && found.length <= LIMITS.prefixWordsMax; ) {
-    found.unshift(`${text.slice(0, end + 1)}*`)
-    end = text.indexOf(scopeSeparator, end + 1)
-  }
-  return found as Namespace[]
+  if (format !== undefined)
+    return [...prefixesOf(text, format.scopeSeparator), `${format.prefix}*` as Namespace]
+  if (isCratePrefix(text)) return [...prefixesOf(text, '-'), CRATES_NAMESPACE]
+  if (isCrate(namespace, name)) return [...prefixesOf(foldedCrate(name), '-'), CRATES_NAMESPACE]
+  return [namespace as Namespace | undefined]
 }
+
+/** Returns the prefixes that end with a separator of a name, the longest first. */
+function prefixesOf(name: string, separator: string): Namespace[] {
+  const found: Namespace[] = []
+  for (let end = name.indexOf(separator); end >= 0 && found.length < LIMITS.prefixWordsMax; ) {
+    found.unshift(`${name.slice(0, end + 1)}*` as Namespace)
+    end = name.indexOf(separator, end + 1)
+  }
+  return found
+}
+
+/** Whether a text begins like a prefix of crates, and the cluster version of a rule has those. */
+export function isForCrates(text: string, rule: NamespaceRule = toNamespace): boolean {
+  const { clusterVersion = Number.POSITIVE_INFINITY } = rule
+  return isCratePrefix(text) && rule !== toFirstNamespace && clusterVersion >= CRATE_PREFIXES_CLUSTER_VERSION
+}
+
+const CRATE_PREFIX = new RegExp(`^${CARGO_PREFIX}([a-z0-9]{1,64}-){1,${LIMITS.prefixWordsMax}}\\*$`)
 
 /** Formats a namespace where a package could stand too: `acme/`, or `pypi:acme-*`. */
 export function formatNamespaceScope(namespace: string): string {
@@ -42,7 +71,7 @@ export function formatNamespaceScope(namespace: string): string {
 
 /** Whether a text is meant as a prefix, valid or not. A cluster version knows only those of its own formats. */
 export function looksLikePrefix(text: string, rule: NamespaceRule = toNamespace): boolean {
-  return formatUnder(rule, text) !== undefined && text.includes('*')
+  return (formatUnder(rule, text) !== undefined || isForCrates(text, rule)) && text.includes('*')
 }
 
 /** Returns the normal form of a name with a format, which may end in a star. Undefined for other texts. */
@@ -58,16 +87,43 @@ export function toNamespaceOrPrefix(
   field = 'namespace',
   rule: NamespaceRule = toNamespace,
 ): Namespace {
+  if (isForCrates(text, rule)) {
+    const folded = foldedCrate(text.slice(CARGO_PREFIX.length))
+    if (CRATE_PREFIX.test(folded)) return folded as Namespace
+    throw invalidPrefix(text, field, CARGO_PREFIX, '-')
+  }
   const format = formatUnder(rule, text)
   if (format === undefined) return rule(text, field)
   const normal = normalPattern(text) as Namespace | undefined
   if (normal !== undefined && namespacesOf({ namespace: normal })[0] === normal) return normal
-  const { prefix, scopeSeparator } = format
+  throw invalidPrefix(text, field, format.prefix, format.scopeSeparator)
+}
+
+function invalidPrefix(
+  text: string,
+  field: string,
+  prefix: string,
+  scopeSeparator: string,
+): MarketplaceError {
   const separator = scopeSeparator === '-' ? 'a hyphen' : scopeSeparator
-  throw new MarketplaceError({
+  return new MarketplaceError({
     reason: 'INVALID_NAME',
     field,
     message: `prefix ${quoted(text)} is not valid`,
     help: `write 1 to ${LIMITS.prefixWordsMax} words, each followed by ${separator}, and then a star, as in ${prefix}acme${scopeSeparator}*; or ${prefix}* for all`,
   })
+}
+
+/** Returns the namespace and the start of the names that a prefix stands for, as they are stored. */
+export function startOfPrefix(prefix: string): { readonly namespace: string; readonly name: string } {
+  const start = prefix.slice(0, -1)
+  if (isCratePrefix(prefix)) return { namespace: CRATES_NAMESPACE, name: start.slice(CARGO_PREFIX.length) }
+  return { namespace: '', name: start }
+}
+
+/** Returns how the keys of the packages in a namespace or a prefix begin: `acme/`, `pypi:acme-`, `crates/acme-`. */
+export function keyStartOf(scope: string): string {
+  if (!isPrefixScope(scope)) return `${scope}/`
+  const { namespace, name } = startOfPrefix(scope)
+  return namespace === '' ? name : `${namespace}/${name}`
 }

@@ -1,4 +1,8 @@
+import { CRATES_NAMESPACE } from '../formats/cargo/model/cargo-format.js'
+import { CARGO_PREFIX, isCratePrefix } from '../formats/cargo/model/crate-prefix.js'
 import { MarketplaceError } from './error.js'
+import { FORMATS, managerOf } from './format.js'
+import { isImageName, OCI_PREFIX, repositoryName } from './image-name.js'
 import { hasSlashes } from './name-prefix.js'
 import { type PackageRef, parsePackageRef } from './package-id.js'
 import { quoted } from './quoted.js'
@@ -17,13 +21,35 @@ export function typedNamespace(text: string): string | undefined {
 
 /** For places that take only a namespace, so that a plain word is one too: returns `acme` for all its spellings, and other texts unchanged. */
 export function bareNamespace(text: string): string {
-  return typedNamespace(text) ?? withStar(text)
+  return typedNamespace(storedSpelling(text)) ?? withStar(text)
 }
 
 /** For places that take a package or a namespace: returns `acme/` for all spellings of the namespace, and other texts unchanged. */
 export function canonicalScope(text: string): string {
-  const namespace = typedNamespace(text)
-  return namespace === undefined ? withStar(text) : `${namespace}/`
+  const stored = storedSpelling(text)
+  const namespace = typedNamespace(stored)
+  return namespace === undefined ? withStar(stored) : `${namespace}/`
+}
+
+/** A package of npm, and perhaps a version. The scope `crates` has no packages of npm, and a whole scope is more than npm's. */
+const OF_NPM = /^npm:((?:@(?!crates\/)[^/@*]+\/)?[^/@*:]+(?:@.*)?)$/
+
+/**
+ * Returns a name of npm or cargo without its format: `npm:@acme/web` becomes `@acme/web`, `cargo:serde` becomes `crates/serde`, and
+ * `cargo:*` becomes `crates/`. Other texts stay.
+ */
+export function storedSpelling(text: string): string {
+  if (!isCratePrefix(text)) return OF_NPM.exec(text)?.[1] ?? text
+  const name = text.slice(CARGO_PREFIX.length)
+  if (name === '*') return `${CRATES_NAMESPACE}/`
+  return /^[^@]*\*/.test(name) || name === '' ? text : `${CRATES_NAMESPACE}/${name}`
+}
+
+/** Returns a name with its format, as its own tool writes it: `npm:@acme/web`, `cargo:serde`, `pypi:requests`, `oci:acme/web`. */
+export function qualifiedNameOf(ref: PackageRef): string {
+  if (isImageName(ref.name)) return OCI_PREFIX + repositoryName(ref)
+  const manager = managerOf(ref)
+  return `${manager}:${FORMATS[manager].nativeName(ref)}`
 }
 
 /** A folder stands for the prefix of all names in it: `FORMAT:acme/` becomes `FORMAT:acme/*`. Other texts stay. */
@@ -34,7 +60,7 @@ export function withStar(text: string): string {
 /** For places that take only a package. @throws INVALID_NAME, also for a namespace */
 export function parseTypedPackage(text: string, field: string): PackageRef {
   const namespace = typedNamespace(text)
-  if (namespace === undefined) return parsePackageRef(text, field)
+  if (namespace === undefined) return parsePackageRef(storedSpelling(text), field)
   throw new MarketplaceError({
     reason: 'INVALID_NAME',
     field,

@@ -1,6 +1,7 @@
+import { isCratePrefix } from '../formats/cargo/model/crate-prefix.js'
 import { namesImage } from './image-name.js'
 import { foldName, splitAtVersion } from './package-id.js'
-import { normalPattern } from './prefix-scope.js'
+import { keyStartOf, normalPattern } from './prefix-scope.js'
 import { canonicalScope } from './typed-namespace.js'
 
 /** Which entries of the audit log to list. All conditions hold. An absent or empty one holds for every entry. */
@@ -50,6 +51,8 @@ export function matchesWrite(
   if (!scope) return true
   if (namesImage(scope)) return write.scope === scope.replace(/^@?oci:([^/]*\/)/, '$1oci:').replace(/^@/, '')
   const plain = (text: string) => foldName(text.replace(/^@/, ''))
+  if (isCratePrefix(scope) && scope.endsWith('*'))
+    return write.scope === scope || plain(write.scope ?? '').startsWith(keyStartOf(scope))
   const pattern = normalPattern(scope)
   if (pattern?.endsWith('*')) return write.scope?.startsWith(pattern.slice(0, -1)) === true
   const wanted = pattern ?? plain(canonicalScope(scope))

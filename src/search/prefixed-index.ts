@@ -1,6 +1,7 @@
 import { OCI_PREFIX } from '../model/image-name.js'
 import { normalPrefixedName, prefixOf } from '../model/name-prefix.js'
 import type { PackageKey } from '../model/package-id.js'
+import { isPrefixScope, keyStartOf } from '../model/prefix-scope.js'
 import { quietly } from '../model/quietly.js'
 import { typedName } from '../model/typed-name.js'
 import {
@@ -65,8 +66,9 @@ const HIDDEN = new WeakMap<HiddenPackages, Record<'withImages' | 'withoutImages'
 function inIndex(hidden: HiddenPackages) {
   const known = HIDDEN.get(hidden)
   if (known !== undefined) return known
-  const [namespaces, exceptions] = [hidden.namespaces.map(indexKey), hidden.exceptions.map(indexKey)]
-  const ofImages = hidden.namespaces.filter((each) => prefixOf(each) === undefined).map(imageNamespace)
+  const keyOf = (scope: string) => indexKey(scope.endsWith('*') ? `${keyStartOf(scope)}*` : scope)
+  const [namespaces, exceptions] = [hidden.namespaces.map(keyOf), hidden.exceptions.map(keyOf)]
+  const ofImages = hidden.namespaces.filter((each) => !isPrefixScope(each)).map(imageNamespace)
   const both = {
     withImages: { namespaces: [...namespaces, ...ofImages], exceptions },
     withoutImages: {

@@ -7,7 +7,7 @@ import type { KeyId } from '../model/metadata.js'
 import { versionsOf } from '../model/name-prefix.js'
 import type { NodeId } from '../model/node-id.js'
 import { foldName, type Namespace, type PackageName, type PackageRef } from '../model/package-id.js'
-import { isPrefixScope } from '../model/prefix-scope.js'
+import { isPrefixScope, startOfPrefix } from '../model/prefix-scope.js'
 import {
   type CacheKey,
   releaseIdentity,
@@ -390,12 +390,12 @@ export const ranges = {
   /** Everything that begins with these bytes. */
   prefix: (prefix: Uint8Array): KeyRange => ({ from: prefix, to: endOf(prefix) }),
   /** The packages of a namespace or a prefix. */
-  packagesOf: (namespace: string): KeyRange =>
-    ranges.prefix(
-      isPrefixScope(namespace)
-        ? builder.of(TABLE.package).text('').text(namespace.slice(0, -1)).finish().slice(0, -2)
-        : builder.of(TABLE.package).text(namespace).finish(),
-    ),
+  packagesOf(scope: string): KeyRange {
+    if (!isPrefixScope(scope)) return ranges.prefix(builder.of(TABLE.package).text(scope).finish())
+    const { namespace, name } = startOfPrefix(scope)
+    // Without the two bytes that end a text.
+    return ranges.prefix(builder.of(TABLE.package).text(namespace).text(name).finish().slice(0, -2))
+  },
   packageDays: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.downloadDays, 2)),
   author: (folded: string): KeyRange => ranges.prefix(builder.of(TABLE.author).text(folded).finish()),
   accounts: (): KeyRange => ranges.prefix(Uint8Array.of(TABLE.access, ACCESS.account)),

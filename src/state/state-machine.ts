@@ -42,9 +42,8 @@ import {
   writeCounters,
   ZERO_COUNTERS,
 } from './meta.js'
-import { CRATES_CLUSTER_VERSION, splitCrates } from './package/ownership.js'
-import { countAll, QUOTA_CLUSTER_VERSION } from './policy/quota.js'
 import { readRulesIndex } from './policy/rules-index.js'
+import { migrateState } from './raise-version.js'
 import {
   checkRoom,
   expireRequests,
@@ -420,9 +419,7 @@ export class StateMachine {
     if (version <= before) return { type: 'ticked' }
     this.#clusterVersion = version
     this.#working.put(keys.clusterVersion(), encodeNumber(version))
-    if (before < QUOTA_CLUSTER_VERSION && version >= QUOTA_CLUSTER_VERSION) countAll(this.#working, index - 1)
-    if (before < CRATES_CLUSTER_VERSION && version >= CRATES_CLUSTER_VERSION)
-      splitCrates(this.#working, index - 1)
+    migrateState(this.#working, before, version, index - 1)
     if (before < TREE_CLUSTER_VERSION && version >= TREE_CLUSTER_VERSION)
       this.#backfillFrom = beginBackfill(this.#working, this.#counters, index - 1)
     return { type: 'ticked' }

@@ -26,6 +26,7 @@ const REVOKING = [
   'setSsoRule',
   'confirmBackups',
   'restrictScope',
+  'unlinkPrefix',
   'takedown',
   ...OF_LATER,
   ...RETENTION_ACTIONS,

@@ -1,12 +1,8 @@
 import type { AccessChange } from '../access/access-change.js'
-import {
-  type AccessScope,
-  coversScope,
-  formatAccessScope,
-  sameScope,
-  WHOLE_REGISTRY,
-} from '../access/access-scope.js'
+import { type AccessScope, formatAccessScope, sameScope, WHOLE_REGISTRY } from '../access/access-scope.js'
 import type { AccountName } from '../access/account-name.js'
+import type { NamespaceLink } from '../access/people/namespace-links.js'
+import { coversWithLinks } from '../access/people/namespace-links.js'
 import type { InvitationTerms } from '../access/people/people-change.js'
 import { includesRole, type Role } from '../access/role.js'
 import { readSignedChange } from '../access/signed-change.js'
@@ -63,6 +59,7 @@ class TrustPaths {
   /** Pairs of a team and a member, or a group that gives it. */
   #members: { readonly team: AccountName; readonly member: string }[] = []
   readonly #groups = new Map<AccountName, readonly string[]>()
+  #links: readonly NamespaceLink[] = []
 
   constructor(private readonly claim: SigningClaim) {}
 
@@ -116,6 +113,16 @@ class TrustPaths {
       case 'unmapGroup':
         this.#setMember(change.team, `${change.issuer} ${change.group}`, change.action === 'mapGroup')
         break
+      case 'linkPrefix':
+      case 'unlinkPrefix': {
+        const { prefix, scope } = change
+        const namespace = change.action === 'linkPrefix' ? scope.namespace : undefined
+        this.#links = [
+          ...this.#links.filter((each) => each.prefix !== prefix),
+          { prefix, namespace, index: 0 },
+        ]
+        break
+      }
       case 'endAccount':
         this.#roles.delete(change.name)
         break
@@ -132,7 +139,8 @@ class TrustPaths {
     const holder = this.#accountOf.get(keyId)
     if (holder === undefined) return []
     const roles = [...(this.#roles.get(holder.name) ?? []), ...this.#teamRoles(holder.name)].filter(
-      ({ scope, untilMs }) => coversScope(scope, this.claim.package) && untilMs > atMs,
+      ({ scope, untilMs }) =>
+        coversWithLinks({ links: this.#links }, scope, this.claim.package) && untilMs > atMs,
     )
     const [first, ...others] = roles
     if (first === undefined) return []

@@ -1,4 +1,6 @@
-import { type AccessScope, coversScope, formatAccessScope } from '../access/access-scope.js'
+import { type AccessScope, formatAccessScope } from '../access/access-scope.js'
+import type { LinkSettings } from '../access/people/namespace-links.js'
+import { coversWithLinks } from '../access/people/namespace-links.js'
 import type { WebhookEvent, WebhookSettings } from '../access/webhook.js'
 import { formatDigest, repositoryName } from '../model/image-name.js'
 import type { HistoryId } from '../model/node-id.js'
@@ -45,12 +47,13 @@ export function messagesOf(
   { index, logTimeMs, records }: ChangesAtIndex,
   historyId: HistoryId,
   fileNameAt?: FileNameAt,
+  settings?: LinkSettings,
 ): WebhookMessage[] {
   return records.flatMap((record, at) => {
     const event = EVENT_OF[record.kind]
     if (event === undefined) return []
     const isWanted = events.length === 0 || events.includes(event)
-    if (!isWanted || !coversScope(scope, scopeOf(record))) return []
+    if (!isWanted || !coversWithLinks(settings, scope, scopeOf(record))) return []
     const id = `change_${historyId}_${index}_${at}`
     const file = 'id' in record ? fileNameAt?.(record.id, index) : undefined
     const data = { ...factsOf(record), ...(file && { file }), index, historyId }

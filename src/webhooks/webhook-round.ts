@@ -1,3 +1,4 @@
+import type { LinkSettings } from '../access/people/namespace-links.js'
 import { LIMITS } from '../model/limit.js'
 import type { HistoryId } from '../model/node-id.js'
 import { hasArrived, type WebhookDelivery, type WebhookProgress } from '../model/webhook-delivery.js'
@@ -32,6 +33,8 @@ export interface FeedPart {
   readonly logTimeMs: number
   readonly historyId: HistoryId
   readonly fileNameAt?: FileNameAt
+  /** The webhook of a namespace is told of its linked prefixes too. */
+  readonly settings?: LinkSettings | undefined
 }
 
 export interface WebhookTry extends WebhookMessage {
@@ -51,7 +54,7 @@ export function nextRound(
   webhook: Pick<Webhook, 'scope' | 'events'>,
   { deliveries }: WebhookProgress,
   position: number,
-  { changes, firstRetainedIndex, logTimeMs, historyId, fileNameAt }: FeedPart,
+  { changes, firstRetainedIndex, logTimeMs, historyId, fileNameAt, settings }: FeedPart,
   nowMs: number,
 ): WebhookRound {
   const waiting = deliveries.filter(({ next }) => next !== undefined)
@@ -76,7 +79,10 @@ export function nextRound(
   for (const each of changes) {
     if (messages.length >= end) break
     messages.push(
-      ...messagesOf(webhook, each, historyId, fileNameAt).map((message) => ({ ...message, tries: 0 })),
+      ...messagesOf(webhook, each, historyId, fileNameAt, settings).map((message) => ({
+        ...message,
+        tries: 0,
+      })),
     )
     handledIndex = each.index
   }

@@ -112,7 +112,8 @@ export class WebhookSender implements AsyncDisposable {
       const feed = { ...all, changes: all.changes && visibleChanges(view, webhook, all.changes, nowMs) }
       if (this.#task.signal.aborted) return
       const fileNameAt: FileNameAt = (id, index) => view.fileAt(id, index)?.name
-      const round = nextRound(webhook, progress, position, { ...feed, fileNameAt }, nowMs)
+      const { settings } = view.accessFacts().book
+      const round = nextRound(webhook, progress, position, { ...feed, fileNameAt, settings }, nowMs)
       const { handledIndex } = round
       if (round.messages.length > 0) {
         this.#busy.add(webhook.webhook)

@@ -100,7 +100,7 @@ describe.skipIf(browserPath === undefined)('the pages of packages', () => {
     expect(await namesOn('/')).toEqual(['@acme/web', '@acme/web', 'tools/make', 'serde', 'lodash'])
     await site.client.search({ query: '', consistency: 'linearizable' })
     expect(await html('/search?q=serde')).toContain(
-      'class="name"><mark>serde</mark></a> <span class="format">cargo',
+      'class="name"><mark>serde</mark></a> <span class="format" data-format="cargo">cargo',
     )
     expect(await namesOn('/search?q=web')).toEqual(['@acme/web'])
   })

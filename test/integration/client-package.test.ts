@@ -89,7 +89,7 @@ test('it runs a WebAssembly plugin', async () => {
 })
 
 test('every command loads', async () => {
-  const names = [...(await succeeds('--help')).matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name)
+  const names = [...(await succeeds('help --all')).matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name)
   expect(names.length).toBeGreaterThan(30)
   // Behind an option, a word may be its value, so the program loads each of these.
   await succeeds(`${names.map((name) => `--json ${name}`).join(' ')} --help`)

@@ -110,7 +110,7 @@ const CARGO: Fixture = {
   id: 'cargo',
   title: 'cargo',
   lacks: {},
-  scope: () => '@crates',
+  scope: (team) => `cargo:${team}-*`,
   name: (team) => `crates/${team}-widget`,
   version: (team, number) => `crates/${team}-widget@${semver(number)}`,
   async upload(send, team, number) {

@@ -60,9 +60,16 @@ export function describeFormats(open: () => Promise<Registry>): void {
 
   /** Runs `ggen-market start`. @returns its address */
   async function start(name: string, home: string, ...args: string[]): Promise<string> {
-    const [port] = await freePorts(1)
+    const [port, client, peer, http] = await freePorts(4)
     const all = [COMMAND, 'start', '--data', join(folder, name), '--port', String(port), ...args]
-    const child = spawn(process.execPath, all, { env: { ...process.env, GGEN_MARKET_HOME: home } })
+    const env = {
+      ...process.env,
+      GGEN_MARKET_HOME: home,
+      GGEN_MARKET_LISTEN_CLIENT: `127.0.0.1:${client}`,
+      GGEN_MARKET_LISTEN_PEER: `127.0.0.1:${peer}`,
+      GGEN_MARKET_LISTEN_HTTP: `127.0.0.1:${http}`,
+    }
+    const child = spawn(process.execPath, all, { env })
     started.push(child)
     let printed = ''
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (printed += chunk))
@@ -105,7 +112,7 @@ export function describeFormats(open: () => Promise<Registry>): void {
       return upload
     }
 
-    /** Runs a command now, and another one when the test has ended: all crates share one scope. */
+    /** Runs a command now, and another one when the test has ended. */
     async function during(set: readonly string[], unset: readonly string[]): Promise<void> {
       await command(...set)
       onTestFinished(() => command(...unset))
@@ -329,6 +336,24 @@ export function describeFormats(open: () => Promise<Registry>): void {
     for (const job of JOBS.filter((each) => format.lacks[each] === undefined))
       test(job, () => jobs[job](`${format.id}${job.replace(/\W/g, '').toLowerCase()}`), 60_000)
   })
+
+  test('the page of a namespace has every format, its rules and its usage, unless it is restricted', async () => {
+    await command('namespace', 'create', 'paged')
+    await command('policy', 'cleanup', 'paged', 'sweeper', '--tags', 'trial-*', '--yes')
+    for (const format of FIXTURES) await format.upload(admin, 'paged', 1)
+    const page = await (await admin('/namespaces/paged')).text()
+    for (const format of FIXTURES) expect(page).toContain(`href="${format.page('paged')}`)
+    expect(page).toContain('trial-*')
+    expect(page.replace(/<[^>]*>/g, '')).toContain(`${FIXTURES.length} versions`)
+    expect(await (await admin('/namespaces/pypi:paged-*')).text()).toContain('paged-widget')
+
+    const outsider = await service('paged-outsider', 'reader')
+    await command('access', 'restrict', '@paged')
+    for (const path of ['/namespaces/paged', '/namespaces/cargo:paged-*'])
+      expect((await outsider(path)).status, path).toBe(404)
+    const recent = await (await outsider('/packages?sort=recent')).text()
+    for (const format of FIXTURES) expect(recent).not.toContain(format.page('paged'))
+  }, 60_000)
 
   test('a restored backup has the files of every format', async () => {
     await command('cluster', 'backup', 'backup')

@@ -244,7 +244,7 @@ test.each(CLIENT_RELEASES)(
   },
 )
 
-test('plain files, their scopes and their upstreams are refused as release 4d5fe09 refuses them, and accepted at version 5', async () => {
+test('plain files, prefixes of crates and links are refused as release 4d5fe09 refuses them, and accepted at version 5', async () => {
   const untilMs = 4_000_000_000_000
   const scope = { name: 'file:tools/*' }
   const rule = { action: 'setUpstreamRule', rule: 'bad', packages: '*', demand: { kind: 'block' } }
@@ -261,6 +261,10 @@ test('plain files, their scopes and their upstreams are refused as release 4d5fe
       packages: ['file:node/*'],
     },
     { ...rule, protocol: 'file' },
+    { ...changes.grant('anna', 'owner'), scope: { name: 'cargo:acme-*' } },
+    { action: 'setQuota', namespace: 'cargo:acme-*', quota: { versionsMax: 9 } },
+    { action: 'reserveNames', packages: 'cargo:acme-*' },
+    { action: 'linkPrefix', scope: { namespace: 'acme' }, prefix: 'pypi:acme-*' },
     { ...rule, packages: 'file:node/a' },
     { action: 'reserveNames', packages: 'file:node/own/*' },
     { action: 'takedown', target: { protocol: 'file', name: 'node/a', version: '1' }, reason: 'secret' },
@@ -268,6 +272,7 @@ test('plain files, their scopes and their upstreams are refused as release 4d5fe
   const logAt = (version: number) => {
     const log = new Log().configuration().command(raise(version))
     log.command(access(changes.claim('anna'), 'anna', { request: 1 }), addContent('file:builds/a@1'))
+    log.command(register('crates/acme-web@1.0.0', { request: 99, verifiedKeys: [realKey('anna')] }))
     for (const [at, change] of signed.entries()) log.command(access(change, 'anna', { request: 2 + at }))
     return log.entries
   }

@@ -14,7 +14,12 @@ const named = (name: string) => name as AccountName
 type More<Action extends PeopleChange['action']> = Partial<PeopleChangeOf<Action>>
 
 /** Changes to people in few words. The invitation for bob is the key `to bob`, and a person's subject is their name. */
+const prefixChange = (action: 'linkPrefix' | 'unlinkPrefix') => (namespace: string, prefix: string) =>
+  ({ action, scope: { namespace }, prefix }) as AccessChange
+
 export const people = {
+  linkPrefix: prefixChange('linkPrefix'),
+  unlinkPrefix: prefixChange('unlinkPrefix'),
   team: (name: string): AccessChange => ({ action: 'createTeam', name: named(name) }),
   join: (team: string, name: string): AccessChange => ({
     action: 'addTeamMember',
@@ -139,8 +144,12 @@ export class PeopleReplica {
     const signatures = [
       { keyId: realKey(by).keyId, algorithm: 'ed25519', value: new Uint8Array(64) },
     ] as const
+    const { rulesIndex } = this.replica.view().policies
     const command = register(`${name}@1.0.${request}`, { request, verifiedKeys: [realKey(by)], signatures })
-    const result = await this.replica.apply({ ...command, leaseEndMs: this.nowMs + DAY_MS }, this.nowMs)
+    const result = await this.replica.apply(
+      { ...command, ...(rulesIndex > 0 && { rulesIndex }), leaseEndMs: this.nowMs + DAY_MS },
+      this.nowMs,
+    )
     return result.type === 'refused' ? result.reason : 'ok'
   }
 

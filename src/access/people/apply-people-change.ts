@@ -10,6 +10,7 @@ import { notAllowed, tooMany } from '../change-refusal.js'
 import { includesRole } from '../role.js'
 import { changeSso } from './apply-sso-change.js'
 import { isTeam, membershipsOf } from './membership.js'
+import { linksOf, withLink, withoutLink } from './namespace-links.js'
 import type { PeopleChange, PeopleChangeOf } from './people-change.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
@@ -37,6 +38,9 @@ export function changePeople(maker: ChangeMaker, change: PeopleChange, signer: K
     case 'restrictScope':
     case 'unrestrictScope':
       return restrict(maker, change)
+    case 'linkPrefix':
+    case 'unlinkPrefix':
+      return changeLink(maker, change)
     case 'allowBackup':
     case 'denyBackup':
       return setBackupRight(maker, change)
@@ -165,6 +169,16 @@ function restrict(
   if (others.length >= LIMITS.restrictedScopesMax)
     throw tooMany('the registry', 'restricted scopes', LIMITS.restrictedScopesMax)
   return maker.changed((settings) => ({ ...settings, restricted: [...others, namespace].sort() }))
+}
+
+function changeLink(
+  maker: ChangeMaker,
+  { action, scope, prefix }: PeopleChangeOf<'linkPrefix' | 'unlinkPrefix'>,
+) {
+  const link = { prefix, namespace: scope.namespace, index: maker.at.index }
+  const isLinked = linksOf(maker.store.settings, scope.namespace).some((each) => each.prefix === prefix)
+  if (isLinked === (action === 'linkPrefix')) return false
+  return maker.changed((settings) => (isLinked ? withoutLink(settings, link) : withLink(settings, link)))
 }
 
 function setBackupRight(

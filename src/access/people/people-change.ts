@@ -1,6 +1,9 @@
 import { bytesToHex } from '../../model/codec.js'
+import { FORMATS, managerOf } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
+import type { Namespace } from '../../model/package-id.js'
+import { isPrefixScope, namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import type { SignedArguments, TokenRole } from '../access-change.js'
 import { type AccessScope, formatAccessScope, parseAccessScope } from '../access-scope.js'
 import { type AccountName, toAccountName } from '../account-name.js'
@@ -30,7 +33,7 @@ interface SsoPerson {
   readonly subject: string
 }
 
-/** A change to teams, invitations, service accounts, SSO, restricted scopes or the right to back up. */
+/** A change to teams, invitations, service accounts, SSO, restricted scopes, links or the right to back up. */
 export type PeopleChange =
   /** Adds a team that has members and no key. `endAccount` deletes it. */
   | { readonly action: 'createTeam'; readonly name: AccountName }
@@ -87,6 +90,12 @@ export type PeopleChange =
   | ({ readonly action: 'expireSsoAccount' } & SsoPerson)
   /** The scope is a namespace. */
   | { readonly action: 'restrictScope' | 'unrestrictScope'; readonly scope: AccessScope }
+  /** Makes the names of a prefix part of a namespace, which is the scope, or ends that. */
+  | {
+      readonly action: 'linkPrefix' | 'unlinkPrefix'
+      readonly scope: AccessScope
+      readonly prefix: Namespace
+    }
   /** With `keyId`, it is about that token of the account. Allowing a token also allows its account. */
   | {
       readonly action: 'allowBackup' | 'denyBackup'
@@ -120,6 +129,17 @@ function namespace(fields: JsonFields) {
   const found = scope(fields)
   if (found.namespace !== undefined && found.name === undefined) return { scope: found }
   throw fields.refused('scope', `is ${formatAccessScope(found)}, not a namespace such as acme/`)
+}
+
+function link(fields: JsonFields) {
+  const { scope } = namespace(fields)
+  const prefix = toNamespaceOrPrefix(fields.text('prefix'), 'arguments.prefix', fields.namespaceRule)
+  if (isPrefixScope(scope.namespace) || !FORMATS[managerOf(scope)].hasScopes)
+    throw fields.refused('scope', `is ${formatAccessScope(scope)}, not the namespace of a team`)
+  // A namespace and the prefix of a whole format have nothing around them.
+  if (namespacesOf({ namespace: prefix }).length === 1)
+    throw fields.refused('prefix', `is ${prefix}, not a prefix such as pypi:acme-*`)
+  return { scope, prefix }
 }
 
 function backer(fields: JsonFields) {
@@ -164,6 +184,8 @@ const READERS: { readonly [Which in Action]: (fields: JsonFields) => Omit<People
     expireSsoAccount: person,
     restrictScope: namespace,
     unrestrictScope: namespace,
+    linkPrefix: link,
+    unlinkPrefix: link,
     allowBackup: backer,
     denyBackup: backer,
     confirmBackups: () => ({}),

@@ -1,6 +1,5 @@
-import type { PackageRef } from '../../model/package-id.js'
 import type { AccessChange } from '../access-change.js'
-import { type AccessScope, coversScope } from '../access-scope.js'
+import type { AccessScope } from '../access-scope.js'
 import type { AccountName } from '../account-name.js'
 
 /** Which teams each account was ever in, and where these could ever publish. It narrows the search for a chain of trust. */
@@ -35,12 +34,12 @@ export class TeamHistory {
     }
   }
 
-  /** The teams through which an account may have had a role for a package. */
-  of(name: AccountName, ref: PackageRef): AccountName[] {
+  /** The teams through which an account may have had a role in one of some scopes. */
+  of(name: AccountName, covers: (scope: AccessScope) => boolean): AccountName[] {
     const teams = [name, ...(this.#groups.get(name) ?? [])].flatMap((key) => [
       ...(this.#teams.get(key) ?? []),
     ])
-    return teams.filter((team) => this.#scopes.get(team)?.some((scope) => coversScope(scope, ref)))
+    return teams.filter((team) => this.#scopes.get(team)?.some(covers))
   }
 
   /** Whether SSO made the account, so that it expires without sign-ins. */

@@ -1,9 +1,11 @@
+import { CARGO_PREFIX, foldedCrate, isCratePrefix } from '../../formats/cargo/model/crate-prefix.js'
 import { hasSlashes } from '../../model/name-prefix.js'
 import { foldedKey, type Namespace, type PackageRef } from '../../model/package-id.js'
-import { isPrefixScope, namespacesOf, normalPattern } from '../../model/prefix-scope.js'
+import { isPrefixScope, keyStartOf, namespacesOf, normalPattern } from '../../model/prefix-scope.js'
 import { type AccessScope, formatAccessScope } from '../access-scope.js'
 import type { AccessContext } from '../access-store.js'
-import { isHiddenFrom, type KeyHolder } from '../authority.js'
+import { isHiddenFrom, isRestricted, type KeyHolder } from '../authority.js'
+import { allRestricted } from './namespace-links.js'
 
 /** Which packages exist for a caller. Restricted scopes without a role look absent. */
 export class Visibility {
@@ -43,8 +45,8 @@ export class Visibility {
   /** Whether it can read a namespace, or a package in it. */
   seesPartOf(namespace: Namespace | undefined): boolean {
     if (namespace === undefined || this.sees({ namespace })) return true
-    const start = isPrefixScope(namespace) ? namespace.slice(0, -1) : `${namespace}/`
-    return [...this.exceptions].some((key) => key.startsWith(start))
+    const start = keyStartOf(namespace)
+    return [...this.exceptions].some((key) => (key.endsWith('*') ? keyStartOf(key) : key).startsWith(start))
   }
 
   /**
@@ -52,6 +54,8 @@ export class Visibility {
    * `pypi:Acme_*`.
    */
   seesNamed(text: string): boolean {
+    if (isCratePrefix(text))
+      return this.sees({ name: foldedCrate(text.slice(CARGO_PREFIX.length)) } as AccessScope)
     const withFormat = normalPattern(text.replace(hasSlashes(text) ? /@.*/ : /^@|[@/].*/g, ''))
     if (withFormat !== undefined) return this.sees({ name: withFormat } as AccessScope)
     const [, namespace, name] = /^@?([^/]+)\/([^@]*)/.exec(text.replace(/^@?oci:([^/]*\/)/, '$1oci:')) ?? []
@@ -63,12 +67,18 @@ export const SEES_ALL = new Visibility(new Set(), new Set())
 
 /** @param holder undefined for an anonymous caller */
 export function visibilityOf(context: AccessContext, holder: KeyHolder | undefined): Visibility {
-  const { restricted = [] } = context.book.settings ?? {}
-  const isHidden = (scope: AccessScope) => holder === undefined || isHiddenFrom(context, holder, scope)
+  const { settings } = context.book
+  const restricted = allRestricted(settings) ?? []
+  const isHidden = (scope: AccessScope) =>
+    holder === undefined ? isRestricted(context.book, scope) : isHiddenFrom(context, holder, scope)
   const hidden = new Set(restricted.filter((namespace) => isHidden({ namespace })))
   if (hidden.size === 0) return SEES_ALL
   const closed = new Visibility(hidden, new Set())
-  const exceptions = [holder?.key?.token, ...(holder?.roles ?? [])].flatMap((each) => {
+  // Inside a hidden prefix, a longer one may belong to another namespace.
+  const linked = (settings?.links ?? []).map(({ prefix }) => ({
+    scope: { namespace: prefix } as AccessScope,
+  }))
+  const exceptions = [holder?.key?.token, ...(holder?.roles ?? []), ...linked].flatMap((each) => {
     if (each === undefined || closed.sees(each.scope) || isHidden(each.scope)) return []
     return each.scope.name === undefined ? formatAccessScope(each.scope) : foldedKey(each.scope as PackageRef)
   })

@@ -1,3 +1,4 @@
+import { CARGO_PREFIX, isCratePrefix } from '../../formats/cargo/model/crate-prefix.js'
 import { FORMATS, type PackageManager } from '../../model/format.js'
 import { OCI_PREFIX } from '../../model/image-name.js'
 import { hasSlashes, prefixOf } from '../../model/name-prefix.js'
@@ -57,7 +58,11 @@ export function bareImagePattern(pattern: string): string {
 function formOf(protocol: UpstreamProtocol, text: string): string {
   if (protocol === 'oci') return foldName(bareImagePattern(text))
   const prefix = prefixFor(protocol)
-  if (prefix === '') return foldName(text)
+  // A pattern for crates matches no name of another format, since those have no colon.
+  if (prefix === '')
+    return foldName(
+      isCratePrefix(text) && isCratePrefix(`${protocol}:`) ? text.slice(CARGO_PREFIX.length) : text,
+    )
   return FORMATS[protocol].canonicalName(text.startsWith(prefix) ? text.slice(prefix.length) : text)
 }
 

@@ -1,7 +1,8 @@
+import { CARGO_PREFIX } from '../../formats/cargo/model/crate-prefix.js'
 import { MarketplaceError } from '../../model/error.js'
 import { hasSlashes, normalPrefixedName } from '../../model/name-prefix.js'
 import { formatUnder, type NamespaceRule, toFirstNamespace } from '../../model/package-id.js'
-import { normalPattern } from '../../model/prefix-scope.js'
+import { isForCrates, normalPattern } from '../../model/prefix-scope.js'
 import { quoted } from '../../model/quoted.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
 
@@ -97,7 +98,8 @@ export function toUpstreamPattern(text: string, field: string, rule?: NamespaceR
     // The refusal of a name says what is wrong with it.
     return (normalPattern(text) ?? normalPrefixedName(text.replace(/\*$/, 'x'), field)) as NamePattern
   }
-  const prefix = text.includes('@') ? '' : (format?.prefix ?? '')
+  const ofFormat = isForCrates(text, rule) ? CARGO_PREFIX : format?.prefix
+  const prefix = text.includes('@') ? '' : (ofFormat ?? '')
   return (prefix + toNamePattern(text.slice(prefix.length), field)) as NamePattern
 }
 

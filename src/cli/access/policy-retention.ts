@@ -34,10 +34,15 @@ export const addRetentionCommands: AddCommand = (policy, context) => {
     .argument('<namespace>', NAMESPACE)
     .argument('<rule>', 'Name of the rule')
   withConditions(setCommand)
+    .option('--dry-run', 'Only show what would go')
     .option('--yes', 'Do not ask')
     .addOption(keyOption())
     .addHelpText('after', example('policy retention acme nightly --older-than 30d --keep-last 5'))
-    .action((namespace, rule, options, command) => set(context(command), namespace, rule, options))
+    .action((namespace, rule, { dryRun, yes, key, ...conditions }, command) =>
+      dryRun
+        ? preview(context(command), namespace, rule, conditions)
+        : set(context(command), namespace, rule, { ...conditions, yes, key }),
+    )
   const previewCommand = policy
     .command('preview')
     .summary('List the versions that would be purged')

@@ -4,13 +4,14 @@ import { amountText, limitText, pinsOf, totalOf } from '../../client/upstream-te
 import { counted } from '../../model/count.js'
 import { formatBytes } from '../../model/size.js'
 import type { CacheUsage } from '../../model/upstream-package.js'
-import { type AddCommand, example } from '../add-command.js'
+import { type AddCommand, dryRunOption, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 
 interface CacheOptions {
   readonly maxSize?: string
   readonly maxUnused?: string
   readonly preview?: boolean
+  readonly dryRun?: boolean
 }
 
 /** Versions that a preview prints. `--json` has more. */
@@ -29,6 +30,7 @@ export const addUpstreamCacheCommands: AddCommand = (parent, context) => {
     .option('--max-size <size>', 'Evict above this size, such as 50GiB, or `none`')
     .option('--max-unused <days>', 'Evict what was not downloaded for this long, such as 90d, or `none`')
     .option('--preview', 'List what would be evicted, and change nothing')
+    .addOption(dryRunOption('preview'))
     .addHelpText(
       'after',
       example('upstream cache', 'upstream cache --max-size 50GiB --max-unused 90d --preview'),
@@ -46,7 +48,10 @@ export const addUpstreamCacheCommands: AddCommand = (parent, context) => {
       .action((patterns, _, command) => setPinned(context(command), name === 'pin', patterns))
 }
 
-async function cache(context: CommandContext, { preview = false, ...typed }: CacheOptions): Promise<void> {
+async function cache(
+  context: CommandContext,
+  { preview = false, dryRun: _flag, ...typed }: CacheOptions,
+): Promise<void> {
   const given = readCacheLimit(typed)
   const isGiven = Object.keys(given).length > 0
   const shown = await context.withCluster(async ({ upstreams }) => {

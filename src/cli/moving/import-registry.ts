@@ -3,7 +3,7 @@ import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import { Semaphore } from '../../runtime/semaphore.js'
-import { type AddCommand, example, keyOption } from '../add-command.js'
+import { type AddCommand, dryRunOption, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { EXIT, exitCodeOf, ToldInResult } from '../exit-code.js'
 import { CONCURRENCY_DEFAULT, concurrencyOf } from '../packages/import.js'
@@ -52,6 +52,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     .addOption(keyOption())
     .option('--packages <file>', 'Read names of packages from a file, one a line; - for standard input')
     .option('--check', 'Only compare both registries, and change nothing')
+    .addOption(dryRunOption('check'))
     .option('--cargo', 'The address is the index of a cargo registry')
     .addOption(
       new Option('--pypi', "The address is a Python index, as in pip's index-url").conflicts('cargo'),

@@ -2,11 +2,12 @@ import { MarketplaceError } from '../../model/error.js'
 import { OCI_PREFIX } from '../../model/image-name.js'
 import { prefixOf } from '../../model/name-prefix.js'
 import { type PackageId, type PackageRef, splitAtVersion, withVersionText } from '../../model/package-id.js'
-import { parseTypedPackage } from '../../model/typed-namespace.js'
+import { parseTypedPackage, storedSpelling } from '../../model/typed-namespace.js'
 import type { Version } from '../../model/version.js'
 
 /** Splits `NAME@REST`. After a name such as `pypi:requests`, the rest may follow as for pip: `==2.0` gives `2.0`, and `<2` stays. */
-export function splitArgument(text: string): { ref: string; rest?: string } {
+export function splitArgument(typed: string): { ref: string; rest?: string } {
+  const text = storedSpelling(typed)
   const [, ref = '', rest = ''] = /^([^@=<>~!]+)((?:[=~!]=|[<>]).*)$/.exec(text) ?? []
   if (prefixOf(ref) === undefined) return splitAtVersion(text)
   return { ref: ref.trim(), rest: rest.replace(/^==(?=[^=*,]*$)/, '') }

@@ -49,6 +49,9 @@ export interface Prepared extends AsyncDisposable {
   readonly ignored: readonly string[]
 }
 
+/** Reads an archive as if cargo had sent it. */
+const AS_CRATE: ManifestOptions = { manager: 'cargo', foreign: 'keep' }
+
 /** Most files that a warning lists. */
 const FILES_NAMED_MAX = 10
 
@@ -300,6 +303,7 @@ async function prepareArchive(
     ggenDependencies,
     // An archive cannot omit manifests, so nodes read only those of a pack out of their order.
     manifest: manifest === 'pack.toml' || manifest === 'gpack.toml' ? manifest : undefined,
+    ...(path.endsWith('.crate') && manifest === undefined && AS_CRATE),
   })
   return {
     manifest: report.manifest,

@@ -11,7 +11,8 @@ import { MarketplaceError } from '../../model/error.js'
 import { namesImage, OCI_PREFIX } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import { splitAtVersion } from '../../model/package-id.js'
-import { type AddCommand, example } from '../add-command.js'
+import { storedSpelling } from '../../model/typed-namespace.js'
+import { type AddCommand, dryRunOption, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { parseExactId, refuseBareImage } from './package-argument.js'
 import { imageLines, listLines, previewImages } from './takedown-image.js'
@@ -37,13 +38,14 @@ export const takedownCommand: AddCommand = (parent, context) => {
     .option('--reason <text>', 'Shown to everybody who asks for the version. Do not put the secret into it')
     .option('--upstream', "Mean the upstream's version, even if it is not cached")
     .option('--preview', 'Show what would happen, and change nothing')
+    .addOption(dryRunOption('preview'))
     .addOption(new Option('-y, --yes', 'Do not ask').conflicts('preview'))
     .addHelpText('after', example('takedown acme/web@1.2.0 --reason "contained a credential"'))
     .action((ids, options, command) => takedown(context(command), ids, options))
 }
 
 async function takedown(context: CommandContext, texts: string[], options: TakedownOptions): Promise<void> {
-  const ids = texts.filter((text) => !namesImage(text))
+  const ids = texts.filter((text) => !namesImage(text)).map(storedSpelling)
   for (const id of ids) refuseBareImage(id)
   // Names of upstreams follow other rules, so only a missing version is refused here.
   for (const id of ids) if (splitAtVersion(id).rest === undefined) parseExactId(id)

@@ -1,9 +1,11 @@
 import { toAccountName } from '../../access/account-name.js'
+import type { NamespaceLink } from '../../access/people/namespace-links.js'
 import type { SsoSettings } from '../../access/people/sso-rule.js'
 import type { GroupMatches } from '../../access/people/sso-test.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { hasReason } from '../../model/error.js'
+import type { Namespace } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { acceptanceBytes } from '../../trust/acceptance.js'
 import { type Received, type Sent, textOrAbsent } from '../../wire/message.js'
@@ -37,6 +39,8 @@ export interface ShownAccessSettings extends Reflected {
   readonly restrictedScopes: readonly string[]
   /** False while accounts and tokens from before cluster version 4 can take backups. */
   readonly backupsConfirmed: boolean
+  /** The prefixes that are part of a namespace. */
+  readonly links: readonly NamespaceLink[]
 }
 
 /** What a test sign-in has brought, and what a real one would do. */
@@ -102,6 +106,11 @@ export class PeopleCalls {
       ssoRules: answer.ssoRules.map((rule) => ({ ...rule, admins: rule.admins || undefined })),
       restrictedScopes: answer.restrictedScopes,
       backupsConfirmed: answer.backupsConfirmed,
+      links: answer.links.map(({ prefix, namespace, index }) => ({
+        prefix: prefix as Namespace,
+        namespace: (namespace || undefined) as Namespace | undefined,
+        index,
+      })),
       ...reflected(answer),
     }
   }

@@ -1,8 +1,9 @@
 import { type AccessScope, coversScope, isWholeRegistry } from '../../access/access-scope.js'
 import type { AccessContext, Account, GrantedRole } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
-import { reaches } from '../../access/authority.js'
+import { openLink, reaches } from '../../access/authority.js'
 import { accountUntilMs, isTeam, membershipsOf } from '../../access/people/membership.js'
+import { linkOf } from '../../access/people/namespace-links.js'
 import { foldName } from '../../model/package-id.js'
 import { namespacesOf } from '../../model/prefix-scope.js'
 import type { StateView } from '../../state/state-view.js'
@@ -40,11 +41,15 @@ export class AccountIndex {
   grants({ book, nowMs }: AccessContext, scope: AccessScope): Grant[] {
     const everywhere = this.#grants.get('*') ?? []
     const here = isWholeRegistry(scope) ? [] : (this.#grants.get(bucketOf(scope)) ?? [])
-    return [...here, ...everywhere].filter(
+    const namespace = linkOf(book.settings, scope)?.namespace
+    const linked = namespace === undefined ? [] : (this.#grants.get(bucketOf({ namespace })) ?? [])
+    const counts = (grant: Grant) => {
+      if (coversScope(grant.scope, scope)) return grant.role === 'admin' || reaches(book, grant.scope, scope)
+      return coversScope(scope, grant.scope) || openLink(book, grant.scope, scope) !== undefined
+    }
+    return [...here, ...linked, ...everywhere].filter(
       (each) =>
-        (coversScope(each.scope, scope)
-          ? each.role === 'admin' || reaches(book, each.scope, scope)
-          : coversScope(scope, each.scope)) &&
+        counts(each) &&
         Math.min(each.untilMs ?? Infinity, accountUntilMs(renewed(book, each.account)) ?? Infinity) > nowMs,
     )
   }

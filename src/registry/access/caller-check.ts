@@ -5,6 +5,7 @@ import { JsonFields } from '../../access/json-fields.js'
 import { type ApiMethod, METHOD_ACCESS, type Need } from '../../access/method-access.js'
 import type { AccessMode } from '../../access/mode.js'
 import { backupRefusal } from '../../access/people/backup-right.js'
+import { allRestricted } from '../../access/people/namespace-links.js'
 import type { ClientProtocol } from '../../model/client-protocol.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -355,7 +356,7 @@ export class CallerCheck {
       holder,
       reads: canRead(facts, holder),
       publishes: isPublisher(facts, holder),
-      restricted: facts.book.settings?.restricted,
+      restricted: allRestricted(facts.book.settings),
       administers: isAdmin(facts, holder),
       changedIndex: facts.book.settings?.changedIndex ?? 0,
       untilMs: Math.min(rights.expiresMs, endMs),

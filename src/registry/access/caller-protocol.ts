@@ -4,11 +4,12 @@ import type { ReplicatedState } from '../../node/replicated-state.js'
 import type { DeduplicatedCommand } from '../../state/request-table.js'
 import type { CallOptions } from '../context.js'
 import { Names } from './names.js'
+import { isAboutRights, withCause } from './refusal-cause.js'
 
 /** The first cluster version in which commands can name a protocol. */
 const PROTOCOL_CLUSTER_VERSION = 3
 
-/** Proposes the command of a call within its deadline, and with the protocol of its caller for the audit log. A NOT_OWNER gets names. */
+/** Proposes the command of a call within its deadline, and with the protocol of its caller for the audit log. A refusal for lack of rights gets its cause. */
 export async function proposeFor(
   state: Pick<ReplicatedState, 'applied' | 'propose' | 'view'>,
   command: DeduplicatedCommand,
@@ -21,7 +22,10 @@ export async function proposeFor(
     deadlineMs,
   })
   const { result } = applied
-  if (result.type !== 'refused' || result.reason !== 'NOT_OWNER') return applied
+  if (result.type !== 'refused' || !isAboutRights(result)) return applied
   await using view = await state.view({ consistency: 'stale' })
-  return { ...applied, result: new Names(view).inRefusal(result) }
+  const ref = command.type === 'register' ? command.metadata.id : 'id' in command ? command.id : undefined
+  const explained =
+    ref === undefined ? new Names(view).inRefusal(result) : withCause(view, result, ref, caller?.known?.keyId)
+  return { ...applied, result: explained }
 }

@@ -20,14 +20,14 @@ const crypto = new OpensslCrypto(nodeRandom)
 crypto.addTrustedKey(realKey('ada').publicKey)
 
 /** Returns the chain of the newest version as a node sends it, and what an installer checks it for. */
-async function chainOf({ replica, nowMs }: PeopleReplica, by: string) {
+async function chainOf({ replica, nowMs }: PeopleReplica, by: string, ref = WEB) {
   const { clusterId, historyId } = configuration()
   const state = { clusterId, historyId, view: async () => replica.view() } as unknown as ReplicatedState
-  const { changes: links } = await new TrustChains({ state }).find(WEB, {})
+  const { changes: links } = await new TrustChains({ state }).find(ref, {})
   const publishedIndex = replica.log.entries.at(-1)?.index ?? 0
   const claim = {
     clusterId,
-    package: WEB,
+    package: ref,
     publicKey: realKey(by).publicKey,
     publishedIndex,
     publishedAtMs: nowMs,
@@ -91,6 +91,25 @@ test('a chain leaves out teams if it can, so that released clients verify it', a
   await at.all(...WEB_TEAM, add('bob'), join('web', 'bob'), grant('bob', 'publisher'))
   await at.publish('acme/web', 'bob')
   expect((await chainOf(at, 'bob')).actions).toEqual(['claimRegistry', 'addAccount', 'grantRole'])
+})
+
+test('the chain through a linked prefix verifies offline, and not without the link', async () => {
+  const at = await PeopleReplica.open(5)
+  await at.all(
+    ...WEB_TEAM,
+    add('bob'),
+    join('web', 'bob'),
+    people.linkPrefix('acme', 'cargo:acme-*'),
+    people.linkPrefix('acme', 'pypi:acme-*'),
+  )
+  await at.publish('crates/acme-web', 'bob')
+  const { links, claim, actions } = await chainOf(at, 'bob', parsePackageRef('crates/acme-web'))
+  expect(actions.filter((action) => action === 'linkPrefix')).toHaveLength(1)
+  expect(crypto.verifyTrust(links, claim)).toMatchObject({ trusted: true })
+  expect(formatTrustPath(trustPath(links, claim))).toBe(
+    'ada (admin) > bob (publisher of acme/, in the team web)',
+  )
+  expect(crypto.verifyTrust(links.slice(0, -1), claim)).toMatchObject({ trusted: false })
 })
 
 test('a chain has few of the sign-ins of a person', async () => {

@@ -68,7 +68,11 @@ export async function readSettings(
   await using view = await openView(context, demand, options)
   const { settings } = view.accessFacts().book
   const restricted = settings?.restricted?.filter((namespace) => view.visibility.seesPartOf(namespace))
-  return { index: view.appliedIndex, settings: settings && { ...settings, restricted } }
+  const links = settings?.links?.filter(
+    ({ namespace, prefix }) =>
+      view.visibility.sees({ namespace }) && view.visibility.sees({ namespace: prefix }),
+  )
+  return { index: view.appliedIndex, settings: settings && { ...settings, restricted, links } }
 }
 
 function noTeam(name: string): MarketplaceError {

@@ -1,5 +1,5 @@
 import type { DatedChange } from '../../access/distrust.js'
-import { RoleHistory } from '../../access/role-history.js'
+import { CHAIN_KINDS, RoleHistory } from '../../access/role-history.js'
 import { readSignedChange } from '../../access/signed-change.js'
 import type { ChainLink, SigningClaim } from '../../interface/trust-chain.js'
 import { bytesEqual } from '../../model/codec.js'
@@ -53,8 +53,8 @@ export class TrustChains {
     const { publishedIndex, publishedAtMs, metadata } = version
     const signing = { clusterId: this.#clusterId, package: metadata.id, publishedIndex, publishedAtMs }
     const { appliedIndex: index } = view
-    for (const withTeams of [false, true]) {
-      const indexes = this.#history.deciding(metadata.id, keyIds, publishedIndex, withTeams)
+    for (const kind of CHAIN_KINDS) {
+      const indexes = this.#history.deciding(metadata.id, keyIds, publishedIndex, kind)
       if (indexes.length > this.linksMax) throw tooLong(version, indexes.length, this.linksMax)
       const found = await Promise.all(indexes.map((at) => view.access.listAccessChanges(at - 1, 1)))
       const all = found.flat()

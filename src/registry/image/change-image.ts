@@ -19,7 +19,7 @@ import { refusalError } from '../../state/command-result.js'
 import type { RepositoryRows } from '../../state/image/image-rows.js'
 import type { ImageChange } from '../../trust/image-change.js'
 import { proposeFor } from '../access/caller-protocol.js'
-import { Names } from '../access/names.js'
+import { withCause } from '../access/refusal-cause.js'
 import { changeRefusal } from '../access/signing-time.js'
 import { isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
@@ -107,7 +107,7 @@ async function storeBlob(
     // The blobs may have come through another node a moment ago.
     await using view = await context.state.view({ deadlineMs: options.deadlineMs })
     const refusal = view.owners.signerRefusal(change.ref, [signer])
-    if (refusal !== undefined) throw refusalError(new Names(view).inRefusal(refusal))
+    if (refusal !== undefined) throw refusalError(withCause(view, refusal, change.ref, signer.keyId))
     facts = factsOf(view.visibleTo(options.caller?.visibility).images.in(change.ref), change, bytes)
     checkChange(view, { change, signer, sizeBytes: bytes.length, manifest: facts })
   }

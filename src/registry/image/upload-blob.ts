@@ -12,7 +12,7 @@ import { readImageChange } from '../../trust/image-change.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { verifyStatement } from '../../trust/statement.js'
 import { checkStatementSize } from '../access/access.js'
-import { Names } from '../access/names.js'
+import { withCause } from '../access/refusal-cause.js'
 import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js'
 import { exactly } from '../publish/publish.js'
 import { checkUploadSize } from '../publish/upload.js'
@@ -44,7 +44,8 @@ export function readSignedChange(
 /** Throws what apply would refuse. */
 export function checkChange(view: StateView, request: ImageRequest): void {
   const refusal = refusalOf(() => view.images.plan(view.accessFacts(), request))
-  if (refusal !== undefined) throw refusalError(new Names(view).inRefusal(refusal))
+  if (refusal !== undefined)
+    throw refusalError(withCause(view, refusal, request.change.ref, request.signer.keyId))
 }
 
 /**

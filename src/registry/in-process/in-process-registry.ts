@@ -18,7 +18,7 @@ import { bytesOf } from '../../interface/whole-content.js'
 import { defined } from '../../model/assert.js'
 import { type OwnerScope, toOwnerScope } from '../../model/owner-scope.js'
 import type { PackageDemand } from '../../model/package-description.js'
-import { type Namespace, type PackageRef, toNamespace } from '../../model/package-id.js'
+import type { Namespace, PackageRef } from '../../model/package-id.js'
 import { toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
 import type { ResolveRequest } from '../../model/resolution.js'
@@ -166,7 +166,7 @@ export class InProcessRegistry implements Registry {
 
   async listPackages(namespace?: Namespace, { order, format, folder, ...options }: PackageListOptions = {}) {
     return this.#page(
-      await listPackages(this.context, namespace && toNamespace(namespace), {
+      await listPackages(this.context, namespace && toNamespaceOrPrefix(namespace), {
         ...listDemand(options),
         order,
         format,

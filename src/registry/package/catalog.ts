@@ -1,5 +1,7 @@
 import { FORMATS, type FormatId } from '../../model/format.js'
+import type { Namespace } from '../../model/package-id.js'
 import { foldedKey, type PackageRef } from '../../model/package-id.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import type { PackageOrder } from '../../model/summary.js'
 import { type PackageRecord, shownOf } from '../../state/package/packages.js'
 import type { StateView } from '../../state/state-view.js'
@@ -65,7 +67,11 @@ export class Catalog {
     let last: CatalogPlace | undefined
     for (const entry of this.#entries.values()) {
       const { ref, name } = entry
-      if ((format && entry.format !== format) || (namespace && ref.namespace !== namespace)) continue
+      if (
+        (format && entry.format !== format) ||
+        (namespace && !namespacesOf(ref).includes(namespace as Namespace))
+      )
+        continue
       const each = { rank: RANKS[order](entry), name, ref }
       if ((after && compare(each, after) <= 0) || (last && compare(each, last) > 0)) continue
       if (!view.visibility.sees(ref) || best.push(each) < 2 * limit) continue

@@ -1,10 +1,10 @@
+import { namespacesWithLink } from '../../access/people/namespace-links.js'
 import type { Visibility } from '../../access/people/visibility.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { IndexMetadata } from '../../model/index-metadata.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { checkMetadata } from '../../model/metadata-rules.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { FileHead } from '../../model/release-file.js'
 import type { SignedVersion } from '../../model/signed-write.js'
@@ -151,10 +151,11 @@ async function readRules(
   pinnedPlugins.follow(view)
   const { id } = metadata
   const isThere = view.has(id, file)
+  const { settings } = view.accessFacts().book
   const policies =
     isThere && !again
       ? []
-      : ([EVERYWHERE, ...namespacesOf(id)] as const).map((scope) => view.policies.in(scope))
+      : ([EVERYWHERE, ...namespacesWithLink(settings, id)] as const).map((scope) => view.policies.in(scope))
   const isNewPackage = view.package(id) === undefined
   // Of two ages, the longer one includes the other.
   const [oldest] = policies
@@ -166,7 +167,7 @@ async function readRules(
     index: view.appliedIndex,
     rulesIndex: view.policies.rulesIndex,
     isThere,
-    admins: view.accessFacts().book.settings?.admins ?? [],
+    admins: settings?.admins ?? [],
     broken: policies.flatMap((policy) => brokenRules(policy, metadata, isNewPackage)),
     ages: wanted && {
       ...oldest,

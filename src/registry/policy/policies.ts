@@ -47,8 +47,12 @@ export async function previewPurge(
   await using view = await openView(context, demand, options)
   const { clock } = context
   const work = new LongWork(clock, 'the search for versions to purge', LIMITS.matchMs, options)
-  const stored = retentionRulesOf(view.policies.in(scope)).map(ruleOf)
-  const shown = typeof wanted === 'object' ? [wanted] : stored.filter(({ rule }) => rule === (wanted ?? rule))
+  const stored = retentionRulesOf(view.policies.in(scope))
+  // Only a rule with a name reaches linked prefixes.
+  const asIfSet = (rule: RetentionRule) =>
+    rule.rule === '' ? rule : { ...rule, setIndex: view.appliedIndex + 1 }
+  const shown =
+    typeof wanted === 'object' ? [asIfSet(wanted)] : stored.filter(({ rule }) => rule === (wanted ?? rule))
   if (shown.length === 0) throw noRule(scope, wanted as string | undefined)
   const isShown = (name: string) => shown.some(({ rule }) => rule === name)
   // The other rules count too: what they purge needs nothing any more.
@@ -56,7 +60,7 @@ export async function previewPurge(
   const nowMs = Math.max(view.logTimeMs, clock.wallMs())
   const kept = new Map<string, number>()
   const keep = (reason: string) => kept.set(reason, (kept.get(reason) ?? 0) + 1)
-  const planned = await planPurge(view, scope, { rules, nowMs, work }, (reasons) =>
+  const planned = await planPurge(view, { scope, rules, nowMs, work }, (reasons) =>
     // The first rule that is about the version says most.
     keep(
       reasons.slice(0, shown.length).find((each) => each !== 'pattern' && each !== 'release') ??
@@ -71,7 +75,7 @@ export async function previewPurge(
   })
   return {
     index: view.appliedIndex,
-    rules: shown,
+    rules: shown.map(ruleOf),
     versions: versions.slice(0, LIMITS.pageEntriesMax),
     versionCount: versions.length,
     sizeBytes: versions.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),

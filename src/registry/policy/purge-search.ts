@@ -1,4 +1,5 @@
-import { retentionScopesOf } from '../../access/authority.js'
+import { retentionReaches } from '../../access/authority.js'
+import { linkOf, linksOf } from '../../access/people/namespace-links.js'
 import type { RetentionRule } from '../../access/policy-retention.js'
 import { foldedKey, type PackageId, type PackageRef } from '../../model/package-id.js'
 import type { QuotaScope } from '../../model/quota-scope.js'
@@ -6,6 +7,7 @@ import { totalBytes } from '../../model/release-file.js'
 import type { Version } from '../../model/version.js'
 import { admittedBy, requirementOf } from '../../model/version-matcher.js'
 import type { PackageRecord } from '../../state/package/packages.js'
+import type { SignedRule } from '../../state/policy/policies.js'
 import { type KeptReason, keptBy } from '../../state/policy/retention.js'
 import type { StateView } from '../../state/state-view.js'
 import type { LongWork } from '../long-work.js'
@@ -15,8 +17,10 @@ const BATCH = 256
 
 /** What to look for. */
 export interface PurgeSearch {
+  /** Whose rules they are. */
+  readonly scope: QuotaScope
   /** A version goes if one of them purges it. */
-  readonly rules: readonly RetentionRule[]
+  readonly rules: readonly (RetentionRule & Pick<SignedRule, 'setIndex'>)[]
   /** Log time, or the clock of this node: log time stands still while nobody writes. */
   readonly nowMs: number
   readonly work: Pick<LongWork, 'step'>
@@ -37,25 +41,33 @@ interface Need {
 }
 
 /**
- * Lists the packages of a namespace with versions that the rules purge, needed or not.
+ * Lists the packages of a namespace and of its linked prefixes with versions that the rules purge, needed or not.
  * @param onKept is told of each other version
  */
 export async function* outdatedPackages(
   view: StateView,
-  scope: QuotaScope,
   search: PurgeSearch,
   onKept?: (reasons: readonly KeptReason[]) => void,
 ): AsyncGenerator<{ readonly ref: PackageRef; readonly versions: readonly PurgeableVersion[] }> {
   const { book } = view.accessFacts()
-  for (let after: PackageRef | undefined; ; ) {
-    // The packages without a namespace are stored under an empty one. So are those of prefixes, which its rules do not cover.
-    const batch = await view.listPackages({ namespace: scope ?? '', after, limit: BATCH })
-    for (const record of batch.filter(({ ref }) => retentionScopesOf(book, ref).includes(scope))) {
+  const { scope, rules } = search
+  // The packages without a namespace are stored under an empty one. So are those of prefixes, which its rules do not cover.
+  for (const link of [undefined, ...linksOf(book.settings, scope)])
+    for await (const record of recordsIn(view, link?.prefix ?? scope ?? '')) {
+      // A package in two linked prefixes is found with the longer one.
+      if (link !== undefined && linkOf(book.settings, record.ref)?.prefix !== link.prefix) continue
+      if (!rules.some((rule) => retentionReaches(book, scope, rule, record.ref))) continue
       const versions = await outdatedVersions(view, record, search, onKept)
       if (versions.length > 0) yield { ref: record.ref, versions }
     }
-    after = batch.at(-1)?.ref
+}
+
+async function* recordsIn(view: StateView, namespace: string): AsyncIterable<PackageRecord> {
+  for (let after: PackageRef | undefined; ; ) {
+    const batch = await view.listPackages({ namespace, after, limit: BATCH })
+    yield* batch
     if (batch.length < BATCH) return
+    after = batch.at(-1)?.ref
   }
 }
 
@@ -75,12 +87,11 @@ export async function purgeableVersions(
  */
 export async function planPurge(
   view: StateView,
-  scope: QuotaScope,
   search: PurgeSearch,
   onKept?: (reasons: readonly KeptReason[]) => void,
 ): Promise<readonly (PurgeableVersion & { readonly sizeBytes: number })[]> {
   const packages = []
-  for await (const { ref, versions } of outdatedPackages(view, scope, search, onKept))
+  for await (const { ref, versions } of outdatedPackages(view, search, onKept))
     packages.push({ versions, needs: await needsOf(view, ref, versions, search) })
   const gone = new Set<string>()
   for (let before = -1; before < gone.size; ) {
@@ -102,11 +113,14 @@ export async function planPurge(
 async function outdatedVersions(
   view: StateView,
   record: PackageRecord,
-  { rules, nowMs, work }: PurgeSearch,
+  { scope, rules, nowMs, work }: PurgeSearch,
   onKept?: (reasons: readonly KeptReason[]) => void,
 ): Promise<readonly PurgeableVersion[]> {
   const facts = view.downloads.retentionFacts(nowMs)
-  const judges = rules.map((rule) => keptBy(rule, record, facts))
+  const { book } = view.accessFacts()
+  const judges = rules.map((rule) =>
+    retentionReaches(book, scope, rule, record.ref) ? keptBy(rule, record, facts) : () => 'pattern' as const,
+  )
   const found: PurgeableVersion[] = []
   for (const listing of record.versions) {
     await work.step()

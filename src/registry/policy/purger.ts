@@ -72,7 +72,7 @@ export class Purger implements AsyncDisposable {
     let lastFirst: string | undefined
     let purgedIndex = 0
     while (left.length > 0 && this.#task.leads) {
-      const { seenIndex, ids, done } = await this.#nextBatch(left, rules, purgedIndex)
+      const { seenIndex, ids, done } = await this.#nextBatch(left, scope, rules, purgedIndex)
       const first = ids[0] && formatPackageId(ids[0])
       if (first !== undefined && first === lastFirst) {
         // Apply left it out, because somebody wrote too much at the same time. The next round finds it again.
@@ -94,7 +94,7 @@ export class Purger implements AsyncDisposable {
     const found: PackageRef[] = []
     // Stale is enough: the next round finds the rest.
     await using view = await this.parts.state.view({ consistency: 'stale' })
-    for await (const { ref } of outdatedPackages(view, scope, this.#search(rules))) found.push(ref)
+    for await (const { ref } of outdatedPackages(view, this.#search(scope, rules))) found.push(ref)
     return found
   }
 
@@ -102,11 +102,11 @@ export class Purger implements AsyncDisposable {
    * Finds what to purge in the next packages, in a new view, so that apply has little to look at. A stale view is enough, because apply
    * checks each version again. It must have the batch before, at `minIndex`. `done` is how many of these packages have nothing more.
    */
-  async #nextBatch(refs: readonly PackageRef[], rules: Rules, minIndex: number) {
+  async #nextBatch(refs: readonly PackageRef[], scope: QuotaScope, rules: Rules, minIndex: number) {
     const { state, clock } = this.parts
     await using view = await state.view({ consistency: 'stale', minIndex })
     const endMs = clock.monotonicMs() + BATCH_MS
-    const search = this.#search(rules)
+    const search = this.#search(scope, rules)
     const ids: PackageId[] = []
     let done = 0
     for (const ref of refs) {
@@ -121,10 +121,10 @@ export class Purger implements AsyncDisposable {
     return { seenIndex: view.appliedIndex, ids, done }
   }
 
-  #search(rules: Rules): PurgeSearch {
+  #search(scope: QuotaScope, rules: Rules): PurgeSearch {
     const { clock } = this.parts
     const { signal } = this.#task
     const work = new LongWork(clock, 'the search for versions to purge', ROUND_MS, { signal })
-    return { rules, nowMs: clock.wallMs(), work }
+    return { scope, rules, nowMs: clock.wallMs(), work }
   }
 }

@@ -16,11 +16,11 @@ export interface RetentionUsage {
 /** Returns what each rule in force would free, by namespace. @throws DEADLINE, CANCELLED from `work` */
 export async function retentionUsage(
   view: StateView,
-  search: Omit<PurgeSearch, 'rules'>,
+  search: Omit<PurgeSearch, 'scope' | 'rules'>,
 ): Promise<readonly RetentionUsage[]> {
   const found: RetentionUsage[] = []
   for (const { scope: namespace, rules } of await view.policies.retention()) {
-    const all = await planPurge(view, namespace, { ...search, rules })
+    const all = await planPurge(view, { ...search, scope: namespace, rules })
     for (const { rule } of rules) {
       const versions = all.filter((each) => each.rules.includes(rule))
       const sizeBytes = versions.reduce((sum, each) => sum + each.sizeBytes, 0)

@@ -5,13 +5,13 @@ import { checkFileHead, checkMetadata } from '../../model/metadata-rules.js'
 import { isPath } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import type { SignedVersion } from '../../model/signed-write.js'
-import { type RefusedResult, refusalError } from '../../state/command-result.js'
+import { refusalError } from '../../state/command-result.js'
 import { checkContentKind } from '../../state/package/register.js'
 import type { StateView } from '../../state/state-view.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { type PublishVerdict, publishClaims } from '../../trust/signature-check.js'
 import type { KnownCaller } from '../access/caller-check.js'
-import { Names } from '../access/names.js'
+import { withCause } from '../access/refusal-cause.js'
 import type { CallOptions, Principal, RegistryContext } from '../context.js'
 import { type EvaluationContext, evaluatePolicies } from '../policy/evaluate-policies.js'
 import { checkReadme } from './readme.js'
@@ -111,7 +111,7 @@ export async function checkPublisher(
   await using newest = await state.view({ deadlineMs })
   const refusal = newest.owners.refusal(ref, [signer])
   if (refusal === undefined) return newest.appliedIndex
-  throw refusalError(explained(new Names(newest).inRefusal(refusal), ref, known?.holder.account?.name))
+  throw refusalError(withCause(newest, refusal, ref, known?.keyId))
 }
 
 /**
@@ -170,24 +170,5 @@ async function checkOwnerAndQuota(
   }
   await using newest = await state.view()
   const refusal = refusalIn(newest)
-  if (refusal !== undefined)
-    throw refusalError(explained(new Names(newest).inRefusal(refusal), id, caller?.holder.account?.name))
-}
-
-/** Adds what apply cannot say, since its texts never change. */
-function explained(refusal: RefusedResult, ref: PackageRef, account: string | undefined): RefusedResult {
-  if (refusal.reason === 'NAME_NOT_RESERVED')
-    return { ...refusal, help: `${refusal.help}. That hides any package of this name in the upstream` }
-  if (account !== undefined && refusal.reason === 'NOT_OWNER')
-    return {
-      ...refusal,
-      help: `an owner or an admin can let you in: ggen-market access grant ${account} publisher ${packageKey(ref)}`,
-    }
-  if (account === undefined || refusal.reason !== 'NOT_ALLOWED' || refusal.details?.role !== 'publisher')
-    return refusal
-  return {
-    ...refusal,
-    message: `account ${account} may not publish ${packageKey(ref)}: this needs the role publisher there`,
-    help: refusal.help.replace('grant NAME', `grant ${account}`),
-  }
+  if (refusal !== undefined) throw refusalError(withCause(newest, refusal, id, caller?.keyId))
 }

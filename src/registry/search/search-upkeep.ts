@@ -1,3 +1,4 @@
+import { allRestricted } from '../../access/people/namespace-links.js'
 import type { RebuildReport } from '../../interface/search-engine.js'
 import { LIMITS } from '../../model/limit.js'
 import { pause } from '../../runtime/clock.js'
@@ -53,6 +54,6 @@ export function popularSearches(
 ): { readonly index: number; readonly searches: readonly PopularSearch[] } {
   if (demand.historyId !== undefined) checkHistory(demand.historyId, context.state.historyId, 'history_id')
   const limit = limitOf(demand.limit, LIMITS.suggestionsDefault, LIMITS.suggestionsMax)
-  const searches = context.searches.under(context.state.applied.access?.restricted).top(limit)
+  const searches = context.searches.under(allRestricted(context.state.applied.access)).top(limit)
   return { index: context.search.stats().appliedIndex, searches }
 }

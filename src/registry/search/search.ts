@@ -1,4 +1,5 @@
 import { isRestricted } from '../../access/authority.js'
+import { allRestricted } from '../../access/people/namespace-links.js'
 import type { RepositoryHit, SearchAnswer } from '../../interface/search-engine.js'
 import { listedRepository } from '../../model/image.js'
 import { isRepository, repositoryName } from '../../model/image-name.js'
@@ -71,7 +72,7 @@ export async function search(
     !settings?.restricted?.length ||
     (read === undefined && found.hits.some(({ key }) => !isRestricted({ settings }, parsePackageRef(key))))
   if (after === undefined && found.total > 0 && !found.relaxed && isOpen)
-    context.searches.under(settings?.restricted).count(read ?? withQualifiers(text, query))
+    context.searches.under(allRestricted(settings)).count(read ?? withQualifiers(text, query))
   const highlight = demand.highlight === true ? highlighter(query, found.read) : undefined
   await using view = await openView(context, { consistency: 'stale', minIndex: found.appliedIndex }, options)
   const hits: FoundPackage[] = []

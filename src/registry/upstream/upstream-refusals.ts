@@ -82,7 +82,7 @@ export function packageMissing(
     message: `neither this registry nor an upstream has the ${FORMATS[protocol].noun} ${quoted(name)}`,
     help:
       asked === undefined
-        ? 'check the name'
+        ? 'check the name. Public packages need an upstream, which an admin adds: ggen-market upstream add --help'
         : `check the name. The upstream ${asked.upstream} was asked, at ${asked.url}${asked.token === undefined ? '' : '. It may also answer so if its token has expired'}${group}`,
     details: asked === undefined ? {} : { upstream: asked.upstream },
   })

@@ -1,8 +1,8 @@
+import { namespacesWithLink } from '../../access/people/namespace-links.js'
 import type { Digest } from '../../model/content-hash.js'
 import { FORMAT_IDS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import { hasFiles } from '../../model/name-prefix.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
 import { formatQuotaScope } from '../../model/quota-scope.js'
 import { type RegistryUsage, USAGE_MS_MAX } from '../../model/registry-usage.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -44,6 +44,7 @@ export async function registryUsage(
     all.add('', archive)
   }
 
+  const { settings } = view.accessFacts().book
   for await (const { ref, versions } of view.storedRecords())
     for (const { version, hasContent } of versions) {
       await work.step()
@@ -55,7 +56,7 @@ export async function registryUsage(
         ? managerOf(ref)
         : ([managerOf(ref), ...PACKAGE_MANAGERS].find((each) => facts?.[each]) ?? FORMAT_IDS[0])
       for (const [at, content] of view.contents(id).entries())
-        add(namespaces, formatQuotaScope(namespacesOf(ref).at(-1)), format, {
+        add(namespaces, formatQuotaScope(namespacesWithLink(settings, ref).at(-1)), format, {
           ...content,
           isLaterFile: at > 0,
         })

@@ -230,6 +230,7 @@ import type { MemberGarbage as ggen_marketplace_v1_MemberGarbage, MemberGarbage_
 import type { MemberLag as ggen_marketplace_v1_MemberLag, MemberLag__Output as ggen_marketplace_v1_MemberLag__Output } from './ggen/marketplace/v1/MemberLag.js'
 import type { NamedFile as ggen_marketplace_v1_NamedFile, NamedFile__Output as ggen_marketplace_v1_NamedFile__Output } from './ggen/marketplace/v1/NamedFile.js'
 import type { NamedText as ggen_marketplace_v1_NamedText, NamedText__Output as ggen_marketplace_v1_NamedText__Output } from './ggen/marketplace/v1/NamedText.js'
+import type { NamespaceLink as ggen_marketplace_v1_NamespaceLink, NamespaceLink__Output as ggen_marketplace_v1_NamespaceLink__Output } from './ggen/marketplace/v1/NamespaceLink.js'
 import type { NamespaceQuota as ggen_marketplace_v1_NamespaceQuota, NamespaceQuota__Output as ggen_marketplace_v1_NamespaceQuota__Output } from './ggen/marketplace/v1/NamespaceQuota.js'
 import type { NodeStatus as ggen_marketplace_v1_NodeStatus, NodeStatus__Output as ggen_marketplace_v1_NodeStatus__Output } from './ggen/marketplace/v1/NodeStatus.js'
 import type { NodeVerification as ggen_marketplace_v1_NodeVerification, NodeVerification__Output as ggen_marketplace_v1_NodeVerification__Output } from './ggen/marketplace/v1/NodeVerification.js'
@@ -705,6 +706,7 @@ export interface Messages {
   'ggen.marketplace.v1.MemberLag': { input: ggen_marketplace_v1_MemberLag; output: ggen_marketplace_v1_MemberLag__Output }
   'ggen.marketplace.v1.NamedFile': { input: ggen_marketplace_v1_NamedFile; output: ggen_marketplace_v1_NamedFile__Output }
   'ggen.marketplace.v1.NamedText': { input: ggen_marketplace_v1_NamedText; output: ggen_marketplace_v1_NamedText__Output }
+  'ggen.marketplace.v1.NamespaceLink': { input: ggen_marketplace_v1_NamespaceLink; output: ggen_marketplace_v1_NamespaceLink__Output }
   'ggen.marketplace.v1.NamespaceQuota': { input: ggen_marketplace_v1_NamespaceQuota; output: ggen_marketplace_v1_NamespaceQuota__Output }
   'ggen.marketplace.v1.NodeStatus': { input: ggen_marketplace_v1_NodeStatus; output: ggen_marketplace_v1_NodeStatus__Output }
   'ggen.marketplace.v1.NodeVerification': { input: ggen_marketplace_v1_NodeVerification; output: ggen_marketplace_v1_NodeVerification__Output }

@@ -27,7 +27,8 @@ import { readKey } from '../package/signing-keys.js'
 import { importAdvisories } from '../policy/advisories.js'
 import { changePlugins } from '../policy/pinned-plugins.js'
 import { changePolicy, changeRetention } from '../policy/policies.js'
-import { writeQuota } from '../policy/quota.js'
+import { addUse, writeQuota } from '../policy/quota.js'
+import { noteRuleChange } from '../policy/rules-index.js'
 import { takeDown } from '../takedown/apply-takedown.js'
 import { recordAccessChange } from '../transparency/record-event.js'
 import { changeMove, MOVES_CLUSTER_VERSION } from '../upstream/moved-packages.js'
@@ -127,6 +128,11 @@ function makeSigned(
     keyIdOf,
     configuration === undefined ? [] : approvalOf(configuration),
   )
+  if (changed && change.action === 'linkPrefix') {
+    // Versions that were checked by the rules before are checked again.
+    noteRuleChange(writer, index)
+    addUse(writer, change.scope.namespace, 0, 0)
+  }
   if (change.action === 'invite') replaceInvitations(context, change.name)
   if (change.action === 'setIssuer' || change.action === 'removeIssuer')
     removeStaleClientSecret(writer, change.issuer)

@@ -3,6 +3,7 @@ import { CLIENT_SECRETS_CLUSTER_VERSION } from '../../access/client-secret.js'
 import { JsonFields } from '../../access/json-fields.js'
 import { isMoveChange } from '../../access/move-change.js'
 import { ONE_TIME_CLUSTER_VERSION } from '../../access/one-time-token.js'
+import { LINKS_CLUSTER_VERSION } from '../../access/people/namespace-links.js'
 import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/people-change.js'
 import { isRetentionChange, RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
 import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
@@ -53,6 +54,7 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
 
 function firstVersionWith(action: string): number {
   if (action === 'setClientSecret') return CLIENT_SECRETS_CLUSTER_VERSION
+  if (action === 'linkPrefix' || action === 'unlinkPrefix') return LINKS_CLUSTER_VERSION
   if (isMoveChange({ action })) return MOVES_CLUSTER_VERSION
   if (isPeopleChange({ action })) return PEOPLE_CLUSTER_VERSION
   if (isRoutingChange({ action }) || isLockPinChange({ action })) return UPSTREAM_GROUPS_CLUSTER_VERSION

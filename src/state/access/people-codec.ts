@@ -1,6 +1,7 @@
 import { formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
 import type { AccessSettings, Account, AccountKey } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
+import type { NamespaceLink } from '../../access/people/namespace-links.js'
 import { ROLES, type Role } from '../../access/role.js'
 import type { Decoder, Encoder } from '../../model/codec.js'
 import type { Namespace } from '../../model/package-id.js'
@@ -71,8 +72,8 @@ export function withKeyTail(input: Decoder, key: AccountKey): AccountKey {
   return { ...key, token: key.token && { ...key.token, backup, createdBy }, invitation }
 }
 
-export function hasSettingsTail({ backupsConfirmed, restricted, ssoRules }: AccessSettings): boolean {
-  return isSet(backupsConfirmed, restricted, ssoRules)
+export function hasSettingsTail({ backupsConfirmed, restricted, ssoRules, links }: AccessSettings): boolean {
+  return isSet(backupsConfirmed, restricted, ssoRules, links)
 }
 
 export function encodeSettingsTail(out: Encoder, settings: AccessSettings): void {
@@ -84,6 +85,14 @@ export function encodeSettingsTail(out: Encoder, settings: AccessSettings): void
       out.list(teams, ({ group, team, index }) => out.text(group).text(team).uint(index))
     }),
   )
+  // From cluster version 5 on.
+  if (settings.links !== undefined)
+    out.list(settings.links, ({ prefix, namespace, index }) =>
+      out
+        .text(prefix)
+        .text(namespace ?? '')
+        .uint(index),
+    )
 }
 
 export function decodeSettingsTail(input: Decoder): Partial<AccessSettings> {
@@ -106,5 +115,14 @@ export function decodeSettingsTail(input: Decoder): Partial<AccessSettings> {
         })),
       })),
     ),
+    ...(input.remaining > 0 && { links: input.list(() => decodeLink(input)) }),
+  }
+}
+
+function decodeLink(input: Decoder): NamespaceLink {
+  return {
+    prefix: input.text() as Namespace,
+    namespace: (input.text() || undefined) as Namespace | undefined,
+    index: input.uint(),
   }
 }

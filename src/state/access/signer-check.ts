@@ -1,12 +1,12 @@
 import { type AccessScope, formatAccessScope } from '../../access/access-scope.js'
 import type { AccessContext } from '../../access/access-store.js'
 import { holderOf, isHiddenFrom, isRestricted, publishes } from '../../access/authority.js'
+import { namespacesWithLink } from '../../access/people/namespace-links.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { unlessRefused } from '../../model/error.js'
 import { isRepository } from '../../model/image-name.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
 import { type RefusedResult, refusalOf, refused } from '../command-result.js'
 import { checkKeyId, notOwner, type Ownership } from '../package/ownership.js'
 import { readPolicy } from '../policy/policies.js'
@@ -98,7 +98,7 @@ export function checkSignerCount(
   signers: readonly VerifiedKey[],
   ownership: Ownership | undefined,
 ): RefusedResult | undefined {
-  const scopes = [...namespacesOf(ref), EVERYWHERE] as const
+  const scopes = [...namespacesWithLink(facts.book.settings, ref), EVERYWHERE] as const
   const signersMin = Math.max(...scopes.map((scope) => readPolicy(reader, scope).signersMin))
   if (signersMin < 2) return undefined
   const owners = ownersOf(ref, ownership)

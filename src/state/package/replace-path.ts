@@ -1,10 +1,12 @@
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
+import { linkOf } from '../../access/people/namespace-links.js'
 import type { PolicyScope } from '../../access/policy-scope.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { isPath, versionsOf, withoutPrefix } from '../../model/name-prefix.js'
 import type { PackageId } from '../../model/package-id.js'
 import { namespacesOf } from '../../model/prefix-scope.js'
+import { readAccessSettings } from '../access/state-access-store.js'
 import type { RefusedResult } from '../command-result.js'
 import { refused } from '../command-result.js'
 import { readPolicy } from '../policy/policies.js'
@@ -27,7 +29,11 @@ export function checkReplacing(reader: StateReader, id: PackageId): RefusedResul
       help: 'publish a higher one',
     })
   const scopes = namespacesOf(id).filter((scope) => scope !== undefined)
-  if (([...scopes, EVERYWHERE] as const).some((scope) => allowsReplacing(reader, scope, id))) return undefined
+  if (([...scopes, EVERYWHERE] as const).some((scope) => fitsAny(reader, scope, pathIn(scope, id))))
+    return undefined
+  const link = linkOf(readAccessSettings(reader), id)
+  if (link?.namespace !== undefined && fitsAny(reader, link.namespace, pathIn(link.prefix, id)))
+    return undefined
   const widest = scopes.at(-2) ?? EVERYWHERE
   // The command replaces the list.
   const patterns = [...readPolicy(reader, widest).replaceable, pathIn(widest, id)]
@@ -40,8 +46,9 @@ export function checkReplacing(reader: StateReader, id: PackageId): RefusedResul
   })
 }
 
-function allowsReplacing(reader: StateReader, scope: NonNullable<PolicyScope>, id: PackageId): boolean {
-  return readPolicy(reader, scope).replaceable.some((pattern) => fitsPattern(pattern, pathIn(scope, id)))
+/** Whether the rule of a scope lets a path be replaced. */
+function fitsAny(reader: StateReader, scope: NonNullable<PolicyScope>, path: string): boolean {
+  return readPolicy(reader, scope).replaceable.some((pattern) => fitsPattern(pattern, path))
 }
 
 /** Returns the part of a path that follows a scope. */

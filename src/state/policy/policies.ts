@@ -1,4 +1,5 @@
 import { type CleanupRule, cleanupRuleOf } from '../../access/image-rules.js'
+import { linksOf } from '../../access/people/namespace-links.js'
 import type { PolicyChange } from '../../access/policy-change.js'
 import { NO_CONDITIONS, type RetentionChange, type RetentionRule } from '../../access/policy-retention.js'
 import { EVERYWHERE, type PolicyScope } from '../../access/policy-scope.js'
@@ -119,7 +120,11 @@ export function changeRetention(
     set !== undefined && JSON.stringify(of(set)) === JSON.stringify(of(given)) && !isSuspended(writer, set)
   if (change.action === 'setRetentionRule') {
     if (oldCleanup !== undefined) throw otherKind(change, 'images')
-    if (stands<RetentionRule>(old, change, ruleOf)) return false
+    // Set again, a rule reaches the prefixes that were linked since.
+    const isBeforeLink = linksOf(readAccessSettings(writer), change.namespace).some(
+      (link) => link.index > (old?.setIndex ?? 0),
+    )
+    if (!isBeforeLink && stands<RetentionRule>(old, change, ruleOf)) return false
     retention.push({ ...ruleOf(change), ...signed })
   } else if (change.action === 'setCleanupRule') {
     if (old !== undefined) throw otherKind(change, 'packages')

@@ -1,4 +1,5 @@
-import { retentionScopesOf } from '../../access/authority.js'
+import { retentionReaches } from '../../access/authority.js'
+import { namespacesWithLink } from '../../access/people/namespace-links.js'
 import { defined } from '../../model/assert.js'
 import type { PurgeCommand } from '../../model/command.js'
 import { decodePackageId } from '../../model/metadata-codec.js'
@@ -60,8 +61,9 @@ function purge(context: ApplyContext, facts: RetentionFacts, id: PackageId): boo
   const identity = versionsOf(id).identity(id.version)
   const listing = record?.versions.find(({ version }) => versionsOf(id).identity(version) === identity)
   if (record === undefined || listing === undefined || listing.unpublished) return false
-  const rules = retentionScopesOf({ settings: context.access }, id).flatMap((scope) =>
-    retentionRulesOf(readPolicy(writer, scope)),
+  const book = { settings: context.access }
+  const rules = namespacesWithLink(book.settings, id).flatMap((scope) =>
+    retentionRulesOf(readPolicy(writer, scope)).filter((rule) => retentionReaches(book, scope, rule, id)),
   )
   const rule = rules.find(
     (each) => !isSuspended(writer, each) && keptBy(each, record, facts)(listing) === undefined,

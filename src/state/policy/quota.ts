@@ -1,3 +1,11 @@
+import type { LinkSettings } from '../../access/people/namespace-links.js'
+import { linkAround, linksOf, namespacesWithLink } from '../../access/people/namespace-links.js'
+import { CRATES_NAMESPACE } from '../../formats/cargo/model/cargo-format.js'
+import {
+  CRATE_PREFIXES_CLUSTER_VERSION,
+  isCrate,
+  isCratePrefix,
+} from '../../formats/cargo/model/crate-prefix.js'
 import type { Decoder } from '../../model/codec.js'
 import type { Quota, QuotaCommand } from '../../model/command.js'
 import { isRepository } from '../../model/image-name.js'
@@ -5,9 +13,11 @@ import { decodePackageId } from '../../model/metadata-codec.js'
 import { type Namespace, namespaceRuleOf, type PackageRef } from '../../model/package-id.js'
 import { isPrefixScope, namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import { readAccessSettings } from '../access/state-access-store.js'
 import type { ApplyContext } from '../apply-context.js'
 import { type CommandResult, type RefusedResult, refusalOf, refused } from '../command-result.js'
 import { keys, ranges, successor, TABLE } from '../key-layout.js'
+import { readNumber } from '../meta.js'
 import { checkNormal } from '../package/name-check.js'
 import { readVersion } from '../package/versions.js'
 import type { RangeReader } from '../range-reader.js'
@@ -58,8 +68,15 @@ export function checkQuota(
   sizeBytes: number,
   newVersions: 0 | 1 = 1,
 ): RefusedResult | undefined {
-  for (const scope of namespacesOf(ref)) {
-    const { bytes, versions, bytesMax, versionsMax } = readUse(reader, scope)
+  const settings = readAccessSettings(reader)
+  for (const scope of namespacesWithLink(settings, ref)) {
+    const own = readUse(reader, scope)
+    if (own.bytesMax === undefined && own.versionsMax === undefined) continue
+    const { bytes, versions, bytesMax, versionsMax } = withLinkedUse(
+      (prefix) => readUse(reader, prefix),
+      settings,
+      own,
+    )
     const exceeds = (unit: string, used: number, offered: number, limit: number | undefined) =>
       limit === undefined || used + offered <= limit
         ? undefined
@@ -70,6 +87,25 @@ export function checkQuota(
     if (refusal !== undefined) return refusal
   }
   return undefined
+}
+
+/** Adds to the use of a namespace that of its linked prefixes, without the longer prefixes in those that have links of their own. */
+function withLinkedUse(
+  useOf: (prefix: Namespace) => NamespaceUse,
+  settings: LinkSettings | undefined,
+  use: NamespaceUse,
+): NamespaceUse {
+  if (use.scope === undefined) return use
+  let { bytes, versions } = use
+  for (const { prefix, namespace } of settings?.links ?? []) {
+    const isOwn = namespace === use.scope
+    const isInOwn = linkAround(settings, prefix)?.namespace === use.scope
+    if (isOwn === isInOwn) continue
+    const part = useOf(prefix)
+    bytes += isOwn ? part.bytes : -part.bytes
+    versions += isOwn ? part.versions : -part.versions
+  }
+  return { ...use, bytes, versions }
 }
 
 /** Counts one more version of a package. */
@@ -90,8 +126,30 @@ export function releaseBytes(writer: StateWriter, ref: PackageRef, sizeBytes: nu
 /** Also prefixes without a quota count, so that one set later knows their use. */
 export function countUse(writer: StateWriter, ref: PackageRef, bytes: number, versions: number): void {
   for (const scope of namespacesOf(ref)) {
-    const before = readUse(writer, scope)
-    writeUse(writer, { ...before, bytes: before.bytes + bytes, versions: before.versions + versions })
+    if (
+      isCratePrefix(scope) &&
+      (readNumber(writer, keys.clusterVersion()) ?? 0) < CRATE_PREFIXES_CLUSTER_VERSION
+    )
+      continue
+    addUse(writer, scope, bytes, versions)
+  }
+}
+
+/** Also makes a namespace appear in the list, with 0 and 0. */
+export function addUse(writer: StateWriter, scope: QuotaScope, bytes: number, versions: number): void {
+  const before = readUse(writer, scope)
+  writeUse(writer, { ...before, bytes: before.bytes + bytes, versions: before.versions + versions })
+}
+
+/** Counts the crates up to an index for their prefixes. Runs once, as {@link countAll} does, and only in a registry with crates. */
+export function countCratePrefixes(writer: StateWriter, lastIndex: number): void {
+  let left = readUse(writer, CRATES_NAMESPACE).versions
+  for (let index = lastIndex; index > 0 && left > 0; index--) {
+    const id = readBody(writer, keys.recent(index), decodePackageId)
+    if (id === undefined || !isCrate(id.namespace, id.name)) continue
+    left--
+    const sizeBytes = readVersion(writer, id)?.content?.sizeBytes ?? 0
+    for (const scope of namespacesOf(id)) if (isCratePrefix(scope)) addUse(writer, scope, sizeBytes, 1)
   }
 }
 
@@ -202,7 +260,7 @@ export class StoredQuotas {
       const use = decodeBody(key, body, decodeUse)
       const isAlways = !isPrefixScope(use.scope) || (use.bytesMax ?? use.versionsMax) !== undefined
       if (!isAlways && namespacesOf({ namespace: use.scope }).length > 1) continue
-      const visible = this.#withoutHidden(use)
+      const visible = this.#visible(use)
       if ((isAlways || visible.versions > 0) && found.push(visible) >= limit) break
     }
     return found
@@ -214,12 +272,18 @@ export class StoredQuotas {
   }
 
   use(scope: QuotaScope): NamespaceUse {
-    const use = readUse(this.reader, scope)
-    return use.versions === 0 ? use : this.#withoutHidden(use)
+    return this.#visible(readUse(this.reader, scope))
+  }
+
+  #visible(use: NamespaceUse): NamespaceUse {
+    const settings = readAccessSettings(this.reader)
+    const shown = this.#withoutHidden(use)
+    if (linksOf(settings, use.scope).length === 0) return shown
+    return withLinkedUse((prefix) => this.#withoutHidden(readUse(this.reader, prefix)), settings, shown)
   }
 
   #withoutHidden(use: NamespaceUse): NamespaceUse {
-    if (this.hiding === undefined || !isPrefixScope(use.scope)) return use
+    if (this.hiding === undefined || use.scope === undefined || use.versions === 0) return use
     const { hidden, all } = this.hiding
     let { bytes, versions } = use
     for (const namespace of hidden) {

@@ -103,7 +103,9 @@ export class StoredUpstreams {
   isRestricted({ protocol, name }: UpstreamNamed): boolean {
     const text = protocol === 'oci' ? name : FORMATS[protocol].qualifiedName(name)
     const [, namespace] = /^@?([^/]+)\//.exec(text.toLowerCase()) ?? []
-    const scope = (hasFiles({ name: text }) ? { name: normalPattern(text) } : { namespace }) as AccessScope
+    // The name decides about the prefixes of a crate.
+    const inNamespace = protocol === 'oci' ? { namespace } : { namespace, name }
+    const scope = (hasFiles({ name: text }) ? { name: normalPattern(text) } : inNamespace) as AccessScope
     return isRestricted({ settings: readAccessSettings(this.reader) }, scope)
   }
 

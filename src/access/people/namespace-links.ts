@@ -1,0 +1,140 @@
+// Formats without namespaces have prefixes, such as `pypi:acme-*`. A link makes the names of one prefix part of a namespace.
+// Apply uses this file, so its results and texts never change.
+import { MarketplaceError } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
+import type { Namespace } from '../../model/package-id.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
+import { type AccessScope, coversScope } from '../access-scope.js'
+import { tooMany } from '../change-refusal.js'
+
+/** The first cluster version with links. */
+export const LINKS_CLUSTER_VERSION = 5
+
+export interface NamespaceLink {
+  readonly prefix: Namespace
+  /** Undefined if it was unlinked while a shorter prefix had a link. Its names then do not fall to that namespace. */
+  readonly namespace: Namespace | undefined
+  /** Log index of the signed change. Tokens and retention rules from before it do not reach the prefix. */
+  readonly index: number
+}
+
+/** The part of the access settings that links are about. */
+export interface LinkSettings {
+  /** Sorted by prefix. */
+  readonly links?: readonly NamespaceLink[] | undefined
+  readonly restricted?: readonly Namespace[] | undefined
+}
+
+const byPrefix = new WeakMap<readonly NamespaceLink[], ReadonlyMap<string | undefined, NamespaceLink>>()
+
+/** Returns the link that decides about a package or a prefix: that of the longest prefix around it. */
+export function linkOf(settings: LinkSettings | undefined, scope: AccessScope): NamespaceLink | undefined {
+  const links = settings?.links
+  if (links === undefined) return undefined
+  const known = byPrefix.get(links) ?? new Map(links.map((link) => [link.prefix, link]))
+  byPrefix.set(links, known)
+  return known.get(namespacesOf(scope).find((prefix) => known.has(prefix)))
+}
+
+/** Returns the link through which a namespace covers a scope; undefined if there is none. */
+export function linkBetween(
+  settings: LinkSettings | undefined,
+  outer: AccessScope,
+  inner: AccessScope,
+): NamespaceLink | undefined {
+  if (outer.namespace === undefined || outer.name !== undefined) return undefined
+  const link = linkOf(settings, inner)
+  return link?.namespace === outer.namespace ? link : undefined
+}
+
+/** Whether one scope covers another one, by itself or through a link. */
+export function coversWithLinks(
+  settings: LinkSettings | undefined,
+  outer: AccessScope,
+  inner: AccessScope,
+): boolean {
+  return coversScope(outer, inner) || linkBetween(settings, outer, inner) !== undefined
+}
+
+/** As `namespacesOf`, followed by the linked namespace. */
+export function namespacesWithLink(
+  settings: LinkSettings | undefined,
+  scope: AccessScope,
+): readonly (Namespace | undefined)[] {
+  const linked = linkOf(settings, scope)?.namespace
+  return linked === undefined ? namespacesOf(scope) : [...namespacesOf(scope), linked]
+}
+
+export function linksOf(
+  settings: LinkSettings | undefined,
+  namespace: Namespace | undefined,
+): NamespaceLink[] {
+  if (namespace === undefined) return []
+  return (settings?.links ?? []).filter((link) => link.namespace === namespace)
+}
+
+/** Returns the link of the next shorter prefix. */
+export function linkAround(settings: LinkSettings | undefined, prefix: Namespace): NamespaceLink | undefined {
+  const [, shorter] = namespacesOf({ namespace: prefix })
+  return shorter && linkOf(settings, { namespace: shorter })
+}
+
+const restrictedLists = new WeakMap<LinkSettings, readonly Namespace[]>()
+
+/** Returns the restricted scopes, with the prefixes of restricted namespaces. The same settings give the same list. */
+export function allRestricted(settings: LinkSettings | undefined): readonly Namespace[] | undefined {
+  if (settings?.links === undefined || settings.restricted === undefined) return settings?.restricted
+  const known = restrictedLists.get(settings)
+  if (known !== undefined) return known
+  const prefixes = settings.restricted.flatMap((each) => linksOf(settings, each).map(({ prefix }) => prefix))
+  const all = [...new Set([...settings.restricted, ...prefixes])].sort()
+  restrictedLists.set(settings, all)
+  return all
+}
+
+/** Returns the settings with one more link. @throws NAME_TAKEN, LIMIT_EXCEEDED */
+export function withLink<Settings extends LinkSettings>(settings: Settings, link: NamespaceLink): Settings {
+  const { links = [] } = settings
+  const before = links.find(({ prefix }) => prefix === link.prefix)
+  if (before?.namespace !== undefined) throw prefixTaken(before)
+  if (links.length >= LIMITS.linkedPrefixesMax)
+    throw tooMany('the registry', 'linked prefixes', LIMITS.linkedPrefixesMax)
+  return replaced(settings, link.prefix, link)
+}
+
+export function prefixTaken({ prefix, namespace }: NamespaceLink): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'NAME_TAKEN',
+    field: 'arguments.prefix',
+    message: `${prefix} belongs to @${namespace}`,
+    help: `choose other prefixes with \`ggen-market namespace link\`, or free this one: ggen-market namespace unlink ${namespace} '${prefix}'`,
+  })
+}
+
+/** Returns the settings without a link that they have. */
+export function withoutLink<Settings extends LinkSettings>(
+  settings: Settings,
+  { prefix, index }: NamespaceLink,
+): Settings {
+  const isInside = linkAround(settings, prefix) !== undefined
+  return replaced(settings, prefix, isInside ? { prefix, namespace: undefined, index } : undefined)
+}
+
+/** A prefix that was restricted with its namespace is restricted by itself afterwards, so no change of links opens anything. */
+function replaced<Settings extends LinkSettings>(
+  settings: Settings,
+  prefix: Namespace,
+  link: NamespaceLink | undefined,
+): Settings {
+  const before = linkOf(settings, { namespace: prefix })?.namespace
+  const { restricted } = settings
+  const wasRestricted = before !== undefined && restricted?.includes(before) === true
+  const others = (settings.links ?? []).filter((each) => each.prefix !== prefix)
+  const links =
+    link === undefined ? others : [...others, link].sort((one, other) => (one.prefix < other.prefix ? -1 : 1))
+  return {
+    ...settings,
+    links: links.length === 0 ? undefined : links,
+    restricted: wasRestricted ? [...new Set([...restricted, prefix])].sort() : restricted,
+  }
+}

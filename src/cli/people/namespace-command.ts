@@ -1,0 +1,181 @@
+import type { Command } from 'commander'
+import { linksOf, prefixTaken } from '../../access/people/namespace-links.js'
+import {
+  affectsOthers,
+  changesOf,
+  type LinkPlan,
+  planLinks,
+  usualPrefixes,
+} from '../../client/namespace-plan.js'
+import { MarketplaceError } from '../../model/error.js'
+import { type Namespace, toNamespace } from '../../model/package-id.js'
+import { namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
+import { quoted } from '../../model/quoted.js'
+import { bareNamespace, withStar } from '../../model/typed-namespace.js'
+import { type AddCommand, example } from '../add-command.js'
+import type { CommandContext } from '../command-context.js'
+
+interface LinkOptions {
+  readonly dryRun?: true
+  readonly yes?: true
+}
+
+const NAME = 'The namespace, such as acme'
+const PREFIX = "such as 'pypi:acme-*', 'cargo:acme-*' or file:acme/"
+
+/** `ggen-market namespace` */
+export const namespaceCommand: AddCommand = (parent, context) => {
+  const namespace = parent
+    .command('namespace')
+    .description(
+      'Give a team its names in every format. A role, token, restriction, rule, quota or webhook for the namespace covers them all.',
+    )
+  const create = namespace
+    .command('create')
+    .summary('Reserve the names of a team in every format')
+    .description(
+      'Reserve @NAME/* and oci:NAME/*, and link and reserve cargo:NAME-*, pypi:NAME-* and file:NAME/. It asks first if that touches existing roles or packages.',
+    )
+    .argument('<name>', NAME)
+  withLinkOptions(create)
+    .addHelpText('after', example('namespace create acme', 'access grant developers publisher @acme'))
+    .action((name, options, command) => link(context(command), name, undefined, options))
+  const linkCommand = namespace
+    .command('link')
+    .description('Link and reserve more prefixes')
+    .argument('<name>', NAME)
+    .argument('<prefixes...>', `Beginnings of names, ${PREFIX}`)
+  withLinkOptions(linkCommand)
+    .addHelpText('after', example("namespace link acme 'pypi:shop-*'"))
+    .action((name, prefixes, options, command) => link(context(command), name, prefixes, options))
+  namespace
+    .command('unlink')
+    .description('Take a prefix out of a namespace. Its packages, reservation and restriction stay.')
+    .argument('<name>', NAME)
+    .argument('<prefix>', `A linked prefix, ${PREFIX}`)
+    .addHelpText('after', example("namespace unlink acme 'pypi:shop-*'"))
+    .action((name, prefix, _, command) => unlink(context(command), name, prefix))
+  namespace
+    .command('list')
+    .description('List the namespaces that have linked prefixes')
+    .addHelpText('after', example('namespace list'))
+    .action((_, command) => list(context(command)))
+}
+
+function withLinkOptions(command: Command): Command {
+  return command
+    .option('--dry-run', 'Show what would happen, and change nothing')
+    .option('--yes', 'Do not ask')
+}
+
+/** @param given undefined for the usual prefixes */
+async function link(
+  context: CommandContext,
+  name: string,
+  given: readonly string[] | undefined,
+  options: LinkOptions,
+): Promise<void> {
+  const { output } = context
+  const namespace = parseNamespace(name)
+  const { links } = await context.withCluster(({ people }) => people.settings())
+  const wanted = given?.map(parsePrefix) ?? usualPrefixes(namespace)
+  // `a_b` and `a-b` are two namespaces, but in most formats they have the same prefix.
+  const taken = links.find(
+    (each) => wanted.includes(each.prefix) && (each.namespace ?? namespace) !== namespace,
+  )
+  if (taken !== undefined) throw prefixTaken(taken)
+
+  const plan = await context.withCluster((client) => planLinks(client, namespace, wanted))
+  const effects = effectLines(plan)
+  if (options.dryRun)
+    return output.result({ ...plan, dryRun: true }, [
+      `dry run: would give @${namespace} ${wanted.join(', ')}`,
+      ...effects,
+    ])
+  if (!output.json) for (const line of effects) output.note(line)
+  if (affectsOthers(plan) && !options.yes && (await context.confirm('Go on?')) !== true)
+    throw new MarketplaceError({
+      reason: 'CANCELLED',
+      message: 'nothing was linked or reserved',
+      help: 'use --yes to do it without a question',
+    })
+
+  const changes = changesOf(plan)
+  for (const change of changes) await context.changeAccess(change)
+  const prefixes = new Set([...linksOf({ links }, namespace).map(({ prefix }) => prefix), ...wanted])
+  output.result({ ...plan, changed: changes.length > 0 }, [namesLine(namespace, [...prefixes])])
+  if (given === undefined && !output.json)
+    output.note(
+      `to let an account or team publish them: ggen-market access grant NAME publisher @${namespace}`,
+    )
+}
+
+function effectLines({ namespace, prefixes, gains, hides, isRestricted }: LinkPlan): string[] {
+  const lines: string[] = []
+  for (const { prefix, packages, hasMorePackages, takenFrom, staysRestricted } of prefixes) {
+    if (packages.length > 0)
+      lines.push(
+        `${prefix} has packages, whose owners stay: ${packages.join(', ')}${hasMorePackages ? ' and more' : ''}`,
+      )
+    if (takenFrom !== undefined) lines.push(`${prefix} is no longer part of @${takenFrom} afterwards`)
+    if (staysRestricted)
+      lines.push(`${prefix} stays restricted by itself, so roles in @${namespace} give nothing there`)
+    else if (isRestricted) lines.push(`${prefix} becomes restricted, as @${namespace} is`)
+  }
+  if (gains.length > 0)
+    lines.push(
+      `these roles in @${namespace} then hold in the prefixes too: ${gains.map(({ name, role }) => `${name} (${role})`).join(', ')}`,
+      `tokens, trusted CI jobs and retention rules for @${namespace} reach the prefixes only if you make them again`,
+    )
+  if (hides.length > 0)
+    lines.push(`projects install these from an upstream, and can no longer: ${hides.join(', ')}`)
+  return lines
+}
+
+async function unlink(context: CommandContext, name: string, text: string): Promise<void> {
+  const [namespace, prefix] = [parseNamespace(name), parsePrefix(text)]
+  const { changed, index } = await context.changeAccess({
+    action: 'unlinkPrefix',
+    scope: { namespace },
+    prefix,
+  })
+  context.output.result({ namespace, prefix, changed, index }, [
+    `${prefix} is ${changed ? 'no longer' : 'not'} part of @${namespace}`,
+  ])
+}
+
+async function list(context: CommandContext): Promise<void> {
+  const settings = await context.withCluster(({ people }) => people.settings())
+  const names = [...new Set(settings.links.flatMap(({ namespace }) => namespace ?? []))].sort()
+  const namespaces = names.map((name) => ({
+    name,
+    prefixes: linksOf(settings, name).map(({ prefix }) => prefix),
+  }))
+  const lines = namespaces.map(({ name, prefixes }) => namesLine(name, prefixes))
+  context.output.result(
+    { namespaces },
+    lines.length > 0
+      ? lines
+      : ['no namespace has linked prefixes. To make one: ggen-market namespace create NAME'],
+  )
+}
+
+function namesLine(namespace: Namespace, prefixes: readonly string[]): string {
+  return `@${namespace} has ${[`npm:@${namespace}/*`, `oci:${namespace}/*`, ...prefixes].join(', ')}`
+}
+
+function parseNamespace(text: string): Namespace {
+  return toNamespace(bareNamespace(text), 'NAME')
+}
+
+/** @throws INVALID_NAME */
+function parsePrefix(text: string): Namespace {
+  const prefix = withStar(text).endsWith('*') ? toNamespaceOrPrefix(withStar(text), 'PREFIX') : undefined
+  if (prefix !== undefined && namespacesOf({ namespace: prefix }).length > 1) return prefix
+  throw new MarketplaceError({
+    reason: 'INVALID_NAME',
+    field: 'PREFIX',
+    message: `${quoted(text)} is not a prefix that can be linked`,
+    help: `write one ${PREFIX}`,
+  })
+}

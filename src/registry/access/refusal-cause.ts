@@ -1,0 +1,76 @@
+// Apply stores its refusals, so their texts never change. What a caller needs beyond them is added here.
+
+import { formatAccessScope } from '../../access/access-scope.js'
+import type { AccessContext } from '../../access/access-store.js'
+import { holderOf, isInTokenScope, type KeyHolder, openLink, roleOfAccount } from '../../access/authority.js'
+import { linkBetween, linkOf } from '../../access/people/namespace-links.js'
+import { includesRole } from '../../access/role.js'
+import { unlessRefused } from '../../model/error.js'
+import { FORMATS, managerOf } from '../../model/format.js'
+import type { KeyId } from '../../model/metadata.js'
+import { type PackageRef, packageKey } from '../../model/package-id.js'
+import type { RefusedResult } from '../../state/command-result.js'
+import type { StateView } from '../../state/state-view.js'
+import { Names } from './names.js'
+
+/** Returns a refusal to publish or change a package with its real cause: the token, or the role of the account. */
+export function withCause(
+  view: StateView,
+  stored: RefusedResult,
+  ref: PackageRef,
+  signer: KeyId | undefined,
+): RefusedResult {
+  const refusal = new Names(view).inRefusal(stored)
+  if (refusal.reason === 'NAME_NOT_RESERVED')
+    return { ...refusal, help: `${refusal.help}. That hides any package of this name in the upstream` }
+  const facts = view.accessFacts()
+  const holder = signer && unlessRefused(() => holderOf(facts, signer))
+  const account = holder?.account?.name
+  if (holder === undefined || account === undefined || !isAboutRights(refusal)) return refusal
+
+  const scope = scopeToAskFor(facts, ref)
+  const grant = `ggen-market access grant ${account} publisher ${scope}`
+  const ofToken = tokenFault(facts, holder, ref)
+  if (ofToken !== undefined) {
+    const isService = holder.account?.kind === 'service'
+    const create = `ggen-market token create ${isService ? `${account} --service` : 'NAME'} --role publisher --scope ${scope}`
+    const hasRole = isService || includesRole(roleOfAccount(facts, holder, ref), 'publisher')
+    return {
+      ...refusal,
+      message: `this token of ${account} may not publish ${packageKey(ref)}: ${ofToken}`,
+      help: `${isService ? 'an admin can make' : 'make'} another token: ${create}${hasRole ? '' : `. The account needs a role too: ${grant}`}`,
+    }
+  }
+  if (refusal.reason === 'NOT_OWNER')
+    return {
+      ...refusal,
+      help: `an owner or an admin can let you in: ggen-market access grant ${account} publisher ${packageKey(ref)}`,
+    }
+  return {
+    ...refusal,
+    message: `account ${account} may not publish ${packageKey(ref)}: this needs the role publisher there`,
+    help: `an admin (${facts.book.settings?.admins.join(', ')}) can grant it: ggen-market access grant ${account} publisher ${packageKey(ref)}`,
+  }
+}
+
+export function isAboutRights({ reason, details }: RefusedResult): boolean {
+  return reason === 'NOT_OWNER' || (reason === 'NOT_ALLOWED' && details.role === 'publisher')
+}
+
+/** Says why the token of a holder cannot publish a package; undefined if it could, or if there is none. */
+function tokenFault({ book }: AccessContext, holder: KeyHolder, ref: PackageRef): string | undefined {
+  const token = holder.key?.token
+  if (token === undefined || token.purpose !== undefined) return undefined
+  if (!includesRole(token.role, 'publisher')) return 'it can only read'
+  if (isInTokenScope(book, holder, ref)) return undefined
+  const link = linkBetween(book.settings, token.scope, ref)
+  if (link === undefined) return `it is only for ${formatAccessScope(token.scope)}`
+  return `it is from before ${link.prefix} became part of @${link.namespace}`
+}
+
+/** Returns the namespace of a package, as commands take it, or else the package itself. */
+function scopeToAskFor({ book }: AccessContext, ref: PackageRef): string {
+  const linked = openLink(book, { namespace: linkOf(book.settings, ref)?.namespace }, ref)?.namespace
+  const namespace = linked ?? (FORMATS[managerOf(ref)].hasScopes ? ref.namespace : undefined)
+  return namespace === undefined ? packageKey(ref) : `@${namespace}`
+}

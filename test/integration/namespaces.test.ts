@@ -1,0 +1,154 @@
+// One namespace for all formats, from outside: with the commands of the manual, and each format's own requests.
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { AdminSite } from './admin-site.js'
+import { crateOf } from './crate-fixture.js'
+import { FIXTURES, type Fixture, type Send, type Upload } from './format-fixtures.js'
+
+const PATIENTLY = { timeout: 30_000, interval: 100 }
+let site: AdminSite
+
+beforeAll(async () => {
+  site = await AdminSite.start()
+})
+
+afterAll(() => site?.[Symbol.asyncDispose]())
+
+/** Runs a command that makes a token. */
+async function sendWith(line: string): Promise<Send> {
+  const authorization = `Bearer ${(await site.command(line)).token}`
+  return (path, init = {}) => site.get(path, { ...init, headers: { authorization, ...init.headers } })
+}
+
+const service = (name: string, scope: string) =>
+  sendWith(`token create ${name} --service --role publisher --scope ${scope}`)
+const said = async ({ answer }: Upload) => `${answer.status} ${await answer.text()}`
+
+async function publish(format: Fixture, send: Send, team: string, number = 1): Promise<Upload> {
+  const upload = await format.upload(send, team, number)
+  expect(await said(upload), format.id).toMatch(/^20[01] /)
+  return upload
+}
+
+/** Returns the commands that a refusal advises. */
+function adviceIn(refusal: string): string[] {
+  const found = refusal.matchAll(/ggen-market ((?:token|access) (?:(?!\. The)[^"\\\n])+)/g)
+  // A body can have the text twice, for two kinds of clients.
+  return [...new Set([...found].map(([, line = '']) => line.trim()))]
+}
+
+test('one token, webhook, restriction and quota cover every format', async () => {
+  const events: string[] = []
+  const server = createServer(async (request, response) =>
+    response.end(String(events.push(await text(request)))),
+  )
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  await site.command('namespace create acme')
+  await site.command(
+    `webhook add all http://127.0.0.1:${(server.address() as AddressInfo).port}/ --private --scope @acme`,
+  )
+  const [member, outsider] = [await service('ci', '@acme'), await service('stranger', '@other')]
+  const uploads: Upload[] = []
+  for (const format of FIXTURES) uploads.push(await publish(format, member, 'acme'))
+  const names = [
+    'acme/widget',
+    'crates/acme-widget',
+    'pypi:acme-widget',
+    'acme/gadget',
+    'file:acme/Dist/widget.zip',
+  ]
+  for (const name of names) await expect.poll(() => events.join(), PATIENTLY).toContain(name)
+  expect((await site.command('upstream list')).reserved).toEqual(
+    expect.arrayContaining(['@acme/*', 'cargo:acme-*', 'pypi:acme-*']),
+  )
+
+  const found = async (send: Send) => (await (await send('/api/v1/search?q=acme')).json()).total
+  await expect.poll(() => found(outsider), PATIENTLY).toBe(FIXTURES.length)
+  await site.command('access restrict @acme')
+  for (const { path } of uploads)
+    expect([(await member(path)).status, (await outsider(path)).status], path).toEqual([200, 404])
+  expect([await found(member), await found(outsider)]).toEqual([FIXTURES.length, 0])
+  expect(await (await outsider('/api/v1/packages')).json()).toMatchObject({ packages: [] })
+
+  await site.command(`cluster quota @acme --versions ${FIXTURES.length}`)
+  await site.command('policy set @acme --replaceable *')
+  for (const format of FIXTURES)
+    expect(await said(await format.upload(member, 'acme', 2)), format.id).toContain('quota of namespace acme')
+})
+
+test('a link to a namespace in use is shown first, and neither an earlier token nor an earlier rule reaches it', async () => {
+  const [admin, early] = [
+    await sendWith('token create mine --role publisher'),
+    await service('shop-ci', '@shop'),
+  ]
+  const files = FIXTURES.at(-1) as Fixture
+  await site.command('policy set file:shop/ --replaceable *')
+  for (const number of [1, 2]) await publish(files, admin, 'shop', number)
+  const rule = 'policy retention shop old --keep-last 1'
+  await site.command(`${rule} --yes`)
+
+  expect((await site.run('namespace create shop')).json.error.reason).toBe('CANCELLED')
+  const plan = await site.command('namespace create shop --dry-run')
+  expect(plan.gains).toEqual([{ name: 'shop-ci', role: 'publisher' }])
+  expect(plan.prefixes.flatMap(({ packages }: never) => packages)).toEqual([files.name('shop')])
+  await site.command('namespace create shop --yes')
+  expect(await said(await files.upload(early, 'shop', 3))).toMatch(
+    /^403 .*from before file:shop\/\* became part of @shop/,
+  )
+  expect((await site.command('policy preview shop')).versionCount).toBe(0)
+  expect((await site.command(`${rule} --dry-run`)).versionCount).toBe(1)
+  expect(await site.command(`${rule} --yes`)).toMatchObject({ changed: true })
+  expect((await site.command('policy preview shop')).versionCount).toBe(1)
+})
+
+test('reserving crates leaves the same names of npm to the upstream', async () => {
+  const server = createServer((_, response) => response.writeHead(404).end())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  expect(await site.said('/npm/web-vitals')).toMatch(/^404 .*upstream add/)
+  await site.command('namespace create web')
+  for (const format of ['npm', 'cargo']) {
+    await site.run(`upstream add ${format} ${address} --format ${format} --private-network`)
+    onTestFinished(() => site.command(`upstream remove ${format}`))
+  }
+  expect(await site.said('/npm/web-vitals')).toContain('The upstream npm was asked')
+  expect(await site.said('/cargo/index/we/b_/web_sys')).toContain('reserved')
+})
+
+describe.each(FIXTURES)('the advice of a refusal works for $id', (format) => {
+  const team = `advised${format.id}`
+  beforeAll(() => site.command(`namespace create ${team}`))
+
+  test('if the token is for another scope', async () => {
+    const refusal = await said(await format.upload(await service(`${team}-ci`, '@other'), team, 1))
+    expect(refusal).toContain('it is only for other/')
+    const [create = '', ...others] = adviceIn(refusal)
+    expect(others).toEqual([])
+    await publish(format, await sendWith(create), team)
+  })
+
+  test('if the account has no role', async () => {
+    const name = `${team}-late`
+    const send = await service(name, '*')
+    await site.command(`access grant ${name} publisher @other`)
+    await site.command(`access grant ${name} reader *`)
+    const [grant = ''] = adviceIn(await said(await format.upload(send, `${team}2`, 1)))
+    await site.command(grant)
+    await publish(format, send, `${team}2`)
+  })
+})
+
+test('a published .crate reaches cargo, and commands take its name with the format', async () => {
+  writeFileSync(join(site.work, 'tiny-0.1.0.crate'), await crateOf('tiny', '0.1.0'))
+  await site.command('publish tiny-0.1.0.crate')
+  expect(await site.said('/cargo/index/ti/ny/tiny')).toMatch(/^200 .*"vers":"0.1.0"/)
+  await site.command('yank cargo:tiny@0.1.0')
+  expect(await site.said('/cargo/index/ti/ny/tiny')).toContain('"yanked":true')
+})
