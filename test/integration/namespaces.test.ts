@@ -74,7 +74,7 @@ test('one token, webhook, restriction and quota cover every format', async () =>
   for (const { path } of uploads)
     expect([(await member(path)).status, (await outsider(path)).status], path).toEqual([200, 404])
   expect([await found(member), await found(outsider)]).toEqual([FIXTURES.length, 0])
-  expect(await (await outsider('/api/v1/packages')).json()).toMatchObject({ packages: [] })
+  expect(await (await outsider('/api/v1/packages')).json()).toEqual({ entries: [] })
 
   await site.command(`cluster quota @acme --versions ${FIXTURES.length}`)
   await site.command('policy set @acme --replaceable *')

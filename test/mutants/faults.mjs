@@ -645,15 +645,15 @@ export const FAULTS = [
     name: 'a token publishes outside its scope',
     runner: ['vitest', 'run', 'src/state/access'],
     file: 'src/access/authority.ts',
-    find: "!tokenCovers(holder, ref, 'publisher') || ",
+    find: "!tokenCovers(book, holder, ref, 'publisher') || ",
     replace: '',
   },
   {
     name: 'a publisher grants roles',
     runner: ['vitest', 'run', 'src/state/access'],
     file: 'src/access/authority.ts',
-    find: "if (includesRole(grantedRole(context, holder, scope), 'owner')) return true",
-    replace: "if (includesRole(grantedRole(context, holder, scope), 'reader')) return true",
+    find: "if (includesRole(roleOfAccount(context, { roles }, scope), 'owner')) return true",
+    replace: "if (includesRole(roleOfAccount(context, { roles }, scope), 'reader')) return true",
   },
   {
     name: 'the last admin can go',
