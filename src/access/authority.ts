@@ -9,7 +9,7 @@ import type { AccessContext, AccessReader, Account, AccountKey, GrantedRole } fr
 import type { AccountName } from './account-name.js'
 import { accountUntilMs, type HeldRole, rolesOf } from './people/membership.js'
 import type { NamespaceLink } from './people/namespace-links.js'
-import { linkBetween, linkOf } from './people/namespace-links.js'
+import { linkBetween, restrictingLink } from './people/namespace-links.js'
 import { includesRole, lesserRole, type Role } from './role.js'
 
 /** Whoever uses a key: an account, or only the key itself. */
@@ -127,7 +127,7 @@ export function retentionReaches(
 function restrictionOf({ settings }: Pick<AccessReader, 'settings'>, scope: AccessScope) {
   const restricted = settings?.restricted
   if (restricted === undefined) return undefined
-  const link = linkOf(settings, scope)
+  const link = restrictingLink(settings, scope)
   const linked =
     link?.namespace !== undefined && restricted.includes(link.namespace) ? link.prefix : undefined
   return namespacesOf(scope).find(

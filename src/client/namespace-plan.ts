@@ -1,7 +1,7 @@
 // What linking prefixes to a namespace would do, for an admin to see before signing it.
 
 import type { AccessChange } from '../access/access-change.js'
-import { linkOf, linksOf } from '../access/people/namespace-links.js'
+import { linkOf, linksOf, restrictingLink } from '../access/people/namespace-links.js'
 import { toUpstreamPattern } from '../access/upstream/upstream.js'
 import { covers, patternFor } from '../access/upstream/upstream-names.js'
 import { CARGO_PREFIX } from '../formats/cargo/model/crate-prefix.js'
@@ -29,6 +29,8 @@ export interface LinkPlan {
   readonly hides: readonly string[]
   /** Whether the namespace is restricted, and so the prefixes will be. */
   readonly isRestricted: boolean
+  /** The retention rules of the namespace. They purge nothing in the prefixes until they are set again. */
+  readonly retentionRules: readonly string[]
 }
 
 export interface PlannedPrefix {
@@ -47,7 +49,7 @@ export function usualPrefixes(namespace: Namespace): Namespace[] {
   const ofFiles = Object.values(FILE_FORMATS).map(
     ({ prefix, scopeSeparator }) => `${prefix}${namespace}${scopeSeparator}*`,
   )
-  return [`${CARGO_PREFIX}${namespace}-*`, ...ofFiles].flatMap(
+  return [`${CARGO_PREFIX}${namespace.replaceAll('.', '-')}-*`, ...ofFiles].flatMap(
     (text) => quietly(() => toNamespaceOrPrefix(text)) ?? [],
   )
 }
@@ -68,12 +70,16 @@ export async function planLinks(
       pageSize: PACKAGES_SHOWN_MAX,
     })
     const before = linkOf(settings, { namespace: prefix })?.namespace
+    const around = restrictingLink(settings, { namespace: prefix })?.namespace
     prefixes.push({
       prefix,
       packages: entries.map(({ id }) => qualifiedNameOf(id)),
       hasMorePackages: nextPageToken !== undefined,
       takenFrom: before === namespace ? undefined : before,
-      staysRestricted: [...namespacesOf({ namespace: prefix }), before].some(isRestricted),
+      staysRestricted: [
+        ...namespacesOf({ namespace: prefix }),
+        around === namespace ? undefined : around,
+      ].some(isRestricted),
     })
   }
   // The first pattern is for npm and for images.
@@ -85,6 +91,7 @@ export async function planLinks(
     gains: prefixes.length === 0 ? [] : await rolesIn(client, namespace),
     hides: await cachedPackagesIn(client, reserves),
     isRestricted: isRestricted(namespace),
+    retentionRules: prefixes.length === 0 ? [] : await retentionRulesIn(client, namespace),
   }
 }
 
@@ -110,6 +117,11 @@ async function rolesIn(client: MarketplaceClient, namespace: Namespace): Promise
   return accounts.flatMap(({ name, roles }) =>
     roles.filter((each) => each.scope === scope).map(({ role }) => ({ name, role })),
   )
+}
+
+async function retentionRulesIn(client: MarketplaceClient, namespace: Namespace): Promise<string[]> {
+  const { policies } = await client.policies.list()
+  return policies.find((each) => each.namespace === namespace)?.retentionRules.map(({ rule }) => rule) ?? []
 }
 
 async function cachedPackagesIn(client: MarketplaceClient, reserves: readonly string[]): Promise<string[]> {

@@ -97,7 +97,9 @@ test('a link to a namespace in use is shown first, and neither an earlier token 
   const plan = await site.command('namespace create shop --dry-run')
   expect(plan.gains).toEqual([{ name: 'shop-ci', role: 'publisher' }])
   expect(plan.prefixes.flatMap(({ packages }: never) => packages)).toEqual([files.name('shop')])
+  expect(plan.retentionRules).toEqual(['old'])
   await site.command('namespace create shop --yes')
+  expect(JSON.stringify(await site.command('access audit --scope @shop'))).toContain('prefix=file:shop/*')
   expect(await said(await files.upload(early, 'shop', 3))).toMatch(
     /^403 .*from before file:shop\/\* became part of @shop/,
   )
@@ -128,7 +130,7 @@ describe.each(FIXTURES)('the advice of a refusal works for $id', (format) => {
 
   test('if the token is for another scope', async () => {
     const refusal = await said(await format.upload(await service(`${team}-ci`, '@other'), team, 1))
-    expect(refusal).toContain('it is only for other/')
+    expect(refusal).toContain('it is only for @other')
     const [create = '', ...others] = adviceIn(refusal)
     expect(others).toEqual([])
     await publish(format, await sendWith(create), team)

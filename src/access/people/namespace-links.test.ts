@@ -116,6 +116,13 @@ describe('a prefix inside that of another namespace', () => {
     expect(readersOf('crates/acme-labs-a')).toEqual(['carl'])
   })
 
+  test('is hidden with the other one after it is unlinked, and can then be linked to that', async () => {
+    await at.all(link('labs', 'cargo:acme-labs-*'), restrict('acme/'), unlink('labs', 'cargo:acme-labs-*'))
+    expect(readersOf('crates/acme-labs-a')).not.toContain('carl')
+    await at.all(link('acme', 'cargo:acme-labs-*'))
+    expect(await at.publish('crates/acme-labs-a', 'bob')).toBe('ok')
+  })
+
   test('is not opened by being linked or unlinked', async () => {
     await at.all(restrict('acme/'), link('labs', 'cargo:acme-labs-*'))
     expect(readersOf('crates/acme-labs-a')).toEqual([])

@@ -79,6 +79,16 @@ export function linkAround(settings: LinkSettings | undefined, prefix: Namespace
   return shorter && linkOf(settings, { namespace: shorter })
 }
 
+/** Returns the link whose namespace hides a scope if it is restricted. An unlinked prefix is hidden with the linked one around it. */
+export function restrictingLink(
+  settings: LinkSettings | undefined,
+  scope: AccessScope,
+): NamespaceLink | undefined {
+  let link = linkOf(settings, scope)
+  while (link !== undefined && link.namespace === undefined) link = linkAround(settings, link.prefix)
+  return link
+}
+
 const restrictedLists = new WeakMap<LinkSettings, readonly Namespace[]>()
 
 /** Returns the restricted scopes, with the prefixes of restricted namespaces. The same settings give the same list. */
@@ -126,9 +136,10 @@ function replaced<Settings extends LinkSettings>(
   prefix: Namespace,
   link: NamespaceLink | undefined,
 ): Settings {
-  const before = linkOf(settings, { namespace: prefix })?.namespace
+  const before = restrictingLink(settings, { namespace: prefix })?.namespace
   const { restricted } = settings
-  const wasRestricted = before !== undefined && restricted?.includes(before) === true
+  const wasRestricted =
+    before !== undefined && before !== link?.namespace && restricted?.includes(before) === true
   const others = (settings.links ?? []).filter((each) => each.prefix !== prefix)
   const links =
     link === undefined ? others : [...others, link].sort((one, other) => (one.prefix < other.prefix ? -1 : 1))

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { linksOf, prefixTaken } from '../../access/people/namespace-links.js'
+import { linkAround, linksOf, prefixTaken } from '../../access/people/namespace-links.js'
 import {
   affectsOthers,
   changesOf,
@@ -9,7 +9,7 @@ import {
 } from '../../client/namespace-plan.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type Namespace, toNamespace } from '../../model/package-id.js'
-import { namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
+import { looksLikePrefix, namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import { quoted } from '../../model/quoted.js'
 import { bareNamespace, withStar } from '../../model/typed-namespace.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -110,7 +110,14 @@ async function link(
     )
 }
 
-function effectLines({ namespace, prefixes, gains, hides, isRestricted }: LinkPlan): string[] {
+function effectLines({
+  namespace,
+  prefixes,
+  gains,
+  hides,
+  isRestricted,
+  retentionRules,
+}: LinkPlan): string[] {
   const lines: string[] = []
   for (const { prefix, packages, hasMorePackages, takenFrom, staysRestricted } of prefixes) {
     if (packages.length > 0)
@@ -119,13 +126,19 @@ function effectLines({ namespace, prefixes, gains, hides, isRestricted }: LinkPl
       )
     if (takenFrom !== undefined) lines.push(`${prefix} is no longer part of @${takenFrom} afterwards`)
     if (staysRestricted)
-      lines.push(`${prefix} stays restricted by itself, so roles in @${namespace} give nothing there`)
+      lines.push(
+        `${prefix} stays restricted by itself, so roles in @${namespace} give nothing there. To end that afterwards: ggen-market access unrestrict '${prefix}'`,
+      )
     else if (isRestricted) lines.push(`${prefix} becomes restricted, as @${namespace} is`)
   }
-  if (gains.length > 0)
+  if (gains.length > 0 && prefixes.some(({ staysRestricted }) => !staysRestricted))
     lines.push(
       `these roles in @${namespace} then hold in the prefixes too: ${gains.map(({ name, role }) => `${name} (${role})`).join(', ')}`,
-      `tokens, trusted CI jobs and retention rules for @${namespace} reach the prefixes only if you make them again`,
+      `tokens and trusted CI jobs for @${namespace} reach the prefixes only if you make them again`,
+    )
+  if (retentionRules.length > 0)
+    lines.push(
+      `these retention rules reach the prefixes only if you set them again: ${retentionRules.join(', ')}`,
     )
   if (hides.length > 0)
     lines.push(`projects install these from an upstream, and can no longer: ${hides.join(', ')}`)
@@ -142,6 +155,11 @@ async function unlink(context: CommandContext, name: string, text: string): Prom
   context.output.result({ namespace, prefix, changed, index }, [
     `${prefix} is ${changed ? 'no longer' : 'not'} part of @${namespace}`,
   ])
+  const { restrictedScopes } = await context.withCluster(({ people }) => people.settings())
+  if (changed && restrictedScopes.includes(prefix) && !context.output.json)
+    context.output.note(
+      `it stays restricted by itself. To end that: ggen-market access unrestrict '${prefix}'`,
+    )
 }
 
 async function list(context: CommandContext): Promise<void> {
@@ -150,8 +168,15 @@ async function list(context: CommandContext): Promise<void> {
   const namespaces = names.map((name) => ({
     name,
     prefixes: linksOf(settings, name).map(({ prefix }) => prefix),
+    // Longer prefixes inside its own, which are unlinked or belong to others.
+    except: settings.links
+      .filter((each) => each.namespace !== name && linkAround(settings, each.prefix)?.namespace === name)
+      .map(({ prefix }) => prefix),
   }))
-  const lines = namespaces.map(({ name, prefixes }) => namesLine(name, prefixes))
+  const lines = namespaces.map(
+    ({ name, prefixes, except }) =>
+      namesLine(name, prefixes) + (except.length > 0 ? `; except ${except.join(', ')}` : ''),
+  )
   context.output.result(
     { namespaces },
     lines.length > 0
@@ -161,7 +186,7 @@ async function list(context: CommandContext): Promise<void> {
 }
 
 function namesLine(namespace: Namespace, prefixes: readonly string[]): string {
-  return `@${namespace} has ${[`npm:@${namespace}/*`, `oci:${namespace}/*`, ...prefixes].join(', ')}`
+  return `@${namespace} has ${[`npm:@${namespace}/*`, `oci:${namespace}/*`, ...prefixes.toSorted()].join(', ')}`
 }
 
 function parseNamespace(text: string): Namespace {
@@ -170,7 +195,7 @@ function parseNamespace(text: string): Namespace {
 
 /** @throws INVALID_NAME */
 function parsePrefix(text: string): Namespace {
-  const prefix = withStar(text).endsWith('*') ? toNamespaceOrPrefix(withStar(text), 'PREFIX') : undefined
+  const prefix = looksLikePrefix(withStar(text)) ? toNamespaceOrPrefix(withStar(text), 'PREFIX') : undefined
   if (prefix !== undefined && namespacesOf({ namespace: prefix }).length > 1) return prefix
   throw new MarketplaceError({
     reason: 'INVALID_NAME',

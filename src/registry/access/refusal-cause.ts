@@ -9,6 +9,7 @@ import { unlessRefused } from '../../model/error.js'
 import { FORMATS, managerOf } from '../../model/format.js'
 import type { KeyId } from '../../model/metadata.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
+import { isPrefixScope } from '../../model/prefix-scope.js'
 import type { RefusedResult } from '../../state/command-result.js'
 import type { StateView } from '../../state/state-view.js'
 import { Names } from './names.js'
@@ -64,7 +65,10 @@ function tokenFault({ book }: AccessContext, holder: KeyHolder, ref: PackageRef)
   if (!includesRole(token.role, 'publisher')) return 'it can only read'
   if (isInTokenScope(book, holder, ref)) return undefined
   const link = linkBetween(book.settings, token.scope, ref)
-  if (link === undefined) return `it is only for ${formatAccessScope(token.scope)}`
+  const { namespace, name } = token.scope
+  const isNamespace = name === undefined && !isPrefixScope(namespace)
+  if (link === undefined)
+    return `it is only for ${isNamespace ? `@${namespace}` : formatAccessScope(token.scope)}`
   return `it is from before ${link.prefix} became part of @${link.namespace}`
 }
 
