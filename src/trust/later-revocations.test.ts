@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { changes as made } from '../../test/state/access.js'
 import { people } from '../../test/state/people.js'
 import { type AccessChange, accessArguments } from '../access/access-change.js'
-import { narrowed, replacedKeys, revocationsOf } from './later-revocations.js'
+import { hiddenPrefixes, narrowed, replacedKeys, revocationsOf } from './later-revocations.js'
 
 const logged = (action: string, fields: object) => ({ statement: { action, arguments: fields } })
 const scope = '*'
@@ -74,4 +74,15 @@ test('the links and login tokens that were replaced after the backup are revoked
     made.revoke('to bob'),
     made.revoke('login of ada'),
   ])
+})
+
+test('a later link is not repeated, but a prefix that it has hidden is restricted', () => {
+  const link = (name: string) => logged('linkPrefix', { scope: `${name}/`, prefix: `pypi:${name}-*` })
+  const restrict = (name: string) => logged('restrictScope', { scope: `${name}/` })
+  const inBackup = [restrict('early'), restrict('opened'), logged('unrestrictScope', { scope: 'opened/' })]
+  const lost = [...['early', 'late', 'opened', 'never'].map(link), restrict('late')]
+  expect(revocationsOf(lost).map(({ action }) => action)).toEqual(['restrictScope'])
+  expect(hiddenPrefixes(inBackup, lost)).toEqual(
+    ['pypi:early-*', 'pypi:late-*'].map((namespace) => ({ action: 'restrictScope', scope: { namespace } })),
+  )
 })

@@ -102,6 +102,30 @@ export function replacedKeys(
   return publicKeys.map((publicKey) => ({ action: 'revokeKey', keyId: keyIdOf(publicKey) }))
 }
 
+/** A later link would give rights, so it is not repeated. But it may have hidden a prefix. Returns the restrictions that do the same. */
+export function hiddenPrefixes(
+  inBackup: readonly LoggedChange[],
+  lost: readonly LoggedChange[],
+): AccessChange[] {
+  const read = (changes: readonly LoggedChange[], ...actions: string[]) =>
+    changes.flatMap(({ statement: { action, arguments: given } }) =>
+      actions.includes(action) ? [readAccessChange(action, given)] : [],
+    )
+  const restricted = new Set<string | undefined>()
+  for (const change of [
+    ...read(inBackup, 'restrictScope', 'unrestrictScope'),
+    ...read(lost, 'restrictScope'),
+  ]) {
+    if (change.action === 'restrictScope') restricted.add(change.scope.namespace)
+    if (change.action === 'unrestrictScope') restricted.delete(change.scope.namespace)
+  }
+  return read(lost, 'linkPrefix').flatMap((change): AccessChange[] =>
+    change.action === 'linkPrefix' && restricted.has(change.scope.namespace)
+      ? [{ action: 'restrictScope', scope: { namespace: change.prefix } }]
+      : [],
+  )
+}
+
 /** A restore is the only way back from a takedown, so those of a stolen key must not be repeated. */
 export function stolenTakedowns(changes: readonly LoggedChange[]): LoggedChange[] {
   const takedowns = changes.filter(({ statement }) => statement.action === 'takedown')

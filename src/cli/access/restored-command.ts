@@ -8,6 +8,7 @@ import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
 import {
+  hiddenPrefixes,
   isNotInBackup,
   type LoggedChange,
   lowered,
@@ -47,7 +48,11 @@ async function restored(context: CommandContext, { log }: { readonly log?: strin
         `not repeated, because a stolen key signed it: takedown ${JSON.stringify(statement.arguments)}`,
       )
     const inBackup = logged.filter((each) => known.has(each.signature ?? ''))
-    for (const change of [...revocationsOf(lost), ...replacedKeys(inBackup, lost)])
+    for (const change of [
+      ...revocationsOf(lost),
+      ...replacedKeys(inBackup, lost),
+      ...hiddenPrefixes(inBackup, lost),
+    ])
       if (await repeat(change)) repeated++
     return { repeated, confirmed: (await access.change(signer, { action: 'confirmTokens' })).changed }
 

@@ -10,6 +10,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { formatOwnerScope } from '../../model/owner-scope.js'
 import type { Entry } from '../../raft/entry.js'
 import {
+  hiddenPrefixes,
   isNotInBackup,
   type LoggedChange,
   lowered,
@@ -67,6 +68,7 @@ export async function repeatRevocations(
   const changes = [
     ...revocationsOf(later.filter((each) => !stolen.includes(each))),
     ...replacedKeys(earlier, later),
+    ...hiddenPrefixes(earlier, later),
   ]
   const removals = ownerRemovals.filter((each) =>
     isAfterState(new WorkingSet(store), machine.logTimeMs, each),
