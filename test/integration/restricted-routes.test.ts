@@ -40,7 +40,9 @@ import {
 } from './restricted-cases.js'
 import { eventually } from './test-cluster.js'
 
-const SCOPES = ['payroll/', 'crates/', 'pypi:payroll-*'].map((text) => parseAccessScope(text))
+const SCOPES = ['payroll/', 'crates/', 'pypi:payroll-*', 'file:payroll/*'].map((text) =>
+  parseAccessScope(text),
+)
 
 let registry: PrivateRegistry
 let upstream: OddUpstream
@@ -237,6 +239,7 @@ test('in a guarded registry with warm caches, every route answers an outsider as
   await put('/cargo/api/v1/crates/new', bodyOf({ name: NAME, vers: '1.0.0' }, crate))
   const form = await wheelForm()
   await put('/pypi/', form.body, 'POST', form.type)
+  await put(`/files/payroll/${NAME}`, `the file of ${NAME}`)
   await pushOverHttp(sites[0]?.url ?? '', member.text, `payroll/${NAME}`, image, '1.0.0')
   await catchUp()
   for (const { url } of sites) {

@@ -2,7 +2,7 @@
 
 import { formatAccessScope } from '../../access/access-scope.js'
 import type { AccessContext } from '../../access/access-store.js'
-import { holderOf, isInTokenScope, type KeyHolder, openLink, roleOfAccount } from '../../access/authority.js'
+import { holderOf, isHiddenFrom, isInTokenScope, type KeyHolder, openLink } from '../../access/authority.js'
 import { linkBetween, linkOf } from '../../access/people/namespace-links.js'
 import { includesRole } from '../../access/role.js'
 import { unlessRefused } from '../../model/error.js'
@@ -29,17 +29,19 @@ export function withCause(
   const account = holder?.account?.name
   if (holder === undefined || account === undefined || !isAboutRights(refusal)) return refusal
 
-  const scope = scopeToAskFor(facts, ref)
-  const grant = `ggen-market access grant ${account} publisher ${scope}`
   const ofToken = tokenFault(facts, holder, ref)
   if (ofToken !== undefined) {
-    const isService = holder.account?.kind === 'service'
-    const create = `ggen-market token create ${isService ? `${account} --service` : 'NAME'} --role publisher --scope ${scope}`
-    const hasRole = isService || includesRole(roleOfAccount(facts, holder, ref), 'publisher')
+    // The advice must not tell a token what is beyond its scope, such as the other roles of its account.
+    const scope = scopeToAskFor(facts, holder, ref)
+    const options = `--role publisher --scope ${scope}`
+    const help =
+      holder.account?.kind === 'service'
+        ? `an admin can make another token: ggen-market token create ${account} --service ${options}`
+        : `if ${account} has a role there, make another token: ggen-market token create NAME ${options}`
     return {
       ...refusal,
       message: `this token of ${account} may not publish ${packageKey(ref)}: ${ofToken}`,
-      help: `${isService ? 'an admin can make' : 'make'} another token: ${create}${hasRole ? '' : `. The account needs a role too: ${grant}`}`,
+      help,
     }
   }
   if (refusal.reason === 'NOT_OWNER')
@@ -73,8 +75,10 @@ function tokenFault({ book }: AccessContext, holder: KeyHolder, ref: PackageRef)
 }
 
 /** Returns the namespace of a package, as commands take it, or else the package itself. */
-function scopeToAskFor({ book }: AccessContext, ref: PackageRef): string {
-  const linked = openLink(book, { namespace: linkOf(book.settings, ref)?.namespace }, ref)?.namespace
+function scopeToAskFor(facts: AccessContext, holder: KeyHolder, ref: PackageRef): string {
+  const { book } = facts
+  const link = isHiddenFrom(facts, holder, ref) ? undefined : linkOf(book.settings, ref)
+  const linked = openLink(book, { namespace: link?.namespace }, ref)?.namespace
   const namespace = linked ?? (FORMATS[managerOf(ref)].hasScopes ? ref.namespace : undefined)
   return namespace === undefined ? packageKey(ref) : `@${namespace}`
 }
