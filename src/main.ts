@@ -1,7 +1,7 @@
 #!/usr/bin/env node
+// The program `ggen-market`. It puts the command line and the web UI together.
 import { endSignals } from './cli/end-signal.js'
 import { run } from './cli/program.js'
-// The program `ggen-market`. It puts the command line and the web UI together.
 import { tuneForCommand, tuneForServer } from './runtime/v8-tuning.js'
 
 if (['start', 'serve', 'gateway'].includes(process.argv[2] ?? '')) tuneForServer()

@@ -19,6 +19,8 @@ const LEFT_OUT = JSON.stringify(fileURLToPath(new URL('left-out.ts', import.meta
 const SERVER_COMMAND = /^\.\/(serve|gateway|start\/\w+-command)\.js$/
 /** How the builder of clients imports the registries that run in this process. */
 const LOCAL_REGISTRY = /\/(embedded|backend-registry)\.js$/
+/** How the entry imports the web UI. */
+const WEB_UI = /\/console\/routes\.js$/
 const EXTISM = "resolve('@extism/extism')"
 
 /** Returns the code that takes the place of an import, if it leads to native code. One that throws makes `import()` fail with that error. */
@@ -26,6 +28,7 @@ function replacementOf(source, importer) {
   if (source === 'classic-level')
     return "throw leftOut('work on the data folder of a registry'); export class ClassicLevel {}"
   if (importer === 'src/compose/marketplace-builder.ts') return 'throw noLocalRegistry()'
+  if (WEB_UI.test(source)) return "throw leftOut('the web UI'); export function consolePages() {}"
   if (importer !== 'src/cli/program.ts') return undefined
   const name = basename(source, '.js').replace('-command', '')
   return `export const ${name}Command = leftOutCommand('${name}')`
@@ -35,7 +38,7 @@ const replacements = new Map()
 const withoutServer = {
   name: 'without-server',
   resolveId: {
-    filter: { id: [SERVER_COMMAND, LOCAL_REGISTRY, /^classic-level$/] },
+    filter: { id: [SERVER_COMMAND, LOCAL_REGISTRY, WEB_UI, /^classic-level$/] },
     handler(source, importer) {
       const code = replacementOf(source, pathOf(importer))
       if (code === undefined) return null

@@ -1,7 +1,8 @@
 import { readIssuerAddress } from '../../access/issuer.js'
 import { JsonFields } from '../../access/json-fields.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { IssuerClients, OauthClient, SignInCode } from '../../oidc/issuer-client.js'
+import { IssuerClients, type OauthClient, type SignInCode } from '../../oidc/issuer-client.js'
+import { describeRefusal, isOauthRefusal, isUnknownClient } from '../../oidc/issuer-failure.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
 import { IssuerKeys } from './issuer-keys.js'
@@ -9,9 +10,11 @@ import type { IssuedTokens } from './sign-in.js'
 
 /** The requests that need the secret of an OAuth client. The secret goes only to its issuer. */
 export class IssuerCalls {
-  #clients: IssuerClients | undefined
+  readonly #clients: IssuerClients
 
-  constructor(private readonly context: Pick<RegistryContext, 'state' | 'clock' | 'outbound'>) {}
+  constructor(private readonly context: Pick<RegistryContext, 'state' | 'clock' | 'outbound'>) {
+    this.#clients = new IssuerClients(context)
+  }
 
   /** Exchanges the code of a sign-in for tokens. @throws NOT_ALLOWED */
   async redeem(issuer: string, code: SignInCode, options: CallOptions): Promise<IssuedTokens> {
@@ -23,8 +26,7 @@ export class IssuerCalls {
         message: 'the nodes have no client secret for this issuer',
         help: 'sign in again',
       })
-    const { clients, describeRefusal } = await this.#load()
-    return clients.redeem(oauthClient, code).catch((error: unknown) => {
+    return this.#clients.redeem(oauthClient, code).catch((error: unknown) => {
       // No cause: the errors of the library can have the answer of the issuer.
       throw new MarketplaceError({
         reason: 'NOT_ALLOWED',
@@ -59,9 +61,8 @@ export class IssuerCalls {
   }
 
   async #tryClient(oauthClient: OauthClient): Promise<string[]> {
-    const { clients, describeRefusal, isOauthRefusal, isUnknownClient } = await this.#load()
     const { clientId, secret } = oauthClient
-    const refusal = await clients.offerUnknownCode(oauthClient).catch((error: unknown) => error)
+    const refusal = await this.#clients.offerUnknownCode(oauthClient).catch((error: unknown) => error)
     if (!isUnknownClient(refusal)) {
       const isFine = refusal === undefined || isOauthRefusal(refusal)
       return isFine
@@ -85,13 +86,6 @@ export class IssuerCalls {
       secret: view.access.clientSecret(listed.issuer),
       privateNetwork: listed.network === 'private',
     }
-  }
-
-  /** A node without SSO never loads the library. */
-  async #load() {
-    const { IssuerClients } = await import('../../oidc/issuer-client.js')
-    this.#clients ??= new IssuerClients(this.context)
-    return { clients: this.#clients, ...(await import('../../oidc/issuer-failure.js')) }
   }
 }
 
