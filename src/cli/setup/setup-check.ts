@@ -53,7 +53,7 @@ function warningAbout(tool: string, { place, name, effect }: OtherSetting): stri
   }[effect]
 }
 
-/** @param where such as `for @acme in /work/web` */
+/** @param where such as `for @acme in /srv/web` */
 export function headlineOf({ uses }: Verdict, tool: string, registry: string, where: string): string {
   return {
     only: `${tool} uses ${registry} ${where}`,
