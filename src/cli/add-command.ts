@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander'
 import type { CommandContext } from './command-context.js'
 
 /**
- * Adds one command to the program or to its parent command. Each command defines one next to its code. `program.ts` lists them, and loads
+ * Adds one command to the program or to its parent command. Each command defines one next to its code. `commands.ts` lists them, and loads
  * only the one that runs. A slow import that not all its uses need (a server, a storage engine) is loaded by the use that does.
  */
 export type AddCommand = (parent: Command, context: (command: Command) => CommandContext) => void

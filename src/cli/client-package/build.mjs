@@ -15,7 +15,7 @@ const read = (path) => readFileSync(join(root, path))
 const pathOf = (id) => relative(root, id).replaceAll(sep, '/')
 
 const LEFT_OUT = JSON.stringify(fileURLToPath(new URL('left-out.ts', import.meta.url)))
-/** How program.ts imports the commands that run a server. */
+/** How commands.ts imports the commands that run a server. */
 const SERVER_COMMAND = /^\.\/(serve|gateway|start\/\w+-command)\.js$/
 /** How the builder of clients imports the registries that run in this process. */
 const LOCAL_REGISTRY = /\/(embedded|backend-registry)\.js$/
@@ -29,7 +29,7 @@ function replacementOf(source, importer) {
     return "throw leftOut('work on the data folder of a registry'); export class ClassicLevel {}"
   if (importer === 'src/compose/marketplace-builder.ts') return 'throw noLocalRegistry()'
   if (WEB_UI.test(source)) return "throw leftOut('the web UI'); export function consolePages() {}"
-  if (importer !== 'src/cli/program.ts') return undefined
+  if (importer !== 'src/cli/commands.ts') return undefined
   const name = basename(source, '.js').replace('-command', '')
   return `export const ${name}Command = leftOutCommand('${name}')`
 }
