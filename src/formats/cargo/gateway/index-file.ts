@@ -27,9 +27,12 @@ export function indexFileOf({
   const gone = takenDownCrates.map(({ version, publishedAtMs, cargo, sha256 }) =>
     entryOf({ ...ref, version }, { yanked: true, publishedAtMs }, cargo, sha256, indexAliases),
   )
-  return [...gone, ...versions.flatMap((each) => indexEntry(each, indexAliases))]
-    .map((entry) => `${JSON.stringify(entry)}\n`)
-    .join('')
+  return renderIndex([...gone, ...versions.flatMap((each) => indexEntry(each, indexAliases))])
+}
+
+/** Writes the file of a crate of this registry or of an upstream: a line of JSON for each version. */
+export function renderIndex(entries: readonly object[]): string {
+  return entries.map((entry) => `${JSON.stringify(entry)}\n`).join('')
 }
 
 function indexEntry({ version, facts: { cargo } }: DescribedVersion, aliases: readonly string[]): object[] {

@@ -6,7 +6,7 @@ import { type Document, makeDocument, textOf } from '../../../gateway/document.j
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import type { Archive } from '../../../gateway/package-file.js'
 import type { PendingArchive } from '../../../gateway/pending-archive.js'
-import { INDEX_TYPE } from './index-file.js'
+import { INDEX_TYPE, renderIndex } from './index-file.js'
 
 /** A crate of an upstream registry. */
 export class UpstreamCrate {
@@ -53,13 +53,9 @@ export function upstreamIndexOf(
   if (text !== undefined && hidden.length === 0 && kept.length === 0) return text
   const held = new Set(hidden.map(({ version }) => version))
   const replaced = new Set(kept.map(({ version }) => version))
-  const given = (text ?? '')
-    .split('\n')
-    .filter((line) => line.trim() !== '' && !replaced.has(JSON.parse(line).vers))
-  const lines = [...given, ...kept.map(({ manifest }) => manifest)]
-  return lines.map((line) => `${held.has(JSON.parse(line).vers) ? yanked(line) : line.trim()}\n`).join('')
-}
-
-function yanked(line: string): string {
-  return JSON.stringify({ ...JSON.parse(line), yanked: true })
+  const parse = (line: string): { readonly vers: string } => JSON.parse(line)
+  const lines = (text ?? '').split('\n').filter((line) => line.trim() !== '')
+  const given = lines.map(parse).filter(({ vers }) => !replaced.has(vers))
+  const entries = [...given, ...kept.map(({ manifest }) => parse(manifest))]
+  return renderIndex(entries.map((entry) => (held.has(entry.vers) ? { ...entry, yanked: true } : entry)))
 }

@@ -22,11 +22,6 @@ export function parseNpmName(text: string): PackageRef {
   }
 }
 
-/** The name of the archive in its URL: without the scope. */
-export function tarballName({ name }: PackageRef, version: string): string {
-  return `${name}-${version}.tgz`
-}
-
 /** Returns the version in the name of an archive; undefined if it is one of another package. */
 export function versionInTarball({ name }: PackageRef, file: string): string | undefined {
   const isNamed = file.startsWith(`${name}-`) && file.endsWith('.tgz')

@@ -6,12 +6,12 @@ import type { ContentDigests, PackageMetadata, PackageVersion } from '../../../m
 import type { NpmSignature } from '../../../model/npm-signature.js'
 import { type DescribedVersion, ownerNamesOf } from '../../../model/package-description.js'
 import { npmNameOf, type PackageId } from '../../../model/package-id.js'
-import { LATEST_TAG } from '../../../model/tag-name.js'
 import { isPrerelease, versionIdentity } from '../../../model/version.js'
 import { integrityOf, npmSignedText } from '../../../trust/npm-signature.js'
-import { abbreviated, namesInstallScript, type VersionFields } from './abbreviated-version.js'
+import { namesInstallScript, type VersionFields } from './abbreviated-version.js'
+import type { ListedPackage, PackumentForm } from './listed-package.js'
+import { renderPackument } from './listed-package.js'
 import { npmKeyId } from './npm-key.js'
-import { tarballName } from './npm-name.js'
 import { revisionOf } from './package-revision.js'
 
 /** A version that npm can install. */
@@ -39,11 +39,7 @@ const HOISTED = [
   'readmeFilename',
 ] as const
 
-export interface PackumentOptions {
-  /** Address of the npm registry, without a slash at the end. */
-  readonly registryUrl: string
-  /** Only what installers read. */
-  readonly short: boolean
+export interface PackumentOptions extends PackumentForm {
   readonly readme?: string | undefined
 }
 
@@ -59,32 +55,24 @@ export function packumentOf(found: PackageAnswer, options: PackumentOptions): ob
   if (newest === undefined) return undefined
   const name = npmNameOf(found.ref)
   const maintainers = ownerNamesOf(found).map((owner) => ({ name: owner, email: '' }))
-  const documents = new Map(
-    versions.map((each) => [each.key, versionDocument(name, each, maintainers, options)] as const),
-  )
-  const tagged = found.tags.map((tag) => [tag.name, versionIdentity(tag.version)] as const)
-  const tags = {
-    [LATEST_TAG]: newest.key,
-    ...Object.fromEntries(tagged.filter(([, key]) => documents.has(key))),
-  }
-  const shared = { name, 'dist-tags': tags, versions: Object.fromEntries(documents) }
   const times = versions.map(({ version }) => version.publishedAtMs)
   const modified = isoTime(Math.max(found.changedAtMs ?? 0, ...times))
   const published = versions.map(({ key, version }) => [key, isoTime(version.publishedAtMs)] as const)
-  const time = { created: isoTime(Math.min(...times)), modified, ...Object.fromEntries(published) }
-  // pnpm asks for the full document as well if the short one has no times.
-  if (options.short) return { ...shared, modified, time }
-  const latest = documents.get(tags[LATEST_TAG] ?? newest.key)
-  return {
-    _id: name,
-    _rev: revisionOf(found),
-    ...shared,
-    time,
-    maintainers,
-    ...Object.fromEntries(HOISTED.map((field) => [field, latest?.[field]])),
-    readme: options.readme ?? '',
-    users: {},
+  const listed: ListedPackage = {
+    name,
+    versions: new Map(versions.map((each) => [each.key, versionDocument(name, each, maintainers)])),
+    tags: Object.fromEntries(found.tags.map((tag) => [tag.name, versionIdentity(tag.version)])),
+    defaultVersion: () => newest.key,
+    time: { created: isoTime(Math.min(...times)), modified, ...Object.fromEntries(published) },
+    details: (latest) => ({
+      _rev: revisionOf(found),
+      maintainers,
+      ...Object.fromEntries(HOISTED.map((field) => [field, latest?.[field]])),
+      readme: options.readme ?? '',
+      users: {},
+    }),
   }
+  return renderPackument(listed, options)
 }
 
 function installable({
@@ -113,13 +101,12 @@ function versionDocument(
   name: string,
   { version, key, facts, content, npmSignature, npmManifest, publisher }: NpmVersion,
   maintainers: readonly object[],
-  { registryUrl, short }: PackumentOptions,
 ): VersionFields {
   const { metadata, deprecated } = version
   const isSigned = npmSignature !== undefined && isValidForNpm(npmSignature, metadata.id, content)
   const manifest: VersionFields | undefined = npmManifest === undefined ? undefined : JSON.parse(npmManifest)
   const hasInstallScript = manifest === undefined ? facts.hasInstallScript : namesInstallScript(manifest)
-  const document = {
+  return {
     name,
     version: key,
     // Nodes of older releases send no manifest, nor does one that cannot read the archive of an older version.
@@ -132,7 +119,6 @@ function versionDocument(
     ...(publisher !== undefined && { _npmUser: { name: publisher, email: '' } }),
     maintainers,
     dist: {
-      tarball: `${registryUrl}/${name}/-/${tarballName(metadata.id, key)}`,
       integrity: integrityOf(content),
       shasum: content.sha1,
       fileCount: facts.fileCount,
@@ -140,7 +126,6 @@ function versionDocument(
       ...(isSigned && { signatures: [signatureDocument(npmSignature)] }),
     },
   }
-  return short ? abbreviated(document) : document
 }
 
 /** Older releases signed the build metadata too. npm would take such a signature for a forged one. */

@@ -7,7 +7,8 @@ import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound } from '../../../gateway/gateway-error.js'
 import type { Archive } from '../../../gateway/package-file.js'
 import type { PendingArchive } from '../../../gateway/pending-archive.js'
-import { highestOf, upstreamPackumentOf, upstreamTarballName } from './upstream-packument.js'
+import { tarballName } from './listed-package.js'
+import { highestOf, upstreamPackumentOf } from './upstream-packument.js'
 
 type Parts = Pick<GatewayParts, 'upstreams' | 'url'>
 
@@ -46,7 +47,7 @@ export class UpstreamNpmPackage {
   /** Returns the archive that has this name in the document. */
   async archive(file: string): Promise<Archive | PendingArchive> {
     const { parts, name, caller } = this
-    const [begin = '', end = ''] = upstreamTarballName(name, '\n').split('\n')
+    const [begin = '', end = ''] = tarballName(name, '\n').split('\n')
     if (!file.startsWith(begin) || !file.endsWith(end))
       throw notFound(`${name} has no archive ${file}`, 'take the address from its document')
     const version = file.slice(begin.length, -end.length)

@@ -1,7 +1,8 @@
 import type { KeptUpstreamVersion, UpstreamPackage } from '../../../client/calls/upstream-calls.js'
 import { LATEST_TAG } from '../../../model/tag-name.js'
 import { compareVersionParts, splitVersion } from '../../../model/version.js'
-import { abbreviated } from './abbreviated-version.js'
+import type { ListedPackage, PackumentForm } from './listed-package.js'
+import { renderPackument } from './listed-package.js'
 
 /** What another registry says about a version. Everything that is not named here is passed on. */
 interface UpstreamPackumentVersion {
@@ -17,13 +18,9 @@ interface UpstreamPackument {
   readonly [field: string]: unknown
 }
 
-export interface UpstreamPackumentOptions {
+export interface UpstreamPackumentOptions extends PackumentForm {
   /** The document of the upstream. Absent if it does not answer. */
   readonly text: string | undefined
-  /** Address of the npm registry, without a slash at the end. */
-  readonly registryUrl: string
-  /** Only what installers read. */
-  readonly short: boolean
 }
 
 /**
@@ -34,33 +31,25 @@ export interface UpstreamPackumentOptions {
 export function upstreamPackumentOf(
   name: string,
   { hidden, kept }: Pick<UpstreamPackage, 'hidden' | 'kept'>,
-  { text, registryUrl, short }: UpstreamPackumentOptions,
+  { text, ...form }: UpstreamPackumentOptions,
 ): object | undefined {
   const document: UpstreamPackument = text === undefined ? { versions: {} } : JSON.parse(text)
   const { versions: given, time, 'dist-tags': tags, ...rest } = document
   const held = new Set(hidden.map(({ version }) => version))
   const all = [...Object.entries(given), ...kept.map(keptEntry)].filter(([version]) => !held.has(version))
   if (all.length === 0) return undefined
-  const versions = Object.fromEntries(
-    all.map(([version, manifest]) => {
-      const tarball = `${registryUrl}/${name}/-/${upstreamTarballName(name, version)}`
-      const shown = { ...manifest, dist: { ...manifest.dist, tarball } }
-      return [version, short ? abbreviated(shown) : shown]
-    }),
-  )
+  const versions = new Map(all)
   // The document has the readme of the latest version.
   const isGone = hidden.some(({ version, rule }) => rule === 'takedown' && version === tags?.[LATEST_TAG])
-  const times = timesOf(time ?? {}, kept, held)
-  const shared = { name, 'dist-tags': formatTags(tags ?? {}, versions), versions }
-  // pnpm asks for the full document as well if the short one has no times.
-  return short
-    ? { ...shared, modified: times.modified, time: times }
-    : { _id: name, ...rest, ...(isGone && { readme: '' }), ...shared, time: times }
-}
-
-/** The name of an archive in its URL: without the scope. Clients make such addresses themselves. */
-export function upstreamTarballName(name: string, version: string): string {
-  return `${name.slice(name.indexOf('/') + 1)}-${version}.tgz`
+  const listed: ListedPackage = {
+    name,
+    versions,
+    tags: tags ?? {},
+    defaultVersion: () => insteadOf(tags?.[LATEST_TAG], versions),
+    time: timesOf(time ?? {}, kept, held),
+    details: () => ({ ...rest, ...(isGone && { readme: '' }) }),
+  }
+  return renderPackument(listed, form)
 }
 
 function keptEntry({ version, manifest }: KeptUpstreamVersion): [string, UpstreamPackumentVersion] {
@@ -85,29 +74,18 @@ function timesOf(
   }
 }
 
-/** Tags that lead to a version that is shown. There is always a latest one. */
-function formatTags(
-  tags: Readonly<Record<string, string>>,
-  versions: Readonly<Record<string, UpstreamPackumentVersion>>,
-): Readonly<Record<string, string>> {
-  const shown = Object.fromEntries(
-    Object.entries(tags).filter(([, version]) => Object.hasOwn(versions, version)),
-  )
-  return { [LATEST_TAG]: shown[LATEST_TAG] ?? insteadOf(tags[LATEST_TAG], versions), ...shown }
-}
-
 /** A higher version than the latest is one that its authors have not made the latest, so a lower one takes its place if there is any. */
 function insteadOf(
   latest: string | undefined,
-  versions: Readonly<Record<string, UpstreamPackumentVersion>>,
+  versions: ReadonlyMap<string, UpstreamPackumentVersion>,
 ): string {
   const limit = splitVersion(String(latest))
-  const all = Object.keys(versions)
+  const all = [...versions.keys()]
   const lower = all.filter((version) => {
     const parts = splitVersion(version)
     return limit === undefined || (parts !== undefined && compareVersionParts(parts, limit) <= 0)
   })
-  const current = lower.filter((version) => !versions[version]?.deprecated && !version.includes('-'))
+  const current = lower.filter((version) => !versions.get(version)?.deprecated && !version.includes('-'))
   return highestOf([current, lower].find(({ length }) => length > 0) ?? all)
 }
 
