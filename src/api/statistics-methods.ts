@@ -40,7 +40,8 @@ export function statisticsMethods(
     RecordDownload: unary(api, 'RecordDownload', async (request, options) => {
       requestIdFromMessage(request.requestId)
       const query = packageQueryFromMessage(request.id, 'id')
-      return { index: await recordDownload(registry, query, options), historyId }
+      const more = request.more.map((id) => packageQueryFromMessage(id, 'more'))
+      return { index: await recordDownload(registry, query, more, options), historyId, readsMore: true }
     }),
     ListTrending: unary(api, 'ListTrending', async (request, options) => {
       const demand = {

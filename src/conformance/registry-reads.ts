@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, test, vi } from 'vitest'
 import type { Page } from '../interface/answer.js'
 import type { Registry } from '../interface/registry.js'
 import type { WatchEvent } from '../interface/watch.js'
+import { LIMITS } from '../model/limit.js'
 import { formatPackageId, packageKey, parsePackageRef } from '../model/package-id.js'
 import type { WatchedKind } from '../model/watched-change.js'
 import { expectRefusal } from './refusal.js'
@@ -234,10 +235,17 @@ export function registryReads(subject: RegistrySubject): void {
 
       test('take downloads of what is there', async () => {
         await register('downloaded/web@1.0.0')
-        const { index } = await registry.recordDownload(metadataOf('downloaded/web@1.0.0').id)
+        const known = metadataOf('downloaded/web@1.0.0').id
+        const missing = metadataOf('downloaded/web@9.0.0').id
+        const { index } = await registry.recordDownload(known, [missing])
         expect(index).toBeGreaterThan(0)
-        const nothing = registry.recordDownload(metadataOf('downloaded/web@9.0.0').id)
-        await expectRefusal(nothing, 'VERSION_NOT_FOUND')
+        const tooMany = Array(LIMITS.downloadsInCallMax).fill(known)
+        await expectRefusal(registry.recordDownload(known, tooMany), 'LIMIT_EXCEEDED')
+        await expectRefusal(registry.recordDownload(missing, [known]), 'VERSION_NOT_FOUND')
+        await vi.waitFor(
+          async () => expect((await registry.getStats(parsePackageRef('downloaded/web'))).downloads).toBe(2),
+          COUNTED,
+        )
       })
 
       test('tell downloads by version and day, and rank packages by them, once they are counted', async () => {

@@ -3,8 +3,10 @@ import type { Signer } from '../interface/crypto-verifier.js'
 import type { ClientProtocol } from '../model/client-protocol.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
+import type { Clock } from '../runtime/clock.js'
 import { Ed25519Signer } from '../trust/signer.js'
 import { looksLikeToken, parseToken } from '../trust/token-text.js'
+import { DownloadBatches } from './download-batches.js'
 import { HttpError } from './gateway-error.js'
 
 /** Clients that are kept while nobody uses them. The one that was idle longest goes first. */
@@ -26,14 +28,23 @@ const BASIC = /^basic +/i
 export class GatewayCaller {
   /** Requests under way. */
   uses = 0
+  readonly downloads: DownloadBatches
 
   constructor(
     /** Makes calls in the name of this caller. */
     readonly client: MarketplaceClient,
     private readonly signer: Signer | undefined,
+    clock: Clock,
     /** Its place among the callers. */
     readonly key = '',
-  ) {}
+  ) {
+    this.downloads = new DownloadBatches(() => client.registry, clock)
+  }
+
+  async close(): Promise<void> {
+    await this.downloads.flush()
+    await this.client.close()
+  }
 
   /** The key to sign writes with. @throws CALLER_UNKNOWN if the request came without a token */
   get requiredSigner(): Signer {
@@ -62,7 +73,10 @@ export type Connect = (signer: Signer | undefined, protocol: ClientProtocol) => 
 export class Callers implements AsyncDisposable {
   readonly #callers = new Map<string, GatewayCaller>()
 
-  constructor(private readonly connect: Connect) {}
+  constructor(
+    private readonly connect: Connect,
+    private readonly clock: Clock,
+  ) {}
 
   /**
    * Returns the caller of a request. Call {@link leave} when the request has ended.
@@ -98,13 +112,13 @@ export class Callers implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#callers.values()].map(({ client }) => client.close()))
+    await Promise.all([...this.#callers.values()].map((caller) => caller.close()))
     this.#callers.clear()
   }
 
   #meet(token: string, protocol: ClientProtocol): GatewayCaller {
     const signer = token === '' ? undefined : Ed25519Signer.fromSeed(seedOf(token))
-    return new GatewayCaller(this.connect(signer, protocol), signer, keyOf(token, protocol))
+    return new GatewayCaller(this.connect(signer, protocol), signer, this.clock, keyOf(token, protocol))
   }
 
   #forgetIdle(): void {
@@ -116,9 +130,9 @@ export class Callers implements AsyncDisposable {
     }
   }
 
-  #forget({ key, client }: GatewayCaller): void {
-    this.#callers.delete(key)
-    void client.close()
+  #forget(caller: GatewayCaller): void {
+    this.#callers.delete(caller.key)
+    void caller.close()
   }
 }
 

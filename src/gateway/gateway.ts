@@ -126,7 +126,7 @@ export class Gateway implements AsyncDisposable {
   /** @throws PORT_IN_USE, CONFIG_INVALID */
   static async start(options: GatewayOptions): Promise<Gateway> {
     const { clock, logger, listen } = options
-    const callers = new Callers(options.connect)
+    const callers = new Callers(options.connect, options.clock)
     const { certificate, trustedProxies } = options
     const secure = certificate && new SecureServer(certificate)
     const settings: FastifyHttpOptions<Server> = {

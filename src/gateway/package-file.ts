@@ -171,12 +171,12 @@ export function storedFileOf(
 /** Returns some bytes of an archive from the nearest place that has them. */
 async function bytesOf(
   parts: Pick<GatewayParts, 'local' | 'archives'>,
-  { client }: GatewayCaller,
+  { client, downloads }: GatewayCaller,
   { sha256, sizeBytes, counted: id, repository, needsNode, stale = false, restricted, refetch }: Archive,
   { from, to }: ByteRange,
 ): Promise<Buffer | Readable> {
   if (sizeBytes === 0) {
-    count({ client }, id)
+    count({ downloads }, id)
     return Buffer.alloc(0)
   }
   // The hash says which bytes are right, so they can come from a node that has lost the majority.
@@ -193,7 +193,7 @@ async function bytesOf(
   // A download that goes on was counted when it began.
   const counted = from === 0 ? id : undefined
   if (found !== undefined) {
-    count({ client }, counted)
+    count({ downloads }, counted)
     return found
   }
   const download = (start: number) =>
@@ -224,9 +224,9 @@ async function copyOf(
   return beside ?? (await archives.findShared(sha256, sizeBytes))?.subarray(from, to)
 }
 
-/** Counts a download that no node sends. The count is not worth a failure. */
-function count({ client }: Pick<GatewayCaller, 'client'>, id: PackageId | undefined): void {
-  if (id !== undefined) client.registry.recordDownload(id).catch(() => {})
+/** Counts a download that no node sends. */
+function count({ downloads }: Pick<GatewayCaller, 'downloads'>, id: PackageId | undefined): void {
+  if (id !== undefined) downloads.add(id)
 }
 
 /** An archive of an upstream can be evicted and removed after the registry has named it, also in the middle of a download. */

@@ -387,7 +387,8 @@ export interface Registry {
   getStats(ref?: PackageRef, options?: StatsOptions): Promise<RegistryStatsAnswer>
   /**
    * Counts a download that did not go through this registry. Can return before the count is durable.
+   * @param more up to 255 other downloads. Those of missing versions are skipped
    * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND
    */
-  recordDownload(query: PackageQuery): Promise<Reflected>
+  recordDownload(query: PackageQuery, more?: readonly PackageQuery[]): Promise<Reflected>
 }

@@ -174,8 +174,8 @@ export abstract class RelayRegistry implements Registry {
     return this.relayRead('stats', options, (registry, asked) => registry.getStats(ref, asked))
   }
 
-  recordDownload(query: PackageQuery) {
-    return this.relayWrite('recordDownload', (registry) => registry.recordDownload(query))
+  recordDownload(query: PackageQuery, more?: readonly PackageQuery[]) {
+    return this.relayWrite('recordDownload', (registry) => registry.recordDownload(query, more))
   }
 }
 

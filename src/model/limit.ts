@@ -26,6 +26,8 @@ export const LIMITS = {
   fileNameLengthMax: 255,
   /** Of a file that is sent in the request that adds it. A larger one is uploaded first. */
   inlineFileBytesMax: 1 * MIB,
+  /** Downloads that one call reports. */
+  downloadsInCallMax: 256,
   /**
    * Images: length of a repository's name; blobs and manifests that one manifest names; indexes inside each other; tags that one push sets.
    * Apply uses these limits, so they may change only with a new cluster version.

@@ -7,6 +7,7 @@ import type { HistoryId } from '../../src/model/node-id.js'
 import { type PackageRef, parsePackageId } from '../../src/model/package-id.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'
 import type { WatchedChange } from '../../src/model/watched-change.js'
+import { nodeClock } from '../../src/runtime/node-clock.js'
 
 /** A registry of a few numbers: what it was asked, and what it answers. */
 export class FakeRegistry {
@@ -89,7 +90,11 @@ export class FakeRegistry {
       restrictedScopes: this.members.has(name) ? ['payroll/'] : undefined,
       ...me,
     })
-    return new GatewayCaller({ registry, access: { whoAmI } } as unknown as MarketplaceClient, undefined)
+    return new GatewayCaller(
+      { registry, access: { whoAmI } } as unknown as MarketplaceClient,
+      undefined,
+      nodeClock,
+    )
   }
 }
 

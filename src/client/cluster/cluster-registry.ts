@@ -1,4 +1,4 @@
-import type { ListOptions } from '../../interface/answer.js'
+import type { ListOptions, Reflected } from '../../interface/answer.js'
 import type { Content } from '../../interface/package-store.js'
 import type {
   ChangeReceipt,
@@ -327,12 +327,14 @@ export class ClusterRegistry implements Registry {
     return watch(this.caller, options)
   }
 
-  async recordDownload(query: PackageQuery) {
+  async recordDownload(query: PackageQuery, more: readonly PackageQuery[] = []): Promise<Reflected> {
     const request = {
       id: packageQueryToMessage(query),
+      more: more.map(packageQueryToMessage),
       requestId: requestIdToMessage(newRequestId(this.caller.random)),
     }
     const answer = await this.caller.write('registry', 'recordDownload', request)
+    if (!answer.readsMore) await Promise.allSettled(more.map((each) => this.recordDownload(each)))
     return reflected(answer)
   }
 

@@ -4,6 +4,7 @@ import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { type ErrorReason, MarketplaceError } from '../../model/error.js'
 import { parsePackageRef } from '../../model/package-id.js'
 import type { Clock } from '../../runtime/clock.js'
+import { nodeClock } from '../../runtime/node-clock.js'
 import { GatewayCaller } from '../callers.js'
 import { ArchiveCache } from './archive-cache.js'
 import { PackageAbsent } from './package-cache.js'
@@ -35,7 +36,7 @@ const upstreams = {
     return { sha256: 'a', sizeBytes: 1, notice: undefined }
   },
 }
-const ada = new GatewayCaller({ upstreams } as unknown as MarketplaceClient, undefined)
+const ada = new GatewayCaller({ upstreams } as unknown as MarketplaceClient, undefined, nodeClock)
 
 beforeEach(() => {
   nowMs = 0
@@ -86,7 +87,7 @@ test('one call fetches an archive for all who ask at the same time, and a refusa
 
 test('a question about an archive is asked again after a write, and if its node does not answer', async () => {
   const stalled = { upstreams: { begin: () => new Promise(() => {}) } } as unknown as MarketplaceClient
-  void upstreamCache.fetch(web, '1.0.0', new GatewayCaller(stalled, undefined))
+  void upstreamCache.fetch(web, '1.0.0', new GatewayCaller(stalled, undefined, nodeClock))
   nowMs += 3_000
   await upstreamCache.fetch(web, '1.0.0', ada)
   refused = 'PACKAGE_NOT_FOUND'

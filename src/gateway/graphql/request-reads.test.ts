@@ -4,6 +4,7 @@ import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { MarketplaceBuilder } from '../../compose/marketplace-builder.js'
 import { parsePackageId } from '../../model/package-id.js'
 import { MemoryMetrics } from '../../runtime/memory-metrics.js'
+import { nodeClock } from '../../runtime/node-clock.js'
 import { Ed25519Signer } from '../../trust/signer.js'
 import { GatewayCaller } from '../callers.js'
 import type { Reading } from '../rest/route.js'
@@ -30,7 +31,7 @@ beforeAll(async () => {
 afterAll(() => client.close())
 
 beforeEach(() => {
-  reads = new RequestReads(new GatewayCaller(client, undefined), {})
+  reads = new RequestReads(new GatewayCaller(client, undefined, nodeClock), {})
 })
 
 /** Returns how often the client was asked for what, by the name of the call. */
@@ -118,7 +119,7 @@ test('only so many calls run at once, and the others follow', async () => {
 
 test('nothing more is read for a client that has left', async () => {
   let asked = 0
-  const impatient = new RequestReads(new GatewayCaller(client, undefined), {}, () => asked === 40)
+  const impatient = new RequestReads(new GatewayCaller(client, undefined, nodeClock), {}, () => asked === 40)
   const counting: Reading<string> = {
     ...readingAt(1),
     async read() {

@@ -238,8 +238,9 @@ export class InProcessRegistry implements Registry {
     }
   }
 
-  async recordDownload(query: PackageQuery) {
-    return this.#reflecting({ index: await recordDownload(this.context, parseQueryInput(query)) })
+  async recordDownload(query: PackageQuery, more: readonly PackageQuery[] = []) {
+    const others = more.map((each) => parseQueryInput(each))
+    return this.#reflecting({ index: await recordDownload(this.context, parseQueryInput(query), others) })
   }
 
   async #now(): Promise<number> {

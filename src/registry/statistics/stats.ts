@@ -1,9 +1,10 @@
 import type { Visibility } from '../../access/people/visibility.js'
 import type { RegistryStatsAnswer, StatsOptions } from '../../interface/registry.js'
-import { MarketplaceError } from '../../model/error.js'
+import { MarketplaceError, unlessRefused } from '../../model/error.js'
+import { LIMITS } from '../../model/limit.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { namespacesOf } from '../../model/prefix-scope.js'
-import type { PackageQuery, ReadDemand } from '../../model/read-demand.js'
+import type { PackageQuery } from '../../model/read-demand.js'
 import type { StateView } from '../../state/state-view.js'
 import { formatDay } from '../../state/statistics/download-days.js'
 import type { Unstamped } from '../answer.js'
@@ -74,30 +75,39 @@ function daysOf(view: StateView, ref?: PackageRef): RegistryStats['days'] {
 }
 
 /**
- * Counts a download that did not go through this registry. Returns before the count is durable.
- * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND
+ * Counts downloads that did not go through this registry. Returns before the counts are durable.
+ * @param more those of versions that the caller cannot find are skipped
+ * @throws PACKAGE_NOT_FOUND, VERSION_NOT_FOUND for `query`
  */
 export async function recordDownload(
   context: RegistryContext,
   query: PackageQuery,
+  more: readonly PackageQuery[] = [],
   options: CallOptions = {},
 ): Promise<number> {
-  try {
-    return await countIn(context, query, { consistency: 'stale' }, options)
-  } catch (error) {
-    // This node may be behind: the client may have installed from another node.
-    if (!(error instanceof MarketplaceError) || error.code !== 'NOT_FOUND') throw error
-    return countIn(context, query, { consistency: 'linearizable' }, options)
+  if (more.length >= LIMITS.downloadsInCallMax)
+    throw new MarketplaceError({
+      reason: 'LIMIT_EXCEEDED',
+      field: 'more',
+      message: `the call reports ${more.length + 1} downloads, the limit is ${LIMITS.downloadsInCallMax}`,
+      help: 'send them in several calls',
+    })
+  /** Returns the queries that have no version in the view. */
+  const countIn = (view: StateView, queries: readonly PackageQuery[]) =>
+    queries.filter((each) => {
+      const found = unlessRefused(() => findVersion(view, each))
+      if (found !== undefined) context.downloads.count(found.metadata.id)
+      return found === undefined
+    })
+  let unknown: readonly PackageQuery[]
+  {
+    await using view = await openView(context, { consistency: 'stale' }, options)
+    unknown = countIn(view, [query, ...more])
+    if (unknown.length === 0) return view.appliedIndex
   }
-}
-
-async function countIn(
-  context: RegistryContext,
-  query: PackageQuery,
-  demand: ReadDemand,
-  options: CallOptions,
-): Promise<number> {
-  await using view = await openView(context, demand, options)
-  context.downloads.count(findVersion(view, query).metadata.id)
-  return view.appliedIndex
+  // This node may be behind: the client may have installed from another node.
+  await using newest = await openView(context, { consistency: 'linearizable' }, options)
+  // This throws the reason why the version is missing.
+  if (countIn(newest, unknown).includes(query)) findVersion(newest, query)
+  return newest.appliedIndex
 }

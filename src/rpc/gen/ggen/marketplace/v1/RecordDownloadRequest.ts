@@ -4,10 +4,12 @@ import type { PackageId as _ggen_marketplace_v1_PackageId, PackageId__Output as 
 
 export interface RecordDownloadRequest {
   'id'?: (_ggen_marketplace_v1_PackageId | null);
+  'more'?: (_ggen_marketplace_v1_PackageId)[];
   'requestId'?: (Buffer | Uint8Array | string);
 }
 
 export interface RecordDownloadRequest__Output {
   'id': (_ggen_marketplace_v1_PackageId__Output | null);
+  'more': (_ggen_marketplace_v1_PackageId__Output)[];
   'requestId': (Buffer);
 }

@@ -5,9 +5,11 @@ import type { Long } from '@grpc/proto-loader';
 export interface RecordDownloadResponse {
   'index'?: (number | string | Long);
   'historyId'?: (string);
+  'readsMore'?: (boolean);
 }
 
 export interface RecordDownloadResponse__Output {
   'index': (number);
   'historyId': (string);
+  'readsMore': (boolean);
 }
