@@ -1,9 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { toAccountName } from '../src/access/account-name.js'
 import { sha256Hex } from '../src/trust/sha256.js'
-import { Ed25519Signer } from '../src/trust/signer.js'
 import { formatToken } from '../src/trust/token-text.js'
 import { bodyOf } from '../test/integration/crate-fixture.js'
 import { imageOf, pushOverHttp } from '../test/integration/image-fixture.js'
@@ -12,10 +10,9 @@ import { type Figure, ratioFigure } from './figure.js'
 import { startGateway } from './gateway.js'
 import { HttpReader } from './http-reader.js'
 import { rounds, timed } from './load.js'
-import { claim } from './nodes.js'
+import { claim, createToken } from './nodes.js'
 import { archiveOf } from './npm-client.js'
 import { freeAddress, startNginx } from './python-peers.js'
-import { benchSigner } from './registration.js'
 import { MIB } from './size.js'
 
 /** `downloads` is for one turn. The gateway has the first size in memory, and reads the others from the disk. */
@@ -33,15 +30,7 @@ const TOKEN = formatToken(SEED)
 export async function* files(bed: Bed): AsyncIterable<Figure> {
   const cluster = await bed.cluster(1)
   await using admin = await claim(await cluster.leader())
-  await admin.access.change(benchSigner, {
-    action: 'createToken',
-    name: toAccountName('bench'),
-    publicKey: Ed25519Signer.fromSeed(SEED).publicKey,
-    role: 'publisher',
-    scope: {},
-    label: 'bench',
-    untilMs: Date.now() + 3_600_000,
-  })
+  await createToken(admin, SEED, 'publisher')
   const front = await startGateway(cluster)
   const folder = join(bed.folder, 'nginx')
   const host = await freeAddress()

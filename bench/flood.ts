@@ -3,14 +3,12 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Agent, get } from 'node:http'
-import { toAccountName } from '../src/access/account-name.js'
-import { Ed25519Signer } from '../src/trust/signer.js'
 import { formatToken } from '../src/trust/token-text.js'
 import type { Bed } from './bed.js'
 import { type Figure, percentile, ratioFigure, valueFigure } from './figure.js'
 import { startGateway } from './gateway.js'
 import { load, openLoop } from './load.js'
-import { claim } from './nodes.js'
+import { claim, createToken } from './nodes.js'
 import { NpmClient, npmArchive } from './npm-client.js'
 import { benchSigner } from './registration.js'
 
@@ -31,15 +29,7 @@ export async function flood(bed: Bed): Promise<Figure[]> {
     await using admin = await claim(await cluster.leader())
     await admin.access.change(benchSigner, { action: 'setAccessMode', mode: 'private' })
     const seed = randomBytes(32)
-    await admin.access.change(benchSigner, {
-      action: 'createToken',
-      name: toAccountName('bench'),
-      publicKey: Ed25519Signer.fromSeed(seed).publicKey,
-      role: 'reader',
-      scope: {},
-      label: 'reader',
-      untilMs: Date.now() + 3_600_000,
-    })
+    await createToken(admin, seed, 'reader')
     const headers = { authorization: `Bearer ${formatToken(seed)}` }
     const read = () =>
       new Promise<void>((resolve, reject) => {

@@ -3,18 +3,16 @@ import { writeFileSync } from 'node:fs'
 import { Agent, type IncomingMessage, request } from 'node:http'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { toAccountName } from '../src/access/account-name.js'
 import type { MarketplaceClient } from '../src/client/marketplace-client.js'
 import { toImageTag, toRepository } from '../src/model/image-name.js'
 import { LIMITS } from '../src/model/limit.js'
-import { Ed25519Signer } from '../src/trust/signer.js'
 import { formatToken } from '../src/trust/token-text.js'
 import { imageOf, pushImage } from '../test/integration/image-fixture.js'
 import type { Bed } from './bed.js'
 import { type Figure, ratioFigure, valueFigure } from './figure.js'
 import { startGateway } from './gateway.js'
 import { load, rounds, timed } from './load.js'
-import { claim, type NodeCluster, peakMib, peakMibOf } from './nodes.js'
+import { claim, createToken, type NodeCluster, peakMib, peakMibOf } from './nodes.js'
 import { NpmClient } from './npm-client.js'
 import { basicAuthorization, freeAddress, serve } from './python-peers.js'
 import { benchSigner } from './registration.js'
@@ -176,15 +174,7 @@ export async function* largeLayer(bed: Bed): AsyncIterable<Figure> {
 /** Claims the cluster, and logs in at a new gateway as a publisher. Layers above 1 GiB need that role. */
 async function claimed(cluster: NodeCluster) {
   const admin = await claim(await cluster.leader())
-  await admin.access.change(benchSigner, {
-    action: 'createToken',
-    name: toAccountName('bench'),
-    publicKey: Ed25519Signer.fromSeed(SEED).publicKey,
-    role: 'publisher',
-    scope: {},
-    label: 'docker',
-    untilMs: Date.now() + 3_600_000,
-  })
+  await createToken(admin, SEED, 'publisher')
   const { address, pid, stop } = await startGateway(cluster)
   const scopes = [REPOSITORY, 'acme/many', 'acme/few'].map((each) => `scope=repository:${each}:pull,push`)
   const headers = { authorization: basicAuthorization(`__token__:${formatToken(SEED)}`) }

@@ -7,6 +7,7 @@ import type { MarketplaceClient } from '../src/client/marketplace-client.js'
 import { MarketplaceBuilder } from '../src/compose/marketplace-builder.js'
 import { CLIENT_CHANNEL_OPTIONS } from '../src/rpc/http2-window.js'
 import { createServiceClient, type ServiceClients } from '../src/rpc/services.js'
+import { Ed25519Signer } from '../src/trust/signer.js'
 import { benchSigner } from './registration.js'
 
 /** A node process, as test/chaos/process-cluster.mjs keeps it. */
@@ -107,4 +108,21 @@ export async function claim(leader: NodeProcess): Promise<MarketplaceClient> {
   const secret = readFileSync(join(leader.data, 'claim-secret'), 'utf8').trim()
   await client.access.change(benchSigner, { action: 'claimRegistry', name: toAccountName('bench') }, secret)
   return client
+}
+
+/** Gives the admin of {@link claim} a token for an hour. */
+export async function createToken(
+  admin: MarketplaceClient,
+  seed: Uint8Array,
+  role: 'reader' | 'publisher',
+): Promise<void> {
+  await admin.access.change(benchSigner, {
+    action: 'createToken',
+    name: toAccountName('bench'),
+    publicKey: Ed25519Signer.fromSeed(seed).publicKey,
+    role,
+    scope: {},
+    label: role,
+    untilMs: Date.now() + 3_600_000,
+  })
 }
