@@ -111,12 +111,7 @@ const ROWS: Record<string, { code: readonly string[]; types?: readonly string[] 
       'compose/marketplace-builder',
       'compose/backend-migration',
       'advisory',
-      'upstream/download',
-      'upstream/rate-limit',
-      'upstream/pypi-page',
-      'upstream/oci-client',
-      'upstream/upstream-client',
-      'upstream/upstream-failure',
+      'upstream',
       'model',
       'trust',
       'archive',
@@ -413,7 +408,7 @@ describe('tidy', () => {
     const all = [...imports, ...sourceFiles(join(root, 'console')).flatMap(importsOf)]
     const wrong = all.filter(({ file, target }) => {
       const id = later.find((each) => target.includes(`formats/${each}/`))
-      return id !== undefined && !/(file-formats|upstream-adapters|cli\/program)\.ts$/.test(file)
+      return id !== undefined && !/(file-formats|upstream-adapters|cli\/commands)\.ts$/.test(file)
     })
     expect(wrong).toEqual([])
   })

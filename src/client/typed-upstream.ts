@@ -42,7 +42,7 @@ interface FormatOption {
 }
 
 /** The same, and `--oci`. */
-type ProtocolFlags = Readonly<Partial<Record<UpstreamProtocol, boolean>>> & FormatOption
+export type ProtocolFlags = Readonly<Partial<Record<UpstreamProtocol, boolean>>> & FormatOption
 
 /** An upstream as people type it into a command or a form. */
 export interface UpstreamOptions extends ProtocolFlags {
@@ -66,7 +66,7 @@ export interface RuleOptions extends ProtocolFlags {
 /** @throws INVALID_NAME, INVALID_ARGUMENT, LIMIT_EXCEEDED */
 export function readUpstream(name: string, url: string, options: UpstreamOptions): Upstream {
   const mayBePrivate = options.privateNetwork === true
-  const protocol = flagged(options, UPSTREAM_PROTOCOLS) ?? formatIn({})
+  const protocol = flaggedFormat(options, UPSTREAM_PROTOCOLS) ?? formatIn({})
   const address = addressIn(url)
   const isHub = protocol === 'oci' && isDockerHub(address)
   const isPaths = fileFormatNamed(protocol)?.identifiedBy === 'path'
@@ -105,7 +105,7 @@ export function readUpstreamRule(name: string, options: RuleOptions): UpstreamRu
   const protocol =
     named.length > 1 && named.every((id) => id !== 'oci' && FORMATS[id].files === undefined)
       ? undefined
-      : flagged(options, UPSTREAM_PROTOCOLS)
+      : flaggedFormat(options, UPSTREAM_PROTOCOLS)
   const { packages, versions } = options
   const rule = {
     rule: toUpstreamName(name, 'NAME'),
@@ -206,7 +206,7 @@ export function originIn(given: string): string {
 /** Returns the format that a flag names, or else that of a name such as `pypi:requests`. Default: npm. @throws INVALID_ARGUMENT */
 export function formatIn(flags: FormatFlags, name = ''): PackageManager {
   return (
-    flagged(flags, PACKAGE_MANAGERS) ??
+    flaggedFormat(flags, PACKAGE_MANAGERS) ??
     managerOf(isCratePrefix(name) ? { namespace: CRATES_NAMESPACE } : { name })
   )
 }
@@ -218,7 +218,11 @@ export function nativeNameIn(protocol: PackageManager, text: string): string {
   return files === undefined ? text : canonicalName(text.slice(prefixOf(text)?.length))
 }
 
-function flagged<Id extends UpstreamProtocol>(flags: ProtocolFlags, ids: readonly Id[]): Id | undefined {
+/** Returns the format that `--format` or an older flag such as `--cargo` names. @throws INVALID_ARGUMENT */
+export function flaggedFormat<Id extends UpstreamProtocol>(
+  flags: ProtocolFlags,
+  ids: readonly Id[],
+): Id | undefined {
   const format = toListChoice(ids, flags.format, '--format')
   const [first, second] = ids.filter((id) => flags[id] === true || id === format)
   if (second === undefined) return first

@@ -194,7 +194,8 @@ export function isFileStatus(status: number, headers: Readonly<Record<string, st
   return status === 200 || (headers.range !== undefined && (status === 206 || status === 416))
 }
 
-function isEncoded({ headers }: OutboundStream): boolean {
+/** Whether the body of an answer is marked as compressed with gzip. */
+export function isEncoded({ headers }: Pick<OutboundStream, 'headers'>): boolean {
   return /^(x-)?gzip$/i.test(String(headers['content-encoding']))
 }
 

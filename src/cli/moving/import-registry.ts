@@ -1,11 +1,13 @@
-import { Option } from 'commander'
 import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
+import type { ProtocolFlags } from '../../client/typed-upstream.js'
+import { flaggedFormat } from '../../client/typed-upstream.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import { Semaphore } from '../../runtime/semaphore.js'
 import { type AddCommand, dryRunOption, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { EXIT, exitCodeOf, ToldInResult } from '../exit-code.js'
+import { formatOption } from '../format-option.js'
 import { CONCURRENCY_DEFAULT, concurrencyOf } from '../packages/import.js'
 import { importedLines } from '../packages/imported-lines.js'
 import { startProgress } from '../progress.js'
@@ -16,19 +18,20 @@ import { comparePackage, movePackage } from './move-package.js'
 import { type ImageDifference, moveRepository } from './move-repository.js'
 import { refusePublicNames } from './public-mirror.js'
 import { type Refused, readable, type Source } from './source.js'
-import { openOciSource, openSource, type SourceOptions } from './source-address.js'
+import type { SourceFormat } from './source-address.js'
+import { openOciSource, openSource, SOURCE_FORMATS, type SourceOptions } from './source-address.js'
 
-interface ImportRegistryOptions extends SourceOptions {
+interface ImportRegistryOptions extends SourceOptions, ProtocolFlags {
   readonly key?: string
   readonly packages?: string
   readonly owner?: readonly string[]
   readonly check?: boolean
-  readonly oci?: boolean
   readonly concurrency?: string
 }
 
 /** Differences and refusals that are listed in text output; `--json` lists all. */
 const SHOWN_MAX = 50
+const IMPORT_FORMATS = [...SOURCE_FORMATS, 'oci'] as const
 
 /** `ggen-market import registry URL` */
 export const importRegistryCommand: AddCommand = (parent, context) => {
@@ -38,7 +41,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     .description(
       [
         'Move packages in from another npm, cargo or Python registry: archives, tags, times, deprecations, yanks and owners.',
-        'With --oci, it moves images and charts, with their tags and referrers.',
+        'With --format oci, it moves images and charts, with their tags and referrers.',
         '',
         'Archives keep their bytes, so lock files stay valid. Run it again to continue, or to fetch what is new.',
         'It adds what is missing here, and takes nothing away. At the end it compares both registries.',
@@ -53,16 +56,13 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     .option('--packages <file>', 'Read names of packages from a file, one a line; - for standard input')
     .option('--check', 'Only compare both registries, and change nothing')
     .addOption(dryRunOption('check'))
-    .option('--cargo', 'The address is the index of a cargo registry')
-    .addOption(
-      new Option('--pypi', "The address is a Python index, as in pip's index-url").conflicts('cargo'),
-    )
-    .addOption(
-      new Option('--oci', 'The address is a registry of images').conflicts(['cargo', 'pypi', 'owner']),
-    )
+    .addOption(formatOption(IMPORT_FORMATS))
+    .option('--cargo', 'The same as --format cargo')
+    .option('--pypi', 'The same as --format pypi')
+    .option('--oci', 'The same as --format oci')
     .option(
       '--token-file <file>',
-      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc). With --pypi or --oci, also USER:PASSWORD',
+      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc). For Python and images, also USER:PASSWORD',
     )
     .option(
       '--owner <name=account>',
@@ -76,13 +76,17 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
         'import registry https://npm.example.org --check',
         'import registry https://npm.example.org @acme/web --owner jane.doe=jane',
         'import registry sparse+https://crates.example.org/index/ --token-file token.txt',
-        'import registry https://pypi.example.org/simple/ --pypi',
-        'import registry https://images.example.org acme/web --oci',
+        'import registry https://pypi.example.org/simple/ --format pypi',
+        'import registry https://images.example.org acme/web --format oci',
       )}\n\nThe exit code is 0 if everything that the other registry has is here.`,
     )
-    .action((url, names, options, command) =>
-      (options.oci ? importImages : importRegistry)(context(command), url, names, command.optsWithGlobals()),
-    )
+    .action((url, names, _, command) => {
+      const options = command.optsWithGlobals()
+      const format = flaggedFormat(options, IMPORT_FORMATS)
+      return format === 'oci'
+        ? importImages(context(command), url, names, options)
+        : importRegistry(context(command), url, names, options, format)
+    })
 }
 
 async function importRegistry(
@@ -90,11 +94,13 @@ async function importRegistry(
   url: string,
   named: readonly string[],
   options: ImportRegistryOptions,
+  format: SourceFormat | undefined,
 ): Promise<void> {
   const { output } = context
   const concurrency = concurrencyOf(options.concurrency)
   const renamed = readRenamed(options.owner ?? [])
-  const source = await openSource(context.shell, url, options)
+  const source = await openSource(context.shell, url, options, format)
+  using _server = source.server
   const names = (await givenNames(context, named, options.packages)) ?? (await listedNames(context, source))
   const report = new Report()
   const { index, owners, hiding } = await context.withClient(async (client) => {
@@ -165,6 +171,13 @@ async function importImages(
 ): Promise<void> {
   const concurrency = concurrencyOf(options.concurrency)
   const isCheck = options.check === true
+  if (options.owner !== undefined)
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field: '--owner',
+      message: 'images have no maintainers to import',
+      help: 'leave out --owner, and give roles for the namespace',
+    })
   using source = await openOciSource(context.shell, url, options)
   const given = await givenNames(context, named, options.packages)
   const names = given ?? (await source.list())

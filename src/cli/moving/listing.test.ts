@@ -28,7 +28,7 @@ describe('the crates of a registry', () => {
       const { hits, total } = pageOf(search, (page - 1) * 100, 100)
       answer.end(JSON.stringify({ crates: hits, meta: { total } }))
     })
-    return (await new CargoSource(new SourceServer(url)).list()).names
+    return (await new CargoSource(new SourceServer('cargo', url)).list()).names
   }
 
   it.each([{ count: 250 }, { count: 200, countsPage: true }, { count: 99, ignoresPaging: true }])(
@@ -56,7 +56,7 @@ describe('the packages of an npm registry', () => {
       const { hits, total } = pageOf(search, Number(new URL(path, url).searchParams.get('from')), 250)
       answer.end(JSON.stringify({ objects: hits.map((each) => ({ package: each })), total }))
     })
-    return (await new NpmSource(new SourceServer(url)).list()).names
+    return (await new NpmSource(new SourceServer('npm', url)).list()).names
   }
 
   it('come from the search, or from /-/all if the search has a gap', async () => {

@@ -117,7 +117,7 @@ class RepositoryMove {
   async run(): Promise<void> {
     const { move, name } = this
     const { client, source, signer } = move
-    const listed = await source.client.tags(source.registry, this.#remote)
+    const listed = await source.images.tags(source.registry, this.#remote)
     if (listed === 'absent' && move.isFromCatalog) return
     const tags = this.#present(listed, name)
     if (signer !== undefined) await client.images.checkPush(signer, this.#ref)
@@ -147,11 +147,11 @@ class RepositoryMove {
   async #compareTag(tag: ImageTag, tagHere: ShownTag | undefined): Promise<WantedTag | undefined> {
     const here = tagHere?.digest
     const { source, signer, onDifference } = this.move
-    const { client, registry } = source
+    const { images, registry } = source
     const what = `${this.name}:${tag}`
     const there =
-      this.#present(await client.head(registry, this.#remote, `manifests/${tag}`), what).digest ??
-      this.#present(await client.manifest(registry, this.#remote, { tag }), what).digest
+      this.#present(await images.head(registry, this.#remote, `manifests/${tag}`), what).digest ??
+      this.#present(await images.manifest(registry, this.#remote, { tag }), what).digest
     if (there === here) {
       await this.#copy(there)
       return undefined
@@ -162,7 +162,7 @@ class RepositoryMove {
     }
     // A tag stays on a manifest that was pushed only here.
     const isOnlyHere = async (digest: Digest) =>
-      typeof (await client.head(registry, this.#remote, `manifests/${formatDigest(digest)}`)) === 'string'
+      typeof (await images.head(registry, this.#remote, `manifests/${formatDigest(digest)}`)) === 'string'
     if (signer !== undefined && (here === undefined || tagHere?.isImported || !(await isOnlyHere(here))))
       return { tag, digest: there, createdAtMs: await this.#createdAtMs(there) }
     onDifference({
@@ -199,8 +199,8 @@ class RepositoryMove {
 
   async #fetchConfig({ digest, sizeBytes }: Descriptor): Promise<Uint8Array | undefined> {
     if (sizeBytes === 0 || sizeBytes > CONFIG_BYTES_MAX) return undefined
-    const { client, registry } = this.move.source
-    const found = await client.blob(registry, this.#remote, digest, async ({ body }) => {
+    const { images, registry } = this.move.source
+    const found = await images.blob(registry, this.#remote, digest, async ({ body }) => {
       const chunks: Uint8Array[] = []
       let readBytes = 0
       for await (const chunk of body) {
@@ -215,9 +215,9 @@ class RepositoryMove {
   async #fetch(digest: Digest): Promise<ManifestBytes> {
     const cached = this.#cached.get(digest)
     if (cached !== undefined) return cached
-    const { client, registry } = this.move.source
+    const { images, registry } = this.move.source
     const found = this.#present(
-      await client.manifest(registry, this.#remote, { digest }),
+      await images.manifest(registry, this.#remote, { digest }),
       this.#named(digest),
     )
     this.#cachedBytes += found.bytes.length
@@ -239,7 +239,7 @@ class RepositoryMove {
 
   async #moveReferrers(subject: Digest): Promise<void> {
     const { move, name } = this
-    for (const { digest: there } of await move.source.client.referrers(
+    for (const { digest: there } of await move.source.images.referrers(
       move.source.registry,
       this.#remote,
       subject,
@@ -291,8 +291,8 @@ class RepositoryMove {
   async #isManifest({ digest, mediaType }: Descriptor, isParentHere: boolean): Promise<boolean> {
     if (isParentHere) return this.#here.has(digest)
     if (Object.values<string | undefined>(MANIFEST_TYPES).includes(mediaType)) return true
-    const { client, registry } = this.move.source
-    return typeof (await client.head(registry, this.#remote, `blobs/${formatDigest(digest)}`)) === 'string'
+    const { images, registry } = this.move.source
+    return typeof (await images.head(registry, this.#remote, `blobs/${formatDigest(digest)}`)) === 'string'
   }
 
   async #copyBlob(signer: Signer, { digest, isForeign }: Descriptor): Promise<void> {
@@ -310,7 +310,7 @@ class RepositoryMove {
     const before = holders.get(digest)
     const from = before && (await before)
     if (from !== undefined && (await mount(from))) return
-    const pushing = source.client.blob(source.registry, this.#remote, digest, ({ body }) =>
+    const pushing = source.images.blob(source.registry, this.#remote, digest, ({ body }) =>
       client.images.pushBlob(signer, ref, body),
     )
     holders.set(

@@ -16,7 +16,7 @@ import { sha256Hex } from '../../trust/sha256.js'
 import type { Signer } from '../../trust/signer.js'
 import { download, type RemoteFile } from '../../upstream/download.js'
 import type { SourceFile, SourcePackage, SourceVersion } from './source.js'
-import { retrying, type SourceServer, SourceTrouble, withinLimit } from './source-server.js'
+import { type SourceServer, SourceTrouble, withinLimit } from './source-server.js'
 
 /** Whose registry packages go to, and who signs them. */
 export interface Destination {
@@ -96,22 +96,18 @@ async function fetchArchive(
   path: string,
 ): Promise<void> {
   const file: RemoteFile = {
-    open: (headers) => server.open(archiveUrl, headers),
-    retrying,
+    ...server.file(archiveUrl),
     hash: hash && { algorithm: hash.algorithm, value: Buffer.from(hash.digest, 'hex').toString('base64') },
     isGzip: !/\.(whl|zip)$/.test(name),
     mismatch: (found) => otherBytes(archiveUrl, `${hash?.algorithm} ${hash?.digest}`, found),
-    unusable: (why) =>
-      new SourceTrouble({
-        reason: 'UNREACHABLE',
-        message: `asked for ${archiveUrl}, ${why}`,
-        help: 'run the command again; it goes on where it was',
-        details: { mayPass: 'true' },
-      }),
   }
-  await download(file, ({ body }) =>
-    pipeline(withinLimit(body, archiveUrl, bytesMax), createWriteStream(path)),
-  )
+  try {
+    await download(file, ({ body }) =>
+      pipeline(withinLimit(body, archiveUrl, bytesMax), createWriteStream(path)),
+    )
+  } catch (error) {
+    throw server.troubleOf(error, archiveUrl)
+  }
 }
 
 function noHash(url: string): SourceTrouble {

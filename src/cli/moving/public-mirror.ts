@@ -48,7 +48,7 @@ export async function refuseDevpiMirror(server: SourceServer): Promise<void> {
 
 /** Returns undefined for every other server. */
 async function devpiSettings(server: SourceServer, url: string) {
-  const answer = await server.document(url, 'application/json').catch((error: unknown) => {
+  const answer = await server.document(url, { accept: 'application/json' }).catch((error: unknown) => {
     if (error instanceof SourceTrouble) return undefined
     throw error
   })

@@ -39,7 +39,7 @@ it.each([
     )
     const source = await openSource(shellWith({ GGEN_MARKET_SOURCE_TOKEN: 'secret' }), `sparse+${index}/`, {})
     const [version] = (await source.read('units')).versions
-    expect(JSON.parse(await source.server.text(version?.archiveUrl ?? ''))).toBe(sent)
+    expect(JSON.parse((await source.server.document(version?.archiveUrl ?? '')).text)).toBe(sent)
   },
 )
 

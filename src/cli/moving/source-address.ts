@@ -4,35 +4,45 @@ import { join, resolve } from 'node:path'
 import { CargoSource } from '../../formats/cargo/cli/cargo-source.js'
 import { NpmSource } from '../../formats/npm/cli/npm-source.js'
 import { readNpmrc } from '../../formats/npm/cli/npmrc.js'
-import { NPM } from '../../formats/npm/model/npm-format.js'
 import { OciSource } from '../../formats/oci/cli/oci-source.js'
 import { PypiSource } from '../../formats/pypi/cli/pypi-source.js'
-import { PYPI } from '../../formats/pypi/model/pypi-format.js'
 import { withoutCredentials } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
+import type { PackageManager } from '../../model/format.js'
 import type { Shell } from '../command-context.js'
 import type { Source } from './source.js'
 import { SourceServer } from './source-server.js'
 
 export interface SourceOptions {
-  readonly cargo?: boolean
-  readonly pypi?: boolean
   readonly tokenFile?: string
 }
 
+/** The formats that can be imported, beside images. */
+const SOURCES = {
+  npm: async (shell, base, token) =>
+    new NpmSource(new SourceServer('npm', base, { token: token ?? (await npmrcAuthorization(shell, base)) })),
+  cargo: async (_, base, token) => new CargoSource(new SourceServer('cargo', base, { token })),
+  pypi: async (_, base, token) =>
+    new PypiSource(new SourceServer('pypi', base, { token: token && withLogin(token) })),
+} satisfies Partial<
+  Record<PackageManager, (shell: Shell, base: string, token: string | undefined) => Promise<Source>>
+>
+
+export type SourceFormat = keyof typeof SOURCES
+export const SOURCE_FORMATS = Object.keys(SOURCES) as readonly SourceFormat[]
+
 /**
  * Returns the registry at an address. Its token comes from the named file, from the environment, or for npm from the user's .npmrc.
+ * @param format by default cargo for an address that begins with `sparse+`, and else npm
  * @throws INVALID_ARGUMENT, FILE_INVALID
  */
-export async function openSource(shell: Shell, address: string, options: SourceOptions): Promise<Source> {
-  const isCargo = options.cargo === true || address.startsWith('sparse+')
-  const base = baseOf(address)
-  const token = await givenToken(shell, options.tokenFile)
-  if (options.pypi === true)
-    return new PypiSource(new SourceServer(base, { authorization: token && pypiAuthorization(token) }))
-  if (isCargo) return new CargoSource(new SourceServer(base, { authorization: token }))
-  const authorization = token === undefined ? await npmrcAuthorization(shell, base) : NPM.authorization(token)
-  return new NpmSource(new SourceServer(base, { authorization }))
+export async function openSource(
+  shell: Shell,
+  address: string,
+  options: SourceOptions,
+  format: SourceFormat = address.startsWith('sparse+') ? 'cargo' : 'npm',
+): Promise<Source> {
+  return SOURCES[format](shell, baseOf(address), await givenToken(shell, options.tokenFile))
 }
 
 /** As {@link openSource}, for a registry of images. */
@@ -44,9 +54,9 @@ export async function openOciSource(
   return new OciSource(baseOf(address), await givenToken(shell, options.tokenFile))
 }
 
-/** Takes `USER:PASSWORD` too. */
-function pypiAuthorization(token: string): string {
-  return token.includes(':') ? `Basic ${Buffer.from(token).toString('base64')}` : PYPI.authorization(token)
+/** Turns `USER:PASSWORD` into a header. Any other token stays. */
+function withLogin(token: string): string {
+  return token.includes(':') ? `Basic ${Buffer.from(token).toString('base64')}` : token
 }
 
 function baseOf(address: string): string {

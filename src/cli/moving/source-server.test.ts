@@ -1,13 +1,14 @@
 import type { RequestListener } from 'node:http'
+import { gzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
 import { serve } from '../../../test/moving/local-server.js'
-import { pauseMsAfter, SourceServer } from './source-server.js'
+import { SourceServer } from './source-server.js'
 
 it('a silent server ends the wait, before its answer and within it', async () => {
   const url = await serve(({ url: path }, answer) => {
     if (path === '/begun') answer.write('[')
   })
-  const source = new SourceServer(url, { silenceMs: 50 })
+  const source = new SourceServer('npm', url, { patience: { silenceMs: 50, retryWithinMs: 0 } })
   for (const path of ['/', '/begun'])
     await expect(source.json(path)).rejects.toMatchObject({ reason: 'DEADLINE' })
 })
@@ -19,10 +20,10 @@ it('a web page instead of JSON is named, and a server that is busy once is asked
     requests++
     answer.writeHead(requests === 1 ? 503 : 200).end('{"a":1}')
   })
-  const source = new SourceServer(url)
+  const source = new SourceServer('npm', url)
   await expect(source.json('/page')).rejects.toMatchObject({
     message: expect.stringContaining('a web page'),
-    help: expect.stringContaining('--oci'),
+    help: expect.stringContaining('--format'),
   })
   expect([await source.json('/busy'), requests]).toEqual([{ a: 1 }, 2])
 })
@@ -33,45 +34,40 @@ it('a token goes to the registry, and not to another host that its documents nam
     seen.push(headers.authorization)
     answer.end('{}')
   }
-  const source = new SourceServer(await serve(listener), { authorization: 'Bearer secret' })
+  const source = new SourceServer('npm', await serve(listener), { token: 'secret' })
   await source.json('/')
-  await source.text(`${await serve(listener)}/archive`)
+  await source.document(`${await serve(listener)}/archive`)
   expect(seen).toEqual(['Bearer secret', undefined])
-})
-
-/** The pauses between all tries of a request that always gets this answer. */
-async function pausesAfter(
-  status: number,
-  headers: Readonly<Record<string, string>> = {},
-): Promise<number[]> {
-  const url = await serve((_, answer) => answer.writeHead(status, headers).end())
-  const error: unknown = await new SourceServer(url).request(url).catch((each: unknown) => each)
-  const pauses: number[] = []
-  for (let ms = pauseMsAfter(error, 1); ms !== undefined; ms = pauseMsAfter(error, pauses.length + 1))
-    pauses.push(ms)
-  return pauses
-}
-
-it('a busy server gets growing pauses, a broken one few, and a refusal none', async () => {
-  expect(await pausesAfter(429)).toEqual([300, 600, 1_200, 2_400, 4_800, 9_600, 19_200])
-  expect(await pausesAfter(503, { 'retry-after': 'soon' })).toHaveLength(7)
-  expect(await pausesAfter(500)).toEqual([300, 600])
-  expect(await pausesAfter(400, { 'retry-after': '1' })).toEqual([])
 })
 
 it('a request outlasts several resets, also after it was throttled', async () => {
   let requests = 0
   const url = await serve(({ socket }, answer) => {
-    if (++requests <= 5) answer.writeHead(429, { 'retry-after': '0' }).end()
-    else if (requests <= 8) socket.resetAndDestroy()
+    if (++requests <= 2) answer.writeHead(429, { 'retry-after': '0' }).end()
+    else if (requests <= 5) socket.resetAndDestroy()
     else answer.end('{}')
   })
-  expect([await new SourceServer(url).json('/'), requests]).toEqual([{}, 9])
+  expect([await new SourceServer('npm', url).json('/'), requests]).toEqual([{}, 6])
 })
 
-it('Retry-After is obeyed, in seconds or as a date, up to ten minutes', async () => {
-  expect(await pausesAfter(429, { 'retry-after': '600' })).toEqual(Array(29).fill(600_000))
-  expect(await pausesAfter(429, { 'retry-after': '601' })).toEqual([])
-  const dated = { date: 'Mon, 03 Feb 2020 04:05:00 GMT', 'retry-after': 'Mon, 03 Feb 2020 04:05:42 GMT' }
-  expect((await pausesAfter(503, dated))[0]).toBe(42_000)
+it('a wait of more than ten minutes ends the request at once, and a refusal is not repeated', async () => {
+  let requests = 0
+  const url = await serve(({ url: path }, answer) => {
+    requests++
+    if (path === '/busy') answer.writeHead(429, { 'retry-after': '601' }).end()
+    else answer.writeHead(403).end()
+  })
+  const source = new SourceServer('npm', url)
+  await expect(source.json('/secret')).rejects.toMatchObject({ reason: 'NOT_ALLOWED' })
+  await expect(source.json('/busy')).rejects.toMatchObject({
+    help: expect.stringContaining('run the command again'),
+  })
+  expect(requests).toBe(2)
+})
+
+it('a document may come compressed', async () => {
+  const url = await serve((_, answer) =>
+    answer.writeHead(200, { 'content-encoding': 'gzip' }).end(gzipSync('[1]')),
+  )
+  expect(await new SourceServer('npm', url).json('/')).toEqual([1])
 })

@@ -10,7 +10,6 @@ import { CertificateAuthority } from '../../cli/cluster/certificate-authority.js
 import { SourceServer } from '../../cli/moving/source-server.js'
 import { NodeOutbound } from './node-outbound.js'
 import { SecureProxyAgent } from './proxy-agents.js'
-import { proxyFetch } from './proxy-fetch.js'
 
 const portOf = (server: Server) => (server.address() as AddressInfo).port
 const newKey = () => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey
@@ -82,7 +81,9 @@ test('HTTPS goes through one tunnel, whose password the server never sees, and t
 
 test('an import names the variable for a private CA', async () => {
   const url = `https://127.0.0.1:${portOf(server)}`
-  await expect(new SourceServer(url).request(url)).rejects.toMatchObject({
+  await expect(
+    new SourceServer('npm', url, { patience: { retryWithinMs: 0 } }).json('/'),
+  ).rejects.toMatchObject({
     help: expect.stringContaining('NODE_EXTRA_CA_CERTS'),
   })
 })
@@ -108,12 +109,11 @@ test('the proxy never hears of a host that is known to be private', async () => 
   expect(asked).toEqual([])
 })
 
-test('plain HTTP goes to the proxy with its whole address; a download is decoded, and keeps its token from other hosts', async () => {
+test('plain HTTP goes to the proxy with its whole address; an import decodes it, and keeps its token from other hosts', async () => {
   vi.stubEnv('http_proxy', address)
   vi.stubEnv('no_proxy', 'elsewhere.test')
-  const ending = new AbortController()
   const url = 'http://a.outside.test/x?to=http://b.outside.test:81/y'
-  const { status, body } = await proxyFetch(url, { headers: { authorization: 't' }, signal: ending.signal })
-  expect([status, await text(body)]).toEqual([200, 'plain'])
+  using source = new SourceServer('cargo', 'http://a.outside.test', { token: 't' })
+  expect((await source.document(url)).text).toBe('plain')
   expect(asked).toEqual([`${url} ${BASIC} t`, `http://b.outside.test:81/y ${BASIC} undefined`])
 })

@@ -14,22 +14,17 @@ import { bareAddress, isAliased } from '../../../model/index-alias.js'
 import { quietly } from '../../../model/quietly.js'
 import { parseVersion } from '../../../model/version.js'
 import { parseCrateName } from '../gateway/crate-name.js'
-import { indexPathOf } from '../model/cargo-format.js'
+import type { CargoSettings } from '../upstream/cargo-settings.js'
+import { parseCargoSettings } from '../upstream/cargo-settings.js'
+import { crateUrl } from '../upstream/index-document.js'
 
 const PAGE_ENTRIES = 100
-
-interface Config {
-  /** Where archives are, with or without markers (Cargo Book, "Index format"). */
-  readonly dl: string
-  /** Address of the web API. Undefined if the registry has none: then it has no search and no owners. */
-  readonly api: string | undefined
-}
 
 /** A cargo registry with a sparse index. */
 export class CargoSource implements Source {
   readonly manager = 'cargo'
   readonly refOf = parseCrateName
-  #config: Promise<Config> | undefined
+  #settings: Promise<CargoSettings> | undefined
 
   /** @param server the index, without `sparse+` */
   constructor(readonly server: SourceServer) {}
@@ -37,9 +32,10 @@ export class CargoSource implements Source {
   async list(): Promise<SourceNames> {
     const api = await this.#api()
     const listing = await readListing(PAGE_ENTRIES, async (page) => {
-      const found = parsed(
-        await this.server.text(`${api}/api/v1/crates?q=&per_page=${PAGE_ENTRIES}&page=${page}`),
+      const { text } = await this.server.document(
+        `${api}/api/v1/crates?q=&per_page=${PAGE_ENTRIES}&page=${page}`,
       )
+      const found = parsed(text)
       const names = tablesOf(found, 'crates').flatMap((each) => textOf(each, 'name') || [])
       return { names, total: entryOf(tableOf(found, 'meta'), 'total') }
     })
@@ -51,8 +47,8 @@ export class CargoSource implements Source {
 
   async read(name: string): Promise<SourcePackage> {
     const ref = this.refOf(name)
-    const { dl } = await this.#read()
-    const lines = (await this.server.text(`${this.server.base}/${indexPathOf(name)}`)).split('\n')
+    const { template } = await this.#read()
+    const lines = (await this.server.packageDocument(name)).text.split('\n')
     const refused: Refused[] = []
     const versions = readable(
       lines.filter((line) => line.trim() !== '').map(parsed),
@@ -60,7 +56,7 @@ export class CargoSource implements Source {
         const [spelled, version, cksum] = ['name', 'vers', 'cksum'].map((field) => textOf(entry, field) ?? '')
         return {
           version: parseVersion(version as string),
-          archiveUrl: archiveUrl(dl, spelled || name, version as string, cksum as string),
+          archiveUrl: crateUrl(template, spelled || name, version as string, cksum as string),
           hash: cksum ? { algorithm: 'sha256' as const, digest: cksum } : undefined,
           publishedAtMs: timeOf(entryOf(entry, 'pubtime')),
           deprecated: undefined,
@@ -91,8 +87,8 @@ export class CargoSource implements Source {
   /** A registry may have no list of owners, or show it to nobody. */
   async #owners(name: string): Promise<string[]> {
     try {
-      const found = parsed(await this.server.text(`${await this.#api()}/api/v1/crates/${name}/owners`))
-      return tablesOf(found, 'users').flatMap((each) => textOf(each, 'login') ?? [])
+      const { text } = await this.server.document(`${await this.#api()}/api/v1/crates/${name}/owners`)
+      return tablesOf(parsed(text), 'users').flatMap((each) => textOf(each, 'login') ?? [])
     } catch (error) {
       if (error instanceof SourceTrouble) return []
       throw error
@@ -109,47 +105,27 @@ export class CargoSource implements Source {
     })
   }
 
-  #read(): Promise<Config> {
-    this.#config ??= this.server.json('/config.json').then((value) => {
-      const config = asTable(value)
-      const dl = textOf(config, 'dl')
-      if (dl === undefined)
+  #read(): Promise<CargoSettings> {
+    this.#settings ??= this.server.document(`${this.server.base}/config.json`).then(({ text }) => {
+      const settings = parseCargoSettings(text)
+      if (settings === undefined)
         throw new SourceTrouble({
           reason: 'UNREACHABLE',
           message: `${this.server.base}/config.json is not the configuration of a cargo index`,
           help: 'give the address of the index, as in `index = "sparse+…"` of your cargo configuration',
         })
-      const api = textOf(config, 'api')?.replace(/\/$/, '')
       // Cargo sends its token to the same hosts (Cargo Book, "Index configuration").
-      if (api !== undefined) this.server.authorize(api)
-      if (entryOf(config, 'auth-required') === true) this.server.authorize(dl)
-      return { dl, api }
+      if (settings.api !== undefined) this.server.authorize(settings.api)
+      if (settings.isAuthRequired) this.server.authorize(settings.template)
+      return settings
     })
-    return this.#config
+    return this.#settings
   }
 }
 
 function tablesOf(table: Table, key: string): Table[] {
   const list = entryOf(table, key)
   return (Array.isArray(list) ? list : []).map(asTable).filter((each) => each !== undefined)
-}
-
-function archiveUrl(dl: string, name: string, version: string, cksum: string): string {
-  const markers: Readonly<Record<string, string>> = {
-    crate: name,
-    version,
-    prefix: prefixOf(name),
-    lowerprefix: prefixOf(name.toLowerCase()),
-    'sha256-checksum': cksum,
-  }
-  const filled = dl.replace(/\{([a-z0-9-]+)\}/g, (whole, marker: string) => markers[marker] ?? whole)
-  return filled === dl ? `${dl}/${name}/${version}/download` : filled
-}
-
-/** The folders of a crate in the index, in the case of its name. */
-function prefixOf(name: string): string {
-  if (name.length <= 2) return String(name.length)
-  return name.length === 3 ? `3/${name[0]}` : `${name.slice(0, 2)}/${name.slice(2, 4)}`
 }
 
 /** @throws SourceTrouble */

@@ -17,6 +17,8 @@ export interface CargoSettings {
   readonly template: string
   /** `auth-required`: downloads need the token too, on whatever host they are. */
   readonly isAuthRequired: boolean
+  /** Address of the web API, without a slash at the end. Without it, the registry has no search and no owners. */
+  readonly api?: string | undefined
 }
 
 /** @throws UPSTREAM_FAILED */
@@ -30,7 +32,7 @@ export function readCargoSettings(
     const { status } = response
     if (status !== 200 && status !== 404) throw unexpectedStatus(upstream, 'config.json', status)
     const body = status === 200 ? await readBody(upstream, response, SETTINGS_BYTES_MAX) : ''
-    const settings = parseSettings(String(body))
+    const settings = parseCargoSettings(String(body))
     if (settings !== undefined) return settings
     throw new UpstreamFailure(upstream, 'it has no config.json that says where crates are', {
       help: 'use the address of its sparse index, such as https://index.crates.io',
@@ -38,8 +40,13 @@ export function readCargoSettings(
   })
 }
 
-function parseSettings(text: string): CargoSettings | undefined {
-  const { dl, 'auth-required': required } = quietly(() => JSON.parse(text)) ?? {}
+/** Returns undefined if the text does not say where crates are. */
+export function parseCargoSettings(text: string): CargoSettings | undefined {
+  const { dl, api, 'auth-required': required } = quietly(() => JSON.parse(text)) ?? {}
   if (typeof dl !== 'string' || dl.length > TEMPLATE_LENGTH_MAX) return undefined
-  return { template: dl, isAuthRequired: required === true }
+  return {
+    template: dl,
+    isAuthRequired: required === true,
+    api: typeof api === 'string' ? api.replace(/\/$/, '') : undefined,
+  }
 }

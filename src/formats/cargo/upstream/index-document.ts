@@ -2,6 +2,9 @@ import type { SideModules } from '../../../runtime/side-thread.js'
 import type { DocumentLibrary } from '../../../upstream/document-text.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
 
+/** What `findIndexSource` calls on the side thread. */
+export const CARGO_LIBRARY = { crateUrl }
+
 /**
  * Reads the file of a crate in the index of a cargo registry. Lines that no cargo can use are left out. Runs on a side thread, so it uses nothing
  * outside itself.
@@ -50,7 +53,7 @@ export function readIndexDocument(
  * @param template `dl` of the registry's settings (Cargo Book, "Index configuration")
  */
 export function findIndexSource(
-  { zlib }: SideModules,
+  { zlib, library }: SideModules,
   document: Uint8Array,
   version: string,
   template: string,
@@ -59,22 +62,7 @@ export function findIndexSource(
     if (!line.includes(JSON.stringify(version))) continue
     const { name, vers, cksum } = JSON.parse(line)
     if (vers !== version) continue
-    const lower = name.toLowerCase()
-    const prefixOf = (text: string) =>
-      text.length <= 3
-        ? `${text.length}${text.length === 3 ? `/${text[0]}` : ''}`
-        : `${text.slice(0, 2)}/${text.slice(2, 4)}`
-    const markers: Readonly<Record<string, string>> = {
-      '{crate}': name,
-      '{version}': version,
-      '{prefix}': prefixOf(name),
-      '{lowerprefix}': prefixOf(lower),
-      '{sha256-checksum}': cksum,
-    }
-    const hasMarker = Object.keys(markers).some((marker) => template.includes(marker))
-    const url = hasMarker
-      ? template.replace(/\{[a-z0-9-]+\}/g, (marker) => markers[marker] ?? marker)
-      : `${template}/${name}/${version}/download`
+    const url = (library as typeof CARGO_LIBRARY).crateUrl(template, name, version, cksum)
     return { url, integrity: `sha256-${Buffer.from(cksum, 'hex').toString('base64')}`, manifest: line }
   }
   return undefined
@@ -88,4 +76,24 @@ export function mergeIndexDocuments({ zlib }: SideModules, parts: readonly Merge
     return all.filter((line) => line !== '' && taken.has(JSON.parse(line).vers))
   })
   return new Uint8Array(zlib.gzipSync(`${lines.join('\n')}\n`))
+}
+
+/**
+ * Returns the address of a crate's archive. Uses nothing outside itself.
+ * @param template `dl` of the registry's settings, with or without markers
+ */
+export function crateUrl(template: string, name: string, version: string, cksum: string): string {
+  const prefixOf = (text: string) => {
+    if (text.length <= 2) return String(text.length)
+    return text.length === 3 ? `3/${text[0]}` : `${text.slice(0, 2)}/${text.slice(2, 4)}`
+  }
+  const markers: Readonly<Record<string, string>> = {
+    '{crate}': name,
+    '{version}': version,
+    '{prefix}': prefixOf(name),
+    '{lowerprefix}': prefixOf(name.toLowerCase()),
+    '{sha256-checksum}': cksum,
+  }
+  const filled = template.replace(/\{[a-z0-9-]+\}/g, (marker) => markers[marker] ?? marker)
+  return filled === template ? `${template}/${name}/${version}/download` : filled
 }

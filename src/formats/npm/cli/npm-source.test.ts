@@ -11,7 +11,8 @@ test.each([
   ['http://files.example.org/web.tgz', 'http://files.example.org/web.tgz'],
   ['https://registry.npmjs.org.example.org/web.tgz', 'https://registry.npmjs.org.example.org/web.tgz'],
 ])('the archive that a document names as %s is fetched from %s', async (tarball, url) => {
-  const server = new SourceServer(BASE)
-  server.json = async () => ({ versions: { '1.0.0': { dist: { tarball } } } })
+  const server = new SourceServer('npm', BASE)
+  const text = JSON.stringify({ versions: { '1.0.0': { dist: { tarball } } } })
+  server.document = async (asked) => ({ text, contentType: '', url: asked })
   expect((await new NpmSource(server).read('web')).versions[0]?.archiveUrl).toBe(url)
 })

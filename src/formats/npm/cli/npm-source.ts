@@ -9,11 +9,12 @@ import {
   type SourcePackage,
   timeOf,
 } from '../../../cli/moving/source.js'
-import { type SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
+import { jsonIn, type SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
 import { npmArchiveUrl } from '../../../model/archive-url.js'
 import { npmNameOf, type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import { toTagName } from '../../../model/tag-name.js'
 import { parseVersion } from '../../../model/version.js'
+import { strongestHash } from '../../../upstream/integrity.js'
 import { deprecationOf } from '../gateway/deprecation.js'
 
 const PAGE_ENTRIES = 250
@@ -44,8 +45,7 @@ export class NpmSource implements Source {
 
   async read(name: string): Promise<SourcePackage> {
     const ref = this.refOf(name)
-    const path = npmNameOf(ref).replace('/', '%2f')
-    const document = asTable(await this.server.json(`/${path}`))
+    const document = asTable(jsonIn(await this.server.packageDocument(npmNameOf(ref))))
     const versions = tableOf(document, 'versions')
     if (versions === undefined)
       throw new SourceTrouble({
@@ -127,12 +127,11 @@ function hasTrustEvidence(version: Table | undefined): boolean {
 
 /** The strongest hash that npm would check as well. */
 function hashOf(dist: Table | undefined): SourceHash | undefined {
-  const parts = (textOf(dist, 'integrity') ?? '').split(/\s+/)
-  for (const algorithm of ['sha512', 'sha256', 'sha1'] as const) {
-    const found = parts.find((part) => part.startsWith(`${algorithm}-`))
-    if (found === undefined) continue
-    const [base64 = ''] = found.slice(algorithm.length + 1).split('?')
-    return { algorithm, digest: Buffer.from(base64, 'base64').toString('hex') }
+  // The registry stores no SHA-384, so it could not compare one later.
+  const strongest = strongestHash((textOf(dist, 'integrity') ?? '').replace(/sha384-\S*/g, ''))
+  if (strongest !== undefined) {
+    const digest = Buffer.from(strongest.value, 'base64').toString('hex')
+    return { algorithm: strongest.algorithm as SourceHash['algorithm'], digest }
   }
   const shasum = textOf(dist, 'shasum')
   return shasum ? { algorithm: 'sha1', digest: shasum.toLowerCase() } : undefined

@@ -9,6 +9,7 @@ import {
   type SourceVersion,
   timeOf,
 } from '../../../cli/moving/source.js'
+import type { SourceDocument } from '../../../cli/moving/source-server.js'
 import { type SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
 import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import type { Version } from '../../../model/version.js'
@@ -34,7 +35,8 @@ export class PypiSource implements Source {
 
   async list(): Promise<SourceNames> {
     await refuseDevpiMirror(this.server)
-    const names = [...new Set((await this.#page('/', readSimpleIndex)).map(PYPI.canonicalName))]
+    const index = await this.server.document(`${this.server.base}/`, { accept: SIMPLE_ACCEPT })
+    const names = [...new Set(this.#parse(index, readSimpleIndex).map(PYPI.canonicalName))]
     return { names: completeNames(this.server.base, { names, gap: undefined }), areOwn: false }
   }
 
@@ -47,7 +49,7 @@ export class PypiSource implements Source {
       yankedFiles: [],
       hashes: [],
     }
-    for (const file of await this.#page(`/${project}/`, readSimplePage)) {
+    for (const file of this.#parse(await this.server.packageDocument(project), readSimplePage)) {
       const named = parseDistributionName(file.name, project)
       if (named?.project !== project) {
         left.otherFiles.push(file.name)
@@ -82,15 +84,17 @@ export class PypiSource implements Source {
     return { name, ref, manager: 'pypi', versions, tags: new Map(), maintainers: [], refused: [], leftBehind }
   }
 
-  async #page<T>(path: string, read: (text: string, contentType: string, url: string) => T): Promise<T> {
-    const asked = `${this.server.base}${path}`
-    const { text, contentType, url } = await this.server.document(asked, SIMPLE_ACCEPT)
+  #parse<T>(
+    { text, contentType, url }: SourceDocument,
+    read: (text: string, contentType: string, url: string) => T,
+  ): T {
+    const { base } = this.server
     const { host } = new URL(url)
     // pypiserver sends unknown names to PyPI. A public package must not become one of this registry.
-    if (host !== new URL(asked).host)
+    if (host !== new URL(base).host)
       throw new SourceTrouble({
         reason: 'PACKAGE_NOT_FOUND',
-        message: `${asked} leads to another index, at ${host}`,
+        message: `${base} leads to another index, at ${host}`,
         help: 'check the name. To take packages from there, name that index',
       })
     try {
@@ -98,7 +102,7 @@ export class PypiSource implements Source {
     } catch (cause) {
       throw new SourceTrouble({
         reason: 'UNREACHABLE',
-        message: `${asked} is no page of a simple index: ${(cause as Error).message}`,
+        message: `${url} is no page of a simple index: ${(cause as Error).message}`,
         help: "give the address from pip's index-url, such as https://pypi.example.org/simple/",
         cause,
       })
