@@ -1,5 +1,7 @@
 import type { AccessChange } from '../src/access/access-change.js'
-import { formatAccessScope, isWholeRegistry } from '../src/access/access-scope.js'
+import type { AccessScope } from '../src/access/access-scope.js'
+import { isWholeRegistry } from '../src/access/access-scope.js'
+import { displayScope } from '../src/access/display-name.js'
 import { identityText, type TrustedIdentity } from '../src/access/trusted-identity.js'
 
 /** Says what a change to access did, as in `ada made bob a publisher in acme/`. Everything but its subject. */
@@ -92,6 +94,6 @@ export function jobInWords({ issuer, claims }: TrustedIdentity): string {
     .join(' ')
 }
 
-function placeOf(scope: Parameters<typeof formatAccessScope>[0]): string {
-  return isWholeRegistry(scope) ? 'the whole registry' : formatAccessScope(scope)
+function placeOf(scope: AccessScope): string {
+  return isWholeRegistry(scope) ? 'the whole registry' : displayScope(scope)
 }

@@ -1,8 +1,11 @@
+import { displayScope } from '../src/access/display-name.js'
 import type { ShownInvitation, ShownRole } from '../src/client/calls/access-answers.js'
 
 /** Returns roles as text, such as `admin, publisher in acme/`. */
 export function rolesInWords(roles: readonly ShownRole[]): string {
-  return roles.map(({ role, scope }) => (scope === '*' ? role : `${role} in ${scope}`)).join(', ')
+  return roles
+    .map(({ role, scope }) => (scope === '*' ? role : `${role} in ${displayScope(scope)}`))
+    .join(', ')
 }
 
 /** Says what an invitation gives, such as `publisher in acme/, member of web`. */

@@ -1,3 +1,4 @@
+import { displayNamespace } from '../../src/access/display-name.js'
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { NamespaceQuota } from '../../src/client/calls/quota-calls.js'
 import type { NodeState } from '../../src/client/cluster/cluster-status.js'
@@ -64,7 +65,11 @@ function Bar({ value, max, text }: { readonly value: number; readonly max: numbe
 }
 
 function Namespace({ name }: { readonly name: string }) {
-  return name === '/' ? 'no namespace' : <Link to={`${namespacePage(name)}/settings`}>{name}</Link>
+  return name === '/' ? (
+    'no namespace'
+  ) : (
+    <Link to={`${namespacePage(name)}/settings`}>{displayNamespace(name)}</Link>
+  )
 }
 
 function diskCells({ id, disk, reachable }: NodeState) {
@@ -169,7 +174,7 @@ function QuotasPart({ quotas }: { readonly quotas: readonly NamespaceQuota[] }) 
               <AskedChange
                 id={`quota-${at}`}
                 label="Change"
-                title={`Change the quota of ${namespace}`}
+                title={`Change the quota of ${displayNamespace(namespace)}`}
                 change="setQuota"
                 values={{ namespace, limited: '' }}
                 fields={<QuotaFields {...quota} />}
@@ -179,7 +184,7 @@ function QuotasPart({ quotas }: { readonly quotas: readonly NamespaceQuota[] }) 
               <AskedChange
                 id={`no-quota-${at}`}
                 label="Remove"
-                title={`Remove the quota of ${namespace}`}
+                title={`Remove the quota of ${displayNamespace(namespace)}`}
                 change="removeQuota"
                 values={{ namespace }}
               >

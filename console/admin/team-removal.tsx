@@ -1,3 +1,4 @@
+import { displayScope } from '../../src/access/display-name.js'
 import type { ShownAccount } from '../../src/client/calls/access-answers.js'
 import type { DeletionPreview, ShownTeam } from '../../src/client/calls/people-calls.js'
 import { type RemainingAccess, remainingAccessOf } from '../../src/client/remaining-access.js'
@@ -84,7 +85,7 @@ function Remaining({
         ))}
         {ownedByKey.map(({ scope, keyId }) => (
           <li>
-            owner of {scope} by the key <code>{keyId}</code>
+            owner of {displayScope(scope)} by the key <code>{keyId}</code>
           </li>
         ))}
         {serviceTokens.map(({ account, untilMs }) => (

@@ -4,6 +4,7 @@ import { MarketplaceError } from '../../src/model/error.js'
 import type { KeyId } from '../../src/model/metadata.js'
 import type { OwnerScope } from '../../src/model/owner-scope.js'
 import type { PackageRef } from '../../src/model/package-id.js'
+import { shellWord } from '../../src/model/quoted.js'
 import { canonicalScope } from '../../src/model/typed-namespace.js'
 import type { PackageChange } from '../../src/trust/package-change.js'
 import type { Change } from '../../src/trust/signed-form.js'
@@ -105,7 +106,5 @@ export function flag(name: string, checked: string | boolean | undefined): strin
 
 /** Returns commands as a POSIX shell reads them, one in each line. */
 export function formatCommands(commands: readonly (readonly string[])[]): string {
-  const quoted = (word: string) =>
-    /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
-  return commands.map((words) => ['ggen-market', ...words.map(quoted)].join(' ')).join('\n')
+  return commands.map((words) => ['ggen-market', ...words.map(shellWord)].join(' ')).join('\n')
 }

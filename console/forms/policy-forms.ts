@@ -1,14 +1,20 @@
-import type { RetentionRule } from '../../src/access/policy-retention.js'
+import type { TaggedRetentionRule } from '../../src/access/policy-retention.js'
+import type { PolicyScope } from '../../src/access/policy-scope.js'
 import { parsePolicyScope } from '../../src/access/policy-scope.js'
 import { toUpstreamName } from '../../src/access/upstream/upstream.js'
 import { NEVER, newPolicyOf, OFF } from '../../src/client/typed-policy.js'
 import { conditionsOf } from '../../src/client/typed-retention.js'
-import type { QuotaScope } from '../../src/model/quota-scope.js'
-import { parseQuotaScope } from '../../src/model/quota-scope.js'
 import { type Form, flag, linesOf, option, sign, type Typed } from './form.js'
 
 /** The fields of a retention rule that have a value. */
-export const CONDITION_FIELDS = ['olderThan', 'notDownloadedFor', 'keepLast', 'packages', 'versions'] as const
+export const CONDITION_FIELDS = [
+  'olderThan',
+  'notDownloadedFor',
+  'keepLast',
+  'packages',
+  'versions',
+  'tags',
+] as const
 
 /** Returns options such as `{ keepLast: '5' }` as the command takes them. */
 function flagsOf(options: Typed): string[] {
@@ -36,9 +42,9 @@ function conditionsIn(typed: Typed): Typed {
 }
 
 /** Reads the fields of a retention rule. @throws INVALID_ARGUMENT, INVALID_NAME */
-export function retentionRuleIn(typed: Typed): RetentionRule {
+export function retentionRuleIn(typed: Typed): TaggedRetentionRule {
   const options = { ...conditionsIn(typed), ...(typed.releases !== undefined && { releases: true as const }) }
-  const scope = typed.namespace as QuotaScope
+  const scope = typed.namespace as PolicyScope
   return { rule: toUpstreamName(typed.rule ?? '', 'rule'), ...conditionsOf(options, scope) }
 }
 
@@ -67,7 +73,7 @@ export const POLICY_FORMS = {
     send: (typed, signing) =>
       signing.change({
         action: 'setRetentionRule',
-        namespace: parseQuotaScope(typed.namespace ?? ''),
+        namespace: parsePolicyScope(typed.namespace ?? ''),
         ...retentionRuleIn(typed),
       }),
   },

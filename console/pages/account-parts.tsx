@@ -1,5 +1,6 @@
 import type { VNode } from 'preact'
 import { TOKEN_ROLES } from '../../src/access/access-change.js'
+import { displayScope } from '../../src/access/display-name.js'
 import type { AccessMode } from '../../src/access/mode.js'
 import { ROLES } from '../../src/access/role.js'
 import type { ShownAccount, ShownAccountKey } from '../../src/client/calls/access-answers.js'
@@ -21,7 +22,7 @@ interface AccountPart {
 }
 
 export function placeInWords(scope: string): string {
-  return scope === '*' ? 'the whole registry' : scope
+  return scope === '*' ? 'the whole registry' : displayScope(scope)
 }
 
 export function RolesPart({ account: { name, roles: own, teamRoles, ended }, rights }: AccountPart) {

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact'
+import { displayScope } from '../../src/access/display-name.js'
 import { LOGIN_LIMITS } from '../../src/access/login-limits.js'
 import { includesRole } from '../../src/access/role.js'
 import type { ShownAccountKey, ShownRole, WhoAmI } from '../../src/client/calls/access-answers.js'
@@ -271,5 +272,5 @@ function useRoles({ roles }: WhoAmI): readonly ShownRole[] {
 }
 
 function placeOf({ scope, team }: ShownRole): string {
-  return `in ${scope === '*' ? 'the whole registry' : scope}${team === undefined ? '' : ` (team ${team})`}`
+  return `in ${scope === '*' ? 'the whole registry' : displayScope(scope)}${team === undefined ? '' : ` (team ${team})`}`
 }

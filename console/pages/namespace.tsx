@@ -2,7 +2,7 @@ import { linksOf } from '../../src/access/people/namespace-links.js'
 import type { NamespacePolicy } from '../../src/client/calls/policy-calls.js'
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
 import { cleanedInWords } from '../../src/client/typed-cleanup.js'
-import { purgedInWords } from '../../src/client/typed-retention.js'
+import { namedRulesOf, purgedInWords } from '../../src/client/typed-retention.js'
 import { readNewest } from '../../src/gateway/cache/quorum-watch.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { notFound } from '../../src/gateway/gateway-error.js'
@@ -73,7 +73,8 @@ async function readPrefixes(client: MarketplaceClient, namespace: Namespace) {
 }
 
 function rulesOf(policy: NamespacePolicy | undefined): string[] {
-  const { retentionRules = [], cleanupRules = [], purgePrereleasesDays: days = 0 } = policy ?? {}
+  const { ofVersions: retentionRules, ofImages: cleanupRules } = namedRulesOf(policy)
+  const days = policy?.purgePrereleasesDays ?? 0
   return [
     ...rulesInWords(policy).map(([rule, value]) => `${rule}: ${value}`),
     ...(days > 0 ? [`Purges pre-releases older than ${counted(days, 'day')}`] : []),

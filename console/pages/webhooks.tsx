@@ -1,3 +1,4 @@
+import { displayScope } from '../../src/access/display-name.js'
 import { WEBHOOK_EVENTS } from '../../src/access/webhook.js'
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownDelivery, ShownWebhook } from '../../src/client/calls/webhook-calls.js'
@@ -132,7 +133,7 @@ function WebhookPart({ webhook }: { readonly webhook: ShownWebhook }) {
       </div>
       <p>
         Tells <code>{url}</code> of {events.length === 0 ? 'everything' : events.join(', ')} in{' '}
-        {scope === '*' ? 'the whole registry' : scope}.
+        {scope === '*' ? 'the whole registry' : displayScope(scope)}.
       </p>
       {suspended && (
         <p class="notice">It waits until an admin confirms the tokens of this restored registry.</p>

@@ -1,9 +1,11 @@
+import { displayNamespace } from '../../src/access/display-name.js'
+import { linksOf } from '../../src/access/people/namespace-links.js'
 import { EVERYWHERE, formatPolicyScope, type PolicyScope } from '../../src/access/policy-scope.js'
 import { REQUIRABLE } from '../../src/access/publish-rules.js'
 import type { NamespacePolicy } from '../../src/client/calls/policy-calls.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { counted } from '../../src/model/count.js'
-import { formatNamespaceScope, isPrefixScope, toNamespaceOrPrefix } from '../../src/model/prefix-scope.js'
+import { isPrefixScope, toNamespaceOrPrefix } from '../../src/model/prefix-scope.js'
 import { Checkbox, Choice, Field, FoldedChange } from '../change-form.js'
 import type { Typed } from '../forms/form.js'
 import { Layout } from '../layout.js'
@@ -26,11 +28,13 @@ export async function readNamespaceSettings(
   const named = name === '_' || name === EVERYWHERE ? undefined : toNamespaceOrPrefix(name)
   const namespace: PolicyScope = name === EVERYWHERE ? EVERYWHERE : named
   const settings = await readSettings(caller, { namespace: named }, nowMs)
-  const [listed, previewed] = await Promise.all([
+  const [listed, access, previewed] = await Promise.all([
     ifThere(caller.client.policies.list()),
-    settings.governs && name !== EVERYWHERE ? readPreview(caller, named, typed) : undefined,
+    ifThere(caller.client.people.settings()),
+    settings.governs ? readPreview(caller, namespace, typed) : undefined,
   ])
-  return { namespace, named, settings, policies: listed?.policies ?? [], typed, previewed }
+  const hasLinks = linksOf(access, named).length > 0
+  return { namespace, named, hasLinks, settings, policies: listed?.policies ?? [], typed, previewed }
 }
 
 type Props = Awaited<ReturnType<typeof readNamespaceSettings>>
@@ -42,7 +46,7 @@ export function NamespaceSettingsPage(props: Props) {
       ? 'the whole registry'
       : named === undefined
         ? 'packages without a namespace'
-        : formatNamespaceScope(named)
+        : displayNamespace(named)
   const policy = policies.find((each) => each.namespace === namespace)
   return (
     <Layout title={`Settings of ${title}`} signsFor={settings.me.clusterId}>
@@ -60,9 +64,7 @@ export function NamespaceSettingsPage(props: Props) {
         <SettingsBody>
           {named !== undefined && <OwnersPart settings={settings} />}
           <RulesPart {...props} policy={policy} />
-          {namespace !== EVERYWHERE && (
-            <RetentionPart {...props} namespace={named} policy={policy} governs={settings.governs} />
-          )}
+          <RetentionPart {...props} policy={policy} governs={settings.governs} />
           {named !== undefined && <PublishersPart settings={settings} />}
           {namespace !== undefined && <WebhooksPart settings={settings} />}
         </SettingsBody>

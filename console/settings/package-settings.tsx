@@ -1,10 +1,11 @@
+import { displayNamespace } from '../../src/access/display-name.js'
 import { rangeMatcher } from '../../src/client/deprecation-range.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import { FORMATS, managerOf } from '../../src/model/format.js'
 import type { PackageVersion } from '../../src/model/metadata.js'
 import { hasFiles } from '../../src/model/name-prefix.js'
 import { packageKey } from '../../src/model/package-id.js'
-import { formatNamespaceScope, namespacesOf } from '../../src/model/prefix-scope.js'
+import { namespacesOf } from '../../src/model/prefix-scope.js'
 import { LATEST_TAG } from '../../src/model/tag-name.js'
 import { AskedChange, Field, FoldedChange } from '../change-form.js'
 import type { PackageData } from '../pages/package-data.js'
@@ -54,8 +55,8 @@ export function PackageSettingsPage(props: Props) {
             {namespace !== undefined ? (
               <>
                 These are in the{' '}
-                <Link to={settingsPage(namespace)}>settings of {formatNamespaceScope(namespace)}</Link>, for
-                its owners.
+                <Link to={settingsPage(namespace)}>settings of {displayNamespace(namespace)}</Link>, for its
+                owners.
               </>
             ) : rights.isAdmin ? (
               <>

@@ -1,4 +1,5 @@
 import { type AccessScope, coversScope, parseAccessScope } from '../../src/access/access-scope.js'
+import { displayScope } from '../../src/access/display-name.js'
 import { includesRole } from '../../src/access/role.js'
 import type { ShownIdentity, ShownIssuer } from '../../src/client/calls/access-answers.js'
 import type { CiService } from '../../src/client/format-tools.js'
@@ -127,7 +128,8 @@ function publisherRow(identity: ShownIdentity, issuer: ShownIssuer | undefined, 
       ))}
     </ul>,
     <>
-      <AccountLink name={account} /> <span class="soft">{scope === '*' ? 'everywhere' : `in ${scope}`}</span>
+      <AccountLink name={account} />{' '}
+      <span class="soft">{scope === '*' ? 'everywhere' : `in ${displayScope(scope)}`}</span>
     </>,
     mayRemove && (
       <AskedChange
@@ -143,8 +145,8 @@ function publisherRow(identity: ShownIdentity, issuer: ShownIssuer | undefined, 
           scope,
         }}
       >
-        Its jobs cannot publish {scope === '*' ? 'anywhere' : `in ${scope}`} any more. One that has signed in
-        keeps its 15 minutes.
+        Its jobs cannot publish {scope === '*' ? 'anywhere' : `in ${displayScope(scope)}`} any more. One that
+        has signed in keeps its 15 minutes.
       </AskedChange>
     ),
   ]

@@ -1,11 +1,20 @@
-import { NO_CONDITIONS, type RetentionRule } from '../../src/access/policy-retention.js'
-import type { NamespacePolicy, PurgePreview } from '../../src/client/calls/policy-calls.js'
-import { cleanedInWords } from '../../src/client/typed-cleanup.js'
-import { keptLines, purgedInWords, purgeTotal } from '../../src/client/typed-retention.js'
+import { displayId } from '../../src/access/display-name.js'
+import type { TaggedRetentionRule } from '../../src/access/policy-retention.js'
+import { cleanupPartOf, NO_CONDITIONS } from '../../src/access/policy-retention.js'
+import type { PolicyScope } from '../../src/access/policy-scope.js'
+import { EVERYWHERE, formatPolicyScope } from '../../src/access/policy-scope.js'
+import type { CleanupPreview, NamespacePolicy, PurgePreview } from '../../src/client/calls/policy-calls.js'
+import { cleanedInWords, cleanupTotal } from '../../src/client/typed-cleanup.js'
+import {
+  defaultsAfter,
+  keptLines,
+  namedRulesOf,
+  purgedInWords,
+  purgeTotal,
+} from '../../src/client/typed-retention.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { MarketplaceError } from '../../src/model/error.js'
-import { formatPackageId } from '../../src/model/package-id.js'
-import { formatQuotaScope, type QuotaScope } from '../../src/model/quota-scope.js'
+import { isPrefixScope } from '../../src/model/prefix-scope.js'
 import { formatBytes } from '../../src/model/size.js'
 import { AskedChange, ChangeForm, Checkbox, Field } from '../change-form.js'
 import type { Typed } from '../forms/form.js'
@@ -23,18 +32,27 @@ const KEPT_WORDS = {
   release: 'releases, and the rule is for pre-releases',
 }
 
-type Previewed = { readonly rule: RetentionRule; readonly found: PurgePreview } | MarketplaceError | undefined
+export interface RulePreview {
+  readonly rule: TaggedRetentionRule
+  readonly found: PurgePreview
+  /** Undefined if the rule covers no tags. */
+  readonly images: CleanupPreview | undefined
+}
+
+type Previewed = RulePreview | MarketplaceError | undefined
 
 /** Returns what the rule in the query of the page would purge, or why it is refused. */
 export async function readPreview(
   { client }: GatewayCaller,
-  namespace: QuotaScope,
+  namespace: PolicyScope,
   typed: Typed,
 ): Promise<Previewed> {
   if (typed.rule === undefined) return undefined
   try {
     const rule = retentionRuleIn(typed)
-    return { rule, found: await client.policies.preview(namespace, rule) }
+    const part = cleanupPartOf(rule)
+    const images = part && (await client.policies.previewCleanup(namespace, part))
+    return { rule, found: await client.policies.preview(namespace, rule), images }
   } catch (error) {
     if (error instanceof MarketplaceError) return error
     throw error
@@ -42,9 +60,9 @@ export async function readPreview(
 }
 
 /** The reverse of `retentionRuleIn`. */
-function fieldsOf(given: RetentionRule): Record<string, string> {
+function fieldsOf(given: TaggedRetentionRule): Record<string, string> {
   const { rule, olderThanDays: olderThan, notDownloadedDays: notDownloadedFor, keepLast, releases } = given
-  const [packages, versions] = [given.packages, given.versions].map((list) =>
+  const [packages, versions, tags] = [given.packages, given.versions, given.tags].map((list) =>
     [...new Set(list)].sort().join(','),
   )
   const fields = {
@@ -54,6 +72,7 @@ function fieldsOf(given: RetentionRule): Record<string, string> {
     keepLast,
     packages,
     versions,
+    tags,
     releases: releases && 'on',
   }
   return Object.fromEntries(
@@ -64,23 +83,44 @@ function fieldsOf(given: RetentionRule): Record<string, string> {
 export function RetentionPart({
   namespace,
   policy,
+  policies,
+  hasLinks,
   governs,
   typed,
   previewed,
 }: {
-  readonly namespace: QuotaScope
+  readonly namespace: PolicyScope
   readonly policy: NamespacePolicy | undefined
+  readonly policies: readonly NamespacePolicy[]
+  readonly hasLinks: boolean
   readonly governs: boolean
   readonly typed: Typed
   readonly previewed: Previewed
 }) {
   const { path, rights } = useSite()
-  const {
-    retentionRules: rules = [],
-    cleanupRules = [],
-    purgePrereleasesDays: olderThanDays = 0,
-  } = policy ?? {}
-  const unnamed = olderThanDays === 0 ? [] : [{ ...NO_CONDITIONS, rule: '', olderThanDays, suspended: false }]
+  const { ofVersions: rules, ofImages: cleanupRules } = namedRulesOf(policy)
+  const olderThanDays = policy?.purgePrereleasesDays ?? 0
+  const defaults = policies.find((each) => each.namespace === EVERYWHERE && each !== policy)
+  const takeover = (name: string) => {
+    const names = defaultsAfter(policies, namespace, (each) => each === name)
+    return (
+      names.length > 0 && (
+        <strong> The default rules of the registry then hold here: {names.join(', ')}.</strong>
+      )
+    )
+  }
+  const unnamed =
+    olderThanDays === 0 ? [] : [{ ...NO_CONDITIONS, rule: '', olderThanDays, tags: [], suspended: false }]
+  const inherited = [
+    ...(unnamed.length + rules.length > 0 ? [] : (defaults?.retentionRules ?? [])).map((rule) => [
+      rule.rule,
+      purgedInWords(rule),
+    ]),
+    ...(policy?.cleanupRules.length ? [] : (defaults?.cleanupRules ?? [])).map((rule) => [
+      rule.rule,
+      cleanedInWords(rule),
+    ]),
+  ].map((cells): Row => [...cells, <span class="soft">default of the registry</span>])
   const here = settingsPage(namespace)
   const row = (rule: (typeof rules)[number], at: number): Row => [
     rule.rule || <span class="soft">without a name</span>,
@@ -95,9 +135,9 @@ export function RetentionPart({
           label="Remove"
           title={`Remove the rule ${rule.rule || 'without a name'}`}
           change="removeRetentionRule"
-          values={{ namespace: formatQuotaScope(namespace), rule: rule.rule }}
+          values={{ namespace: formatPolicyScope(namespace), rule: rule.rule }}
         >
-          It purges nothing more. What it has purged does not come back.
+          It purges nothing more. What it has purged does not come back.{takeover(rule.rule)}
         </AskedChange>
       </div>
     ),
@@ -111,9 +151,9 @@ export function RetentionPart({
         label="Remove"
         title={`Remove the rule ${rule.rule}`}
         change="removeRetentionRule"
-        values={{ namespace: formatQuotaScope(namespace), rule: rule.rule }}
+        values={{ namespace: formatPolicyScope(namespace), rule: rule.rule }}
       >
-        It removes no more images. What it has removed does not come back.
+        It removes no more images. What it has removed does not come back.{takeover(rule.rule)}
       </AskedChange>
     ),
   ]
@@ -128,13 +168,13 @@ export function RetentionPart({
         <>
           A rule purges the versions for which all its conditions hold. Tagged, newest and needed versions{' '}
           <Link to="/manual/retention#what-always-stays">always stay</Link>. Only admins set rules that purge
-          releases.
+          releases.{namespace === EVERYWHERE && ' These rules hold where no others are set.'}
         </>
       }
     >
       <Table
         columns={['Rule', 'Purges', '']}
-        rows={[...[...unnamed, ...rules].map(row), ...cleanupRules.map(cleanupRow)]}
+        rows={[...[...unnamed, ...rules].map(row), ...cleanupRules.map(cleanupRow), ...inherited]}
         empty={`No rule, so all versions stay.${governs ? ' Add one, and see first what it would purge.' : ''}`}
       />
       {governs && (
@@ -144,6 +184,9 @@ export function RetentionPart({
             <Field label="Name of the rule" name="rule" value={typed.rule} required placeholder="nightly" />
             <Field label="Only packages" name="packages" value={typed.packages} placeholder="web-*,kit" />
             <Field label="Only versions" name="versions" value={typed.versions} placeholder="*-nightly.*" />
+            {!isPrefixScope(namespace) && (
+              <Field label="Also image tags" name="tags" value={typed.tags} placeholder="pr-*,!pr-1" />
+            )}
             {number('Older than, in days', 'olderThan')}
             {number('Not downloaded, in days', 'notDownloadedFor')}
             {number('Keep the last', 'keepLast')}
@@ -154,7 +197,7 @@ export function RetentionPart({
             {previewed instanceof MarketplaceError && <Refusal of={previewed} />}
           </form>
           {previewed !== undefined && !(previewed instanceof MarketplaceError) && (
-            <Preview namespace={namespace} {...previewed} rules={rules} />
+            <Preview namespace={namespace} {...previewed} rules={rules} hasLinks={hasLinks} />
           )}
         </details>
       )}
@@ -167,12 +210,14 @@ function Preview({
   namespace,
   rule,
   found,
+  images,
   rules,
-}: {
-  readonly namespace: QuotaScope
-  readonly rule: RetentionRule
-  readonly found: PurgePreview
-  readonly rules: readonly RetentionRule[]
+  hasLinks,
+}: RulePreview & {
+  /** Set again, the same rule reaches prefixes that were linked since. */
+  readonly hasLinks: boolean
+  readonly namespace: PolicyScope
+  readonly rules: readonly TaggedRetentionRule[]
 }) {
   const { isAdmin } = useSite().rights
   const fields = fieldsOf(rule)
@@ -194,7 +239,7 @@ function Preview({
       <Table
         columns={['Would be purged', 'Published', { name: 'Size', class: 'number' }]}
         rows={listed.map(({ id, publishedAtMs, sizeBytes }) => [
-          <Link to={packagePage(id)}>{formatPackageId(id)}</Link>,
+          <Link to={packagePage(id)}>{displayId(id)}</Link>,
           <Age atMs={publishedAtMs} />,
           formatBytes(sizeBytes),
         ])}
@@ -204,7 +249,20 @@ function Preview({
           And <Count of={found.versionCount - listed.length} one="other version" />.
         </p>
       )}
-      {before !== undefined && JSON.stringify(fieldsOf(before)) === JSON.stringify(fields) ? (
+      {images !== undefined && (
+        <>
+          <h3>
+            <Prose>{cleanupTotal(images)}</Prose>
+          </h3>
+          <Table
+            columns={['Would be removed']}
+            rows={images.removals
+              .slice(0, PREVIEW_VERSIONS_MAX)
+              .map(({ repository, tag, digest }) => [`oci:${repository}${tag ? `:${tag}` : `@${digest}`}`])}
+          />
+        </>
+      )}
+      {before !== undefined && JSON.stringify(fieldsOf(before)) === JSON.stringify(fields) && !hasLinks ? (
         <p>
           <strong>This rule is set.</strong>
         </p>
@@ -214,7 +272,7 @@ function Preview({
         <ChangeForm
           change="setRetentionRule"
           class="fields signs"
-          values={{ namespace: formatQuotaScope(namespace), ...fields }}
+          values={{ namespace: formatPolicyScope(namespace), ...fields }}
         >
           <p class="notice">
             {before !== undefined && `It replaces the rule for ${purgedInWords(before)}. `}Purging begins

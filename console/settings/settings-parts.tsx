@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact'
+import { displayScope } from '../../src/access/display-name.js'
 import type { Namespace } from '../../src/model/package-id.js'
 import { AskedChange, Choice, DaysField, Field, FoldedChange } from '../change-form.js'
 import { Day, Link } from '../parts.js'
@@ -145,7 +146,7 @@ export function OwnersPart({ settings }: { readonly settings: Settings }) {
       <Table
         columns={['Name', 'Role', 'Scope', 'Expires', '']}
         rows={[...byKey, ...byRole]}
-        empty={`Nobody has a role in ${scope} itself. An owner can add a person or a team.`}
+        empty={`Nobody has a role in ${displayScope(scope)} itself. An owner can add a person or a team.`}
       />
       {governs && (
         <FoldedChange title="Add a person or a team" label="Add" change="grantRole" values={{ scope }}>

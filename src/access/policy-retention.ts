@@ -2,10 +2,17 @@ import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { hasSlashes } from '../model/name-prefix.js'
 import { isPrefixScope } from '../model/prefix-scope.js'
-import { formatQuotaScope, parseQuotaScope, type QuotaScope } from '../model/quota-scope.js'
+import { parseQuotaScope } from '../model/quota-scope.js'
 import { quoted } from '../model/quoted.js'
-import { type CleanupRule, cleanupArguments, readCleanupConditions } from './image-rules.js'
+import {
+  type CleanupRule,
+  checkCleanupConditions,
+  cleanupArguments,
+  readCleanupConditions,
+} from './image-rules.js'
 import type { JsonFields } from './json-fields.js'
+import type { PolicyScope } from './policy-scope.js'
+import { formatPolicyScope, parsePolicyScope } from './policy-scope.js'
 import { listOf } from './publish-rules.js'
 import { toUpstreamName } from './upstream/upstream.js'
 
@@ -13,6 +20,8 @@ import { toUpstreamName } from './upstream/upstream.js'
 
 /** The first cluster version with named retention rules, and with the day of the last download. */
 export const RETENTION_CLUSTER_VERSION = 4
+/** The first one in which a retention rule can cover tags of images, and the registry can have default rules. */
+export const DEFAULT_RETENTION_CLUSTER_VERSION = 5
 
 /** Which versions a retention rule purges: those for which all conditions hold. 0 and an empty list stand for no condition. */
 export interface RetentionConditions {
@@ -42,9 +51,33 @@ export interface RetentionRule extends RetentionConditions {
   readonly rule: string
 }
 
-/** Adds, replaces or removes a named rule: a retention rule for packages, or a cleanup rule for images. One action removes either. */
-export type RetentionChange = { readonly namespace: QuotaScope } & (
-  | ({ readonly action: 'setRetentionRule' } & RetentionRule)
+/** A retention rule as it is set. With `tags`, it is stored together with a cleanup rule of the same name. */
+export interface TaggedRetentionRule extends RetentionRule {
+  /** The tags of images that it covers too. `*` stands for any text, and `!` excludes. Absent or empty: none. */
+  readonly tags?: readonly string[] | undefined
+}
+
+/** Returns what a retention rule does to images; undefined if it covers no tags. */
+export function cleanupPartOf(given: TaggedRetentionRule): CleanupRule | undefined {
+  const { rule, keepLast, olderThanDays, notDownloadedDays, packages, tags = [] } = given
+  if (tags.length === 0) return undefined
+  return {
+    rule,
+    untagged: false,
+    keepLast,
+    olderThanDays,
+    notPulledDays: notDownloadedDays,
+    repositories: packages,
+    tags,
+  }
+}
+
+/**
+ * Adds, replaces or removes a named rule: a retention rule, or a cleanup rule, which is only for images. One action removes either.
+ * The rules of `*` are the defaults of the registry.
+ */
+export type RetentionChange = { readonly namespace: PolicyScope } & (
+  | ({ readonly action: 'setRetentionRule' } & TaggedRetentionRule)
   | ({ readonly action: 'setCleanupRule' } & CleanupRule)
   | { readonly action: 'removeRetentionRule'; readonly rule: string }
 )
@@ -56,7 +89,7 @@ export function isRetentionChange(change: { readonly action: string }): change i
 }
 
 export function retentionArguments(change: RetentionChange) {
-  const named = { namespace: formatQuotaScope(change.namespace), rule: change.rule }
+  const named = { namespace: formatPolicyScope(change.namespace), rule: change.rule }
   if (change.action === 'removeRetentionRule') return named
   if (change.action === 'setCleanupRule') return { ...named, ...cleanupArguments(change) }
   return {
@@ -67,12 +100,17 @@ export function retentionArguments(change: RetentionChange) {
     packages: change.packages.join(',') || undefined,
     versions: change.versions.join(',') || undefined,
     releases: change.releases || undefined,
+    tags: change.tags?.join(',') || undefined,
   }
 }
 
 /** @throws INVALID_ARGUMENT, INVALID_NAME */
 export function readRetentionChange(action: RetentionChange['action'], fields: JsonFields): RetentionChange {
-  const namespace = parseQuotaScope(fields.text('namespace'), 'arguments.namespace', fields.namespaceRule)
+  const { namespaceRule } = fields
+  const { clusterVersion = Number.POSITIVE_INFINITY } = namespaceRule ?? {}
+  const hasDefaults = clusterVersion >= DEFAULT_RETENTION_CLUSTER_VERSION
+  const parseScope = hasDefaults ? parsePolicyScope : parseQuotaScope
+  const namespace = parseScope(fields.text('namespace'), 'arguments.namespace', namespaceRule)
   const rule = toUpstreamName(fields.text('rule'), 'arguments.rule')
   if (action === 'removeRetentionRule') return { action, namespace, rule }
   if (action === 'setCleanupRule') {
@@ -88,7 +126,37 @@ export function readRetentionChange(action: RetentionChange['action'], fields: J
     releases: fields.flag('releases') ?? false,
   }
   checkConditions(conditions, (name) => `arguments.${name}`, namespace)
-  return { action, namespace, rule, ...conditions }
+  const tags = hasDefaults ? listOf(fields, 'tags') : undefined
+  checkTags({ ...conditions, rule, tags }, (name) => `arguments.${name}`, namespace)
+  return { action, namespace, rule, ...conditions, ...(tags && { tags }) }
+}
+
+/** The conditions of a retention rule that those of its part for images come from. */
+const SOURCES = {
+  untagged: 'tags',
+  keepLast: 'keepLast',
+  olderThanDays: 'olderThanDays',
+  notPulledDays: 'notDownloadedDays',
+  repositories: 'packages',
+  tags: 'tags',
+} as const
+
+/** Checks what a retention rule does to images. @param fieldOf returns what the caller calls a condition @throws INVALID_ARGUMENT */
+export function checkTags(
+  rule: TaggedRetentionRule,
+  fieldOf: (name: keyof RetentionConditions | 'tags') => string,
+  scope: PolicyScope,
+): void {
+  const part = cleanupPartOf(rule)
+  if (part === undefined) return
+  if (isPrefixScope(scope))
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field: fieldOf('tags'),
+      message: `${scope} has no images`,
+      help: `leave out ${fieldOf('tags')}, or name a namespace`,
+    })
+  checkCleanupConditions(part, (name) => fieldOf(SOURCES[name]))
 }
 
 export function hasCondition(conditions: RetentionConditions): boolean {
@@ -111,7 +179,7 @@ const PATH_PATTERN = /^[\w.~+%*/-]+$/
 export function checkConditions(
   conditions: RetentionConditions,
   fieldOf: (name: keyof RetentionConditions) => string,
-  scope: QuotaScope,
+  scope: PolicyScope,
 ): void {
   const refused = (name: keyof RetentionConditions, message: string, help: string) =>
     new MarketplaceError({ reason: 'INVALID_ARGUMENT', field: fieldOf(name), message, help })

@@ -1,7 +1,6 @@
 import { checkCleanupConditions } from '../access/image-rules.js'
 import { checkConditions, type RetentionRule } from '../access/policy-retention.js'
-import { formatPolicyScope } from '../access/policy-scope.js'
-import { parseQuotaScope } from '../model/quota-scope.js'
+import { formatPolicyScope, parsePolicyScope } from '../access/policy-scope.js'
 import type { RegistryContext } from '../registry/context.js'
 import { previewCleanup } from '../registry/image/cleanup-preview.js'
 import { checkVersion } from '../registry/policy/evaluate-policies.js'
@@ -43,7 +42,7 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
     }),
     PreviewPurge: unary(api, 'PreviewPurge', async (request, options) => {
       const { rule, ruleName, purgePrereleasesDays } = request
-      const scope = parseQuotaScope(request.namespace)
+      const scope = parsePolicyScope(request.namespace)
       if (rule) checkConditions(rule, fieldOfRule, scope)
       const { versions, rules, ...found } = await previewPurge(
         registry,
@@ -58,7 +57,7 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
     PreviewCleanup: unary(api, 'PreviewCleanup', async (request, options) => {
       const { rule, ruleName } = request
       if (rule) checkCleanupConditions(rule, fieldOfRule)
-      const [scope, demand] = [parseQuotaScope(request.namespace), readDemandFromMessage(request)]
+      const [scope, demand] = [parsePolicyScope(request.namespace), readDemandFromMessage(request)]
       return {
         ...(await previewCleanup(registry, scope, rule ?? (ruleName || undefined), demand, options)),
         historyId,

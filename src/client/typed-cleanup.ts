@@ -16,7 +16,10 @@ export interface CleanupOptions {
   readonly tags?: string
 }
 
-const FLAGS: Readonly<Record<keyof CleanupConditions, string>> = {
+/** What a command calls each condition. */
+export type CleanupFlags = Readonly<Record<keyof CleanupConditions, string>>
+
+export const CLEANUP_FLAGS: CleanupFlags = {
   untagged: '--untagged',
   keepLast: '--keep-last',
   olderThanDays: '--older-than',
@@ -39,19 +42,19 @@ const KEPT = new Map([
 ])
 
 /** @throws INVALID_ARGUMENT */
-export function cleanupConditionsOf(options: CleanupOptions): CleanupConditions {
+export function cleanupConditionsOf(options: CleanupOptions, flags = CLEANUP_FLAGS): CleanupConditions {
   const days = (text: string | undefined, flag: string) =>
     text === undefined ? 0 : parseDays(text, flag, LIMITS.purgeDaysMax)
   const list = (text: string | undefined) => text?.split(',').map((entry) => entry.trim()) ?? []
   const conditions = {
     untagged: options.untagged ?? false,
     keepLast: parseKeepLast(options.keepLast),
-    olderThanDays: days(options.olderThan, FLAGS.olderThanDays),
-    notPulledDays: days(options.notPulledFor, FLAGS.notPulledDays),
+    olderThanDays: days(options.olderThan, flags.olderThanDays),
+    notPulledDays: days(options.notPulledFor, flags.notPulledDays),
     repositories: list(options.repositories),
     tags: list(options.tags),
   }
-  checkCleanupConditions(conditions, (name) => FLAGS[name])
+  checkCleanupConditions(conditions, (name) => flags[name])
   return conditions
 }
 

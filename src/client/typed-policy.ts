@@ -1,9 +1,12 @@
 import { checkPatterns } from '../access/image-rules.js'
 import type { PolicyChange } from '../access/policy-change.js'
+import type { PolicyScope } from '../access/policy-scope.js'
+import { parsePolicyScope } from '../access/policy-scope.js'
 import { REQUIRABLE, type Requirable, toNameRule } from '../access/publish-rules.js'
 import { checkLicenseId } from '../archive/license-id.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
+import { bareNamespace } from '../model/typed-namespace.js'
 
 /** Removes a rule. */
 export const OFF = 'off'
@@ -96,4 +99,9 @@ export function checkedLicense(text: string): string {
   const license = text.trim()
   checkLicenseId(license, '--licenses')
   return license
+}
+
+/** Reads the scope of a rule in any of its spellings. @throws INVALID_NAME */
+export function typedPolicyScope(text: string): PolicyScope {
+  return parsePolicyScope(bareNamespace(text), 'NAMESPACE')
 }

@@ -1,11 +1,13 @@
-import { checkConditions, type RetentionConditions } from '../access/policy-retention.js'
+import type { TaggedRetentionRule } from '../access/policy-retention.js'
+import { checkConditions, checkTags, type RetentionConditions } from '../access/policy-retention.js'
+import type { PolicyScope } from '../access/policy-scope.js'
+import { EVERYWHERE } from '../access/policy-scope.js'
 import { counted } from '../model/count.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
-import type { QuotaScope } from '../model/quota-scope.js'
 import { quoted } from '../model/quoted.js'
 import { formatBytes } from '../model/size.js'
-import type { PurgePreview } from './calls/policy-calls.js'
+import type { NamespacePolicy, PurgePreview } from './calls/policy-calls.js'
 import { parseDays } from './typed-policy.js'
 
 /** The conditions of a retention rule as people type them into a command or a form. */
@@ -16,15 +18,17 @@ export interface ConditionOptions {
   readonly packages?: string
   readonly versions?: string
   readonly releases?: true
+  readonly tags?: string
 }
 
-const FLAGS: Readonly<Record<keyof RetentionConditions, string>> = {
+const FLAGS: Readonly<Record<keyof RetentionConditions | 'tags', string>> = {
   keepLast: '--keep-last',
   olderThanDays: '--older-than',
   notDownloadedDays: '--not-downloaded-for',
   packages: '--packages',
   versions: '--versions',
   releases: '--releases',
+  tags: '--tags',
 }
 
 /** Why versions stay, in the order in which they are shown. */
@@ -43,8 +47,11 @@ const KEPT = new Map([
 ])
 
 /** @throws INVALID_ARGUMENT */
-export function conditionsOf(options: ConditionOptions, scope: QuotaScope): RetentionConditions {
-  const { keepLast, olderThan, notDownloadedFor, packages, versions, releases = false } = options
+export function conditionsOf(
+  options: ConditionOptions,
+  scope: PolicyScope,
+): Omit<TaggedRetentionRule, 'rule'> {
+  const { keepLast, olderThan, notDownloadedFor, packages, versions, tags, releases = false } = options
   const days = (text: string | undefined, flag: string) =>
     text === undefined ? 0 : parseDays(text, flag, LIMITS.purgeDaysMax)
   const list = (text: string | undefined) => text?.split(',').map((entry) => entry.trim()) ?? []
@@ -55,8 +62,10 @@ export function conditionsOf(options: ConditionOptions, scope: QuotaScope): Rete
     packages: list(packages),
     versions: list(versions),
     releases,
+    ...(tags !== undefined && { tags: list(tags) }),
   }
   checkConditions(conditions, (name) => FLAGS[name], scope)
+  checkTags({ ...conditions, rule: '' }, (name) => FLAGS[name], scope)
   return conditions
 }
 
@@ -73,8 +82,8 @@ export function parseKeepLast(keepLast: string | undefined): number {
 }
 
 /** Such as `pre-releases older than 30 days, beyond the last 5`. */
-export function purgedInWords(rule: RetentionConditions): string {
-  const { keepLast, olderThanDays, notDownloadedDays, packages, versions } = rule
+export function purgedInWords(rule: Omit<TaggedRetentionRule, 'rule'>): string {
+  const { keepLast, olderThanDays, notDownloadedDays, packages, versions, tags = [] } = rule
   const conditions = [
     packages.length > 0 && `of the packages ${packages.join(' or ')}`,
     versions.length > 0 && `that fit ${versions.join(' or ')}`,
@@ -82,7 +91,38 @@ export function purgedInWords(rule: RetentionConditions): string {
     notDownloadedDays > 0 && `not downloaded for ${counted(notDownloadedDays, 'day')}`,
     keepLast > 0 && `beyond the last ${keepLast}`,
   ].filter((each) => each !== false)
-  return `${rule.releases ? 'releases and ' : ''}pre-releases ${conditions.join(', ')}`
+  const ofImages = tags.length === 0 ? '' : `; also image tags that fit ${tags.join(',')}`
+  return `${rule.releases ? 'releases and ' : ''}pre-releases ${conditions.join(', ')}${ofImages}`
+}
+
+/** Returns the named rules of a policy as they were set: those for versions with their tags, and those that are only for images. */
+export function namedRulesOf(policy: NamespacePolicy | undefined) {
+  const { retentionRules = [], cleanupRules = [] } = policy ?? {}
+  const partOf = ({ rule }: { readonly rule: string }) => cleanupRules.find((each) => each.rule === rule)
+  const ofVersions = retentionRules.map((rule) => ({ ...rule, tags: partOf(rule)?.tags ?? [] }))
+  const ofImages = cleanupRules.filter(({ rule }) => !retentionRules.some((each) => each.rule === rule))
+  return { ofVersions, ofImages }
+}
+
+/**
+ * Returns the default rules of the registry that would begin to hold in a scope without some of its own rules.
+ * @param isRemoved tells the rules that go, by name. The rule of `purgePrereleasesDays` has an empty one
+ */
+export function defaultsAfter(
+  policies: readonly NamespacePolicy[],
+  scope: PolicyScope,
+  isRemoved: (rule: string) => boolean,
+): string[] {
+  const [own, defaults] = [scope, EVERYWHERE].map((each) =>
+    policies.find(({ namespace }) => namespace === each),
+  )
+  if (own === undefined || defaults === undefined || own === defaults) return []
+  const namesOf = (rules: readonly { readonly rule: string }[]) => rules.map(({ rule }) => rule)
+  const losesAll = (names: readonly string[]) => names.length > 0 && names.every(isRemoved)
+  const unnamed = own.purgePrereleasesDays > 0 ? [''] : []
+  const ofVersions = losesAll([...unnamed, ...namesOf(own.retentionRules)]) ? defaults.retentionRules : []
+  const ofImages = losesAll(namesOf(own.cleanupRules)) ? defaults.cleanupRules : []
+  return [...new Set(namesOf([...ofVersions, ...ofImages]))]
 }
 
 /** Says why versions stay, such as `3 stay: tagged`. @param words replace those that name a flag */

@@ -17,3 +17,8 @@ export function startOfText(text: string, lengthMax: number): string {
   const isHighSurrogate = last >= 0xd800 && last <= 0xdbff
   return text.slice(0, isHighSurrogate ? lengthMax - 1 : lengthMax)
 }
+
+/** Quotes a word for a command line, if a shell would read it as something else. */
+export function shellWord(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+}

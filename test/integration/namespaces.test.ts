@@ -37,7 +37,7 @@ async function publish(format: Fixture, send: Send, team: string, number = 1): P
 
 /** Returns the commands that a refusal advises. */
 function adviceIn(refusal: string): string[] {
-  const found = refusal.matchAll(/ggen-market ((?:token|access) (?:(?!\. The)[^"\\\n])+)/g)
+  const found = refusal.matchAll(/ggen-market ((?:token|access|policy|cluster) (?:(?!\. The)[^"\\\n])+)/g)
   // A body can have the text twice, for two kinds of clients.
   return [...new Set([...found].map(([, line = '']) => line.trim()))]
 }
@@ -145,6 +145,29 @@ describe.each(FIXTURES)('the advice of a refusal works for $id', (format) => {
     await site.command(grant)
     await publish(format, send, `${team}2`)
   })
+
+  test('if the quota is used up', async () => {
+    const full = `${team}full`
+    await site.command(`namespace create ${full}`)
+    await site.command(`cluster quota @${full} --bytes 1`)
+    const send = await service(`${full}-ci`, `@${full}`)
+    // A push is refused at its first layer.
+    const refusal = await format.upload(send, full, 1).then(said, String)
+    const [raise = ''] = adviceIn(refusal)
+    await site.command(raise.replace(/ N\b.*/, ' 1000000'))
+    await publish(format, send, full)
+  })
+
+  // Images and plain files have no manifest for a rule to read.
+  test.runIf(!['oci', 'file'].includes(format.id))('if a rule is broken', async () => {
+    const ruled = `${team}ruled`
+    await site.command(`namespace create ${ruled}`)
+    await site.command(`policy set @${ruled} --licenses Zlib`)
+    const send = await service(`${ruled}-ci`, `@${ruled}`)
+    const [turnOff = ''] = adviceIn(await said(await format.upload(send, ruled, 1)))
+    await site.command(turnOff.replaceAll("'", ''))
+    await publish(format, send, ruled)
+  })
 })
 
 test('a published .crate reaches cargo, and commands take its name with the format', async () => {
@@ -153,4 +176,43 @@ test('a published .crate reaches cargo, and commands take its name with the form
   expect(await site.said('/cargo/index/ti/ny/tiny')).toMatch(/^200 .*"vers":"0.1.0"/)
   await site.command('yank cargo:tiny@0.1.0')
   expect(await site.said('/cargo/index/ti/ny/tiny')).toContain('"yanked":true')
+})
+
+test('people read and type one spelling, and a bare name finds the only package that has it', async () => {
+  const text = async (line: string) => (await site.run(line, { json: false })).out
+  writeFileSync(join(site.work, 'small-0.1.0.crate'), await crateOf('small', '0.1.0'))
+  expect(await text('publish small-0.1.0.crate')).toContain('published cargo:small@0.1.0')
+  expect(await text('info small')).toMatch(/^cargo:small@0.1.0/)
+  expect((await site.run('info small')).json.error.reason).toBe('PACKAGE_NOT_FOUND')
+
+  await service('helper', '@acme')
+  expect(await text('owner add cargo:small helper')).toBe('helper is an owner of cargo:small\n')
+  expect(await text('owner list cargo:small')).toContain('helper  by role in cargo:small')
+  expect(await text('access list helper')).toContain('publisher in @acme')
+  expect((await site.run('owner remove @acme helper')).code).not.toBe(0)
+  await site.command('owner remove cargo:small helper')
+  expect((await site.command('access list helper')).accounts[0].roles).toMatchObject([{ scope: 'acme/' }])
+})
+
+test('one rule covers versions and tags, and nobody falls back to the default unasked', async () => {
+  await site.command('namespace create tidy')
+  const send = await service('tidy-ci', '@tidy')
+  const images = FIXTURES.find(({ id }) => id === 'oci') as Fixture
+  for (const number of [1, 2, 3]) await publish(images, send, 'tidy', number)
+  const rule = 'policy retention @tidy old --keep-last 1'
+  expect((await site.command(`${rule} --dry-run`)).images).toBeUndefined()
+  expect((await site.command(`${rule} --tags * --dry-run`)).images.tagCount).toBe(2)
+  expect((await site.command('policy retention oci:tidy/* old --keep-last 2 --dry-run')).tagCount).toBe(1)
+
+  await site.command(`${rule} --tags * --older-than 30d --yes`)
+  await site.command('policy retention * unused --older-than 365d --tags pr-* --yes')
+  const { out } = await site.run('policy list', { json: false })
+  expect(out.match(/@tidy.*/g)).toEqual([
+    '@tidy, rule old: purges pre-releases older than 30 days, beyond the last 1; also image tags that fit *',
+  ])
+  expect((await site.command('policy preview @tidy')).images.kept).toEqual({ keepLast: 1, young: 2 })
+  expect((await site.run('policy remove @tidy old')).json.error.reason).toBe('CANCELLED')
+  await site.command('policy remove @tidy old --yes')
+  await site.command('policy remove * unused')
+  expect((await site.run('policy list', { json: false })).out).not.toMatch(/tidy, rule|unused/)
 })

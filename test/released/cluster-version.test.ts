@@ -19,6 +19,7 @@ import { newestHistory } from '../state/newest-history.js'
 import { packageChange, setTag, unpublish } from '../state/package-change.js'
 import { histories } from '../state/random-history.js'
 import { addContent } from '../state/release-file.js'
+import { setCleanup, setRule } from '../state/retention.js'
 import { CLIENT_RELEASES, clusterVersionOfRelease, released } from './released-build.js'
 
 /** The cluster version of c377fdf. The tests of refusals compare with that release. */
@@ -244,7 +245,7 @@ test.each(CLIENT_RELEASES)(
   },
 )
 
-test('plain files, prefixes of crates and links are refused as release 4d5fe09 refuses them, and accepted at version 5', async () => {
+test('plain files, prefixes of crates, links and default retention are refused as release 4d5fe09 refuses them, and accepted at version 5', async () => {
   const untilMs = 4_000_000_000_000
   const scope = { name: 'file:tools/*' }
   const rule = { action: 'setUpstreamRule', rule: 'bad', packages: '*', demand: { kind: 'block' } }
@@ -265,6 +266,9 @@ test('plain files, prefixes of crates and links are refused as release 4d5fe09 r
     { action: 'setQuota', namespace: 'cargo:acme-*', quota: { versionsMax: 9 } },
     { action: 'reserveNames', packages: 'cargo:acme-*' },
     { action: 'linkPrefix', scope: { namespace: 'acme' }, prefix: 'pypi:acme-*' },
+    setRule('old', { keepLast: 1 }, '*'),
+    setRule('old', { keepLast: 1, tags: ['pr-*'] }),
+    setCleanup('tags', { keepLast: 1 }, '*'),
     { ...rule, packages: 'file:node/a' },
     { action: 'reserveNames', packages: 'file:node/own/*' },
     { action: 'takedown', target: { protocol: 'file', name: 'node/a', version: '1' }, reason: 'secret' },

@@ -1,15 +1,16 @@
 import { type CleanupConditions, NO_CLEANUP } from '../../src/access/image-rules.js'
-import { NO_CONDITIONS, type RetentionConditions } from '../../src/access/policy-retention.js'
+import { NO_CONDITIONS, type TaggedRetentionRule } from '../../src/access/policy-retention.js'
+import { parsePolicyScope } from '../../src/access/policy-scope.js'
 import type { Command, DownloadsCommand } from '../../src/model/command.js'
 import type { NodeId } from '../../src/model/node-id.js'
-import { parsePackageId, toNamespace } from '../../src/model/package-id.js'
+import { parsePackageId } from '../../src/model/package-id.js'
 import { access, realKey } from './access.js'
 import { NOON_MS, register, requestId, sha256 } from './history.js'
 
-export const setRule = (rule: string, conditions: Partial<RetentionConditions>, namespace = 'acme') =>
+export const setRule = (rule: string, conditions: Partial<TaggedRetentionRule>, namespace = 'acme') =>
   ({
     action: 'setRetentionRule',
-    namespace: toNamespace(namespace),
+    namespace: parsePolicyScope(namespace),
     rule,
     ...NO_CONDITIONS,
     ...conditions,
@@ -18,14 +19,14 @@ export const setRule = (rule: string, conditions: Partial<RetentionConditions>, 
 export const setCleanup = (rule: string, conditions: Partial<CleanupConditions>, namespace = 'acme') =>
   ({
     action: 'setCleanupRule',
-    namespace: toNamespace(namespace),
+    namespace: parsePolicyScope(namespace),
     rule,
     ...NO_CLEANUP,
     ...conditions,
   }) as const
 
 export const removeRule = (rule: string, namespace = 'acme') =>
-  ({ action: 'removeRetentionRule', namespace: toNamespace(namespace), rule }) as const
+  ({ action: 'removeRetentionRule', namespace: parsePolicyScope(namespace), rule }) as const
 
 /** A batch with one download of each version in `ids`, and one by hash of each in `byHash`. */
 export const downloadsOf = (

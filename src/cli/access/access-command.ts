@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path'
 import { ACCOUNT_KINDS } from '../../access/access-change.js'
 import { coversScope, formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
 import { toAccountName } from '../../access/account-name.js'
+import { displayScope } from '../../access/display-name.js'
 import { ACCESS_MODES } from '../../access/mode.js'
 import { ROLES } from '../../access/role.js'
 import type { ShownAccount } from '../../client/calls/access-answers.js'
@@ -258,7 +259,9 @@ function accountLines(account: ShownAccount): string[] {
     ...keys.map(({ keyId, untilMs, token, ...use }) => {
       const until = untilMs === undefined ? '' : ` until ${formatDay(untilMs)}`
       const what =
-        token === undefined ? 'key' : `token ${JSON.stringify(token.label)}, ${token.role} in ${token.scope}`
+        token === undefined
+          ? 'key'
+          : `token ${JSON.stringify(token.label)}, ${token.role} in ${displayScope(token.scope)}`
       const by = token?.createdBy === undefined ? '' : `, made by ${token.createdBy}`
       return `  ${keyId}  ${what}${until}${by}, ${formatUse(use)}`
     }),

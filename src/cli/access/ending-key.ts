@@ -1,5 +1,7 @@
+import { displayScope } from '../../access/display-name.js'
 import type { ShownToken, WhoAmI } from '../../client/calls/access-answers.js'
 import { LIMITS } from '../../model/limit.js'
+import { shellWord } from '../../model/quoted.js'
 import type { CommandContext } from '../command-context.js'
 import { formatDay } from './format-role.js'
 
@@ -26,11 +28,6 @@ export function warnOfEnd({ output }: CommandContext, me: WhoAmI | undefined): v
 }
 
 function commandForToken({ label, role, scope }: ShownToken): string {
-  const words = ['ggen-market token create', ...(label === '' ? [] : [forShell(label)])]
-  return [...words, '--role', role, '--scope', forShell(scope)].join(' ')
-}
-
-/** Quotes a word, if a shell would read it as something else. */
-function forShell(word: string): string {
-  return /^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+  const words = ['ggen-market token create', ...(label === '' ? [] : [shellWord(label)])]
+  return [...words, '--role', role, '--scope', shellWord(displayScope(scope))].join(' ')
 }

@@ -1,11 +1,12 @@
+import { displayScope } from '../../access/display-name.js'
 import type { ShownAccountKey, ShownRole } from '../../client/calls/access-answers.js'
 
-/** Returns roles as text, such as `admin; publisher in acme/ until 2027-01-31 (team web)`. */
+/** Returns roles as text, such as `admin; publisher in @acme until 2027-01-31 (team web)`. */
 export function formatRoles(roles: readonly ShownRole[]): string {
   if (roles.length === 0) return 'no role'
   return roles
     .map(({ role, scope, untilMs, team }) => {
-      const where = scope === '*' ? '' : ` in ${scope}`
+      const where = scope === '*' ? '' : ` in ${displayScope(scope)}`
       const until = untilMs === undefined ? '' : ` until ${formatDay(untilMs)}`
       return `${role}${where}${until}${team === undefined ? '' : ` (team ${team})`}`
     })

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { displayScope } from '../../access/display-name.js'
 import type { WhoAmI } from '../../client/calls/access-answers.js'
 import { effectiveRole, formatTokenRole } from '../../client/calls/token-rights.js'
 import { isOpenUrl, isUrl, notEncrypted, toEndpoint } from '../../model/address.js'
@@ -207,7 +208,7 @@ async function whoami(context: CommandContext): Promise<void> {
       ...(roles.length === 0 ? [] : [`  ${formatRoles(roles)}`]),
       ...(token === undefined
         ? []
-        : [`  with a token: at most ${formatTokenRole(roles, token, now)} in ${token.scope}`]),
+        : [`  with a token: at most ${formatTokenRole(roles, token, now)} in ${displayScope(token.scope)}`]),
       claimed ? `the registry is ${mode}` : 'the registry has no admin, so everybody can do everything',
     ],
   )

@@ -1,6 +1,10 @@
-import type { CleanupRule } from '../../access/image-rules.js'
+import { displayNamespace } from '../../access/display-name.js'
+import type { CleanupConditions, CleanupRule } from '../../access/image-rules.js'
+import type { PolicyScope } from '../../access/policy-scope.js'
+import { EVERYWHERE, formatPolicyScope } from '../../access/policy-scope.js'
 import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { CleanupPreview } from '../../client/calls/policy-calls.js'
+import type { CleanupFlags } from '../../client/typed-cleanup.js'
 import {
   type CleanupOptions,
   cleanedInWords,
@@ -8,23 +12,28 @@ import {
   cleanupKeptLines,
   cleanupTotal,
 } from '../../client/typed-cleanup.js'
+import { typedPolicyScope } from '../../client/typed-policy.js'
 import { MarketplaceError } from '../../model/error.js'
-import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import { shellWord } from '../../model/quoted.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { oneNamespace, SUSPENDED } from './policy-retention.js'
+
+export const SUSPENDED = '; suspended after a restore, until an admin runs `ggen-market access restored`'
 
 type Options = CleanupOptions & KeyOption & { readonly yes?: true; readonly dryRun?: true }
 
 /** `ggen-market policy cleanup` */
 export const addCleanupCommand: AddCommand = (policy, context) => {
   policy
-    .command('cleanup')
-    .summary('Set a rule that removes old images')
+    .command('cleanup', { hidden: true })
+    .summary("The same as `policy retention 'oci:NAMESPACE/*'`, with older names of the options")
     .description(
       'Add or replace a rule that removes the tags of images and charts for which all its conditions hold. An image goes with its last tag. Shows what would go, and asks first.',
     )
-    .argument('<namespace>', 'Namespace, or / for repositories without one')
+    .argument(
+      '<namespace>',
+      "Namespace, / for repositories without one, or '*' for the default of the registry",
+    )
     .argument('[rule]', 'Name of the rule; optional with --dry-run')
     .option('--keep-last <n>', 'Keep the n last pushed tags of each repository')
     .option('--older-than <days>', 'Only what was last pushed longer ago than this: 30d')
@@ -43,11 +52,25 @@ export const addCleanupCommand: AddCommand = (policy, context) => {
         'policy cleanup acme --dry-run',
       ),
     )
-    .action((namespace, rule, options: Options, command) => {
-      const [here, scope] = [context(command), oneNamespace(namespace)]
-      warnOfFullNames(here, scope, options.repositories?.split(',') ?? [])
-      return (options.dryRun ? preview : set)(here, scope, rule, options)
-    })
+    .action((namespace, rule, options: Options, command) =>
+      cleanUp(context(command), typedPolicyScope(namespace), rule, options),
+    )
+}
+
+/** Sets or tries a rule that is only for images. */
+export function cleanUp(
+  context: CommandContext,
+  scope: PolicyScope,
+  rule: string | undefined,
+  options: Options,
+  flags?: CleanupFlags,
+): Promise<void> {
+  if (scope !== EVERYWHERE) warnOfFullNames(context, scope, options.repositories?.split(',') ?? [])
+  const isDescribed = Object.keys(options).some((option) => !['dryRun', 'yes', 'key'].includes(option))
+  if (options.dryRun && !isDescribed) return preview(context, scope, rule)
+  const conditions = cleanupConditionsOf(options, flags)
+  if (options.dryRun) return preview(context, scope, { rule: rule ?? '', ...conditions })
+  return set(context, scope, rule, conditions, options)
 }
 
 /** The rules of a namespace name its repositories without it. A pattern with the full name is valid, but covers others than were meant. */
@@ -68,8 +91,9 @@ export function warnOfFullNames(
 
 async function set(
   context: CommandContext,
-  namespace: QuotaScope,
+  namespace: PolicyScope,
   name: string | undefined,
+  conditions: CleanupConditions,
   options: Options,
 ): Promise<void> {
   if (name === undefined)
@@ -77,14 +101,14 @@ async function set(
       reason: 'INVALID_ARGUMENT',
       field: 'RULE',
       message: 'the rule has no name',
-      help: `name it, or add --dry-run: ggen-market policy cleanup ${formatQuotaScope(namespace)} old --keep-last 10`,
+      help: `name it, or add --dry-run: ggen-market policy cleanup ${shellWord(formatPolicyScope(namespace))} old --keep-last 10`,
     })
-  const rule = { rule: toUpstreamName(name, 'RULE'), ...cleanupConditionsOf(options) }
+  const rule = { rule: toUpstreamName(name, 'RULE'), ...conditions }
   const { signer } = await context.signingKey(options.key, { make: false })
   await context.withCluster(async ({ policies }) => {
     const found = await policies.previewCleanup(namespace, rule)
     const text = cleanupLine(namespace, rule)
-    if (!context.output.json) for (const line of previewLines(found)) context.output.note(line)
+    if (!context.output.json) for (const line of cleanupLines(found)) context.output.note(line)
     if (options.yes !== true && (await context.confirm(`${text}. Set this rule?`)) !== true)
       throw new MarketplaceError({
         reason: 'CANCELLED',
@@ -92,37 +116,40 @@ async function set(
         help: 'use --yes to set it without a question',
       })
     const { changed, index } = await policies.setCleanupRule(signer, namespace, rule)
-    const json = { namespace: formatQuotaScope(namespace), rule, preview: jsonOf(found), changed, index }
+    const json = {
+      namespace: formatPolicyScope(namespace),
+      rule,
+      preview: cleanupJson(found),
+      changed,
+      index,
+    }
     context.output.result(json, [text + (changed ? '' : '; nothing changed')])
   })
 }
 
 async function preview(
   context: CommandContext,
-  namespace: QuotaScope,
-  name: string | undefined,
-  options: Options,
+  namespace: PolicyScope,
+  wanted: CleanupRule | string | undefined,
 ): Promise<void> {
-  const isDescribed = Object.keys(options).some((option) => !['dryRun', 'yes', 'key'].includes(option))
-  const wanted = isDescribed ? { rule: name ?? '', ...cleanupConditionsOf(options) } : name
   const found = await context.withCluster(({ policies }) => policies.previewCleanup(namespace, wanted))
-  context.output.result(jsonOf(found), previewLines(found, wanted === undefined))
+  context.output.result(cleanupJson(found), cleanupLines(found, wanted === undefined))
 }
 
 /** `acme, rule previews: removes image tags that fit pr-*, beyond the last 20` */
 export function cleanupLine(
-  namespace: QuotaScope,
+  namespace: PolicyScope,
   rule: CleanupRule & { readonly suspended?: boolean },
 ): string {
-  return `${formatQuotaScope(namespace)}, rule ${rule.rule}: removes ${cleanedInWords(rule)}${rule.suspended ? SUSPENDED : ''}`
+  return `${displayNamespace(namespace)}, rule ${rule.rule}: removes ${cleanedInWords(rule)}${rule.suspended ? SUSPENDED : ''}`
 }
 
-function previewLines(found: CleanupPreview, withRule = false): readonly string[] {
+export function cleanupLines(found: CleanupPreview, withRule = false): readonly string[] {
   const { removals, tagCount, manifestCount } = found
   return [
     ...removals.map(
       ({ repository, tag, digest, rule }) =>
-        `${repository}${tag ? `:${tag}` : `@${digest}`}${withRule ? `  ${rule}` : ''}`,
+        `oci:${repository}${tag ? `:${tag}` : `@${digest}`}${withRule ? `  ${rule}` : ''}`,
     ),
     ...(Math.max(tagCount, manifestCount) > removals.length ? ['and more'] : []),
     ...cleanupKeptLines(found),
@@ -130,7 +157,7 @@ function previewLines(found: CleanupPreview, withRule = false): readonly string[
   ]
 }
 
-function jsonOf({ removals, tagCount, manifestCount, sizeBytes, kept, index }: CleanupPreview) {
+export function cleanupJson({ removals, tagCount, manifestCount, sizeBytes, kept, index }: CleanupPreview) {
   const reasons = Object.fromEntries(kept.map(({ reason, count }) => [reason, count]))
   return { removals, kept: reasons, tagCount, manifestCount, sizeBytes, index }
 }

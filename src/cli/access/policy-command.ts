@@ -1,20 +1,19 @@
+import { displayNamespace } from '../../access/display-name.js'
 import { checkReplaceable } from '../../access/policy-change.js'
-import { EVERYWHERE, formatPolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
+import type { PolicyScope } from '../../access/policy-scope.js'
+import { EVERYWHERE, formatPolicyScope } from '../../access/policy-scope.js'
 import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { NamespacePolicy, NewPolicy } from '../../client/calls/policy-calls.js'
-import { newPolicyOf, OFF, type PolicyOptions } from '../../client/typed-policy.js'
+import { newPolicyOf, OFF, type PolicyOptions, typedPolicyScope } from '../../client/typed-policy.js'
+import { defaultsAfter, namedRulesOf } from '../../client/typed-retention.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { QuotaScope } from '../../model/quota-scope.js'
-import { bareNamespace } from '../../model/typed-namespace.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { addCleanupCommand, cleanupLine, warnOfFullNames } from './policy-cleanup.js'
 import { withPolicyOptions } from './policy-options.js'
-import { addRetentionCommands, NAMESPACE, oneNamespace, ruleLine } from './policy-retention.js'
+import { addRetentionCommands, ruleLine, ruleScope, SCOPE } from './policy-retention.js'
 import { addPolicyTestCommand } from './policy-test.js'
-
-const SCOPE = `${NAMESPACE}, or '*' for the whole registry`
 
 /** `ggen-market policy …` */
 export const policyCommand: AddCommand = (parent, context) => {
@@ -57,9 +56,10 @@ export const policyCommand: AddCommand = (parent, context) => {
   addCleanupCommand(policy, context)
   policy
     .command('remove')
-    .description('Remove the rules of a namespace, or one retention or cleanup rule')
+    .description('Remove the rules of a namespace, or one retention rule')
     .argument('<namespace>', SCOPE)
-    .argument('[rule]', 'Name of the retention or cleanup rule (default: all rules)')
+    .argument('[rule]', 'Name of the retention rule (default: all rules)')
+    .option('--yes', 'Do not ask if the default rules of the registry take over')
     .addOption(keyOption())
     .addHelpText('after', example('policy remove acme nightly', 'policy remove acme'))
     .action((namespace, rule, options, command) =>
@@ -70,38 +70,63 @@ export const policyCommand: AddCommand = (parent, context) => {
 }
 
 async function set(context: CommandContext, name: string, options: PolicyOptions & KeyOption): Promise<void> {
-  const namespace = parsePolicyScope(bareNamespace(name), 'NAMESPACE')
+  const namespace = typedPolicyScope(name)
   const rules = newPolicyOf(options)
   if (Object.values(rules).every((rule) => rule === undefined)) throw nothingSet(name)
   if (namespace === EVERYWHERE && rules.purgePrereleasesDays) throw oneAtATime()
+  if (rules.purgePrereleasesDays === 0)
+    await confirmDefaults(context, namespace, (rule) => rule === '', undefined)
   checkReplaceable(namespace, rules.replaceable ?? [], '--replaceable')
   if (namespace !== EVERYWHERE) warnOfFullNames(context, namespace, rules.immutableTags ?? [])
   await send(context, { namespace, ...rules }, options.key)
 }
 
-async function remove(context: CommandContext, name: string, { key }: KeyOption): Promise<void> {
-  const namespace = parsePolicyScope(bareNamespace(name), 'NAMESPACE')
+type RemoveOptions = KeyOption & { readonly yes?: true }
+
+/** Asks if the default rules of the registry would take the place of the removed ones: they may purge more. @throws CANCELLED */
+async function confirmDefaults(
+  context: CommandContext,
+  namespace: PolicyScope,
+  isRemoved: (rule: string) => boolean,
+  yes: true | undefined,
+): Promise<void> {
+  if (yes) return
+  const { policies } = await context.withCluster((client) => client.policies.list())
+  const defaults = defaultsAfter(policies, namespace, isRemoved)
+  if (defaults.length === 0) return
+  const effect = `the default rules of the registry would hold in ${displayNamespace(namespace)}: ${defaults.join(', ')}`
+  if (await context.confirm(`${effect}. Go on?`)) return
+  throw new MarketplaceError({
+    reason: 'CANCELLED',
+    message: `nothing was changed: ${effect}`,
+    help: '`ggen-market policy list` shows them. Set another rule first, or use `policy remove --yes`',
+  })
+}
+
+async function remove(context: CommandContext, name: string, { key, yes }: RemoveOptions): Promise<void> {
+  const namespace = typedPolicyScope(name)
+  await confirmDefaults(context, namespace, () => true, yes)
   const { policies } = await context.withCluster((client) => client.policies.list())
   // Only an admin may change the signers, and an owner need not do so if one person is enough.
-  const { signersMin, retentionRules, cleanupRules, immutableTags, replaceable } = policyOf(
-    policies,
-    namespace,
-  )
+  const policy = policyOf(policies, namespace)
+  const { signersMin, immutableTags, replaceable } = policy
+  const { ofVersions, ofImages: onlyImages } = namedRulesOf(policy)
   const none = { licenses: [], names: [], required: [], minDependencyAgeDays: 0, purgePrereleasesDays: 0 }
   const change = { namespace, ...none, signersMin: signersMin === 1 ? undefined : 1 }
   // Older clusters do not know these fields.
   const ofImages = immutableTags.length > 0 && { immutableTags: [] }
   const ofPaths = replaceable.length > 0 && { replaceable: [] }
-  await send(context, { ...change, ...ofImages, ...ofPaths }, key, [...retentionRules, ...cleanupRules])
+  await send(context, { ...change, ...ofImages, ...ofPaths }, key, [...ofVersions, ...onlyImages])
 }
 
 async function removeOne(
   context: CommandContext,
   name: string,
   rule: string,
-  { key }: KeyOption,
+  { key, yes }: RemoveOptions,
 ): Promise<void> {
-  const namespace = oneNamespace(name)
+  const namespace = ruleScope(name)
+  await confirmDefaults(context, namespace, (each) => each === rule, yes)
   const { signer } = await context.signingKey(key, { make: false })
   const { changed, index } = await context.withCluster(({ policies }) =>
     policies.removeRetentionRule(signer, namespace, toUpstreamName(rule, 'RULE')),
@@ -130,7 +155,7 @@ async function send(
   const { changed, index, policy } = await context.withCluster(async ({ policies }) => {
     let receipt = await policies.set(signer, change)
     for (const { rule } of removed)
-      receipt = await policies.removeRetentionRule(signer, change.namespace as QuotaScope, rule)
+      receipt = await policies.removeRetentionRule(signer, change.namespace, rule)
     const { policies: all } = await policies.list({ minIndex: receipt.index })
     return { ...receipt, policy: policyOf(all, change.namespace) }
   })
@@ -183,12 +208,13 @@ function lines(policy: NamespacePolicy): readonly string[] {
     policy.immutableTags.length > 0 && `immutable tags: ${policy.immutableTags.join(', ')}`,
     policy.replaceable.length > 0 && `replaceable paths: ${policy.replaceable.join(', ')}`,
   ].filter((rule) => rule !== false)
+  const { ofVersions, ofImages } = namedRulesOf(policy)
   const named = [
-    ...policy.retentionRules.map((rule) => ruleLine(namespace as QuotaScope, rule)),
-    ...policy.cleanupRules.map((rule) => cleanupLine(namespace as QuotaScope, rule)),
+    ...ofVersions.map((rule) => ruleLine(namespace, rule)),
+    ...ofImages.map((rule) => cleanupLine(namespace, rule)),
   ]
   if (rules.length === 0 && named.length > 0) return named
-  return [`${formatPolicyScope(namespace)}: ${rules.join('; ') || 'no rules'}`, ...named]
+  return [`${displayNamespace(namespace)}: ${rules.join('; ') || 'no rules'}`, ...named]
 }
 
 /** `namespace` is `/` for packages without one, and `*` for the whole registry. */
@@ -200,8 +226,8 @@ function oneAtATime(): MarketplaceError {
   return new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: '--purge-prereleases',
-    message: 'old pre-releases are purged in one namespace at a time, not in the whole registry',
-    help: 'name a namespace: ggen-market policy set acme --purge-prereleases 90d',
+    message: 'a default for the whole registry needs a rule with a name',
+    help: "ggen-market policy retention '*' old --older-than 90d",
   })
 }
 

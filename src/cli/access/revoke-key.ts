@@ -1,4 +1,5 @@
 import { Option } from 'commander'
+import { displayId } from '../../access/display-name.js'
 import type { RevocationPreview } from '../../client/calls/access-answers.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -54,9 +55,9 @@ async function formatPreview(preview: RevocationPreview): Promise<string[]> {
     preview
   const hidden = versionCount - Math.min(versions.length, VERSIONS_SHOWN)
   const lines = [
-    ...versions.slice(0, VERSIONS_SHOWN).map((id) => `  version ${formatPackageId(id)}`),
+    ...versions.slice(0, VERSIONS_SHOWN).map((id) => `  version ${displayId(id)}`),
     ...(hidden > 0 ? [`  and ${counted(hidden, 'more version')}`] : []),
-    ...files.slice(0, VERSIONS_SHOWN).map(({ id, name }) => `  file ${name} of ${formatPackageId(id)}`),
+    ...files.slice(0, VERSIONS_SHOWN).map(({ id, name }) => `  file ${name} of ${displayId(id)}`),
     ...(fileCount > VERSIONS_SHOWN ? [`  and ${counted(fileCount - VERSIONS_SHOWN, 'more file')}`] : []),
     ...images.slice(0, VERSIONS_SHOWN).map((image) => `  image ${image}`),
     ...(imageCount > VERSIONS_SHOWN ? [`  and ${counted(imageCount - VERSIONS_SHOWN, 'more image')}`] : []),

@@ -16,7 +16,7 @@ export function parseScopeArgument(text: string, field: string): AccessScope {
       message: `the scope ${quoted(text)} is not valid: ${error.message}`,
       help: prefixOf(text)
         ? error.help
-        : 'use a package (acme/web, zlib), a namespace (@acme or acme/) or * for the whole registry',
+        : 'use a package (npm:@acme/web, cargo:serde), a namespace (@acme) or * for the whole registry',
       cause: error,
     })
   }

@@ -1,6 +1,7 @@
 import { TOKEN_ROLES } from '../../access/access-change.js'
 import { formatAccessScope } from '../../access/access-scope.js'
 import { toAccountName } from '../../access/account-name.js'
+import { displayScope } from '../../access/display-name.js'
 import { effectiveRole, formatTokenRole } from '../../client/calls/token-rights.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -86,7 +87,7 @@ async function create(context: CommandContext, label: string, options: CreateOpt
   )
   if (!context.output.json)
     context.output.note(
-      `token ${keyId}${options.service ? ` of the service account ${account}` : ''}: ${effectiveRole} in ${formatAccessScope(scope)}${options.backup ? ', takes backups,' : ''} until ${formatDay(untilMs)}; it is not shown again`,
+      `token ${keyId}${options.service ? ` of the service account ${account}` : ''}: ${effectiveRole} in ${displayScope(scope)}${options.backup ? ', takes backups,' : ''} until ${formatDay(untilMs)}; it is not shown again`,
     )
   if (effectiveRole !== role && !context.output.json)
     context.output.note(
@@ -112,7 +113,7 @@ async function list(context: CommandContext): Promise<void> {
     tokens.length === 0
       ? ['you have no tokens']
       : tokens.map(({ token, untilMs = 0, ...key }) =>
-          `${key.keyId}  ${formatTokenRole(me.roles, token, now)} in ${token.scope} until ${formatDay(untilMs)}, ${formatUse(key)}  ${token.label}`.trimEnd(),
+          `${key.keyId}  ${formatTokenRole(me.roles, token, now)} in ${displayScope(token.scope)} until ${formatDay(untilMs)}, ${formatUse(key)}  ${token.label}`.trimEnd(),
         ),
   )
 }

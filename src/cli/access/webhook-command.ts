@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { formatAccessScope } from '../../access/access-scope.js'
+import { displayScope } from '../../access/display-name.js'
 import { parseWebhookEvents, toWebhookName, toWebhookUrl, WEBHOOK_EVENTS } from '../../access/webhook.js'
 import type { ShownDelivery, ShownWebhook } from '../../client/calls/webhook-calls.js'
 import { formatWebhookSecret, WEBHOOK_SECRET_BYTES } from '../../client/webhook-secret.js'
@@ -86,7 +87,9 @@ async function add(context: CommandContext, name: string, url: string, options: 
   const scope = formatAccessScope(settings.scope)
   context.output.result({ name: webhook, ...shown, scope, secret: text, index }, [text])
   if (!context.output.json)
-    context.output.note(`webhook ${name} receives the events of ${scope}; its secret is not shown again`)
+    context.output.note(
+      `webhook ${name} receives the events of ${displayScope(scope)}; its secret is not shown again`,
+    )
 }
 
 async function list(context: CommandContext, name?: string): Promise<void> {
@@ -107,7 +110,7 @@ function formatWebhook(
 ): string[] {
   const what = events.length === 0 ? 'all events' : events.join(', ')
   return [
-    `${name}  ${what} in ${scope}  ${url}`,
+    `${name}  ${what} in ${displayScope(scope)}  ${url}`,
     ...(suspended ? ['  suspended after a restore, until an admin runs `ggen-market access restored`'] : []),
     ...(waiting > 0 ? [`  ${counted(waiting, 'event')} waiting for another try`] : []),
     ...deliveries.map(

@@ -1,3 +1,4 @@
+import { displayNamespace } from '../../access/display-name.js'
 import type { NamespaceQuota } from '../../client/calls/quota-calls.js'
 import { pagesOf } from '../../client/pages.js'
 import { parseByteSize } from '../../model/byte-size.js'
@@ -124,7 +125,7 @@ function line({ namespace, bytes, versions, bytesMax, versionsMax }: NamespaceQu
   const ofVersions = versionsMax === undefined ? '' : ` of ${formatCount(versionsMax)}`
   const held = `${formatBytes(bytes)}${ofBytes}, ${versionsMax === undefined ? counted(versions, 'version') : `${formatCount(versions)}${ofVersions} versions`}`
   const none = bytesMax === undefined && versionsMax === undefined ? '; no quota' : ''
-  return `${formatQuotaScope(namespace)}: ${held}${none}`
+  return `${displayNamespace(namespace)}: ${held}${none}`
 }
 
 /** `namespace` is `/` for packages without one. A limit of null means no limit. */

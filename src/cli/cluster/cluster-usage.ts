@@ -1,3 +1,4 @@
+import { displayNamespace } from '../../access/display-name.js'
 import type { NodeState } from '../../client/cluster/cluster-status.js'
 import { counted, formatCount } from '../../model/count.js'
 import { daysUntilFull } from '../../model/disk-use.js'
@@ -64,7 +65,9 @@ function usageLines(usage: RegistryUsage): readonly string[] {
         ...(cacheLimit === undefined ? [] : [cells('limit of the upstream cache', cacheLimit)]),
         ...retention
           .slice(0, ROWS_MAX)
-          .map((each) => cells(`retention of ${each.namespace}: ${each.rule || 'pre-releases'}`, each)),
+          .map((each) =>
+            cells(`retention of ${displayNamespace(each.namespace)}: ${each.rule || 'pre-releases'}`, each),
+          ),
       ],
     ),
     ...more(retention.length),

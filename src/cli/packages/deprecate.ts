@@ -1,3 +1,4 @@
+import { displayName } from '../../access/display-name.js'
 import { versionsToDeprecate } from '../../client/deprecation-range.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -5,7 +6,7 @@ import { packageKey } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { splitArgument } from './package-argument.js'
+import { isGgenPackage, splitArgument } from './package-argument.js'
 
 /** `ggen-market deprecate NAME[@RANGE] MESSAGE` */
 export const deprecateCommand: AddCommand = (parent, context) => {
@@ -41,10 +42,10 @@ async function deprecate(
       'give a message, or --undo',
     )
   const { signer } = await context.signingKey(key, { make: false })
-  const ids = await context.withClient(async (client) => {
+  const { ids, isGgen } = await context.withClient(async (client) => {
     const found = versionsToDeprecate(ref, (await client.listVersions(ref)).versions, range, message)
     for (const id of found) await client.deprecate(id, message, signer)
-    return found
+    return { ids: found, isGgen: await isGgenPackage(client, ref) }
   })
   context.output.result(
     {
@@ -56,7 +57,7 @@ async function deprecate(
     [
       ids.length === 0
         ? 'nothing changed'
-        : `${undo ? 'undeprecated' : 'deprecated'} ${counted(ids.length, 'version')} of ${packageKey(ref)}`,
+        : `${undo ? 'undeprecated' : 'deprecated'} ${counted(ids.length, 'version')} of ${displayName(ref, isGgen)}`,
     ],
   )
 }

@@ -1,7 +1,8 @@
+import { displayId } from '../../access/display-name.js'
 import { type ContentHash, sha256Hash } from '../../model/content-hash.js'
 import type { PackageMetadata, PackageVersion } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
-import { formatPackageId, type PackageId } from '../../model/package-id.js'
+import type { PackageId } from '../../model/package-id.js'
 import type { ReleaseFile } from '../../model/release-file.js'
 import { formatBytes } from '../../model/size.js'
 
@@ -51,10 +52,11 @@ function formatMetadata(metadata: PackageMetadata): Record<string, unknown> {
 export function describeVersion(
   version: PackageVersion,
   accounts: Readonly<Record<string, string>> = {},
+  isGgen: boolean,
 ): string[] {
   const { metadata, content } = version
   const lines = [
-    `${formatPackageId(metadata.id)}  ${metadata.kind}${metadata.license ? `, ${metadata.license}` : ''}`,
+    `${displayId(metadata.id, isGgen)}  ${metadata.kind}${metadata.license ? `, ${metadata.license}` : ''}`,
   ]
   const add = (label: string, value: string | undefined) => {
     if (value !== undefined && value !== '') lines.push(`${`${label}:`.padEnd(LABEL_LENGTH)}${value}`)

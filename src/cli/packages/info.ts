@@ -2,6 +2,7 @@ import { toolsOf } from '../../client/file-formats.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { hintAtPypi, releaseOfFile } from '../../formats/pypi/cli/release.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../../model/error.js'
+import { PACKAGE_MANAGERS } from '../../model/format.js'
 import { namesImage, OCI_PREFIX, toRepository } from '../../model/image-name.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
@@ -18,7 +19,7 @@ import {
   formatHash,
   formatVersionJson,
 } from './format-version.js'
-import { parseNameAndVersion, refuseBareImage } from './package-argument.js'
+import { isGgenPackage, parseNameAndVersion, refuseBareImage } from './package-argument.js'
 import { formatResemblance, noteResemblance } from './resemblance.js'
 
 /** Number of packages that are shown as used together with this one. */
@@ -35,14 +36,15 @@ export const infoCommand: AddCommand = (parent, context) => {
     .description('Show details of the latest version of a package, or of the version that you name')
     .argument(
       '<name>',
-      'NAME, NAMESPACE/NAME or pypi:NAME, optionally with @VERSION. Or a wheel, a source archive, or oci:REPOSITORY[:TAG]',
+      'FORMAT:NAME, optionally with @VERSION. Or a wheel, a source archive, or oci:REPOSITORY[:TAG]. A name that only one format has needs no FORMAT',
     )
     .option('--versions', 'List all versions instead')
     .addOption(staleOption())
     .addHelpText(
       'after',
       example(
-        'info acme/web-framework',
+        'info npm:@acme/web',
+        'info cargo:serde',
         'info acme/web-framework@1.2.0',
         'info zlib --versions',
         'info zlib --stale',
@@ -50,7 +52,7 @@ export const infoCommand: AddCommand = (parent, context) => {
         'info oci:acme/web:1.0',
       ),
     )
-    .action((name, options, command) => info(context(command), name, options))
+    .action((name, options, command) => infoInAnyFormat(context(command), name, options))
 }
 
 /** Throws an error again. If it is about a missing package, its help names a repository or a Python package of that name. */
@@ -65,6 +67,36 @@ async function hintAtOthers(client: MarketplaceClient, ref: PackageRef, error: u
   const { reason, field, message } = error
   const help = `there is a repository of images of that name: ggen-market info ${OCI_PREFIX}${name}`
   throw new MarketplaceError({ reason, field, message, help, cause: error })
+}
+
+/** A name without a format means that of npm or ggen. If there is none, people get the package of another format, unless several have it. */
+async function infoInAnyFormat(context: CommandContext, name: string, options: InfoOptions): Promise<void> {
+  try {
+    await info(context, name, options)
+  } catch (error) {
+    // A script must not take the package of another format for the one that it asked for.
+    if (context.output.json || /[:@]/.test(name) || !hasReason(error, 'PACKAGE_NOT_FOUND')) throw error
+    const found = await context.withClient((client) => namesInOtherFormats(client, name))
+    const [only] = found
+    if (only === undefined) throw error
+    if (found.length === 1) return info(context, only, options)
+    const help = `name its format: ${found.map((each) => `\`ggen-market info ${each}\``).join(' or ')}`
+    throw new MarketplaceError({ reason: error.reason, field: error.field, message: error.message, help })
+  }
+}
+
+async function namesInOtherFormats(client: MarketplaceClient, name: string): Promise<string[]> {
+  const demand = { consistency: 'stale' } as const
+  const ofPackages = PACKAGE_MANAGERS.map(async (format) => {
+    await client.get(parseNameAndVersion(`${format}:${name}`), demand)
+    return `${format}:${name}`
+  })
+  const ofImages = async () => {
+    await client.images.listTags(toRepository(name), { ...demand, limit: 1 })
+    return OCI_PREFIX + name
+  }
+  const answers = await Promise.allSettled([...ofPackages, ofImages()])
+  return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
 }
 
 async function info(context: CommandContext, name: string, options: InfoOptions): Promise<void> {
@@ -98,7 +130,7 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
     )
     return
   }
-  const { answer, quality, together } = await context.withClient(async (client) => {
+  const { answer, quality, together, isGgen } = await context.withClient(async (client) => {
     const demand = readDemand(options)
     // Both are about the latest version.
     const isLatest = query.version === undefined
@@ -107,7 +139,7 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
       isLatest ? ifOffered(client.quality(query, demand)) : undefined,
       isLatest ? ifOffered(client.usedTogether(query, { ...demand, limit: TOGETHER_SHOWN })) : undefined,
     ]).catch((error) => hintAtOthers(client, query, error))
-    return { answer, quality, together }
+    return { answer, quality, together, isGgen: await isGgenPackage(client, query) }
   })
   noteResemblance(context.output, answer.version.metadata.id, answer.resembles)
   const resembles = formatResemblance(answer.resembles)
@@ -122,7 +154,7 @@ async function info(context: CommandContext, name: string, options: InfoOptions)
       index: answer.index,
     },
     [
-      ...describeVersion(answer.version, answer.accounts),
+      ...describeVersion(answer.version, answer.accounts, isGgen),
       ...describeFiles(answer.files ?? []),
       ...describeMerit(quality, together),
       ...howToInstall(answer.version, query.version !== undefined),

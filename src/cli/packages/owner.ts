@@ -1,4 +1,8 @@
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { formatAccessScope } from '../../access/access-scope.js'
+import { toAccountName } from '../../access/account-name.js'
+import { displayName, displayNamespace, displayScope } from '../../access/display-name.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { bytesToHex } from '../../model/codec.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
@@ -9,16 +13,19 @@ import type { OwnerScope } from '../../model/owner-scope.js'
 import { ownerNamesOf } from '../../model/package-description.js'
 import { parsePackageRef } from '../../model/package-id.js'
 import { looksLikePrefix, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
-import { typedNamespace } from '../../model/typed-namespace.js'
+import { quietly } from '../../model/quietly.js'
+import { shellWord } from '../../model/quoted.js'
+import { storedSpelling, typedNamespace, withStar } from '../../model/typed-namespace.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import type { Signer } from '../../trust/signer.js'
 import { type AddCommand, example, type KeyOption, keyOption, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { findPublicKey, isKeyId, PUBLIC_KEY } from '../public-key-argument.js'
+import { isGgenPackage } from './package-argument.js'
 
-const SCOPE = 'NAME, NAMESPACE/NAME, pypi:NAME, or @NAMESPACE for a whole namespace'
+const SCOPE = 'FORMAT:NAME, or @NAMESPACE for a whole namespace'
 const HOW_TO_GET_KEY =
-  'With accounts, use `ggen-market access grant NAME owner SCOPE`. Without, the new owner runs `ggen-market keys export > colleague.pub.pem` and sends you the file.'
+  'For a key, the new owner runs `ggen-market keys export > colleague.pub.pem` and sends you the file.'
 
 /** `ggen-market owner …` */
 export const ownerCommand: AddCommand = (parent, context) => {
@@ -30,24 +37,32 @@ export const ownerCommand: AddCommand = (parent, context) => {
       `Let another person publish and change a package, or all packages of a namespace.\n\n${HOW_TO_GET_KEY}`,
     )
     .argument('<scope>', SCOPE)
-    .argument('<key>', PUBLIC_KEY)
+    .argument('<owner>', `An account or a team, which gets the role owner. ${PUBLIC_KEY}`)
     .addOption(keyOption())
-    .addHelpText(
-      'after',
-      example('owner add acme/web-framework colleague.pub.pem', 'owner add acme/ colleague.pub.pem'),
-    )
-    .action((scope, key, options, command) =>
-      addOrTransfer(context(command), 'addOwner', scope, key, options),
-    )
+    .addHelpText('after', example('owner add npm:@acme/web bob', 'owner add @acme colleague.pub.pem'))
+    .action((scope, who, options, command) => {
+      const here = context(command)
+      return isAccount(here, who)
+        ? changeRole(here, 'grantRole', scope, who, options)
+        : addOrTransfer(here, 'addOwner', scope, who, options)
+    })
   owner
     .command('remove')
     .summary('Remove an owner')
     .description('Remove an owner. The last owner cannot be removed.')
     .argument('<scope>', SCOPE)
-    .argument('<key>', 'Key id as shown by `owner list`, or the public key as a PEM file or 64 hex digits')
+    .argument(
+      '<owner>',
+      'An account, a team or a key id, as shown by `owner list`. Or the public key as a PEM file or 64 hex digits',
+    )
     .addOption(keyOption())
     .addHelpText('after', example('owner remove acme/web-framework 21fe31dfa154a261'))
-    .action((scope, key, options, command) => ownerRemove(context(command), scope, key, options))
+    .action((scope, who, options, command) => {
+      const here = context(command)
+      return isAccount(here, who)
+        ? changeRole(here, 'withdrawRole', scope, who, options)
+        : ownerRemove(here, scope, who, options)
+    })
   owner
     .command('list')
     .summary('List the owners')
@@ -56,7 +71,7 @@ export const ownerCommand: AddCommand = (parent, context) => {
     )
     .argument('<scope>', SCOPE)
     .addOption(staleOption())
-    .addHelpText('after', example('owner list acme/web-framework', 'owner list acme/'))
+    .addHelpText('after', example('owner list acme/web-framework', 'owner list @acme'))
     .action((scope, options, command) => ownerList(context(command), scope, options))
   owner
     .command('transfer')
@@ -69,6 +84,43 @@ export const ownerCommand: AddCommand = (parent, context) => {
     .action((scope, key, options, command) =>
       addOrTransfer(context(command), 'transferOwnership', scope, key, options),
     )
+}
+
+/** A text that can be a key, or the path of one, never is an account. */
+function isAccount({ shell, hasCluster }: CommandContext, text: string): boolean {
+  const mayBeKey =
+    /^([0-9a-f]{16}|[0-9a-f]{64})$|\.pem$/.test(text) || existsSync(resolve(shell.workFolder, text))
+  return hasCluster && !mayBeKey && quietly(() => toAccountName(text)) !== undefined
+}
+
+/** `ggen-market owner add SCOPE ACCOUNT` and `owner remove SCOPE ACCOUNT` */
+async function changeRole(
+  context: CommandContext,
+  action: 'grantRole' | 'withdrawRole',
+  where: string,
+  account: string,
+  options: KeyOption,
+): Promise<void> {
+  const scope = parseScope(where)
+  const name = toAccountName(account, 'OWNER')
+  const { signer } = await context.signingKey(options.key, { make: false })
+  const { changed, index } = await context.withCluster(async (client) => {
+    if (action === 'grantRole') return client.access.change(signer, { action, name, role: 'owner', scope })
+    // Withdrawing takes any role, and this command is only about owners.
+    const { roleOwners = [] } = await client.listOwners(scope)
+    if (roleOwners.some((each) => each.name === name && each.scope === formatAccessScope(scope)))
+      return client.access.change(signer, { action, name, scope })
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field: 'OWNER',
+      message: `${name} has no role as owner of ${displayScope(scope)} itself`,
+      help: `\`ggen-market owner list ${shellWord(displayScope(scope))}\` shows the owners, with their key ids and scopes`,
+    })
+  })
+  const state = action === 'grantRole' ? 'is an owner' : 'is no longer an owner'
+  context.output.result({ scope: formatScope(scope), account: name, changed, index }, [
+    `${name} ${state} of ${displayScope(scope)}${changed ? '' : ' (nothing changed)'}`,
+  ])
 }
 
 /** `ggen-market owner add SCOPE KEY` */
@@ -101,8 +153,11 @@ async function ownerRemove(
 /** `ggen-market owner list SCOPE` */
 async function ownerList(context: CommandContext, name: string, options: StaleOption): Promise<void> {
   const scope = parseScope(name)
-  const answer = await context
-    .withClient((client) => client.listOwners(scope, readDemand(options)))
+  const { answer, shown } = await context
+    .withClient(async (client) => ({
+      answer: await client.listOwners(scope, readDemand(options)),
+      shown: await shownScope(client, scope),
+    }))
     .catch((error: unknown) => toldOfScope(scope, error))
   const inherited = scope.name !== undefined && answer.scope.name === undefined
   const { roleOwners = [] } = answer
@@ -111,10 +166,11 @@ async function ownerList(context: CommandContext, name: string, options: StaleOp
       account === undefined ? `  ${keyId}  ${bytesToHex(publicKey)}` : `  ${account}  by key ${keyId}`,
     ),
     ...roleOwners.map(
-      ({ name, scope, hasMembers }) => `  ${hasMembers ? 'team ' : ''}${name}  by role in ${scope}`,
+      ({ name, scope, hasMembers }) =>
+        `  ${hasMembers ? 'team ' : ''}${name}  by role in ${displayScope(scope)}`,
     ),
   ]
-  const nobody = `no key owns ${formatAccessScope(scope)}; \`ggen-market access list\` shows who has a role there`
+  const nobody = `no key owns ${shown}; \`ggen-market access list\` shows who has a role there`
   context.output.result(
     {
       scope: formatScope(answer.scope),
@@ -125,7 +181,7 @@ async function ownerList(context: CommandContext, name: string, options: StaleOp
     lines.length === 0
       ? [nobody]
       : [
-          `owners of ${formatAccessScope(scope)}${inherited ? ` (those of the namespace ${answer.scope.namespace})` : ''}:`,
+          `owners of ${shown}${inherited ? ` (those of the namespace ${answer.scope.namespace})` : ''}:`,
           ...lines,
         ],
   )
@@ -139,18 +195,16 @@ async function change(
   send: (client: MarketplaceClient, signer: Signer) => Promise<{ changed: boolean; index: number }>,
 ): Promise<void> {
   const { signer } = await context.signingKey(options.key, { make: false })
-  const { receipt, after } = await context
+  const { receipt, after, shown } = await context
     .withClient(async (client) => {
       const sent = await send(client, signer)
-      return { receipt: sent, after: await client.listOwners(scope) }
+      return { receipt: sent, after: await client.listOwners(scope), shown: await shownScope(client, scope) }
     })
     .catch((error: unknown) => toldOfScope(scope, error))
   const owners = after.owners.map(({ keyId }) => keyId)
   context.output.result(
     { scope: formatScope(scope), owner, owners, changed: receipt.changed, index: receipt.index },
-    [
-      `owners of ${formatAccessScope(scope)}: ${ownerNamesOf(after).join(', ')}${receipt.changed ? '' : ' (nothing changed)'}`,
-    ],
+    [`owners of ${shown}: ${ownerNamesOf(after).join(', ')}${receipt.changed ? '' : ' (nothing changed)'}`],
   )
 }
 
@@ -166,17 +220,24 @@ function toldOfScope({ namespace, name }: OwnerScope, error: unknown): never {
         }
       : {
           message: error.message,
-          help: `check the name; if ${name} is a namespace, write it with a slash: ${name}/`,
+          help: `check the name; if ${name} is a namespace, write @${name}`,
         }
   throw new MarketplaceError({ reason: error.reason, field: 'SCOPE', ...told, cause: error })
 }
 
 /** `NAME`, `NAMESPACE/NAME`, `NAMESPACE/` for a whole namespace, or a prefix. */
-function parseScope(text: string): OwnerScope {
+function parseScope(typed: string): OwnerScope {
+  const text = withStar(storedSpelling(typed))
   const namespace = looksLikePrefix(text) ? text : typedNamespace(text)
   return namespace === undefined
     ? parsePackageRef(text, 'SCOPE')
     : { namespace: toNamespaceOrPrefix(namespace, 'SCOPE') }
+}
+
+async function shownScope(client: MarketplaceClient, { namespace, name }: OwnerScope): Promise<string> {
+  if (name === undefined) return displayNamespace(namespace)
+  const ref = namespace === undefined ? { name } : { namespace, name }
+  return displayName(ref, await isGgenPackage(client, ref))
 }
 
 function formatScope(scope: OwnerScope): Record<string, string> {

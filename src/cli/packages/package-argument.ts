@@ -1,4 +1,6 @@
+import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { MarketplaceError } from '../../model/error.js'
+import { hasNpmName } from '../../model/format.js'
 import { OCI_PREFIX } from '../../model/image-name.js'
 import { prefixOf } from '../../model/name-prefix.js'
 import { type PackageId, type PackageRef, splitAtVersion, withVersionText } from '../../model/package-id.js'
@@ -53,4 +55,12 @@ export function parseExactId(text: string): PackageId {
     message: `${JSON.stringify(text)} has no version`,
     help: `add one, as in ${ref}@1.2.0; \`ggen-market info ${ref} --versions\` lists all versions`,
   })
+}
+
+/** Whether a package is of ggen's own format. Those share their names with npm's, so only the registry can tell. */
+export async function isGgenPackage(client: MarketplaceClient, ref: PackageRef): Promise<boolean> {
+  if (!hasNpmName(ref)) return false
+  // The spelling of a name is no reason to fail.
+  const found = await client.getPackage(ref, { consistency: 'stale' }).catch(() => undefined)
+  return !found?.versions.some(({ facts }) => facts.npm !== undefined)
 }

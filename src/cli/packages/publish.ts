@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
+import { displayId } from '../../access/display-name.js'
 import { inspectArchive, readmeOf } from '../../archive/inspect.js'
 import { inspectPackage } from '../../archive/inspect-package.js'
 import { MANIFEST_NAMES, type Manifest, type ManifestOptions, toMetadata } from '../../archive/manifest.js'
@@ -122,7 +123,7 @@ async function publish(
     // `--key` can name another key than the one that is logged in.
     return { receipt: published, account: known?.keyId === key.signer.keyId ? known.account : undefined }
   })
-  const id = formatPackageId(receipt.id)
+  const id = displayId(receipt.id, prepared.manifest.isGgen)
   noteResemblance(output, receipt.id, receipt.resembles)
   const size = formatBytes(prepared.content.sizeBytes)
   output.result(
@@ -163,7 +164,7 @@ async function tellWhatWouldBe(
       dryRun: true,
     },
     [
-      `dry run: would publish ${formatPackageId(metadata.id)} (${formatBytes(content.sizeBytes)}), read from ${manifest.file}`,
+      `dry run: would publish ${displayId(metadata.id, manifest.isGgen)} (${formatBytes(content.sizeBytes)}), read from ${manifest.file}`,
       `sha256 ${digests.sha256}`,
       ...fileLines(files),
     ],

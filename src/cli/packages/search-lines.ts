@@ -1,3 +1,4 @@
+import { displayName } from '../../access/display-name.js'
 import type { SearchAnswer } from '../../client/marketplace-client.js'
 import { allHits, type RepositoryHit } from '../../client/search-hits.js'
 import { formatAge } from '../../model/age.js'
@@ -75,7 +76,13 @@ function packageHead({ id, summary, highlight }: Hit, nowMs: number): Head {
     formatAge(publishedAtMs, nowMs),
     ...(deprecated === undefined ? [] : ['deprecated']),
   ]
-  return { name: highlight?.name ?? [{ text: packageKey(id), matched: false }], facts, description }
+  const key = packageKey(id)
+  const shown = displayName(id, format === undefined || format === 'ggen')
+  // The marks are in the stored name, which the name of a crate does not end with.
+  if (highlight === undefined || !shown.endsWith(key))
+    return { name: [{ text: shown, matched: false }], facts, description }
+  const prefix = shown === key ? [] : [{ text: shown.slice(0, -key.length), matched: false }]
+  return { name: [...prefix, ...highlight.name], facts, description }
 }
 
 function repositoryHead({ repository, highlight }: RepositoryHit, nowMs: number): Head {

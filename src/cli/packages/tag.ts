@@ -1,10 +1,11 @@
+import { displayName } from '../../access/display-name.js'
 import { packageKey } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import type { RemoveTag, SetTag } from '../../trust/package-change.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { parseExactId } from './package-argument.js'
+import { isGgenPackage, parseExactId } from './package-argument.js'
 
 const TAG = 'Name of the tag, such as next'
 
@@ -44,12 +45,12 @@ export const tagCommand: AddCommand = (parent, context) => {
 async function send(context: CommandContext, change: SetTag | RemoveTag, { key }: KeyOption): Promise<void> {
   const ref = change.action === 'setTag' ? change.id : change.ref
   const { signer } = await context.signingKey(key, { make: false })
-  const { changed, index, tags } = await context.withClient(async (client) => {
+  const { changed, index, tags, isGgen } = await context.withClient(async (client) => {
     const receipt = await client.changePackage(change, signer)
-    return { ...receipt, tags: (await client.getPackage(ref)).tags }
+    return { ...receipt, tags: (await client.getPackage(ref)).tags, isGgen: await isGgenPackage(client, ref) }
   })
   const all = tags.map(({ name, version }) => `${name} ${version}`).join(', ')
   context.output.result({ package: packageKey(ref), tags, changed, index }, [
-    `tags of ${packageKey(ref)}: ${all}${changed ? '' : ' (nothing changed)'}`,
+    `tags of ${displayName(ref, isGgen)}: ${all}${changed ? '' : ' (nothing changed)'}`,
   ])
 }

@@ -1,6 +1,6 @@
+import { displayId } from '../../access/display-name.js'
 import { counted } from '../../model/count.js'
 import { LIMITS } from '../../model/limit.js'
-import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { numberOption } from '../number-option.js'
@@ -46,7 +46,7 @@ async function trending(context: CommandContext, options: TrendingOptions): Prom
       ? [`no downloads ${within}`]
       : entries.map(
           ({ summary, downloads }) =>
-            `${formatPackageId(summary.id)}  ${counted(downloads, 'download')} ${within}`,
+            `${displayId(summary.id, summary.format === 'ggen')}  ${counted(downloads, 'download')} ${within}`,
         ),
   )
 }

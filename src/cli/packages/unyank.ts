@@ -1,9 +1,9 @@
+import { displayId } from '../../access/display-name.js'
 import { releaseOfFile } from '../../formats/pypi/cli/release.js'
-import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatId } from './format-version.js'
-import { parseExactId } from './package-argument.js'
+import { isGgenPackage, parseExactId } from './package-argument.js'
 
 /** `ggen-market unyank NAME@VERSION` */
 export const unyankCommand: AddCommand = (parent, context) => {
@@ -12,7 +12,7 @@ export const unyankCommand: AddCommand = (parent, context) => {
     .description('Undo `yank`: search and new installs find the version again.')
     .argument(
       '<id>',
-      'NAME@VERSION, NAMESPACE/NAME@VERSION or pypi:NAME@VERSION. A wheel or a source archive stands for its whole release',
+      'FORMAT:NAME@VERSION, such as cargo:serde@1.0.0. A wheel or a source archive stands for its whole release',
     )
     .addOption(keyOption())
     .addHelpText('after', example('unyank acme/web-framework@1.2.0'))
@@ -22,13 +22,12 @@ export const unyankCommand: AddCommand = (parent, context) => {
 async function unyank(context: CommandContext, name: string, options: KeyOption): Promise<void> {
   const id = parseExactId(await releaseOfFile(context.shell, name))
   const { signer } = await context.signingKey(options.key, { make: false })
-  const receipt = await context.withClient((client) => client.unyank(id, signer))
+  const { receipt, shown } = await context.withClient(async (client) => ({
+    receipt: await client.unyank(id, signer),
+    shown: displayId(id, await isGgenPackage(client, id)),
+  }))
   context.output.result(
     { id: formatId(receipt.id), yanked: false, changed: receipt.changed, index: receipt.index },
-    [
-      receipt.changed
-        ? `${formatPackageId(receipt.id)} is available again`
-        : `${formatPackageId(receipt.id)} was not yanked`,
-    ],
+    [receipt.changed ? `${shown} is available again` : `${shown} was not yanked`],
   )
 }

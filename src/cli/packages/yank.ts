@@ -1,9 +1,9 @@
+import { displayId } from '../../access/display-name.js'
 import { releaseOfFile } from '../../formats/pypi/cli/release.js'
-import { formatPackageId } from '../../model/package-id.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatId } from './format-version.js'
-import { parseExactId } from './package-argument.js'
+import { isGgenPackage, parseExactId } from './package-argument.js'
 
 interface YankOptions {
   readonly key?: string
@@ -19,7 +19,7 @@ export const yankCommand: AddCommand = (parent, context) => {
     )
     .argument(
       '<id>',
-      'NAME@VERSION, NAMESPACE/NAME@VERSION or pypi:NAME@VERSION. A wheel or a source archive stands for its whole release',
+      'FORMAT:NAME@VERSION, such as cargo:serde@1.0.0. A wheel or a source archive stands for its whole release',
     )
     .option('--reason <text>', 'Reason, shown to users of the version')
     .addOption(keyOption())
@@ -30,13 +30,16 @@ export const yankCommand: AddCommand = (parent, context) => {
 async function yank(context: CommandContext, name: string, options: YankOptions): Promise<void> {
   const id = parseExactId(await releaseOfFile(context.shell, name))
   const { signer } = await context.signingKey(options.key, { make: false })
-  const receipt = await context.withClient((client) => client.yank(id, options.reason, signer))
+  const { receipt, shown } = await context.withClient(async (client) => ({
+    receipt: await client.yank(id, options.reason, signer),
+    shown: displayId(id, await isGgenPackage(client, id)),
+  }))
   context.output.result(
     { id: formatId(receipt.id), yanked: true, changed: receipt.changed, index: receipt.index },
     [
       receipt.changed
-        ? `yanked ${formatPackageId(receipt.id)}; projects that have it in their lock file can still install it`
-        : `${formatPackageId(receipt.id)} is already yanked`,
+        ? `yanked ${shown}; projects that have it in their lock file can still install it`
+        : `${shown} is already yanked`,
     ],
   )
 }

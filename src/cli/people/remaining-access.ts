@@ -1,5 +1,7 @@
+import { displayScope } from '../../access/display-name.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { type RemainingAccess, remainingAccessOf } from '../../client/remaining-access.js'
+import { shellWord } from '../../model/quoted.js'
 import { formatDay, formatRoles } from '../access/format-role.js'
 
 /** Reads all packages, and needs an admin. */
@@ -19,11 +21,13 @@ export function remainingLines(name: string, remaining: RemainingAccess): string
     const { team, scope } = role
     add(
       formatRoles([role]),
-      team === undefined ? `access revoke ${name} '${scope}'` : `team remove ${team} ${name}`,
+      team === undefined
+        ? `access revoke ${name} ${shellWord(displayScope(scope))}`
+        : `team remove ${team} ${name}`,
     )
   }
   for (const { scope, keyId } of remaining.ownedByKey)
-    add(`owner of ${scope} by key`, `owner remove ${scope} ${keyId}`)
+    add(`owner of ${displayScope(scope)} by key`, `owner remove ${shellWord(displayScope(scope))} ${keyId}`)
   for (const { account, keyId, untilMs } of remaining.serviceTokens)
     add(`a token that they made for ${account}, until ${formatDay(untilMs)}`, `token revoke ${keyId}`)
   if (remaining.backup) add('the right to take backups', `access backups deny ${name}`)

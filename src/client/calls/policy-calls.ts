@@ -1,14 +1,14 @@
 import { type CleanupRule, NO_CLEANUP } from '../../access/image-rules.js'
 import type { PolicyChange } from '../../access/policy-change.js'
+import type { TaggedRetentionRule } from '../../access/policy-retention.js'
 import { NO_CONDITIONS, type RetentionRule } from '../../access/policy-retention.js'
-import { type PolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
+import { formatPolicyScope, type PolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
 import { toNameRule } from '../../access/publish-rules.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import type { PackageId } from '../../model/package-id.js'
-import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { required } from '../../wire/message.js'
 import { metadataToMessage } from '../../wire/metadata-message.js'
@@ -59,7 +59,7 @@ export interface CleanupPreview extends Reflected {
 }
 
 /** A retention rule with its name, and at least one condition. */
-export type NewRetentionRule = Partial<RetentionRule> & Pick<RetentionRule, 'rule'>
+export type NewRetentionRule = Partial<TaggedRetentionRule> & Pick<RetentionRule, 'rule'>
 
 /** Some rules of a namespace. What is absent stays as it is, and an empty list removes a rule. */
 export interface NewPolicy extends Omit<PolicyChange, 'action' | 'names'> {
@@ -103,10 +103,11 @@ export class PolicyCalls {
   }
 
   /**
-   * Adds or replaces a named retention rule. {@link preview} it first. Owners may set one, but `releases` needs an admin.
+   * Adds or replaces a named retention rule. {@link preview} it first, and its `tags` with {@link previewCleanup}. Owners may set one, but
+   * `releases` needs an admin. So does `*`, whose rules hold where no others are set.
    * @throws NOT_ALLOWED, INVALID_ARGUMENT, INVALID_NAME, LIMIT_EXCEEDED, MEMBERS_OUTDATED
    */
-  setRetentionRule(signer: Signer, namespace: QuotaScope, rule: NewRetentionRule) {
+  setRetentionRule(signer: Signer, namespace: PolicyScope, rule: NewRetentionRule) {
     return this.access.change(signer, { ...NO_CONDITIONS, ...rule, action: 'setRetentionRule', namespace })
   }
 
@@ -114,7 +115,7 @@ export class PolicyCalls {
    * Adds or replaces a cleanup rule for images. Call {@link previewCleanup} first. Owners may set one.
    * @throws NOT_ALLOWED, INVALID_ARGUMENT, INVALID_NAME, NAME_TAKEN, LIMIT_EXCEEDED, MEMBERS_OUTDATED
    */
-  setCleanupRule(signer: Signer, namespace: QuotaScope, rule: NewCleanupRule) {
+  setCleanupRule(signer: Signer, namespace: PolicyScope, rule: NewCleanupRule) {
     return this.access.change(signer, { ...NO_CLEANUP, ...rule, action: 'setCleanupRule', namespace })
   }
 
@@ -124,13 +125,13 @@ export class PolicyCalls {
    * @throws INVALID_ARGUMENT, DEADLINE
    */
   async previewCleanup(
-    namespace: QuotaScope,
+    namespace: PolicyScope,
     wanted: NewCleanupRule | string = '',
     demand: ReadDemand = {},
   ): Promise<CleanupPreview> {
     const rule = typeof wanted === 'object' ? { ...NO_CLEANUP, ...wanted } : undefined
     return (await this.cluster()).read('policies', 'previewCleanup', {
-      namespace: formatQuotaScope(namespace),
+      namespace: formatPolicyScope(namespace),
       ruleName: typeof wanted === 'string' ? wanted : '',
       ...(rule && { rule: { ...rule, repositories: [...rule.repositories], tags: [...rule.tags] } }),
       ...readDemandToMessage(demand),
@@ -138,7 +139,7 @@ export class PolicyCalls {
   }
 
   /** Removes a retention rule or a cleanup rule. @throws NOT_ALLOWED, INVALID_NAME, MEMBERS_OUTDATED */
-  removeRetentionRule(signer: Signer, namespace: QuotaScope, rule: string) {
+  removeRetentionRule(signer: Signer, namespace: PolicyScope, rule: string) {
     return this.access.change(signer, { action: 'removeRetentionRule', namespace, rule })
   }
 
@@ -168,13 +169,13 @@ export class PolicyCalls {
    * @throws INVALID_ARGUMENT, DEADLINE, MEMBERS_OUTDATED
    */
   async preview(
-    namespace: QuotaScope,
+    namespace: PolicyScope,
     wanted: NewRetentionRule | string | number = 0,
     demand: ReadDemand = {},
   ): Promise<PurgePreview> {
     const rule = typeof wanted === 'object' ? { ...NO_CONDITIONS, ...wanted } : undefined
     const request = {
-      namespace: formatQuotaScope(namespace),
+      namespace: formatPolicyScope(namespace),
       purgePrereleasesDays: typeof wanted === 'number' ? wanted : 0,
       ruleName: typeof wanted === 'string' ? wanted : '',
       ...(rule && { rule: { ...rule, packages: [...rule.packages], versions: [...rule.versions] } }),

@@ -1,12 +1,13 @@
 import { type CleanupRule, cleanupRuleOf } from '../../access/image-rules.js'
+import type { PolicyScope } from '../../access/policy-scope.js'
+import { EVERYWHERE, formatPolicyScope } from '../../access/policy-scope.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { ImageManifest } from '../../model/image.js'
 import { formatDigest, repositoryName } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
 import type { Namespace } from '../../model/package-id.js'
-import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
-import { quoted } from '../../model/quoted.js'
+import { quoted, shellWord } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { RepositoryRows } from '../../state/image/image-rows.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -21,7 +22,7 @@ import { type CleanupSearch, planCleanup, repositoriesOf } from './cleanup-searc
  */
 export async function previewCleanup(
   context: Pick<RegistryContext, 'state' | 'clock'>,
-  scope: QuotaScope,
+  scope: PolicyScope,
   wanted: CleanupRule | string | undefined,
   demand: ReadDemand,
   options: CallOptions = {},
@@ -44,7 +45,10 @@ export async function previewCleanup(
   const removals = []
   const totals = { tagCount: 0, manifestCount: 0, sizeBytes: 0 }
   // Repositories without a namespace are stored under an empty one.
-  for await (const { ref } of repositoriesOf(view, search, scope ?? ('' as Namespace))) {
+  const namespace = scope === EVERYWHERE ? undefined : (scope ?? ('' as Namespace))
+  for await (const { ref } of repositoriesOf(view, search, namespace)) {
+    // The defaults of the registry leave a namespace that has rules of its own.
+    if (scope === EVERYWHERE && view.policies.in(ref.namespace).cleanup.length > 0) continue
     const freedBy = freedBytes(view.images.in(ref))
     for (const { rule, removals: planned } of await planCleanup(view, ref, search))
       for (const { tag, digest, manifest } of planned) {
@@ -80,12 +84,12 @@ function freedBytes(rows: RepositoryRows): (manifest: ImageManifest) => number {
     }, sizeBytes)
 }
 
-function noRule(scope: QuotaScope, rule: string | undefined): MarketplaceError {
-  const name = formatQuotaScope(scope)
+function noRule(scope: PolicyScope, rule: string | undefined): MarketplaceError {
+  const name = formatPolicyScope(scope)
   return new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: 'rule',
     message: `${name} has no cleanup rule${rule === undefined ? '' : ` ${quoted(rule)}`}`,
-    help: `\`ggen-market policy list\` shows the rules. To try one: ggen-market policy cleanup ${name} --keep-last 10 --dry-run`,
+    help: `\`ggen-market policy list\` shows the rules. To try one: ggen-market policy cleanup ${shellWord(name)} --keep-last 10 --dry-run`,
   })
 }

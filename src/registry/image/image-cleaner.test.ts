@@ -127,6 +127,36 @@ describe('the leader', () => {
     clock = startLeader()
   })
 
+  test('follows a retention rule only if that names tags, and as long as it does', async () => {
+    await apply(raise(5))
+    await pushTagged('pr-1', 'pr-2', 'v1')
+    await sign(setRule('old', { keepLast: 1 }))
+    await runFor(simulated, SOON_MS)
+    expect(await tags()).toBe('pr-1 pr-2 v1')
+    expect(await sign(setRule('old', { keepLast: 1, tags: ['pr-*'] }))).toBe('ok')
+    await runFor(simulated, SOON_MS)
+    expect(await tags()).toBe('pr-2 v1')
+    await sign(setRule('old', { keepLast: 1 }))
+    await pushTagged('pr-3')
+    await runFor(simulated, SOON_MS)
+    expect(await tags()).toBe('pr-2 pr-3 v1')
+    // The condition for versions says nothing about tags, so all of them would go.
+    expect(await sign(setRule('old', { versions: ['*-rc*'], tags: ['*'] }))).toBe('INVALID_ARGUMENT')
+  })
+
+  test('follows the default of the registry in a namespace without a rule for images', async () => {
+    await apply(raise(5))
+    await pushTagged('pr-1', 'pr-2')
+    await sign(setCleanup('own', { keepLast: 5 }))
+    await sign(setRule('old', { keepLast: 1, tags: ['*'] }, '*'))
+    await runFor(simulated, SOON_MS)
+    await propose({ lastTags: ['pr-2' as ImageTag], removals: [tagged('pr-1')] })
+    expect(await tags()).toBe('pr-1 pr-2')
+    await sign(removeRule('own'))
+    await runFor(simulated, HOUR_MS + SOON_MS)
+    expect(await tags()).toBe('pr-2')
+  })
+
   test('ranks an import from the future as pushed now, and a new push clears its tombstone', async () => {
     await apply(raise(5))
     await apply({ ...web.put('ahead', { tags: ['ahead'] }), createdAtMs: nowMs() + DAY_MS })

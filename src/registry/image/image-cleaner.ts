@@ -142,8 +142,8 @@ export class ImageCleaner implements AsyncDisposable {
     const { policies } = view
     // What waits for an age can wait for the next round too.
     const rules = policies
-      .in(ref.namespace)
-      .cleanup.filter((rule) => !policies.isSuspended(rule))
+      .cleanupIn(ref.namespace)
+      .filter((rule) => !policies.isSuspended(rule))
       .filter((rule) => !tagsOnly || (!rule.untagged && rule.olderThanDays + rule.notPulledDays === 0))
     const search = { rules, tagsOnly, nowMs: Math.max(view.logTimeMs, clock.wallMs()), work: this.#work() }
     const batches = (await planCleanup(view, ref, search)).flatMap(batchesOf)

@@ -1,9 +1,10 @@
 import { cleanupRuleOf } from '../../access/image-rules.js'
 import { NO_CONDITIONS, type RetentionRule } from '../../access/policy-retention.js'
+import type { PolicyScope } from '../../access/policy-scope.js'
+import { formatPolicyScope } from '../../access/policy-scope.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
-import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
-import { quoted } from '../../model/quoted.js'
+import { quoted, shellWord } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { retentionRulesOf, ruleOf } from '../../state/policy/policies.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -39,7 +40,7 @@ export async function listPolicies(
  */
 export async function previewPurge(
   context: Pick<RegistryContext, 'state' | 'clock'>,
-  scope: QuotaScope,
+  scope: PolicyScope,
   wanted: RetentionRule | string | undefined,
   demand: ReadDemand,
   options: CallOptions = {},
@@ -98,12 +99,12 @@ function outside(days: number): MarketplaceError {
   })
 }
 
-function noRule(scope: QuotaScope, rule: string | undefined): MarketplaceError {
-  const name = formatQuotaScope(scope)
+function noRule(scope: PolicyScope, rule: string | undefined): MarketplaceError {
+  const name = formatPolicyScope(scope)
   return new MarketplaceError({
     reason: 'INVALID_ARGUMENT',
     field: rule === undefined ? 'purge_prereleases_days' : 'rule',
     message: `${name} has no retention rule${rule === undefined ? '' : ` ${quoted(rule)}`}`,
-    help: `\`ggen-market policy list\` shows the rules. To try one: ggen-market policy preview ${name} --older-than 90d`,
+    help: `\`ggen-market policy list\` shows the rules. To try one: ggen-market policy preview ${shellWord(name)} --older-than 90d`,
   })
 }

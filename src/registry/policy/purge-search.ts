@@ -1,8 +1,9 @@
 import { retentionReaches } from '../../access/authority.js'
 import { linkOf, linksOf } from '../../access/people/namespace-links.js'
 import type { RetentionRule } from '../../access/policy-retention.js'
+import type { PolicyScope } from '../../access/policy-scope.js'
+import { EVERYWHERE } from '../../access/policy-scope.js'
 import { foldedKey, type PackageId, type PackageRef } from '../../model/package-id.js'
-import type { QuotaScope } from '../../model/quota-scope.js'
 import { totalBytes } from '../../model/release-file.js'
 import type { Version } from '../../model/version.js'
 import { admittedBy, requirementOf } from '../../model/version-matcher.js'
@@ -18,7 +19,7 @@ const BATCH = 256
 /** What to look for. */
 export interface PurgeSearch {
   /** Whose rules they are. */
-  readonly scope: QuotaScope
+  readonly scope: PolicyScope
   /** A version goes if one of them purges it. */
   readonly rules: readonly (RetentionRule & Pick<SignedRule, 'setIndex'>)[]
   /** Log time, or the clock of this node: log time stands still while nobody writes. */
@@ -41,7 +42,7 @@ interface Need {
 }
 
 /**
- * Lists the packages of a namespace and of its linked prefixes with versions that the rules purge, needed or not.
+ * Lists the packages of a scope, linked prefixes included, with versions that the rules purge, needed or not.
  * @param onKept is told of each other version
  */
 export async function* outdatedPackages(
@@ -49,20 +50,37 @@ export async function* outdatedPackages(
   search: PurgeSearch,
   onKept?: (reasons: readonly KeptReason[]) => void,
 ): AsyncGenerator<{ readonly ref: PackageRef; readonly versions: readonly PurgeableVersion[] }> {
-  const { book } = view.accessFacts()
-  const { scope, rules } = search
-  // The packages without a namespace are stored under an empty one. So are those of prefixes, which its rules do not cover.
-  for (const link of [undefined, ...linksOf(book.settings, scope)])
-    for await (const record of recordsIn(view, link?.prefix ?? scope ?? '')) {
-      // A package in two linked prefixes is found with the longer one.
-      if (link !== undefined && linkOf(book.settings, record.ref)?.prefix !== link.prefix) continue
-      if (!rules.some((rule) => retentionReaches(book, scope, rule, record.ref))) continue
-      const versions = await outdatedVersions(view, record, search, onKept)
-      if (versions.length > 0) yield { ref: record.ref, versions }
-    }
+  for await (const record of packagesIn(view, search.scope)) {
+    await search.work.step()
+    if (!search.rules.some((rule) => holdsFor(view, search.scope, rule, record.ref))) continue
+    const versions = await outdatedVersions(view, record, search, onKept)
+    if (versions.length > 0) yield { ref: record.ref, versions }
+  }
 }
 
-async function* recordsIn(view: StateView, namespace: string): AsyncIterable<PackageRecord> {
+function holdsFor(
+  view: StateView,
+  scope: PolicyScope,
+  rule: Pick<SignedRule, 'setIndex'>,
+  ref: PackageRef,
+): boolean {
+  if (scope === EVERYWHERE) return view.policies.followsDefaults(ref)
+  return retentionReaches(view.accessFacts().book, scope, rule, ref)
+}
+
+async function* packagesIn(view: StateView, scope: PolicyScope): AsyncIterable<PackageRecord> {
+  if (scope === EVERYWHERE) return yield* recordsIn(view, undefined)
+  // The packages without a namespace are stored under an empty one. So are those of prefixes, which its rules do not cover.
+  yield* recordsIn(view, scope ?? '')
+  const { settings } = view.accessFacts().book
+  // A package in two linked prefixes is found with the longer one.
+  for (const { prefix } of linksOf(settings, scope))
+    for await (const record of recordsIn(view, prefix))
+      if (linkOf(settings, record.ref)?.prefix === prefix) yield record
+}
+
+/** @param namespace undefined for all packages */
+async function* recordsIn(view: StateView, namespace: string | undefined): AsyncIterable<PackageRecord> {
   for (let after: PackageRef | undefined; ; ) {
     const batch = await view.listPackages({ namespace, after, limit: BATCH })
     yield* batch
@@ -117,9 +135,8 @@ async function outdatedVersions(
   onKept?: (reasons: readonly KeptReason[]) => void,
 ): Promise<readonly PurgeableVersion[]> {
   const facts = view.downloads.retentionFacts(nowMs)
-  const { book } = view.accessFacts()
   const judges = rules.map((rule) =>
-    retentionReaches(book, scope, rule, record.ref) ? keptBy(rule, record, facts) : () => 'pattern' as const,
+    holdsFor(view, scope, rule, record.ref) ? keptBy(rule, record, facts) : () => 'pattern' as const,
   )
   const found: PurgeableVersion[] = []
   for (const listing of record.versions) {

@@ -2,11 +2,11 @@ import { beforeEach, expect, test } from 'vitest'
 import { runFor } from '../../../test/sim/run-until.js'
 import { SimClock } from '../../../test/sim/sim-clock.js'
 import { access, changes, realKey } from '../../../test/state/access.js'
-import { NOON_MS, raise, register } from '../../../test/state/history.js'
+import { NOON_MS, raise, register, requestId } from '../../../test/state/history.js'
 import { Replica } from '../../../test/state/replica.js'
-import { setRule } from '../../../test/state/retention.js'
+import { removeRule, setRule } from '../../../test/state/retention.js'
 import type { Command } from '../../model/command.js'
-import { parsePackageRef, toNamespace } from '../../model/package-id.js'
+import { parsePackageId, parsePackageRef, toNamespace } from '../../model/package-id.js'
 import type { ViewOptions } from '../../node/replicated-state.js'
 import { silentLogger } from '../../runtime/logger.js'
 import { Purger } from './purger.js'
@@ -152,4 +152,36 @@ test('releases go as the preview says: all that a staying version admits stay, a
   await using after = replica.view()
   const sizeBytes = view.quotas.use(namespace).bytes - after.quotas.use(namespace).bytes
   expect(usage).toEqual([{ namespace, rule: 'last', versionCount: 3, sizeBytes }])
+})
+
+test('the default of the registry purges where no other rule is set, and only an admin sets it', async () => {
+  const sign = (change: Parameters<typeof access>[0], by = 'anna') =>
+    replica.apply(access(change, by, { signedAtMs: nowMs() }), nowMs())
+  const names = ['acme/web', 'other/web', 'web']
+  for (const name of names)
+    for (const version of ['1.0.0-rc.1', '1.0.0']) await replica.apply(register(`${name}@${version}`, anna))
+  await replica.apply(raise(5))
+  const everywhere = setRule('old', { olderThanDays: 1 }, '*')
+  expect(await sign(everywhere)).toMatchObject({ reason: 'NOT_ALLOWED' })
+  await sign(changes.claim('anna'))
+  await sign(changes.add('bob'))
+  await sign(changes.grant('bob', 'owner', 'acme/'))
+  expect(await sign(everywhere, 'bob')).toMatchObject({ reason: 'NOT_ALLOWED' })
+  await sign(setRule('own', { olderThanDays: 100 }), 'bob')
+  await sign(everywhere)
+  node('one')
+  await runFor(simulated, 2 * DAY_MS)
+  const counts = () => Promise.all(names.map(async (name) => (await left(name)).length))
+  expect(await counts()).toEqual([2, 1, 1])
+
+  // Apply checks it too, for a leader that has looked before the rule of acme was set.
+  const ids = [parsePackageId('acme/web@1.0.0-rc.1')]
+  await replica.apply(
+    { type: 'purge', requestId: requestId(0), seenIndex: replica.machine.appliedIndex, ids },
+    nowMs(),
+  )
+  expect(await counts()).toEqual([2, 1, 1])
+  await sign(removeRule('own'), 'bob')
+  await runFor(simulated, 2 * 60_000)
+  expect(await counts()).toEqual([1, 1, 1])
 })

@@ -1,5 +1,6 @@
+import type { PolicyScope } from '../../access/policy-scope.js'
+import { formatPolicyScope } from '../../access/policy-scope.js'
 import { formatPackageId, type PackageId, type PackageRef } from '../../model/package-id.js'
-import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { ReplicatedState } from '../../node/replicated-state.js'
 import { pause } from '../../runtime/clock.js'
@@ -65,7 +66,7 @@ export class Purger implements AsyncDisposable {
     if (this.#task.leads) this.#done = { policies, atMs }
   }
 
-  async #purge(scope: QuotaScope, rules: Rules): Promise<void> {
+  async #purge(scope: PolicyScope, rules: Rules): Promise<void> {
     const { state, random, clock, logger } = this.parts
     let left = await this.#outdated(scope, rules)
     let count = 0
@@ -87,10 +88,10 @@ export class Purger implements AsyncDisposable {
       count += ids.length
       await pause(clock, CALM_MS)
     }
-    if (count > 0) logger.info({ namespace: formatQuotaScope(scope), versions: count }, 'purged versions')
+    if (count > 0) logger.info({ namespace: formatPolicyScope(scope), versions: count }, 'purged versions')
   }
 
-  async #outdated(scope: QuotaScope, rules: Rules): Promise<readonly PackageRef[]> {
+  async #outdated(scope: PolicyScope, rules: Rules): Promise<readonly PackageRef[]> {
     const found: PackageRef[] = []
     // Stale is enough: the next round finds the rest.
     await using view = await this.parts.state.view({ consistency: 'stale' })
@@ -102,7 +103,7 @@ export class Purger implements AsyncDisposable {
    * Finds what to purge in the next packages, in a new view, so that apply has little to look at. A stale view is enough, because apply
    * checks each version again. It must have the batch before, at `minIndex`. `done` is how many of these packages have nothing more.
    */
-  async #nextBatch(refs: readonly PackageRef[], scope: QuotaScope, rules: Rules, minIndex: number) {
+  async #nextBatch(refs: readonly PackageRef[], scope: PolicyScope, rules: Rules, minIndex: number) {
     const { state, clock } = this.parts
     await using view = await state.view({ consistency: 'stale', minIndex })
     const endMs = clock.monotonicMs() + BATCH_MS
@@ -121,7 +122,7 @@ export class Purger implements AsyncDisposable {
     return { seenIndex: view.appliedIndex, ids, done }
   }
 
-  #search(scope: QuotaScope, rules: Rules): PurgeSearch {
+  #search(scope: PolicyScope, rules: Rules): PurgeSearch {
     const { clock } = this.parts
     const { signal } = this.#task
     const work = new LongWork(clock, 'the search for versions to purge', ROUND_MS, { signal })

@@ -1,11 +1,11 @@
-import type { QuotaScope } from '../../model/quota-scope.js'
+import type { PolicyScope } from '../../access/policy-scope.js'
 import type { StateView } from '../../state/state-view.js'
 import { type PurgeSearch, planPurge } from './purge-search.js'
 
 /** What one retention rule would free. */
 export interface RetentionUsage {
   /** Undefined stands for all packages without a namespace. */
-  readonly namespace: QuotaScope
+  readonly namespace: PolicyScope
   /** Empty for the rule that `--purge-prereleases` sets. */
   readonly rule: string
   readonly versionCount: number

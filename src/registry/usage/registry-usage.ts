@@ -1,4 +1,5 @@
 import { namespacesWithLink } from '../../access/people/namespace-links.js'
+import { formatPolicyScope } from '../../access/policy-scope.js'
 import type { Digest } from '../../model/content-hash.js'
 import { FORMAT_IDS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
@@ -86,7 +87,7 @@ export async function registryUsage(
     : undefined
 
   const retention = (await retentionUsage(view, { nowMs, work })).map((each) => ({
-    namespace: formatQuotaScope(each.namespace),
+    namespace: formatPolicyScope(each.namespace),
     rule: each.rule,
     versions: each.versionCount,
     bytes: each.sizeBytes,

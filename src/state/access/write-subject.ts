@@ -98,7 +98,7 @@ function ofAccess(change: AccessChange): WriteSubject {
   const { action } = change
   if (action === 'setQuota') return { action, scope: formatQuotaScope(change.namespace) }
   if (action === 'setPolicy') return { action, scope: formatPolicyScope(change.namespace) }
-  if (isRetentionChange(change)) return { action, scope: formatQuotaScope(change.namespace) }
+  if (isRetentionChange(change)) return { action, scope: formatPolicyScope(change.namespace) }
   if (action === 'unhidePackage') return { action, scope: packageKey(change.ref) }
   if (action === 'takedown') {
     const { target } = change

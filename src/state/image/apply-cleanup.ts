@@ -7,7 +7,7 @@ import { keepWrite } from '../access/write-record.js'
 import type { ApplyContext } from '../apply-context.js'
 import { appendChanges } from '../change-feed.js'
 import type { CommandResult } from '../command-result.js'
-import { isSuspended, readPolicy, type SignedCleanupRule } from '../policy/policies.js'
+import { cleanupRulesIn, isSuspended, type SignedCleanupRule } from '../policy/policies.js'
 import { recordImageEvent } from '../transparency/record-event.js'
 import {
   CleanupCheck,
@@ -26,7 +26,7 @@ export function applyCleanup(context: ApplyContext, command: CleanupCommand): Co
   const { writer, counters } = context
   const { ref } = command
   const rows = new RepositoryWriter(context, ref)
-  const rule = readPolicy(writer, ref.namespace).cleanup.find((each) => each.rule === command.rule)
+  const rule = cleanupRulesIn(writer, ref.namespace).find((each) => each.rule === command.rule)
   if (rule !== undefined && !isSuspended(writer, rule) && coversRepository(rule, ref))
     removeByRule(context, rows, rule, command)
   for (const digest of command.expired.slice(0, LIMITS.cleanupRemovalsMax)) {

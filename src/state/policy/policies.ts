@@ -1,8 +1,14 @@
 import { type CleanupRule, cleanupRuleOf } from '../../access/image-rules.js'
-import { linksOf } from '../../access/people/namespace-links.js'
+import type { LinkSettings, NamespaceLink } from '../../access/people/namespace-links.js'
+import { linksOf, namespacesWithLink } from '../../access/people/namespace-links.js'
 import type { PolicyChange } from '../../access/policy-change.js'
-import { NO_CONDITIONS, type RetentionChange, type RetentionRule } from '../../access/policy-retention.js'
-import { EVERYWHERE, type PolicyScope } from '../../access/policy-scope.js'
+import {
+  cleanupPartOf,
+  NO_CONDITIONS,
+  type RetentionChange,
+  type RetentionRule,
+} from '../../access/policy-retention.js'
+import { EVERYWHERE, formatPolicyScope, type PolicyScope } from '../../access/policy-scope.js'
 import {
   NO_PUBLISH_RULES,
   type PublishRuleChange,
@@ -16,7 +22,8 @@ import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
-import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
+import type { PackageRef } from '../../model/package-id.js'
+import type { QuotaScope } from '../../model/quota-scope.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { proofOfSignature } from '../../trust/transparency/registry-event.js'
 import { readAccessSettings } from '../access/state-access-store.js'
@@ -53,7 +60,7 @@ export interface Policy {
   readonly purge?: PurgeRule | undefined
   /** The named ones, by name. */
   readonly retention: readonly Required<SignedRule>[]
-  /** For images, by name. No retention rule has the same name. */
+  /** For images, by name. One with the name of a retention rule is that rule's part for tags. */
   readonly cleanup: readonly SignedCleanupRule[]
   readonly immutableTags: readonly string[]
   /** Paths that can get another content, as patterns below the scope. */
@@ -119,23 +126,28 @@ export function changeRetention(
   const stands = <Rule>(set: (Rule & typeof signed) | undefined, given: Rule, of: (rule: Rule) => Rule) =>
     set !== undefined && JSON.stringify(of(set)) === JSON.stringify(of(given)) && !isSuspended(writer, set)
   if (change.action === 'setRetentionRule') {
-    if (oldCleanup !== undefined) throw otherKind(change, 'images')
+    const part = cleanupPartOf(change)
+    if (old === undefined && oldCleanup !== undefined) throw otherKind(change, 'images')
     // Set again, a rule reaches the prefixes that were linked since.
-    const isBeforeLink = linksOf(readAccessSettings(writer), change.namespace).some(
+    const isBeforeLink = linksIn(readAccessSettings(writer), change.namespace).some(
       (link) => link.index > (old?.setIndex ?? 0),
     )
-    if (!isBeforeLink && stands<RetentionRule>(old, change, ruleOf)) return false
+    const isPartSame = part === undefined ? oldCleanup === undefined : stands(oldCleanup, part, cleanupRuleOf)
+    if (!isBeforeLink && isPartSame && stands<RetentionRule>(old, change, ruleOf)) return false
     retention.push({ ...ruleOf(change), ...signed })
+    if (part !== undefined) cleanup.push({ ...part, ...signed })
   } else if (change.action === 'setCleanupRule') {
     if (old !== undefined) throw otherKind(change, 'packages')
     if (stands<CleanupRule>(oldCleanup, change, cleanupRuleOf)) return false
     cleanup.push({ ...cleanupRuleOf(change), ...signed })
   } else if (old === undefined && oldCleanup === undefined) return false
-  if (retention.length + cleanup.length > LIMITS.retentionRulesMax) throw tooMany(change.namespace)
+  const names = new Set([...retention, ...cleanup].map(({ rule }) => rule))
+  if (names.size > LIMITS.retentionRulesMax) throw tooMany(change.namespace)
   for (const rules of [retention, cleanup]) rules.sort((a, b) => (a.rule < b.rule ? -1 : 1))
   // Also in a registry from which nobody downloads, the days count from now on.
   if (change.action !== 'removeRetentionRule') recordLastDownloads(context)
-  if (change.action === 'setCleanupRule') writer.put(keys.cleanupIndex(), encodeNumber(index))
+  const setsCleanup = cleanup.some(({ setIndex }) => setIndex === index)
+  if (setsCleanup) writer.put(keys.cleanupIndex(), encodeNumber(index))
   writePolicy(writer, { ...before, retention, cleanup })
   return true
 }
@@ -153,13 +165,35 @@ export function retentionRulesOf({ purge, retention }: Policy): readonly SignedR
   return [{ ...NO_CONDITIONS, rule: '', olderThanDays: days, ...signed }, ...retention]
 }
 
+/** Returns the links of a namespace. The whole registry has none. */
+export function linksIn(settings: LinkSettings | undefined, scope: PolicyScope): NamespaceLink[] {
+  return scope === EVERYWHERE ? [] : linksOf(settings, scope)
+}
+
+/** Whether the defaults of the registry hold for a package: no scope around it has a retention rule, in force or not. */
+export function followsDefaults(
+  reader: StateReader,
+  settings: LinkSettings | undefined,
+  ref: PackageRef,
+): boolean {
+  return namespacesWithLink(settings, ref).every(
+    (scope) => retentionRulesOf(readPolicy(reader, scope)).length === 0,
+  )
+}
+
+/** Returns the rules for the images of a namespace: its own, or else the defaults of the registry. */
+export function cleanupRulesIn(reader: StateReader, namespace: QuotaScope): readonly SignedCleanupRule[] {
+  const own = readPolicy(reader, namespace).cleanup
+  return own.length > 0 ? own : readPolicy(reader, EVERYWHERE).cleanup
+}
+
 /** After a restore, named rules wait for an admin: they may have been removed since, or be the reason for the restore. */
 export function isSuspended(reader: StateReader, { setIndex }: Pick<SignedRule, 'setIndex'>): boolean {
   return setIndex !== undefined && setIndex <= (readAccessSettings(reader)?.restoredIndex ?? 0)
 }
 
 function otherKind({ namespace, rule }: RetentionChange, of: 'packages' | 'images'): MarketplaceError {
-  const name = formatQuotaScope(namespace)
+  const name = formatPolicyScope(namespace)
   return new MarketplaceError({
     reason: 'NAME_TAKEN',
     field: 'arguments.rule',
@@ -168,8 +202,8 @@ function otherKind({ namespace, rule }: RetentionChange, of: 'packages' | 'image
   })
 }
 
-function tooMany(scope: QuotaScope): MarketplaceError {
-  const name = formatQuotaScope(scope)
+function tooMany(scope: PolicyScope): MarketplaceError {
+  const name = formatPolicyScope(scope)
   return new MarketplaceError({
     reason: 'LIMIT_EXCEEDED',
     field: 'arguments.rule',
@@ -322,16 +356,26 @@ export class StoredPolicies {
     return readPolicy(this.reader, scope)
   }
 
+  /** See {@link followsDefaults}. */
+  followsDefaults(ref: PackageRef): boolean {
+    return followsDefaults(this.reader, readAccessSettings(this.reader), ref)
+  }
+
+  /** See {@link cleanupRulesIn}. */
+  cleanupIn(namespace: QuotaScope): readonly SignedCleanupRule[] {
+    return cleanupRulesIn(this.reader, namespace)
+  }
+
   isSuspended(rule: Pick<SignedRule, 'setIndex'>): boolean {
     return isSuspended(this.reader, rule)
   }
 
-  /** The retention rules in force, of all namespaces that have some. */
-  retention(): Promise<{ readonly scope: QuotaScope; readonly rules: readonly SignedRule[] }[]> {
+  /** The retention rules in force, of all scopes that have some. */
+  retention(): Promise<{ readonly scope: PolicyScope; readonly rules: readonly SignedRule[] }[]> {
     return this.list().then((all) =>
       all.flatMap((policy) => {
         const rules = retentionRulesOf(policy).filter((rule) => !this.isSuspended(rule))
-        return policy.scope === EVERYWHERE || rules.length === 0 ? [] : [{ scope: policy.scope, rules }]
+        return rules.length === 0 ? [] : [{ scope: policy.scope, rules }]
       }),
     )
   }

@@ -1,5 +1,6 @@
 import { retentionReaches } from '../../access/authority.js'
 import { namespacesWithLink } from '../../access/people/namespace-links.js'
+import { EVERYWHERE } from '../../access/policy-scope.js'
 import { defined } from '../../model/assert.js'
 import type { PurgeCommand } from '../../model/command.js'
 import { decodePackageId } from '../../model/metadata-codec.js'
@@ -17,7 +18,7 @@ import { readVersion, writeVersion } from '../package/versions.js'
 import { retentionFacts } from '../statistics/last-downloads.js'
 import { readBody, type StateReader } from '../stored-value.js'
 import { recordPurge } from '../transparency/record-event.js'
-import { isSuspended, readPolicy, retentionRulesOf } from './policies.js'
+import { followsDefaults, isSuspended, readPolicy, retentionRulesOf } from './policies.js'
 import { keptBy, type RetentionFacts } from './retention.js'
 
 /**
@@ -62,9 +63,11 @@ function purge(context: ApplyContext, facts: RetentionFacts, id: PackageId): boo
   const listing = record?.versions.find(({ version }) => versionsOf(id).identity(version) === identity)
   if (record === undefined || listing === undefined || listing.unpublished) return false
   const book = { settings: context.access }
-  const rules = namespacesWithLink(book.settings, id).flatMap((scope) =>
-    retentionRulesOf(readPolicy(writer, scope)).filter((rule) => retentionReaches(book, scope, rule, id)),
-  )
+  const rules = followsDefaults(writer, book.settings, id)
+    ? readPolicy(writer, EVERYWHERE).retention
+    : namespacesWithLink(book.settings, id).flatMap((scope) =>
+        retentionRulesOf(readPolicy(writer, scope)).filter((rule) => retentionReaches(book, scope, rule, id)),
+      )
   const rule = rules.find(
     (each) => !isSuspended(writer, each) && keptBy(each, record, facts)(listing) === undefined,
   )

@@ -1,0 +1,33 @@
+// How people read names and scopes: `FORMAT:NAME`, and `@acme` for a namespace. Commands take each of these texts back.
+// JSON, and stored and signed texts, keep their own spellings.
+import { CRATES_NAMESPACE } from '../formats/cargo/model/cargo-format.js'
+import { CARGO_PREFIX } from '../formats/cargo/model/crate-prefix.js'
+import { type PackageId, type PackageRef, packageKey } from '../model/package-id.js'
+import { isPrefixScope } from '../model/prefix-scope.js'
+import { quietly } from '../model/quietly.js'
+import { qualifiedNameOf } from '../model/typed-namespace.js'
+import { type AccessScope, parseAccessScope } from './access-scope.js'
+
+/** @param isGgen whether it is known to be a package of ggen's own format, whose names have no prefix */
+export function displayName(ref: PackageRef, isGgen = false): string {
+  return isGgen ? packageKey(ref) : qualifiedNameOf(ref)
+}
+
+export function displayId(id: PackageId, isGgen = false): string {
+  return `${displayName(id, isGgen)}@${id.version}`
+}
+
+/** For the scope of a rule or a quota: a namespace, a prefix, `*`, and undefined or `/` for the packages without a namespace. */
+export function displayNamespace(namespace = '/'): string {
+  if (namespace === CRATES_NAMESPACE) return `${CARGO_PREFIX}*`
+  return namespace === '/' || namespace === '*' || isPrefixScope(namespace) ? namespace : `@${namespace}`
+}
+
+/** For the scope of a role, a token or a webhook, also as the text that a node sends. A text that is no scope stays. */
+export function displayScope(given: AccessScope | string): string {
+  const scope = typeof given === 'string' ? quietly(() => parseAccessScope(given)) : given
+  if (scope === undefined) return String(given)
+  const { namespace, name } = scope
+  if (name === undefined) return displayNamespace(namespace ?? '*')
+  return displayName(namespace === undefined ? { name } : { namespace, name })
+}
