@@ -1,4 +1,4 @@
-import { formatSetupLines, toolsOf } from '../src/client/file-formats.js'
+import { FORMAT_TOOLS, toolsOf } from '../src/client/file-formats.js'
 import type { ArchiveManager } from '../src/model/format.js'
 import { ARCHIVE_MANAGERS, FORMATS } from '../src/model/format.js'
 import type { IndexMetadata } from '../src/model/index-metadata.js'
@@ -43,5 +43,8 @@ export function installLines(
 /** Returns the command that points a tool at the registry. */
 export function setupLine(tool: string, url: string): string {
   if (tool === 'ggen-market') return `export GGEN_MARKET_ENDPOINTS=${url}`
-  return formatSetupLines(url, undefined)[tool]?.[0] ?? `ggen-market setup ${tool} ${url}`
+  const [lines] = Object.values(FORMAT_TOOLS)
+    .map(({ setupLines }) => setupLines(url, undefined)[tool])
+    .filter(Boolean)
+  return lines?.[0] ?? `ggen-market setup ${tool} ${url}`
 }

@@ -13,7 +13,7 @@ export interface LayoutProps {
   /** Text in the search field. */
   readonly query?: string | undefined
   /** Which entry of the menu the page belongs to. */
-  readonly place?: 'packages' | 'images' | 'admin' | 'cluster' | 'manual' | 'account' | undefined
+  readonly place?: 'packages' | 'images' | 'setup' | 'admin' | 'cluster' | 'manual' | 'account' | undefined
   /** The registry for which the reader can sign on this page. Absent: the page changes nothing. */
   readonly signsFor?: ClusterId | undefined
   /** The start page has a search field of its own. */
@@ -61,14 +61,19 @@ export function Layout({ title, query, place, signsFor, isStart = false, childre
             <Link to="/images" current={place === 'images'}>
               Images
             </Link>
-            {rights.isAdmin && (
-              <Link to="/admin" current={place === 'admin'}>
-                Admin
-              </Link>
-            )}
-            <Link to="/cluster" current={place === 'cluster'}>
-              Cluster
+            <Link to="/setup" current={place === 'setup'}>
+              Setup
             </Link>
+            {rights.isAdmin && (
+              <>
+                <Link to="/admin" current={place === 'admin'}>
+                  Admin
+                </Link>
+                <Link to="/cluster" current={place === 'cluster'}>
+                  Cluster
+                </Link>
+              </>
+            )}
             <Link to="/manual" current={place === 'manual'}>
               Manual
             </Link>

@@ -24,7 +24,7 @@ describe('the HTML of a readme', () => {
     expect(html('<b onclick="alert(1)">bold</b>')).toBe('<p><b>bold</b></p>')
     expect(html('<a href="javascript:alert(1)">press</a>')).toContain('>press</a>')
     expect(html('<a href="javascript:alert(1)">press</a>')).not.toContain('javascript')
-    expect(html('![a tree](https://a.example/t.png)')).toBe('<p>a tree</p>')
+    expect(html('![a tree](https://a.example/t.png)')).toContain('[picture: a tree]')
   })
 
   it('has headings below that of the page, to which links lead', () => {
@@ -93,7 +93,7 @@ describe('the HTML of a readme', () => {
     ['[gone](gone.md)', 'href="https://github.com/acme/web/blob/HEAD/gone.md"'],
     [
       '![gone](gone.png) ![no picture](README.md) ![out](../../top.png) ![far](//top.png)',
-      '<p>gone no picture out far</p>',
+      '<p><span class="soft">[picture: gone]</span> <span class="soft">[picture: no picture]</span> <span class="soft">[picture: out]</span> <span class="soft">[picture: far]</span></p>',
     ],
   ])('looks for %s in the package', (text, expected) => {
     const file = (path: string) => ({

@@ -192,7 +192,10 @@ export function formatReadme(
       },
     },
   })
-  return { html: withIds(withoutEmpty(clean.replace(BADGE, '').replace(PICTURE, '$1'))), namesFiles }
+  return {
+    html: withIds(withoutEmpty(clean.replace(BADGE, '').replace(PICTURE, placeOfPicture))),
+    namesFiles,
+  }
 }
 
 /** Returns a function that finds the page or the picture that a relative address means. */
@@ -216,6 +219,11 @@ const PICTURE = /<img(?: alt="([^"]*)")? \/>/g
 /** If such a picture is a link, it nearly always shows the state of a build. */
 const BADGE = /<a[^>]*>\s*(<img(?: alt="[^"]*")? \/>\s*)+<\/a>/g
 const EMPTY = /<(p|div)>\s*(?:<br \/>\s*)*<\/\1>/g
+
+/** Pages load nothing from other servers. The text of such a picture alone would read as stray words. */
+function placeOfPicture(_: string, alt: string | undefined): string {
+  return alt ? `<span class="soft">[picture: ${alt}]</span>` : ''
+}
 
 function scrollable(tagName: string) {
   return { tagName, attribs: { tabindex: '0' } }

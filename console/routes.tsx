@@ -18,6 +18,7 @@ import { ClusterPage } from './pages/cluster.js'
 import { ifThere } from './pages/package-data.js'
 import { ProblemPage } from './pages/problem.js'
 import { searchResults } from './pages/search.js'
+import { readSetup, SetupPage } from './pages/setup.js'
 import { readStart, StartPage } from './pages/start.js'
 import { Readmes } from './readmes.js'
 import { rightsOf } from './rights.js'
@@ -130,6 +131,12 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
     app.get<Asked>('/search', (request, reply) => {
       const { q: query = '', cursor } = request.query
       return show(request, reply, ({ client }) => searchResults(client, query, cursor))
+    })
+    app.get<Asked>('/setup', (request, reply) => {
+      const { format, token } = request.query
+      return show(request, reply, async ({ client }) => (
+        <SetupPage {...(await readSetup(client, format, token !== undefined))} />
+      ))
     })
     app.get('/cluster', (request, reply) =>
       show(request, reply, async ({ client }) => {

@@ -1,39 +1,46 @@
 import { expect, it } from 'vitest'
-import { pypiSetupLines } from '../src/formats/pypi/client/pypi-lines.js'
-import { setupLines, tokenLines } from './setup-lines.js'
+import { FORMAT_IDS } from '../src/model/format.js'
+import { FORMAT_SETUPS, ownScopes } from './setup-lines.js'
 
-const URL = 'https://packages.example.org'
+const url = 'https://packages.example.org'
+const npmLines = (scopes: string[], mayPublish: boolean) =>
+  FORMAT_SETUPS.get('npm')?.withLogin({ url, scopes, mayPublish })
 
 it('the login names a scope in which one can publish, and the other scopes follow', () => {
-  const { npm } = setupLines(URL, [
+  const scopes = ownScopes([
     { role: 'reader', scope: 'payroll/' },
     { role: 'publisher', scope: 'crates/' },
     { role: 'owner', scope: 'acme/web' },
     { role: 'publisher', scope: 'acme/' },
   ])
-  expect(npm).toEqual([
-    `npm login --registry=${URL}/npm/ --scope=@acme`,
-    `npm config set @payroll:registry=${URL}/npm/`,
-    `npm publish --registry=${URL}/npm/`,
+  expect(npmLines(scopes, true)?.npm).toEqual([
+    `npm login --registry=${url}/npm/ --scope=@acme`,
+    `npm config set @payroll:registry=${url}/npm/`,
+    `npm publish --registry=${url}/npm/`,
+  ])
+  expect(npmLines(['@acme'], true)?.bun?.slice(-2)).toEqual([
+    'ggen-market setup bun --scope @acme',
+    `bun publish --registry=${url}/npm/`,
   ])
 })
 
 it('without a scope, the last command names the registry, so nothing goes to the public one', () => {
-  expect(setupLines(URL, [{ role: 'admin', scope: '*' }]).npm?.at(-1)).toBe(
-    `npm publish --registry=${URL}/npm/`,
-  )
-  expect(setupLines(URL, [{ role: 'reader', scope: '*' }]).pnpm?.at(-1)).toBe(
-    `pnpm add NAME --registry=${URL}/npm/`,
-  )
+  expect(npmLines([], true)?.npm?.at(-1)).toBe(`npm publish --registry=${url}/npm/`)
+  expect(npmLines([], false)?.pnpm?.at(-1)).toBe(`pnpm add NAME --registry=${url}/npm/`)
 })
 
-it('the welcome page has lines for each tool of the start page', () => {
-  const lines = setupLines(URL, [{ role: 'publisher', scope: 'acme/' }])
-  // It has the lines of `setup`, which does not know pdm.
-  const { pdm: _, ...python } = pypiSetupLines(URL, undefined)
-  expect(Object.keys(lines).sort()).toEqual(Object.keys({ ...tokenLines(URL, [], true), ...python }).sort())
-  expect(lines.bun?.slice(-2)).toEqual([
-    'ggen-market setup bun --scope @acme',
-    `bun publish --registry=${URL}/npm/`,
-  ])
-})
+it.each([...FORMAT_IDS, 'oci'])(
+  '%s has lines for both ways, and no more tools than the style sheet has tabs',
+  (format) => {
+    const setup = FORMAT_SETUPS.get(format)
+    const reader = { url, scopes: [], mayPublish: true }
+    for (const lines of [setup?.withLogin(reader), setup?.withToken(reader, 'TOKEN')]) {
+      expect(
+        Object.values(lines ?? {})
+          .flat()
+          .join(),
+      ).toContain('packages.example.org')
+      expect(Object.keys(lines ?? {}).length).toBeLessThanOrEqual(8)
+    }
+  },
+)

@@ -1,13 +1,12 @@
 import { parseAccessScope } from '../src/access/access-scope.js'
 import { includesRole } from '../src/access/role.js'
 import type { ShownRole } from '../src/client/calls/access-answers.js'
+import { FORMAT_TOOLS } from '../src/client/file-formats.js'
+import type { FormatTools } from '../src/client/format-tools.js'
 import { cargoConfig } from '../src/formats/cargo/gateway/login-page.js'
 import { FORMATS, managerOf } from '../src/model/format.js'
 
-/** Stands for the token in `tokenLines`. No address has it. */
-export const TOKEN = '<token>'
-
-export function namespacesOf(roles: readonly ShownRole[]): string[] {
+function namespacesOf(roles: readonly ShownRole[]): string[] {
   return roles.flatMap(({ scope }) => parseAccessScope(scope).namespace ?? [])
 }
 
@@ -18,68 +17,140 @@ export function npmScopes(namespaces: readonly string[]): string[] {
     .map((each) => `@${each}`)
 }
 
-/**
- * Returns, for each tool, the commands that point it at the registry with a token.
- * @param scopes only these come from the registry. None: all packages
- */
-export function tokenLines(
-  url: string,
-  scopes: readonly string[],
-  hasToken: boolean,
-): Record<string, string[]> {
-  const registry = `${url}/npm/`
-  const ifToken = (line: string) => (hasToken ? [line] : [])
-  const keys = scopes.length === 0 ? ['registry'] : scopes.map((scope) => `${scope}:registry`)
-  const npm = [
-    ...keys.map((key) => `npm config set --location=project ${key}=${registry}`),
-    ...ifToken(`npm config set ${registry.replace(/^https?:/, '')}:_authToken=${TOKEN}`),
-  ]
-  const install = `npm install --global ${url}/cli.tgz`
-  const login = [install, ...ifToken(`echo ${TOKEN} | ggen-market login ${url} --token`)]
-  const flags = scopes.length === 0 ? [''] : scopes.map((scope) => ` --scope ${scope}`)
-  const setup = (tool: string) => [
-    ...login,
-    ...flags.map((flag) => `ggen-market setup ${tool} ${url}${flag}`),
-  ]
-  // Cargo refuses a file that has the table twice.
-  const unlessSet = `grep -qsF ${url}/cargo/ .cargo/config.toml ||`
-  const cargo = [
-    `mkdir -p .cargo\n${unlessSet} cat >> .cargo/config.toml <<'END'\n${cargoConfig(`${url}/cargo`)}\nEND`,
-    ...ifToken(`echo ${TOKEN} | cargo login --registry ggen-market`),
-  ]
-  const own = hasToken ? login : [install, `export GGEN_MARKET_ENDPOINTS=${url}`]
-  return { npm, pnpm: setup('pnpm'), yarn: setup('yarn'), bun: setup('bun'), cargo, 'ggen-market': own }
+/** The commands of each tool. The usual tool comes first. */
+type Lines = Record<string, string[]>
+
+/** Who sets up a tool, and for which registry. */
+export interface SetupReader {
+  /** Of the gateway. */
+  readonly url: string
+  /** Only these scopes of npm come from the registry. None: all packages. The login is for the first. */
+  readonly scopes: readonly string[]
+  readonly mayPublish: boolean
 }
 
-/** Returns, for each tool, the commands that lead somebody with these roles to their first package. npm is first. */
-export function setupLines(url: string, roles: readonly ShownRole[]): Record<string, string[]> {
+/** The two ways to point the tools of a format at the registry. */
+export interface FormatSetup {
+  readonly title: string
+  /** For a person, who confirms a login in the browser. It ends with a first publish or install. */
+  withLogin(reader: SetupReader): Lines
+  /** For CI jobs and containers. @param token absent for an anonymous reader */
+  withToken(reader: SetupReader, token: string | undefined): Lines
+}
+
+/** Returns the scopes of npm in which somebody has a role. Those in which they can publish come first. */
+export function ownScopes(roles: readonly ShownRole[]): string[] {
   const writing = roles.filter(({ role }) => includesRole(role, 'publisher'))
-  const scopes = npmScopes(namespacesOf([...writing, ...roles]))
-  const [scope, ...more] = scopes
-  const registry = `${url}/npm/`
-  const last = (publish: string, install: string) => (writing.length > 0 ? publish : `${install} NAME`)
-  // A publish names the registry too: a package outside these scopes would go to the public one.
-  const npm = (tool: string, install: string) => [
-    `npm login --registry=${registry}${scope === undefined ? '' : ` --scope=${scope}`}`,
-    ...more.map((each) => `npm config set ${each}:registry=${registry}`),
-    `${tool} ${last('publish', install)}${scope === undefined || writing.length > 0 ? ` --registry=${registry}` : ''}`,
-  ]
-  const login = [`npm install --global ${url}/cli.tgz`, `ggen-market login ${url}`]
-  const flags = scope === undefined ? [''] : scopes.map((each) => ` --scope ${each}`)
-  const setup = (tool: string) => [...login, ...flags.map((flag) => `ggen-market setup ${tool}${flag}`)]
-  return {
-    npm: npm('npm', 'install'),
-    pnpm: npm('pnpm', 'add'),
-    yarn: [...setup('yarn'), `yarn ${last('npm publish', 'add')}`],
-    bun: [
-      ...setup('bun'),
-      `bun ${last('publish', 'add')}${writing.length > 0 ? ` --registry=${registry}` : ''}`,
+  return npmScopes(namespacesOf([...writing, ...roles]))
+}
+
+const install = (url: string) => `npm install --global ${url}/cli.tgz`
+const login = (url: string) => [install(url), `ggen-market login ${url}`]
+
+function tokenLogin(url: string, token: string | undefined): string[] {
+  return token === undefined
+    ? [install(url)]
+    : [install(url), `echo ${token} | ggen-market login ${url} --token`]
+}
+
+function forEachScope(command: string, scopes: readonly string[]): string[] {
+  return scopes.length === 0 ? [command] : scopes.map((scope) => `${command} --scope ${scope}`)
+}
+
+const NPM_SETUP: FormatSetup = {
+  title: 'npm',
+  withLogin({ url, scopes, mayPublish }) {
+    const [scope, ...more] = scopes
+    const registry = `${url}/npm/`
+    // A publish names the registry too: a package outside these scopes would go to the public one.
+    const publish = (tool: string) => `${tool} publish --registry=${registry}`
+    const npm = (tool: string, add: string) => [
+      `npm login --registry=${registry}${scope === undefined ? '' : ` --scope=${scope}`}`,
+      ...more.map((each) => `npm config set ${each}:registry=${registry}`),
+      mayPublish
+        ? publish(tool)
+        : `${tool} ${add} NAME${scope === undefined ? ` --registry=${registry}` : ''}`,
+    ]
+    const setup = (tool: string) => [...login(url), ...forEachScope(`ggen-market setup ${tool}`, scopes)]
+    return {
+      npm: npm('npm', 'install'),
+      pnpm: npm('pnpm', 'add'),
+      yarn: [...setup('yarn'), mayPublish ? 'yarn npm publish' : 'yarn add NAME'],
+      bun: [...setup('bun'), mayPublish ? publish('bun') : 'bun add NAME'],
+    }
+  },
+  withToken({ url, scopes }, token) {
+    const registry = `${url}/npm/`
+    const keys = scopes.length === 0 ? ['registry'] : scopes.map((scope) => `${scope}:registry`)
+    const npm = keys.map((key) => `npm config set --location=project ${key}=${registry}`)
+    if (token !== undefined)
+      npm.push(`npm config set ${registry.replace(/^https?:/, '')}:_authToken=${token}`)
+    const setup = (tool: string) => [
+      ...tokenLogin(url, token),
+      ...forEachScope(`ggen-market setup ${tool} ${url}`, scopes),
+    ]
+    return { npm, pnpm: setup('pnpm'), yarn: setup('yarn'), bun: setup('bun') }
+  },
+}
+
+const CARGO_SETUP: FormatSetup = {
+  title: 'cargo',
+  withLogin: ({ url, mayPublish }) => ({
+    cargo: [
+      ...login(url),
+      'ggen-market setup cargo',
+      `cargo ${mayPublish ? 'publish' : 'add NAME'} --registry ggen-market`,
     ],
-    cargo: [...login, 'ggen-market setup cargo', `cargo ${last('publish', 'add')} --registry ggen-market`],
-    pip: [...login, 'ggen-market setup pip', 'pip install NAME'],
-    uv: [...login, 'ggen-market setup uv', `uv ${last('publish --index ggen-market', 'add')}`],
-    poetry: [...login, 'ggen-market setup poetry', `poetry ${last('publish -r ggen-market', 'add')}`],
-    twine: [...login, 'ggen-market setup twine', 'twine upload -r ggen-market dist/*'],
-    'ggen-market': [...login, `ggen-market ${last('publish', 'add')}`],
+  }),
+  withToken({ url }, token) {
+    // Cargo refuses a file that has the table twice.
+    const unlessSet = `grep -qsF ${url}/cargo/ .cargo/config.toml ||`
+    const cargo = [
+      `mkdir -p .cargo\n${unlessSet} cat >> .cargo/config.toml <<'END'\n${cargoConfig(`${url}/cargo`)}\nEND`,
+    ]
+    if (token !== undefined) cargo.push(`echo ${token} | cargo login --registry ggen-market`)
+    return { cargo }
+  },
+}
+
+function imageLines(url: string, first: readonly string[]): Lines {
+  const tools = ['docker', 'podman', 'helm']
+  return Object.fromEntries(tools.map((tool) => [tool, [...first, `ggen-market setup ${tool} ${url}`]]))
+}
+
+const IMAGE_SETUP: FormatSetup = {
+  title: 'Images and charts',
+  withLogin: ({ url }) => imageLines(url, login(url)),
+  withToken: ({ url }, token) => imageLines(url, token === undefined ? login(url) : tokenLogin(url, token)),
+}
+
+const GGEN_SETUP: FormatSetup = {
+  title: 'ggen',
+  withLogin: ({ url, mayPublish }) => ({
+    'ggen-market': [...login(url), `ggen-market ${mayPublish ? 'publish' : 'add NAME'}`],
+  }),
+  withToken: ({ url }, token) => ({
+    'ggen-market':
+      token === undefined ? [install(url), `export GGEN_MARKET_ENDPOINTS=${url}`] : tokenLogin(url, token),
+  }),
+}
+
+function setupOf({ title, afterLogin, setupLines }: FormatTools): FormatSetup {
+  return {
+    title,
+    withLogin({ url, mayPublish }) {
+      const tools = Object.entries(afterLogin(mayPublish))
+      return Object.fromEntries(tools.map(([tool, lines]) => [tool, [...login(url), ...lines]]))
+    },
+    withToken: ({ url }, token) => setupLines(url, token),
   }
 }
+
+/** By the id of the format, in the order of the menu. */
+export const FORMAT_SETUPS: ReadonlyMap<string, FormatSetup> = new Map([
+  ['npm', NPM_SETUP],
+  ['cargo', CARGO_SETUP],
+  ['oci', IMAGE_SETUP],
+  ...Object.entries(FORMAT_TOOLS).map(([id, tools]) => [id, setupOf(tools)] as const),
+  ['ggen', GGEN_SETUP],
+])

@@ -4,7 +4,7 @@ import { displayScope } from '../../src/access/display-name.js'
 import type { AccessMode } from '../../src/access/mode.js'
 import { ROLES } from '../../src/access/role.js'
 import type { ShownAccount, ShownAccountKey } from '../../src/client/calls/access-answers.js'
-import { effectiveRole } from '../../src/client/calls/token-rights.js'
+import { effectiveScopes } from '../../src/client/calls/token-rights.js'
 import { PASSWORD_LABEL } from '../../src/client/password.js'
 import { AskedChange, ChangeForm, Choice, DaysField, KeyField, ScopeField } from '../change-form.js'
 import { Age, Command, Day, LastUse, Link } from '../parts.js'
@@ -25,7 +25,9 @@ export function placeInWords(scope: string): string {
   return scope === '*' ? 'the whole registry' : displayScope(scope)
 }
 
-export function RolesPart({ account: { name, roles: own, teamRoles, ended }, rights }: AccountPart) {
+export function RolesPart({ account: { name, roles: own, teamRoles, ended }, rights, isOwn }: AccountPart) {
+  // Nobody extends their own role. A publisher shares a package in the settings of that package.
+  const mayGrant = rights.isAdmin || (!isOwn && rights.roles.some(({ role }) => role === 'owner'))
   const roles = [...own, ...teamRoles]
   return (
     <section>
@@ -59,7 +61,7 @@ export function RolesPart({ account: { name, roles: own, teamRoles, ended }, rig
           ),
         ])}
       />
-      {rights.grants && !ended && (
+      {mayGrant && !ended && (
         <details class="signs">
           <summary>Grant a role</summary>
           <ChangeForm change="grantRole" values={{ name }}>
@@ -130,8 +132,8 @@ export function KeysPart({ account: { name, keys, ended }, rights, isOwn }: Acco
 export function TokensPart({ account, rights, isOwn, mode }: AccountPart & { readonly mode: AccessMode }) {
   const { name, keys, ended, roles, teamRoles } = account
   const { nowMs } = useSite()
-  const publishes = ({ token }: ShownAccountKey) =>
-    token !== undefined && effectiveRole([...roles, ...teamRoles], token, { mode, nowMs }) === 'publisher'
+  const publishesIn = ({ token }: ShownAccountKey) =>
+    token?.role === 'publisher' ? effectiveScopes([...roles, ...teamRoles], token, { mode, nowMs }) : []
   const all = keys.filter(({ token }) => token !== undefined)
   const isSession = ({ token }: ShownAccountKey) => token?.label === SESSION_LABEL
   const sessions = all.filter((key) => isSession(key) && (key.untilMs ?? 0) > nowMs)
@@ -143,7 +145,7 @@ export function TokensPart({ account, rights, isOwn, mode }: AccountPart & { rea
         class="ledger"
         columns={['Label', 'Role', ...USE_COLUMNS]}
         empty={`No token.${isOwn ? ' CI jobs and other programs need one.' : ''}`}
-        rows={tokens.map((key) => tokenRow(key, publishes(key), rights.isAdmin || isOwn))}
+        rows={tokens.map((key) => tokenRow(key, publishesIn(key), rights.isAdmin || isOwn))}
       />
       {isOwn && !ended && (
         <details class="makes-tokens">
@@ -164,7 +166,7 @@ export function TokensPart({ account, rights, isOwn, mode }: AccountPart & { rea
   )
 }
 
-function tokenRow(key: ShownAccountKey, publishes: boolean, mayRevoke: boolean): Row {
+function tokenRow(key: ShownAccountKey, publishesIn: readonly string[], mayRevoke: boolean): Row {
   const { keyId, token } = key
   const label = token?.label || keyId
   return [
@@ -174,8 +176,8 @@ function tokenRow(key: ShownAccountKey, publishes: boolean, mayRevoke: boolean):
     </span>,
     label === PASSWORD_LABEL
       ? 'make tokens'
-      : publishes
-        ? `publish in ${placeInWords(token?.scope ?? '*')}`
+      : publishesIn.length > 0
+        ? `publish in ${publishesIn.map(placeInWords).join(', ')}`
         : `read${token?.role === 'publisher' ? ' (asked to publish)' : ''}`,
     ...cellsOfUse(key),
     mayRevoke && (

@@ -9,6 +9,7 @@ import { Link } from '../parts.js'
 import { rightsOf } from '../rights.js'
 import { useSite } from '../site.js'
 import { KeysPart, MadeToken, RolesPart, TokensPart } from './account-parts.js'
+import { PasswordPart } from './password-part.js'
 import { MadeInvitation, Memberships, MembersPart } from './people-parts.js'
 import { BrowserKeyPart } from './sign-in.js'
 
@@ -47,6 +48,10 @@ export function OwnAccountPage({ me, account }: AccountData) {
           <RolesPart {...part} />
           <KeysPart {...part} />
           <TokensPart {...part} mode={me.mode} />
+          <section class="signs">
+            <h2>Password</h2>
+            <PasswordPart account={account} />
+          </section>
         </div>
       </div>
       <details class="wide if-not-signs">
@@ -175,22 +180,22 @@ export function AccountPage({ me, account, team }: AccountData) {
 export function AccountsNav({
   current,
 }: {
-  readonly current: 'welcome' | 'account' | 'accounts' | 'webhooks' | undefined
+  readonly current: 'account' | 'accounts' | 'webhooks' | undefined
 }) {
+  const { rights } = useSite()
   return (
     <nav class="parts" aria-label="Accounts">
       <Link to="/account" current={current === 'account'}>
         Your account
       </Link>
-      <Link to="/account?welcome" current={current === 'welcome'}>
-        Setup
-      </Link>
       <Link to="/accounts" current={current === 'accounts'}>
         All accounts
       </Link>
-      <Link to="/webhooks" current={current === 'webhooks'}>
-        Webhooks
-      </Link>
+      {rights.grants && (
+        <Link to="/webhooks" current={current === 'webhooks'}>
+          Webhooks
+        </Link>
+      )}
     </nav>
   )
 }

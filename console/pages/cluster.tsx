@@ -22,6 +22,12 @@ function figuresOf(node: ClusterStatus['nodes'][number], index: number): Compone
   ]
 }
 
+/** `start` keeps the address for clients on loopback, where it does not tell machines apart. */
+function addressOf({ address, peerAddress }: ClusterStatus['nodes'][number]): string | undefined {
+  const isLocal = (text: string | undefined) => /^(127\.|localhost:|\[::1\])/.test(text ?? 'localhost:')
+  return isLocal(address) && !isLocal(peerAddress) ? peerAddress : (address ?? peerAddress)
+}
+
 /** The nodes as they are now. A script asks for it again every second. */
 export function ClusterPage({ status }: { readonly status: ClusterStatus }) {
   const { nodes, leader, index, configuration, clusterVersion, answeredBy, waiting } = status
@@ -54,7 +60,7 @@ export function ClusterPage({ status }: { readonly status: ClusterStatus }) {
                     ? node.role
                     : `stopped: ${node.fault}`
                   : (node.trouble ?? 'does not answer'),
-                <span class="soft">{node.address ?? node.peerAddress}</span>,
+                <span class="soft">{addressOf(node)}</span>,
                 ...(node.reachable ? figuresOf(node, index) : []),
               ],
             }))}

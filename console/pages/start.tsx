@@ -1,41 +1,30 @@
 import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
-import { FORMATS } from '../../src/model/format.js'
 import type { PackageSummary, VersionSummary } from '../../src/model/summary.js'
 import { RepositoryLines } from '../images/image-parts.js'
 import { Layout, SearchField } from '../layout.js'
 import { Age, Count, FormatLabel, Link, PackageLink } from '../parts.js'
-import { namespacesOf, npmScopes } from '../setup-lines.js'
 import { facetText, searchPage, useSite, withoutVersion } from '../site.js'
+import { FirstSteps } from './first-steps.js'
 import { ifThere } from './package-data.js'
-import { FirstSteps, StartSetup } from './start-setup.js'
 
 const SHOWN = 8
-const SCOPES_SHOWN = 3
 const TITLES = { namespaces: 'Namespaces', kinds: 'Kinds', keywords: 'Keywords' } as const
 
 /** Reads what the start page shows. */
 export async function readStart(client: MarketplaceClient) {
   // The edge has let the node catch up. So these reads need no second question to the leader, and work without a majority.
   const demand = { consistency: 'stale', pageSize: SHOWN } as const
-  const [stats, recent, trending, { facets }, me, upstreams, images] = await Promise.all([
+  const [stats, recent, trending, { facets }, me, images] = await Promise.all([
     client.stats(undefined, { consistency: 'stale' }),
     client.registry.listRecent(demand),
     client.trending(demand),
     client.facets({ query: '', facets: Object.keys(TITLES) as (keyof typeof TITLES)[] }),
     client.access.whoAmI(),
-    ifThere(client.upstreams.list({ consistency: 'stale' })),
     ifThere(client.images.describeRepositories({ consistency: 'stale', limit: SHOWN })),
   ])
-  const own = npmScopes(namespacesOf(me.roles))
-  const largest = facets.find(({ facet }) => facet === 'namespaces')?.values.map(({ value }) => value) ?? []
-  // Without an upstream, a project that took all packages from here would miss the public ones.
-  const hasUpstream =
-    upstreams?.upstreams.some(({ protocol }) => protocol !== 'oci' && FORMATS[protocol].hasScopes) === true
-  const scopes = hasUpstream ? [] : own.length > 0 ? own : npmScopes(largest).slice(0, SCOPES_SHOWN)
   const offered = recent.entries.filter(({ yanked }) => !yanked)
   return {
     me,
-    scopes,
     stats,
     recent: offered,
     trending: trending.entries,
@@ -46,7 +35,6 @@ export async function readStart(client: MarketplaceClient) {
 
 export function StartPage({
   me,
-  scopes,
   stats,
   recent,
   trending,
@@ -55,19 +43,21 @@ export function StartPage({
 }: Awaited<ReturnType<typeof readStart>>) {
   const { url } = useSite()
   return (
-    <Layout title="Packages" isStart signsFor={me.account === undefined ? undefined : me.clusterId}>
-      <div class="first">
-        <section class="start">
+    <Layout title="Packages" isStart>
+      <section class="start">
+        <div class="title">
           <h1>Packages</h1>
-          <SearchField isLarge />
-          <p class="soft">
-            <Count of={stats.packages} one="package" /> · <Count of={stats.versions} one="version" /> ·{' '}
-            <Count of={stats.downloads} one="download" />
-          </p>
-          {stats.packages + images.length === 0 && <FirstSteps me={me} />}
-        </section>
-        <StartSetup me={me} scopes={scopes} />
-      </div>
+          <Link to="/setup" class="button">
+            Set up your tools
+          </Link>
+        </div>
+        <SearchField isLarge />
+        <p class="soft">
+          <Count of={stats.packages} one="package" /> · <Count of={stats.versions} one="version" /> ·{' '}
+          <Count of={stats.downloads} one="download" />
+        </p>
+        {stats.packages + images.length === 0 && <FirstSteps me={me} />}
+      </section>
       {stats.packages > 0 && (
         <div class="columns">
           <section>
@@ -121,6 +111,12 @@ export function StartPage({
       <footer class="soft">
         This registry is at <code>{url}</code>. Programs use the HTTP API in{' '}
         <Link to="/api/openapi.json">this OpenAPI document</Link>.
+        {!me.claimed && (
+          <>
+            {' '}
+            See its <Link to="/cluster">cluster</Link>.
+          </>
+        )}
       </footer>
     </Layout>
   )

@@ -1,7 +1,8 @@
+import { displayName, displayWriteScope } from '../../src/access/display-name.js'
 import type { ShownWrite, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { Page } from '../../src/interface/answer.js'
 import { unlessRefused } from '../../src/model/error.js'
-import { repositoryInScope, repositoryName } from '../../src/model/image-name.js'
+import { repositoryInScope } from '../../src/model/image-name.js'
 import { formatBytes } from '../../src/model/size.js'
 import { actionInWords } from '../../src/model/write-filter.js'
 import { AdminFrame } from '../admin/admin-frame.js'
@@ -48,10 +49,27 @@ export function WritesPage({
   )
 }
 
-/** A repository of images has the name that its clients know. */
-function Scope({ of: scope }: { readonly of: string }) {
+function Scope({ of: scope, action }: { readonly of: string; readonly action: string }) {
   const ref = unlessRefused(() => repositoryInScope(scope, 'scope'))
-  return <strong>{ref === undefined ? scope : <Link to={imagePage(ref)}>{repositoryName(ref)}</Link>}</strong>
+  if (ref !== undefined)
+    return (
+      <strong>
+        <Link to={imagePage(ref)}>{displayName(ref)}</Link>
+      </strong>
+    )
+  return <strong>{displayWriteScope(action, scope)}</strong>
+}
+
+function Outcome({ action, outcome }: Pick<ShownWrite, 'action' | 'outcome'>) {
+  if (outcome === 'ok') return <span class="soft">done</span>
+  // A push asks whether a layer is here already, and uploads it if not.
+  if (action === 'linkBlob' && outcome === 'BLOB_NOT_FOUND')
+    return <span class="soft">layer not here yet</span>
+  return (
+    <span class="refused" title={outcome}>
+      refused: {outcome.toLowerCase().replaceAll('_', ' ')}
+    </span>
+  )
 }
 
 /** Gives a size its unit. Leaves out the seconds of a time, and the end of a digest. */
@@ -76,7 +94,7 @@ export function Writes({ page, query }: { readonly page: Page<ShownWrite>; reado
           <>
             {actionInWords(action)} {about !== undefined && <strong>{about}</strong>}{' '}
             {about && scope && scope !== '*' && 'in '}
-            {scope === '*' ? 'everywhere' : scope && <Scope of={scope} />}{' '}
+            {scope === '*' ? 'everywhere' : scope && <Scope of={scope} action={action} />}{' '}
             <span class="below">
               {details.map((detail) => {
                 const [name = '', ...value] = detail.split('=')
@@ -97,11 +115,7 @@ export function Writes({ page, query }: { readonly page: Page<ShownWrite>; reado
             <span class="soft">({write.door})</span>
           </span>,
           <Age atMs={write.writtenAtMs} />,
-          write.outcome === 'ok' ? (
-            <span class="soft">done</span>
-          ) : (
-            <span class="refused">{write.outcome}</span>
-          ),
+          <Outcome action={action} outcome={write.outcome} />,
         ])}
       />
       <NextPage to="/writes" cursor={cursor} query={query} />

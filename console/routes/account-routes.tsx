@@ -13,6 +13,7 @@ import { AccountPage, OwnAccountPage, PeopleFrame, readAccount } from '../pages/
 import { AccountsPage, readAccounts } from '../pages/accounts.js'
 import { InvitationPage } from '../pages/invitation.js'
 import { ifThere } from '../pages/package-data.js'
+import { readSetup } from '../pages/setup.js'
 import { SignInPage, UnclaimedPage } from '../pages/sign-in.js'
 import { WelcomePage } from '../pages/welcome.js'
 import { returnPath } from '../return-path.js'
@@ -30,7 +31,8 @@ export function accountRoutes(app: FastifyInstance, { gateway, path, show }: Pag
       if (invitation !== undefined) return <InvitationPage me={me} />
       if (me.account !== undefined && again === undefined) {
         const data = await readAccount(caller, me.account)
-        return welcome === undefined ? <OwnAccountPage {...data} /> : <WelcomePage {...data} />
+        if (welcome === undefined) return <OwnAccountPage {...data} />
+        return <WelcomePage {...data} setup={await readSetup(caller.client)} />
       }
       const isOut = (out ?? again) !== undefined
       const next = returnPath(welcome === undefined ? request.query.next : '/account?welcome')

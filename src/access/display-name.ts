@@ -1,12 +1,14 @@
 // How people read names and scopes: `FORMAT:NAME`, and `@acme` for a namespace. Commands take each of these texts back.
 // JSON, and stored and signed texts, keep their own spellings.
+
 import { CRATES_NAMESPACE } from '../formats/cargo/model/cargo-format.js'
 import { CARGO_PREFIX } from '../formats/cargo/model/crate-prefix.js'
-import { type PackageId, type PackageRef, packageKey } from '../model/package-id.js'
+import { type PackageId, type PackageRef, packageKey, splitAtVersion } from '../model/package-id.js'
 import { isPrefixScope } from '../model/prefix-scope.js'
 import { quietly } from '../model/quietly.js'
 import { qualifiedNameOf } from '../model/typed-namespace.js'
 import { type AccessScope, parseAccessScope } from './access-scope.js'
+import { RETENTION_ACTIONS } from './policy-retention.js'
 
 /** @param isGgen whether it is known to be a package of ggen's own format, whose names have no prefix */
 export function displayName(ref: PackageRef, isGgen = false): string {
@@ -30,4 +32,14 @@ export function displayScope(given: AccessScope | string): string {
   const { namespace, name } = scope
   if (name === undefined) return displayNamespace(namespace ?? '*')
   return displayName(namespace === undefined ? { name } : { namespace, name })
+}
+
+/** The audit log has the scope of these actions as a namespace without a slash. */
+const OF_NAMESPACE: ReadonlySet<string> = new Set(['setQuota', 'setPolicy', ...RETENTION_ACTIONS])
+
+/** For the scope of an entry of the audit log, which may end with a version. */
+export function displayWriteScope(action: string, scope: string): string {
+  if (OF_NAMESPACE.has(action)) return displayNamespace(scope)
+  const { ref, rest } = splitAtVersion(scope)
+  return rest === undefined ? displayScope(scope) : `${displayScope(ref)}@${rest}`
 }

@@ -15,8 +15,3 @@ export function toolsOf({ name }: { readonly name: string }): FormatTools | unde
   const id = fileFormatOf(name)?.id as FileFormatId | undefined
   return id && FORMAT_TOOLS[id]
 }
-
-/** Returns the setup commands of the tools of all these formats. */
-export function formatSetupLines(url: string, token: string | undefined): Record<string, string[]> {
-  return Object.assign({}, ...Object.values(FORMAT_TOOLS).map((tools) => tools.setupLines(url, token)))
-}

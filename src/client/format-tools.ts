@@ -6,6 +6,8 @@ export type CiService = 'github' | 'gitlab'
 
 /** What the command line and the web UI tell people about a format whose versions have files. */
 export interface FormatTools {
+  /** What people call the format, such as `Python`. */
+  readonly title: string
   /**
    * Returns, by tool, the arguments with which it gets a package from this registry. The usual tool comes first.
    * @param version undefined for the latest one
@@ -14,6 +16,8 @@ export interface FormatTools {
   installArguments(name: string, version: string | undefined, url: string): Record<string, string>
   /** Returns, by tool, the commands that point it at the registry. The first one needs no token. */
   setupLines(url: string, token: string | undefined): Record<string, string[]>
+  /** Returns, by tool, the commands that follow `ggen-market login` and lead to a first package. */
+  afterLogin(mayPublish: boolean): Record<string, string[]>
   /** Returns the last lines of `ggen-market info`. @param isNamed whether the user named the version */
   advice(id: PackageId, isNamed: boolean): string[]
   /** The YAML of the steps that publish in a CI job, as in docs/trusted-publishing.md. */

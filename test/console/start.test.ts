@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { browserPath, flawsOf } from './browser.js'
-import { type ClaimedSite, press, startClaimedSite } from './claimed-site.js'
+import { type ClaimedSite, makeToken, press, startClaimedSite } from './claimed-site.js'
 
 describe.skipIf(browserPath === undefined)('the start page', () => {
   let site: ClaimedSite
@@ -36,15 +36,23 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
   test('says what to do first, and its lines with a new token let npm and cargo publish', async () => {
     await page.goto(site.url)
     await page.getByRole('link', { name: 'Invite your team' }).waitFor()
+    expect(await flawsOf(page, 'start-empty')).toEqual([])
+    await page.getByRole('link', { name: 'Set up your tools' }).click()
+    expect(await flawsOf(page, 'setup')).toEqual([])
+    await page.getByRole('link', { name: 'use a token instead' }).click()
     await page.getByText('Create a token for these lines').click()
     await page.getByLabel('Label').fill('my laptop')
     await page.getByText("ggen-market token create 'my laptop' --role publisher --until 90").waitFor()
     await press(page, 'Create')
     await page.getByText(/_authToken=ggm_/).waitFor()
     expect(await page.locator('#done').textContent()).toBe('Done')
-    expect(await flawsOf(page, 'start-empty')).toEqual([])
+    expect(await flawsOf(page, 'setup-token')).toEqual([])
     const web = { name: '@acme/web', version: '1.0.0', description: 'Many words. '.repeat(50) }
     await follow('npm', { 'package.json': JSON.stringify(web) }, 'npm publish')
+    await page.getByRole('link', { name: 'cargo', exact: true }).click()
+    await page.getByText('Create a token for these lines').click()
+    await press(page, 'Create')
+    await page.getByText(/echo ggm_/).waitFor()
     const manifest = '[package]\nname = "tool"\nversion = "1.0.0"\n[lib]\npath = "lib.rs"\n'
     await follow(
       'cargo',
@@ -53,7 +61,7 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
     )
     // People paste the lines again when their token expires.
     await follow('cargo', {}, 'cargo info tool --registry ggen-market')
-    await page.reload()
+    await page.goto(site.url)
     const text = await page.locator('main').innerText()
     expect(text).toMatch(/2 packages/)
     expect(text).not.toMatch(/ggm_|Nothing has been published/)
@@ -120,10 +128,21 @@ describe.skipIf(browserPath === undefined)('the start page', () => {
   })
 
   test('shows a new token also if the page cannot be read again', async () => {
-    await page.route(`${site.url}/`, (route) => route.abort(), { times: 1 })
+    await page.goto(`${site.url}/setup?token`)
+    await page.route(`${site.url}/setup?token`, (route) => route.abort(), { times: 1 })
     await page.getByText('Create a token for these lines').click()
     await press(page, 'Create')
     await page.getByText(/_authToken=ggm_/).waitFor()
+  })
+
+  test('a developer is offered nothing that only admins and owners can use, and reads what a token can really do', async () => {
+    const bob = await site.join('bob')
+    await makeToken(bob)
+    await bob.reload()
+    const text = await bob.locator('body').innerText()
+    expect(text).toContain('publish in @acme')
+    expect(text).not.toMatch(/Cluster|Admin|Grant a role|publish in the whole registry/)
+    expect(await flawsOf(bob, 'account-developer')).toEqual([])
   })
 
   test('leads to the manual, which needs no account', async () => {

@@ -29,7 +29,7 @@ const CASES = {
     GET /api/v1/packages/:namespace/:name/owners, GET /api/v1/packages/:namespace/:name/stats,
     GET /api/v1/packages/:namespace/:name/:version, GET /api/v1/packages/:namespace/:name/:version/readme,
     GET /api/v1/packages/:namespace/:name/:version/download, GET /api/v1/search, GET /api/v1/resolve, GET /api/v1/recent, GET /api/v1/stats,
-    GET /graphql, POST /graphql, GET /, GET /search, GET /namespaces/:namespace, GET /packages/:namespace/:name,
+    GET /graphql, POST /graphql, GET /, GET /search, GET /setup, GET /namespaces/:namespace, GET /packages/:namespace/:name,
     GET /packages, GET /packages/:namespace/:name/:version, GET /packages/:namespace/:name/:version/:part,
     GET /packages/:namespace/:name/:version/files, GET /packages/:namespace/:name/:version/files/*,
     GET /packages/:namespace/:name/:version/raw/*, GET /packages/:namespace/:name/:version/changes, GET /images, GET /images/*,

@@ -2,8 +2,11 @@
 //
 //   ```sh       is run. The blocks of a page are one script, in the checkout, with a user's folder of their own
 //               and with `ggen-market` on the PATH, as the README puts it there
+//   ```output   is what the script prints. Each line must be there; `…` stands for any text, and blanks for any number of them
 //   ```console  is not run; its commands, flags and make targets must exist
 //   ```ts       must compile as a program that uses the package
+//
+// A page with the comment `<!-- needs: start -->` runs in an empty folder instead, while `ggen-market start` runs, as the README leaves it.
 //
 // With PART=1/3 in the environment, the scripts of every third page run, and the rest is checked for all.
 //
@@ -44,10 +47,32 @@ function run(command, args, options = {}) {
 const headers = run('npm', ['config', 'get', 'nodedir']).stdout.trim()
 const knownHeaders = existsSync(headers) ? { NPM_CONFIG_NODEDIR: headers } : {}
 
+/** Starts a registry as the README does, and stops it when the script ends. */
+const START = `
+ggen-market start --data "$WORK/server" > "$WORK/start.log" 2>&1 &
+started=$!
+trap 'kill $started 2>/dev/null || true; wait $started || true' EXIT
+until grep -q 'http://localhost:7701' "$WORK/start.log"; do kill -0 $started || { cat "$WORK/start.log" >&2; exit 1; }; sleep 0.1; done
+mkdir "$WORK/here" && cd "$WORK/here"
+`
+
+/** Returns the lines of the page's blocks of output that its script has not printed. */
+function missingOutput(outputs, printed) {
+  const escaped = (text) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replace(/ +/g, ' +')
+  const isPrinted = (wanted) => new RegExp(wanted.trim().split('…').map(escaped).join('.*')).test(printed)
+  return outputs.flatMap(({ page, line, text }) =>
+    text
+      .split('\n')
+      .filter((wanted) => !isPrinted(wanted))
+      .map((wanted) => `${page}:${line}: nothing printed "${wanted}"`),
+  )
+}
+
 /** Runs the page's script. @returns what went wrong */
-function runScript(page, blocks) {
+function runScript(page, blocks, outputs) {
   const work = mkdtempSync(join(tmpdir(), 'ggen-pages-'))
-  const script = blocks.map(({ line, text }) => `block=${line}\n${text}`).join('')
+  const needsStart = readFileSync(join(root, page), 'utf8').includes('<!-- needs: start -->')
+  const script = (needsStart ? START : '') + blocks.map(({ line, text }) => `block=${line}\n${text}`).join('')
   writeFileSync(join(work, 'script'), `set -euo pipefail\ntrap 'echo "FAILED-IN $block" >&2' ERR\n${script}`)
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('GGEN_')))
   const { status, stdout, stderr } = run('bash', [join(work, 'script')], {
@@ -75,7 +100,10 @@ function runScript(page, blocks) {
     rmSync(LOCAL_CLUSTER, { recursive: true })
   }
   rmSync(work, { recursive: true, force: true })
-  if (status === 0) return []
+  if (status === 0) {
+    const missing = missingOutput(outputs, stdout + stderr)
+    return missing.length === 0 ? [] : [...missing, `${page} printed:\n${(stdout + stderr).slice(-4_000)}`]
+  }
   const line = /FAILED-IN (\d+)/.exec(stderr)?.[1] ?? '?'
   const end = `${stdout}${stderr}`.trimEnd().split('\n').slice(-12).join('\n    ')
   return [`${page}:${line}: ${status === null ? 'no end in sight' : `exit code ${status}`}\n    ${end}`]
@@ -162,7 +190,11 @@ for (const [at, page] of pages.filter((page) => scriptsOf(page).length > 0).entr
   if (at % parts !== part - 1) continue
   const scripts = scriptsOf(page)
   const beganMs = performance.now()
-  const found = runScript(page, scripts)
+  const found = runScript(
+    page,
+    scripts,
+    blocks.filter((block) => block.page === page && block.language === 'output'),
+  )
   wrong.push(...found)
   console.log(
     `${page}: ${found.length === 0 ? 'works' : 'FAILED'}, ${Math.round((performance.now() - beganMs) / 1000)} s`,

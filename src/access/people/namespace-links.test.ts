@@ -1,13 +1,14 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { changes, realKey } from '../../../test/state/access.js'
 import { NOON_MS, raise } from '../../../test/state/history.js'
-import { DAY_MS, PeopleReplica, people } from '../../../test/state/people.js'
+import { DAY_MS, ISSUER, PeopleReplica, people } from '../../../test/state/people.js'
 import { setRule } from '../../../test/state/retention.js'
 import { LIMITS } from '../../model/limit.js'
 import { type Namespace, parsePackageRef } from '../../model/package-id.js'
 import type { AccessChange } from '../access-change.js'
 import { parseAccessScope } from '../access-scope.js'
-import { holderOf, retentionReaches } from '../authority.js'
+import type { AccountName } from '../account-name.js'
+import { holderOf, isInTokenScope, retentionReaches } from '../authority.js'
 import { visibilityOf } from './visibility.js'
 
 const { add, grant, token } = changes
@@ -62,7 +63,7 @@ test('a retention rule reaches a later link once it is set again', async () => {
   const rule = setRule('old', { keepLast: 1 })
   const reaches = () => {
     const [stored = {}] = at.replica.view().policies.in(rule.namespace).retention
-    return retentionReaches(at.facts.book, rule.namespace, stored, parsePackageRef('pypi:acme-a'))
+    return retentionReaches(at.facts.book, 'acme' as Namespace, stored, parsePackageRef('pypi:acme-a'))
   }
   await at.all(rule, link('acme', 'pypi:acme-*'))
   expect(reaches()).toBe(false)
@@ -159,4 +160,22 @@ test('only an admin links, a prefix has one namespace, and links have a limit', 
     expect(await at.change(link(namespace, prefix))).toMatch(/^INVALID_ARGUMENT/)
   using _limit = vi.spyOn(LIMITS, 'linkedPrefixesMax', 'get').mockReturnValue(1 as never)
   expect(await at.change(link('labs', 'pypi:labs-*'))).toMatch(/^LIMIT_EXCEEDED/)
+})
+
+test('a CI job reaches a link only if its account was trusted after it', async () => {
+  const job = {
+    name: 'bob' as AccountName,
+    use: 'build',
+    issuer: ISSUER,
+    claims: { sub: '7' },
+    scope: parseAccessScope('acme/'),
+  }
+  const trust = { action: 'trustIdentity', ...job } as AccessChange
+  const signIn = { action: 'signIn', ...job } as AccessChange
+  await at.all({ action: 'setIssuer', issuer: ISSUER, title: 'CI', audience: 'https://packages.example.org' })
+  await at.all(link('acme', 'pypi:acme-*'), trust, link('acme', 'cargo:acme-*'), [signIn, 'job'])
+  const reaches = (name: string) =>
+    isInTokenScope(at.facts.book, holderOf(at.facts, realKey('job').keyId), parsePackageRef(name))
+  expect(['pypi:acme-a', 'crates/acme-a'].map(reaches)).toEqual([true, false])
+  expect(await at.publish('crates/acme-a', 'job')).toBe('NOT_ALLOWED')
 })

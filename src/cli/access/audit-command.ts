@@ -1,3 +1,4 @@
+import { displayWriteScope } from '../../access/display-name.js'
 import type { ShownWrite } from '../../client/calls/access-answers.js'
 import { isoTime } from '../../model/duration.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -84,7 +85,9 @@ function line({
   details,
 }: ShownWrite): string {
   const who = account ?? (keyId === undefined ? 'nobody known' : `key ${keyId}`)
-  const what = [action, scope, about, ...details].filter((part) => part !== undefined).join(' ')
+  const what = [action, scope && displayWriteScope(action, scope), about, ...details]
+    .filter((part) => part !== undefined)
+    .join(' ')
   return `${index}  ${isoTime(writtenAtMs)}  ${who}  ${door}  ${what}  ${outcome}`
 }
 

@@ -17,18 +17,24 @@ interface Circumstances {
  * is no role, and is not considered.
  * @param roles of the token's account and of its teams
  */
-export function effectiveRole(
+export function effectiveRole(roles: readonly ShownRole[], token: Token, now?: Circumstances): TokenRole {
+  return effectiveScopes(roles, token, now).length > 0 ? token.role : 'reader'
+}
+
+/** Returns where a token has its role: its own scope, or the narrower ones in which its account has that role. */
+export function effectiveScopes(
   roles: readonly ShownRole[],
   token: Token,
   { nowMs = 0, mode }: Circumstances = {},
-): TokenRole {
+): string[] {
   const limit = parseAccessScope(token.scope)
-  const gives = ({ role, scope, untilMs = Infinity }: ShownRole) => {
-    const held = parseAccessScope(scope)
-    const overlaps = coversScope(held, limit) || coversScope(limit, held)
-    return overlaps && untilMs > nowMs && includesRole(role, token.role)
-  }
-  return mode === 'open' || roles.some(gives) ? token.role : 'reader'
+  const giving = roles.filter(
+    ({ role, untilMs = Infinity }) => untilMs > nowMs && includesRole(role, token.role),
+  )
+  const scopes = [...new Set(giving.map(({ scope }) => scope))]
+  if (mode === 'open' || scopes.some((scope) => coversScope(parseAccessScope(scope), limit)))
+    return [token.scope]
+  return scopes.filter((scope) => coversScope(limit, parseAccessScope(scope)))
 }
 
 /** Returns {@link effectiveRole} as text, such as `reader (asked for publisher)`. */

@@ -207,6 +207,7 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
 
   'GET /': PAGE,
   'GET /search': PAGE,
+  'GET /setup': PAGE,
   'GET /namespaces/:namespace': PAGE,
   'GET /packages': PAGE,
   'GET /packages/:name': PAGE,

@@ -6,6 +6,7 @@ const upload = 'ggen-market publish dist --to file:builds/'
 
 /** curl and wget need only the address, and a token in `~/.netrc`. */
 export const FILE_TOOL_LINES: FormatTools = {
+  title: 'Plain files',
   installArguments(path, version, url) {
     const address = `${url}${FILE.basePath}/${path}`
     const wanted = version === undefined ? address : `'${address}?version=${version}'`
@@ -16,6 +17,11 @@ export const FILE_TOOL_LINES: FormatTools = {
     const lines = [`(umask 077; echo ${entry} >> ~/.netrc)`]
     return { curl: lines, wget: lines }
   },
+  afterLogin: (mayPublish) => ({
+    'ggen-market': [
+      mayPublish ? 'ggen-market publish FOLDER --to file:PATH/' : 'ggen-market download file:PATH',
+    ],
+  }),
   advice: (id, isNamed) => [
     `(get it with \`ggen-market download ${isNamed ? formatPackageId(id) : id.name}\`)`,
   ],

@@ -1,4 +1,4 @@
-// Commands for Python's tools. None needs `ggen-market`, whose installation needs npm.
+// Commands for Python's tools. Those with a token do not need `ggen-market`, whose installation needs npm.
 import type { FormatTools } from '../../../client/format-tools.js'
 import { versionsOf } from '../../../model/name-prefix.js'
 import type { PackageId } from '../../../model/package-id.js'
@@ -12,8 +12,15 @@ const indexUrl = (url: string) => `${url}/pypi/simple/`
 const uvPublish = (url: string) => `uv publish --trusted-publishing always --publish-url ${url}/pypi/`
 
 export const PYPI_TOOL_LINES: FormatTools = {
+  title: 'Python',
   installArguments,
   setupLines: pypiSetupLines,
+  afterLogin: (mayPublish) => ({
+    pip: ['ggen-market setup pip', 'pip install NAME'],
+    uv: ['ggen-market setup uv', mayPublish ? `uv publish --index ${INDEX}` : 'uv add NAME'],
+    poetry: ['ggen-market setup poetry', mayPublish ? `poetry publish -r ${INDEX}` : 'poetry add NAME'],
+    ...(mayPublish && { twine: ['ggen-market setup twine', `twine upload -r ${INDEX} dist/*`] }),
+  }),
   advice: howToInstallRelease,
   ciSteps: {
     github: (url) => `
