@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -35,6 +35,10 @@ dist/.stamp: node_modules/.package-lock.json package.json tsconfig.json tsconfig
 	@touch $@
 
 build: native dist/.stamp ## install, compile TypeScript and Rust
+
+start: build ## run a registry in this terminal, after installing and building what is missing; FLAGS='--upstreams': for `ggen-market start`
+	@echo '— for the command ggen-market in another terminal: export PATH="$(CURDIR)/bin:$$PATH"'
+	@exec bin/ggen-market start $(FLAGS)
 
 # — a cluster on this machine —
 
@@ -89,6 +93,9 @@ test-long: build ## the suites that `make test` leaves out (one: SUITE=access; P
 
 pages: build ## try every command, flag and program of README.md and docs/ (one: PAGE=docs/tour.md; PART=1/3: every third)
 	@PART=$(PART) node test/pages/main.mjs $(PAGE)
+
+reference: node_modules/.package-lock.json ## write docs/reference/ again, after a change of commands, settings, metrics or errors
+	@npx vitest run test/reference --update
 
 fuzz: export FUZZ_SEED := $(or $(SEED),$(if $(QUICK),1,$(shell echo $$RANDOM)))
 fuzz: build ## REQUESTS=100000 odd HTTP requests, schemathesis (needs python3), and odd search texts for MINUTES=10; other ones each time, or those of SEED=n; [QUICK=1]: fewer, of seed 1

@@ -1,14 +1,13 @@
 // How people read names and scopes: `FORMAT:NAME`, and `@acme` for a namespace. Commands take each of these texts back.
 // JSON, and stored and signed texts, keep their own spellings.
 
-import { CRATES_NAMESPACE } from '../formats/cargo/model/cargo-format.js'
-import { CARGO_PREFIX } from '../formats/cargo/model/crate-prefix.js'
+import { FORMATS, managerOf } from '../model/format.js'
 import { type PackageId, type PackageRef, packageKey, splitAtVersion } from '../model/package-id.js'
 import { isPrefixScope } from '../model/prefix-scope.js'
 import { quietly } from '../model/quietly.js'
 import { qualifiedNameOf } from '../model/typed-namespace.js'
+import { NAMESPACE_ACTIONS } from '../model/write-filter.js'
 import { type AccessScope, parseAccessScope } from './access-scope.js'
-import { RETENTION_ACTIONS } from './policy-retention.js'
 
 /** @param isGgen whether it is known to be a package of ggen's own format, whose names have no prefix */
 export function displayName(ref: PackageRef, isGgen = false): string {
@@ -21,8 +20,10 @@ export function displayId(id: PackageId, isGgen = false): string {
 
 /** For the scope of a rule or a quota: a namespace, a prefix, `*`, and undefined or `/` for the packages without a namespace. */
 export function displayNamespace(namespace = '/'): string {
-  if (namespace === CRATES_NAMESPACE) return `${CARGO_PREFIX}*`
-  return namespace === '/' || namespace === '*' || isPrefixScope(namespace) ? namespace : `@${namespace}`
+  if (namespace === '/' || namespace === '*' || isPrefixScope(namespace)) return namespace
+  // A format without scopes may be stored in one namespace, which then stands for all its packages.
+  const manager = managerOf({ namespace })
+  return FORMATS[manager].hasScopes ? `@${namespace}` : `${manager}:*`
 }
 
 /** For the scope of a role, a token or a webhook, also as the text that a node sends. A text that is no scope stays. */
@@ -34,12 +35,9 @@ export function displayScope(given: AccessScope | string): string {
   return displayName(namespace === undefined ? { name } : { namespace, name })
 }
 
-/** The audit log has the scope of these actions as a namespace without a slash. */
-const OF_NAMESPACE: ReadonlySet<string> = new Set(['setQuota', 'setPolicy', ...RETENTION_ACTIONS])
-
 /** For the scope of an entry of the audit log, which may end with a version. */
 export function displayWriteScope(action: string, scope: string): string {
-  if (OF_NAMESPACE.has(action)) return displayNamespace(scope)
+  if (NAMESPACE_ACTIONS.includes(action)) return displayNamespace(scope)
   const { ref, rest } = splitAtVersion(scope)
   return rest === undefined ? displayScope(scope) : `${displayScope(ref)}@${rest}`
 }

@@ -3,7 +3,8 @@ const PARTS = {
   // All that `--version` and `--help` need.
   program: /src\/cli\/program\.ts$/,
   // What most commands have in common.
-  command: /src\/(model\/.*|config\/.*|cli\/command-context|client\/pages|runtime\/process-identity)\.ts$/,
+  command:
+    /src\/(model\/.*|config\/.*|cli\/command-context|access\/display-name|client\/pages|runtime\/process-identity)\.ts$/,
   // gRPC is in here.
   'registry-client': /src\/cli\/registry-place\.ts$/,
   node: /src\/server\.ts$/,

@@ -109,7 +109,7 @@ export const SERVER_SETTINGS = {
   'tls.members': oneOf({
     words: ['prefer', 'require'],
     default: 'prefer',
-    help: 'encryption between members, which needs no certificate. prefer: an older release may use plain text before cluster version 5, unless tls.mode is require',
+    help: 'encryption between members, which needs no certificate. prefer: an older release may use plain text until all members are upgraded, unless tls.mode is require',
   }),
   'tls.certificate': text({
     default: undefined,

@@ -104,3 +104,8 @@ export function upstreamNameOf(ref: PackageRef): { protocol: PackageManager; nam
 export function fileFormatNamed(id: string): FileFormat | undefined {
   return fileFormatOf(`${id}:`)
 }
+
+/** Whether a format is ggen's own, or unknown. */
+export function isOwnFormat(format: FormatId | undefined): boolean {
+  return format === undefined || format === 'ggen'
+}

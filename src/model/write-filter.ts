@@ -20,7 +20,13 @@ export interface WriteFilter {
 }
 
 /** Their entries name a namespace without its slash. */
-const OF_NAMESPACE = ['setQuota', 'setPolicy', 'setRetentionRule', 'setCleanupRule', 'removeRetentionRule']
+export const NAMESPACE_ACTIONS = [
+  'setQuota',
+  'setPolicy',
+  'setRetentionRule',
+  'setCleanupRule',
+  'removeRetentionRule',
+]
 
 /** Actions whose signed names differ from the words of commands and pages. */
 const WORDS = new Map([
@@ -56,6 +62,6 @@ export function matchesWrite(
   const pattern = normalPattern(scope)
   if (pattern?.endsWith('*')) return write.scope?.startsWith(pattern.slice(0, -1)) === true
   const wanted = pattern ?? plain(canonicalScope(scope))
-  const found = plain(`${write.scope ?? ''}${OF_NAMESPACE.includes(write.action) ? '/' : ''}`)
+  const found = plain(`${write.scope ?? ''}${NAMESPACE_ACTIONS.includes(write.action) ? '/' : ''}`)
   return wanted.endsWith('/') ? found.startsWith(wanted) : [found, splitAtVersion(found).ref].includes(wanted)
 }

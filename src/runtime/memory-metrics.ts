@@ -27,7 +27,10 @@ interface Family {
   readonly series: Map<string, Series>
 }
 
-const DROPPED = 'metrics_dropped_total'
+const DROPPED = [
+  'metrics_dropped_total',
+  'Observations dropped because their metric has too many label combinations already.',
+] as const
 
 /**
  * Metrics in memory. Needs nothing of Node, so clients in other runtimes can use it. Also for tests that check metrics.
@@ -87,10 +90,7 @@ export class MemoryMetrics extends MetricsBase {
     const known = family.series.get(key)
     if (known !== undefined) return known
     if (family.series.size >= METRIC_SERIES_MAX) {
-      this.counter(
-        DROPPED,
-        'Observations dropped because their metric has too many label combinations already.',
-      )
+      this.counter(...DROPPED)
       return undefined
     }
     const made: Series = { labels: { ...labels }, value: 0, count: 0, buckets: family.bounds.map(() => 0) }

@@ -99,9 +99,8 @@ async function step(what, work) {
 
 const alone = person('alone', '10.0.0.20')
 await step('start serves', () => alone.start('ggen-market start'))
-await step('the first screen publishes and installs', async () => {
-  const lines = commandsOf('README.md', '# ')
-  await alone.run(lines.slice(lines.indexOf('ggen-market start') + 1).join(' && '))
+await step('the README publishes and installs', async () => {
+  await alone.run(commandsOf('README.md', '## Publish a package').join(' && '))
   assert.ok(existsSync(join(alone.home, 'app/node_modules/hello/package.json')))
   alone.machine.signal('SIGKILL')
 })

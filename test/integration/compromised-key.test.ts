@@ -54,7 +54,7 @@ test('a stolen key is revoked after a look at what ends with it; then no door se
   expect(await cli(revoke, false)).toMatchObject({
     code: expect.not.toSatisfy((code: number) => code === 0),
     err: expect.stringMatching(
-      /version acme\/evil@1\.0\.0\n.*version acme\/web@1\.1\.0\n[\s\S]*was not revoked/,
+      /version npm:@acme\/evil@1\.0\.0\n.*version npm:@acme\/web@1\.1\.0\n[\s\S]*was not revoked/,
     ),
   })
   expect((await cli([...revoke, '--yes'])).json).toMatchObject({

@@ -95,8 +95,8 @@ test('packages without a namespace have a quota of their own, and all are listed
   const told = await quota([], false)
   expect(told.out.split('\n').slice(0, 3)).toEqual([
     '/: 0 B, 0 of 0 versions',
-    expect.stringMatching(/^acme: .* versions; no quota$/),
-    'full: 0 B of 1.0 MiB, 0 versions',
+    expect.stringMatching(/^@acme: .* versions; no quota$/),
+    '@full: 0 B of 1.0 MiB, 0 versions',
   ])
   expect((await client.quotas.of('none' as Namespace)).quota).toEqual({
     namespace: 'none',

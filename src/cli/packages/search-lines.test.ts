@@ -35,7 +35,7 @@ test('a terminal shows name, version, age and one line of the description', () =
 
 test('a terminal shows the format', () => {
   const [first] = shown(answer([{ ...hit, summary: { ...hit.summary, format: 'npm' } }]))
-  expect(first).toBe('acme/web-kit  1.2.0  npm  3 days ago')
+  expect(first).toBe('npm:@acme/web-kit  1.2.0  npm  3 days ago')
 })
 
 test('what matched is bold', () => {

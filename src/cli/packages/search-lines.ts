@@ -2,6 +2,7 @@ import { displayName } from '../../access/display-name.js'
 import type { SearchAnswer } from '../../client/marketplace-client.js'
 import { allHits, type RepositoryHit } from '../../client/search-hits.js'
 import { formatAge } from '../../model/age.js'
+import { isOwnFormat } from '../../model/format.js'
 import { OCI_PREFIX, repositoryName } from '../../model/image-name.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { startOfText } from '../../model/quoted.js'
@@ -77,7 +78,7 @@ function packageHead({ id, summary, highlight }: Hit, nowMs: number): Head {
     ...(deprecated === undefined ? [] : ['deprecated']),
   ]
   const key = packageKey(id)
-  const shown = displayName(id, format === undefined || format === 'ggen')
+  const shown = displayName(id, isOwnFormat(format))
   // The marks are in the stored name, which the name of a crate does not end with.
   if (highlight === undefined || !shown.endsWith(key))
     return { name: [{ text: shown, matched: false }], facts, description }

@@ -1,5 +1,6 @@
 import { displayId } from '../../access/display-name.js'
 import { counted } from '../../model/count.js'
+import { isOwnFormat } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import { type AddCommand, example, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
@@ -46,7 +47,7 @@ async function trending(context: CommandContext, options: TrendingOptions): Prom
       ? [`no downloads ${within}`]
       : entries.map(
           ({ summary, downloads }) =>
-            `${displayId(summary.id, summary.format === 'ggen')}  ${counted(downloads, 'download')} ${within}`,
+            `${displayId(summary.id, isOwnFormat(summary.format))}  ${counted(downloads, 'download')} ${within}`,
         ),
   )
 }
