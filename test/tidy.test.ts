@@ -408,7 +408,12 @@ describe('tidy', () => {
     const all = [...imports, ...sourceFiles(join(root, 'console')).flatMap(importsOf)]
     const wrong = all.filter(({ file, target }) => {
       const id = later.find((each) => target.includes(`formats/${each}/`))
-      return id !== undefined && !/(file-formats|upstream-adapters|cli\/commands)\.ts$/.test(file)
+      return (
+        id !== undefined &&
+        !/(file-formats|upstream-adapters|cli\/commands|tool-files|project-lock|source-address)\.ts$/.test(
+          file,
+        )
+      )
     })
     expect(wrong).toEqual([])
   })

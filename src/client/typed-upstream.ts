@@ -136,7 +136,9 @@ export function readCacheLimit({
 }
 
 /** Reads names of an upstream that the user typed. Every spelling of a namespace becomes `@acme/*`. @throws INVALID_NAME */
-export function parsePatternArgument(text: string, field: string): NamePattern {
+export function parsePatternArgument(typed: string, field: string): NamePattern {
+  // A stored pattern without a scope holds for crates too, so only one with a scope can lose its `npm:`.
+  const text = typed.replace(/^npm:(?=@)/, '')
   if (isImageName(text)) return toUpstreamPattern(text.replace(/\/$/, '/*'), field)
   if (hasSlashes(text)) return toUpstreamPattern(withStar(text), field)
   const namespace = typedNamespace(text)

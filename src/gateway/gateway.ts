@@ -210,7 +210,7 @@ export class Gateway implements AsyncDisposable {
       refuse(
         notFound(
           `there is no ${request.method} here`,
-          `npm uses ${parts.url('/npm/', request)}, cargo sparse+${parts.url('/cargo/index/', request)}, pip ${parts.url('/pypi/simple/', request)}, and ${parts.url('/api/openapi.json', request)} lists what programs can use`,
+          `npm uses ${parts.url('/npm/', request)}, cargo sparse+${parts.url('/cargo/index/', request)}, pip ${parts.url('/pypi/simple/', request)}. ${parts.url('/setup', request)} has the lines for every tool, and ${parts.url('/api/openapi.json', request)} lists what programs can use`,
         ),
         request,
         reply,

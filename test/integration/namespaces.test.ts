@@ -191,6 +191,8 @@ test('people read and type one spelling, and a bare name finds the only package 
   expect(await text('access list helper')).toContain('publisher in @acme')
   expect((await site.run('owner remove @acme helper')).code).not.toBe(0)
   await site.command('owner remove cargo:small helper')
+  for (const verb of ['add', 'remove']) await site.command(`owner ${verb} npm:@acme/unborn helper`)
+  expect((await site.command('upstream reserve npm:@typed/*')).changed).toBe(true)
   expect((await site.command('access list helper')).accounts[0].roles).toMatchObject([{ scope: 'acme/' }])
 })
 

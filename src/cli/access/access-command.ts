@@ -81,7 +81,7 @@ export const accessCommand: AddCommand = (parent, context) => {
     .argument('<name>', 'Name of a person or team')
     .argument('[scope]', SCOPE)
     .option('--yes', 'Do not ask')
-    .addHelpText('after', example('access revoke bob acme/', 'access revoke bob'))
+    .addHelpText('after', example('access revoke bob @acme', 'access revoke bob'))
     .action((name, scope, options, command) => revoke(context(command), name, scope, options))
   addRestrictCommands(access, context)
   addBackupsCommand(access, context)

@@ -40,9 +40,9 @@ export const policyCommand: AddCommand = (parent, context) => {
     .addHelpText(
       'after',
       example(
-        'policy set acme --licenses MIT,Apache-2.0 --require readme,repository',
+        'policy set @acme --licenses MIT,Apache-2.0 --require readme,repository',
         "policy set '*' --min-dependency-age 3d",
-        'policy set acme --purge-prereleases 90d --signers 2',
+        'policy set @acme --purge-prereleases 90d --signers 2',
       ),
     )
     .action((namespace, options, command) => set(context(command), namespace, options))
@@ -61,7 +61,7 @@ export const policyCommand: AddCommand = (parent, context) => {
     .argument('[rule]', 'Name of the retention rule (default: all rules)')
     .option('--yes', 'Do not ask if the default rules of the registry take over')
     .addOption(keyOption())
-    .addHelpText('after', example('policy remove acme nightly', 'policy remove acme'))
+    .addHelpText('after', example('policy remove @acme nightly', 'policy remove @acme'))
     .action((namespace, rule, options, command) =>
       rule === undefined
         ? remove(context(command), namespace, options)

@@ -43,7 +43,7 @@ export const addTrustCommands: AddCommand = (parent, context) => {
     .addHelpText(
       'after',
       example(
-        'access trust ada acme/web --github acme/web --environment release --claim ref_protected=true',
+        'access trust ada npm:@acme/web --github acme/web --environment release --claim ref_protected=true',
         'access trust bob --person --issuer https://login.example.org --claim sub=1234',
       ),
     )

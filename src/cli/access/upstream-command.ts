@@ -54,9 +54,9 @@ export const upstreamCommand: AddCommand = (parent, context) => {
       'after',
       example(
         'upstream add npmjs https://registry.npmjs.org',
-        'upstream add crates-io https://index.crates.io --cargo',
-        'upstream add pypi https://pypi.org/simple --pypi',
-        'upstream add hub https://docker.io --oci',
+        'upstream add crates-io https://index.crates.io --format cargo',
+        'upstream add pypi https://pypi.org/simple --format pypi',
+        'upstream add hub https://docker.io --format oci',
       ),
     )
     .action((name, url, options, command) => add(context(command), name, url, options))

@@ -1,11 +1,11 @@
 import { gunzipSync } from 'node:zlib'
 import type { ShownUpstreamRule, UpstreamPackage } from '../../client/calls/upstream-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
-import { type FormatFlags, formatIn, nativeNameIn } from '../../client/typed-upstream.js'
+import { type FormatFlags, flaggedFormat, formatIn, nativeNameIn } from '../../client/typed-upstream.js'
 import { ruleLine, wholenessText } from '../../client/upstream-text.js'
 import { counted } from '../../model/count.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../../model/error.js'
-import { FORMATS, PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
+import { FORMATS, type PackageManager } from '../../model/format.js'
 import { formatDigest, isImageName, OCI_PREFIX } from '../../model/image-name.js'
 import { splitAtVersion } from '../../model/package-id.js'
 import { formatBytes } from '../../model/size.js'
@@ -16,6 +16,7 @@ import {
   EVICTED,
   QUARANTINED,
   releaseOf,
+  UPSTREAM_PROTOCOLS,
   type UpstreamProtocol,
   type UpstreamVersionId,
 } from '../../model/upstream-package.js'
@@ -43,16 +44,16 @@ export const addUpstreamShowCommand: AddCommand = (parent, context) => {
     .command('show')
     .description('Show which versions of a package the upstreams have, and which rules block some')
     .argument('<package>', 'Name of the package there, optionally with @VERSION')
-    .addOption(formatOption(PACKAGE_MANAGERS))
-    .option('--cargo', 'It is a crate')
-    .option('--pypi', 'It is a Python package')
-    .option('--oci', 'It is a repository of images; its cached tags are shown')
+    .addOption(formatOption(UPSTREAM_PROTOCOLS))
+    .option('--cargo', 'The same as --format cargo')
+    .option('--pypi', 'The same as --format pypi')
+    .option('--oci', 'The same as --format oci, which shows the cached tags')
     .addHelpText(
       'after',
-      example('upstream show @types/node', 'upstream show serde@1.0.0 --cargo', 'upstream show oci:nginx'),
+      example('upstream show @types/node', 'upstream show cargo:serde@1.0.0', 'upstream show oci:nginx'),
     )
     .action((name, options, command) =>
-      options.oci || isImageName(name)
+      flaggedFormat(options, UPSTREAM_PROTOCOLS) === 'oci' || isImageName(name)
         ? showImage(context(command), name)
         : show(context(command), name, options),
     )

@@ -33,9 +33,9 @@ export const clusterQuotaCommand: AddCommand = (parent, context) => {
       'after',
       example(
         'cluster quota',
-        'cluster quota acme --bytes 10GiB --versions 5000',
+        'cluster quota @acme --bytes 10GiB --versions 5000',
         'cluster quota / --versions 1000',
-        'cluster quota acme --none',
+        'cluster quota @acme --none',
       ),
     )
     .action((namespace, options, command) => clusterQuota(context(command), namespace, options))
@@ -116,7 +116,7 @@ function nobodyNamed(): MarketplaceError {
     reason: 'INVALID_ARGUMENT',
     field: 'NAMESPACE',
     message: 'a quota needs a namespace',
-    help: 'name one, or / for packages without a namespace, for example: ggen-market cluster quota acme --bytes 10GiB',
+    help: 'name one, or / for packages without a namespace, for example: ggen-market cluster quota @acme --bytes 10GiB',
   })
 }
 

@@ -1,3 +1,4 @@
+import { displayName } from '../../access/display-name.js'
 import type { NamePattern } from '../../access/upstream/upstream.js'
 import { covers } from '../../access/upstream/upstream-names.js'
 import { findHiding, hidingWarnings } from '../../client/hidden-names.js'
@@ -7,7 +8,7 @@ import { formatIn, nativeNameIn } from '../../client/typed-upstream.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { FORMATS, PACKAGE_MANAGERS, type PackageManager, upstreamNameOf } from '../../model/format.js'
 import { toIndexAlias } from '../../model/index-alias.js'
-import { type PackageRef, packageKey, parsePackageRef } from '../../model/package-id.js'
+import { type PackageRef, parsePackageRef } from '../../model/package-id.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import type { Signer } from '../../trust/signer.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -34,9 +35,9 @@ export const addUpstreamMoveCommands: AddCommand = (parent, context) => {
     )
     .argument('<names...>', 'Names, such as lodash or @types/node')
     .addOption(formatOption(PACKAGE_MANAGERS))
-    .option('--cargo', 'They are crates')
-    .option('--pypi', 'They are Python packages')
-    .addHelpText('after', example('upstream unhide lodash', 'upstream unhide serde --cargo'))
+    .option('--cargo', 'The same as --format cargo')
+    .option('--pypi', 'The same as --format pypi')
+    .addHelpText('after', example('upstream unhide lodash', 'upstream unhide cargo:serde'))
     .action((names, options, command) => unhide(context(command), names, formatIn(options, names[0])))
 }
 
@@ -76,7 +77,7 @@ async function unhide(
 async function unhideOne({ access, upstreams }: MarketplaceClient, signer: Signer, ref: PackageRef) {
   const [shared] = await upstreams.sharedNames([ref])
   if (shared === undefined)
-    throw refused(`no upstream is for ${packageKey(ref)}`, 'add one first: ggen-market upstream add')
+    throw refused(`no upstream is for ${displayName(ref)}`, 'add one first: ggen-market upstream add')
   const { name, upstream } = shared
   const reserved = (await upstreams.list()).reserved as readonly NamePattern[]
   const covering = reserved.filter((pattern) => covers(pattern, upstreamNameOf(ref)))

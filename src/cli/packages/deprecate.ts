@@ -20,7 +20,10 @@ export const deprecateCommand: AddCommand = (parent, context) => {
     .argument('[message]', 'The warning')
     .option('--undo', 'Remove the warning')
     .addOption(keyOption())
-    .addHelpText('after', example(`deprecate 'acme/web@<2' "use 2.0"`, 'deprecate acme/web@1.2.0 --undo'))
+    .addHelpText(
+      'after',
+      example(`deprecate 'npm:@acme/web@<2' "use 2.0"`, 'deprecate npm:@acme/web@1.2.0 --undo'),
+    )
     .action((versions, message, options, command) => deprecate(context(command), versions, options, message))
 }
 

@@ -45,7 +45,7 @@ export const infoCommand: AddCommand = (parent, context) => {
       example(
         'info npm:@acme/web',
         'info cargo:serde',
-        'info acme/web-framework@1.2.0',
+        'info npm:@acme/web@1.2.0',
         'info zlib --versions',
         'info zlib --stale',
         'info pypi:requests',

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { formatAccessScope } from '../../access/access-scope.js'
+import { parseAccessScope, sameScope } from '../../access/access-scope.js'
 import { toAccountName } from '../../access/account-name.js'
 import { displayName, displayNamespace, displayScope } from '../../access/display-name.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
@@ -56,7 +56,7 @@ export const ownerCommand: AddCommand = (parent, context) => {
       'An account, a team or a key id, as shown by `owner list`. Or the public key as a PEM file or 64 hex digits',
     )
     .addOption(keyOption())
-    .addHelpText('after', example('owner remove acme/web-framework 21fe31dfa154a261'))
+    .addHelpText('after', example('owner remove npm:@acme/web 21fe31dfa154a261'))
     .action((scope, who, options, command) => {
       const here = context(command)
       return isAccount(here, who)
@@ -71,7 +71,7 @@ export const ownerCommand: AddCommand = (parent, context) => {
     )
     .argument('<scope>', SCOPE)
     .addOption(staleOption())
-    .addHelpText('after', example('owner list acme/web-framework', 'owner list @acme'))
+    .addHelpText('after', example('owner list npm:@acme/web', 'owner list @acme'))
     .action((scope, options, command) => ownerList(context(command), scope, options))
   owner
     .command('transfer')
@@ -80,7 +80,7 @@ export const ownerCommand: AddCommand = (parent, context) => {
     .argument('<scope>', SCOPE)
     .argument('<key>', PUBLIC_KEY)
     .addOption(keyOption())
-    .addHelpText('after', example('owner transfer acme/web-framework colleague.pub.pem'))
+    .addHelpText('after', example('owner transfer npm:@acme/web colleague.pub.pem'))
     .action((scope, key, options, command) =>
       addOrTransfer(context(command), 'transferOwnership', scope, key, options),
     )
@@ -107,8 +107,8 @@ async function changeRole(
   const { changed, index } = await context.withCluster(async (client) => {
     if (action === 'grantRole') return client.access.change(signer, { action, name, role: 'owner', scope })
     // Withdrawing takes any role, and this command is only about owners.
-    const { roleOwners = [] } = await client.listOwners(scope)
-    if (roleOwners.some((each) => each.name === name && each.scope === formatAccessScope(scope)))
+    const { roles } = await client.access.account(name)
+    if (roles.some((each) => each.role === 'owner' && sameScope(parseAccessScope(each.scope), scope)))
       return client.access.change(signer, { action, name, scope })
     throw new MarketplaceError({
       reason: 'INVALID_ARGUMENT',

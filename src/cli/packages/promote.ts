@@ -30,7 +30,7 @@ export const promoteCommand: AddCommand = (parent, context) => {
     .description(
       'Publish a version of another registry here, for example from staging to production. The bytes and all signatures stay the same, and yours is added.',
     )
-    .argument('<id>', 'NAME@VERSION or NAMESPACE/NAME@VERSION')
+    .argument('<id>', 'FORMAT:NAME@VERSION')
     .requiredOption('--from <list>', 'Registry that has the version: client addresses as host:port,host:port')
     .option(
       '--from-ca <file>',
@@ -41,8 +41,8 @@ export const promoteCommand: AddCommand = (parent, context) => {
     .addHelpText(
       'after',
       example(
-        'promote acme/web@1.2.0 --from staging.example:7401',
-        'promote acme/web@1.2.0-rc.1 --from staging.example:7401 --from-ca staging.pem --tag next',
+        'promote npm:@acme/web@1.2.0 --from staging.example:7401',
+        'promote npm:@acme/web@1.2.0-rc.1 --from staging.example:7401 --from-ca staging.pem --tag next',
       ),
     )
     .action((id, options, command) => promote(context(command), id, options))

@@ -123,7 +123,7 @@ async function publish(
     // `--key` can name another key than the one that is logged in.
     return { receipt: published, account: known?.keyId === key.signer.keyId ? known.account : undefined }
   })
-  const id = displayId(receipt.id, prepared.manifest.isGgen)
+  const id = displayId(receipt.id, hasOwnFormat(prepared.manifest))
   noteResemblance(output, receipt.id, receipt.resembles)
   const size = formatBytes(prepared.content.sizeBytes)
   output.result(
@@ -164,7 +164,7 @@ async function tellWhatWouldBe(
       dryRun: true,
     },
     [
-      `dry run: would publish ${displayId(metadata.id, manifest.isGgen)} (${formatBytes(content.sizeBytes)}), read from ${manifest.file}`,
+      `dry run: would publish ${displayId(metadata.id, hasOwnFormat(manifest))} (${formatBytes(content.sizeBytes)}), read from ${manifest.file}`,
       `sha256 ${digests.sha256}`,
       ...fileLines(files),
     ],
@@ -323,4 +323,9 @@ function archiveTooLarge(path: string, sizeBytes: number): MarketplaceError {
     message: `${path} has ${formatBytes(sizeBytes)}; the limit for a package is ${formatBytes(LIMITS.blobBytesMax)}`,
     help: 'pack it again without files that its users do not need',
   })
+}
+
+/** Whether only `ggen-market` installs the package, because its manifest is that of no other tool. */
+function hasOwnFormat({ file }: Manifest): boolean {
+  return file !== 'package.json' && file !== 'Cargo.toml'
 }

@@ -15,10 +15,10 @@ export const tagCommand: AddCommand = (parent, context) => {
   tag
     .command('set')
     .description('Set a tag to a version, or move it there')
-    .argument('<id>', 'NAME@VERSION or NAMESPACE/NAME@VERSION')
+    .argument('<id>', 'FORMAT:NAME@VERSION')
     .argument('<tag>', TAG)
     .addOption(keyOption())
-    .addHelpText('after', example('tag set acme/web@2.0.0-rc.1 next'))
+    .addHelpText('after', example('tag set npm:@acme/web@2.0.0-rc.1 next'))
     .action((id, name, options, command) =>
       send(
         context(command),
@@ -29,10 +29,10 @@ export const tagCommand: AddCommand = (parent, context) => {
   tag
     .command('remove')
     .description('Remove a tag. The tag latest goes back to the highest release.')
-    .argument('<name>', 'NAME or NAMESPACE/NAME')
+    .argument('<name>', 'FORMAT:NAME')
     .argument('<tag>', TAG)
     .addOption(keyOption())
-    .addHelpText('after', example('tag remove acme/web next'))
+    .addHelpText('after', example('tag remove npm:@acme/web next'))
     .action((ref, name, options, command) =>
       send(
         context(command),

@@ -40,7 +40,7 @@ export const takedownCommand: AddCommand = (parent, context) => {
     .option('--preview', 'Show what would happen, and change nothing')
     .addOption(dryRunOption('preview'))
     .addOption(new Option('-y, --yes', 'Do not ask').conflicts('preview'))
-    .addHelpText('after', example('takedown acme/web@1.2.0 --reason "contained a credential"'))
+    .addHelpText('after', example('takedown npm:@acme/web@1.2.0 --reason "contained a credential"'))
     .action((ids, options, command) => takedown(context(command), ids, options))
 }
 

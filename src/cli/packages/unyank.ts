@@ -15,7 +15,7 @@ export const unyankCommand: AddCommand = (parent, context) => {
       'FORMAT:NAME@VERSION, such as cargo:serde@1.0.0. A wheel or a source archive stands for its whole release',
     )
     .addOption(keyOption())
-    .addHelpText('after', example('unyank acme/web-framework@1.2.0'))
+    .addHelpText('after', example('unyank npm:@acme/web@1.2.0'))
     .action((id, options, command) => unyank(context(command), id, options))
 }
 

@@ -23,7 +23,7 @@ export const yankCommand: AddCommand = (parent, context) => {
     )
     .option('--reason <text>', 'Reason, shown to users of the version')
     .addOption(keyOption())
-    .addHelpText('after', example('yank acme/web-framework@1.2.0 --reason "loses data"'))
+    .addHelpText('after', example('yank npm:@acme/web@1.2.0 --reason "loses data"'))
     .action((id, options, command) => yank(context(command), id, options))
 }
 

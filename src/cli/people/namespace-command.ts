@@ -34,7 +34,7 @@ export const namespaceCommand: AddCommand = (parent, context) => {
     .command('create')
     .summary('Reserve the names of a team in every format')
     .description(
-      'Reserve @NAME/* and oci:NAME/*, and link and reserve cargo:NAME-*, pypi:NAME-* and file:NAME/. It asks first if that touches existing roles or packages.',
+      `Reserve @NAME/* and oci:NAME/*, and link and reserve ${usualPrefixes('NAME' as Namespace).join(', ')}. It asks first if that touches existing roles or packages.`,
     )
     .argument('<name>', NAME)
   withLinkOptions(create)

@@ -75,9 +75,7 @@ interface FormatSetup {
 }
 
 /** The formats whose tools have settings files. */
-type SetupFormat = Extract<PackageManager, 'npm' | 'cargo' | 'pypi'>
-
-export const SETUPS: Readonly<Record<SetupFormat, FormatSetup>> = {
+const SETUP_TABLE = {
   npm: {
     tools: ['npm', 'pnpm', 'yarn', 'bun', 'yarn1'],
     manifest: 'package.json',
@@ -98,7 +96,11 @@ export const SETUPS: Readonly<Record<SetupFormat, FormatSetup>> = {
     workspaceMembers: uvWorkspaceMembers,
     files: (place, tool) => PYPI_TOOLS[tool as keyof typeof PYPI_TOOLS](place),
   },
-}
+} satisfies Partial<Record<PackageManager, FormatSetup>>
+
+type SetupFormat = keyof typeof SETUP_TABLE
+
+export const SETUPS: Readonly<Record<SetupFormat, FormatSetup>> = SETUP_TABLE
 
 export function formatOfTool(tool: Tool): SetupFormat {
   const format = (Object.keys(SETUPS) as SetupFormat[]).find((id) => SETUPS[id].tools.includes(tool))

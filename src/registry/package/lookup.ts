@@ -173,7 +173,7 @@ export function checkResolvable(ref: PackageRef, field: string): void {
     reason: 'INVALID_ARGUMENT',
     field,
     message: `the registry does not resolve ${packageKey(ref)}: which of its files fits depends on your machine`,
-    help: 'let its own installer choose, such as pip or uv; `ggen-market setup` points one at this registry',
+    help: 'let the installer of its format choose; `ggen-market setup` points one at this registry',
   })
 }
 
