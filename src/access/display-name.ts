@@ -37,7 +37,11 @@ export function displayScope(given: AccessScope | string): string {
 
 /** For the scope of an entry of the audit log, which may end with a version. */
 export function displayWriteScope(action: string, scope: string): string {
-  if (NAMESPACE_ACTIONS.includes(action)) return displayNamespace(scope)
-  const { ref, rest } = splitAtVersion(scope)
-  return rest === undefined ? displayScope(scope) : `${displayScope(ref)}@${rest}`
+  return NAMESPACE_ACTIONS.includes(action) ? displayNamespace(scope) : displayVersionText(scope)
+}
+
+/** For a stored name or scope, which may end with `@VERSION`. */
+export function displayVersionText(text: string): string {
+  const { ref, rest } = splitAtVersion(text)
+  return rest === undefined ? displayScope(text) : `${displayScope(ref)}@${rest}`
 }

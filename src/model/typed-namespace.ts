@@ -31,15 +31,17 @@ export function canonicalScope(text: string): string {
   return namespace === undefined ? withStar(stored) : `${namespace}/`
 }
 
-/** A package of npm, and perhaps a version. The scope `crates` has no packages of npm, and a whole scope is more than npm's. */
-const OF_NPM = /^npm:((?:@(?!crates\/)[^/@*]+\/)?[^/@*:]+(?:@.*)?)$/
+/** A package of npm or ggen, which share their names, and perhaps a version. The scope `crates` has no packages of npm, and a whole scope is more than npm's. */
+const OF_NPM =
+  /^(?:npm:((?:@(?!crates\/)[^/@*]+\/)?[^/@*:]+(?:@.*)?)|ggen:((?:[^/@*:]+\/)?[^/@*:]+(?:@.*)?))$/
 
 /**
  * Returns a name of npm or cargo without its format: `npm:@acme/web` becomes `@acme/web`, `cargo:serde` becomes `crates/serde`, and
  * `cargo:*` becomes `crates/`. Other texts stay.
  */
 export function storedSpelling(text: string): string {
-  if (!isCratePrefix(text)) return OF_NPM.exec(text)?.[1] ?? text
+  const [, ofNpm, ofGgen] = OF_NPM.exec(text) ?? []
+  if (!isCratePrefix(text)) return ofNpm ?? ofGgen ?? text
   const name = text.slice(CARGO_PREFIX.length)
   if (name === '*') return `${CRATES_NAMESPACE}/`
   return /^[^@]*\*/.test(name) || name === '' ? text : `${CRATES_NAMESPACE}/${name}`

@@ -313,7 +313,7 @@ describe('owner', () => {
     expect((await cli(['owner', 'list', 'acme/'])).json.owners).toHaveLength(1)
     expect(await cli(['owner', 'list', 'acme'])).toMatchObject({
       code: 3,
-      json: { error: { help: expect.stringContaining('with a slash: acme/') } },
+      json: { error: { help: expect.stringContaining('write @acme') } },
     })
 
     expect(await cli(['owner', 'remove', 'acme/owned', mine], { home: 'berta' })).toMatchObject({

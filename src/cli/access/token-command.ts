@@ -24,11 +24,7 @@ export const tokenCommand: AddCommand = (parent, context) => {
     )
     .argument('[label]', 'What it is for. With --service, the name of the service account', '')
     .option('--role <role>', TOKEN_ROLES.join(' or '), 'reader')
-    .option(
-      '--scope <scope>',
-      'Where it can publish: NAME, NAMESPACE/NAME, NAMESPACE/, or * for everywhere',
-      '*',
-    )
+    .option('--scope <scope>', 'Where it can publish: FORMAT:NAME, @NAMESPACE, or * for everywhere', '*')
     .option('--until <time>', 'When it expires: a number of days, or a day such as 2030-01-31', '90')
     .option('--service', 'The token belongs to no person, and gets its role whatever yours is. For admins')
     .option('--backup', 'It can take backups, which contain all packages and secrets')

@@ -30,7 +30,7 @@ export const addTrustCommands: AddCommand = (parent, context) => {
     .argument('<name>', 'Name of the account')
     .argument(
       '[scope]',
-      'Where a CI job can publish: NAME, NAMESPACE/NAME, NAMESPACE/, or * for wherever the account can',
+      'Where a CI job can publish: FORMAT:NAME, @NAMESPACE, or * for wherever the account can',
       '*',
     )
     .option('--github <repository>', 'OWNER/REPOSITORY at GitHub')

@@ -61,7 +61,7 @@ async function clusterRecover(context: CommandContext, options: RecoverOptions):
   output.result({ ...shown(survey), recovered: true, formerHistoryId: survey.historyId, historyId }, [
     `${survey.nodeId} is now the only member of the cluster, in history ${historyId}.`,
     'Start it as before. It refuses the old data of the other members: if you find one again, move its data folder away and let it',
-    'join as a new node, with `ggen-market serve --join HOST:PORT` and `ggen-market cluster add`.',
+    'join as a new node. `ggen-market cluster invite` prints the command for that.',
     TOKENS_SUSPENDED,
     LOG_REFUSED,
   ])

@@ -1,4 +1,5 @@
 import type { ClusterStatus } from '../../client/cluster/cluster-status.js'
+import { counted } from '../../model/count.js'
 import { inWords } from '../../model/duration.js'
 import { type Finding, ok, problem, warning } from './finding.js'
 
@@ -38,7 +39,7 @@ export function judgeClocks(status: ClusterStatus, { nowMs, marginMs }: AskedAt)
   const mine = Math.abs(apart(here)) - marginMs >= APART_MS_LOW ? [{ node: undefined, aheadMs: here }] : []
   if (wrong.length + mine.length > 0)
     return [...wrong, ...mine].map(({ node, aheadMs }) => clockFinding(node, apart(aheadMs)))
-  return [ok('clock', `the clocks of ${members.length} members and of this machine agree`)]
+  return [ok('clock', `the clocks of ${counted(members.length, 'member')} and of this machine agree`)]
 }
 
 function clockFinding(node: string | undefined, apartMs: number): Finding {

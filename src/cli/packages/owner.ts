@@ -181,7 +181,7 @@ async function ownerList(context: CommandContext, name: string, options: StaleOp
     lines.length === 0
       ? [nobody]
       : [
-          `owners of ${shown}${inherited ? ` (those of the namespace ${answer.scope.namespace})` : ''}:`,
+          `owners of ${shown}${inherited ? ` (those of the namespace ${displayNamespace(answer.scope.namespace)})` : ''}:`,
           ...lines,
         ],
   )

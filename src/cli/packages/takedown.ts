@@ -1,4 +1,5 @@
 import { Option } from 'commander'
+import { displayVersionText } from '../../access/display-name.js'
 import {
   formatTarget,
   isOfUpstream,
@@ -31,10 +32,7 @@ export const takedownCommand: AddCommand = (parent, context) => {
     .description(
       'Remove the archive or files and the readme of a version from all nodes for good, whatever depends on it. Only admins can. It also works for versions of upstreams, and for images.',
     )
-    .argument(
-      '<id...>',
-      'NAME@VERSION, NAMESPACE/NAME@VERSION, crates/NAME@VERSION, pypi:NAME@VERSION, oci:REPOSITORY:TAG or oci:REPOSITORY@DIGEST',
-    )
+    .argument('<id...>', 'FORMAT:NAME@VERSION, oci:REPOSITORY:TAG or oci:REPOSITORY@DIGEST')
     .option('--reason <text>', 'Shown to everybody who asks for the version. Do not put the secret into it')
     .option('--upstream', "Mean the upstream's version, even if it is not cached")
     .option('--preview', 'Show what would happen, and change nothing')
@@ -55,9 +53,9 @@ async function takedown(context: CommandContext, texts: string[], options: Taked
     const found = new Map<string, TakedownPreview>()
     for (const id of ids) {
       const preview = await access.previewTakedown(id, options)
-      found.set(labelOf(preview.target), preview)
+      found.set(keyOf(preview.target), preview)
     }
-    const others = (targets: readonly TakedownTarget[]) => targets.filter((each) => !found.has(labelOf(each)))
+    const others = (targets: readonly TakedownTarget[]) => targets.filter((each) => !found.has(keyOf(each)))
     const previews = [...found.values()].map((each) => ({
       ...each,
       // It may have the secret, which must not get into the log of a script.
@@ -94,7 +92,9 @@ async function takedown(context: CommandContext, texts: string[], options: Taked
     versions.push({ ...preview.json, reason: preview.reason ?? reason, changed, index })
   }
   context.output.result({ versions }, [
-    ...versions.map(({ id, changed }) => (changed ? `took down ${id}` : `${id} was taken down before`)),
+    ...versions.map(({ id, changed }) =>
+      changed ? `took down ${shown(id)}` : `${shown(id)} was taken down before`,
+    ),
     ...(images.length > 0 || previews.some(({ sha256, files }) => sha256 !== undefined || files.length > 0)
       ? [
           'metadata stays, and so do copies in backups and in the caches of clients. If it had a secret, replace the secret',
@@ -118,8 +118,17 @@ function reasonOf(options: TakedownOptions): string {
   })
 }
 
-function labelOf(target: TakedownChange['target']): string {
+function keyOf(target: TakedownChange['target']): string {
   return `${formatTarget(target)}${isOfUpstream(target) ? ' (upstream)' : ''}`
+}
+
+function labelOf(target: TakedownChange['target']): string {
+  return shown(keyOf(target))
+}
+
+/** @param id as JSON has it */
+function shown(id: string): string {
+  return namesImage(id) ? id : displayVersionText(id)
 }
 
 function jsonOf({ target, files, sameArchive, sameReadme, ...rest }: TakedownPreview) {
@@ -135,7 +144,7 @@ function jsonOf({ target, files, sameArchive, sameReadme, ...rest }: TakedownPre
 
 function previewLines(preview: TakedownPreview): string[] {
   const { target, sha256, files, description, reason, dependents, sameArchive, sameReadme, partial } = preview
-  const needing = dependents.map(({ version, requirement }) => `${version} (${requirement})`)
+  const needing = dependents.map(({ version, requirement }) => `${shown(version)} (${requirement})`)
   const archive = sha256 === undefined ? 'no archive here' : `sha256 ${sha256}`
   return [
     `${labelOf(target)}: ${files.length === 0 ? archive : counted(files.length, 'file')}`,

@@ -1,3 +1,4 @@
+import { displayNamespace } from '../../access/display-name.js'
 import { EVERYWHERE, formatPolicyScope, type PolicyScope } from '../../access/policy-scope.js'
 import type { Requirable } from '../../access/publish-rules.js'
 import { fits } from '../../access/upstream/upstream-names.js'
@@ -5,7 +6,7 @@ import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { isPath, prefixOf } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
-import { quoted } from '../../model/quoted.js'
+import { quoted, shellWord } from '../../model/quoted.js'
 import type { Policy } from '../../state/policy/policies.js'
 import { isLicensed } from '../../upstream/upstream-rules.js'
 
@@ -64,12 +65,12 @@ export function publishRefused(
   const place = formatPolicyScope(scope)
   const admin = `an admin${admins.length === 0 ? '' : ` (${admins.join(', ')})`}`
   const isNamespace = scope !== undefined && scope !== EVERYWHERE
-  const who = isNamespace ? `an owner of ${scope} or ${admin}` : admin
+  const who = isNamespace ? `an owner of ${displayNamespace(scope)} or ${admin}` : admin
   return new MarketplaceError({
     reason: 'PUBLISH_REFUSED',
     field,
-    message: `the rules for ${scope === EVERYWHERE ? 'the whole registry' : place} do not allow ${formatPackageId(id)}: ${broken.map(({ message }) => message).join('; ')}`,
-    help: `change the package, or ask ${who} to change or turn off the rule: ggen-market policy set '${place}' --${rule} off`,
+    message: `the rules for ${scope === EVERYWHERE ? 'the whole registry' : displayNamespace(place)} do not allow ${formatPackageId(id)}: ${broken.map(({ message }) => message).join('; ')}`,
+    help: `change the package, or ask ${who} to change or turn off the rule: ggen-market policy set ${shellWord(displayNamespace(place))} --${rule} off`,
     details: { scope: place, rules: [...new Set(broken.map((each) => each.rule))].join(',') },
   })
 }

@@ -80,8 +80,8 @@ test.each([
   }
   await expect(publish(registry.context, signedPublish(metadata, archive), source())).rejects.toMatchObject({
     reason: 'PUBLISH_REFUSED',
-    message: expect.stringContaining(`the rules for acme do not allow acme/kit@1.0.0: ${message}`),
-    help: expect.stringMatching(/an owner of acme or an admin \(ada\).*policy set 'acme' --[a-z]+ off$/),
+    message: expect.stringContaining(`the rules for @acme do not allow acme/kit@1.0.0: ${message}`),
+    help: expect.stringMatching(/an owner of @acme or an admin \(ada\).*policy set @acme --[a-z]+ off$/),
   })
   expect(asked).toBe(false)
   await registered('other/kit@1.0.0', parts)

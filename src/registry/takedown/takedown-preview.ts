@@ -159,7 +159,7 @@ async function findTarget(
     reason: 'VERSION_NOT_FOUND',
     field: 'version',
     message: `${text} was neither published here nor cached from an upstream`,
-    help: "check the name and the version; a crate is crates/NAME. To keep an upstream's version from being fetched, add --upstream",
+    help: "check the name and the version; a crate is cargo:NAME. To keep an upstream's version from being fetched, add --upstream",
   })
 }
 
