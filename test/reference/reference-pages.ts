@@ -67,7 +67,7 @@ export async function commandsPage(): Promise<string> {
   const programFor = (name: string) =>
     buildProgram({ env: {}, workFolder: ROOT, stdout: silent, stderr: silent }, false, [name])
   const parts = [
-    '`ggen-market help COMMAND` shows the same, with examples. Every command takes these options:',
+    '`--help` after a command shows the same, with examples. Every command takes these options:',
     table(['Option', 'Meaning'], optionRows(await programFor('help'))),
   ]
   for (const [heading, commands] of Object.entries(COMMANDS)) {

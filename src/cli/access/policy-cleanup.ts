@@ -25,7 +25,7 @@ type Options = CleanupOptions & KeyOption & { readonly yes?: true; readonly dryR
 /** `ggen-market policy cleanup` */
 export const addCleanupCommand: AddCommand = (policy, context) => {
   policy
-    .command('cleanup', { hidden: true })
+    .command('cleanup')
     .summary("The same as `policy retention 'oci:NAMESPACE/*'`, with older names of the options")
     .description(
       'Add or replace a rule that removes the tags of images and charts for which all its conditions hold. An image goes with its last tag. Shows what would go, and asks first.',
