@@ -34,7 +34,9 @@ export function DeletionPart({
       {/* Nodes of a released version refuse the preview, and can delete. */}
       {preview !== undefined && (
         <ChangeForm change="endAccount" values={{ name }}>
-          <button type="submit">Delete {name}</button>
+          <button type="submit" class="danger">
+            Delete {name}
+          </button>
           <Link to={`/accounts/${name}`}>Cancel</Link>
         </ChangeForm>
       )}

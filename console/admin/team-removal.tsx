@@ -54,7 +54,9 @@ export function TeamRemovalPart({
       {/* Nodes of a released version refuse the preview, and can remove. */}
       {isMember && preview !== undefined && (
         <ChangeForm change="removeTeamMember" values={{ team, name }}>
-          <button type="submit">Remove {name}</button>
+          <button type="submit" class="danger">
+            Remove {name}
+          </button>
         </ChangeForm>
       )}
       <p>

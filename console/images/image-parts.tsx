@@ -78,7 +78,7 @@ export function ImageHeader({
       {lines.length > 0 && (
         <ToolTabs lines={Object.fromEntries(lines.map(([tool, line]) => [tool, [line]]))}>
           <p class="soft">
-            The <Link to="/">start page</Link> has the lines to log in.
+            The <Link to="/setup?format=oci">setup page</Link> has the lines to log in.
           </p>
         </ToolTabs>
       )}

@@ -167,7 +167,9 @@ export function AccountPage({ me, account, team }: AccountData) {
               </AskedChange>
             )}
             {!ended && (
-              <Link to={`/accounts/${name}?delete`}>Delete the {hasMembers ? 'team' : 'account'}</Link>
+              <Link to={`/accounts/${name}?delete`} class="refused">
+                Delete the {hasMembers ? 'team' : 'account'}
+              </Link>
             )}
           </div>
         </section>

@@ -120,7 +120,7 @@ export function InstallLines({ lines }: { readonly lines: readonly InstallLine[]
           </p>
         ))}
         <p>
-          The <Link to="/">start page</Link> has these lines with a token.
+          The <Link to="/setup">setup page</Link> has these lines with a login or a token.
         </p>
       </details>
     </ToolTabs>

@@ -18,7 +18,7 @@ export function PasswordPart({
     autocomplete: 'new-password',
   } as const
   return (
-    <details open={isOffered && old.length === 0 && ssoIssuer === undefined}>
+    <details class="signs" open={isOffered && old.length === 0 && ssoIssuer === undefined}>
       <summary>{old.length === 0 ? 'Set a password (optional)' : 'You have a password. Change it'}</summary>
       <p>
         With it, you can sign in from another browser, read, and make tokens. Use at least{' '}

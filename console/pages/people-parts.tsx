@@ -128,7 +128,11 @@ export function MembersPart({
         rows={members.map(({ name, group }) => [
           <Link to={`/accounts/${name}`}>{name}</Link>,
           group === undefined ? (
-            isAdmin && <Link to={`/accounts/${name}?leave=${team}`}>Remove {name}</Link>
+            isAdmin && (
+              <Link to={`/accounts/${name}?leave=${team}`} class="refused">
+                Remove {name}
+              </Link>
+            )
           ) : (
             <span class="soft">through the group {group}</span>
           ),

@@ -11,6 +11,7 @@ import {
   namedRulesOf,
   purgedInWords,
   purgeTotal,
+  ruleNamesOf,
 } from '../../src/client/typed-retention.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { MarketplaceError } from '../../src/model/error.js'
@@ -111,15 +112,10 @@ export function RetentionPart({
   }
   const unnamed =
     olderThanDays === 0 ? [] : [{ ...NO_CONDITIONS, rule: '', olderThanDays, tags: [], suspended: false }]
+  const { ofVersions, ofImages } = namedRulesOf(ruleNamesOf(policy).length === 0 ? defaults : undefined)
   const inherited = [
-    ...(unnamed.length + rules.length > 0 ? [] : (defaults?.retentionRules ?? [])).map((rule) => [
-      rule.rule,
-      purgedInWords(rule),
-    ]),
-    ...(policy?.cleanupRules.length ? [] : (defaults?.cleanupRules ?? [])).map((rule) => [
-      rule.rule,
-      cleanedInWords(rule),
-    ]),
+    ...ofVersions.map((rule) => [rule.rule, purgedInWords(rule)]),
+    ...ofImages.map((rule) => [rule.rule, cleanedInWords(rule)]),
   ].map((cells): Row => [...cells, <span class="soft">default of the registry</span>])
   const here = settingsPage(namespace)
   const row = (rule: (typeof rules)[number], at: number): Row => [

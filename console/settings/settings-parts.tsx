@@ -81,7 +81,7 @@ export function OwnersPart({ settings }: { readonly settings: Settings }) {
           by key <code>{keyId}</code>
         </span>
       </>,
-      keyScope,
+      displayScope(keyScope),
       <Day atMs={undefined} />,
       // The last one stays, and those of a namespace are changed there.
       governs && keyScope === scope && owners.length > 1 && (
@@ -109,7 +109,7 @@ export function OwnersPart({ settings }: { readonly settings: Settings }) {
             <AccountLink name={name} /> {hasMembers && <span class="flag plain">team</span>}
           </>,
           role,
-          place,
+          displayScope(place),
           <Day atMs={untilMs} />,
           governs && (place === scope || scope.endsWith('/')) && (
             <AskedChange

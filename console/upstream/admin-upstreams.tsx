@@ -31,10 +31,10 @@ export function UpstreamsPage({
   readonly trials: readonly (UpstreamTrial | undefined)[]
   readonly exception: Typed
 }) {
-  const presets = PACKAGE_MANAGERS.map((protocol) => ({
-    protocol,
-    ...UPSTREAM_FORMATS[protocol].preset,
-  })).filter((preset) => !upstreams.some(({ name, url }) => name === preset.name || url === preset.url))
+  const presets = PACKAGE_MANAGERS.flatMap((protocol) => {
+    const { preset } = UPSTREAM_FORMATS[protocol]
+    return preset === undefined ? [] : [{ protocol, ...preset }]
+  }).filter((preset) => !upstreams.some(({ name, url }) => name === preset.name || url === preset.url))
   const { protocol, packages, versions } = exception
   const isAllowed = rules.some(
     (each) => each.demand.kind === 'allow' && each.packages === packages && each.versions === versions,

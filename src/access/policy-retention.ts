@@ -125,8 +125,8 @@ export function readRetentionChange(action: RetentionChange['action'], fields: J
     versions: listOf(fields, 'versions') ?? [],
     releases: fields.flag('releases') ?? false,
   }
-  checkConditions(conditions, (name) => `arguments.${name}`, namespace)
   const tags = hasDefaults ? listOf(fields, 'tags') : undefined
+  checkConditions(conditions, (name) => `arguments.${name}`, namespace, Boolean(tags?.length))
   checkTags({ ...conditions, rule, tags }, (name) => `arguments.${name}`, namespace)
   return { action, namespace, rule, ...conditions, ...(tags && { tags }) }
 }
@@ -172,7 +172,7 @@ const NUMBERS_MAX = [
   ['notDownloadedDays', LIMITS.purgeDaysMax],
 ] as const
 const PATTERN = /^[A-Za-z0-9._*-]+$/
-/** For a format whose names have slashes. */
+/** For repositories, and for a format whose names have slashes. */
 const PATH_PATTERN = /^[\w.~+%*/-]+$/
 
 /** @param fieldOf returns what the caller calls a condition @throws INVALID_ARGUMENT */
@@ -180,6 +180,7 @@ export function checkConditions(
   conditions: RetentionConditions,
   fieldOf: (name: keyof RetentionConditions) => string,
   scope: PolicyScope,
+  coversImages = false,
 ): void {
   const refused = (name: keyof RetentionConditions, message: string, help: string) =>
     new MarketplaceError({ reason: 'INVALID_ARGUMENT', field: fieldOf(name), message, help })
@@ -187,7 +188,7 @@ export function checkConditions(
     if (!(conditions[name] >= 0 && conditions[name] <= max))
       throw refused(name, `${fieldOf(name)} is ${conditions[name]}`, `use a number from 1 to ${max}`)
   for (const name of ['packages', 'versions'] as const) {
-    const valid = name === 'packages' && hasSlashes(scope ?? '') ? PATH_PATTERN : PATTERN
+    const valid = name === 'packages' && (coversImages || hasSlashes(scope ?? '')) ? PATH_PATTERN : PATTERN
     const wrong = conditions[name].find((pattern) => !valid.test(pattern))
     const help = "use patterns such as 'web-*' without the namespace, or '*-nightly.*'. Ranges do not work"
     if (wrong !== undefined) throw refused(name, `${quoted(wrong)} is not a pattern of ${name}`, help)

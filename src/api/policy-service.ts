@@ -43,7 +43,8 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
     PreviewPurge: unary(api, 'PreviewPurge', async (request, options) => {
       const { rule, ruleName, purgePrereleasesDays } = request
       const scope = parsePolicyScope(request.namespace)
-      if (rule) checkConditions(rule, fieldOfRule, scope)
+      // The rule may have a part for images, which is previewed by itself.
+      if (rule) checkConditions(rule, fieldOfRule, scope, true)
       const { versions, rules, ...found } = await previewPurge(
         registry,
         scope,

@@ -64,7 +64,7 @@ export function conditionsOf(
     releases,
     ...(tags !== undefined && { tags: list(tags) }),
   }
-  checkConditions(conditions, (name) => FLAGS[name], scope)
+  checkConditions(conditions, (name) => FLAGS[name], scope, tags !== undefined)
   checkTags({ ...conditions, rule: '' }, (name) => FLAGS[name], scope)
   return conditions
 }
@@ -104,25 +104,25 @@ export function namedRulesOf(policy: NamespacePolicy | undefined) {
   return { ofVersions, ofImages }
 }
 
+/** The rule of `purgePrereleasesDays` has an empty name. */
+export function ruleNamesOf(policy: NamespacePolicy | undefined): string[] {
+  const { retentionRules = [], cleanupRules = [], purgePrereleasesDays = 0 } = policy ?? {}
+  const named = [...retentionRules, ...cleanupRules].map(({ rule }) => rule)
+  return [...new Set(purgePrereleasesDays > 0 ? ['', ...named] : named)]
+}
+
 /**
  * Returns the default rules of the registry that would begin to hold in a scope without some of its own rules.
- * @param isRemoved tells the rules that go, by name. The rule of `purgePrereleasesDays` has an empty one
+ * @param isRemoved tells the rules that go, by name
  */
 export function defaultsAfter(
   policies: readonly NamespacePolicy[],
   scope: PolicyScope,
   isRemoved: (rule: string) => boolean,
 ): string[] {
-  const [own, defaults] = [scope, EVERYWHERE].map((each) =>
-    policies.find(({ namespace }) => namespace === each),
-  )
-  if (own === undefined || defaults === undefined || own === defaults) return []
-  const namesOf = (rules: readonly { readonly rule: string }[]) => rules.map(({ rule }) => rule)
-  const losesAll = (names: readonly string[]) => names.length > 0 && names.every(isRemoved)
-  const unnamed = own.purgePrereleasesDays > 0 ? [''] : []
-  const ofVersions = losesAll([...unnamed, ...namesOf(own.retentionRules)]) ? defaults.retentionRules : []
-  const ofImages = losesAll(namesOf(own.cleanupRules)) ? defaults.cleanupRules : []
-  return [...new Set(namesOf([...ofVersions, ...ofImages]))]
+  const namesIn = (wanted: PolicyScope) => ruleNamesOf(policies.find(({ namespace }) => namespace === wanted))
+  const own = scope === EVERYWHERE ? [] : namesIn(scope)
+  return own.length > 0 && own.every(isRemoved) ? namesIn(EVERYWHERE) : []
 }
 
 /** Says why versions stay, such as `3 stay: tagged`. @param words replace those that name a flag */

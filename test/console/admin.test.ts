@@ -54,7 +54,7 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
     await go('/admin/tokens')
     await send('Create a service token', { name: 'ci', scope: '@acme', days: '3' })
     const first = await shown.innerText()
-    await row(/ci .* reader acme\/ ida .* soon/).waitFor()
+    await row(/ci .* reader @acme ida .* soon/).waitFor()
     expect(await status(first)).toBe(200)
     await expectFlawless('admin-tokens')
     await agree(/^Rotate/)
@@ -145,7 +145,7 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
 
   test('sees what takes the space, and sets and removes a quota', async () => {
     await go('/admin/storage')
-    await row(/^payroll [\d.]+ KiB 1 /).waitFor()
+    await row(/^@payroll [\d.]+ KiB 1 /).waitFor()
     await send('Set a quota', { namespace: '@acme', bytes: '50KiB', versions: '10' })
     await row(/^acme .* of 50.0 KiB 2 of 10/).waitFor()
     await expectFlawless('admin-storage')
@@ -166,7 +166,7 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
     await page.getByLabel('to confirm').fill('acme/web@1.0.0')
     await press(page, 'Take down')
     await page.getByRole('link', { name: 'Past takedowns' }).click()
-    await row('takedown acme/web@1.0.0 reason had a credential ida').waitFor()
+    await row('takedown npm:@acme/web@1.0.0 reason had a credential ida').waitFor()
   })
 
   test('deletes an account after its preview, which ends the invitations to it', async () => {
@@ -187,7 +187,7 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
 
   test('filters the audit log, whose entries name their objects', async () => {
     await go('/writes')
-    await row('grant role bob in payroll/sums role owner').waitFor()
+    await row('grant role bob in npm:@payroll/sums role owner').waitFor()
     await expectFlawless('admin-audit')
     await page.getByLabel('Action').fill('role')
     await page.getByLabel('Scope or package').fill('@payroll')

@@ -44,7 +44,7 @@ export async function barriersOf(page: Page): Promise<string[]> {
 }
 
 /**
- * Returns what is wrong with a page: barriers, and content that is wider than a phone. With `SCREENSHOTS=FOLDER` in the environment, it also
+ * Returns what is wrong with a page: barriers, missing values, and content that is wider than a phone. With `SCREENSHOTS=FOLDER` in the environment, it also
  * saves pictures at 390 and 1,280 px, light and dark.
  */
 export async function flawsOf(page: Page, name: string): Promise<string[]> {
@@ -71,6 +71,8 @@ export async function flawsOf(page: Page, name: string): Promise<string[]> {
     const found = [...(overPx > 0 ? [`${overPx} px too wide`] : []), ...(await barriersOf(page))]
     flaws.push(...found.map((flaw) => `${name} at ${width} px: ${flaw}`))
   }
+  if (/\b(undefined|NaN|\[object Object\])/.test(await page.locator('body').innerText()))
+    flaws.push(`${name} shows a missing value`)
   if (size !== null) await page.setViewportSize(size)
   return flaws
 }

@@ -240,7 +240,9 @@ describe.skipIf(browserPath === undefined)('in a browser', () => {
     const { page, faults } = await openPage(browser, `${site.url}/packages/acme/web/1.1.0`)
     const follow = (name: string) => page.getByRole('link', { name, exact: true }).first().click()
     await page.waitForFunction('document.querySelector(".readme img").naturalWidth === 64')
-    expect(await page.locator('.readme p').first().innerText()).toContain('a chart a photo')
+    expect(await page.locator('.readme p').first().innerText()).toContain(
+      '[picture: a chart] [picture: a photo]',
+    )
     expect(await page.locator('.readme .hljs-keyword').innerText()).toBe('const')
     await follow('Source')
     await follow('5')

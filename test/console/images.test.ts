@@ -168,7 +168,7 @@ test('pages lead from a list to tags, platforms, layers and referrers', async ()
   for (const path of ['/', '/images', '/namespaces/acme'])
     expect(await textOf(path)).toContain('acme/tools/web image v2')
   expect(await textOf('/namespaces/charts')).toContain('Deploys a store')
-  expect(await textOf('/')).toContain(`ggen-market setup helm ${site.url}`)
+  expect(await textOf('/setup?format=oci')).toContain(`ggen-market setup helm ${site.url}`)
   const tags = await textOf('/images/acme/tools/web')
   expect(tags).toContain(`docker pull ${host}/acme/tools/web:v2`)
   expect(tags).toMatch(

@@ -130,7 +130,7 @@ describe.skipIf(browserPath === undefined)('the settings of an owner who is no a
     const scope = { namespace: toNamespace('acme') }
     const other = newSigner()
     for (const { publicKey } of [site.ada, other]) await site.client.addOwner(scope, publicKey, site.ada)
-    await page.getByRole('link', { name: 'settings of acme/' }).click()
+    await page.getByRole('link', { name: 'settings of @acme' }).click()
     const title = `Remove the owner without account with the key ${other.keyId}`
     await submit(title)
     await lacks(title)

@@ -192,7 +192,8 @@ test('people read and type one spelling, and a bare name finds the only package 
   expect((await site.run('owner remove @acme helper')).code).not.toBe(0)
   await site.command('owner remove cargo:small helper')
   for (const verb of ['add', 'remove']) await site.command(`owner ${verb} npm:@acme/unborn helper`)
-  expect((await site.command('upstream reserve npm:@typed/*')).changed).toBe(true)
+  await site.command('upstream reserve npm:@typed/*')
+  expect((await site.command('upstream list')).reserved).toContain('@typed/*')
   expect((await site.command('access list helper')).accounts[0].roles).toMatchObject([{ scope: 'acme/' }])
 })
 
@@ -214,6 +215,8 @@ test('one rule covers versions and tags, and nobody falls back to the default un
   ])
   expect((await site.command('policy preview @tidy')).images.kept).toEqual({ keepLast: 1, young: 2 })
   expect((await site.run('policy remove @tidy old')).json.error.reason).toBe('CANCELLED')
+  expect((await site.run('namespace unlink tidy pypi:tidy-*')).json.error.reason).toBe('CANCELLED')
+  await site.command(`${rule} --tags pr-* --packages web,tools/* --yes`)
   await site.command('policy remove @tidy old --yes')
   await site.command('policy remove * unused')
   expect((await site.run('policy list', { json: false })).out).not.toMatch(/tidy, rule|unused/)

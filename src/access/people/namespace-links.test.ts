@@ -179,3 +179,15 @@ test('a CI job reaches a link only if its account was trusted after it', async (
   expect(['pypi:acme-a', 'crates/acme-a'].map(reaches)).toEqual([true, false])
   expect(await at.publish('crates/acme-a', 'job')).toBe('NOT_ALLOWED')
 })
+
+test('a longer link takes a package from the rule of its namespace, but does not hand it to the defaults', async () => {
+  const follows = () => at.replica.view().policies.followsDefaults(parsePackageRef('crates/acme-data-x'))
+  await at.all(
+    link('acme', 'cargo:acme-*'),
+    setRule('own', { keepLast: 100 }),
+    link('data', 'cargo:acme-data-*'),
+  )
+  expect(follows()).toBe(false)
+  await at.all(unlink('acme', 'cargo:acme-*'))
+  expect(follows()).toBe(true)
+})

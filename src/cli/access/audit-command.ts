@@ -84,7 +84,8 @@ function line({
   outcome,
   details,
 }: ShownWrite): string {
-  const who = account ?? (keyId === undefined ? 'nobody known' : `key ${keyId}`)
+  const unsigned = action === 'purge' || about?.startsWith('rule:') ? 'retention' : 'nobody known'
+  const who = account ?? (keyId === undefined ? unsigned : `key ${keyId}`)
   const what = [action, scope && displayWriteScope(action, scope), about, ...details]
     .filter((part) => part !== undefined)
     .join(' ')

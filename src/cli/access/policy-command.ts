@@ -1,15 +1,15 @@
 import { displayNamespace } from '../../access/display-name.js'
 import { checkReplaceable } from '../../access/policy-change.js'
-import type { PolicyScope } from '../../access/policy-scope.js'
 import { EVERYWHERE, formatPolicyScope } from '../../access/policy-scope.js'
 import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { NamespacePolicy, NewPolicy } from '../../client/calls/policy-calls.js'
 import { newPolicyOf, OFF, type PolicyOptions, typedPolicyScope } from '../../client/typed-policy.js'
-import { defaultsAfter, namedRulesOf } from '../../client/typed-retention.js'
+import { namedRulesOf } from '../../client/typed-retention.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { confirmDefaults } from './confirm-defaults.js'
 import { addCleanupCommand, cleanupLine, warnOfFullNames } from './policy-cleanup.js'
 import { withPolicyOptions } from './policy-options.js'
 import { addRetentionCommands, ruleLine, ruleScope, SCOPE } from './policy-retention.js'
@@ -82,26 +82,6 @@ async function set(context: CommandContext, name: string, options: PolicyOptions
 }
 
 type RemoveOptions = KeyOption & { readonly yes?: true }
-
-/** Asks if the default rules of the registry would take the place of the removed ones: they may purge more. @throws CANCELLED */
-async function confirmDefaults(
-  context: CommandContext,
-  namespace: PolicyScope,
-  isRemoved: (rule: string) => boolean,
-  yes: true | undefined,
-): Promise<void> {
-  if (yes) return
-  const { policies } = await context.withCluster((client) => client.policies.list())
-  const defaults = defaultsAfter(policies, namespace, isRemoved)
-  if (defaults.length === 0) return
-  const effect = `the default rules of the registry would hold in ${displayNamespace(namespace)}: ${defaults.join(', ')}`
-  if (await context.confirm(`${effect}. Go on?`)) return
-  throw new MarketplaceError({
-    reason: 'CANCELLED',
-    message: `nothing was changed: ${effect}`,
-    help: '`ggen-market policy list` shows them. Set another rule first, or use `policy remove --yes`',
-  })
-}
 
 async function remove(context: CommandContext, name: string, { key, yes }: RemoveOptions): Promise<void> {
   const namespace = typedPolicyScope(name)

@@ -1,14 +1,19 @@
 import { Argument, type Command, Option } from 'commander'
 import { type AddCommand, example } from '../add-command.js'
 
-/** Each script asks this program at every Tab, so it stays right after an upgrade. Without a candidate, the shell completes file names. */
+/**
+ * Each script asks this program at every Tab, so it stays right after an upgrade. Without a candidate, the shell completes file names.
+ * Those that people append to a file begin with a line break, because the file may not end with one.
+ */
 const SCRIPTS = {
-  bash: `_ggen_market() {
+  bash: `
+_ggen_market() {
   local IFS=$'\\n'
   COMPREPLY=($(ggen-market completion bash --complete -- "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null))
 }
 complete -o default -F _ggen_market ggen-market`,
-  zsh: `_ggen_market() {
+  zsh: `
+_ggen_market() {
   local -a found
   found=(\${(f)"$(ggen-market completion zsh --complete -- "\${(@)words[2,CURRENT]}" 2>/dev/null)"})
   if (( $#found )); then compadd -a found; else _files; fi

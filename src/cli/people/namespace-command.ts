@@ -12,6 +12,7 @@ import { type Namespace, toNamespace } from '../../model/package-id.js'
 import { looksLikePrefix, namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import { quoted } from '../../model/quoted.js'
 import { bareNamespace, withStar } from '../../model/typed-namespace.js'
+import { confirmDefaults } from '../access/confirm-defaults.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 
@@ -53,8 +54,9 @@ export const namespaceCommand: AddCommand = (parent, context) => {
     .description('Take a prefix out of a namespace. Its packages, reservation and restriction stay.')
     .argument('<name>', NAME)
     .argument('<prefix>', `A linked prefix, ${PREFIX}`)
+    .option('--yes', 'Do not ask if the default retention of the registry takes over')
     .addHelpText('after', example("namespace unlink acme 'pypi:shop-*'"))
-    .action((name, prefix, _, command) => unlink(context(command), name, prefix))
+    .action((name, prefix, { yes }, command) => unlink(context(command), name, prefix, yes))
   namespace
     .command('list')
     .description('List the namespaces that have linked prefixes')
@@ -145,8 +147,14 @@ function effectLines({
   return lines
 }
 
-async function unlink(context: CommandContext, name: string, text: string): Promise<void> {
+async function unlink(
+  context: CommandContext,
+  name: string,
+  text: string,
+  yes: true | undefined,
+): Promise<void> {
   const [namespace, prefix] = [parseNamespace(name), parsePrefix(text)]
+  await confirmDefaults(context, namespace, () => true, yes)
   const { changed, index } = await context.changeAccess({
     action: 'unlinkPrefix',
     scope: { namespace },

@@ -48,7 +48,7 @@ export async function previewCleanup(
   const namespace = scope === EVERYWHERE ? undefined : (scope ?? ('' as Namespace))
   for await (const { ref } of repositoriesOf(view, search, namespace)) {
     // The defaults of the registry leave a namespace that has rules of its own.
-    if (scope === EVERYWHERE && view.policies.in(ref.namespace).cleanup.length > 0) continue
+    if (scope === EVERYWHERE && !view.policies.followsDefaults(ref)) continue
     const freedBy = freedBytes(view.images.in(ref))
     for (const { rule, removals: planned } of await planCleanup(view, ref, search))
       for (const { tag, digest, manifest } of planned) {

@@ -144,10 +144,10 @@ describe('the leader', () => {
     expect(await sign(setRule('old', { versions: ['*-rc*'], tags: ['*'] }))).toBe('INVALID_ARGUMENT')
   })
 
-  test('follows the default of the registry in a namespace without a rule for images', async () => {
+  test('follows the default of the registry only in a namespace without any rule of its own', async () => {
     await apply(raise(5))
     await pushTagged('pr-1', 'pr-2')
-    await sign(setCleanup('own', { keepLast: 5 }))
+    await sign(setRule('own', { keepLast: 5 }))
     await sign(setRule('old', { keepLast: 1, tags: ['*'] }, '*'))
     await runFor(simulated, SOON_MS)
     await propose({ lastTags: ['pr-2' as ImageTag], removals: [tagged('pr-1')] })

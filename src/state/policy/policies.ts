@@ -1,6 +1,6 @@
 import { type CleanupRule, cleanupRuleOf } from '../../access/image-rules.js'
 import type { LinkSettings, NamespaceLink } from '../../access/people/namespace-links.js'
-import { linksOf, namespacesWithLink } from '../../access/people/namespace-links.js'
+import { linkOf, linksOf } from '../../access/people/namespace-links.js'
 import type { PolicyChange } from '../../access/policy-change.js'
 import {
   cleanupPartOf,
@@ -23,6 +23,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { PackageRef } from '../../model/package-id.js'
+import { namespacesOf } from '../../model/prefix-scope.js'
 import type { QuotaScope } from '../../model/quota-scope.js'
 import { keyIdOf } from '../../trust/public-key.js'
 import { proofOfSignature } from '../../trust/transparency/registry-event.js'
@@ -170,21 +171,29 @@ export function linksIn(settings: LinkSettings | undefined, scope: PolicyScope):
   return scope === EVERYWHERE ? [] : linksOf(settings, scope)
 }
 
-/** Whether the defaults of the registry hold for a package: no scope around it has a retention rule, in force or not. */
+/** Whether a scope has any rule for versions or images, in force or not. One is enough to keep all defaults of the registry away. */
+function hasRetention(policy: Policy): boolean {
+  return retentionRulesOf(policy).length + policy.cleanup.length > 0
+}
+
+/**
+ * Whether the defaults of the registry hold for a package or a repository: no scope around it has a rule. The namespaces of all linked
+ * prefixes around it count, so a new link never hands a package to the defaults.
+ */
 export function followsDefaults(
   reader: StateReader,
   settings: LinkSettings | undefined,
   ref: PackageRef,
 ): boolean {
-  return namespacesWithLink(settings, ref).every(
-    (scope) => retentionRulesOf(readPolicy(reader, scope)).length === 0,
-  )
+  const around = namespacesOf(ref)
+  const linked = around.flatMap((namespace) => linkOf(settings, { namespace })?.namespace ?? [])
+  return ![...around, ...linked].some((scope) => hasRetention(readPolicy(reader, scope)))
 }
 
 /** Returns the rules for the images of a namespace: its own, or else the defaults of the registry. */
 export function cleanupRulesIn(reader: StateReader, namespace: QuotaScope): readonly SignedCleanupRule[] {
-  const own = readPolicy(reader, namespace).cleanup
-  return own.length > 0 ? own : readPolicy(reader, EVERYWHERE).cleanup
+  const own = readPolicy(reader, namespace)
+  return hasRetention(own) ? own.cleanup : readPolicy(reader, EVERYWHERE).cleanup
 }
 
 /** After a restore, named rules wait for an admin: they may have been removed since, or be the reason for the restore. */

@@ -1,4 +1,5 @@
 import type { FormatTools } from '../../../client/format-tools.js'
+import { netrcLine } from '../../../client/netrc-line.js'
 import { formatPackageId } from '../../../model/package-id.js'
 import { FILE } from '../model/file-format.js'
 
@@ -13,8 +14,7 @@ export const FILE_TOOL_LINES: FormatTools = {
     return { curl: `-fnO ${wanted}`, wget: `--content-disposition ${wanted}` }
   },
   setupLines(url, token) {
-    const entry = `machine ${new URL(url).hostname} login token password ${token ?? 'TOKEN'}`
-    const lines = [`(umask 077; echo ${entry} >> ~/.netrc)`]
+    const lines = [netrcLine(url, token ?? 'TOKEN')]
     return { curl: lines, wget: lines }
   },
   afterLogin: (mayPublish) => ({

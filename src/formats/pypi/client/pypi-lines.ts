@@ -1,5 +1,7 @@
 // Commands for Python's tools. Those with a token do not need `ggen-market`, whose installation needs npm.
+
 import type { FormatTools } from '../../../client/format-tools.js'
+import { netrcLine } from '../../../client/netrc-line.js'
 import { versionsOf } from '../../../model/name-prefix.js'
 import type { PackageId } from '../../../model/package-id.js'
 import { PYPI } from '../model/pypi-format.js'
@@ -61,14 +63,13 @@ function installArguments(name: string, version: string | undefined, url: string
 /** Returns, for each tool, the commands that point it at the registry. The first one sets the index. */
 export function pypiSetupLines(url: string, token: string | undefined): Record<string, string[]> {
   const [index, upload] = [indexUrl(url), `${url}/pypi/`]
-  const { hostname } = new URL(url)
   const ifToken = (...lines: string[]) => (token === undefined ? [] : lines)
   const table = `[[tool.uv.index]]\nname = "${INDEX}"\nurl = "${index}"\npublish-url = "${upload}"\ndefault = true`
   return {
     pip: [
       `pip config set global.index-url ${index}`,
       // `--index-url` would replace an address that has the token.
-      ...ifToken(`(umask 077; echo machine ${hostname} login __token__ password ${token} >> ~/.netrc)`),
+      ...ifToken(netrcLine(url, token ?? '')),
     ],
     uv: [
       `grep -qsF ${index} pyproject.toml || cat >> pyproject.toml <<'END'\n\n${table}\nEND`,

@@ -1,0 +1,25 @@
+import { displayNamespace } from '../../access/display-name.js'
+import type { PolicyScope } from '../../access/policy-scope.js'
+import { defaultsAfter } from '../../client/typed-retention.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { CommandContext } from '../command-context.js'
+
+/** Asks if the default rules of the registry would take the place of the removed ones: they may purge more. @throws CANCELLED */
+export async function confirmDefaults(
+  context: CommandContext,
+  namespace: PolicyScope,
+  isRemoved: (rule: string) => boolean,
+  yes: true | undefined,
+): Promise<void> {
+  if (yes) return
+  const { policies } = await context.withCluster((client) => client.policies.list())
+  const defaults = defaultsAfter(policies, namespace, isRemoved)
+  if (defaults.length === 0) return
+  const effect = `the default rules of the registry would take over from those of ${displayNamespace(namespace)}: ${defaults.join(', ')}`
+  if (await context.confirm(`${effect}. Go on?`)) return
+  throw new MarketplaceError({
+    reason: 'CANCELLED',
+    message: `nothing was changed: ${effect}`,
+    help: '`ggen-market policy list` shows them. Set another rule first, or confirm it: `policy remove` and `namespace unlink` take --yes',
+  })
+}
