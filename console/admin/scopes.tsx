@@ -1,3 +1,4 @@
+import { displayScope } from '../../src/access/display-name.js'
 import { ACCESS_MODES, type AccessMode } from '../../src/access/mode.js'
 import type { ShownAccount, WhoAmI } from '../../src/client/calls/access-answers.js'
 import type { ShownAccessSettings } from '../../src/client/calls/people-calls.js'
@@ -113,12 +114,12 @@ function RestrictedPart({
             <Link to={`/accounts/${name}`}>{name}</Link>{' '}
             {members.length > 0 && <span class="soft">({members.map((each) => each.name).join(', ')})</span>}
           </>,
-          `${role} in ${held}`,
+          `${role} in ${displayScope(held)}`,
           <Day atMs={untilMs} />,
           <AskedChange
             id={`reader-${namespace}-${at}`}
             label="Revoke"
-            title={`Revoke the role of ${name} in ${held}`}
+            title={`Revoke the role of ${name} in ${displayScope(held)}`}
             change="withdrawRole"
             values={{ name, scope: held }}
           >

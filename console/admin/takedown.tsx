@@ -141,7 +141,7 @@ function Preview({
             maxLength={LIMITS.takedownReasonLengthMax}
           />
           <Field label={`This cannot be undone. Type ${id} to confirm`} name="confirmed" isLong required />
-          <button type="submit" class="danger" class="signs">
+          <button type="submit" class="danger signs">
             Take down
           </button>
         </ChangeForm>
