@@ -80,7 +80,7 @@ export function cleanupKeptLines({ kept }: CleanupPreview): string[] {
 }
 
 export function cleanupTotal({ tagCount, manifestCount, sizeBytes }: CleanupPreview): string {
-  if (tagCount + manifestCount === 0) return 'nothing would be removed now'
+  if (tagCount + manifestCount === 0) return 'no image would be removed now'
   const what = `${counted(tagCount, 'tag')} and ${counted(manifestCount, 'manifest')}`
   return `${what} would be removed now, ${formatBytes(sizeBytes)}`
 }

@@ -137,6 +137,6 @@ export function keptLines({ kept }: PurgePreview, words: Readonly<Record<string,
 }
 
 export function purgeTotal({ versionCount, sizeBytes }: PurgePreview): string {
-  if (versionCount === 0) return 'nothing would be purged now'
+  if (versionCount === 0) return 'no version would be purged now'
   return `${counted(versionCount, 'version')} would be purged now, ${formatBytes(sizeBytes)}`
 }

@@ -88,6 +88,7 @@ test('`access restored --log` takes away again what was taken away after the bac
     'access backups allow bob',
     `${sso} --allow hd=a --allow hd=b`,
     'sso map staff web',
+    'policy retention @legal old --keep-last 3 --yes',
     `cluster backup ${path('saved')}`,
     'team remove web bob',
     'access restrict @legal',
@@ -118,7 +119,10 @@ test('`access restored --log` takes away again what was taken away after the bac
   await restored.ready(0)
   const there = { endpoints: restored.endpoints }
   await must('login', there)
-  expect(await must(`access restored --log ${path('log.json')}`, there)).toMatchObject({ repeated: 6 })
+  expect(await must(`access restored --log ${path('log.json')}`, there)).toMatchObject({
+    repeated: 6,
+    resumedRules: [expect.stringContaining('@legal, rule old')],
+  })
   expect((await must('team list', there)).teams).toMatchObject([{ members: [{ name: 'cy' }] }])
   expect((await must('access backups', there)).holders).not.toContainEqual({ account: 'bob', why: 'allowed' })
   const { token } = await must('token create look', there)

@@ -186,6 +186,10 @@ test('people read and type one spelling, and a bare name finds the only package 
   expect((await site.run('info small')).json.error.reason).toBe('PACKAGE_NOT_FOUND')
 
   await service('helper', '@acme')
+  expect((await site.run('owner add small helper')).json.error.help).toBe('name its format: cargo:small')
+  expect((await site.run('owner add @acme/tpyo helper', { json: false })).err).toContain(
+    'no package npm:@acme/tpyo',
+  )
   expect(await text('owner add cargo:small helper')).toBe('helper is an owner of cargo:small\n')
   expect(await text('owner list cargo:small')).toContain('helper  by role in cargo:small')
   expect(await text('access list helper')).toContain('publisher in @acme')

@@ -83,6 +83,13 @@ function isOnlyImages(scope: string, { untagged }: Options): boolean {
 
 /** Reads the scope of a rule that may be only for images. @throws INVALID_NAME */
 export function ruleScope(text: string): PolicyScope {
+  const [, scope] = /^npm:(@[^/]+)/.exec(text) ?? []
+  if (scope !== undefined)
+    throw invalid(
+      'NAMESPACE',
+      `a rule cannot be for ${text} alone: it holds for all formats of its namespace`,
+      `write ${scope}, and name packages with --packages`,
+    )
   const found = IMAGE_SCOPE.exec(text)
   return typedPolicyScope(found === null ? text : (found[1] ?? EVERYWHERE))
 }

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { AccessChange } from '../../access/access-change.js'
 import { formatAccessScope } from '../../access/access-scope.js'
+import type { NamespacePolicy } from '../../client/calls/policy-calls.js'
 import { allEntries } from '../../client/pages.js'
 import { bytesToHex } from '../../model/codec.js'
 import { counted } from '../../model/count.js'
@@ -19,6 +20,8 @@ import {
 } from '../../trust/later-revocations.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { cleanupLine } from './policy-cleanup.js'
+import { ruleLine } from './policy-retention.js'
 
 /** `ggen-market access restored [--log FILE]` */
 export const addRestoredCommand: AddCommand = (parent, context) => {
@@ -26,7 +29,7 @@ export const addRestoredCommand: AddCommand = (parent, context) => {
     .command('restored')
     .summary('Confirm the tokens after a restore')
     .description(
-      'Let the tokens of a registry that was restored from a backup be used again. With the output of `access log --json` from before the restore, first repeat the revocations and takedowns since the backup.',
+      'Let the tokens of a registry that was restored from a backup be used again, and its retention rules and webhooks run again. With the output of `access log --json` from before the restore, first repeat the revocations and takedowns since the backup.',
     )
     .option('--log <file>', 'Output of `ggen-market access log --json`')
     .addHelpText('after', example('access restored --log access-log.json'))
@@ -36,7 +39,9 @@ export const addRestoredCommand: AddCommand = (parent, context) => {
 async function restored(context: CommandContext, { log }: { readonly log?: string }): Promise<void> {
   const logged = log === undefined ? [] : await changesIn(resolve(context.shell.workFolder, log))
   const { signer } = await context.signingKey(undefined, { make: false })
-  const { repeated, confirmed } = await context.withCluster(async ({ access, people }) => {
+  const { repeated, confirmed, rules } = await context.withCluster(async ({ access, people, policies }) => {
+    const rules = suspendedRules((await policies.list()).policies)
+    await confirmRules(context, rules)
     // What the backup has needs no repeating, and may have been given back since.
     const kept = logged.length === 0 ? [] : await allEntries((page) => access.changes(page))
     const known = new Set(kept.map(({ signature }) => bytesToHex(signature)))
@@ -54,7 +59,8 @@ async function restored(context: CommandContext, { log }: { readonly log?: strin
       ...hiddenPrefixes(inBackup, lost),
     ])
       if (await repeat(change)) repeated++
-    return { repeated, confirmed: (await access.change(signer, { action: 'confirmTokens' })).changed }
+    const { changed: confirmed } = await access.change(signer, { action: 'confirmTokens' })
+    return { repeated, confirmed, rules }
 
     async function withoutGains(change: AccessChange): Promise<AccessChange | undefined> {
       if (change.action === 'setSsoRule') return narrowed((await people.settings()).ssoRules, change)
@@ -76,10 +82,35 @@ async function restored(context: CommandContext, { log }: { readonly log?: strin
       }
     }
   })
-  context.output.result({ repeated, confirmed }, [
+  context.output.result({ repeated, confirmed, resumedRules: rules }, [
     `${counted(repeated, 'revocation')} repeated`,
     confirmed ? 'tokens from before the restore can be used again' : 'no token was suspended',
+    ...(rules.length === 0 ? [] : ['these retention rules run again:', ...indented(rules)]),
   ])
+}
+
+/** Returns a line for each rule that waits for this command. */
+function suspendedRules(policies: readonly NamespacePolicy[]): string[] {
+  return policies.flatMap(({ namespace, retentionRules, cleanupRules }) => [
+    ...retentionRules.flatMap(({ suspended, ...rule }) => (suspended ? ruleLine(namespace, rule) : [])),
+    ...cleanupRules.flatMap(({ suspended, ...rule }) => (suspended ? cleanupLine(namespace, rule) : [])),
+  ])
+}
+
+function indented(lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${line}`)
+}
+
+/** A wrong rule may be the reason for the restore. Scripts are not asked. @throws CANCELLED */
+async function confirmRules(context: CommandContext, rules: readonly string[]): Promise<void> {
+  if (rules.length === 0 || !context.output.interactive) return
+  for (const line of ['These retention rules will run again:', ...indented(rules)]) context.output.note(line)
+  if ((await context.confirm('Go on?')) !== false) return
+  throw new MarketplaceError({
+    reason: 'CANCELLED',
+    message: 'nothing was changed',
+    help: 'remove a wrong rule first: ggen-market policy remove NAMESPACE RULE',
+  })
 }
 
 /** @throws FILE_INVALID */

@@ -2,7 +2,6 @@ import { toolsOf } from '../../client/file-formats.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { hintAtPypi, releaseOfFile } from '../../formats/pypi/cli/release.js'
 import { hasReason, MarketplaceError, undefinedOn } from '../../model/error.js'
-import { PACKAGE_MANAGERS } from '../../model/format.js'
 import { namesImage, OCI_PREFIX, toRepository } from '../../model/image-name.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
@@ -19,7 +18,12 @@ import {
   formatHash,
   formatVersionJson,
 } from './format-version.js'
-import { isGgenPackage, parseNameAndVersion, refuseBareImage } from './package-argument.js'
+import {
+  isGgenPackage,
+  namesInOtherFormats,
+  parseNameAndVersion,
+  refuseBareImage,
+} from './package-argument.js'
 import { formatResemblance, noteResemblance } from './resemblance.js'
 
 /** Number of packages that are shown as used together with this one. */
@@ -83,20 +87,6 @@ async function infoInAnyFormat(context: CommandContext, name: string, options: I
     const help = `name its format: ${found.map((each) => `\`ggen-market info ${each}\``).join(' or ')}`
     throw new MarketplaceError({ reason: error.reason, field: error.field, message: error.message, help })
   }
-}
-
-async function namesInOtherFormats(client: MarketplaceClient, name: string): Promise<string[]> {
-  const demand = { consistency: 'stale' } as const
-  const ofPackages = PACKAGE_MANAGERS.map(async (format) => {
-    await client.get(parseNameAndVersion(`${format}:${name}`), demand)
-    return `${format}:${name}`
-  })
-  const ofImages = async () => {
-    await client.images.listTags(toRepository(name), { ...demand, limit: 1 })
-    return OCI_PREFIX + name
-  }
-  const answers = await Promise.allSettled([...ofPackages, ofImages()])
-  return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
 }
 
 async function info(context: CommandContext, name: string, options: InfoOptions): Promise<void> {

@@ -5,7 +5,7 @@ import { toAccountName } from '../../access/account-name.js'
 import { displayName, displayNamespace, displayScope } from '../../access/display-name.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { bytesToHex } from '../../model/codec.js'
-import { hasReason, MarketplaceError } from '../../model/error.js'
+import { hasReason, MarketplaceError, undefinedOn } from '../../model/error.js'
 import { isImageName } from '../../model/image-name.js'
 import type { KeyId } from '../../model/metadata.js'
 import { hasFiles } from '../../model/name-prefix.js'
@@ -21,7 +21,7 @@ import type { Signer } from '../../trust/signer.js'
 import { type AddCommand, example, type KeyOption, keyOption, staleOption } from '../add-command.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
 import { findPublicKey, isKeyId, PUBLIC_KEY } from '../public-key-argument.js'
-import { isGgenPackage } from './package-argument.js'
+import { isGgenPackage, namesInOtherFormats } from './package-argument.js'
 
 const SCOPE = 'FORMAT:NAME, or @NAMESPACE for a whole namespace'
 const HOW_TO_GET_KEY =
@@ -105,7 +105,10 @@ async function changeRole(
   const name = toAccountName(account, 'OWNER')
   const { signer } = await context.signingKey(options.key, { make: false })
   const { changed, index } = await context.withCluster(async (client) => {
-    if (action === 'grantRole') return client.access.change(signer, { action, name, role: 'owner', scope })
+    if (action === 'grantRole') {
+      await checkExists(context, client, where, scope)
+      return client.access.change(signer, { action, name, role: 'owner', scope })
+    }
     // Withdrawing takes any role, and this command is only about owners.
     const { roles } = await client.access.account(name)
     if (roles.some((each) => each.role === 'owner' && sameScope(parseAccessScope(each.scope), scope)))
@@ -121,6 +124,27 @@ async function changeRole(
   context.output.result({ scope: formatScope(scope), account: name, changed, index }, [
     `${name} ${state} of ${displayScope(scope)}${changed ? '' : ' (nothing changed)'}`,
   ])
+}
+
+/** A role can be given before the first publish, so an unknown name gets only a warning. @throws PACKAGE_NOT_FOUND if another format has it */
+async function checkExists(
+  { output }: CommandContext,
+  client: MarketplaceClient,
+  typed: string,
+  { namespace, name }: OwnerScope,
+): Promise<void> {
+  if (name === undefined || isImageName(name)) return
+  const ref = namespace === undefined ? { name } : { namespace, name }
+  if (await client.getPackage(ref).catch(undefinedOn('PACKAGE_NOT_FOUND'))) return
+  const others = /[:@]/.test(typed) ? [] : await namesInOtherFormats(client, typed)
+  if (others.length > 0)
+    throw new MarketplaceError({
+      reason: 'PACKAGE_NOT_FOUND',
+      field: 'SCOPE',
+      message: `there is no package ${displayScope(ref)}`,
+      help: `name its format: ${others.join(' or ')}`,
+    })
+  if (!output.json) output.note(`warning: there is no package ${displayScope(ref)} yet. Check the name`)
 }
 
 /** `ggen-market owner add SCOPE KEY` */
@@ -220,7 +244,7 @@ function toldOfScope({ namespace, name }: OwnerScope, error: unknown): never {
         }
       : {
           message: error.message,
-          help: `check the name; if ${name} is a namespace, write @${name}`,
+          help: `check the name; if ${name} is a namespace, write @${name}. Other formats stand before the name, as in cargo:${name}`,
         }
   throw new MarketplaceError({ reason: error.reason, field: 'SCOPE', ...told, cause: error })
 }

@@ -1,7 +1,7 @@
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { MarketplaceError } from '../../model/error.js'
-import { hasNpmName } from '../../model/format.js'
-import { OCI_PREFIX } from '../../model/image-name.js'
+import { hasNpmName, PACKAGE_MANAGERS } from '../../model/format.js'
+import { OCI_PREFIX, toRepository } from '../../model/image-name.js'
 import { prefixOf } from '../../model/name-prefix.js'
 import { type PackageId, type PackageRef, splitAtVersion, withVersionText } from '../../model/package-id.js'
 import { parseTypedPackage, storedSpelling } from '../../model/typed-namespace.js'
@@ -63,4 +63,19 @@ export async function isGgenPackage(client: MarketplaceClient, ref: PackageRef):
   // The spelling of a name is no reason to fail.
   const found = await client.getPackage(ref, { consistency: 'stale' }).catch(() => undefined)
   return !found?.versions.some(({ facts }) => facts.npm !== undefined)
+}
+
+/** Returns the packages and the repository that a name without a format may mean, each with its format. */
+export async function namesInOtherFormats(client: MarketplaceClient, name: string): Promise<string[]> {
+  const demand = { consistency: 'stale' } as const
+  const ofPackages = PACKAGE_MANAGERS.map(async (format) => {
+    await client.get(parseNameAndVersion(`${format}:${name}`), demand)
+    return `${format}:${name}`
+  })
+  const ofImages = async () => {
+    await client.images.listTags(toRepository(name), { ...demand, limit: 1 })
+    return OCI_PREFIX + name
+  }
+  const answers = await Promise.allSettled([...ofPackages, ofImages()])
+  return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
 }

@@ -35,7 +35,7 @@ export function greeting(plan: StartPlan, done: Provisioned): [Record<string, un
       : [],
     plan.isRestored
       ? [
-          'It was restored, so everybody logs in again. Tokens work again once an admin confirms them:',
+          'It was restored, so everybody logs in again. Tokens and retention rules work again once an admin confirms them:',
           ...(admin ? [] : [`  ggen-market login ${localUrl} --key FILE_OF_AN_ADMIN_KEY`]),
           '  ggen-market access restored',
           LOG_REFUSED,
