@@ -217,7 +217,7 @@ export function describeFormats(open: () => Promise<Registry>): void {
           json: false,
         })
         const listed = [1, 2, 3].filter((number) =>
-          out.includes(format.version(team, number).replace('oci:', '')),
+          out.includes(format.version(team, number).replace(/^(oci:|crates\/)/, '')),
         )
         expect(listed, out).toEqual([1])
       },
