@@ -145,9 +145,9 @@ test('the commands say who, and what a token can really do', async () => {
     return out + err
   }
   expect(await run('eve', 'info acme/web')).toMatch(/^signed by: +bob$/m)
-  expect(await run('eve', 'owner list @acme')).toContain('  team web  by role in acme/')
+  expect(await run('eve', 'owner list @acme')).toContain('  team web  by role in @acme')
   expect(await run('eve', 'owner list old/kit')).toContain(`  ada  by key ${signer('ada').keyId}`)
-  expect(await run('bob', 'whoami')).toContain('owner in acme/ (team web)')
+  expect(await run('bob', 'whoami')).toContain('owner in @acme (team web)')
   for (const command of ['whoami', 'token list'])
     expect(await run('eve', command)).toContain('reader (asked for publisher) in *')
 })
@@ -156,7 +156,7 @@ test('the page of an account shows what its tokens can really do', async () => {
   const headers = { authorization: `Bearer ${tokens.bob}` }
   const page = async (name: string) => (await fetch(`${site.url}/accounts/${name}`, { headers })).text()
   expect(await page('eve')).toContain('"Role">read (asked to publish)</td>')
-  expect(await page('bob')).toContain('"Role">publish in the whole registry</td>')
+  expect(await page('bob')).toContain('"Role">publish in @acme</td>')
 })
 
 test('refusals say who, before and after apply, and point to invitations', async () => {

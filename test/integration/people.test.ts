@@ -78,7 +78,7 @@ test('an invitation reads nothing, and of two people who accept it at two nodes 
     { reason: { message: expect.stringContaining('the invitation for bob was used') } },
   ])
   expect((await done('ada', 'access list bob')).accounts).toMatchObject([{ keys: [{}], teams: ['web'] }])
-  expect((await run('ada', 'team list', {}, false)).out).toBe('web: publisher in acme/\n  bob\n')
+  expect((await run('ada', 'team list', {}, false)).out).toBe('web: publisher in @acme\n  bob\n')
 })
 
 test('a new link replaces the earlier one, and a wrong name or team makes none', async () => {
@@ -208,9 +208,9 @@ test('team remove lists what the person keeps, and each command that it names en
   const { out } = await run('ada', 'team remove leads lee', {}, false)
   const listed = [...out.matchAll(/^ {2}(.+): ggen-market (.+)$/gm)]
   expect(listed.map(([, right]) => right)).toEqual([
-    'publisher in pay/',
-    'publisher in docs/ (team docs)',
-    'owner of slips by key',
+    'publisher in @pay',
+    'publisher in @docs (team docs)',
+    'owner of npm:slips by key',
     'the right to take backups',
   ])
   for (const [, , command = ''] of listed) await done('ada', command.replaceAll("'", ''))
