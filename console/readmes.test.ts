@@ -29,7 +29,8 @@ it('shows a readme as it was written if it takes too long to format, and formats
 it('shows a readme without pictures while its archive is being unpacked', async () => {
   await using readmes = new Readmes(program, 60_000, 1)
   const files = { sha256: 'a', page: '/a', list: () => new Promise<Listing>(() => {}) }
-  expect((await readmes.html({ ...readme('![logo](a.png)'), files })).trim()).toBe('<p>logo</p>')
+  const html = await readmes.html({ ...readme('![logo](a.png)'), files })
+  expect(html.trim()).toBe('<p><span class="soft">[picture: logo]</span></p>')
 }, 60_000)
 
 it('ends a thread that takes too much memory, refuses tasks beyond its queue, and goes on', async () => {

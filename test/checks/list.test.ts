@@ -25,11 +25,12 @@ function withScripts(commands: string): string {
 
 const COMMANDS = withScripts(CHECKS.map(({ needs, command }) => `${wrapperOf(needs)} ${command}`).join('\n'))
 
-test('checks run every make target, except the ones that run checks or remove the build', () => {
+test('checks run every make target, except those that run checks, change the clone, or do not end', () => {
   const words = [...COMMANDS.matchAll(/\bmake((?: +[\w./=-]+)+)/g)].flatMap(([, all = '']) => all.split(' '))
   const made = new Set(words.filter((word) => TARGETS.has(word)))
   for (const target of made) for (const need of TARGETS.get(target) ?? []) made.add(need)
-  expect([...TARGETS.keys()].filter((target) => !made.has(target))).toEqual(['check', 'clean'])
+  const left = [...TARGETS.keys()].filter((target) => !made.has(target))
+  expect(left).toEqual(['start', 'check', 'reference', 'clean'])
 })
 
 test('checks use every file of .ci', () => {

@@ -72,7 +72,7 @@ test('a publish is in the audit with its key, and only admins see it', async () 
   ])
   expect((await run('ada', ['access', 'audit', '--account', 'nobody'])).json.writes).toEqual([])
   expect((await run('ada', ['access', 'audit'], false)).out).toMatch(
-    / {2}ada {2}grpc {2}publish web@1.0.0 {2}ok\n/,
+    / {2}ada {2}grpc {2}publish npm:web@1.0.0 {2}ok\n/,
   )
   expect((await run('build', ['access', 'audit'])).json.error.reason).toBe('NOT_ALLOWED')
   expect((await run('ada', ['token', 'list'], false)).out).toMatch(/last used .* UTC \(grpc\)/)
