@@ -1,4 +1,5 @@
 import { FORMAT_TOOLS, toolsOf } from '../src/client/file-formats.js'
+import { installTexts } from '../src/client/format-tools.js'
 import type { ArchiveManager } from '../src/model/format.js'
 import { ARCHIVE_MANAGERS, FORMATS } from '../src/model/format.js'
 import type { IndexMetadata } from '../src/model/index-metadata.js'
@@ -28,13 +29,14 @@ export function installLines(
   isLatest: boolean,
   url: string,
 ): InstallLine[] {
-  const version = isLatest ? undefined : id.version
+  const tools = toolsOf(id)
+  if (tools !== undefined) {
+    const texts = installTexts(tools, { name: withoutPrefix(id.name), version: id.version, isLatest }, url)
+    return Object.entries(texts).map(([tool, command]) => ({ tool, command }))
+  }
   const at = isLatest ? '' : `@${id.version}`
-  const ofFiles = toolsOf(id)?.installArguments(withoutPrefix(id.name), version, url)
   const formats = [...ARCHIVE_MANAGERS.filter((each) => facts[each] !== undefined), 'ggen' as const]
-  const byTool = ofFiles
-    ? [ofFiles]
-    : formats.map((format) => COMMANDS[format](FORMATS[format].nativeName(id), at))
+  const byTool = formats.map((format) => COMMANDS[format](FORMATS[format].nativeName(id), at))
   return byTool.flatMap((each) =>
     Object.entries(each).map(([tool, rest]) => ({ tool, command: `${tool} ${rest}` })),
   )

@@ -5,8 +5,8 @@ import type {
   ShownUpstreams,
   UpstreamTrial,
 } from '../../src/client/calls/upstream-calls.js'
+import { UPSTREAM_PRESETS } from '../../src/client/upstream-presets.js'
 import { groupText, ruleText } from '../../src/client/upstream-text.js'
-import { PACKAGE_MANAGERS } from '../../src/model/format.js'
 import { UPSTREAM_PROTOCOLS } from '../../src/model/upstream-package.js'
 import { AdminFrame } from '../admin/admin-frame.js'
 import { AskedChange, ChangeForm, Checkbox, Choice, Field, FoldedChange, takenIn } from '../change-form.js'
@@ -14,7 +14,6 @@ import type { Typed } from '../forms/form.js'
 import type { FormName } from '../forms/forms.js'
 import { FormatLabel, Link, Prose } from '../parts.js'
 import { Table } from '../table.js'
-import { UPSTREAM_FORMATS } from './upstream-formats.js'
 
 const STATES = { works: 'works', unknown: 'unclear', fails: 'fails' } as const
 
@@ -31,10 +30,9 @@ export function UpstreamsPage({
   readonly trials: readonly (UpstreamTrial | undefined)[]
   readonly exception: Typed
 }) {
-  const presets = PACKAGE_MANAGERS.flatMap((protocol) => {
-    const { preset } = UPSTREAM_FORMATS[protocol]
-    return preset === undefined ? [] : [{ protocol, ...preset }]
-  }).filter((preset) => !upstreams.some(({ name, url }) => name === preset.name || url === preset.url))
+  const presets = UPSTREAM_PRESETS.filter(
+    (preset) => !upstreams.some(({ name, url }) => name === preset.name || url === preset.url),
+  )
   const { protocol, packages, versions } = exception
   const isAllowed = rules.some(
     (each) => each.demand.kind === 'allow' && each.packages === packages && each.versions === versions,

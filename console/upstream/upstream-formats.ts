@@ -1,6 +1,6 @@
 import semver from 'semver'
 import { FORMAT_TOOLS } from '../../src/client/file-formats.js'
-import type { FormatTools } from '../../src/client/format-tools.js'
+import { installTexts } from '../../src/client/format-tools.js'
 import { isOwnIndex } from '../../src/formats/cargo/gateway/index-file.js'
 import type { FileFormatId } from '../../src/model/file-formats.js'
 import { FILE_FORMAT_IDS, FILE_FORMATS } from '../../src/model/file-formats.js'
@@ -39,10 +39,8 @@ type Fields = Readonly<Record<string, unknown>>
 
 /** What pages need to know of a package manager. */
 interface UpstreamFormat {
-  /** The public registry, as docs/upstreams.md adds it. */
-  readonly preset: FormatTools['preset']
   /** Returns the command of each tool. @param at `@1.2.0`, or empty for the latest version */
-  install(name: string, at: string, url: string): Readonly<Record<string, string>>
+  install(name: string, at: string, url: string, version?: string): Readonly<Record<string, string>>
   /** @param aliases old addresses of this registry */
   declaredHere(
     facts: IndexMetadata,
@@ -61,7 +59,6 @@ const CRATES_IO_INDEXES = ['https://github.com/rust-lang/crates.io-index', 'spar
 
 export const UPSTREAM_FORMATS: Readonly<Record<PackageManager, UpstreamFormat>> = {
   npm: {
-    preset: { title: 'npmjs.org', name: 'npmjs', url: 'https://registry.npmjs.org' },
     install: (name, at) => ({
       npm: `npm install ${name}${at}`,
       ...Object.fromEntries(['pnpm', 'yarn', 'bun'].map((tool) => [tool, `${tool} add ${name}${at}`])),
@@ -104,7 +101,6 @@ export const UPSTREAM_FORMATS: Readonly<Record<PackageManager, UpstreamFormat>> 
     },
   },
   cargo: {
-    preset: { title: 'crates.io', name: 'crates-io', url: 'https://index.crates.io' },
     install: (name, at) => ({ cargo: `cargo add ${name}${at}` }),
     declaredHere: ({ cargo }, aliases) =>
       (cargo?.dependencies ?? []).map(({ requirement, registryIndex: index, ...rest }) => {
@@ -130,15 +126,12 @@ export const UPSTREAM_FORMATS: Readonly<Record<PackageManager, UpstreamFormat>> 
 /** Returns the same for a format whose versions have files. The manifests of its cached files list dependencies as `requires`. */
 function withFiles(id: FileFormatId): UpstreamFormat {
   const { nativeName, ranges, versions: scheme } = FILE_FORMATS[id]
-  const { preset, installArguments, readDependency } = FORMAT_TOOLS[id]
+  const { readDependency } = FORMAT_TOOLS[id]
   const declared = (name: string, text: string) => (readDependency ? [{ name, ...readDependency(text) }] : [])
   const rank = ({ version }: UpstreamVersion) => Number(scheme.isPrerelease(version as Version))
   return {
-    preset,
-    install(name, at, url) {
-      const byTool = Object.entries(installArguments(name, at.slice(1) || undefined, url))
-      return Object.fromEntries(byTool.map(([tool, rest]) => [tool, `${tool} ${rest}`]))
-    },
+    install: (name, at, url, version = '') =>
+      installTexts(FORMAT_TOOLS[id], { name, version, isLatest: at === '' }, url),
     declaredHere: (_, __, metadata) =>
       metadata.flatMap((each) => declared(nativeName(each), each.originalRequirement ?? '')),
     declaredThere: ({ requires }) =>

@@ -28,6 +28,7 @@ export function UpstreamFrame({
     of.name,
     shown === latest ? '' : `@${shown.version}`,
     useSite().url,
+    shown.version,
   )
   // An upstream can put anything into a version, and this goes into a shell. A tool reads a name such as `-g` as a flag.
   const isPlain = /^[\w.+-]+$/.test(shown.version) && !of.name.startsWith('-')

@@ -51,6 +51,15 @@ export interface RetentionRule extends RetentionConditions {
   readonly rule: string
 }
 
+/** The built-in rule for the builds of snapshots. Apply uses it, so it may change only with a new cluster version. */
+export const SNAPSHOT_RETENTION: RetentionRule = {
+  ...NO_CONDITIONS,
+  rule: 'snapshots',
+  versions: ['*-SNAPSHOT'],
+  keepLast: 5,
+  olderThanDays: 30,
+}
+
 /** A retention rule as it is set. With `tags`, it is stored together with a cleanup rule of the same name. */
 export interface TaggedRetentionRule extends RetentionRule {
   /** The tags of images that it covers too. `*` stands for any text, and `!` excludes. Absent or empty: none. */

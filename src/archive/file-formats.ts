@@ -1,3 +1,4 @@
+import { inspectMavenFile } from '../formats/maven/archive/maven-file.js'
 import { inspectDistribution } from '../formats/pypi/archive/distribution.js'
 import { defined } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
@@ -10,7 +11,7 @@ import { quoted } from '../model/quoted.js'
 import type { InspectedFile, StoredFile } from './stored-file.js'
 
 /** Reads and checks a file. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED */
-type Inspector = (name: string, file: StoredFile) => Promise<InspectedFile>
+type Inspector = (name: string, file: StoredFile, id: PackageId) => Promise<InspectedFile>
 
 type WithManifest = {
   [Id in FileFormatId]: (typeof FILE_FORMATS)[Id]['identifiedBy'] extends 'manifest' ? Id : never
@@ -19,12 +20,13 @@ type WithManifest = {
 /** How the files of each format with manifests are read. */
 const INSPECTORS: Readonly<Record<WithManifest, Inspector>> = {
   pypi: inspectDistribution,
+  maven: inspectMavenFile,
 }
 
 /** Reads and checks a file for a package whose versions have files. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED */
 export async function inspectFile(id: PackageId, name: string, file: StoredFile): Promise<InspectedFile> {
   const format = defined(fileFormatOf(id.name), 'the format of a package with files')
-  if (format.identifiedBy === 'manifest') return INSPECTORS[format.id as WithManifest](name, file)
+  if (format.identifiedBy === 'manifest') return INSPECTORS[format.id as WithManifest](name, file, id)
   const expected = contentFileName(id)
   if (name === expected)
     return { metadata: contentMetadata(id), readme: undefined, identity: CONTENT_IDENTITY, pypi: undefined }

@@ -1,8 +1,8 @@
 import satisfiesLicenses from 'spdx-satisfies'
-import { VAGUE_LICENSE } from '../formats/pypi/archive/license.js'
 import { MarketplaceError } from '../model/error.js'
 import { quietly } from '../model/quietly.js'
 import { quoted } from '../model/quoted.js'
+import { VAGUE_LICENSE } from './license-names.js'
 
 /** Takes an SPDX identifier, or a family such as `BSD`: many packages say no more. @throws INVALID_ARGUMENT */
 export function checkLicenseId(license: string, field: string): void {

@@ -40,4 +40,6 @@ export interface InspectedFile extends Pick<AddedFile, 'identity' | 'pypi'> {
   /** That of the version, if this file is its first. */
   readonly metadata: PackageMetadata
   readonly readme: Uint8Array | undefined
+  /** Whether its license is that of another package. Whoever publishes it looks that up, and states it. */
+  readonly inheritsLicense?: boolean
 }

@@ -17,4 +17,6 @@ export interface FormatPublisher {
 export const PUBLISHERS: Readonly<Record<FileFormatId, FormatPublisher>> = {
   pypi: PYPI_PUBLISHER,
   file: FILE_PUBLISHER,
+  // Its build tools deploy over HTTP.
+  maven: { publish: async () => false },
 }

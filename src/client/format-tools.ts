@@ -4,6 +4,13 @@ import type { FileHead } from '../model/release-file.js'
 /** The CI services whose jobs can publish without a stored secret. */
 export type CiService = 'github' | 'gitlab'
 
+/** A public registry that can be added as an upstream by its name. */
+export interface Preset {
+  readonly title: string
+  readonly name: string
+  readonly url: string
+}
+
 /** What the command line and the web UI tell people about a format whose versions have files. */
 export interface FormatTools {
   /** What people call the format, such as `Python`. */
@@ -13,7 +20,9 @@ export interface FormatTools {
    * @param version undefined for the latest one
    * @param url of the gateway
    */
-  installArguments(name: string, version: string | undefined, url: string): Record<string, string>
+  installArguments?(name: string, version: string | undefined, url: string): Record<string, string>
+  /** In place of those, for tools without such a command: returns, by tool, the lines for its build file. */
+  snippets?(name: string, version: string): Record<string, string>
   /** Returns, by tool, the commands that point it at the registry. The first one needs no token. */
   setupLines(url: string, token: string | undefined): Record<string, string[]>
   /** Returns, by tool, the commands that follow `ggen-market login` and lead to a first package. */
@@ -22,8 +31,7 @@ export interface FormatTools {
   advice(id: PackageId, isNamed: boolean): string[]
   /** The YAML of the steps that publish in a CI job, as in docs/trusted-publishing.md. */
   readonly ciSteps: Readonly<Record<CiService, (url: string) => string>>
-  /** The public registry that the web UI offers as an upstream. */
-  readonly preset?: { readonly title: string; readonly name: string; readonly url: string }
+  readonly presets?: readonly Preset[]
   /** Splits what a manifest says after the name of a dependency. Absent: the format has no dependencies. */
   readDependency?(text: string): { requirement: string; notes: string[]; elsewhere?: string }
   /** Absent: the web UI does not look into its files. */
@@ -36,4 +44,20 @@ export interface FormatTools {
     /** Returns the file of another version to compare one with. */
     counterpartOf<File extends FileHead>(file: File, others: readonly File[]): File | undefined
   }
+}
+
+/** Returns, by tool, the command or the lines that add a version to a project. */
+export function installTexts(
+  { installArguments, snippets }: FormatTools,
+  {
+    name,
+    version,
+    isLatest,
+  }: { readonly name: string; readonly version: string; readonly isLatest: boolean },
+  url: string,
+): Record<string, string> {
+  const commands = Object.entries(installArguments?.(name, isLatest ? undefined : version, url) ?? {})
+  return (
+    snippets?.(name, version) ?? Object.fromEntries(commands.map(([tool, rest]) => [tool, `${tool} ${rest}`]))
+  )
 }

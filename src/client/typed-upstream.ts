@@ -26,7 +26,7 @@ import {
   type PackageManager,
 } from '../model/format.js'
 import { isImageName, OCI_PREFIX } from '../model/image-name.js'
-import { hasSlashes, prefixOf } from '../model/name-prefix.js'
+import { hasGroups, hasSlashes, prefixOf } from '../model/name-prefix.js'
 import { normalPattern } from '../model/prefix-scope.js'
 import { toListChoice } from '../model/summary.js'
 import { typedNamespace, withStar } from '../model/typed-namespace.js'
@@ -181,7 +181,7 @@ const WITH_OWN_FLAG: readonly string[] = UPSTREAM_PROTOCOLS.slice(0, UPSTREAM_PR
 /** With `--oci`, `acme/*` stands for `oci:acme/*`. */
 function patternOf(protocol: UpstreamProtocol, text: string): NamePattern {
   const prefix = fileFormatNamed(protocol)?.prefix ?? ''
-  const lacksPrefix = hasSlashes(prefix) && text !== '*' && !text.startsWith(prefix)
+  const lacksPrefix = (hasSlashes(prefix) || hasGroups(prefix)) && text !== '*' && !text.startsWith(prefix)
   if (lacksPrefix) return parsePatternArgument(prefix + text, '--packages')
   const isBare = protocol === 'oci' && !/^(\*$|@|oci:)/.test(text)
   return parsePatternArgument(isBare ? OCI_PREFIX + text : text, '--packages')

@@ -31,6 +31,15 @@ export function setStatus(reply: FastifyReply, status: number, { reason, details
     reply.header('retry-after', Math.max(RETRY_SECONDS, Math.ceil(askedMs / 1000)))
 }
 
+/** Proxies read the head of an answer into a buffer of 4 KiB. */
+const STATUS_TEXT_LENGTH_MAX = 1_000
+
+/** Puts a reason into the status line, for clients that print nothing else. HTTP/2 has no such line. */
+export function setStatusText({ request, raw }: FastifyReply, text: string): void {
+  if (request.raw.httpVersionMajor === 1)
+    raw.statusMessage = text.replace(/[^ -~]+/g, '?').slice(0, STATUS_TEXT_LENGTH_MAX)
+}
+
 /** Returns what to tell a client. The log has what it need not know. */
 export function refusalOf(error: unknown, request: FastifyRequest, logger: Logger): MarketplaceError {
   const given = error instanceof MarketplaceError ? error : frameworkError(error, request, logger)

@@ -47,7 +47,13 @@ export interface FileFormatRules<
   By extends Identification = Identification,
 > extends Pick<
     PackageManagerFormat<Ecosystem>,
-    'noun' | 'canonicalName' | 'upstreamNames' | 'authorization' | 'versionsIn'
+    | 'noun'
+    | 'canonicalName'
+    | 'upstreamNames'
+    | 'namesInRequest'
+    | 'triesAllUpstreams'
+    | 'authorization'
+    | 'versionsIn'
   > {
   /** Stands before each stored name, with a colon: `pypi:requests`. */
   readonly id: string
@@ -59,11 +65,15 @@ export interface FileFormatRules<
   normalize(name: string, field: string): string
   /** Ends each part of a name. A scope covers the names that begin with up to three parts: `pypi:acme-*`. */
   readonly scopeSeparator: string
+  /** Set if a name is a group and an artifact, with this between them. Only the parts of the group make scopes. */
+  readonly groupEnd?: string
   /** Whether names that differ only in case, or in `_` and `-`, are two packages. */
   readonly keepsCase: boolean
   readonly versions: VersionScheme
   readonly ranges: RangeScheme
   readonly identifiedBy: By
+  /** Set if only one file of a version has its metadata. That may come after other files, or never (`pending-version.ts`). */
+  isManifest?(file: string, version: string): boolean
   readonly dependencies?: DependencyRules
   readonly advisories?: AdvisoryRules<Ecosystem>
   readonly files: NonNullable<PackageManagerFormat<Ecosystem>['files']>

@@ -1,10 +1,12 @@
 import { FILE } from '../formats/file/model/file-format.js'
+import { MAVEN } from '../formats/maven/model/maven-format.js'
 import { PYPI } from '../formats/pypi/model/pypi-format.js'
 
 /** The formats whose versions have files, by their ids. Positions are stored, so a new one goes last. */
 export const FILE_FORMATS = {
   pypi: PYPI,
   file: FILE,
+  maven: MAVEN,
 } as const
 
 export type FileFormatId = keyof typeof FILE_FORMATS

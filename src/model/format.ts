@@ -56,6 +56,10 @@ export interface PackageManagerFormat<OsvEcosystem extends string = Ecosystem> e
   readonly hasTags: boolean
   /** The names that its registries can have. They become parts of URLs, so they must not lead anywhere else. */
   readonly upstreamNames: RegExp
+  /** Returns all names that an upstream learns from a request for a document. Default: only the name itself. */
+  namesInRequest?(nativeName: string): string[]
+  /** Whether all upstreams with equally long patterns for a name are asked in order, without being in a group. */
+  readonly triesAllUpstreams?: true
   /** Returns the `Authorization` header with which its tools send a token. */
   authorization(token: string): string
   /** Lists the versions in the document that its registries have for a package. */

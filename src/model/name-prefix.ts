@@ -51,3 +51,22 @@ export function isPath({ name }: { readonly name: string }): boolean {
 export function hasSlashes(text: string): boolean {
   return fileFormatOf(text)?.scopeSeparator === '/'
 }
+
+/** Whether a text begins with a format whose names have a group. */
+export function hasGroups(text: string): boolean {
+  return fileFormatOf(text)?.groupEnd !== undefined
+}
+
+/** Ends the group of a name as its other parts end, so that the name begins like its scope: `FORMAT:com.acme.:web`. Other texts stay. */
+export function withClosedGroup(text: string): string {
+  const { prefix = '', groupEnd, scopeSeparator = '' } = fileFormatOf(text) ?? {}
+  const at = groupEnd === undefined ? -1 : text.indexOf(groupEnd, prefix.length)
+  if (at < 0 || text[at - 1] === scopeSeparator) return text
+  return text.slice(0, at) + scopeSeparator + text.slice(at)
+}
+
+/** The reverse of {@link withClosedGroup}. */
+export function withOpenGroup(text: string): string {
+  const { groupEnd, scopeSeparator } = fileFormatOf(text) ?? {}
+  return groupEnd === undefined ? text : text.replace(scopeSeparator + groupEnd, groupEnd)
+}

@@ -3,7 +3,14 @@ import { extended } from './extended.js'
 import type { FileFormat } from './file-format.js'
 import { isImageName, OCI_PREFIX, repositoryInScope, repositoryName } from './image-name.js'
 import { LIMITS } from './limit.js'
-import { fileFormatOf, hasSlashes, normalPrefixedName, prefixOf, versionsOf } from './name-prefix.js'
+import {
+  fileFormatOf,
+  hasSlashes,
+  normalPrefixedName,
+  prefixOf,
+  versionsOf,
+  withClosedGroup,
+} from './name-prefix.js'
 import { quoted } from './quoted.js'
 import type { Version } from './version.js'
 
@@ -189,9 +196,9 @@ export function formatPackageId(id: PackageId): string {
   return `${packageKey(id)}@${id.version}`
 }
 
-/** Returns the form in which names are compared: lower case, and `-` instead of `_`. For images, those two differ. Some formats keep their names as they are. */
+/** Returns the form in which names are compared: lower case, and `-` instead of `_`. For images, those two differ. Some formats keep their spelling. */
 export function foldName(text: string): string {
-  if (fileFormatOf(text)?.keepsCase) return text
+  if (fileFormatOf(text)?.keepsCase) return withClosedGroup(text)
   const lower = text.toLowerCase()
   // Every key of the state has a folded name, and few names have an underscore: the search costs a fifth of replacing.
   return lower.includes('_') && !isImageName(lower) ? lower.replaceAll('_', '-') : lower

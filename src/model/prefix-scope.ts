@@ -7,8 +7,9 @@ import {
   isCratePrefix,
 } from '../formats/cargo/model/crate-prefix.js'
 import { MarketplaceError } from './error.js'
+import type { FileFormat } from './file-format.js'
 import { LIMITS } from './limit.js'
-import { fileFormatOf, normalPrefixedName, prefixOf } from './name-prefix.js'
+import { fileFormatOf, normalPrefixedName, prefixOf, withClosedGroup, withoutPrefix } from './name-prefix.js'
 import {
   formatUnder,
   type Namespace,
@@ -40,10 +41,17 @@ export function namespacesOf({ namespace, name }: Place): readonly (Namespace | 
   const text = namespace ?? name ?? ''
   const format = fileFormatOf(text)
   if (format !== undefined)
-    return [...prefixesOf(text, format.scopeSeparator), `${format.prefix}*` as Namespace]
+    return [...prefixesOf(scopedPart(format, text), format.scopeSeparator), `${format.prefix}*` as Namespace]
   if (isCratePrefix(text)) return [...prefixesOf(text, '-'), CRATES_NAMESPACE]
   if (isCrate(namespace, name)) return [...prefixesOf(foldedCrate(name), '-'), CRATES_NAMESPACE]
   return [namespace as Namespace | undefined]
+}
+
+/** Returns the beginning of a name that makes its scopes: its group, if it has one. */
+function scopedPart({ prefix, groupEnd }: FileFormat, text: string): string {
+  const closed = withClosedGroup(text)
+  const end = groupEnd === undefined ? -1 : closed.indexOf(groupEnd, prefix.length)
+  return end < 0 ? closed : closed.slice(0, end)
 }
 
 /** Returns the prefixes that end with a separator of a name, the longest first. */
@@ -76,9 +84,15 @@ export function looksLikePrefix(text: string, rule: NamespaceRule = toNamespace)
 
 /** Returns the normal form of a name with a format, which may end in a star. Undefined for other texts. */
 export function normalPattern(text: string): string | undefined {
-  // With a letter in place of the star, a pattern is a name.
-  const name = quietly(() => normalPrefixedName(text.replace(/\*$/, 'x'), 'name'))
-  return name && (text.endsWith('*') ? `${name.slice(0, -1)}*` : name)
+  const rest = restOfName(text)
+  const name = quietly(() => normalPrefixedName(text.replace(/\*$/, rest), 'name'))
+  return name && (text.endsWith('*') ? `${name.slice(0, -rest.length)}*` : name)
+}
+
+/** Returns a text that makes a name of a pattern, in place of its star. */
+export function restOfName(pattern: string): string {
+  const groupEnd = fileFormatOf(pattern)?.groupEnd
+  return groupEnd === undefined || withoutPrefix(pattern).includes(groupEnd) ? 'x' : `x${groupEnd}x`
 }
 
 /** Checks a namespace, or a prefix, which comes back in its normal form. @throws INVALID_NAME */
@@ -105,7 +119,7 @@ function invalidPrefix(
   prefix: string,
   scopeSeparator: string,
 ): MarketplaceError {
-  const separator = scopeSeparator === '-' ? 'a hyphen' : scopeSeparator
+  const separator = { '-': 'a hyphen', '.': 'a dot' }[scopeSeparator] ?? scopeSeparator
   return new MarketplaceError({
     reason: 'INVALID_NAME',
     field,

@@ -86,8 +86,8 @@ export function highestFirst<T extends { readonly version: string }>(
     .map(({ each }) => each)
 }
 
-/** In semver, and in the normal form of PEP 440. */
-const PRERELEASE = /^[^+]*(-|a|b|rc|dev)/
+/** In semver, in the normal form of PEP 440, and as Maven's versions usually say it. Flavors such as `-jre` are releases. */
+const PRERELEASE = /^[^+]*(-(?!jre$)|(?<!Fin)a|b|rc|dev|\.(M|RC|CR)\d)/
 
 /** Returns the version that a new project gets, or else the best one to show. @param versions the highest first */
 export function latestOf<T extends UpstreamVersion>(versions: readonly T[]): T | undefined {

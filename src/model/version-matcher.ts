@@ -1,6 +1,6 @@
 import { MarketplaceError } from './error.js'
 import type { Dependency } from './metadata.js'
-import { fileFormatOf, hasFiles } from './name-prefix.js'
+import { fileFormatOf, hasFiles, versionsOf } from './name-prefix.js'
 import type { PackageRef } from './package-id.js'
 import { quietly } from './quietly.js'
 import { quoted } from './quoted.js'
@@ -45,5 +45,9 @@ export function requirementOf(dependency: Dependency): string {
 
 /** Tells which versions a dependency admits. A requirement that nobody can read may mean any. */
 export function admittedBy(dependency: Dependency, available?: readonly Version[]): VersionMatcher {
-  return quietly(() => versionMatcher(dependency, requirementOf(dependency), { available })) ?? (() => true)
+  const requirement = requirementOf(dependency)
+  const admits = quietly(() => versionMatcher(dependency, requirement, { available })) ?? (() => true)
+  const { snapshotOf } = versionsOf(dependency)
+  // A snapshot stands for its newest build, so an older one is needed only by its own name.
+  return (version) => (snapshotOf?.(version) === undefined ? admits(version) : version === requirement)
 }

@@ -110,6 +110,8 @@ export interface VersionScheme {
   identity(this: void, version: Version): string
   compare(this: void, a: Version, b: Version): number
   isPrerelease(this: void, version: Version): boolean
+  /** Returns the snapshot that a version is a build of, if it is one. Absent: the format has no snapshots. */
+  snapshotOf?(this: void, version: Version): string | undefined
 }
 
 export const SEMVER: VersionScheme = {

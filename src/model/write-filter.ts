@@ -1,5 +1,6 @@
 import { isCratePrefix } from '../formats/cargo/model/crate-prefix.js'
 import { namesImage } from './image-name.js'
+import { withClosedGroup } from './name-prefix.js'
 import { foldName, splitAtVersion } from './package-id.js'
 import { keyStartOf, normalPattern } from './prefix-scope.js'
 import { canonicalScope } from './typed-namespace.js'
@@ -60,8 +61,9 @@ export function matchesWrite(
   if (isCratePrefix(scope) && scope.endsWith('*'))
     return write.scope === scope || plain(write.scope ?? '').startsWith(keyStartOf(scope))
   const pattern = normalPattern(scope)
-  if (pattern?.endsWith('*')) return write.scope?.startsWith(pattern.slice(0, -1)) === true
-  const wanted = pattern ?? plain(canonicalScope(scope))
+  if (pattern?.endsWith('*'))
+    return withClosedGroup(write.scope ?? '').startsWith(withClosedGroup(pattern).slice(0, -1))
+  const wanted = plain(pattern ?? canonicalScope(scope))
   const found = plain(`${write.scope ?? ''}${NAMESPACE_ACTIONS.includes(write.action) ? '/' : ''}`)
   return wanted.endsWith('/') ? found.startsWith(wanted) : [found, splitAtVersion(found).ref].includes(wanted)
 }

@@ -1,5 +1,5 @@
 import { OCI_PREFIX } from '../model/image-name.js'
-import { normalPrefixedName, prefixOf } from '../model/name-prefix.js'
+import { normalPrefixedName, prefixOf, withClosedGroup, withOpenGroup } from '../model/name-prefix.js'
 import type { PackageKey } from '../model/package-id.js'
 import { isPrefixScope, keyStartOf } from '../model/prefix-scope.js'
 import { quietly } from '../model/quietly.js'
@@ -29,13 +29,15 @@ const PREFIXES = new Map([...INDEX_NAMESPACES].map(([prefix, namespace]) => [nam
 function indexKey(key: string): PackageKey {
   const prefix = prefixOf(key)
   return (
-    prefix ? `${INDEX_NAMESPACES.get(prefix)}/${key.slice(prefix.length)}` : (imageIndexKey(key) ?? key)
+    prefix
+      ? `${INDEX_NAMESPACES.get(prefix)}/${withClosedGroup(key).slice(prefix.length)}`
+      : (imageIndexKey(key) ?? key)
   ) as PackageKey
 }
 
 function storedKey(key: PackageKey): PackageKey {
   const prefix = PREFIXES.get(key.slice(0, key.indexOf('/')))
-  return prefix ? ((prefix + nameOf(key)) as PackageKey) : (imageStoredKey(key) ?? key)
+  return prefix ? (withOpenGroup(prefix + nameOf(key)) as PackageKey) : (imageStoredKey(key) ?? key)
 }
 
 function indexDocument(document: SearchDocument): SearchDocument {

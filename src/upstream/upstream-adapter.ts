@@ -40,6 +40,26 @@ export interface CachedContents {
   ): Promise<Partial<Pick<CachedVersion, 'license' | 'manifest'>>>
   /** Returns the metadata file; undefined if there is none, or not the one that the manifest announces. */
   copyOut?(name: string, file: StoredFile, manifest?: string): Promise<Uint8Array | undefined>
+  /** Set if the license of a file is in other files. Rules for licenses then hold for downloads, and hide nothing in lists. */
+  readonly licenseBeside?: {
+    /** Whether a file needs no license. */
+    isExempt(file: string): boolean
+    /** @param fetch returns undefined for a file that no upstream has */
+    find(of: FileId, fetch: (id: FileId) => Promise<StoredFile | undefined>): Promise<string | undefined>
+  }
+}
+
+type FileId = Pick<CachedVersion, 'name' | 'version'>
+
+/** How an adapter asks for the parts of a document. */
+export interface DocumentRequests {
+  readonly upstream: ReachedUpstream
+  /** @param path follows the address of the upstream @returns undefined if that has nothing there */
+  get<T>(
+    path: string,
+    headers: UpstreamRequest['headers'],
+    read: (response: UpstreamResponse) => Promise<T>,
+  ): Promise<T | undefined>
 }
 
 /** How the registries of one format are asked. */
@@ -57,6 +77,11 @@ export interface UpstreamAdapter {
     name: string,
     nowMs: number,
   ): ReadDocument | undefined
+  /**
+   * For registries whose documents list versions, and no files: makes the document of a package, or of the file `NAME/VERSION`.
+   * @returns undefined if the registry lacks it
+   */
+  lookUp?(name: string, requests: DocumentRequests): Promise<ReadDocument | undefined>
   /** Whether its lists can mark a version as yanked. */
   readonly listsYanked: boolean
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */

@@ -7,8 +7,8 @@ import type { Clock } from '../runtime/clock.js'
 import type { SideThread } from '../runtime/side-thread.js'
 import { type DocumentLibrary, documentText } from './document-text.js'
 import type { Supply } from './group-documents.js'
-import type { DocumentFunctions } from './upstream-adapter.js'
-import { UPSTREAM_ADAPTERS } from './upstream-adapters.js'
+import type { DocumentFunctions, DocumentRequests } from './upstream-adapter.js'
+import { looksUpFiles, UPSTREAM_ADAPTERS } from './upstream-adapters.js'
 import type { UpstreamResponse as HttpResponse } from './upstream-client.js'
 import { type ReachedUpstream, readBody, type UpstreamClient } from './upstream-client.js'
 import type { MergedPart, ReadDocument } from './upstream-document.js'
@@ -119,7 +119,9 @@ export class UpstreamDocuments {
     const { client, clock } = this.parts
     const key = keyOf(upstream, name)
     const known = this.#known.get(key)
-    const freshMs = known?.outcome.kind === 'absent' ? DOCUMENT_LIMITS.absentMs : DOCUMENT_LIMITS.freshMs
+    // Builds ask for many files that do not exist, and upstreams count those requests too.
+    const isBrieflyKnown = known?.outcome.kind === 'absent' && !looksUpFiles(upstream.protocol)
+    const freshMs = isBrieflyKnown ? DOCUMENT_LIMITS.absentMs : DOCUMENT_LIMITS.freshMs
     if (options.isNew !== true && known !== undefined && clock.monotonicMs() - known.askedMs < freshMs)
       return known.outcome
     const stale = known?.outcome.kind === 'document' ? known.outcome : undefined
@@ -236,37 +238,44 @@ export class UpstreamDocuments {
     canUseStale: boolean,
   ): Promise<Omit<Known, 'askedMs'>> {
     const adapter = UPSTREAM_ADAPTERS[upstream.protocol]
-    const { pathOf, deniesMissing } = adapter
     const headers = {
       'accept-encoding': 'gzip, br',
       ...adapter.headers,
       ...(before?.etag !== undefined && { 'if-none-match': before.etag }),
     }
     const retryWithinMs = canUseStale ? DOCUMENT_LIMITS.refreshRetryMs : undefined
-    const request = { url: `${upstream.url}/${pathOf(name)}`, headers, retryWithinMs }
+    if (adapter.lookUp !== undefined) return this.#lookUp(upstream, name, before, retryWithinMs)
+    const request = { url: `${upstream.url}/${adapter.pathOf(name)}`, headers, retryWithinMs }
     return this.parts.client.get(upstream, request, async (response) => {
       const { status, headers } = response
       if (status === 304 && before !== undefined) return before
-      // Cargo registries may also say so with 410 and 451.
-      if (status === 404 || status === 410 || status === 451)
-        return { outcome: { kind: 'absent', isDoubtful: status === 404 && upstream.token !== undefined } }
-      // With a token, or for a package that was there before, it is more likely a refusal.
-      if (
-        status === 403 &&
-        deniesMissing &&
-        upstream.token === undefined &&
-        before?.outcome.kind !== 'document'
-      )
-        return { outcome: { kind: 'absent', isDoubtful: true } }
+      const absence = absenceIn(status, upstream, before)
+      if (absence !== undefined) return { outcome: absence }
       const fromHead = adapter.readHead?.(response, name, this.parts.clock.wallMs())
       const document = fromHead ?? (await this.#readBody(upstream, name, response))
-      // A package that was taken back as a whole still has a document, without versions.
-      const outcome: Known['outcome'] =
-        document.versions.length === 0
-          ? { kind: 'absent', ...(document.status && { status: document.status }) }
-          : { kind: 'document', ...document }
+      const outcome = outcomeOf(document)
       return { outcome, etag: typeof headers.etag === 'string' ? headers.etag : undefined }
     })
+  }
+
+  async #lookUp(
+    upstream: ReachedUpstream,
+    name: string,
+    before: Known | undefined,
+    retryWithinMs: number | undefined,
+  ): Promise<Omit<Known, 'askedMs'>> {
+    let absence: Known['outcome'] | undefined
+    const get: DocumentRequests['get'] = (path, headers, read) =>
+      this.parts.client.get(
+        upstream,
+        { url: `${upstream.url}/${path}`, headers, retryWithinMs },
+        async (response) => {
+          absence = absenceIn(response.status, upstream, before)
+          return absence === undefined ? read(response) : undefined
+        },
+      )
+    const document = await UPSTREAM_ADAPTERS[upstream.protocol].lookUp?.(name, { upstream, get })
+    return { outcome: document === undefined ? (absence ?? { kind: 'absent' }) : outcomeOf(document) }
   }
 
   /** @throws UPSTREAM_FAILED */
@@ -300,6 +309,27 @@ export class UpstreamDocuments {
     this.#cargoSettings.set(upstream.url, { ...settings, askedMs })
     return settings
   }
+}
+
+/** Returns undefined unless a status says that an upstream lacks what was asked for. */
+function absenceIn(
+  status: number,
+  { protocol, token }: ReachedUpstream,
+  before: Known | undefined,
+): Known['outcome'] | undefined {
+  // Cargo registries may also say so with 410 and 451.
+  if (status === 404 || status === 410 || status === 451)
+    return { kind: 'absent', isDoubtful: status === 404 && token !== undefined }
+  // With a token, or for a package that was there before, it is more likely a refusal.
+  const isRefusal = token !== undefined || before?.outcome.kind === 'document'
+  const isMissing = status === 403 && UPSTREAM_ADAPTERS[protocol].deniesMissing && !isRefusal
+  return isMissing ? { kind: 'absent', isDoubtful: true } : undefined
+}
+
+/** A package that was taken back as a whole still has a document, without versions. */
+function outcomeOf(document: ReadDocument): Known['outcome'] {
+  if (document.versions.length > 0) return { kind: 'document', ...document }
+  return { kind: 'absent', ...(document.status && { status: document.status }) }
 }
 
 /** Two upstreams at one address may have tokens for different packages. */

@@ -1,7 +1,7 @@
 import { CARGO_PREFIX, isCratePrefix } from '../../formats/cargo/model/crate-prefix.js'
 import { FORMATS, type PackageManager } from '../../model/format.js'
 import { OCI_PREFIX } from '../../model/image-name.js'
-import { hasSlashes, prefixOf } from '../../model/name-prefix.js'
+import { hasSlashes, prefixOf, withClosedGroup } from '../../model/name-prefix.js'
 import { foldName } from '../../model/package-id.js'
 import { normalPattern } from '../../model/prefix-scope.js'
 import { withoutLibrary } from '../../model/upstream-image.js'
@@ -63,7 +63,8 @@ function formOf(protocol: UpstreamProtocol, text: string): string {
     return foldName(
       isCratePrefix(text) && isCratePrefix(`${protocol}:`) ? text.slice(CARGO_PREFIX.length) : text,
     )
-  return FORMATS[protocol].canonicalName(text.startsWith(prefix) ? text.slice(prefix.length) : text)
+  const name = FORMATS[protocol].canonicalName(text.startsWith(prefix) ? text.slice(prefix.length) : text)
+  return withClosedGroup(prefix + name).slice(prefix.length)
 }
 
 function matches(pattern: string, name: string): boolean {
@@ -111,7 +112,7 @@ export function routeFor<T extends Upstream, Protocol extends UpstreamProtocol>(
   const best = upstreamFor(upstreams, of.protocol, of.name)
   if (best === undefined) return { upstreams: [], isMerged: false }
   const group = groups.find(({ members }) => members.includes(best.upstream))
-  if (group === undefined) return { upstreams: [best], isMerged: false }
+  if (group === undefined) return { upstreams: withEquals(best, upstreams, of), isMerged: false }
   const members = group.members
     .flatMap((member) => upstreams.find(({ upstream }) => upstream === member) ?? [])
     .filter((each): each is T & Upstream<Protocol> => patternLength(each, of) >= 0)
@@ -119,6 +120,12 @@ export function routeFor<T extends Upstream, Protocol extends UpstreamProtocol>(
     return { upstreams: members, isMerged: true }
   const first = members.findIndex((each) => patternLength(each, of) === patternLength(best, of))
   return { upstreams: members.slice(first), isMerged: false }
+}
+
+/** Returns an upstream without a group, and in some formats those whose pattern for the name is as long. */
+function withEquals<T extends Upstream>(best: T, upstreams: readonly Upstream[], of: Named): T[] {
+  if (of.protocol === 'oci' || !FORMATS[of.protocol].triesAllUpstreams) return [best]
+  return upstreams.filter((each): each is T => patternLength(each, of) === patternLength(best, of))
 }
 
 /** Returns the length of an upstream's longest pattern that covers a name; -1 if none does. */

@@ -1,8 +1,8 @@
 import { CARGO_PREFIX } from '../../formats/cargo/model/crate-prefix.js'
 import { MarketplaceError } from '../../model/error.js'
-import { hasSlashes, normalPrefixedName } from '../../model/name-prefix.js'
+import { hasGroups, hasSlashes, normalPrefixedName } from '../../model/name-prefix.js'
 import { formatUnder, type NamespaceRule, toFirstNamespace } from '../../model/package-id.js'
-import { isForCrates, normalPattern } from '../../model/prefix-scope.js'
+import { isForCrates, normalPattern, restOfName } from '../../model/prefix-scope.js'
 import { quoted } from '../../model/quoted.js'
 import type { UpstreamProtocol } from '../../model/upstream-package.js'
 
@@ -94,9 +94,10 @@ export function toNamePattern(text: string, field = 'packages'): NamePattern {
 export function toUpstreamPattern(text: string, field: string, rule?: NamespaceRule): NamePattern {
   if (rule !== toFirstNamespace && IMAGE_PATTERN.test(text)) return text as NamePattern
   const format = formatUnder(rule, text)
-  if (format !== undefined && hasSlashes(text)) {
+  if (format !== undefined && (hasSlashes(text) || hasGroups(text))) {
     // The refusal of a name says what is wrong with it.
-    return (normalPattern(text) ?? normalPrefixedName(text.replace(/\*$/, 'x'), field)) as NamePattern
+    return (normalPattern(text) ??
+      normalPrefixedName(text.replace(/\*$/, restOfName(text)), field)) as NamePattern
   }
   const ofFormat = isForCrates(text, rule) ? CARGO_PREFIX : format?.prefix
   const prefix = text.includes('@') ? '' : (ofFormat ?? '')

@@ -1,9 +1,12 @@
+import type { Upstream } from '../../access/upstream/upstream.js'
 import { type NamePattern, toUpstreamName } from '../../access/upstream/upstream.js'
 import type { ShownUpstream, UpstreamTrial } from '../../client/calls/upstream-calls.js'
 import { parsePatternArgument, readUpstream, type UpstreamOptions } from '../../client/typed-upstream.js'
+import { UPSTREAM_PRESETS } from '../../client/upstream-presets.js'
 import { groupText, ruleLine } from '../../client/upstream-text.js'
 import { MarketplaceError } from '../../model/error.js'
 import { FORMATS } from '../../model/format.js'
+import { quoted } from '../../model/quoted.js'
 import { UPSTREAM_PROTOCOLS } from '../../model/upstream-package.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -34,7 +37,10 @@ export const upstreamCommand: AddCommand = (parent, context) => {
       'Add an upstream registry to proxy and cache, or change it, and try its address. It is asked for packages that this registry does not have, except for reserved names. A change replaces all its settings, also the token.',
     )
     .argument('<name>', 'Its name in this registry, such as npmjs')
-    .argument('<url>', 'Its address, such as https://registry.npmjs.org or https://index.crates.io')
+    .argument(
+      '[url]',
+      `Its address. These names need none: ${UPSTREAM_PRESETS.map(({ name }) => name).join(', ')}`,
+    )
     .addOption(formatOption(UPSTREAM_PROTOCOLS))
     .option('--cargo', 'It has crates; the address is that of its sparse index')
     .option('--pypi', 'It has Python packages; the address is that of its simple index')
@@ -56,6 +62,7 @@ export const upstreamCommand: AddCommand = (parent, context) => {
         'upstream add npmjs https://registry.npmjs.org',
         'upstream add crates-io https://index.crates.io --format cargo',
         'upstream add pypi https://pypi.org/simple --format pypi',
+        'upstream add central',
         'upstream add hub https://docker.io --format oci',
       ),
     )
@@ -97,8 +104,25 @@ interface AddOptions extends UpstreamOptions {
   readonly user?: string
 }
 
-async function add(context: CommandContext, name: string, given: string, options: AddOptions): Promise<void> {
-  const settings = readUpstream(name, given, options)
+/** @throws INVALID_ARGUMENT */
+function readPreset(name: string, options: AddOptions): Upstream {
+  const preset = UPSTREAM_PRESETS.find((each) => each.name === name)
+  if (preset !== undefined) return readUpstream(name, preset.url, { format: preset.protocol, ...options })
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'URL',
+    message: `the address of ${quoted(name)} is missing`,
+    help: `add it after the name. Only these need none: ${UPSTREAM_PRESETS.map((each) => each.name).join(', ')}`,
+  })
+}
+
+async function add(
+  context: CommandContext,
+  name: string,
+  given: string | undefined,
+  options: AddOptions,
+): Promise<void> {
+  const settings = given === undefined ? readPreset(name, options) : readUpstream(name, given, options)
   const { protocol } = settings
   const token = await readUpstreamToken(options)
   const { signer } = await context.signingKey(undefined, { make: false })

@@ -11,6 +11,7 @@ import { containerOf, releaseIdentity, type UpstreamVersionId } from '../../mode
 import { Semaphore } from '../../runtime/semaphore.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import type { Signer } from '../../trust/signer.js'
+import { looksUpFiles } from '../../upstream/upstream-adapters.js'
 import { type AddCommand, example } from '../add-command.js'
 import { integrityOf } from '../audit/lock-hashes.js'
 import {
@@ -218,6 +219,12 @@ async function filesOf(
   id: UpstreamVersionId,
   wheels: string | undefined,
 ): Promise<string[]> {
+  if (looksUpFiles(id.protocol))
+    throw new MarketplaceError({
+      reason: 'UNSUPPORTED',
+      message: 'its upstream does not list its files, and a lock file lacks parents and BOMs',
+      help: 'build once through this registry, with an empty local cache',
+    })
   const found = await upstreams.find(id.protocol, id.name)
   const listed = found === undefined ? [] : [...offeredIn(found, id.protocol), ...found.withdrawn]
   const cached = found?.kept.map(({ version }) => version) ?? []

@@ -2,6 +2,8 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { parse, TomlError } from 'smol-toml'
+import { XmlProblem } from '../../archive/xml-tree.js'
+import { GRADLE_LOCK_NAMES, isGradleLock, readGradleLock } from '../../formats/maven/cli/gradle-lock.js'
 import { readNpmLock } from '../../formats/npm/archive/npm-lock.js'
 import { isPypiLock, NAMED_PYLOCK, PYPI_LOCK_NAMES, readPypiLock } from '../../formats/pypi/cli/pypi-lock.js'
 import { LOCK_NAME, type LockedPackage, readLockAt } from '../../install/lock-file.js'
@@ -10,6 +12,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { decodeFileText } from '../../model/file-text.js'
 import { FORMATS, upstreamNameOf } from '../../model/format.js'
 import { quietly } from '../../model/quietly.js'
+import { BOM_NAMES, isCycloneDx, readCycloneDx } from './cyclonedx.js'
 import { integrityOf } from './lock-hashes.js'
 
 /** A version that a project uses, by the name that its ecosystem gives to the package. */
@@ -38,18 +41,20 @@ interface LockReader {
   read(path: string, text: string): ProjectLock | Promise<ProjectLock>
 }
 
-/** By format, for those that have lock files. */
+/** By format, for those that have lock files. A bill of materials can have packages of all. */
 const LOCKS: Readonly<Record<string, LockReader>> = {
   ggen: { names: [LOCK_NAME], recognizes: () => true, read: ofOwnLock },
   npm: { names: ['npm-shrinkwrap.json', 'package-lock.json'], recognizes: isNpmLock, read: ofNpmLock },
   cargo: { names: ['Cargo.lock'], recognizes: (_, text) => !isJson(text), read: ofCargoLock },
   pypi: { names: PYPI_LOCK_NAMES, recognizes: (_, text) => isPypiLock(text), read: ofPypiLock },
+  maven: { names: GRADLE_LOCK_NAMES, recognizes: (_, text) => isGradleLock(text), read: ofGradleLock },
+  cyclonedx: { names: BOM_NAMES, recognizes: (_, text) => isCycloneDx(text), read: ofBom },
 }
 
 /** In one folder, the first one counts: npm too prefers its shrinkwrap. */
 const NAMES = Object.values(LOCKS).flatMap(({ names }) => names)
 
-const NO_LOCK = 'it is no lock of npm, cargo, Python or ggen-market'
+const NO_LOCK = 'it is no lock of npm, cargo, Python, Gradle or ggen-market, and no CycloneDX file'
 
 /** Locks of other tools, each with the command of that tool that asks this registry. */
 const COMMANDS: Readonly<Record<string, string>> = {
@@ -136,6 +141,21 @@ function ofPypiLock(path: string, text: string): ProjectLock {
   const lock = readPypiLock(tomlOf(path, text))
   if (lock === undefined) throw unreadable(path, NO_LOCK)
   return { path, own: [], ...lock }
+}
+
+function ofGradleLock(path: string, text: string): ProjectLock {
+  const used = readGradleLock(text)
+  if (used === undefined) throw unreadable(path, 'a line is not GROUP:ARTIFACT:VERSION')
+  return { path, own: [], used, leftOut: 0 }
+}
+
+function ofBom(path: string, text: string): ProjectLock {
+  try {
+    return { path, own: [], ...readCycloneDx(text) }
+  } catch (cause) {
+    if (!(cause instanceof SyntaxError || cause instanceof XmlProblem)) throw cause
+    throw unreadable(path, cause.message, cause)
+  }
 }
 
 function jsonOf(path: string, text: string): object {

@@ -40,7 +40,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     .summary('Move packages or images in from another registry')
     .description(
       [
-        'Move packages in from another npm, cargo or Python registry: archives, tags, times, deprecations, yanks and owners.',
+        'Move packages in from another registry for npm, cargo, Python or Maven: archives, tags, times, deprecations, yanks and owners.',
         'With --format oci, it moves images and charts, with their tags and referrers.',
         '',
         'Archives keep their bytes, so lock files stay valid. Run it again to continue, or to fetch what is new.',
@@ -49,7 +49,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     )
     .argument(
       '<url>',
-      'Address of the npm registry, of the index of a cargo registry (sparse+https://…), or of a Python index',
+      'Address of the npm registry, of the index of a cargo registry (sparse+https://…), of a Python index or of a Maven repository, which can be a folder',
     )
     .argument('[names...]', 'Packages to move (default: all that the registry lists)')
     .addOption(keyOption())
@@ -62,7 +62,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     .option('--oci', 'The same as --format oci')
     .option(
       '--token-file <file>',
-      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc). For Python and images, also USER:PASSWORD',
+      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc). For Python, Maven and images, also USER:PASSWORD',
     )
     .option(
       '--owner <name=account>',
@@ -77,6 +77,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
         'import registry https://npm.example.org @acme/web --owner jane.doe=jane',
         'import registry sparse+https://crates.example.org/index/ --token-file token.txt',
         'import registry https://pypi.example.org/simple/ --format pypi',
+        'import registry https://nexus.example.org/repository/releases --format maven',
         'import registry https://images.example.org acme/web --format oci',
       )}\n\nThe exit code is 0 if everything that the other registry has is here.`,
     )

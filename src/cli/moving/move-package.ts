@@ -52,7 +52,7 @@ export async function movePackage(move: Move, name: string): Promise<void> {
       for (const file of lacking ?? (missing.has(version) ? [undefined] : []))
         await attempt(move, { package: name, version, ...(file && { file: file.name }) }, async () => {
           await (file
-            ? moveFile(move, source.server, file, rank)
+            ? moveFile(move, source, { ...there.ref, version }, file, rank)
             : moveVersion(move, source.server, there, each, rank))
           hasMoved = true
         })

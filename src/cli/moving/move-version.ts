@@ -1,21 +1,24 @@
+import { createHash } from 'node:crypto'
 import { createReadStream, createWriteStream } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
+import { inspectFile } from '../../archive/file-formats.js'
 import { inspectArchive, readmeOf } from '../../archive/inspect.js'
 import { toMetadata } from '../../archive/manifest.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
-import { readDistribution } from '../../formats/pypi/cli/distribution-file.js'
 import { MarketplaceError } from '../../model/error.js'
 import { ARCHIVE_MANAGERS } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
+import type { PackageId } from '../../model/package-id.js'
 import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { versionIdentity } from '../../model/version.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import type { Signer } from '../../trust/signer.js'
 import { download, type RemoteFile } from '../../upstream/download.js'
-import type { SourceFile, SourcePackage, SourceVersion } from './source.js'
+import { readVersionFile } from '../packages/version-file.js'
+import type { Source, SourceFile, SourcePackage, SourceVersion } from './source.js'
 import { type SourceServer, SourceTrouble, withinLimit } from './source-server.js'
 
 /** Whose registry packages go to, and who signs them. */
@@ -57,16 +60,23 @@ export async function moveVersion(
   })
 }
 
-/** Does the same for one file of a version. The check of the file ensures that it is of the version in its name. */
+/** Does the same for one file of a version. The check of the file ensures that it is of that version. */
 export function moveFile(
   { client, signer }: Destination,
-  server: SourceServer,
-  file: SourceFile,
+  source: Source,
+  id: PackageId,
+  { name, ...place }: SourceFile,
   importRank: number,
 ): Promise<void> {
-  return withArchive(server, file, LIMITS.largeBlobBytesMax, async (path) => {
-    const { metadata, readme, content } = await readDistribution(path, file.name)
-    await client.addFile({ metadata, readme, signers: [signer], importRank }, file.name, content)
+  return withArchive(source.server, { name, ...place }, LIMITS.largeBlobBytesMax, async (path) => {
+    const { metadata, readme, content } = await readVersionFile(path, name, async (file) => {
+      const inspected = await inspectFile(id, name, file)
+      const license = inspected.inheritsLicense ? await source.inheritedLicense?.(file) : undefined
+      return license === undefined
+        ? inspected
+        : { ...inspected, metadata: { ...inspected.metadata, license } }
+    })
+    await client.addFile({ metadata, readme, signers: [signer], importRank }, name, content)
   })
 }
 
@@ -78,6 +88,10 @@ async function withArchive(
   bytesMax: number,
   use: (path: string) => Promise<void>,
 ): Promise<void> {
+  if (archive.path !== undefined) {
+    await checkHash(archive.path, archive)
+    return use(archive.path)
+  }
   const folder = await mkdtemp(join(tmpdir(), 'ggen-market-import-'))
   try {
     const path = join(folder, 'archive')
@@ -86,6 +100,20 @@ async function withArchive(
   } finally {
     await rm(folder, { recursive: true, force: true })
   }
+}
+
+/** @throws SourceTrouble; the system's errors for the file */
+async function checkHash(path: string, { hash }: Archive): Promise<void> {
+  if (hash === undefined) return
+  const hasher = createHash(hash.algorithm)
+  for await (const chunk of createReadStream(path)) hasher.update(chunk)
+  const found = hasher.digest()
+  if (found.toString('hex') !== hash.digest)
+    throw otherBytes(
+      path,
+      `${hash.algorithm} ${hash.digest}`,
+      `${hash.algorithm}-${found.toString('base64')}`,
+    )
 }
 
 /** Writes the archive to a file. @throws SourceTrouble; the system's errors for the file */
@@ -98,7 +126,7 @@ async function fetchArchive(
   const file: RemoteFile = {
     ...server.file(archiveUrl),
     hash: hash && { algorithm: hash.algorithm, value: Buffer.from(hash.digest, 'hex').toString('base64') },
-    isGzip: !/\.(whl|zip)$/.test(name),
+    isGzip: name === '' || name.endsWith('gz'),
     mismatch: (found) => otherBytes(archiveUrl, `${hash?.algorithm} ${hash?.digest}`, found),
   }
   try {

@@ -8,6 +8,16 @@ const PUBLIC_NAMES: Readonly<Partial<Record<PackageManager, readonly string[]>>>
   npm: ['debug', 'ms', 'semver', 'chalk', 'lodash', 'react', 'typescript', 'tslib', 'glob', 'minimatch'],
   cargo: ['serde', 'syn', 'quote', 'proc-macro2', 'libc', 'cfg-if', 'log', 'rand', 'itoa', 'memchr'],
   pypi: ['pip', 'setuptools', 'wheel', 'packaging', 'requests', 'urllib3', 'idna', 'certifi', 'six', 'numpy'],
+  maven: [
+    'junit:junit',
+    'org.slf4j:slf4j-api',
+    'commons-io:commons-io',
+    'com.google.guava:guava',
+    'org.ow2.asm:asm',
+    'org.apache:apache',
+    'org.apache.commons:commons-lang3',
+    'org.codehaus.plexus:plexus-utils',
+  ],
 }
 /** A team may keep patched copies of a few. */
 const PUBLIC_NAMES_MAX = 3

@@ -1,7 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { isAbsolute, join, resolve } from 'node:path'
 import { CargoSource } from '../../formats/cargo/cli/cargo-source.js'
+import { MavenSource } from '../../formats/maven/cli/maven-source.js'
+import { folderTree, serverTree } from '../../formats/maven/cli/repository-tree.js'
 import { NpmSource } from '../../formats/npm/cli/npm-source.js'
 import { readNpmrc } from '../../formats/npm/cli/npmrc.js'
 import { OciSource } from '../../formats/oci/cli/oci-source.js'
@@ -24,9 +26,16 @@ const SOURCES = {
   cargo: async (_, base, token) => new CargoSource(new SourceServer('cargo', base, { token })),
   pypi: async (_, base, token) =>
     new PypiSource(new SourceServer('pypi', base, { token: token && withLogin(token) })),
+  maven: async (_, base, token) => {
+    const server = new SourceServer('maven', base, { token: token && withLogin(token) })
+    return new MavenSource(server, isAbsolute(base) ? folderTree(base) : serverTree(server))
+  },
 } satisfies Partial<
   Record<PackageManager, (shell: Shell, base: string, token: string | undefined) => Promise<Source>>
 >
+
+/** The formats whose repositories can be a folder on this machine. */
+const IN_FOLDERS: readonly SourceFormat[] = ['maven']
 
 export type SourceFormat = keyof typeof SOURCES
 export const SOURCE_FORMATS = Object.keys(SOURCES) as readonly SourceFormat[]
@@ -42,7 +51,9 @@ export async function openSource(
   options: SourceOptions,
   format: SourceFormat = address.startsWith('sparse+') ? 'cargo' : 'npm',
 ): Promise<Source> {
-  return SOURCES[format](shell, baseOf(address), await givenToken(shell, options.tokenFile))
+  const isFolder = IN_FOLDERS.includes(format) && !address.includes('://')
+  const base = isFolder ? resolve(shell.workFolder, address) : baseOf(address)
+  return SOURCES[format](shell, base, await givenToken(shell, options.tokenFile))
 }
 
 /** As {@link openSource}, for a registry of images. */

@@ -105,14 +105,22 @@ export class SourceServer<Protocol extends UpstreamProtocol = PackageManager> im
   }
 
   /** @throws SourceTrouble */
-  document(url: string, headers: UpstreamRequest['headers'] = {}): Promise<SourceDocument> {
+  async document(url: string, headers: UpstreamRequest['headers'] = {}): Promise<SourceDocument> {
+    const { bytes, contentType, url: last } = await this.bytes(url, headers)
+    return { text: bytes.toString('utf8'), contentType, url: last }
+  }
+
+  /** As {@link document}, for a text that states its own encoding. @throws SourceTrouble */
+  bytes(url: string, headers: UpstreamRequest['headers'] = {}) {
     const request = { url, headers: { accept: '*/*', 'accept-encoding': 'gzip', ...headers } }
     return this.#get(request, async (answer) => {
       const body = isEncoded(answer) ? decoded(answer.body, url) : answer.body
       const chunks: Uint8Array[] = []
       for await (const chunk of withinLimit(body, url, DOCUMENT_BYTES_MAX)) chunks.push(chunk)
       const contentType = String(answer.headers['content-type'] ?? '')
-      return { text: Buffer.concat(chunks).toString('utf8'), contentType, url: answer.url }
+      const bytes = Buffer.concat(chunks)
+      const modifiedAtMs = Date.parse(String(answer.headers['last-modified'])) || undefined
+      return { bytes, modifiedAtMs, contentType, url: answer.url }
     })
   }
 
@@ -193,7 +201,7 @@ function refusedBySource(url: string, status: number): SourceTrouble {
   return new SourceTrouble({
     reason: isMissing ? 'PACKAGE_NOT_FOUND' : 'UNREACHABLE',
     message,
-    help: 'check the address of the registry and the name',
+    help: 'check the name, and the address of the registry. That of another ggen-market ends with its format, such as /npm/',
   })
 }
 

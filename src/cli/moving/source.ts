@@ -1,3 +1,4 @@
+import type { StoredFile } from '../../archive/stored-file.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageManager } from '../../model/format.js'
 import type { PackageRef } from '../../model/package-id.js'
@@ -13,10 +14,12 @@ export interface SourceHash {
   readonly digest: string
 }
 
-/** A wheel or a source archive. */
+/** One of the files of a version. */
 export interface SourceFile {
   readonly name: string
   readonly archiveUrl: string
+  /** Set if the source is a folder on this machine. */
+  readonly path?: string
   /** Undefined if the source names none. */
   readonly hash: { readonly algorithm: string; readonly digest: string } | undefined
 }
@@ -79,6 +82,8 @@ export interface Source {
   refOf(name: string): PackageRef
   /** @throws INVALID_NAME */
   read(name: string): Promise<SourcePackage>
+  /** Looks up the license of a file that inherits it. */
+  inheritedLicense?(file: StoredFile): Promise<string | undefined>
 }
 
 /** Reads each entry, and collects those that the rules of this registry refuse. */

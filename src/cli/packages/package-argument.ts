@@ -2,14 +2,15 @@ import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { MarketplaceError } from '../../model/error.js'
 import { hasNpmName, PACKAGE_MANAGERS } from '../../model/format.js'
 import { OCI_PREFIX, toRepository } from '../../model/image-name.js'
-import { prefixOf } from '../../model/name-prefix.js'
+import { hasGroups, prefixOf } from '../../model/name-prefix.js'
 import { type PackageId, type PackageRef, splitAtVersion, withVersionText } from '../../model/package-id.js'
 import { parseTypedPackage, storedSpelling } from '../../model/typed-namespace.js'
 import type { Version } from '../../model/version.js'
 
 /** Splits `NAME@REST`. After a name such as `pypi:requests`, the rest may follow as for pip: `==2.0` gives `2.0`, and `<2` stays. */
 export function splitArgument(typed: string): { ref: string; rest?: string } {
-  const text = storedSpelling(typed)
+  // Build tools write the version after a colon too.
+  const text = hasGroups(typed) ? typed.replace(/^([^:@]*:[^:@]*:[^:@]*):/, '$1@') : storedSpelling(typed)
   const [, ref = '', rest = ''] = /^([^@=<>~!]+)((?:[=~!]=|[<>]).*)$/.exec(text) ?? []
   if (prefixOf(ref) === undefined) return splitAtVersion(text)
   return { ref: ref.trim(), rest: rest.replace(/^==(?=[^=*,]*$)/, '') }

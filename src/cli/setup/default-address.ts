@@ -65,7 +65,7 @@ function asUnknown(error: unknown): undefined {
 }
 
 /** An address as `setup` writes it. The group is the address of the gateway. */
-const WRITTEN = /^(?:sparse\+)?(https?:\/\/[\w.:/[\]~%-]+)\/(?:npm|cargo\/index|pypi(?:\/simple)?)\/?$/
+const WRITTEN = /^(?:sparse\+)?(https?:\/\/[\w.:/[\]~%-]+)\/(?:npm|maven|cargo\/index|pypi(?:\/simple)?)\/?$/
 
 /**
  * Returns a warning if the default address is probably not the one that the user means. Call it before the files change.

@@ -46,11 +46,11 @@ const FOR_TOKEN = 'for TOKEN, use what `ggen-market token create --role publishe
 export const setupCommand: AddCommand = (parent, context) => {
   parent
     .command('setup')
-    .summary('Point npm, cargo, pip, docker or another tool at a registry')
+    .summary('Point npm, cargo, pip, Maven, docker or another tool at a registry')
     .description(
-      'Point npm, pnpm, yarn, bun, cargo, pip, uv, poetry, pdm or twine at a registry, in this project.\n\n' +
+      'Point npm, pnpm, yarn, bun, cargo, pip, uv, poetry, pdm, twine, Maven, Gradle or sbt at a registry, in this project.\n\n' +
         'The address goes into a file of the project, which you can commit. A token goes into your own file.\n\n' +
-        'pip and twine have no such file, so they are set up for your user. With --ca, pip, poetry and twine trust that CA.\n\n' +
+        'pip, twine, Maven, Gradle and sbt are set up for your user. With --ca, pip, poetry and twine trust that CA.\n\n' +
         'docker, podman and helm are logged in for your user, through their credential helper if they have one.\n\n' +
         'Afterwards it asks the tool which registry it will use, and names any setting that wins.\n\n' +
         'yarn1 is yarn 1. If the project has its lock file, yarn means the same.',
@@ -77,6 +77,7 @@ export const setupCommand: AddCommand = (parent, context) => {
         'setup cargo --print',
         'setup uv',
         'setup pip --check',
+        'setup maven',
         'setup docker',
       ),
     )
@@ -366,7 +367,7 @@ function print(context: CommandContext, tool: Tool, files: ToolFiles, token = 'T
 function gatewayUrl(given: string): string {
   try {
     const url = readPublicUrl(given.replace(/^sparse\+/, ''))
-    return url.replace(/\/(npm|cargo|cargo\/index|pypi|pypi\/simple|v2)$/, '')
+    return url.replace(/\/(npm|cargo|cargo\/index|pypi|pypi\/simple|maven|v2)$/, '')
   } catch (error) {
     if (!(error instanceof Refusal)) throw error
     const meant = `http://${given}`

@@ -1,4 +1,5 @@
 import { cargoFiles } from '../../formats/cargo/cli/cargo-files.js'
+import { MAVEN_TOOLS } from '../../formats/maven/cli/maven-files.js'
 import { npmFiles, npmWorkspaceMembers, yarnFiles } from '../../formats/npm/cli/npm-files.js'
 import { PYPI_TOOLS, uvWorkspaceMembers } from '../../formats/pypi/cli/pypi-files.js'
 import { defined } from '../../model/assert.js'
@@ -19,6 +20,9 @@ export const TOOLS = [
   'poetry',
   'pdm',
   'twine',
+  'maven',
+  'gradle',
+  'sbt',
 ] as const
 export type Tool = (typeof TOOLS)[number]
 
@@ -95,6 +99,14 @@ const SETUP_TABLE = {
     manifest: 'pyproject.toml',
     workspaceMembers: uvWorkspaceMembers,
     files: (place, tool) => PYPI_TOOLS[tool as keyof typeof PYPI_TOOLS](place),
+  },
+  maven: {
+    tools: ['maven', 'gradle', 'sbt'],
+    sharing: ['maven', 'gradle', 'sbt'],
+    // Their settings are the user's, so it does not matter where the project begins.
+    manifest: 'pom.xml',
+    workspaceMembers: () => undefined,
+    files: (place, tool) => MAVEN_TOOLS[tool as keyof typeof MAVEN_TOOLS](place),
   },
 } satisfies Partial<Record<PackageManager, FormatSetup>>
 

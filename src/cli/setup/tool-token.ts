@@ -52,6 +52,8 @@ export async function findToolToken(
         'no cluster is configured: run `ggen-market login URL` or set GGEN_MARKET_ENDPOINTS, and repeat this',
       )
     )
+  const build = await context.signInBuild()
+  if (build !== undefined) return { text: build.token, origin: 'the token of this CI job' }
   const me = await context.withCluster(async ({ access }) => {
     const me = await access.whoAmI()
     return { ...me, keys: me.account === undefined ? [] : (await access.account(me.account)).keys }

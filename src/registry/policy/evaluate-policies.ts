@@ -5,6 +5,7 @@ import { MarketplaceError } from '../../model/error.js'
 import type { IndexMetadata } from '../../model/index-metadata.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import { checkMetadata } from '../../model/metadata-rules.js'
+import { lacksMetadata, PENDING_KIND } from '../../model/pending-version.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { FileHead } from '../../model/release-file.js'
 import type { SignedVersion } from '../../model/signed-write.js'
@@ -152,10 +153,13 @@ async function readRules(
   const { id } = metadata
   const isThere = view.has(id, file)
   const { settings } = view.accessFacts().book
+  // Rules evaluate the file that has the metadata. Another one counts only if it would begin a version that clients get.
+  const isBare = file !== undefined && lacksMetadata(id, file.name)
   const policies =
-    isThere && !again
+    (isThere && !again) || (isBare && view.has(id, undefined))
       ? []
       : ([EVERYWHERE, ...namespacesWithLink(settings, id)] as const).map((scope) => view.policies.in(scope))
+  const isPending = isBare && metadata.kind === PENDING_KIND
   const isNewPackage = view.package(id) === undefined
   // Of two ages, the longer one includes the other.
   const [oldest] = policies
@@ -168,7 +172,9 @@ async function readRules(
     rulesIndex: view.policies.rulesIndex,
     isThere,
     admins: settings?.admins ?? [],
-    broken: policies.flatMap((policy) => brokenRules(policy, metadata, isNewPackage)),
+    broken: policies
+      .flatMap((policy) => brokenRules(policy, metadata, isNewPackage))
+      .filter(({ rule }) => !isPending || rule === 'names'),
     ages: wanted && {
       ...oldest,
       ...(await findYoung(view.visibleTo(visibility), wanted, oldest.days, nowMs)),

@@ -21,7 +21,7 @@ export interface PurgeSearch {
   /** Whose rules they are. */
   readonly scope: PolicyScope
   /** A version goes if one of them purges it. */
-  readonly rules: readonly (RetentionRule & Pick<SignedRule, 'setIndex'>)[]
+  readonly rules: readonly (RetentionRule & Pick<SignedRule, 'setIndex' | 'isBuiltIn'>)[]
   /** Log time, or the clock of this node: log time stands still while nobody writes. */
   readonly nowMs: number
   readonly work: Pick<LongWork, 'step'>
@@ -61,10 +61,10 @@ export async function* outdatedPackages(
 function holdsFor(
   view: StateView,
   scope: PolicyScope,
-  rule: Pick<SignedRule, 'setIndex'>,
+  rule: Pick<SignedRule, 'setIndex' | 'isBuiltIn'>,
   ref: PackageRef,
 ): boolean {
-  if (scope === EVERYWHERE) return view.policies.followsDefaults(ref)
+  if (scope === EVERYWHERE || rule.isBuiltIn) return view.policies.followsDefaults(ref)
   return retentionReaches(view.accessFacts().book, scope, rule, ref)
 }
 

@@ -6,6 +6,7 @@ import type { ReplicatedState } from '../../node/replicated-state.js'
 import { pause } from '../../runtime/clock.js'
 import { LeaderTask } from '../../runtime/leader-task.js'
 import type { Runtime } from '../../runtime/runtime.js'
+import { SNAPSHOT_RULE, SNAPSHOT_SCOPES } from '../../state/policy/snapshot-rule.js'
 import { LongWork } from '../long-work.js'
 import { outdatedPackages, type PurgeSearch, purgeableVersions } from './purge-search.js'
 
@@ -58,7 +59,11 @@ export class Purger implements AsyncDisposable {
     const found = await (async () => {
       // Stale is enough: apply checks the policy again, and the next look sees a new one.
       await using view = await state.view({ consistency: 'stale' })
-      return await view.policies.retention()
+      const builtIn = view.policies.isSuspended(SNAPSHOT_RULE) ? [] : SNAPSHOT_SCOPES
+      return [
+        ...(await view.policies.retention()),
+        ...builtIn.map((scope) => ({ scope, rules: [SNAPSHOT_RULE] })),
+      ]
     })()
     const policies = JSON.stringify(found)
     if (this.#done?.policies === policies && atMs - this.#done.atMs < ROUND_MS) return

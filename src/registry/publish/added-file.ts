@@ -40,7 +40,11 @@ export async function storeFile(
           },
         }
   const { identity, pypi, ...inside } = await inspectFile(metadata.id, name, stored)
-  checkSame(name, inside.metadata, metadata)
+  checkSame(
+    name,
+    inside.inheritsLicense ? { ...inside.metadata, license: metadata.license } : inside.metadata,
+    metadata,
+  )
   if (content !== undefined) await context.uploads.check(options.caller, sizeBytes)
   const blobs = await Promise.all([
     uploaded ?? context.blobs.write(once(content as Uint8Array), { digest, sizeBytes }),

@@ -216,8 +216,9 @@ function positionOf(view: StateView, id: WantedLeaf): number {
       help: `\`ggen-market info ${formatPackageId(id)}\` lists its files`,
     })
   const position = view.tree.positionOf(file?.addedIndex ?? version.publishedIndex)
-  // The leaf of a first file follows that of its publish.
-  if (position !== undefined) return file?.addedIndex === version.publishedIndex ? position + 1 : position
+  // The leaf of a first file follows that of its publish. So does that of a manifest, which publishes the version again.
+  const publishes = [version.publishedIndex, view.storedFiles(id)[0]?.addedIndex]
+  if (position !== undefined) return file && publishes.includes(file.addedIndex) ? position + 1 : position
   throw new MarketplaceError({
     reason: 'UNSUPPORTED',
     message: `${formatPackageId(id)} is not in the transparency log yet`,

@@ -153,7 +153,7 @@ function byLength(one: Named, other: Named): number {
 function after(pageToken: string) {
   const all = ranges.allUpstreamVersions()
   if (pageToken === '') return all
-  const [format, name = ''] = pageToken.split(':')
+  const [, format, name = ''] = /^([^:]*):(.*)$/s.exec(pageToken) ?? []
   const protocol = UPSTREAM_PROTOCOLS.find((each) => each === format)
   if (protocol !== undefined && isName(protocol, name))
     return { ...all, from: ranges.upstreamVersions({ protocol, name }).to }

@@ -31,7 +31,7 @@ export function describeVersions(
   const stored = new Map(kept.map((each) => [each.version, each]))
   const described = [...new Set([...offered.keys(), ...stored.keys()])].map((version): UpstreamVersion => {
     const [there, here] = [offered.get(version), stored.get(version)]
-    const publishedAtMs = there?.publishedAtMs ?? here?.publishedAtMs
+    const publishedAtMs = there?.publishedAtMs || (here?.publishedAtMs ?? there?.publishedAtMs)
     const facts = {
       version,
       publishedAtMs,

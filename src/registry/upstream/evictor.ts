@@ -10,7 +10,7 @@ import { LeaderTask } from '../../runtime/leader-task.js'
 import type { Runtime } from '../../runtime/runtime.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import { documentNameOf, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { UpstreamDocuments, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import { bytesOf, type CacheEntry, cacheEntries, exceeds, mayAskFor } from './cache-usage.js'
@@ -203,9 +203,10 @@ export class Evictor implements AsyncDisposable {
         (found) => (typeof found === 'string' ? found : 'same'),
         (failure: unknown) => ({ failure }),
       )
-    const key = `${upstream.upstream} ${name}`
+    const document = documentNameOf({ protocol: upstream.protocol, name, version })
+    const key = `${upstream.upstream} ${document}`
     const answer =
-      batch.answers.get(key) ?? (await this.parts.upstreamDocuments.find(upstream, name, { isNew: true }))
+      batch.answers.get(key) ?? (await this.parts.upstreamDocuments.find(upstream, document, { isNew: true }))
     batch.answers.set(key, answer)
     if (answer.kind === 'away') return { failure: answer.error }
     if (answer.kind === 'absent') return answer.isDoubtful ? 'doubtful' : 'absent'

@@ -8,20 +8,21 @@ import { QUARANTINED, releaseOf, type UpstreamVersionId } from '../../model/upst
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
 import type { StoredRule } from '../../state/upstream/upstream-settings.js'
+import type { GroupQuestion } from '../../upstream/group-documents.js'
 import {
   type CachedSource,
   findInGroup,
   type GroupResponse,
   type QuarantineStatus,
 } from '../../upstream/group-documents.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import { documentNameOf, looksUpFiles, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
 import { ownPackageNamed } from './upstream-names.js'
 import { nameIsOwn, nameIsReserved, packageMissing } from './upstream-refusals.js'
-import { routeIn, type StoredRoute, sourcesIn } from './upstream-route.js'
+import { routeIn, routeOfFile, type StoredRoute, sourcesIn } from './upstream-route.js'
 
 export type LookupContext = Pick<
   RegistryContext,
@@ -36,6 +37,8 @@ export interface PackageSettings {
   readonly index: number
   readonly route: StoredRoute<PackageManager>
   readonly rules: readonly StoredRule[]
+  /** Those that are not among `rules`, because the license of a file is in other files. */
+  readonly licenseRules: readonly StoredRule[]
   /** Includes {@link QUARANTINE} if the package is quarantined. */
   readonly malware: readonly PackageAdvisory[]
   /** Addresses of the upstreams that have quarantined it. */
@@ -93,35 +96,48 @@ export class PackageLookup {
     if (!isUpstreamPackageName(of.protocol, of.name)) throw packageMissing(of)
     await using view = await this.context.state.view(minIndex === 0 ? {} : { consistency: 'stale', minIndex })
     const { settings } = view.upstreams
-    if (view.upstreams.isRestricted(of)) throw packageMissing(of)
-    if (isReserved(settings.reserved, of)) throw nameIsReserved(of)
-    if (ownPackageNamed(view, of) !== undefined) throw nameIsOwn(of)
+    const names = 'version' in of ? undefined : FORMATS[of.protocol].namesInRequest?.(of.name)
+    for (const name of names ?? [of.name]) {
+      if (view.upstreams.isRestricted({ ...of, name })) throw packageMissing(of)
+      if (isReserved(settings.reserved, { ...of, name })) throw nameIsReserved(of)
+      if (ownPackageNamed(view, { ...of, name }) !== undefined) throw nameIsOwn(of)
+    }
     const refusal = 'version' in of ? view.takedowns.refusal({ ...of, version: releaseOf(of) }) : undefined
     if (refusal !== undefined) throw refusal
     const [takenDown, kept] = await Promise.all([
       'version' in of ? [] : this.#takenDown(view, of),
       read(view),
     ])
-    const rules = settings.rules.filter(({ packages }) => covers(packages, of))
+    const covering = settings.rules.filter(({ packages }) => covers(packages, of))
+    const isBeside = UPSTREAM_ADAPTERS[of.protocol].contents?.licenseBeside !== undefined
+    const licenseRules = covering.filter(({ demand }) => isBeside && demand.kind === 'licenses')
+    const rules = covering.filter((rule) => !licenseRules.includes(rule))
     const route = routeIn(view, of, settings.upstreams)
     const quarantines = this.#recordsQuarantines
       ? view.upstreams.quarantines(of)
       : this.#rememberedQuarantines(route, of)
-    const unmarked = { index: view.appliedIndex, route, rules, malware: malwareOf(view, of), takenDown }
+    const unmarked = {
+      index: view.appliedIndex,
+      route,
+      rules,
+      licenseRules,
+      malware: malwareOf(view, of),
+      takenDown,
+    }
     return { settings: withQuarantines(unmarked, quarantines), kept }
   }
 
   /** Asks the upstreams, and records a quarantine that begins or ends. @returns the settings with that quarantine */
   async ask(
     settings: PackageSettings,
-    of: UpstreamPackageId,
+    of: UpstreamPackageId | UpstreamVersionId,
     options: FindOptions = {},
   ): Promise<{ readonly settings: PackageSettings; readonly outcome: GroupResponse }> {
     const { route } = settings
     // What was kept while there was one can still be installed.
     if (route.upstreams.length === 0)
       return { settings, outcome: { kind: 'away', error: packageMissing(of), supplies: [] } }
-    const question = { name: of.name, route, sources: await this.#sources(route, of) }
+    const question = await this.#questionAbout(of, route)
     const { statuses, ...outcome } = await findInGroup(this.context.upstreamDocuments, question, options)
     const changed = statuses.filter(
       ({ url, isQuarantined }) => isQuarantined !== settings.quarantines.includes(url),
@@ -198,6 +214,18 @@ export class PackageLookup {
     return upstreams
       .filter((each) => saysQuarantined(upstreamDocuments.peek(each, name)))
       .map(({ url }) => url)
+  }
+
+  /** If files are looked up by themselves, each version may be at another upstream. All its files come from the same one. */
+  async #questionAbout(
+    of: UpstreamPackageId | UpstreamVersionId,
+    route: StoredRoute<PackageManager>,
+  ): Promise<GroupQuestion> {
+    const all = await this.#sources(route, of)
+    if (!('version' in of) || !looksUpFiles(of.protocol)) return { name: of.name, route, sources: all }
+    const sources = all.filter(({ version }) => releaseOf({ ...of, version }) === releaseOf(of))
+    const ofFile = { ...routeOfFile(route, sources[0]?.source), isMerged: false }
+    return { name: documentNameOf(of), route: ofFile, sources }
   }
 
   async #sources(

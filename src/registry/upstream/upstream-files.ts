@@ -1,11 +1,14 @@
 import { hash } from 'node:crypto'
+import { LRUCache } from 'lru-cache'
 import type { Digest } from '../../model/content-hash.js'
-import { MarketplaceError } from '../../model/error.js'
+import { MarketplaceError, undefinedOn } from '../../model/error.js'
 import { FORMATS } from '../../model/format.js'
 import { containerOf, releaseOf, type UpstreamVersionId } from '../../model/upstream-package.js'
+import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { StateView } from '../../state/state-view.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import { looksUpFiles, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
 import { verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
@@ -28,6 +31,8 @@ import { routeOfFile } from './upstream-route.js'
 type Context = LookupContext &
   Pick<RegistryContext, 'blobs' | 'upstreamClient' | 'upstreamFetches' | 'upstreamUses'>
 
+const LICENSES_MAX = 20_000
+
 /** A version whose archive is here. */
 export interface FetchedVersion extends Received {
   readonly notice?: string | undefined
@@ -36,6 +41,8 @@ export interface FetchedVersion extends Received {
 /** The archives of other registries' packages, as far as the rules allow them. What is cached can be installed with the upstream gone. */
 export class UpstreamFiles {
   readonly #lookup: PackageLookup
+  /** Of files whose license is in other files. Those never change. */
+  readonly #licenses = new LRUCache<string, string>(entriesAtMost(LICENSES_MAX))
 
   constructor(private readonly context: Context) {
     this.#lookup = new PackageLookup(context)
@@ -99,8 +106,12 @@ export class UpstreamFiles {
     // No rule or takedown could tell the version of such a file.
     if (FORMATS[id.protocol].files !== undefined && releaseOf(id) === id.version) throw versionMissing(id)
     let asked = await lookup.ask({ ...stored, route: routeOfFile(stored.route, kept?.source) }, id)
-    // It may have been published after the answer that is remembered.
-    if (asked.outcome.kind !== 'away' && !versionsOf(asked.outcome).has(id.version))
+    // It may have been published after the answer that is remembered. Builds ask for many files that do not exist, so that miss counts.
+    if (
+      asked.outcome.kind !== 'away' &&
+      !versionsOf(asked.outcome).has(id.version) &&
+      !looksUpFiles(id.protocol)
+    )
       asked = await lookup.ask(asked.settings, id, { isNew: true })
     const { settings, outcome } = asked
     const offered = versionsOf(outcome).get(id.version)
@@ -116,6 +127,7 @@ export class UpstreamFiles {
     }
     const spelled = await lookup.withSpellings(settings, id, [offered])
     refuseIfBlocked({ ...offered, ...id }, lookup.evaluateOffer(spelled, id, offered, false))
+    await this.#refuseIfUnlicensed(settings, { ...offered, ...id })
     const meanwhile = await this.#storedSince(settings, id, kept)
     if (meanwhile !== undefined) return this.#use(settings, meanwhile)
     const job = packageJob(this.context, id, { ...supply, offered }, kept?.sha256)
@@ -147,6 +159,7 @@ export class UpstreamFiles {
   /** Gateways ask for each download, wherever they take the bytes from. So this sees every use. */
   async #use(settings: PackageSettings, version: StoredVersion): Promise<FetchedVersion> {
     const allowed = await this.#allowed(settings, version)
+    await this.#refuseIfUnlicensed(settings, version)
     this.context.upstreamUses.note(version)
     return allowed
   }
@@ -179,6 +192,28 @@ export class UpstreamFiles {
     refuseIfBlocked(version, verdict)
     const notice = version.withdrawn && !verdict.isAllowed ? noticeOf(version) : undefined
     return { sha256: version.sha256, sizeBytes: version.sizeBytes, notice }
+  }
+
+  /** Applies the rules for a license that is in other files. Those are fetched and cached as a client would have them. @throws as {@link begin} */
+  async #refuseIfUnlicensed(
+    { rules, licenseRules, index }: PackageSettings,
+    file: UpstreamVersionId & OfferedVersion,
+  ): Promise<void> {
+    const { protocol, name, version } = file
+    const beside = UPSTREAM_ADAPTERS[protocol].contents?.licenseBeside
+    if (licenseRules.length === 0 || beside === undefined || beside.isExempt(version)) return
+    const key = `${protocol} ${name} ${version}`
+    const license =
+      this.#licenses.get(key) ??
+      (await beside.find(file, async (other) => {
+        const found = await this.fetch({ ...other, protocol }, index).catch(
+          undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND'),
+        )
+        return found && storedFileOf(this.context.blobs, found)
+      }))
+    if (license !== undefined) this.#licenses.set(key, license)
+    const nowMs = this.context.clock.wallMs()
+    refuseIfBlocked(file, verdictOn([...rules, ...licenseRules], file, { ...file, license }, nowMs))
   }
 
   /** Reads a version that another node may have fetched a moment ago. */

@@ -9,7 +9,7 @@ import {
 } from '../../model/upstream-description.js'
 import { containerOf, EVICTED, releaseIdentity, releaseOf } from '../../model/upstream-package.js'
 import type { StoredVersion } from '../../state/upstream/cached-versions.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import { looksUpFiles, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { ReachedUpstream } from '../../upstream/upstream-client.js'
 import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import type { UpstreamResponse } from '../../upstream/upstream-documents.js'
@@ -28,6 +28,9 @@ import {
 } from './package-lookup.js'
 import { packageMissing, packageQuarantined, versionMissing } from './upstream-refusals.js'
 import { routeOfFile } from './upstream-route.js'
+
+/** Versions of one package whose times are asked for one by one. */
+const AGES_ASKED_MAX = 20
 
 /** Of a compressed document. */
 const PARSED_BYTES_MAX = 256 * 1024
@@ -73,7 +76,7 @@ export class UpstreamPackages {
     const known = stored.filter((each) => !isTakenDown(each))
     const [kept, evicted] = [known.filter((each) => !each.evicted), known.filter((each) => each.evicted)]
     const { settings: current, outcome } = await this.#askWithNews(asked, of, kept)
-    const offered = versionsOf(outcome)
+    const offered = await this.#withAges(current, of, versionsOf(outcome))
     const settings = await this.#lookup.withSpellings(current, of, [...known, ...offered.values()])
     const judge = (version: Parameters<typeof verdictOn>[2]) =>
       verdictOn(settings.rules, of, version, this.context.clock.wallMs(), settings.malware)
@@ -94,12 +97,13 @@ export class UpstreamPackages {
       return withRevision({ hidden, kept: [...shown, ...evicted], withdrawn, yanked, failure })
     }
     const failure = staleBecause(outcome)?.message
-    if (isCertain(outcome)) this.#noteWithdrawn(kept, offered)
-    const isGone = (each: StoredVersion) =>
-      !offered.has(each.version) && (isCertain(outcome) || each.withdrawn)
+    const isComplete = isCertain(outcome) && !looksUpFiles(of.protocol)
+    if (isComplete) this.#noteWithdrawn(kept, offered)
+    const isGone = (each: StoredVersion) => !offered.has(each.version) && (isComplete || each.withdrawn)
     const shown = known.filter((each) => {
       const now = offered.get(each.version)
       // A version never changes, so the first content counts, also if the upstream has published another one since.
+      if (looksUpFiles(of.protocol)) return !each.evicted && isShown(each, judge(each))
       if (now !== undefined) return now.hash !== UPSTREAM_ADAPTERS[of.protocol].hashIn(each.manifest)
       if (each.evicted) return false
       // Another node may have fetched a version that is newer than a stale document.
@@ -137,10 +141,11 @@ export class UpstreamPackages {
       ? await lookup.ask(stored, of, { hasFallback: true, isForPage: true })
       : { settings: stored, outcome: lookup.peek(stored.route, of) }
     const upstream = outcome?.supplies[0]?.upstream ?? routeOfFile(asked.route, kept[0]?.source).upstreams[0]
-    const offered = outcome === undefined ? new Map<string, OfferedVersion>() : versionsOf(outcome)
+    const listed = outcome === undefined ? new Map<string, OfferedVersion>() : versionsOf(outcome)
+    const offered = await this.#withAges(asked, of, listed, query.mayAsk)
     const settings = await lookup.withSpellings(asked, of, [...kept, ...offered.values()])
     // An answer that was only remembered may be older than a cached version.
-    const isFresh = query.mayAsk && outcome !== undefined && isCertain(outcome)
+    const isFresh = query.mayAsk && outcome !== undefined && isCertain(outcome) && !looksUpFiles(of.protocol)
     const described = describeVersions({ ...settings, of, kept, offered, isFresh }, (version, isKept, atMs) =>
       lookup.evaluateOffer(settings, of, version, isKept, atMs),
     )
@@ -156,8 +161,12 @@ export class UpstreamPackages {
     await lookup.look({ ...of, version }, async () => {}, minIndex)
     const files = filesOf(version)
     const [first = version] = files
+    // The file that says most.
+    const [cached] = kept
+      .filter((each) => files.includes(each.version))
+      .sort((one, other) => other.manifest.length - one.manifest.length)
     const manifest =
-      kept.find((each) => files.includes(each.version))?.manifest ??
+      cached?.manifest ??
       (upstream && outcome?.kind === 'document' && mayParse(outcome.document, query)
         ? await documents.manifestIn(upstream, outcome.document, first)
         : undefined)
@@ -175,6 +184,32 @@ export class UpstreamPackages {
     return supplyOf(outcome, version)?.upstream
   }
 
+  /**
+   * If a document has no times and a rule needs them, asks for those of the versions that were added last, back to the first that is old
+   * enough. The others count as old here. Each download is checked by its own time.
+   */
+  async #withAges(
+    settings: PackageSettings,
+    of: UpstreamPackageId,
+    offered: ReadonlyMap<string, OfferedVersion>,
+    mayAsk = true,
+  ): Promise<ReadonlyMap<string, OfferedVersion>> {
+    const ageRules = settings.rules.filter(({ demand }) => demand.kind === 'minimumAge')
+    if (ageRules.length === 0 || !looksUpFiles(of.protocol)) return offered
+    const dated = new Map([...offered.keys()].map((version) => [version, { version, publishedAtMs: 0 }]))
+    const isFile = (version: string) => releaseOf({ ...of, version }) !== version
+    const newest = mayAsk ? [...offered.keys()].filter(isFile).slice(-AGES_ASKED_MAX) : []
+    for (const version of newest.toReversed()) {
+      const { outcome } = await this.#lookup.ask(settings, { ...of, version }, { hasFallback: true })
+      const { publishedAtMs } = versionsOf(outcome).get(version) ?? {}
+      if (publishedAtMs === undefined) break
+      dated.set(version, { version, publishedAtMs })
+      const { refusedBy } = verdictOn(ageRules, of, { version, publishedAtMs }, this.context.clock.wallMs())
+      if (refusedBy === undefined) break
+    }
+    return dated
+  }
+
   /** Asks again if what is cached does not fit what other nodes have cached or noted since. */
   async #askWithNews(
     settings: PackageSettings,
@@ -182,6 +217,7 @@ export class UpstreamPackages {
     kept: readonly StoredVersion[],
   ): ReturnType<PackageLookup['ask']> {
     const asked = await this.#lookup.ask(settings, of, { hasFallback: kept.length > 0 })
+    if (looksUpFiles(of.protocol)) return asked
     if (!isCertain(asked.outcome) || changedSince(kept, versionsOf(asked.outcome)).length === 0) return asked
     return this.#lookup.ask(asked.settings, of, { isNew: true })
   }

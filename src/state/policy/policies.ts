@@ -49,10 +49,15 @@ export interface PurgeRule {
 export interface SignedRule extends RetentionRule, Omit<PurgeRule, 'days'> {
   /** Log index at which it was set. Absent for the rule without a name. */
   readonly setIndex?: number
+  /** Set for the rule that nobody has signed (`snapshot-rule.ts`). */
+  readonly isBuiltIn?: true
 }
 
+/** A named rule, as a policy has it. */
+type StoredRule = Required<Omit<SignedRule, 'isBuiltIn'>>
+
 /** A cleanup rule for images, and who signed it. */
-export type SignedCleanupRule = CleanupRule & Required<Omit<SignedRule, keyof RetentionRule>>
+export type SignedCleanupRule = CleanupRule & Required<Omit<SignedRule, keyof RetentionRule | 'isBuiltIn'>>
 
 /** The rules of a namespace. */
 export interface Policy {
@@ -60,7 +65,7 @@ export interface Policy {
   /** The retention rule without a name. */
   readonly purge?: PurgeRule | undefined
   /** The named ones, by name. */
-  readonly retention: readonly Required<SignedRule>[]
+  readonly retention: readonly StoredRule[]
   /** For images, by name. One with the name of a retention rule is that rule's part for tags. */
   readonly cleanup: readonly SignedCleanupRule[]
   readonly immutableTags: readonly string[]
@@ -272,13 +277,13 @@ function writePolicy(writer: StateWriter, policy: Policy): void {
   writer.put(keys.policy(scope), out.view())
 }
 
-function encodeRule(out: Encoder, rule: Required<SignedRule>): void {
+function encodeRule(out: Encoder, rule: StoredRule): void {
   out.text(rule.rule).uint(rule.keepLast).uint(rule.olderThanDays).uint(rule.notDownloadedDays)
   for (const list of [rule.packages, rule.versions]) out.list(list, (pattern) => out.text(pattern))
   out.bool(rule.releases).hex(rule.keyId, 8).hex(rule.proofSha256, 32).uint(rule.setIndex)
 }
 
-function decodeRule(input: Decoder): Required<SignedRule> {
+function decodeRule(input: Decoder): StoredRule {
   return {
     rule: input.text(),
     keepLast: input.uint(),

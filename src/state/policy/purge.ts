@@ -20,6 +20,7 @@ import { readBody, type StateReader } from '../stored-value.js'
 import { recordPurge } from '../transparency/record-event.js'
 import { followsDefaults, isSuspended, readPolicy, retentionRulesOf } from './policies.js'
 import { keptBy, type RetentionFacts } from './retention.js'
+import { builtInRulesOf } from './snapshot-rule.js'
 
 /**
  * Log entries since the state in which a leader found what to purge. Apply reads each of them, so it does nothing if there were more, and
@@ -64,7 +65,7 @@ function purge(context: ApplyContext, facts: RetentionFacts, id: PackageId): boo
   if (record === undefined || listing === undefined || listing.unpublished) return false
   const book = { settings: context.access }
   const rules = followsDefaults(writer, book.settings, id)
-    ? readPolicy(writer, EVERYWHERE).retention
+    ? [...readPolicy(writer, EVERYWHERE).retention, ...builtInRulesOf(id)]
     : namespacesWithLink(book.settings, id).flatMap((scope) =>
         retentionRulesOf(readPolicy(writer, scope)).filter((rule) => retentionReaches(book, scope, rule, id)),
       )

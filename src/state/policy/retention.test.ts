@@ -36,6 +36,7 @@ function purged(conditions: Partial<RetentionConditions>, published: string, nam
     recordedSinceDay: 0,
     lastDownloadDay: () => undefined,
     lastFileAtMs: () => undefined,
+    isImported: () => false,
     publishOrders: arrivalOrders,
   }
   const judge = keptBy({ ...NO_CONDITIONS, ...conditions }, record, facts)

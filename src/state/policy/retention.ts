@@ -1,4 +1,5 @@
 import type { RetentionConditions } from '../../access/policy-retention.js'
+import { groupBy } from '../../model/group-by.js'
 import { hasFiles, isPath, prefixOf, versionsOf, withoutPrefix } from '../../model/name-prefix.js'
 import { foldName, type PackageId } from '../../model/package-id.js'
 import type { PackageRecord, VersionListing } from '../package/packages.js'
@@ -21,6 +22,8 @@ export interface RetentionFacts {
   lastDownloadDay(id: PackageId): number | undefined
   /** When a version gained its newest file. Undefined if it has an archive instead. */
   lastFileAtMs(id: PackageId): number | undefined
+  /** Whether a version came from another registry. */
+  isImported(id: PackageId): boolean
   /** Each version is in one of these orders. A rule keeps the last published versions of each order. */
   publishOrders(record: PackageRecord): readonly PublishOrder[]
 }
@@ -30,29 +33,36 @@ export interface RetentionFacts {
  * it. Purging a version never makes the same rule purge another one.
  */
 export function keptBy(
-  rule: RetentionConditions,
+  rule: RetentionConditions & { readonly isBuiltIn?: true },
   record: PackageRecord,
   facts: RetentionFacts,
 ): (listing: VersionListing) => KeptReason | undefined {
   const { ref } = record
   if (isPath(ref)) return contentKeptBy(rule, record, facts)
-  const { identity, isPrerelease } = versionsOf(ref)
+  const { identity, isPrerelease, snapshotOf } = versionsOf(ref)
   const name = ref.name.slice(prefixOf(ref.name)?.length)
   if (!fitsAny(rule.packages.map(foldName), foldName(name))) return () => 'pattern'
   // The identity of Python's 1.0.dev1 is 1.dev1, which nobody would write in a pattern.
   const fits = ({ version }: VersionListing) =>
-    fitsAny(rule.versions, hasFiles(ref) ? version : identity(version))
+    fitsAny(rule.versions, snapshotOf?.(version) ?? (hasFiles(ref) ? version : identity(version)))
   const there = record.versions.filter(({ unpublished }) => !unpublished)
   const orders = facts.publishOrders(record)
   const newest = new Set(inEachOrder(there, orders).map((versions) => versions.at(-1)))
   const tagged = new Set(tagsOf(record).map(({ version }) => identity(version)))
   const releases = rule.releases ? there.filter(({ version }) => !isPrerelease(version)) : []
   const majors = new Map(releases.filter(({ yanked }) => !yanked).map((each) => [majorOf(each), each]))
-  const kinds = rule.keepLast === 0 ? [] : [releases, there.filter(({ version }) => isPrerelease(version))]
+  // The builds of each snapshot count by themselves, and its newest one stays.
+  const prereleases = groupBy(
+    there.filter(({ version }) => isPrerelease(version)),
+    ({ version }) => snapshotOf?.(version),
+  )
+  for (const [snapshot, builds] of prereleases)
+    if (snapshot !== undefined) newest.add(builds.findLast(({ yanked }) => !yanked))
+  const kinds = rule.keepLast === 0 ? [] : [releases, ...prereleases.values()]
   const last = new Set(kinds.flatMap((kind) => lastOf(kind.filter(fits), orders, rule.keepLast)))
   return (listing) => {
     const { version } = listing
-    if (!fits(listing)) return 'pattern'
+    if (!fits(listing) || (rule.isBuiltIn && facts.isImported({ ...ref, version }))) return 'pattern'
     if (!rule.releases && !isPrerelease(version)) return 'release'
     if (tagged.has(identity(version))) return 'tagged'
     if (newest.has(listing)) return 'newest'

@@ -48,6 +48,7 @@ export function retentionFacts(reader: StateReader, nowMs: number): RetentionFac
       return days.length === 0 ? undefined : Math.max(...days)
     },
     lastFileAtMs: (id) => readFiles(reader, id).at(-1)?.addedAtMs,
+    isImported: (id) => readNumber(reader, keys.importRank(id, id.version)) !== undefined,
     publishOrders(record) {
       const key = packageKey(record.ref)
       const orders = ordersByPackage.get(key) ?? publishOrders(reader, record)

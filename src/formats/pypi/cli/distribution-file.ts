@@ -1,24 +1,16 @@
-import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { open, readdir, stat } from 'node:fs/promises'
+import { readdir, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { fileOfHandle, type InspectedFile } from '../../../archive/stored-file.js'
+import type { InspectedFile } from '../../../archive/stored-file.js'
 import { readTar } from '../../../archive/tar-reader.js'
-import type { Content } from '../../../client/calls/publish-call.js'
-import type { Digest } from '../../../model/content-hash.js'
-import { MarketplaceError } from '../../../model/error.js'
-import { LIMITS } from '../../../model/limit.js'
-import { formatBytes } from '../../../model/size.js'
+import { inspectFileAt, readVersionFile, type VersionFile } from '../../../cli/packages/version-file.js'
 import { inspectDistribution } from '../archive/distribution.js'
 import { parseDistributionName } from '../archive/file-name.js'
 
 /** A wheel or a source archive on this machine. */
-export interface DistributionFile extends InspectedFile {
-  readonly name: string
-  readonly content: Content
-}
+export type DistributionFile = VersionFile
 
 const ENDING = /\.(whl|tar\.gz|zip)$/
 
@@ -45,42 +37,18 @@ async function isDistribution(path: string): Promise<boolean> {
   return false
 }
 
-/** Checks a file as a node does. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED; the system's errors for the file */
-export async function inspectPath(path: string, name = basename(path)): Promise<InspectedFile> {
-  await using handle = await open(path)
-  const file = await fileOfHandle(handle)
-  if (file.sizeBytes > LIMITS.largeBlobBytesMax) throw tooLarge(name, file.sizeBytes)
-  return await inspectDistribution(name, file).catch((cause: unknown) => {
-    if (!(cause instanceof MarketplaceError) || cause.message.includes(name)) throw cause
-    const { reason, field, message, help } = cause
-    throw new MarketplaceError({ reason, field, message: `${name}: ${message}`, help, cause })
-  })
+/** Checks a file as a node does. @throws what {@link inspectFileAt} throws */
+export function inspectPath(path: string, name = basename(path)): Promise<InspectedFile> {
+  return inspectFileAt(path, name, (file) => inspectDistribution(name, file))
 }
 
-/** Checks and hashes a file in bounded memory. @throws what {@link inspectPath} throws */
-export async function readDistribution(path: string, name = basename(path)): Promise<DistributionFile> {
-  const inspected = await inspectPath(path, name)
-  const read = () => createReadStream(path, { highWaterMark: LIMITS.chunkBytesMin })
-  const hasher = createHash('sha256')
-  let sizeBytes = 0
-  for await (const chunk of read()) {
-    hasher.update(chunk)
-    sizeBytes += chunk.length
-  }
-  return { ...inspected, name, content: { sha256: hasher.digest('hex') as Digest, sizeBytes, read } }
+/** Also hashes it. */
+export function readDistribution(path: string, name = basename(path)): Promise<DistributionFile> {
+  return readVersionFile(path, name, (file) => inspectDistribution(name, file))
 }
 
 /** A release keeps the metadata of its first file, and a source archive may not know its dependencies. */
 export function wheelsFirst<T extends { readonly name: string }>(files: readonly T[]): T[] {
   const rank = ({ name }: T) => (name.endsWith('.whl') ? 0 : 1)
   return files.toSorted((one, other) => rank(one) - rank(other))
-}
-
-function tooLarge(name: string, sizeBytes: number): MarketplaceError {
-  return new MarketplaceError({
-    reason: 'LIMIT_EXCEEDED',
-    field: 'content',
-    message: `${name} has ${formatBytes(sizeBytes)}; the limit for a file is ${formatBytes(LIMITS.largeBlobBytesMax)}`,
-    help: 'build it again without files that its users do not need',
-  })
 }

@@ -43,7 +43,7 @@ export const PYPI_TOOL_LINES: FormatTools = {
     - uv build
     - ${uvPublish(url)}`,
   },
-  preset: { title: 'pypi.org', name: 'pypi', url: 'https://pypi.org/simple' },
+  presets: [{ title: 'pypi.org', name: 'pypi', url: 'https://pypi.org/simple' }],
   readDependency,
   browsing: { isFileName: (text) => /\.(whl|zip|tar\.gz)$/.test(text), packingOf, usualFile, counterpartOf },
 }

@@ -1,11 +1,8 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { httpStatusOf } from '../../../gateway/gateway-error.js'
-import { refusalOf, setStatus } from '../../../gateway/refusal.js'
+import { refusalOf, setStatus, setStatusText } from '../../../gateway/refusal.js'
 import type { MarketplaceError } from '../../../model/error.js'
 import type { Logger } from '../../../runtime/logger.js'
-
-/** Proxies read the head of an answer into a buffer of 4 KiB. */
-const STATUS_TEXT_LENGTH_MAX = 1_000
 
 /** Answers a request that failed. twine and pip print only the status line, and `uv publish` only the body, so both have the reason. */
 export function refusePython(
@@ -19,9 +16,7 @@ export function refusePython(
   const text = help === '' ? message : `${message}: ${help}`
   const status = statusOf(known, request.method)
   setStatus(reply, status, known)
-  // HTTP/2 has no status line.
-  if (request.raw.httpVersionMajor === 1)
-    reply.raw.statusMessage = text.replace(/[^ -~]+/g, '?').slice(0, STATUS_TEXT_LENGTH_MAX)
+  setStatusText(reply, text)
   if (status === 401) reply.header('www-authenticate', 'Basic realm="ggen-market"')
   // uv prints `code`, and the clients of trusted publishing print `errors`.
   return reply

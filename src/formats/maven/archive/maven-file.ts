@@ -1,0 +1,124 @@
+import type { InspectedFile, StoredFile } from '../../../archive/stored-file.js'
+import { MarketplaceError, unlessRefused } from '../../../model/error.js'
+import { LIMITS } from '../../../model/limit.js'
+import type { Dependency, DependencyKind, PackageMetadata } from '../../../model/metadata.js'
+import { UNRESOLVABLE } from '../../../model/metadata-rules.js'
+import { type PackageId, parsePackageRef } from '../../../model/package-id.js'
+import { quoted } from '../../../model/quoted.js'
+import { MAVEN, splitName } from '../model/maven-format.js'
+import { CHECKSUMS } from '../model/maven-path.js'
+import { baseVersionOf, SNAPSHOT } from '../model/maven-versions.js'
+import { type Pom, type PomDependency, readPom } from './pom.js'
+
+/** The kinds of versions, by the packaging of their POM. All others are libraries. */
+export const KINDS = { pom: 'pom', 'maven-plugin': 'plugin' } as const
+
+/** Of the names and requirements of one version. Those beyond it are not shown. */
+const DEPENDENCIES_MAX = 400
+
+export interface InspectedMavenFile extends InspectedFile {
+  /** Undefined for every other file. */
+  readonly pom: Pom | undefined
+}
+
+/** Checks a file of a version. Only a POM says anything. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED */
+export async function inspectMavenFile(
+  name: string,
+  file: StoredFile,
+  id: PackageId,
+): Promise<InspectedMavenFile> {
+  checkFileName(name, id)
+  const bare = {
+    id,
+    kind: 'library',
+    authors: [],
+    keywords: [],
+    categories: [],
+    capabilities: [],
+    dependencies: [],
+  }
+  const inspected = { metadata: bare, readme: undefined, identity: name, pypi: undefined, pom: undefined }
+  if (!MAVEN.isManifest?.(name, id.version)) return inspected
+  const pom = await readPom(name, file)
+  checkCoordinates(name, pom, id)
+  const inheritsLicense = pom.license === undefined && pom.parent !== undefined
+  return { ...inspected, metadata: { ...bare, ...describe(pom, id) }, inheritsLicense, pom }
+}
+
+/** The signature of a file leaves out its version, so its name must have that. @throws MANIFEST_MISMATCH */
+export function checkFileName(name: string, id: PackageId): void {
+  const { artifactId } = splitName(MAVEN.nativeName(id))
+  if (id.version.endsWith(SNAPSHOT))
+    throw mismatch(`${quoted(name)} names no build of ${id.version}`, 'deploy it with Maven, Gradle or sbt')
+  const hasVersion = ['.', '-'].some((next) => name.includes(`-${id.version}${next}`))
+  if (hasVersion && !CHECKSUMS.some((each) => name.endsWith(`.${each}`))) return
+  throw mismatch(
+    `${quoted(name)} is not the name of a file of version ${id.version}`,
+    `name it like ${artifactId}-${id.version}.jar or ${artifactId}-${id.version}-sources.jar`,
+  )
+}
+
+function checkCoordinates(name: string, { written }: Pom, id: PackageId): void {
+  const { groupId, artifactId } = splitName(MAVEN.nativeName(id))
+  // A plugin of sbt has the versions of Scala and sbt only in the name of its folder.
+  const stem = name.slice(0, -`-${id.version}.pom`.length)
+  const accepted = {
+    groupId: [groupId],
+    artifactId: artifactId.startsWith(`${stem}_`) ? [artifactId, stem] : [artifactId],
+    version: [baseVersionOf(id.version), id.version],
+  }
+  for (const key of ['groupId', 'artifactId', 'version'] as const) {
+    const value = written[key]
+    if (value !== undefined && (value.includes('${') || accepted[key].includes(value))) continue
+    throw mismatch(
+      `${name} has ${value === undefined ? `no ${key}` : `the ${key} ${quoted(value)}`}, but its path has ${accepted[key][0]}`,
+      'deploy it with the coordinates that it states',
+    )
+  }
+}
+
+function describe(pom: Pom, id: PackageId): Omit<Partial<PackageMetadata>, 'id'> {
+  const { description, license, homepage, repository, packaging, developers } = pom
+  const isWeb = (url: string | undefined): url is string => /^https?:\/\/[^\s$]+$/.test(url ?? '')
+  return {
+    ...(Object.hasOwn(KINDS, packaging) && { kind: KINDS[packaging as keyof typeof KINDS] }),
+    ...(description && { description }),
+    ...(license && { license }),
+    ...(isWeb(homepage) && { homepage }),
+    ...(isWeb(repository) && { repository }),
+    authors: developers.slice(0, LIMITS.authorsMax / 4),
+    dependencies: dependenciesOf(pom).filter(({ name }) => name !== id.name),
+  }
+}
+
+/** Lists each artifact once. The parent is needed to read the POM, so it counts too. */
+export function dependenciesOf({ parent, dependencies }: Pom): Dependency[] {
+  const found = new Map<string, Dependency>()
+  const ofParent = parent === undefined ? [] : [{ ...parent, scope: 'parent', isOptional: false }]
+  for (const each of [...ofParent, ...dependencies].slice(0, DEPENDENCIES_MAX)) {
+    // A name with a property of a parent is not known.
+    const ref = unlessRefused(() =>
+      parsePackageRef(MAVEN.qualifiedName(`${each.groupId}:${each.artifactId}`)),
+    )
+    if (ref === undefined || ref.namespace !== undefined || found.has(ref.name)) continue
+    const originalRequirement = each.version ?? '*'
+    found.set(ref.name, {
+      name: ref.name,
+      requirement: UNRESOLVABLE,
+      originalRequirement,
+      kind: kindOf(each),
+    })
+  }
+  return [...found.values()]
+}
+
+function kindOf({ scope, isOptional }: PomDependency): DependencyKind {
+  if (scope === 'test') return 'dev'
+  if (scope === 'parent') return 'build'
+  if (scope === 'provided' || scope === 'system') return 'peer'
+  return isOptional ? 'optional' : 'normal'
+}
+
+function mismatch(message: string, help: string): MarketplaceError {
+  return new MarketplaceError({ reason: 'MANIFEST_MISMATCH', field: 'file', message, help })
+}

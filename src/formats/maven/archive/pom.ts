@@ -1,0 +1,147 @@
+import type { StoredFile } from '../../../archive/stored-file.js'
+import type { XmlElement } from '../../../archive/xml-tree.js'
+import { childrenOf, elementAt, textAt, XmlProblem, xmlRoot, xmlText } from '../../../archive/xml-tree.js'
+import { readRange } from '../../../archive/zip-file.js'
+import { MarketplaceError } from '../../../model/error.js'
+import { licenseOf } from './pom-license.js'
+
+export const POM_LIMITS = {
+  bytesMax: 4 * 1024 * 1024,
+  /** Of one value, after properties have replaced their names. A longer one is cut. */
+  textLengthMax: 300,
+  descriptionLengthMax: 2_000,
+  /** How often a property may lead to another. */
+  propertyDepthMax: 5,
+  /** Parents that are read in search of a license. */
+  parentsMax: 16,
+} as const
+
+export interface Coordinates {
+  readonly groupId: string
+  readonly artifactId: string
+  readonly version: string
+}
+
+export interface PomDependency extends Omit<Coordinates, 'version'> {
+  /** Undefined if a parent or a BOM manages it. */
+  readonly version: string | undefined
+  readonly scope: string | undefined
+  readonly isOptional: boolean
+}
+
+/** What a POM says by itself. A property that it does not define stays as `${name}`. */
+export interface Pom {
+  /** As they are written, or as those of the parent are. A build can set their properties, so those are not replaced. */
+  readonly written: { readonly [Key in keyof Coordinates]: string | undefined }
+  readonly parent: Coordinates | undefined
+  readonly packaging: string
+  readonly description: string | undefined
+  readonly homepage: string | undefined
+  readonly repository: string | undefined
+  readonly developers: readonly string[]
+  readonly license: string | undefined
+  readonly dependencies: readonly PomDependency[]
+}
+
+/** @param name of the file, for errors @throws ARCHIVE_INVALID, LIMIT_EXCEEDED */
+export async function readPom(name: string, file: StoredFile): Promise<Pom> {
+  if (file.sizeBytes > POM_LIMITS.bytesMax)
+    throw new MarketplaceError({
+      reason: 'LIMIT_EXCEEDED',
+      field: 'file',
+      message: `${name} has ${file.sizeBytes} bytes, the limit for a POM is ${POM_LIMITS.bytesMax}`,
+      help: 'move a part of it into a parent or a BOM',
+    })
+  const bytes = await readRange(file, 0, file.sizeBytes)
+  try {
+    // Maven reads a POM with blanks before its declaration.
+    const project = xmlRoot(xmlText(bytes).trimStart())
+    if (project.name !== 'project') throw new XmlProblem('has no <project>')
+    return pomOf(project)
+  } catch (cause) {
+    if (!(cause instanceof XmlProblem)) throw cause
+    throw new MarketplaceError({
+      reason: 'ARCHIVE_INVALID',
+      field: 'file',
+      message: `${name} ${cause.message}`,
+      help: 'deploy a POM in UTF-8, without a DOCTYPE',
+      cause,
+    })
+  }
+}
+
+function pomOf(project: XmlElement): Pom {
+  const inherited = (key: string) => textAt(project, key) ?? textAt(project, 'parent', key)
+  const written = {
+    groupId: inherited('groupId'),
+    artifactId: textAt(project, 'artifactId'),
+    version: inherited('version'),
+  }
+  const properties = propertiesOf(project, written)
+  const text = (element: XmlElement | undefined, ...names: string[]) =>
+    expanded(textAt(element, ...names), properties, POM_LIMITS.textLengthMax)
+  const listed = (list: string, entry: string) => childrenOf(elementAt(project, list), entry)
+  const named = (element: XmlElement | undefined) => ({
+    groupId: text(element, 'groupId') ?? '',
+    artifactId: text(element, 'artifactId') ?? '',
+  })
+  const parent = elementAt(project, 'parent')
+  const description = textAt(project, 'description') ?? textAt(project, 'name')
+  return {
+    written,
+    parent: parent && { ...named(parent), version: text(parent, 'version') ?? '' },
+    packaging: text(project, 'packaging') ?? 'jar',
+    description: expanded(description, properties, POM_LIMITS.descriptionLengthMax),
+    homepage: text(project, 'url'),
+    repository: text(project, 'scm', 'url'),
+    developers: listed('developers', 'developer').flatMap((each) => text(each, 'name') ?? []),
+    license: licenseOf(
+      listed('licenses', 'license').map((each) => ({ name: text(each, 'name'), url: text(each, 'url') })),
+    ),
+    dependencies: listed('dependencies', 'dependency').map((each) => ({
+      ...named(each),
+      version: text(each, 'version'),
+      scope: text(each, 'scope'),
+      isOptional: text(each, 'optional') === 'true',
+    })),
+  }
+}
+
+function propertiesOf(project: XmlElement, written: Pom['written']): ReadonlyMap<string, string | undefined> {
+  const defined = childrenOf(elementAt(project, 'properties')).map(
+    (each) => [each.name, textAt(each)] as const,
+  )
+  const own = Object.entries(written).flatMap(([key, value]) => [
+    [`project.${key}`, value] as const,
+    [`pom.${key}`, value] as const,
+    [`project.parent.${key}`, textAt(project, 'parent', key)] as const,
+  ])
+  return new Map([...defined, ...own])
+}
+
+/** Replaces properties, and makes one line of a text. */
+function expanded(
+  text: string | undefined,
+  properties: ReadonlyMap<string, string | undefined>,
+  lengthMax: number,
+): string | undefined {
+  let result = text?.replace(/\s+/g, ' ').slice(0, lengthMax)
+  for (let depth = 0; result?.includes('${') && depth < POM_LIMITS.propertyDepthMax; depth++)
+    result = result
+      .replace(/\$\{([^${}]+)\}/g, (whole, name) => properties.get(name)?.slice(0, lengthMax) ?? whole)
+      .slice(0, lengthMax)
+  return result?.replace(/\s+/g, ' ').toWellFormed()
+}
+
+/** Returns the license of a POM, or that of its nearest parent with one. @param parentOf returns undefined for a POM that is missing */
+export async function inheritedLicense(
+  pom: Pom,
+  parentOf: (parent: Coordinates) => Promise<Pom | undefined>,
+): Promise<string | undefined> {
+  let current: Pom | undefined = pom
+  for (let read = 0; read < POM_LIMITS.parentsMax; read++) {
+    if (current?.parent === undefined || current.license !== undefined) break
+    current = await parentOf(current.parent)
+  }
+  return current?.license
+}

@@ -1,0 +1,92 @@
+import { hash } from 'node:crypto'
+import type { FastifyReply } from 'fastify'
+import type { Found } from '../../../gateway/cache/package-cache.js'
+import type { GatewayCaller } from '../../../gateway/callers.js'
+import { sendDocument, textOf } from '../../../gateway/document.js'
+import type { GatewayParts } from '../../../gateway/gateway.js'
+import { notFound } from '../../../gateway/gateway-error.js'
+import { type Archive, sendArchive } from '../../../gateway/package-file.js'
+import { isPendingArchive, type PendingArchive } from '../../../gateway/pending-archive.js'
+import { hasReason } from '../../../model/error.js'
+import type { FolderMetadata, MavenPath, VersionFile } from '../model/maven-path.js'
+import { findInArtifact } from './artifact.js'
+import type { Checksums } from './checksums.js'
+import type { HostedFile } from './hosted-artifact.js'
+import type { HostedGroups } from './hosted-groups.js'
+import { folderDocument, type MetadataDocument } from './metadata-document.js'
+
+/** Answers the requests for files, metadata and their checksums. */
+export class Downloads {
+  constructor(
+    private readonly parts: GatewayParts,
+    private readonly checksums: Checksums,
+    private readonly groups: HostedGroups,
+  ) {}
+
+  async send(path: MavenPath, reply: FastifyReply): Promise<FastifyReply> {
+    const { parts } = this
+    const caller = parts.callerOf(reply.request)
+    if (path.kind === 'file') return this.#sendFile(caller, path, reply)
+    const found =
+      path.kind === 'snapshot'
+        ? await findInArtifact(parts, caller, path.name, (artifact) => artifact.snapshot(path.folder))
+        : await this.#folderMetadata(caller, path)
+    if (path.checksum !== undefined) return sendChecksum(reply, hash(path.checksum, await textOf(found.item)))
+    // With this header, Maven does not ask for the checksum, which may have changed meanwhile.
+    reply.header('x-checksum-sha1', found.item.sha1)
+    return sendDocument(reply.request, reply, found)
+  }
+
+  async #sendFile(
+    caller: GatewayCaller,
+    path: MavenPath & VersionFile,
+    reply: FastifyReply,
+  ): Promise<FastifyReply> {
+    const { parts, checksums } = this
+    const found = await findInArtifact<HostedFile | Archive | PendingArchive>(
+      parts,
+      caller,
+      path.name,
+      (artifact) => artifact.file(path),
+    )
+    if (path.checksum !== undefined) {
+      const whole = isPendingArchive(found) ? await found.whole() : found
+      return sendChecksum(reply, await checksums.of(caller, whole, path.checksum))
+    }
+    const sha1 = isPendingArchive(found) ? undefined : await checksums.sha1IfQuick(caller, found)
+    if (sha1 !== undefined) reply.header('x-checksum-sha1', sha1)
+    const { mayChange = false, modifiedAtMs } = found as Partial<HostedFile>
+    return sendArchive(parts, caller, found, reply, { type: typeOf(path.file), mayChange, modifiedAtMs })
+  }
+
+  /** Joins what the artifact and the group with one path have. Prefixes of this registry come first. */
+  async #folderMetadata(
+    caller: GatewayCaller,
+    { name, groupId }: FolderMetadata,
+  ): Promise<Found<MetadataDocument>> {
+    const { parts, groups } = this
+    const own = groupId === undefined ? [] : await groups.plugins(caller, groupId)
+    const find = async () => {
+      if (name !== undefined) return findInArtifact(parts, caller, name, (artifact) => artifact.metadata())
+      throw notFound(`the group ${groupId} has no plugins`, 'check the name of the group')
+    }
+    if (own.length === 0) return find()
+    const found = await find().catch((error: unknown) => {
+      if (!hasReason(error, 'PACKAGE_NOT_FOUND', 'UPSTREAM_FAILED')) throw error
+    })
+    const others =
+      found?.item.plugins.filter(({ prefix }) => !own.some((each) => each.prefix === prefix)) ?? []
+    const item = await folderDocument(found?.item.artifact, [...own, ...others])
+    return { item, stale: parts.changes.isStale }
+  }
+}
+
+function sendChecksum(reply: FastifyReply, checksum: string): FastifyReply {
+  return reply.type('text/plain').header('cache-control', 'no-cache').send(checksum)
+}
+
+/** Browsers show a POM, and save everything else. */
+function typeOf(file: string): string {
+  if (/\.(pom|module|asc)$/.test(file)) return 'text/plain; charset=utf-8'
+  return file.endsWith('.jar') ? 'application/java-archive' : 'application/octet-stream'
+}

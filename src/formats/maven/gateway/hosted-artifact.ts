@@ -1,0 +1,189 @@
+import type { Cached, Found } from '../../../gateway/cache/package-cache.js'
+import type { GatewayCaller } from '../../../gateway/callers.js'
+import type { GatewayParts } from '../../../gateway/gateway.js'
+import { notFound } from '../../../gateway/gateway-error.js'
+import { type Archive, askForVersion, storedFileOf } from '../../../gateway/package-file.js'
+import type { PackageAnswer } from '../../../interface/registry.js'
+import { hasReason } from '../../../model/error.js'
+import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
+import { PENDING_KIND } from '../../../model/pending-version.js'
+import { quoted } from '../../../model/quoted.js'
+import { KINDS } from '../archive/maven-file.js'
+import { pluginPrefixIn } from '../archive/plugin-prefix.js'
+import { MAVEN, splitName } from '../model/maven-format.js'
+import {
+  isDescriptor,
+  kindOfFile,
+  snapshotNameOf,
+  type VersionFile,
+  versionOfFile,
+} from '../model/maven-path.js'
+import { baseVersionOf, buildOf } from '../model/maven-versions.js'
+import {
+  type FolderDocument,
+  folderDocument,
+  type MetadataDocument,
+  metadataDocument,
+} from './metadata-document.js'
+import { formatUpdated, snapshotMetadata } from './metadata-xml.js'
+
+/** About what the entry of one file occupies in the cache. */
+const ENTRY_BYTES = 500
+
+type Listed = PackageAnswer['versions'][number]
+
+export interface HostedFile extends Archive {
+  readonly modifiedAtMs: number
+  /** Set if it was asked for as the file of a snapshot, whichever build is the newest. */
+  readonly mayChange?: boolean
+}
+
+interface HostedFiles extends Cached {
+  /** By `FOLDER/FILE`. */
+  readonly byPath: ReadonlyMap<string, HostedFile>
+}
+
+/** An artifact of this registry. All methods throw `PackageAbsent` if it has none of this name. */
+export class HostedArtifact {
+  readonly ref: PackageRef
+
+  /** @param name `GROUP:ARTIFACT` */
+  constructor(
+    private readonly parts: Pick<GatewayParts, 'packages' | 'changes' | 'local' | 'archives'>,
+    private readonly name: string,
+    private readonly caller: GatewayCaller,
+  ) {
+    this.ref = parsePackageRef(MAVEN.qualifiedName(name))
+  }
+
+  /** Lists the versions that are not yanked. */
+  metadata(): Promise<Found<FolderDocument>> {
+    return this.#find('maven metadata', (found) => {
+      const offered = offeredIn(found)
+      const versions = offered.map((each) => baseVersionOf(versionOf(each)))
+      const changedAtMs = offered.reduce(
+        (ms, { files = [] }) => Math.max(ms, files.at(-1)?.addedAtMs ?? 0),
+        0,
+      )
+      return folderDocument({ name: this.name, versions, lastUpdated: formatUpdated(changedAtMs) }, [])
+    })
+  }
+
+  /** @throws PACKAGE_NOT_FOUND if it has no build */
+  snapshot(folder: string): Promise<Found<MetadataDocument>> {
+    const { name } = this
+    return this.#find(`maven ${folder}`, async (found) => {
+      const builds = offeredIn(found).filter((each) => buildOf(versionOf(each))?.snapshot === folder)
+      const [before, last] = [builds.at(-2), builds.at(-1)]
+      if (last === undefined) throw notFound(`${name} has no build of ${folder}`, 'deploy one first')
+      // Nothing marks the end of a deploy. While the main files of the last one are arriving, the build before it serves.
+      const current = before !== undefined && !this.#isWhole(last) && this.#isWhole(before) ? before : last
+      const files = builds.flatMap((build) =>
+        namesIn(build).filter(
+          (file) => build !== last || current === last || this.#kindOf(build, file)?.classifier,
+        ),
+      )
+      return metadataDocument(snapshotMetadata({ name, folder, build: versionOf(current), files }))
+    })
+  }
+
+  /** @throws PACKAGE_NOT_FOUND, PURGED, VERSION_DISTRUSTED */
+  async file(path: Pick<VersionFile, 'folder' | 'file'>): Promise<HostedFile> {
+    try {
+      const { item, stale } = await this.#find('maven files', filesOf)
+      const found = item.byPath.get(`${path.folder}/${path.file}`)
+      if (found !== undefined) return { ...found, stale }
+      throw notFound(`${this.name} has no file ${quoted(path.file)}`, 'check the version and the classifier')
+    } catch (error) {
+      if (hasReason(error, 'PACKAGE_NOT_FOUND')) await this.#refuseIfGone(versionOfFile(path))
+      throw error
+    }
+  }
+
+  /** Lists each file as `FOLDER/FILE`. */
+  async paths(): Promise<string[]> {
+    const { byPath } = (await this.#find('maven files', filesOf)).item
+    return [...byPath].flatMap(([path, { mayChange }]) => (mayChange ? [] : path))
+  }
+
+  /** Returns the prefix in the newest jar of a plugin. */
+  async pluginPrefix(): Promise<string | undefined> {
+    const { item } = await this.#find('maven prefix', async (found) => {
+      const jars = offeredIn(found).flatMap((each) => {
+        const name = `${splitName(this.name).artifactId}-${versionOf(each)}.jar`
+        return each.files?.find((file) => file.name === name) ?? []
+      })
+      const jar = jars.at(-1)
+      const file = jar && storedFileOf(this.parts, this.caller, { ...jar, restricted: found.restricted })
+      return { prefix: file && (await pluginPrefixIn(file)), sizeBytes: ENTRY_BYTES }
+    })
+    return item.prefix
+  }
+
+  #find<T extends Cached>(kind: string, build: (found: PackageAnswer) => Promise<T>): Promise<Found<T>> {
+    return this.parts.packages.find(kind, this.ref, this.caller, build)
+  }
+
+  #kindOf(build: Listed, file: string) {
+    return kindOfFile(splitName(this.name).artifactId, versionOf(build), file)
+  }
+
+  /** Whether a build has its POM, and the main file that the POM announces. */
+  #isWhole(build: Listed): boolean {
+    const main = namesIn(build).filter((file) => this.#kindOf(build, file)?.classifier === '')
+    const hasContent = build.version.metadata.kind === KINDS.pom || !main.every(isDescriptor)
+    return hasContent && main.some((file) => file.endsWith('.pom'))
+  }
+
+  /** Listings lack a version that was removed, but builds still name it. @throws PURGED, VERSION_DISTRUSTED */
+  async #refuseIfGone(version: string): Promise<void> {
+    await askForVersion(this.parts, this.caller, this.ref, version).catch((error: unknown) => {
+      if (hasReason(error, 'PURGED', 'VERSION_DISTRUSTED')) throw error
+    })
+  }
+}
+
+function versionOf({ version }: Listed): string {
+  return version.metadata.id.version
+}
+
+function namesIn({ files = [] }: Listed): string[] {
+  return files.map(({ name }) => name)
+}
+
+/** Returns the versions whose files clients get, the lowest first. */
+function servedIn({ versions }: PackageAnswer): Listed[] {
+  return versions
+    .filter(({ version }) => version.metadata.kind !== PENDING_KIND)
+    .sort((one, other) =>
+      MAVEN.versions.compare(one.version.metadata.id.version, other.version.metadata.id.version),
+    )
+}
+
+function offeredIn(found: PackageAnswer): Listed[] {
+  return servedIn(found).filter(({ version }) => !version.yanked)
+}
+
+async function filesOf(found: PackageAnswer): Promise<HostedFiles> {
+  const byPath = new Map<string, HostedFile>()
+  for (const { version, files = [] } of servedIn(found)) {
+    const { id, kind } = version.metadata
+    const folder = baseVersionOf(id.version)
+    for (const { name, sha256, sizeBytes, addedAtMs } of files) {
+      // A build reads the POM of each dependency too, which is no second download.
+      const isCounted = kind === KINDS.pom ? name.endsWith('.pom') : !isDescriptor(name)
+      const { restricted } = found
+      const file = {
+        sha256,
+        sizeBytes,
+        restricted,
+        modifiedAtMs: addedAtMs,
+        ...(isCounted && { counted: id }),
+      }
+      byPath.set(`${folder}/${name}`, file)
+      if (folder !== id.version && !version.yanked)
+        byPath.set(`${folder}/${snapshotNameOf(id.version, name)}`, { ...file, mayChange: true })
+    }
+  }
+  return { byPath, sizeBytes: byPath.size * ENTRY_BYTES }
+}

@@ -1,0 +1,110 @@
+// Apply uses this file, so its results and texts never change.
+import { MarketplaceError } from '../../../model/error.js'
+import { defineFileFormat } from '../../../model/file-format.js'
+import { quoted } from '../../../model/quoted.js'
+import {
+  baseVersionOf,
+  isMavenVersion,
+  MAVEN_DEPENDENCIES,
+  MAVEN_RANGES,
+  MAVEN_VERSIONS,
+  SNAPSHOT,
+} from './maven-versions.js'
+import { compareMavenVersions } from './version-order.js'
+
+const NAME_LENGTH_MAX = 200
+/** The folded form has a dot before the colon. */
+const NAME = /^([\w-]+(?:\.[\w-]+)*)\.?:([A-Za-z0-9][\w.+-]*)$/
+const FILE_NAME = /^[A-Za-z0-9][\w.+-]{0,254}$/
+
+/** A package is `GROUP:ARTIFACT`, and a group is its scope: `maven:com.acme.*` covers `com.acme:web` and `com.acme.tools:cli`. */
+export const MAVEN = defineFileFormat({
+  id: 'maven',
+  sinceClusterVersion: 5,
+  noun: 'artifact',
+  basePath: '/maven',
+  normalize,
+  canonicalName: (name) => name.replace(/\/.*/, ''),
+  scopeSeparator: '.',
+  groupEnd: ':',
+  keepsCase: true,
+  versions: MAVEN_VERSIONS,
+  ranges: MAVEN_RANGES,
+  identifiedBy: 'manifest',
+  isManifest: (file, version) => file.endsWith(`-${version}.pom`),
+  dependencies: MAVEN_DEPENDENCIES,
+  advisories: {
+    ecosystem: 'Maven',
+    scheme: "Maven's order",
+    lowestVersion: '0-alpha',
+    comparing: (version) =>
+      isMavenVersion(version) ? (other) => compareMavenVersions(baseVersionOf(version), other) : undefined,
+    and: ',',
+  },
+  downloadPath: (name, version, file) => `/${folderOf(name)}/${baseVersionOf(version)}/${file}`,
+  // The builds of a snapshot have a document of their own, whose name ends with that snapshot.
+  upstreamNames: /^[\w-]+(\.[\w-]+)*:[A-Za-z0-9][\w.+-]*(\/[A-Za-z0-9][\w.+-]*-SNAPSHOT)?$/,
+  namesInRequest,
+  triesAllUpstreams: true,
+  // A token with a blank has its scheme already, as in `Basic dXNlcjpwYXNz`.
+  authorization: (token) => (token.includes(' ') ? token : `Bearer ${token}`),
+  versionsIn: (document) => (JSON.parse(document) as UpstreamListing).files,
+  files: { versionOf, containerOf: () => undefined },
+})
+
+/** The `maven-metadata.xml` of an upstream, as it is kept in memory. */
+export interface UpstreamListing {
+  /** Each is `VERSION/FILE`: the POM of each version, or the files of a snapshot's newest build. */
+  readonly files: string[]
+  readonly plugins: readonly PluginPrefix[]
+  /** Only of a snapshot: the version of its newest build. */
+  readonly build?: string | undefined
+  /** Such as `20260131120000`. */
+  readonly lastUpdated: string | undefined
+}
+
+/** Lets people write `mvn PREFIX:GOAL`. */
+export interface PluginPrefix {
+  readonly prefix: string
+  readonly artifactId: string
+}
+
+export function splitName(name: string): { readonly groupId: string; readonly artifactId: string } {
+  const [groupId = '', artifactId = ''] = name.split(':')
+  return { groupId, artifactId }
+}
+
+/** `com.acme:web` becomes `com/acme/web`. */
+export function folderOf(name: string): string {
+  const { groupId, artifactId } = splitName(name)
+  return `${groupId.replaceAll('.', '/')}/${artifactId}`
+}
+
+export function isFileName(text: string): boolean {
+  return FILE_NAME.test(text)
+}
+
+function normalize(name: string, field: string): string {
+  const [, groupId, artifactId] = NAME.exec(name) ?? []
+  const normal = `${groupId}:${artifactId}`
+  if (groupId !== undefined && normal.length <= NAME_LENGTH_MAX) return normal
+  throw new MarketplaceError({
+    reason: 'INVALID_NAME',
+    field,
+    message: `Maven name ${quoted(name)} is not valid`,
+    help: `write GROUP:ARTIFACT, such as com.acme:web, with up to ${NAME_LENGTH_MAX} letters, digits and . _ -`,
+  })
+}
+
+/** The metadata of the artifact `com.acme:tools` has the same path as that of the group `com.acme.tools`. */
+function namesInRequest(name: string): string[] {
+  const [artifact = ''] = name.split('/')
+  return [artifact, `${artifact.replace(':', '.')}:x`]
+}
+
+/** @param file as `VERSION/FILE`. One with `SNAPSHOT` in its name changes, so a cache cannot hold it */
+function versionOf(_: string, file: string): string | undefined {
+  const [version = '', name = '', ...more] = file.split('/')
+  const mayChange = version.endsWith(SNAPSHOT) && name.includes(SNAPSHOT)
+  return isMavenVersion(version) && isFileName(name) && more.length === 0 && !mayChange ? version : undefined
+}

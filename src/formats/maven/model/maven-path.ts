@@ -1,0 +1,101 @@
+// The layout of a Maven repository.
+import { quietly } from '../../../model/quietly.js'
+import { isFileName, MAVEN } from './maven-format.js'
+import { buildOf, isMavenVersion, SNAPSHOT } from './maven-versions.js'
+
+export const METADATA_FILE = 'maven-metadata.xml'
+
+export const CHECKSUMS = ['sha1', 'md5', 'sha256', 'sha512'] as const
+export type ChecksumAlgorithm = (typeof CHECKSUMS)[number]
+
+/** A file in the folder of a version. */
+export interface VersionFile {
+  readonly kind: 'file'
+  /** `GROUP:ARTIFACT` */
+  readonly name: string
+  /** Such as `1.0` or `1.0-SNAPSHOT`. */
+  readonly folder: string
+  readonly file: string
+}
+
+/** The metadata of a snapshot. */
+export interface SnapshotMetadata {
+  readonly kind: 'snapshot'
+  readonly name: string
+  readonly folder: string
+}
+
+/** Only its content tells whether it is the metadata of an artifact, of a group, or of both. */
+export interface FolderMetadata {
+  readonly kind: 'metadata'
+  /** Each is undefined if the path cannot be that of one. */
+  readonly name: string | undefined
+  readonly groupId: string | undefined
+}
+
+/** What a path stands for. With `checksum`, it stands for that checksum of it. */
+export type MavenPath = (VersionFile | SnapshotMetadata | FolderMetadata) & {
+  readonly checksum: ChecksumAlgorithm | undefined
+}
+
+/** @param path decoded, without a slash before it @returns undefined if nothing in a repository can have this path */
+export function parseMavenPath(path: string): MavenPath | undefined {
+  const checksum = CHECKSUMS.find((each) => path.endsWith(`.${each}`))
+  const folders = (checksum === undefined ? path : path.slice(0, -checksum.length - 1)).split('/')
+  const file = folders.pop() as string
+  const folder = folders.at(-1) ?? ''
+  const owner = isMavenVersion(folder) ? nameAt(folders.slice(0, -1)) : undefined
+  if (file !== METADATA_FILE)
+    return owner !== undefined && isFileName(file)
+      ? { kind: 'file', name: owner, folder, file, checksum }
+      : undefined
+  if (owner !== undefined && folder.endsWith(SNAPSHOT))
+    return { kind: 'snapshot', name: owner, folder, checksum }
+  const [name, groupId] = [nameAt(folders), groupAt(folders)]
+  return (name ?? groupId) === undefined ? undefined : { kind: 'metadata', name, groupId, checksum }
+}
+
+/** Returns `GROUP:ARTIFACT` for the folder of an artifact. */
+export function nameAt(folders: readonly string[]): string | undefined {
+  const groupId = groupAt(folders.slice(0, -1))
+  return groupId && quietly(() => MAVEN.normalize(`${groupId}:${folders.at(-1)}`, 'path'))
+}
+
+export function groupAt(folders: readonly string[]): string | undefined {
+  return folders.length > 0 && folders.every((each) => /^[\w-]+$/.test(each)) ? folders.join('.') : undefined
+}
+
+/** Returns the version of a file: its folder, or the build that its name has. It is the snapshot itself if the name has none. */
+export function versionOfFile({ folder, file }: Pick<VersionFile, 'folder' | 'file'>): string {
+  if (!folder.endsWith(SNAPSHOT)) return folder
+  const base = folder.slice(0, -SNAPSHOT.length)
+  const build = /-\d{8}\.\d{6}-\d{1,9}(?=[.-]|$)/.exec(file)
+  const isOfBase = build !== null && file.slice(0, build.index).endsWith(`-${base}`)
+  return isOfBase ? base + build[0] : folder
+}
+
+/** What tells the files of one version apart. */
+export interface FileKind {
+  /** Such as `sources`. Empty if it has none. */
+  readonly classifier: string
+  /** Such as `jar`, `tar.gz` or `pom.asc`. */
+  readonly extension: string
+}
+
+/** Reads `ARTIFACT-VERSION-CLASSIFIER.EXTENSION`. @returns undefined if the name has another form */
+export function kindOfFile(artifactId: string, version: string, file: string): FileKind | undefined {
+  const stem = `${artifactId}-${version}`
+  const [, classifier = '', extension] =
+    /^(?:-([^.]+(?:\.\d[^.]*)*))?\.(.+)$/.exec(file.slice(stem.length)) ?? []
+  return file.startsWith(stem) && extension !== undefined ? { classifier, extension } : undefined
+}
+
+/** Returns the name that a file of a build has in every build: with `SNAPSHOT` in place of time and number. */
+export function snapshotNameOf(version: string, file: string): string {
+  return file.replace(`-${version}`, `-${buildOf(version)?.snapshot ?? version}`)
+}
+
+/** Whether a file only describes others: a POM, a module of Gradle, or a signature. */
+export function isDescriptor(file: string): boolean {
+  return /\.(pom|module|asc|sigstore\.json)$/.test(file)
+}

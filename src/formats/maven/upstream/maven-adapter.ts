@@ -1,0 +1,147 @@
+import { gzipSync } from 'node:zlib'
+import { XmlProblem } from '../../../archive/xml-tree.js'
+import type { SideModules } from '../../../runtime/side-thread.js'
+import type { DocumentRequests, UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
+import { readBody, type UpstreamResponse } from '../../../upstream/upstream-client.js'
+import type { MergedPart, ReadDocument, Source } from '../../../upstream/upstream-document.js'
+import { UpstreamFailure, unexpectedStatus } from '../../../upstream/upstream-failure.js'
+import { readMetadata } from '../archive/read-metadata.js'
+import { folderOf, splitName, type UpstreamListing } from '../model/maven-format.js'
+import { METADATA_FILE } from '../model/maven-path.js'
+import { MAVEN_CONTENTS } from './maven-contents.js'
+
+const METADATA_BYTES_MAX = 4 * 1024 * 1024
+const CHECKSUM_BYTES_MAX = 4 * 1024
+const PLAIN = { accept: '*/*', 'accept-encoding': 'identity' } as const
+
+/** What an upstream says about one file. It is the document about that file, and is kept beside the cached bytes. */
+interface RemoteFile {
+  /** As it follows the address of the upstream. */
+  readonly path: string
+  /** In hex. Empty if the upstream names none. */
+  readonly sha1: string
+}
+
+/** The metadata of a Maven repository lists versions, and no files. Some have no metadata at all. So each file is looked up by itself. */
+export const MAVEN_ADAPTER: UpstreamAdapter = {
+  pathOf,
+  headers: PLAIN,
+  functions: { find: findFile, merge: mergeListings },
+  lookUp: (name, requests) => (name.split('/').length > 2 ? lookUpFile : lookUpMetadata)(name, requests),
+  listsYanked: false,
+  async sourceOf({ find, upstream }) {
+    const source = await find()
+    return source && { ...source, url: `${upstream.url}/${source.url}` }
+  },
+  contents: MAVEN_CONTENTS,
+  hashIn: (manifest) => (JSON.parse(manifest) as RemoteFile).sha1,
+  takesWeakHashes: true,
+  deniesMissing: true,
+  licenseIn: 'archive',
+  hasNpmKeys: false,
+  // Builds remember a missing version, and not a failure. But most name their versions, and only look whether those are listed.
+  listsCachedAfter: (kind) => kind !== 'throttled' && kind !== 'unusable',
+  // Many repositories have no page at their base address, so every answer but a demand for credentials will do.
+  probe: (client, upstream, limits) =>
+    client.get(upstream, { url: `${upstream.url}/`, headers: {}, ...limits }, async ({ status }) => {
+      if (status === 401 || status === 407) throw unexpectedStatus(upstream, 'its base address', status)
+      return undefined
+    }),
+}
+
+/** @param name `GROUP:ARTIFACT`, perhaps followed by `/SNAPSHOT` or by `/VERSION/FILE` */
+function pathOf(name: string): string {
+  const [artifact = '', ...rest] = name.split('/')
+  const path = [folderOf(artifact), ...rest, ...(rest.length < 2 ? [METADATA_FILE] : [])].join('/')
+  // Object stores read a bare plus as a blank.
+  return path.replaceAll('+', '%2B')
+}
+
+async function lookUpMetadata(
+  name: string,
+  { upstream, get }: DocumentRequests,
+): Promise<ReadDocument | undefined> {
+  const [artifact = '', snapshot] = name.split('/')
+  const { artifactId } = splitName(artifact)
+  const body = await get(pathOf(name), PLAIN, async (response) => {
+    if (response.status !== 200) throw unexpectedStatus(upstream, name, response.status)
+    return readBody(upstream, response, METADATA_BYTES_MAX)
+  })
+  if (body === undefined) return undefined
+  try {
+    const { versions, files, build, plugins, lastUpdated } = readMetadata(body, { artifactId, snapshot })
+    const ofBuild = [...new Set([...files, ...(build ? [`${artifactId}-${build}.pom`] : [])])]
+    const listed = snapshot
+      ? ofBuild.map((file) => `${snapshot}/${file}`)
+      : versions.map((version) => `${version}/${artifactId}-${version}.pom`)
+    const listing: UpstreamListing = { files: listed, plugins, build, lastUpdated }
+    // A document without entries would count as missing.
+    const entries = plugins.length > 0 ? [...listed, METADATA_FILE] : listed
+    return { document: compressed(listing), versions: entries.map((version) => ({ version })) }
+  } catch (cause) {
+    if (!(cause instanceof XmlProblem)) throw cause
+    throw new UpstreamFailure(upstream, `its metadata of ${name} ${cause.message}`, { cause })
+  }
+}
+
+/** Asks for the first byte: an address that is signed for `GET` refuses `HEAD`. Central names the checksum in that answer. */
+async function lookUpFile(
+  name: string,
+  { upstream, get }: DocumentRequests,
+): Promise<ReadDocument | undefined> {
+  const path = pathOf(name)
+  const headers = await get(path, { ...PLAIN, range: 'bytes=0-0' }, async (response) => {
+    const { status } = response
+    if (status !== 200 && status !== 206) throw unexpectedStatus(upstream, name, status)
+    // A connection can be used again once its answer was read.
+    if (status === 206) await readBody(upstream, response, CHECKSUM_BYTES_MAX)
+    return response.headers
+  })
+  if (headers === undefined) return undefined
+  const readChecksum = async (response: UpstreamResponse) => {
+    const isPage = /^text\/html/.test(String(response.headers['content-type']))
+    if (response.status !== 200 || isPage) return undefined
+    return sha1In(String(await readBody(upstream, response, CHECKSUM_BYTES_MAX)))
+  }
+  const sha1 =
+    sha1In(String(headers['x-checksum-sha1'])) ?? (await get(`${path}.sha1`, PLAIN, readChecksum)) ?? ''
+  const modifiedAtMs = Date.parse(String(headers['last-modified']))
+  const file: RemoteFile = { path, sha1 }
+  const version = name.slice(name.indexOf('/') + 1)
+  return {
+    document: compressed(file),
+    versions: [{ version, hash: sha1, publishedAtMs: modifiedAtMs > 0 ? modifiedAtMs : undefined }],
+  }
+}
+
+/** Some tools write the name of the file before or after it. */
+export function sha1In(text: string): string | undefined {
+  return /(?<=^|\s)[0-9a-f]{40}(?=$|\s)/i.exec(text)?.[0].toLowerCase()
+}
+
+/** Returns a copy: zlib returns a part of a larger buffer. */
+function compressed(content: RemoteFile | UpstreamListing): Uint8Array {
+  return new Uint8Array(gzipSync(JSON.stringify(content)))
+}
+
+/** Returns the path of a file in place of its address. Runs on a side thread, so it uses nothing outside itself. */
+function findFile({ zlib }: SideModules, document: Uint8Array): Source | undefined {
+  const manifest = zlib.gunzipSync(document).toString()
+  const { path, sha1 }: Partial<RemoteFile> = JSON.parse(manifest)
+  // A listing says nothing about a file.
+  if (path === undefined) return undefined
+  return { url: path, integrity: sha1 ? `sha1-${Buffer.from(sha1, 'hex').toString('base64')}` : '', manifest }
+}
+
+/** Runs on a side thread, so it uses nothing outside itself. */
+function mergeListings({ zlib }: SideModules, parts: readonly MergedPart[]): Uint8Array {
+  const listings: UpstreamListing[] = parts.map(({ document }) =>
+    JSON.parse(zlib.gunzipSync(document).toString()),
+  )
+  const merged = {
+    ...listings[0],
+    files: parts.flatMap(({ versions }) => versions.filter((each) => each.includes('/'))),
+    plugins: listings.flatMap(({ plugins }) => plugins),
+  }
+  return new Uint8Array(zlib.gzipSync(JSON.stringify(merged)))
+}
