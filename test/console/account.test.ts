@@ -81,7 +81,7 @@ describe.skipIf(browserPath === undefined)('the pages of accounts', () => {
     await page.locator('details[open] [name=role]').selectOption('publisher')
     await page.getByLabel('Scope').fill('acme/')
     await page.getByRole('button', { name: 'Grant' }).click()
-    await page.getByRole('cell', { name: 'acme/', exact: true }).waitFor()
+    await page.getByRole('cell', { name: '@acme', exact: true }).waitFor()
     await page.getByText('Add a key').click()
     await page.getByLabel('Public key').fill(Buffer.from(laptop.publicKey).toString('hex'))
     await page.getByRole('button', { name: 'Add', exact: true }).click()
@@ -93,7 +93,7 @@ describe.skipIf(browserPath === undefined)('the pages of accounts', () => {
     await client.publish({ metadata, signers: [laptop] }, content)
 
     await page.getByRole('link', { name: 'Audit log of bob' }).click()
-    await page.getByRole('rowheader', { name: 'publish acme/web@1.0.0' }).waitFor()
+    await page.getByRole('rowheader', { name: /publish (\w+:)?@?acme\/web@1.0.0/ }).waitFor()
     expect(await barriersOf(page)).toEqual([])
   })
 

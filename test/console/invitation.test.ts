@@ -164,7 +164,7 @@ describe.skipIf(browserPath === undefined)('an invitation in a browser', () => {
     await press(page, 'Accept')
     await welcomes(page, 'kim')
     await page.getByRole('link', { name: 'Your account' }).click()
-    await page.getByRole('row', { name: 'publisher through web acme/' }).waitFor()
+    await page.getByRole('row', { name: 'publisher through web @acme' }).waitFor()
 
     await admin.goto(`${site.url}/accounts/kim`)
     await press(admin, 'Invite kim again')

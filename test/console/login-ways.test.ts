@@ -42,7 +42,7 @@ describe.skipIf(browserPath === undefined)('logins after SSO or a password', { t
     const { loginUrl, doneUrl } = await (await fetch(`${site.url}/npm/-/v1/login`, { method: 'POST' })).json()
     const page = await site.open(loginUrl)
     await signIn(page)
-    await page.getByText('publish in acme/ (team web)').waitFor()
+    await page.getByText('publish in @acme (team web)').waitFor()
     expect(await page.locator('main').innerText()).not.toMatch(/[0-9a-f]{16}|ggm_/)
     await press(page, `Log in as ${name}`)
     await page.getByText('The login is approved').waitFor()

@@ -225,10 +225,10 @@ test('usage and quotas count images, and a namespace of images has owners', asyn
   expect((await client.listOwners(ref)).owners).toHaveLength(2)
 })
 
-test('info points to a repository that has the name of a missing package', async () => {
+test('info shows a repository that has the name of a missing package', async () => {
   await push('acme/only', imageOf(['only']), 'v1')
   for (const line of ['info acme/only', 'info acme/only --versions'])
-    expect((await run(line)).err).toContain('ggen-market info oci:acme/only')
+    expect((await run(line)).out).toMatch(/acme\/only[\s\S]*v1/)
   expect((await run('info acme/neither')).err).not.toContain('oci:')
 })
 
