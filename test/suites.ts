@@ -44,6 +44,7 @@ export const SUITES = {
     files: inFolder('test/integration', [
       'all-formats',
       'plain-files',
+      'maven',
       'namespaces',
       'oci-upstream',
       'oci-mirror',

@@ -331,6 +331,14 @@ export const CHECKS: readonly Check[] = [
     guards: [...FORMATS, 'src/cli/setup', 'src/upstream', 'test/python'],
   },
   {
+    name: 'maven',
+    proves: 'Maven 3.8, 3.9 and 4, Gradle and sbt deploy and build, also while the leader is killed',
+    command: 'make maven QUICK=1',
+    needs: ['build-tools', 'ip', 'network'],
+    seconds: 300,
+    guards: ['src/formats/maven', 'test/maven'],
+  },
+  {
     name: 'images',
     proves: 'the OCI conformance suite passes, and six tools work while the leader is killed',
     command: 'make images QUICK=1',

@@ -58,6 +58,11 @@ const NEEDS = {
   xfs: program('mkfs.xfs', 'xfsprogs'),
   actionlint: fromConda('actionlint'),
   compose: { ...fromConda('compose'), probe: 'type micromamba || docker compose version' },
+  'build-tools': {
+    probe: 'type micromamba javac',
+    packages: ['default-jdk-headless'],
+    wrapper: 'bash .ci/with-programs maven',
+  },
   ipfs: fromConda('ipfs'),
   kubernetes: fromConda('kubernetes'),
 } satisfies Record<string, Need>

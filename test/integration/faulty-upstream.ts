@@ -48,7 +48,7 @@ export class FaultyUpstream implements Disposable {
   #answer(request: IncomingMessage, response: ServerResponse): void {
     const path = decodeURIComponent(new URL(request.url ?? '', this.url).pathname)
     this.asked.push(path)
-    const reply = this.format.reply(path, this.packages, this.url)
+    const reply = this.format.reply(path, this.packages, this.url, request.headers.range)
     if (reply !== undefined && 'version' in reply) {
       const bytes = this.packages.get(reply.name)?.get(reply.version)
       if (bytes === undefined) return void response.writeHead(404).end()

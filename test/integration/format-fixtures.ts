@@ -3,6 +3,7 @@ import { hash, randomBytes } from 'node:crypto'
 import { bodyOf, crateOf } from './crate-fixture.js'
 import { publishBody } from './gateway-fixture.js'
 import { imageOf } from './image-fixture.js'
+import { MIT, pomOf } from './pom-fixture.js'
 import { FORMATS } from './upstream-formats.js'
 import { wheelOf } from './wheel-fixture.js'
 
@@ -62,6 +63,8 @@ export interface Fixture {
   readonly forLaterVersions?: readonly string[]
   /** Options of `policy set` without which a version can be overwritten. */
   readonly againstOverwriting?: readonly string[]
+  /** A prefix that `namespace create` does not link by itself. */
+  readonly needsLink?: true
   /** The page of the package in the web UI. Without images, REST has the same path. */
   page(team: string): string
   /** How another registry of ours is added as an upstream for a team. @returns the arguments of `upstream add` */
@@ -209,4 +212,34 @@ const FILE: Fixture = {
   cachedPath: (path) => path.replace('/files/', '/files/mirror/'),
 }
 
-export const FIXTURES: readonly Fixture[] = [NPM, CARGO, PYPI, OCI, FILE]
+/** The package is in the group that the scope ends with, and the capital shows that scopes keep their case. */
+const MAVEN: Fixture = {
+  id: 'maven',
+  title: 'Maven',
+  lacks: {},
+  scope: (team) => `maven:Org.${team}.*`,
+  name: (team) => `maven:Org.${team}:widget`,
+  version: (team, number) => `maven:Org.${team}:widget@${semver(number)}`,
+  async upload(send, team, number) {
+    const [version, bytes] = [semver(number), Buffer.from(random())]
+    const stem = `/maven/Org/${team}/widget/${version}/widget-${version}`
+    const pom = pomOf(`Org.${team}:widget:${version}`, MIT)
+    const first = await send(`${stem}.pom`, { method: 'PUT', body: pom })
+    const answer = first.ok ? await send(`${stem}.jar`, { method: 'PUT', body: bytes as BodyInit }) : first
+    return { answer, bytes, path: `${stem}.jar` }
+  },
+  needsLink: true,
+  page: (team) => `/packages/_/maven:Org.${team}:widget`,
+  upstream: (url, team) => ['maven', `${url}/maven`, '--format', 'maven', '--packages', `Org.${team}.*`],
+  source: (url, team) => [`${url}/maven/`, `Org.${team}:widget`, '--format', 'maven'],
+  advised: (team) => ({
+    ecosystem: 'Maven',
+    name: `Org.${team}:widget`,
+    lock: [
+      'gradle.lockfile',
+      `# This is a Gradle generated file\nOrg.${team}:widget:1.0.1=runtimeClasspath\nempty=\n`,
+    ],
+  }),
+}
+
+export const FIXTURES: readonly Fixture[] = [NPM, CARGO, PYPI, OCI, FILE, MAVEN]

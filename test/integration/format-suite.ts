@@ -339,6 +339,8 @@ export function describeFormats(open: () => Promise<Registry>): void {
 
   test('the page of a namespace has every format, its rules and its usage, unless it is restricted', async () => {
     await command('namespace', 'create', 'paged')
+    for (const { needsLink, scope } of FIXTURES)
+      if (needsLink) await command('namespace', 'link', 'paged', scope('paged'), '--yes')
     await command('policy', 'cleanup', 'paged', 'sweeper', '--tags', 'trial-*', '--yes')
     for (const format of FIXTURES) await format.upload(admin, 'paged', 1)
     const page = await (await admin('/namespaces/paged')).text()

@@ -93,6 +93,21 @@ const FORMATS: Record<string, Format> = {
       return entries.find(({ name }: { name: string }) => name === `${version}.zip`).url
     },
   },
+  maven: {
+    async publish(url, version) {
+      const bytes = randomBytes(100)
+      await send(`${url}/maven/com/acme/web/${version}/web-${version}.jar`, {
+        method: 'PUT',
+        body: bytes as BodyInit,
+      })
+      return bytes
+    },
+    async locate(url, version) {
+      const metadata = await send(`${url}/maven/com/acme/web/maven-metadata.xml`)
+      expect(await metadata.text()).toContain(`<version>${version}</version>`)
+      return `${url}/maven/com/acme/web/${version}/web-${version}.jar`
+    },
+  },
   images: {
     async publish(url, version) {
       const image = sampleImage(`the layer of ${version}`)

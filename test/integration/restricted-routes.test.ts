@@ -40,8 +40,8 @@ import {
 } from './restricted-cases.js'
 import { eventually } from './test-cluster.js'
 
-const SCOPES = ['payroll/', 'crates/', 'pypi:payroll-*', 'file:payroll/*'].map((text) =>
-  parseAccessScope(text),
+const SCOPES = ['payroll/', 'crates/', 'pypi:payroll-*', 'file:payroll/*', 'maven:com.payroll.*'].map(
+  (text) => parseAccessScope(text),
 )
 
 let registry: PrivateRegistry
@@ -240,6 +240,7 @@ test('in a guarded registry with warm caches, every route answers an outsider as
   const form = await wheelForm()
   await put('/pypi/', form.body, 'POST', form.type)
   await put(`/files/payroll/${NAME}`, `the file of ${NAME}`)
+  await put(`/maven/com/payroll/${NAME}/1.0/${NAME}-1.0.jar`, `the jar of ${NAME}`)
   await pushOverHttp(sites[0]?.url ?? '', member.text, `payroll/${NAME}`, image, '1.0.0')
   await catchUp()
   for (const { url } of sites) {

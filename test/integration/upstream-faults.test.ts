@@ -21,12 +21,13 @@ const sha256 = (bytes: Uint8Array | ArrayBuffer) => hash('sha256', Buffer.from(b
 const fails = (status: number) => (response: ServerResponse) => Boolean(response.writeHead(status).end())
 let site: AdminSite
 let absentMs = 0
+let freshMs = 0
 /** On a busy machine, too, a file that is not halted counts as quick. */
 const PATIENT_MS = 60_000
 let smallWithinMs = PATIENT_MS
 
 beforeAll(async () => {
-  vi.spyOn(DOCUMENT_LIMITS, 'freshMs', 'get').mockReturnValue(0 as never)
+  vi.spyOn(DOCUMENT_LIMITS, 'freshMs', 'get').mockImplementation(() => freshMs as never)
   vi.spyOn(DOCUMENT_LIMITS, 'absentMs', 'get').mockImplementation(() => absentMs as never)
   vi.spyOn(UPSTREAM_LIMITS, 'backoffFirstMs', 'get').mockReturnValue(2 as never)
   vi.spyOn(EVICTION_LIMITS, 'lookMs', 'get').mockReturnValue(50 as never)
@@ -42,7 +43,8 @@ afterAll(async () => {
 })
 
 describe.each(FORMATS)('$protocol', (format) => {
-  const { protocol } = format
+  const { protocol, nameOf = String, patternOf = String } = format
+  const cachedBytes = (word: string) => site.cachedBytes(protocol, nameOf(word))
   // In a tie of patterns, the order of names would prefer the second.
   const [first, second] = [new FaultyUpstream(format), new FaultyUpstream(format)]
   const [firstName, secondName] = [`z-${protocol}`, `a-${protocol}`]
@@ -77,17 +79,14 @@ describe.each(FORMATS)('$protocol', (format) => {
 
   /** Downloads a file, and waits until it is stored. */
   async function cache(name: string, version: string, bytes: Buffer): Promise<void> {
-    const before = await site.cachedBytes(protocol, name)
+    const before = await cachedBytes(name)
     const manifest = format.versionPath && (await (await site.get(format.versionPath(name, version))).text())
     expect(await download(name, version, bytes)).toBe('whole')
     await stored(name, before + bytes.length + (manifest?.length ?? 0))
   }
 
   const stored = (name: string, bytes: number) =>
-    eventually(
-      `${name} is stored`,
-      async () => (await site.cachedBytes(protocol, name)) >= bytes || undefined,
-    )
+    eventually(`${name} is stored`, async () => (await cachedBytes(name)) >= bytes || undefined)
 
   async function listed(name: string): Promise<string[] | number> {
     const answer = await site.get(format.listPath(name))
@@ -104,6 +103,7 @@ describe.each(FORMATS)('$protocol', (format) => {
   afterEach(() => {
     for (const each of [first, second]) each.reset()
     absentMs = 0
+    freshMs = 0
     smallWithinMs = PATIENT_MS
   })
 
@@ -162,8 +162,11 @@ describe.each(FORMATS)('$protocol', (format) => {
       const bytes = first.publish('overlap', '1.0.0', large())
       const halting = new Halting()
       first.onFile = halting.send
-      const file = protocol === 'pypi' ? 'overlap-1.0.0-py3-none-any.whl' : '1.0.0'
-      const running = site.client.upstreams.store(protocol, 'overlap', file)
+      const files: Record<string, string> = {
+        pypi: 'overlap-1.0.0-py3-none-any.whl',
+        maven: '1.0.0/lib-1.0.0.jar',
+      }
+      const running = site.client.upstreams.store(protocol, nameOf('overlap'), files[protocol] ?? '1.0.0')
       await eventually('it is being fetched', () => first.ranges.length > 0 || undefined)
       const asked = new Promise<ServerResponse>((resolve) => {
         first.onDocument = (response) => {
@@ -220,7 +223,7 @@ describe.each(FORMATS)('$protocol', (format) => {
     expect(await outcomeOf(answer, big)).toBe('cut')
     expect(await download('lies', '1.0.0', big)).toMatch(/^[45]\d\d .*(hash|sha256)/)
     expect(await download('lies', '2.0.0', tiny)).toMatch(/^[45]\d\d .*(hash|sha256)/)
-    expect(await site.cachedBytes(protocol, 'lies')).toBeLessThan(big.length)
+    expect(await cachedBytes('lies')).toBeLessThan(big.length)
     first.onFile = sendFile
     expect(await download('lies', '1.0.0', big)).toBe('whole')
   })
@@ -230,7 +233,9 @@ describe.each(FORMATS)('$protocol', (format) => {
     const halting = new Halting()
     first.onFile = halting.send
     const running = await open('blocked', '1.0.0', bytes)
-    await site.command(`upstream rule no-${protocol} --${protocol} --packages blocked --block`)
+    await site.command(
+      `upstream rule no-${protocol} --format ${protocol} --packages ${patternOf('blocked')} --block`,
+    )
     halting.finish()
     expect(await outcomeOf(running, bytes)).toBe('cut')
     const later = first.publish('blocked', '2.0.0', large())
@@ -267,7 +272,9 @@ describe.each(FORMATS)('$protocol', (format) => {
     first.onFile = halting.send
     const running = download('barred', '1.0.0', bytes)
     await eventually('it is being fetched', () => first.ranges.length > 0 || undefined)
-    await site.command(`upstream rule barred-${protocol} --${protocol} --packages barred --block`)
+    await site.command(
+      `upstream rule barred-${protocol} --format ${protocol} --packages ${patternOf('barred')} --block`,
+    )
     await site.command('upstream list')
     halting.finish()
     expect(await running).toMatch(/^403 .*the rule barred/)
@@ -319,7 +326,7 @@ describe.each(FORMATS)('$protocol', (format) => {
     expect(await listed('gone')).toEqual(expected)
     expect(await download('gone', '1.0.0', bytes)).toBe('whole')
     first.onDocument = (response) => Boolean(response.destroy())
-    expect(await listed('gone')).toEqual(expected)
+    expect(await listed('gone')).toEqual(format.looksUpFiles ? ['1.0.0', '2.0.0'] : expected)
     expect(await download('gone', '1.0.0', bytes)).toBe('whole')
   })
 
@@ -332,7 +339,7 @@ describe.each(FORMATS)('$protocol', (format) => {
     await cache('later', '1.0.0', second.publish('later', '1.0.0', small()))
     const { packages } = await site.client.upstreams.packagesAndImages({ query: 'later' })
     expect(packages.find((each) => each.protocol === protocol)).toMatchObject({
-      name: 'later',
+      name: nameOf('later'),
       upstream: secondName,
     })
   })
@@ -352,14 +359,16 @@ describe.each(FORMATS)('$protocol', (format) => {
     second.publish('lost', '99.0.0', small())
     expect(await listed('lost')).toEqual(format.withdrawnIs === 'yanked' ? ['1.0.0 yanked'] : 404)
     expect([await download('lost', '1.0.0', bytes), second.asked]).toEqual(['whole', []])
-    expect(await site.command(['upstream show lost', ...format.flags].join(' '))).toMatchObject({
+    if (format.looksUpFiles) return
+    expect(await site.command([`upstream show ${nameOf('lost')}`, ...format.flags].join(' '))).toMatchObject({
       upstream: firstName,
     })
   })
 
   test('a miss is cached briefly, and a reserved name reaches no upstream', async () => {
     absentMs = 600_000
-    await site.command('upstream reserve secret')
+    freshMs = format.looksUpFiles ? absentMs : 0
+    await site.command(`upstream reserve ${patternOf('secret')}`)
     for (const name of ['missing', 'missing', 'secret']) expect(await listed(name)).toBe(404)
     expect([first.asked.length, second.asked.length]).toEqual([1, 1])
   })
@@ -424,10 +433,7 @@ describe.each(FORMATS)('$protocol', (format) => {
   /** Sets a limit until the cache has nothing of a name. */
   async function evict(name: string): Promise<void> {
     await site.command('upstream cache --max-size 1')
-    await eventually(
-      `${name} is evicted`,
-      async () => (await site.cachedBytes(protocol, name)) === 0 || undefined,
-    )
+    await eventually(`${name} is evicted`, async () => (await cachedBytes(name)) === 0 || undefined)
     await site.command('upstream cache --max-size none')
   }
 
@@ -446,11 +452,11 @@ describe.each(FORMATS)('$protocol', (format) => {
       await writeFile(join(site.work, file), text)
       const pin = `lock:admin/${file}`
       expect(await site.command(`upstream prefetch ${file}`)).toMatchObject({ cached: 1, refused: [], pin })
-      expect(await site.cachedBytes(protocol, 'locked')).toBe(bytes.length)
+      expect(await cachedBytes('locked')).toBe(bytes.length)
       await cache('locked', '2.0.0', first.publish('locked', '2.0.0', small()))
       await cache('unlocked', '1.0.0', first.publish('unlocked', '1.0.0', small()))
       await evict('unlocked')
-      expect(await site.cachedBytes(protocol, 'locked')).toBe(bytes.length)
+      expect(await cachedBytes('locked')).toBe(bytes.length)
       await site.command(`upstream unpin ${pin}`)
       await evict('locked')
       for (const [version, reason] of [

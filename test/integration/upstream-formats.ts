@@ -20,8 +20,13 @@ export interface Format {
   /** What a list of the registry says of a withdrawn version. */
   readonly withdrawnIs: 'yanked' | 'unlisted'
   readonly canMerge: boolean
+  /** Set if its lists have no files, so that a node does not learn from them what was withdrawn. */
+  readonly looksUpFiles?: true
+  /** Returns the name of the package that a test calls by one word, and its pattern. Default: that word. */
+  nameOf?(word: string): string
+  patternOf?(word: string): string
   /** Answers as an upstream does. */
-  reply(path: string, packages: ReadonlyMap<string, Versions>, url: string): Reply
+  reply(path: string, packages: ReadonlyMap<string, Versions>, url: string, range?: string): Reply
   /** The paths at the registry. */
   listPath(name: string): string
   filePath(name: string, version: string, bytes: Buffer): string
@@ -151,4 +156,31 @@ const OCI: Format = {
   versionsIn: (list) => JSON.parse(list).tags,
 }
 
-export const FORMATS: readonly Format[] = [NPM, CARGO, PYPI, OCI]
+/** The word of a test is the group, and the artifact is `lib`. */
+const MAVEN: Format = {
+  protocol: 'maven',
+  flags: ['--format', 'maven'],
+  withdrawnIs: 'unlisted',
+  canMerge: true,
+  looksUpFiles: true,
+  nameOf: (word) => `${word}:lib`,
+  patternOf: (word) => `maven:${word}:lib`,
+  reply(path, packages, _, range) {
+    const [, name = '', version = ''] = /^\/(\w+)\/lib\/([^/]+)/.exec(path) ?? []
+    const versions = [...(packages.get(name)?.keys() ?? [])].map((each) => `<version>${each}</version>`)
+    if (version === 'maven-metadata.xml' && versions.length > 0)
+      return {
+        text: `<metadata><versioning><versions>${versions.join('')}</versions></versioning></metadata>`,
+      }
+    const bytes = packages.get(name)?.get(version)
+    if (bytes === undefined) return fileIn(path)
+    return range === 'bytes=0-0'
+      ? { text: 'x', headers: { 'x-checksum-sha1': hash('sha1', bytes) } }
+      : { name, version }
+  },
+  listPath: (name) => `/maven/${name}/lib/maven-metadata.xml`,
+  filePath: (name, version) => `/maven/${name}/lib/${version}/lib-${version}.jar`,
+  versionsIn: (list) => Array.from(list.matchAll(/<version>([^<]*)/g), ([, version]) => String(version)),
+}
+
+export const FORMATS: readonly Format[] = [NPM, CARGO, PYPI, OCI, MAVEN]

@@ -99,6 +99,8 @@ export interface Route<T> {
   readonly upstreams: readonly T[]
   /** Whether all of them supply versions, and not only the first that has the name. */
   readonly isMerged: boolean
+  /** Set if they are in no group. Each version then comes from the first one that has it, and the list from the first that has one. */
+  readonly isByVersion?: true
 }
 
 /**
@@ -112,7 +114,7 @@ export function routeFor<T extends Upstream, Protocol extends UpstreamProtocol>(
   const best = upstreamFor(upstreams, of.protocol, of.name)
   if (best === undefined) return { upstreams: [], isMerged: false }
   const group = groups.find(({ members }) => members.includes(best.upstream))
-  if (group === undefined) return { upstreams: withEquals(best, upstreams, of), isMerged: false }
+  if (group === undefined) return routeWithoutGroup(best, upstreams, of)
   const members = group.members
     .flatMap((member) => upstreams.find(({ upstream }) => upstream === member) ?? [])
     .filter((each): each is T & Upstream<Protocol> => patternLength(each, of) >= 0)
@@ -122,10 +124,12 @@ export function routeFor<T extends Upstream, Protocol extends UpstreamProtocol>(
   return { upstreams: members.slice(first), isMerged: false }
 }
 
-/** Returns an upstream without a group, and in some formats those whose pattern for the name is as long. */
-function withEquals<T extends Upstream>(best: T, upstreams: readonly Upstream[], of: Named): T[] {
-  if (of.protocol === 'oci' || !FORMATS[of.protocol].triesAllUpstreams) return [best]
-  return upstreams.filter((each): each is T => patternLength(each, of) === patternLength(best, of))
+/** In some formats, the upstreams whose pattern for the name is as long are asked too. */
+function routeWithoutGroup<T extends Upstream>(best: T, upstreams: readonly Upstream[], of: Named): Route<T> {
+  if (of.protocol === 'oci' || !FORMATS[of.protocol].triesAllUpstreams)
+    return { upstreams: [best], isMerged: false }
+  const equals = upstreams.filter((each): each is T => patternLength(each, of) === patternLength(best, of))
+  return { upstreams: equals, isMerged: false, isByVersion: true }
 }
 
 /** Returns the length of an upstream's longest pattern that covers a name; -1 if none does. */

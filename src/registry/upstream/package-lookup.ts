@@ -137,8 +137,7 @@ export class PackageLookup {
     // What was kept while there was one can still be installed.
     if (route.upstreams.length === 0)
       return { settings, outcome: { kind: 'away', error: packageMissing(of), supplies: [] } }
-    const question = await this.#questionAbout(of, route)
-    const { statuses, ...outcome } = await findInGroup(this.context.upstreamDocuments, question, options)
+    const { statuses, ...outcome } = await this.#find(of, route, options)
     const changed = statuses.filter(
       ({ url, isQuarantined }) => isQuarantined !== settings.quarantines.includes(url),
     )
@@ -216,16 +215,32 @@ export class PackageLookup {
       .map(({ url }) => url)
   }
 
-  /** If files are looked up by themselves, each version may be at another upstream. All its files come from the same one. */
-  async #questionAbout(
+  /** Asks for the document of a package, or for that of one file. All files of a version come from the same upstream. */
+  async #find(
     of: UpstreamPackageId | UpstreamVersionId,
     route: StoredRoute<PackageManager>,
-  ): Promise<GroupQuestion> {
-    const all = await this.#sources(route, of)
-    if (!('version' in of) || !looksUpFiles(of.protocol)) return { name: of.name, route, sources: all }
-    const sources = all.filter(({ version }) => releaseOf({ ...of, version }) === releaseOf(of))
-    const ofFile = { ...routeOfFile(route, sources[0]?.source), isMerged: false }
-    return { name: documentNameOf(of), route: ofFile, sources }
+    options: FindOptions,
+  ): ReturnType<typeof findInGroup> {
+    const documents = this.context.upstreamDocuments
+    const ofPackage = { name: of.name, route, sources: await this.#sources(route, of) }
+    if (!('version' in of) || !looksUpFiles(of.protocol)) return findInGroup(documents, ofPackage, options)
+    const findFile = (upstreams: GroupQuestion['route']['upstreams'], sources: readonly CachedSource[]) =>
+      findInGroup(
+        documents,
+        { name: documentNameOf(of), route: { upstreams, isMerged: false }, sources },
+        options,
+      )
+    if (route.isByVersion || route.isMerged || route.upstreams.length === 1) {
+      const sources = ofPackage.sources.filter(
+        ({ version }) => releaseOf({ ...of, version }) === releaseOf(of),
+      )
+      return findFile(routeOfFile(route, sources[0]?.source).upstreams, sources)
+    }
+    // In a group, the first upstream that lists a package supplies all its versions.
+    const listing = await findInGroup(documents, ofPackage, options)
+    if (listing.kind === 'away') return listing
+    const suppliers = listing.supplies.map(({ upstream }) => upstream)
+    return findFile(suppliers.length > 0 ? suppliers : route.upstreams, ofPackage.sources)
   }
 
   async #sources(

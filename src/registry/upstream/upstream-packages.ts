@@ -103,7 +103,8 @@ export class UpstreamPackages {
     const shown = known.filter((each) => {
       const now = offered.get(each.version)
       // A version never changes, so the first content counts, also if the upstream has published another one since.
-      if (looksUpFiles(of.protocol)) return !each.evicted && isShown(each, judge(each))
+      if (looksUpFiles(of.protocol))
+        return failure !== undefined && !each.evicted && isShown(each, judge(each))
       if (now !== undefined) return now.hash !== UPSTREAM_ADAPTERS[of.protocol].hashIn(each.manifest)
       if (each.evicted) return false
       // Another node may have fetched a version that is newer than a stale document.

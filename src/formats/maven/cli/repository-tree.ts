@@ -63,7 +63,7 @@ export function serverTree(server: SourceServer): RepositoryTree {
 function namesIn(html: string, page: string, ...others: string[]): string[] {
   const parents = [page, ...others].map((each) => decodeURIComponent(new URL(each).pathname))
   const names = [...html.matchAll(/<a\s[^>]*?href=["']([^"'?#]+)["']/gi)].flatMap(([, href = '']) => {
-    const path = URL.parse(href, page)?.pathname.replaceAll('%2B', '+') ?? ''
+    const path = URL.canParse(href, page) ? new URL(href, page).pathname.replaceAll('%2B', '+') : ''
     const parent = parents.find((each) => path.startsWith(each))
     return parent === undefined ? [] : path.slice(parent.length)
   })

@@ -1,0 +1,378 @@
+// Maven repositories in a private registry, over HTTP. The real tools are in test/maven, and what all formats share is in format-suite.ts.
+import { hash, randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { createServer, request } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { dirname, join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { THROTTLE_LIMITS, Throttle } from '../../src/gateway/edge/throttle.js'
+import { LIMITS } from '../../src/model/limit.js'
+import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
+import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
+import { AdminSite } from './admin-site.js'
+import { dependingOn, MIT, parentOf, pathOf, pomOf } from './pom-fixture.js'
+import { zipOf } from './wheel-fixture.js'
+
+let site: AdminSite
+let token = ''
+
+beforeAll(async () => {
+  vi.spyOn(DOCUMENT_LIMITS, 'freshMs', 'get').mockReturnValue(0 as never)
+  vi.spyOn(UPSTREAM_LIMITS, 'backoffFirstMs', 'get').mockReturnValue(2 as never)
+  site = await AdminSite.start()
+  token = (await site.command('token create uploads --role publisher')).token
+})
+
+afterAll(async () => {
+  await site?.[Symbol.asyncDispose]()
+  vi.restoreAllMocks()
+})
+
+const get = (path: string, init?: RequestInit) => site.said(`/maven/${path}`, init)
+const basic = () => ({ authorization: `Basic ${btoa(`any:${token}`)}` })
+const put = (path: string, body: string | Buffer) =>
+  get(path, { method: 'PUT', body: body as BodyInit, headers: basic() })
+const putPom = (id: string, ...more: string[]) =>
+  put(pathOf(id, '.pom'), pomOf(id.replace(/-\d{8}\.\d{6}-\d+$/, '-SNAPSHOT'), ...more))
+const putJar = (id: string, body: string | Buffer = id) => put(pathOf(id, '.jar'), body)
+const textsOf = async (path: string, name: string) =>
+  Array.from(
+    (await get(`${path}/maven-metadata.xml`)).matchAll(new RegExp(`<${name}>([^<]*)`, 'g')),
+    ([, text]) => text,
+  )
+
+describe('hosted', () => {
+  test('a POM after its jar gives the version its metadata, and each file is in the log', async () => {
+    const id = 'com.acme:late:1.0'
+    expect([await putJar(id), await get(pathOf(id, '.jar'))]).toEqual(['201 ', `200 ${id}`])
+    expect(
+      await putPom(id, MIT, '<description>a quokka</description>', dependingOn('junit:junit:[4,5)')),
+    ).toBe('201 ')
+    const shown = JSON.stringify(await site.command('info maven:com.acme:late:1.0'))
+    for (const text of ['MIT', 'a quokka', 'maven:junit:junit', '[4,5)']) expect(shown).toContain(text)
+    for (const query of ['quokka', 'com.acme:late', 'maven:com.acme:late', 'late'])
+      await expect
+        .poll(async () => JSON.stringify(await site.command(`search ${query}`)))
+        .toContain('"maven:com.acme:late"')
+    expect(await site.said('/packages/_/maven:com.acme:late')).toContain(
+      'implementation(&quot;com.acme:late:1.0&quot;)',
+    )
+    expect(await site.run('verify maven:com.acme:late@1.0')).toMatchObject({ code: 0 })
+    expect(await site.run('cluster verify')).toMatchObject({ code: 0 })
+  })
+
+  test('parallel deploys all show in the metadata, whatever copy their clients upload', async () => {
+    const versions = ['1.10', '1.0.0', '1.0', '1.9', '2.0-rc1']
+    const ids = versions.map((version) => `com.acme:many:${version}`)
+    expect(new Set(await Promise.all(ids.flatMap((id) => [putJar(id), putPom(id)])))).toEqual(
+      new Set(['201 ']),
+    )
+    expect(await put('com/acme/many/maven-metadata.xml', '<metadata/>')).toBe('200 ')
+    expect(await textsOf('com/acme/many', 'version')).toEqual(['1.0', '1.0.0', '1.9', '1.10', '2.0-rc1'])
+    const text = (await get('com/acme/many/maven-metadata.xml')).slice(4)
+    for (const algorithm of ['md5', 'sha1', 'sha256', 'sha512'])
+      expect(await get(`com/acme/many/maven-metadata.xml.${algorithm}`)).toBe(`200 ${hash(algorithm, text)}`)
+    await site.command('yank maven:com.acme:many@1.9')
+    expect(await textsOf('com/acme/many', 'version')).not.toContain('1.9')
+    expect(await get(pathOf('com.acme:many:1.9', '.jar'))).toMatch(/^200/)
+  })
+
+  test('a file never changes, and its checksums are those of its bytes', async () => {
+    const [id, bytes] = ['com.acme:fixed:1', randomBytes(2 * LIMITS.inlineFileBytesMax)]
+    const path = pathOf(id, '.jar')
+    expect([await putJar(id, bytes), await putJar(id, bytes)]).toEqual(['201 ', '200 '])
+    const refusal = await site.get(`/maven/${path}`, { method: 'PUT', body: 'other', headers: basic() })
+    expect(`${refusal.status} ${refusal.statusText}`).toMatch(/^409 .*publish a higher version/)
+    expect(await put(`${path}.sha1`, `${hash('sha1', bytes).toUpperCase()}  fixed-1.jar\n`)).toBe('200 ')
+    expect(await put(`${path}.md5`, '0'.repeat(32))).toMatch(/^400 .*the md5 of fixed-1.jar is/)
+    expect(await put(`${path}.md5`, '0'.repeat(2_000))).toMatch(/^400 .*at most 1024 bytes/)
+    expect(await get(`${path}.md5`)).toBe(`200 ${hash('md5', bytes)}`)
+  })
+
+  test.each([
+    ['declares entities', `<!DOCTYPE p [<!ENTITY a "b">]>${pomOf('com.acme:bad:1')}`],
+    ['unknown encoding', `<?xml version="1.0" encoding="EBCDIC-X"?>${pomOf('com.acme:bad:1')}`],
+    ['has the version .*2.*, but its path has 1', pomOf('com.acme:bad:2')],
+    ['has the groupId', pomOf('org.other:bad:1')],
+    ['no valid XML', pomOf('com.acme:bad:1').slice(0, -5)],
+    ['nested too deeply', '<a>'.repeat(100_000)],
+    ['the limit for a POM', ' '.repeat(5_000_000)],
+  ])('a POM is refused: %s', async (reason, text) => {
+    expect(await put(pathOf('com.acme:bad:1', '.pom'), text)).toMatch(new RegExp(`^4\\d\\d .*${reason}`))
+    expect(await get('com/acme/bad/maven-metadata.xml')).toMatch(/^404/)
+  })
+
+  test.each([
+    ['latin1', 'ISO-8859-1'],
+    ['utf16le', 'UTF-16'],
+  ] as const)('a POM in %s is read, and keeps its bytes', async (encoding, declared) => {
+    const id = `com.acme:${encoding}:1`
+    const text = `<?xml version="1.0" encoding="${declared}"?>${pomOf(id, '<description>Søren</description>')}`
+    expect(await put(pathOf(id, '.pom'), Buffer.from(text, encoding))).toBe('201 ')
+    expect(JSON.stringify(await site.command(`info maven:${id}`))).toContain('Søren')
+  })
+
+  test('a cut upload stores nothing', async () => {
+    const path = pathOf('com.acme:cut:1', '.jar')
+    const headers = { ...basic(), 'content-length': 100, expect: '100-continue' }
+    const call = request(`${site.gateway.publicUrl}/maven/${path}`, { method: 'PUT', headers }).on(
+      'error',
+      () => {},
+    )
+    await once(call, 'continue')
+    call.write('half', () => call.destroy())
+    await new Promise((resolve) => call.once('close', resolve))
+    expect([await get(path), await put(path, 'whole')]).toEqual([expect.stringMatching(/^404/), '201 '])
+  })
+
+  test('under a rule for licenses, a jar waits for its POM, which may inherit the license', async () => {
+    await site.command('policy set maven:com.strict.* --licenses MIT')
+    const id = 'com.strict:app:1'
+    expect([await putJar(id), await get(pathOf(id, '.jar'))]).toEqual(['201 ', expect.stringMatching(/^404/)])
+    expect(await putPom(id)).toMatch(/^40\d .*it has no license/)
+    expect(await textsOf('com/strict/app', 'version')).toEqual([])
+    await putPom('com.strict:parent:1', MIT)
+    expect([await putJar(id, 'built again'), await putPom(id, parentOf('com.strict:parent:1'))]).toEqual([
+      '201 ',
+      '201 ',
+    ])
+    expect([await get(pathOf(id, '.jar')), await put(pathOf(id, '-sources.jar'), 'x')]).toEqual([
+      '200 built again',
+      '201 ',
+    ])
+    expect(await putJar(id, 'a third')).toMatch(/^409/)
+    expect(await site.run('cluster verify')).toMatchObject({ code: 0 })
+  })
+
+  test('a snapshot stands for its newest whole build, and for the newest file of each classifier', async () => {
+    const [first, second] = ['com.acme:snap:1-20260101.120000-1', 'com.acme:snap:1-20260102.120000-1']
+    await Promise.all([putPom(first), putJar(first), put(pathOf(first, '-linux.so'), 'x'), putPom(second)])
+    const folder = 'com/acme/snap/1-SNAPSHOT'
+    expect(await textsOf(folder, 'timestamp')).toEqual(['20260101.120000'])
+    await putJar(second)
+    expect(await textsOf(folder, 'timestamp')).toEqual(['20260102.120000'])
+    expect((await textsOf(folder, 'value')).sort()).toEqual(
+      [first, second, second].map((id) => id.split(':')[2]),
+    )
+    expect(await textsOf('com/acme/snap', 'version')).toEqual(['1-SNAPSHOT'])
+    expect(await get(`${folder}/snap-1-SNAPSHOT.jar`)).toBe(`200 ${second}`)
+  })
+
+  test('the files of a snapshot without numbers become builds', async () => {
+    const id = 'com.acme:plain:1-SNAPSHOT'
+    for (const text of ['one', 'two']) {
+      expect([await putPom(id), await putJar(id, text)]).toEqual(['201 ', '201 '])
+      expect(await put(pathOf(id, '.jar.sha1'), hash('sha1', text))).toBe('200 ')
+    }
+    expect(await textsOf('com/acme/plain/1-SNAPSHOT', 'buildNumber')).toEqual(['2'])
+    expect(await get(pathOf(id, '.jar'))).toBe('200 two')
+  })
+
+  test('a group lists the prefixes of its plugins, also if an artifact has its path', async () => {
+    const descriptor = '<plugin><goalPrefix>hello</goalPrefix></plugin>'
+    await putJar('com.acme.tools:greeter:1', zipOf([['META-INF/maven/plugin.xml', descriptor]]))
+    await putPom('com.acme.tools:greeter:1', '<packaging>maven-plugin</packaging>')
+    await putPom('com.acme:tools:7')
+    expect([await textsOf('com/acme/tools', 'prefix'), await textsOf('com/acme/tools', 'version')]).toEqual([
+      ['hello'],
+      ['7'],
+    ])
+    expect(await get('.meta/prefixes.txt')).toMatch(/^404/)
+  })
+
+  test('an outsider learns nothing of a restricted group', async () => {
+    await putJar(
+      'com.secret:wombat:1',
+      zipOf([['META-INF/maven/plugin.xml', '<plugin><goalPrefix>w</goalPrefix></plugin>']]),
+    )
+    await putPom('com.secret:wombat:1', '<packaging>maven-plugin</packaging>')
+    await site.command('access restrict maven:com.secret.*')
+    const outsider = (await site.command('token create outsider --service --role reader')).token
+    const headers = { authorization: `Bearer ${outsider}` }
+    for (const path of [
+      '',
+      'wombat/',
+      'wombat/1/',
+      'maven-metadata.xml',
+      'wombat/maven-metadata.xml',
+      'wombat/1/wombat-1.jar.sha1',
+    ])
+      expect([await get(`com/secret/${path}`), await get(`com/secret/${path}`, { headers })], path).toEqual([
+        expect.stringMatching(/^200/),
+        expect.stringMatching(/^404/),
+      ])
+    expect(await get('com/', { headers })).not.toContain('secret')
+  })
+
+  test('requests without credentials are not delayed while a token follows each', async () => {
+    const delay = vi.spyOn(Throttle.prototype, 'delay')
+    const url = `${site.gateway.publicUrl}/maven/${pathOf('com.acme:late:1.0', '.jar')}`
+    const fetchMany = async () => {
+      for (let count = 0; count < THROTTLE_LIMITS.burst; count++) {
+        const challenge = await fetch(url, { method: 'HEAD' })
+        expect(challenge.headers.get('www-authenticate')).toMatch(/^Basic/)
+        expect((await fetch(url, { method: 'HEAD', headers: basic() })).status).toBe(200)
+      }
+    }
+    await Promise.all(Array.from({ length: 5 }, fetchMany))
+    expect(delay).not.toHaveBeenCalled()
+  })
+
+  test('a folder is imported with its snapshots, and with a jar that has no POM', async () => {
+    const files = {
+      [pathOf('org.old:lone:1', '.jar')]: 'lone',
+      [pathOf('org.old:lone:1', '.jar.sha1')]: hash('sha1', 'lone'),
+      'org/old/lone/1/_remote.repositories': 'x',
+      [pathOf('org.old:lone:2-20200101.000000-4', '.jar')]: 'build',
+      [pathOf('org.old:lone:3-SNAPSHOT', '.jar')]: 'local',
+      [pathOf('org.old:torn:1', '.jar')]: 'torn',
+      [pathOf('org.old:torn:1', '.jar.sha1')]: hash('sha1', 'whole'),
+    }
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(site.work, 'old', path)), { recursive: true })
+      writeFileSync(join(site.work, 'old', path), text)
+    }
+    const { json } = await site.run('import registry old --format maven')
+    expect(json).toMatchObject({
+      published: 3,
+      refused: [{ package: 'org.old:torn', reason: 'HASH_MISMATCH' }],
+    })
+    expect(await textsOf('org/old/lone', 'version')).toEqual(['1', '2-SNAPSHOT', '3-SNAPSHOT'])
+    expect(await get(pathOf('org.old:lone:3-SNAPSHOT', '.jar'))).toBe('200 local')
+  })
+})
+
+describe('cached', () => {
+  /** Adds an upstream for the names that begin with `up.`, until the test ends. A file whose path has `young` is from now. */
+  async function upstream(name: string, files: Record<string, string>) {
+    const state = { asked: [] as string[], status: 0 }
+    const server = createServer(({ url = '' }, response) => {
+      state.asked.push(url)
+      const text = files[url.slice(1)]
+      const modified = new Date(url.includes('young') ? Date.now() : 1e12).toUTCString()
+      response
+        .writeHead(state.status || (text === undefined ? 404 : 200), { 'last-modified': modified })
+        .end(text)
+    })
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+    await site.command(`upstream add ${name} ${url} --format maven --private-network --packages up.*`)
+    onTestFinished(async () => {
+      await site.command(`upstream remove ${name}`)
+      server.close().closeAllConnections()
+    })
+    return state
+  }
+
+  async function rule(options: string): Promise<void> {
+    await site.command(`upstream rule test --format maven ${options}`)
+    onTestFinished(() => site.command('upstream rule test --remove'))
+  }
+
+  const release = (id: string, ...more: string[]) => ({
+    [pathOf(id, '.pom')]: pomOf(id, ...more),
+    [pathOf(id, '.jar')]: id,
+  })
+  const listing = (...versions: string[]) =>
+    `<metadata><versioning><versions>${versions.map((each) => `<version>${each}</version>`).join('')}</versions></versioning></metadata>`
+
+  test('each version comes from the first upstream that has it, and an outage is no 404', async () => {
+    const first = await upstream('a', release('up.both:x:1'))
+    await upstream('b', { ...release('up.both:x:2'), [pathOf('up.both:x:1', '-extra.jar')]: 'planted' })
+    for (const id of ['up.both:x:1', 'up.both:x:2']) expect(await get(pathOf(id, '.jar'))).toBe(`200 ${id}`)
+    await expect.poll(() => site.cachedBytes('maven', 'up.both:x')).toBe(22)
+    expect(await get(pathOf('up.both:x:1', '-extra.jar'))).toMatch(/^404/)
+    first.status = 500
+    expect(await get(pathOf('up.both:x:3', '.jar'))).toMatch(/^503/)
+    expect(await get(pathOf('up.both:x:1', '.jar.sha1'))).toBe(`200 ${hash('sha1', 'up.both:x:1')}`)
+    expect(await textsOf('up/both/x', 'version')).toEqual(['1', '2'])
+  })
+
+  test('no upstream learns of a reserved group, or of an own artifact', async () => {
+    await putPom('up.mine:x:1')
+    const { asked } = await upstream('a', {})
+    await site.command('upstream reserve maven:up.own.*')
+    const paths = ['own/', 'own/x/', 'own/sub/x/1-SNAPSHOT/', 'mine/x/1-SNAPSHOT/'].map(
+      (each) => `up/${each}maven-metadata.xml`,
+    )
+    for (const path of [...paths, pathOf('up.own:x:1', '.jar'), pathOf('up.mine:x:2', '.jar')])
+      expect(await get(path), path).toMatch(/^404/)
+    expect(asked).toEqual(['/'])
+    expect(await putJar('up.theirs:x:1')).toMatch(/^40\d .*upstream reserve 'maven:up.theirs:x'/)
+  })
+
+  test('a minimum age hides a version from ranges, and blocks its files', async () => {
+    await upstream('a', {
+      ...release('up.age:x:1'),
+      ...release('up.age:x:2-young'),
+      'up/age/x/maven-metadata.xml': listing('1', '2-young'),
+    })
+    await rule('--min-age 3d')
+    expect(await textsOf('up/age/x', 'version')).toEqual(['1'])
+    expect(await get(pathOf('up.age:x:1', '.jar'))).toMatch(/^200/)
+    expect(await get(pathOf('up.age:x:2-young', '.jar'))).toMatch(/^403 .*at least 3 days old/)
+  })
+
+  test('a rule for licenses counts inherited ones, and lets every POM pass', async () => {
+    await upstream('a', {
+      ...release('up.law:root:1', MIT),
+      ...release('up.law:middle:1', parentOf('up.law:root:1')),
+      ...release('up.law:child:1', parentOf('up.law:middle:1')),
+      ...release('up.law:none:1'),
+      ...release('up.law:loop:1', parentOf('up.law:loop:1')),
+    })
+    await rule('--licenses MIT')
+    expect(await get(pathOf('up.law:child:1', '.jar'))).toMatch(/^200/)
+    for (const id of ['up.law:none:1', 'up.law:loop:1'])
+      expect([await get(pathOf(id, '.pom')), await get(pathOf(id, '.jar'))]).toEqual([
+        expect.stringMatching(/^200/),
+        expect.stringMatching(/^403 .*license/),
+      ])
+  })
+
+  test('a blocked range and malware are refused', async () => {
+    await upstream('a', {
+      ...release('up.bad:x:2.14.1'),
+      ...release('up.bad:x:2.17'),
+      ...release('up.bad:evil:1'),
+    })
+    await rule('--packages up.bad:x --versions [2.0-beta9,2.17) --block')
+    const affected = [
+      {
+        package: { ecosystem: 'Maven', name: 'up.bad:evil' },
+        ranges: [{ type: 'ECOSYSTEM', events: [{ introduced: '0' }] }],
+      },
+    ]
+    writeFileSync(
+      join(site.work, 'mal.json'),
+      JSON.stringify({ id: 'MAL-1', modified: '2026-01-01T00:00:00Z', affected }),
+    )
+    await site.command('import advisories mal.json')
+    const statuses = await Promise.all(
+      ['x:2.14.1', 'x:2.17', 'evil:1'].map((id) => get(pathOf(`up.bad:${id}`, '.jar'))),
+    )
+    expect(statuses.map((each) => each.slice(0, 3))).toEqual(['403', '200', '403'])
+    const components = [{ purl: 'pkg:maven/up.bad/evil@1?type=jar' }]
+    writeFileSync(join(site.work, 'bom.json'), JSON.stringify({ bomFormat: 'CycloneDX', components }))
+    expect((await site.run('audit bom.json')).out).toContain('MAL-1')
+  })
+
+  test('snapshots and the prefixes of plugins are passed on', async () => {
+    const snapshot = '<snapshot><timestamp>20260101.120000</timestamp><buildNumber>2</buildNumber></snapshot>'
+    await upstream('a', {
+      'up/snap/x/1-SNAPSHOT/maven-metadata.xml': `<metadata><versioning>${snapshot}</versioning></metadata>`,
+      'up/snap/maven-metadata.xml':
+        '<metadata><plugins><plugin><prefix>p</prefix><artifactId>x</artifactId></plugin></plugins></metadata>',
+      'up/tools/all/maven-metadata.xml':
+        '<metadata><plugins><plugin><prefix>p</prefix><artifactId>x</artifactId></plugin></plugins></metadata>',
+      [pathOf('up.snap:x:1-20260101.120000-2', '.jar')]: 'build',
+    })
+    expect(await textsOf('up/snap/x/1-SNAPSHOT', 'buildNumber')).toEqual(['2'])
+    expect(await get(pathOf('up.snap:x:1-20260101.120000-2', '.jar'))).toBe('200 build')
+    expect([await textsOf('up/snap', 'prefix'), await textsOf('up/tools/all', 'prefix')]).toEqual([
+      ['p'],
+      ['p'],
+    ])
+  })
+})
