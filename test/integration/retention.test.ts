@@ -85,7 +85,7 @@ test('setting a rule shows what would go and why the rest stays, and asks', asyn
   expect((await cli('preview acme old')).json.kept).toEqual({ young: 8, otherRule: 2, tagged: 1 })
   expect((await cli('remove acme ci')).code).toBe(0)
   expect((await cli('list', { json: false })).out).toBe(
-    'acme, rule old: purges releases and pre-releases older than 90 days\n',
+    '@acme, rule old: purges releases and pre-releases older than 90 days\n',
   )
   expect((await cli('remove acme')).json.policy.retentionRules).toEqual([])
 })
@@ -94,7 +94,7 @@ test.each([
   ['retention acme ci --releases --yes', '--keep-last'],
   ['retention acme ci --keep-last 0 --older-than 1d --yes', '--keep-last'],
   ['retention acme ci --versions <2.0.0 --yes', '--versions'],
-  ['retention * ci --keep-last 1 --yes', 'NAMESPACE'],
+  ['retention npm:@acme/* ci --keep-last 1 --yes', 'NAMESPACE'],
   ['preview acme typo', 'rule'],
   ['remove acme typo', 'RULE'],
 ])('policy %s is refused', async (line, field) => {
@@ -147,7 +147,7 @@ test('a cleanup rule shows what would go, removes it, and is in the audit log', 
     expect((await cli(line, { json: false })).err).toMatch(/warning: .* means pics\/pics\/web.* write !?web/)
   expect(await text('set pics --immutable-tags v*')).toContain('pics: immutable tags: v*')
   expect(await text('cleanup pics --keep-last 1 --dry-run')).toMatch(
-    /^pics\/web:pr-1\n1 stays: among the last tags\n1 stays: immutable\n1 tag and 1 manifest would be removed now/,
+    /^oci:pics\/web:pr-1\n1 stays: among the last tags\n1 stays: immutable\n1 tag and 1 manifest would be removed now/,
   )
   expect((await cli('cleanup pics old --keep-last 1')).json).toMatchObject({ error: { reason: 'CANCELLED' } })
   expect(await cli('cleanup pics old --keep-last 1 --yes')).toMatchObject({ code: 0 })

@@ -121,7 +121,7 @@ test("a secret in npm's archive and readme leaves every data folder, also that o
   const declined = await command('takedown @acme/web@1.0.1 --reason leak', { json: false, answer: 'n' })
   expect(declined.code).not.toBe(0)
   expect(declined.err).toMatch(
-    /depend on it:\n +acme\/app@2\.0\.0 .*\n.*same readme.*\n +acme\/web@1\.0\.0\n/,
+    /depend on it:\n +npm:@acme\/app@2\.0\.0 .*\n.*same readme.*\n +npm:@acme\/web@1\.0\.0\n/,
   )
   expect((await command('takedown acme/web@1.0.0 --preview')).json.versions).toMatchObject([
     {
