@@ -11,7 +11,14 @@ export interface Need {
 
 const INDEX_FILES = ['-o', 'Acquire::Languages=en', 'indextargets', '--format', '$(FILENAME)']
 
+export const GITEA = process.env.GITEA ?? 'gitea'
+
 export const NEEDS = {
+  gitea: {
+    name: 'Gitea',
+    help: 'micromamba install -c conda-forge gitea, where every user can run it; or name it in GITEA',
+    probe: [GITEA, '--version'],
+  },
   go: { name: 'Go', help: 'https://go.dev/dl; it builds etcd', probe: ['go', 'version'] },
   nginx: { name: 'nginx', help: 'apt-get install nginx', probe: ['nginx', '-v'] },
   dockerRegistry: {

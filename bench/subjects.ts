@@ -18,6 +18,7 @@ import { growthOfClients, growthOfMembers, growthOfPackages, growthOfSizes } fro
 import { images, largeLayer } from './images.js'
 import { importing } from './import.js'
 import { manyPackages } from './many-packages.js'
+import { maven } from './maven.js'
 import { NEEDS, type Need } from './needs.js'
 import { pages } from './pages.js'
 import { plugins } from './plugins.js'
@@ -173,6 +174,13 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'One node and its gateway. One client downloads the same bytes in turns, as a plain file, as a crate and as a layer. nginx sends them with `sendfile`, and checks neither a token nor a hash.',
     needs: [NEEDS.nginx],
     measure: files,
+  },
+  maven: {
+    title: 'Maven, beside Gitea and nginx',
+    about:
+      'One node and its gateway, and Gitea with SQLite. Both check a token. nginx sends the same bytes from plain files. 64 reads are in flight, or 4 deploys. A deploy is the ten requests of Maven 3.8.',
+    needs: [NEEDS.gitea, NEEDS.nginx],
+    measure: maven,
   },
   'upstream-file': {
     title: 'An uncached file of 1 GiB',

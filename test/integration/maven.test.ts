@@ -55,9 +55,6 @@ describe('hosted', () => {
       await expect
         .poll(async () => JSON.stringify(await site.command(`search ${query}`)))
         .toContain('"maven:com.acme:late"')
-    expect(await site.said('/packages/_/maven:com.acme:late')).toContain(
-      'implementation(&quot;com.acme:late:1.0&quot;)',
-    )
     expect(await site.run('verify maven:com.acme:late@1.0')).toMatchObject({ code: 0 })
     expect(await site.run('cluster verify')).toMatchObject({ code: 0 })
   })

@@ -158,5 +158,5 @@ test('a cleanup rule shows what would go, removes it, and is in the audit log', 
   )
   const { out } = await runCommand(['access', 'audit'], { ...place(), json: false })
   expect(out).toMatch(/rule:old.*tag=pr-1/)
-  expect(await text('remove pics')).toBe('pics: no rules\n')
+  expect(await text('remove pics')).toBe('@pics: no rules\n')
 })

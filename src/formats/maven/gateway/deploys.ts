@@ -85,10 +85,10 @@ export class Deploys {
       (await file.addTo({ metadata: { ...metadata, ...more } }, { name, identity })).created
     if (pom !== undefined) {
       const license = await inheritedLicense(pom, (parent) => this.#findPom(caller, parent))
-      return add(license === undefined ? {} : { license })
+      return await add(license === undefined ? {} : { license })
     }
     // Rules may demand what only the POM can state.
-    return add({}).catch((error: unknown) => {
+    return await add({}).catch((error: unknown) => {
       if (!hasReason(error, 'PUBLISH_REFUSED')) throw error
       return add({ kind: PENDING_KIND })
     })
