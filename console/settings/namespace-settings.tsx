@@ -3,6 +3,7 @@ import { linksOf } from '../../src/access/people/namespace-links.js'
 import { EVERYWHERE, formatPolicyScope, type PolicyScope } from '../../src/access/policy-scope.js'
 import { REQUIRABLE } from '../../src/access/publish-rules.js'
 import type { NamespacePolicy } from '../../src/client/calls/policy-calls.js'
+import { hasSnapshotFormat } from '../../src/client/typed-retention.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { counted } from '../../src/model/count.js'
 import { isPrefixScope, toNamespaceOrPrefix } from '../../src/model/prefix-scope.js'
@@ -34,7 +35,17 @@ export async function readNamespaceSettings(
     settings.governs ? readPreview(caller, namespace, typed) : undefined,
   ])
   const hasLinks = linksOf(access, named).length > 0
-  return { namespace, named, hasLinks, settings, policies: listed?.policies ?? [], typed, previewed }
+  const hasSnapshots = await hasSnapshotFormat(caller.client)
+  return {
+    namespace,
+    named,
+    hasLinks,
+    settings,
+    policies: listed?.policies ?? [],
+    hasSnapshots,
+    typed,
+    previewed,
+  }
 }
 
 type Props = Awaited<ReturnType<typeof readNamespaceSettings>>

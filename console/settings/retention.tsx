@@ -85,6 +85,7 @@ export function RetentionPart({
   namespace,
   policy,
   policies,
+  hasSnapshots,
   hasLinks,
   governs,
   typed,
@@ -93,6 +94,7 @@ export function RetentionPart({
   readonly namespace: PolicyScope
   readonly policy: NamespacePolicy | undefined
   readonly policies: readonly NamespacePolicy[]
+  readonly hasSnapshots: boolean
   readonly hasLinks: boolean
   readonly governs: boolean
   readonly typed: Typed
@@ -103,7 +105,7 @@ export function RetentionPart({
   const olderThanDays = policy?.purgePrereleasesDays ?? 0
   const defaults = policies.find((each) => each.namespace === EVERYWHERE && each !== policy)
   const takeover = (name: string) => {
-    const names = defaultsAfter(policies, namespace, (each) => each === name)
+    const names = defaultsAfter(policies, namespace, (each) => each === name, hasSnapshots)
     return (
       names.length > 0 && (
         <strong> The default rules of the registry then hold here: {names.join(', ')}.</strong>

@@ -1,6 +1,8 @@
 import { MarketplaceError } from '../model/error.js'
+import { FILE_FORMATS } from '../model/file-formats.js'
 import { LIMITS } from '../model/limit.js'
 import { hasSlashes } from '../model/name-prefix.js'
+import type { Namespace } from '../model/package-id.js'
 import { isPrefixScope } from '../model/prefix-scope.js'
 import { parseQuotaScope } from '../model/quota-scope.js'
 import { quoted } from '../model/quoted.js'
@@ -59,6 +61,11 @@ export const SNAPSHOT_RETENTION: RetentionRule = {
   keepLast: 5,
   olderThanDays: 30,
 }
+
+/** The prefix for all packages of each format that has snapshots. */
+export const SNAPSHOT_SCOPES: readonly Namespace[] = Object.values(FILE_FORMATS)
+  .filter(({ versions }) => versions.snapshotOf !== undefined)
+  .map(({ prefix }) => `${prefix}*` as Namespace)
 
 /** A retention rule as it is set. With `tags`, it is stored together with a cleanup rule of the same name. */
 export interface TaggedRetentionRule extends RetentionRule {

@@ -1,13 +1,20 @@
 import type { TaggedRetentionRule } from '../access/policy-retention.js'
-import { checkConditions, checkTags, type RetentionConditions } from '../access/policy-retention.js'
+import {
+  checkConditions,
+  checkTags,
+  type RetentionConditions,
+  SNAPSHOT_RETENTION,
+  SNAPSHOT_SCOPES,
+} from '../access/policy-retention.js'
 import type { PolicyScope } from '../access/policy-scope.js'
 import { EVERYWHERE } from '../access/policy-scope.js'
 import { counted } from '../model/count.js'
-import { MarketplaceError } from '../model/error.js'
+import { MarketplaceError, undefinedOn } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { quoted } from '../model/quoted.js'
 import { formatBytes } from '../model/size.js'
 import type { NamespacePolicy, PurgePreview } from './calls/policy-calls.js'
+import type { MarketplaceClient } from './marketplace-client.js'
 import { parseDays } from './typed-policy.js'
 
 /** The conditions of a retention rule as people type them into a command or a form. */
@@ -119,10 +126,22 @@ export function defaultsAfter(
   policies: readonly NamespacePolicy[],
   scope: PolicyScope,
   isRemoved: (rule: string) => boolean,
+  hasSnapshots: boolean,
 ): string[] {
   const namesIn = (wanted: PolicyScope) => ruleNamesOf(policies.find(({ namespace }) => namespace === wanted))
   const own = scope === EVERYWHERE ? [] : namesIn(scope)
-  return own.length > 0 && own.every(isRemoved) ? namesIn(EVERYWHERE) : []
+  if (own.length === 0 || !own.every(isRemoved)) return []
+  return [...namesIn(EVERYWHERE), ...(hasSnapshots ? [SNAPSHOT_RETENTION.rule] : [])]
+}
+
+/** Whether the registry has a package that the built-in rule for snapshots is about. */
+export async function hasSnapshotFormat({ registry }: MarketplaceClient): Promise<boolean> {
+  for (const scope of SNAPSHOT_SCOPES) {
+    // An older node does not know the prefix.
+    const page = await registry.listPackages(scope, { pageSize: 1 }).catch(undefinedOn('INVALID_NAME'))
+    if (page?.entries.length) return true
+  }
+  return false
 }
 
 /** Says why versions stay, such as `3 stay: tagged`. @param words replace those that name a flag */

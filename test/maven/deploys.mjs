@@ -24,9 +24,9 @@ export async function deployInTurn(newBuilder, check) {
           { id: release, mark: 'only' },
         ]
         const refusal = await builder.deploy(release, 'other').then(String, ({ message }) => message)
-        // Maven 4 and sbt print only the status.
+        // Maven 4 prints only the status, and sbt looks for the file first.
         const expected = ['4.0.0-rc-5', 'sbt'].includes(tool)
-          ? /409|already exists/
+          ? /409|destination file exists/
           : /publish a higher version/
         return expected.test(refusal) ? [] : [`other bytes for a release gave: ${refusal}`]
       },

@@ -1,6 +1,6 @@
 import { displayNamespace } from '../../access/display-name.js'
 import type { PolicyScope } from '../../access/policy-scope.js'
-import { defaultsAfter } from '../../client/typed-retention.js'
+import { defaultsAfter, hasSnapshotFormat } from '../../client/typed-retention.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
 
@@ -12,8 +12,14 @@ export async function confirmDefaults(
   yes: true | undefined,
 ): Promise<void> {
   if (yes) return
-  const { policies } = await context.withCluster((client) => client.policies.list())
-  const defaults = defaultsAfter(policies, namespace, isRemoved)
+  const defaults = await context.withCluster(async (client) =>
+    defaultsAfter(
+      (await client.policies.list()).policies,
+      namespace,
+      isRemoved,
+      await hasSnapshotFormat(client),
+    ),
+  )
   if (defaults.length === 0) return
   const effect = `the default rules of the registry would take over from those of ${displayNamespace(namespace)}: ${defaults.join(', ')}`
   if (await context.confirm(`${effect}. Go on?`)) return

@@ -1,10 +1,11 @@
 import { displayNamespace } from '../../access/display-name.js'
 import { checkReplaceable } from '../../access/policy-change.js'
+import { SNAPSHOT_RETENTION } from '../../access/policy-retention.js'
 import { EVERYWHERE, formatPolicyScope } from '../../access/policy-scope.js'
 import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { NamespacePolicy, NewPolicy } from '../../client/calls/policy-calls.js'
 import { newPolicyOf, OFF, type PolicyOptions, typedPolicyScope } from '../../client/typed-policy.js'
-import { namedRulesOf } from '../../client/typed-retention.js'
+import { hasSnapshotFormat, namedRulesOf } from '../../client/typed-retention.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
@@ -146,11 +147,14 @@ async function send(
 }
 
 async function list(context: CommandContext): Promise<void> {
-  const { policies, index } = await context.withCluster((client) => client.policies.list())
-  context.output.result(
-    { policies: policies.map(shown), index },
-    policies.length === 0 ? ['no namespace has rules'] : policies.flatMap(lines),
+  const [{ policies, index }, hasSnapshots] = await context.withCluster((client) =>
+    Promise.all([client.policies.list(), hasSnapshotFormat(client)]),
   )
+  const builtIn = `${ruleLine(EVERYWHERE, SNAPSHOT_RETENTION)}; built in, and not for imported builds`
+  context.output.result({ policies: policies.map(shown), index }, [
+    ...(policies.length === 0 ? ['no namespace has rules'] : policies.flatMap(lines)),
+    ...(hasSnapshots ? [builtIn] : []),
+  ])
 }
 
 function policyOf(

@@ -50,7 +50,7 @@ export const addUpstreamPrefetchCommand: AddCommand = (parent, context) => {
     .description(
       'Cache and pin the packages of a lock file, so that it installs without the upstreams. It ends once a majority of the nodes has them. Pins need an admin.',
     )
-    .argument('[lockfile]', 'Any lock file that `audit` reads (default: the nearest one)')
+    .argument('[lockfile]', 'A lock file of npm, cargo or Python (default: the nearest one)')
     .option('--name <name>', 'Name of the pins (default: the folder and the name of the file)')
     .option('--wheels <pattern>', "Of wheels for one platform, only those that match, such as 'cp312*x86_64'")
     .option('--no-pin', 'Only cache them')

@@ -3,6 +3,7 @@ import { runFor } from '../../../test/sim/run-until.js'
 import { SimClock } from '../../../test/sim/sim-clock.js'
 import { access, changes, realKey } from '../../../test/state/access.js'
 import { NOON_MS, raise, register, requestId } from '../../../test/state/history.js'
+import { addFile } from '../../../test/state/release-file.js'
 import { Replica } from '../../../test/state/replica.js'
 import { removeRule, setRule } from '../../../test/state/retention.js'
 import type { Command } from '../../model/command.js'
@@ -81,6 +82,34 @@ test('old pre-releases go within minutes of a new policy, and others when they a
   expect(await left('acme/web')).toEqual(['1.0.0', '1.1.0'])
   expect(await left('other/web')).toHaveLength(2)
   expect(proposed.map(({ by }) => by)).toEqual(['one', 'one'])
+})
+
+test('old builds of a snapshot go without any rule, but neither imported ones nor those of a scope with a rule', async () => {
+  for (const version of [4, 5]) await replica.apply(raise(version))
+  const builds = (snapshot: string, count: number) =>
+    Array.from({ length: count }, (_, at) => `${snapshot}-20260101.00000${at}-${at + 1}`)
+  const deploy = (name: string, version: string, more = {}) =>
+    replica.apply({ ...addFile(`maven:${name}@${version}`, `a-${version}.jar`), ...more })
+  for (const version of [...builds('1', 1), ...builds('2', 7), '2-rc1']) await deploy('com.acme:a', version)
+  for (const [at, version] of builds('2', 7).entries()) {
+    await deploy('com.old:a', version, { importRank: at + 1 })
+    await deploy('com.kept:a', version)
+  }
+  await replica.apply(access(changes.claim('anna'), 'anna'))
+  await replica.apply(access(setRule('long', { olderThanDays: 900 }, 'maven:com.kept.*'), 'anna'))
+  await runFor(simulated, 30 * DAY_MS - 2 * HOUR_MS)
+  node('one')
+  await runFor(simulated, HOUR_MS)
+  expect(proposed).toEqual([])
+  await runFor(simulated, 3 * HOUR_MS)
+  expect(await left('maven:com.acme:a')).toEqual([...builds('1', 1), '2-rc1', ...builds('2', 7).slice(2)])
+  for (const name of ['com.old:a', 'com.kept:a']) expect(await left(`maven:${name}`)).toHaveLength(7)
+
+  const confirmed = setRule('snapshots', { versions: ['*-SNAPSHOT'], olderThanDays: 30 }, 'maven:*')
+  await replica.apply(access(confirmed, 'anna', { signedAtMs: nowMs() }), nowMs())
+  await runFor(simulated, HOUR_MS)
+  expect(await left('maven:com.old:a')).toEqual(builds('2', 7).slice(-1))
+  expect(await left('maven:com.acme:a')).toEqual([...builds('1', 1), '2-rc1', ...builds('2', 7).slice(-1)])
 })
 
 test('a pre-release stays while any version of another package admits it', async () => {

@@ -1,3 +1,4 @@
+import { SNAPSHOT_SCOPES } from '../../access/policy-retention.js'
 import type { PolicyScope } from '../../access/policy-scope.js'
 import { formatPolicyScope } from '../../access/policy-scope.js'
 import { formatPackageId, type PackageId, type PackageRef } from '../../model/package-id.js'
@@ -6,7 +7,7 @@ import type { ReplicatedState } from '../../node/replicated-state.js'
 import { pause } from '../../runtime/clock.js'
 import { LeaderTask } from '../../runtime/leader-task.js'
 import type { Runtime } from '../../runtime/runtime.js'
-import { SNAPSHOT_RULE, SNAPSHOT_SCOPES } from '../../state/policy/snapshot-rule.js'
+import { SNAPSHOT_RULE } from '../../state/policy/snapshot-rule.js'
 import { LongWork } from '../long-work.js'
 import { outdatedPackages, type PurgeSearch, purgeableVersions } from './purge-search.js'
 
