@@ -8,6 +8,8 @@ import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { THROTTLE_LIMITS, Throttle } from '../../src/gateway/edge/throttle.js'
 import { LIMITS } from '../../src/model/limit.js'
+import { parsePackageId } from '../../src/model/package-id.js'
+import { fileForm, signedFormSha256 } from '../../src/trust/signed-form.js'
 import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
 import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
 import { AdminSite } from './admin-site.js'
@@ -55,7 +57,15 @@ describe('hosted', () => {
       await expect
         .poll(async () => JSON.stringify(await site.command(`search ${query}`)))
         .toContain('"maven:com.acme:late"')
-    expect(await site.run('verify maven:com.acme:late@1.0')).toMatchObject({ code: 0 })
+    const late = parsePackageId('maven:com.acme:late@1.0')
+    const { version, files = [] } = await site.client.getVerified(late)
+    const ofFiles = files.map((file) => ({
+      id: late,
+      fileName: file.name,
+      signedFormSha256: signedFormSha256(fileForm(late, file)),
+    }))
+    await site.client.log.prove([{ id: late, signedFormSha256: version.signedFormSha256 }, ...ofFiles])
+    await site.command('log verify')
     expect(await site.run('cluster verify')).toMatchObject({ code: 0 })
   })
 
@@ -139,6 +149,15 @@ describe('hosted', () => {
       '201 ',
     ])
     expect(await putJar(id, 'a third')).toMatch(/^409/)
+    const app = parsePackageId('maven:com.strict:app@1')
+    const { files = [] } = await site.client.getVerified(app)
+    await site.client.log.prove(
+      files.map((file) => ({
+        id: app,
+        fileName: file.name,
+        signedFormSha256: signedFormSha256(fileForm(app, file)),
+      })),
+    )
     expect(await site.run('cluster verify')).toMatchObject({ code: 0 })
   })
 
