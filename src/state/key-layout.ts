@@ -76,6 +76,7 @@ export const TABLE = {
   blobRepository: 0x41,
   tagTombstone: 0x42,
   importRank: 0x43,
+  superseded: 0x44,
 } as const
 
 export type Table = (typeof TABLE)[keyof typeof TABLE]
@@ -206,6 +207,8 @@ export const keys = {
   /** When a version was first published, if that was in another registry. */
   origin: (ref: PackageRef, version: Version) => versionKey(TABLE.origin, ref, version),
   importRank: (ref: PackageRef, version: Version) => versionKey(TABLE.importRank, ref, version),
+  supersededVersion: (index: number) => builder.of(TABLE.superseded).byte(1).number(index).finish(),
+  supersededFile: (index: number) => builder.of(TABLE.superseded).byte(2).number(index).finish(),
   namespaceOwner: (namespace: string) => builder.of(TABLE.owner).byte(1).text(namespace).finish(),
   nameOwner: (name: string) => builder.of(TABLE.owner).byte(2).text(foldName(name)).finish(),
   /** The separate owners of a package inside a namespace. */

@@ -42,6 +42,7 @@ import {
 } from './package/packages.js'
 import { checkReplacing } from './package/replace-path.js'
 import { readKey, type SigningKey } from './package/signing-keys.js'
+import { Superseded } from './package/superseded.js'
 import { taggedLatestOf } from './package/tags.js'
 import { readShownVersion, readVersion, type ShownVersion } from './package/versions.js'
 import { StoredAdvisories } from './policy/advisories.js'
@@ -188,6 +189,10 @@ export class StateView implements AsyncDisposable {
   /** The same with the distrusted ones. */
   storedFiles(id: PackageId): readonly ReleaseFile[] {
     return readFiles(this.#reader, id)
+  }
+
+  get superseded(): Superseded {
+    return new Superseded(this.#reader)
   }
 
   /** The file that a version gained at a log index. */

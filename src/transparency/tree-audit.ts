@@ -102,7 +102,7 @@ export class TreeAudit {
     const added = addedFileOf(event)
     if (added !== undefined) {
       const [{ id }, what] = [added, `adds ${added.name}`]
-      const file = view.fileAt(id, event.index)
+      const file = view.fileAt(id, event.index) ?? view.superseded.file(event.index)
       const isSame =
         file !== undefined &&
         fileChangeText({ ...file, id }) === fileChangeText(added) &&
@@ -113,7 +113,7 @@ export class TreeAudit {
     }
     if (event.action !== 'publish' || this.#admitted.delete(keyOf(event.proofSha256, event.keyIds))) return []
     const what = `publishes ${formatPackageId(event.id)}`
-    const version = view.version(event.id)
+    const version = view.superseded.version(event.index) ?? view.version(event.id)
     if (version === undefined) throw notRight(position, `${what}, which the state lacks`)
     const { metadata, signatures, content, unpublished } = version
     const contentSha256 = content?.sha256 ?? unpublished?.contentSha256

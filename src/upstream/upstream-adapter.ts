@@ -3,7 +3,7 @@ import type { CargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
 import type { CachedVersion } from '../model/upstream-package.js'
 import type { SideModules } from '../runtime/side-thread.js'
 import type { ReachedUpstream, UpstreamClient, UpstreamRequest, UpstreamResponse } from './upstream-client.js'
-import type { MergedPart, ReadDocument, Source } from './upstream-document.js'
+import type { MergedPart, OfferedVersion, ReadDocument, Source } from './upstream-document.js'
 import type { UpstreamFailure } from './upstream-failure.js'
 
 /** The functions that work on the documents of a format. They run on a side thread, so they use nothing outside themselves. */
@@ -82,6 +82,8 @@ export interface UpstreamAdapter {
    * @returns undefined if the registry lacks it
    */
   lookUp?(name: string, requests: DocumentRequests): Promise<ReadDocument | undefined>
+  /** Whether a document names no version, and is joined with those of the other upstreams that are asked without a group. */
+  isAlwaysMerged?(name: string, versions: readonly OfferedVersion[]): boolean
   /** Whether its lists can mark a version as yanked. */
   readonly listsYanked: boolean
   /** Returns where the archive of a version is; undefined if the document does not say so. @throws UPSTREAM_FAILED */

@@ -335,7 +335,7 @@ export const CHECKS: readonly Check[] = [
     proves: 'Maven 3.8, 3.9 and 4, Gradle and sbt deploy and build, also while the leader is killed',
     command: 'make maven QUICK=1',
     needs: ['build-tools', 'ip', 'network'],
-    seconds: 300,
+    seconds: 600,
     guards: ['src/formats/maven', 'test/maven'],
   },
   {

@@ -22,7 +22,7 @@ let token = ''
 beforeAll(async () => {
   vi.spyOn(DOCUMENT_LIMITS, 'freshMs', 'get').mockReturnValue(0 as never)
   vi.spyOn(UPSTREAM_LIMITS, 'backoffFirstMs', 'get').mockReturnValue(2 as never)
-  site = await AdminSite.start()
+  site = await AdminSite.start(3)
   token = (await site.command('token create uploads --role publisher')).token
 })
 
@@ -43,6 +43,9 @@ const textsOf = async (path: string, name: string) =>
     (await get(`${path}/maven-metadata.xml`)).matchAll(new RegExp(`<${name}>([^<]*)`, 'g')),
     ([, text]) => text,
   )
+
+const listing = (...versions: string[]) =>
+  `<metadata><versioning><versions>${versions.map((each) => `<version>${each}</version>`).join('')}</versions></versioning></metadata>`
 
 describe('hosted', () => {
   test('a POM after its jar gives the version its metadata, and each file is in the log', async () => {
@@ -134,7 +137,7 @@ describe('hosted', () => {
   })
 
   test('under a rule for licenses, a jar waits for its POM, which may inherit the license', async () => {
-    await site.command('policy set maven:com.strict.* --licenses MIT')
+    await site.command('policy set maven:com.strict.* --licenses MIT --require readme')
     const id = 'com.strict:app:1'
     expect([await putJar(id), await get(pathOf(id, '.jar'))]).toEqual(['201 ', expect.stringMatching(/^404/)])
     expect(await putPom(id)).toMatch(/^40\d .*it has no license/)
@@ -148,6 +151,8 @@ describe('hosted', () => {
       '200 built again',
       '201 ',
     ])
+    // Two of the nodes have not admitted these files, so they verify each leaf before they sign.
+    await site.command('log verify')
     expect(await putJar(id, 'a third')).toMatch(/^409/)
     const app = parsePackageId('maven:com.strict:app@1')
     const { files = [] } = await site.client.getVerified(app)
@@ -171,6 +176,10 @@ describe('hosted', () => {
     expect((await textsOf(folder, 'value')).sort()).toEqual(
       [first, second, second].map((id) => id.split(':')[2]),
     )
+    for (const line of ['info', 'takedown --dry-run'])
+      expect((await site.run(`${line} maven:com.acme:snap@1-SNAPSHOT`)).json.error.message).toContain(
+        '1-20260102.120000-1',
+      )
     expect(await textsOf('com/acme/snap', 'version')).toEqual(['1-SNAPSHOT'])
     expect(await get(`${folder}/snap-1-SNAPSHOT.jar`)).toBe(`200 ${second}`)
   })
@@ -183,6 +192,7 @@ describe('hosted', () => {
     }
     expect(await textsOf('com/acme/plain/1-SNAPSHOT', 'buildNumber')).toEqual(['2'])
     expect(await get(pathOf(id, '.jar'))).toBe('200 two')
+    expect(await putJar('com.acme:plain:1.SNAPSHOT')).toMatch(/^400 .*write it like 1.0-SNAPSHOT/)
   })
 
   test('a group lists the prefixes of its plugins, also if an artifact has its path', async () => {
@@ -242,6 +252,8 @@ describe('hosted', () => {
       'org/old/lone/1/_remote.repositories': 'x',
       [pathOf('org.old:lone:2-20200101.000000-4', '.jar')]: 'build',
       [pathOf('org.old:lone:3-SNAPSHOT', '.jar')]: 'local',
+      [pathOf('org.old:lone:9', '.jar')]: 'unlisted',
+      'org/old/lone/maven-metadata.xml': listing('1', '2-SNAPSHOT', '3-SNAPSHOT'),
       [pathOf('org.old:torn:1', '.jar')]: 'torn',
       [pathOf('org.old:torn:1', '.jar.sha1')]: hash('sha1', 'whole'),
     }
@@ -251,7 +263,7 @@ describe('hosted', () => {
     }
     const { json } = await site.run('import registry old --format maven')
     expect(json).toMatchObject({
-      published: 3,
+      published: 4,
       refused: [{ package: 'org.old:torn', reason: 'HASH_MISMATCH' }],
     })
     expect(await textsOf('org/old/lone', 'version')).toEqual(['1', '2-SNAPSHOT', '3-SNAPSHOT'])
@@ -290,8 +302,6 @@ describe('cached', () => {
     [pathOf(id, '.pom')]: pomOf(id, ...more),
     [pathOf(id, '.jar')]: id,
   })
-  const listing = (...versions: string[]) =>
-    `<metadata><versioning><versions>${versions.map((each) => `<version>${each}</version>`).join('')}</versions></versioning></metadata>`
 
   test('each version comes from the first upstream that has it, and an outage is no 404', async () => {
     const first = await upstream('a', release('up.both:x:1'))
@@ -299,6 +309,10 @@ describe('cached', () => {
     for (const id of ['up.both:x:1', 'up.both:x:2']) expect(await get(pathOf(id, '.jar'))).toBe(`200 ${id}`)
     await expect.poll(() => site.cachedBytes('maven', 'up.both:x')).toBe(22)
     expect(await get(pathOf('up.both:x:1', '-extra.jar'))).toMatch(/^404/)
+    expect((await site.command('upstream show maven:up.both:x')).versions).toMatchObject([
+      { version: '1' },
+      { version: '2' },
+    ])
     first.status = 500
     expect(await get(pathOf('up.both:x:3', '.jar'))).toMatch(/^503/)
     expect(await get(pathOf('up.both:x:1', '.jar.sha1'))).toBe(`200 ${hash('sha1', 'up.both:x:1')}`)
@@ -384,11 +398,16 @@ describe('cached', () => {
         '<metadata><plugins><plugin><prefix>p</prefix><artifactId>x</artifactId></plugin></plugins></metadata>',
       [pathOf('up.snap:x:1-20260101.120000-2', '.jar')]: 'build',
     })
+    const plugins =
+      '<metadata><plugins><plugin><prefix>q</prefix><artifactId>y</artifactId></plugin></plugins></metadata>'
+    await upstream('b', { 'up/tools/all/maven-metadata.xml': plugins })
     expect(await textsOf('up/snap/x/1-SNAPSHOT', 'buildNumber')).toEqual(['2'])
+    // With a list, Maven would not use the number.
+    expect(await get('up/snap/x/1-SNAPSHOT/maven-metadata.xml')).not.toContain('snapshotVersions')
     expect(await get(pathOf('up.snap:x:1-20260101.120000-2', '.jar'))).toBe('200 build')
     expect([await textsOf('up/snap', 'prefix'), await textsOf('up/tools/all', 'prefix')]).toEqual([
       ['p'],
-      ['p'],
+      ['p', 'q'],
     ])
   })
 })

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Gateway } from '../../src/gateway/gateway.js'
@@ -91,6 +91,17 @@ test('a build with one token logs in once, and then runs several commands', asyn
     reason: 'NOT_ALLOWED',
     message: expect.stringContaining('already'),
   })
+})
+
+test('setup gives the token of a build to a tool that cannot ask for one', async () => {
+  const home = join(cluster.folder, 'gradle')
+  const env = { GGEN_MARKET_ID_TOKEN: await issuer.token(gateway.publicUrl), GRADLE_USER_HOME: home }
+  await expectDone(run(['setup', 'gradle', gateway.publicUrl], env))
+  const [, token] = /ggenMarketToken=(.+)/.exec(await readFile(join(home, 'gradle.properties'), 'utf8')) ?? []
+  const answer = await fetch(`${gateway.publicUrl}/npm/-/whoami`, {
+    headers: { authorization: `Basic ${btoa(`token:${token}`)}` },
+  })
+  expect(await answer.json()).toMatchObject({ username: 'ada' })
 })
 
 test('npm publishes from a build by itself', async () => {

@@ -89,7 +89,8 @@ async function buildProject(registry, newBuilder, upstream) {
       })
   }
   const isCached = async () => {
-    const cached = async () => JSON.parse(await registry.market('upstream', 'cache', '--json')).total.versions
+    const cached = async () =>
+      JSON.parse(await registry.market('upstream', 'cache', '--json')).usage[0].cached.versions
     const files = [...upstream.sent].filter((path) => !/\.sha1$|maven-metadata/.test(path)).length
     for (let tries = 0; tries < 300 && (await cached()) < files; tries++);
   }

@@ -6,7 +6,7 @@ import { parentOf, pomOf } from '../../.build/test/integration/pom-fixture.js'
 
 const BOOT = '3.3.5'
 const STARTERS =
-  'web webflux data-jpa data-redis data-mongodb data-elasticsearch security oauth2-client actuator validation batch amqp graphql thymeleaf test'
+  'web webflux data-jpa data-redis data-mongodb data-elasticsearch security oauth2-client actuator validation batch amqp graphql thymeleaf test integration data-cassandra data-neo4j data-couchbase data-r2dbc jersey quartz mail websocket hateoas data-rest web-services rsocket artemis jooq'
     .split(' ')
     .map((name) => `spring-boot-starter-${name}`)
 

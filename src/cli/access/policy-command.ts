@@ -1,6 +1,6 @@
 import { displayNamespace } from '../../access/display-name.js'
 import { checkReplaceable } from '../../access/policy-change.js'
-import { SNAPSHOT_RETENTION } from '../../access/policy-retention.js'
+import { SNAPSHOT_RETENTION, SNAPSHOT_SCOPES } from '../../access/policy-retention.js'
 import { EVERYWHERE, formatPolicyScope } from '../../access/policy-scope.js'
 import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { NamespacePolicy, NewPolicy } from '../../client/calls/policy-calls.js'
@@ -8,6 +8,7 @@ import { newPolicyOf, OFF, type PolicyOptions, typedPolicyScope } from '../../cl
 import { hasSnapshotFormat, namedRulesOf } from '../../client/typed-retention.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
+import type { Namespace } from '../../model/package-id.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { confirmDefaults } from './confirm-defaults.js'
@@ -150,10 +151,11 @@ async function list(context: CommandContext): Promise<void> {
   const [{ policies, index }, hasSnapshots] = await context.withCluster((client) =>
     Promise.all([client.policies.list(), hasSnapshotFormat(client)]),
   )
-  const builtIn = `${ruleLine(EVERYWHERE, SNAPSHOT_RETENTION)}; built in, and not for imported builds`
+  const builtIn = (scope: Namespace) =>
+    `${ruleLine(scope, SNAPSHOT_RETENTION)}; built in, and neither for imported builds nor for scopes with a rule`
   context.output.result({ policies: policies.map(shown), index }, [
     ...(policies.length === 0 ? ['no namespace has rules'] : policies.flatMap(lines)),
-    ...(hasSnapshots ? [builtIn] : []),
+    ...(hasSnapshots ? SNAPSHOT_SCOPES.map(builtIn) : []),
   ])
 }
 

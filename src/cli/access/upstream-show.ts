@@ -20,6 +20,7 @@ import {
   type UpstreamProtocol,
   type UpstreamVersionId,
 } from '../../model/upstream-package.js'
+import { looksUpFiles } from '../../upstream/upstream-adapters.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { formatOption } from '../format-option.js'
@@ -128,6 +129,16 @@ async function findWithUpstream(
     return { found: await upstreams.find(protocol, name), upstream: (await describe())?.upstream }
   } catch (error) {
     const { upstream, versions = [] } = (hasReason(error, 'PACKAGE_NOT_FOUND') && (await describe())) || {}
+    if (looksUpFiles(protocol) && versions.length > 0) {
+      // Some repositories have files, and no list of them.
+      const kept = versions.map(({ version, publishedAtMs }) => ({
+        version: `${version}/file`,
+        manifest: '',
+        publishedAtMs,
+      }))
+      const lists = { hidden: [], kept, withdrawn: [], yanked: [] }
+      return { found: { ...lists, revision: '', document: undefined, stale: false }, upstream }
+    }
     const withdrawn = versions.filter(({ sha256 }) => sha256 !== undefined).map(({ version }) => version)
     if (withdrawn.length === 0 || FORMATS[protocol].files !== undefined) throw error
     const lists = { hidden: [], kept: [], withdrawn, yanked: [] }

@@ -27,6 +27,7 @@ function contextOf({ claimed, account, days }: Registry): CommandContext {
   return {
     shell: { env: {} },
     hasCluster: true,
+    signInBuild: async () => undefined,
     endpoints: () => ['a:1'],
     withIdentity: async () => ({ account: 'ada' }),
     signingKey: async () => ({ signer }),

@@ -5,7 +5,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { type FormatId, formatOf } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageVersion } from '../../model/metadata.js'
-import { hasFiles, isPath } from '../../model/name-prefix.js'
+import { hasFiles, isPath, versionsOf } from '../../model/name-prefix.js'
 import type { DescribedFile } from '../../model/package-description.js'
 import { formatPackageId, type PackageId, type PackageRef, packageKey } from '../../model/package-id.js'
 import { quoted } from '../../model/quoted.js'
@@ -273,11 +273,22 @@ export function formatAt(view: StateView, id: PackageId, hasContent: boolean): F
   return formatOf(id, hasContent ? view.facts(id) : undefined)
 }
 
+/** Returns the newest build, if a version is a snapshot of the package. */
+export function newestBuildOf({ ref, versions }: PackageRecord, snapshot: Version): Version | undefined {
+  const { snapshotOf } = versionsOf(ref)
+  return versions.findLast(({ version }) => snapshotOf?.(version) === snapshot)?.version
+}
+
 export function versionNotFound(record: PackageRecord, version: Version): MarketplaceError {
+  const build = newestBuildOf(record, version)
+  const id = formatPackageId({ ...record.ref, version })
   return new MarketplaceError({
     reason: 'VERSION_NOT_FOUND',
     field: 'version',
-    message: `there is no version ${formatPackageId({ ...record.ref, version })}; the newest is ${record.versions.at(-1)?.version}`,
+    message:
+      build === undefined
+        ? `there is no version ${id}; the newest is ${record.versions.at(-1)?.version}`
+        : `each build of ${id} is a version of its own; the newest is ${build}`,
     help: `\`ggen-market info ${packageKey(record.ref)} --versions\` lists them`,
   })
 }

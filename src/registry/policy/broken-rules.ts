@@ -4,7 +4,7 @@ import type { Requirable } from '../../access/publish-rules.js'
 import { fits } from '../../access/upstream/upstream-names.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
-import { isPath, prefixOf } from '../../model/name-prefix.js'
+import { fileFormatOf, isPath, prefixOf } from '../../model/name-prefix.js'
 import { formatPackageId, type PackageId } from '../../model/package-id.js'
 import { quoted, shellWord } from '../../model/quoted.js'
 import type { Policy } from '../../state/policy/policies.js'
@@ -44,7 +44,9 @@ export function brokenRules(
     const message = `its name ${quoted(id.name)} does not fit ${names.join(', ')}`
     broken.push({ scope, rule: 'names', field: 'metadata.id.name', message })
   }
-  for (const each of required)
+  // Such a manifest has no place for a readme.
+  const hasReadmes = fileFormatOf(id.name)?.isManifest === undefined
+  for (const each of required.filter((field) => hasReadmes || field !== 'readme'))
     if (!isStated(metadata, each))
       broken.push({ scope, rule: 'require', field: `metadata.${each}`, message: `it has no ${each}` })
   return broken

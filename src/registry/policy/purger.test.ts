@@ -91,6 +91,9 @@ test('old builds of a snapshot go without any rule, but neither imported ones no
   const deploy = (name: string, version: string, more = {}) =>
     replica.apply({ ...addFile(`maven:${name}@${version}`, `a-${version}.jar`), ...more })
   for (const version of [...builds('1', 1), ...builds('2', 7), '2-rc1']) await deploy('com.acme:a', version)
+  const [rare = '', ...later] = builds('2', 7)
+  await replica.apply(addFile(`maven:com.native:a@${rare}`, `a-${rare}-linux.jar`))
+  for (const version of later) await deploy('com.native:a', version)
   for (const [at, version] of builds('2', 7).entries()) {
     await deploy('com.old:a', version, { importRank: at + 1 })
     await deploy('com.kept:a', version)
@@ -103,6 +106,7 @@ test('old builds of a snapshot go without any rule, but neither imported ones no
   expect(proposed).toEqual([])
   await runFor(simulated, 3 * HOUR_MS)
   expect(await left('maven:com.acme:a')).toEqual([...builds('1', 1), '2-rc1', ...builds('2', 7).slice(2)])
+  expect(await left('maven:com.native:a')).toEqual([rare, ...later.slice(1)])
   for (const name of ['com.old:a', 'com.kept:a']) expect(await left(`maven:${name}`)).toHaveLength(7)
 
   const confirmed = setRule('snapshots', { versions: ['*-SNAPSHOT'], olderThanDays: 30 }, 'maven:*')

@@ -21,6 +21,7 @@ import { admittedBy, requirementOf } from '../../model/version-matcher.js'
 import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
+import { newestBuildOf, versionNotFound } from '../package/lookup.js'
 import { openView } from '../read-view.js'
 
 /** Records read from the state at once. */
@@ -144,6 +145,8 @@ async function findTarget(
     const id = { ...ref, version }
     const found = view.version(id)?.metadata.id ?? (view.takedowns.of(id) && id)
     if (found !== undefined) return { target: found, ref }
+    const record = view.package(ref)
+    if (record && newestBuildOf(record, version)) throw versionNotFound(record, version)
   }
   if (upstream !== undefined) {
     const isSame = (each: UpstreamVersionId) =>

@@ -217,8 +217,9 @@ function positionOf(view: StateView, id: WantedLeaf): number {
     })
   const position = view.tree.positionOf(file?.addedIndex ?? version.publishedIndex)
   // The leaf of a first file follows that of its publish. So does that of a manifest, which publishes the version again.
-  const publishes = [version.publishedIndex, view.storedFiles(id)[0]?.addedIndex]
-  if (position !== undefined) return file && publishes.includes(file.addedIndex) ? position + 1 : position
+  const followsPublish =
+    file && (file.addedIndex === version.publishedIndex || view.superseded.version(file.addedIndex))
+  if (position !== undefined) return followsPublish ? position + 1 : position
   throw new MarketplaceError({
     reason: 'UNSUPPORTED',
     message: `${formatPackageId(id)} is not in the transparency log yet`,

@@ -223,7 +223,7 @@ export class PackageLookup {
   ): ReturnType<typeof findInGroup> {
     const documents = this.context.upstreamDocuments
     const ofPackage = { name: of.name, route, sources: await this.#sources(route, of) }
-    if (!('version' in of) || !looksUpFiles(of.protocol)) return findInGroup(documents, ofPackage, options)
+    if (!('version' in of) || !looksUpFiles(of.protocol)) return this.#findPackage(of, ofPackage, options)
     const findFile = (upstreams: GroupQuestion['route']['upstreams'], sources: readonly CachedSource[]) =>
       findInGroup(
         documents,
@@ -241,6 +241,20 @@ export class PackageLookup {
     if (listing.kind === 'away') return listing
     const suppliers = listing.supplies.map(({ upstream }) => upstream)
     return findFile(suppliers.length > 0 ? suppliers : route.upstreams, ofPackage.sources)
+  }
+
+  async #findPackage(
+    { protocol }: UpstreamPackageId,
+    question: GroupQuestion,
+    options: FindOptions,
+  ): ReturnType<typeof findInGroup> {
+    const { name, route } = question
+    const documents = this.context.upstreamDocuments
+    const first = await findInGroup(documents, question, options)
+    const hasMore = first.kind === 'document' && route.isByVersion && route.upstreams.length > 1
+    if (!hasMore || !UPSTREAM_ADAPTERS[protocol].isAlwaysMerged?.(name, first.versions)) return first
+    const all = await findInGroup(documents, { ...question, route: { ...route, isMerged: true } }, options)
+    return all.kind === 'document' ? all : first
   }
 
   async #sources(

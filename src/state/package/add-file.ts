@@ -23,6 +23,7 @@ import { checkFile, readFiles, storeFile } from './files.js'
 import { keepKey, type Ownership } from './ownership.js'
 import { changedNow, type PackageRecord, writePackage } from './packages.js'
 import { indexRecent } from './recent.js'
+import { keepSupersededFile, keepSupersededVersion } from './superseded.js'
 import { writeVersion } from './versions.js'
 
 /**
@@ -71,6 +72,7 @@ export function addFile(
     checkQuota(writer, id, file.sizeBytes, 0)
   if (refusal !== undefined) return refusal
   if (replaced !== undefined) {
+    keepSupersededFile(writer, replaced)
     removeBlobReference(writer, replaced.sha256)
     releaseBytes(writer, id, replaced.sizeBytes)
   }
@@ -94,6 +96,7 @@ function publishAgain(
   const { id, kind } = metadata
   const published = { publishedIndex: index, publishedAtMs: counters.logTimeMs }
   const version = { ...before, metadata, signatures, signedFormSha256, ...published }
+  keepSupersededVersion(writer, before)
   writeVersion(writer, version)
   indexAuthors(writer, id, metadata.authors, false)
   indexDependents(context, id, metadata.dependencies, false)

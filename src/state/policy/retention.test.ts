@@ -37,6 +37,7 @@ function purged(conditions: Partial<RetentionConditions>, published: string, nam
     lastDownloadDay: () => undefined,
     lastFileAtMs: () => undefined,
     isImported: () => false,
+    fileNames: () => [],
     publishOrders: arrivalOrders,
   }
   const judge = keptBy({ ...NO_CONDITIONS, ...conditions }, record, facts)

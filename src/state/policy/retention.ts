@@ -22,6 +22,8 @@ export interface RetentionFacts {
   lastDownloadDay(id: PackageId): number | undefined
   /** When a version gained its newest file. Undefined if it has an archive instead. */
   lastFileAtMs(id: PackageId): number | undefined
+  /** The names of the files of a version. */
+  fileNames(id: PackageId): readonly string[]
   /** Whether a version came from another registry. */
   isImported(id: PackageId): boolean
   /** Each version is in one of these orders. A rule keeps the last published versions of each order. */
@@ -51,13 +53,13 @@ export function keptBy(
   const tagged = new Set(tagsOf(record).map(({ version }) => identity(version)))
   const releases = rule.releases ? there.filter(({ version }) => !isPrerelease(version)) : []
   const majors = new Map(releases.filter(({ yanked }) => !yanked).map((each) => [majorOf(each), each]))
-  // The builds of each snapshot count by themselves, and its newest one stays.
+  // The builds of each snapshot count by themselves.
   const prereleases = groupBy(
     there.filter(({ version }) => isPrerelease(version)),
     ({ version }) => snapshotOf?.(version),
   )
   for (const [snapshot, builds] of prereleases)
-    if (snapshot !== undefined) newest.add(builds.findLast(({ yanked }) => !yanked))
+    if (snapshot !== undefined) for (const build of currentBuilds(record, builds, facts)) newest.add(build)
   const kinds = rule.keepLast === 0 ? [] : [releases, ...prereleases.values()]
   const last = new Set(kinds.flatMap((kind) => lastOf(kind.filter(fits), orders, rule.keepLast)))
   return (listing) => {
@@ -72,6 +74,19 @@ export function keptBy(
     const publishedAtMs = facts.lastFileAtMs({ ...ref, version }) ?? listing.publishedAtMs
     return keptByUse(rule, { ...ref, version }, listing, publishedAtMs, facts)
   }
+}
+
+/** Returns the builds that a snapshot is served from: for each kind of file, the newest one that has it. */
+function currentBuilds(
+  { ref }: PackageRecord,
+  ascending: readonly VersionListing[],
+  facts: RetentionFacts,
+): Iterable<VersionListing> {
+  const byKind = new Map<string, VersionListing>()
+  for (const build of ascending.filter(({ yanked }) => !yanked))
+    for (const name of facts.fileNames({ ...ref, version: build.version }))
+      byKind.set(name.replace(build.version, ''), build)
+  return byKind.values()
 }
 
 /**

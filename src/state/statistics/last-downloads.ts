@@ -1,6 +1,6 @@
 import { RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
 import type { Digest } from '../../model/content-hash.js'
-import { type PackageId, packageKey } from '../../model/package-id.js'
+import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import type { ApplyContext } from '../apply-context.js'
 import { keys } from '../key-layout.js'
 import { encodeNumber, readConfiguration, readNumber } from '../meta.js'
@@ -40,6 +40,7 @@ export function isUnrecorded(reader: StateReader, digest: Digest, day: number): 
 export function retentionFacts(reader: StateReader, nowMs: number): RetentionFacts {
   // Ordering reads all versions of a package, and a purge asks once for each version and rule.
   const ordersByPackage = new Map<string, readonly PublishOrder[]>()
+  const namesByVersion = new Map<string, readonly string[]>()
   return {
     nowMs,
     recordedSinceDay: readRecordedSinceDay(reader),
@@ -48,6 +49,12 @@ export function retentionFacts(reader: StateReader, nowMs: number): RetentionFac
       return days.length === 0 ? undefined : Math.max(...days)
     },
     lastFileAtMs: (id) => readFiles(reader, id).at(-1)?.addedAtMs,
+    fileNames(id) {
+      const key = formatPackageId(id)
+      const names = namesByVersion.get(key) ?? readFiles(reader, id).map(({ name }) => name)
+      namesByVersion.set(key, names)
+      return names
+    },
     isImported: (id) => readNumber(reader, keys.importRank(id, id.version)) !== undefined,
     publishOrders(record) {
       const key = packageKey(record.ref)

@@ -50,6 +50,9 @@ export function checkFileName(name: string, id: PackageId): void {
   const { artifactId } = splitName(MAVEN.nativeName(id))
   if (id.version.endsWith(SNAPSHOT))
     throw mismatch(`${quoted(name)} names no build of ${id.version}`, 'deploy it with Maven, Gradle or sbt')
+  // Tools take it for a snapshot, and name its builds in ways that they cannot read back.
+  if (id.version.endsWith('SNAPSHOT'))
+    throw mismatch(`the version ${id.version} has no hyphen before SNAPSHOT`, 'write it like 1.0-SNAPSHOT')
   const hasVersion = ['.', '-'].some((next) => name.includes(`-${id.version}${next}`))
   if (hasVersion && !CHECKSUMS.some((each) => name.endsWith(`.${each}`))) return
   throw mismatch(

@@ -1,22 +1,18 @@
 import { childrenOf, elementAt, textAt, XmlProblem, xmlRoot, xmlText } from '../../../archive/xml-tree.js'
-import type { PluginPrefix } from '../model/maven-format.js'
-import { formatBuild, isMavenVersion } from '../model/maven-versions.js'
+import type { PluginPrefix, SnapshotState } from '../model/maven-format.js'
+import { isMavenVersion } from '../model/maven-versions.js'
 
 /** What the `maven-metadata.xml` of another repository says. */
 export interface ReadMetadata {
   readonly versions: readonly string[]
   readonly plugins: readonly PluginPrefix[]
-  /** Of a snapshot: its newest build, and the names of the newest files. */
-  readonly build: string | undefined
-  readonly files: readonly string[]
+  /** Undefined unless it is that of a snapshot with builds. */
+  readonly snapshot: SnapshotState | undefined
   readonly lastUpdated: string | undefined
 }
 
-/** @param of what its path names @throws XmlProblem */
-export function readMetadata(
-  bytes: Uint8Array,
-  of: { readonly artifactId: string; readonly snapshot?: string | undefined },
-): ReadMetadata {
+/** @throws XmlProblem */
+export function readMetadata(bytes: Uint8Array): ReadMetadata {
   const root = xmlRoot(xmlText(bytes).trimStart())
   if (root.name !== 'metadata') throw new XmlProblem('has no <metadata>')
   const versioning = elementAt(root, 'versioning')
@@ -25,18 +21,18 @@ export function readMetadata(
     const [prefix, artifactId] = [textAt(each, 'prefix'), textAt(each, 'artifactId')]
     return prefix === undefined || artifactId === undefined ? [] : [{ prefix, artifactId }]
   })
-  const files = childrenOf(elementAt(versioning, 'snapshotVersions'), 'snapshotVersion').map((each) => {
-    const stem = [of.artifactId, textAt(each, 'value'), textAt(each, 'classifier')].filter(Boolean).join('-')
-    return `${stem}.${textAt(each, 'extension')}`
-  })
+  const files = childrenOf(elementAt(versioning, 'snapshotVersions'), 'snapshotVersion').map((each) => ({
+    classifier: textAt(each, 'classifier') ?? '',
+    extension: textAt(each, 'extension') ?? '',
+    value: textAt(each, 'value') ?? '',
+    updated: textAt(each, 'updated'),
+  }))
   const timestamp = textAt(versioning, 'snapshot', 'timestamp')
-  const number = Number(textAt(versioning, 'snapshot', 'buildNumber'))
-  const { snapshot } = of
+  const buildNumber = textAt(versioning, 'snapshot', 'buildNumber') ?? ''
   return {
     versions: [...new Set(versions.filter(isMavenVersion))],
     plugins,
-    build: snapshot && timestamp && formatBuild({ snapshot, timestamp, number }),
-    files,
+    snapshot: timestamp === undefined ? undefined : { timestamp, buildNumber, files },
     lastUpdated: /^\d{14}$/.exec(textAt(versioning, 'lastUpdated') ?? '')?.[0],
   }
 }

@@ -22,7 +22,8 @@ function registryOf({ url }: ToolPlace): string {
 function mavenFiles(place: ToolPlace): ToolFiles {
   const registry = registryOf(place)
   const path = join(place.home, '.m2/settings.xml')
-  const server = ['servers', `server#${NAME}`] as const
+  // Maven sends a password only after a 401, and a restricted artifact answers 404. It sends a header at once.
+  const header = ['servers', `server#${NAME}`, 'configuration', 'httpHeaders', 'property'] as const
   const mirror = ['mirrors', `mirror#${NAME}`] as const
   // Maven's built-in repository has no snapshots, also through a mirror.
   const withSnapshots = (list: string, entry: string): FileSetting[] => {
@@ -47,8 +48,8 @@ function mavenFiles(place: ToolPlace): ToolFiles {
     registry,
     project: [],
     user: [{ path, format: XML_SETTINGS, settings }],
-    token: { path, format: XML_SETTINGS, at: [...server, 'password'] },
-    beside: [{ at: [...server, 'username'], value: USER }],
+    token: { path, format: XML_SETTINGS, at: [...header, 'value'] },
+    beside: [{ at: [...header, 'name'], value: 'Authorization' }],
     otherSettings: () => otherMirrors(path, registry),
     notes: [
       `\`mvn deploy\` goes to this registry in all your projects. To turn that off for one run: -P '!${NAME}'`,

@@ -16,7 +16,8 @@ import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import type { Version } from '../../../model/version.js'
 import { type Coordinates, inheritedLicense, type Pom, readPom } from '../archive/pom.js'
 import { type ReadMetadata, readMetadata } from '../archive/read-metadata.js'
-import { folderOf, MAVEN, splitName } from '../model/maven-format.js'
+import type { SnapshotFile } from '../model/maven-format.js'
+import { folderOf, isFileName, MAVEN, splitName } from '../model/maven-format.js'
 import { METADATA_FILE, nameAt, parseMavenPath, versionOfFile } from '../model/maven-path.js'
 import { buildOf, formatBuild, isMavenVersion, SNAPSHOT } from '../model/maven-versions.js'
 import type { RepositoryTree } from './repository-tree.js'
@@ -73,14 +74,17 @@ export class MavenSource implements Source {
     const ref = this.refOf(name)
     const artifact = MAVEN.nativeName(ref)
     const listed = await this.tree.list(`${folderOf(artifact)}/`)
-    const folders = listed === undefined ? (await this.#metadata(artifact))?.versions : foldersIn(listed)
+    const offered = (await this.#metadata(artifact))?.versions ?? []
+    const folders = listed === undefined ? offered : foldersIn(listed)
     const versions: SourceVersion[] = []
     const otherFiles: string[] = []
-    for (const folder of folders?.filter(isMavenVersion) ?? []) {
+    for (const folder of folders.filter(isMavenVersion)) {
       const entries =
         (listed && (await this.#filesIn(artifact, folder))) ?? (await this.#usualFiles(artifact, folder))
       const found = await this.#versionsIn(artifact, folder, entries)
-      versions.push(...found.versions)
+      // Ranges do not find a version that the metadata leaves out.
+      const yanked = offered.length > 0 && !offered.includes(folder)
+      versions.push(...found.versions.map((each) => ({ ...each, yanked })))
       otherFiles.push(...found.otherFiles)
     }
     if (versions.length === 0)
@@ -128,9 +132,14 @@ export class MavenSource implements Source {
   /** Finds files by their checksums, which every client deploys. Of a snapshot, the metadata names the newest ones. */
   async #usualFiles(artifact: string, folder: string): Promise<string[]> {
     const usual = USUAL_ENDINGS.map((ending) => `${splitName(artifact).artifactId}-${folder}${ending}`)
-    const named = folder.endsWith(SNAPSHOT) ? (await this.#metadata(artifact, folder))?.files : undefined
+    const named = folder.endsWith(SNAPSHOT)
+      ? (await this.#metadata(artifact, folder))?.snapshot?.files
+      : undefined
+    const nameOf = ({ value, classifier, extension }: SnapshotFile) =>
+      `${[splitName(artifact).artifactId, value, classifier].filter(Boolean).join('-')}.${extension}`
     const found: string[] = []
-    for (const file of named ?? usual.flatMap((each) => [each, `${each}.asc`]))
+    for (const file of named?.map(nameOf).filter(isFileName) ??
+      usual.flatMap((each) => [each, `${each}.asc`]))
       if (await this.tree.read(`${folderOf(artifact)}/${folder}/${file}.sha1`))
         found.push(file, `${file}.sha1`)
     return found
@@ -187,7 +196,7 @@ export class MavenSource implements Source {
     const path = [folderOf(artifact), snapshot, METADATA_FILE].filter(Boolean).join('/')
     const found = await this.tree.read(path)
     try {
-      return found && readMetadata(found.bytes, { artifactId: splitName(artifact).artifactId, snapshot })
+      return found && readMetadata(found.bytes)
     } catch (cause) {
       if (!(cause instanceof XmlProblem)) throw cause
       const help = 'check the address of the repository, and whether it needs a token'

@@ -42,6 +42,9 @@ import { formatUpdated } from './metadata-xml.js'
 /** Some tools write the name of the file after its checksum. */
 const CHECKSUM_BYTES_MAX = 1_024
 
+/** Between two files of one deploy. */
+const DEPLOY_PAUSE_MS_MAX = 5 * 60_000
+
 type Put = FastifyRequest<{ Body: StreamedBody }>
 
 /** A file of a version. */
@@ -115,7 +118,7 @@ export class Deploys {
   }
 
   /**
-   * sbt uploads the files of a snapshot without time and number. Such a file joins the last build, unless that has one of its name.
+   * sbt uploads the files of a snapshot without time and number. Such a file joins the last build, unless that has one of its name or is over.
    * @param build `next` for a new file, `last` for the one that came before
    */
   async #targetOf(caller: GatewayCaller, path: VersionFile, build: 'next' | 'last'): Promise<Target> {
@@ -131,7 +134,8 @@ export class Deploys {
     if (!version.endsWith(SNAPSHOT) || !file.includes(`-${folder}`))
       return { id: withVersionText(ref, version), name: file }
     const last = await this.#lastBuild(caller, ref, folder)
-    const isTaken = last?.files.includes(file) && build === 'next'
+    const isOver = this.parts.clock.wallMs() - (last?.changedAtMs ?? 0) > DEPLOY_PAUSE_MS_MAX
+    const isTaken = (isOver || last?.files.includes(file)) && build === 'next'
     const chosen = last === undefined || isTaken ? this.#buildAfter(folder, last?.version) : last.version
     return { id: withVersionText(ref, chosen), name: file.replace(`-${folder}`, `-${chosen}`) }
   }
@@ -141,7 +145,9 @@ export class Deploys {
     const builds = (found?.versions ?? []).flatMap(({ version: { metadata }, files = [] }) => {
       const { version } = metadata.id
       const names = files.map(({ name }) => snapshotNameOf(version, name))
-      return buildOf(version)?.snapshot === snapshot ? [{ version, files: names }] : []
+      return buildOf(version)?.snapshot === snapshot
+        ? [{ version, files: names, changedAtMs: files.at(-1)?.addedAtMs }]
+        : []
     })
     return builds.sort((one, other) => MAVEN.versions.compare(one.version, other.version)).at(-1)
   }

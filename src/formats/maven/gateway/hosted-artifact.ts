@@ -4,12 +4,14 @@ import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound } from '../../../gateway/gateway-error.js'
 import { type Archive, askForVersion, storedFileOf } from '../../../gateway/package-file.js'
 import type { PackageAnswer } from '../../../interface/registry.js'
+import { defined } from '../../../model/assert.js'
 import { hasReason } from '../../../model/error.js'
 import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import { PENDING_KIND } from '../../../model/pending-version.js'
 import { quoted } from '../../../model/quoted.js'
 import { KINDS } from '../archive/maven-file.js'
 import { pluginPrefixIn } from '../archive/plugin-prefix.js'
+import type { SnapshotFile } from '../model/maven-format.js'
 import { MAVEN, splitName } from '../model/maven-format.js'
 import {
   isDescriptor,
@@ -78,12 +80,14 @@ export class HostedArtifact {
       if (last === undefined) throw notFound(`${name} has no build of ${folder}`, 'deploy one first')
       // Nothing marks the end of a deploy. While the main files of the last one are arriving, the build before it serves.
       const current = before !== undefined && !this.#isWhole(last) && this.#isWhole(before) ? before : last
-      const files = builds.flatMap((build) =>
-        namesIn(build).filter(
-          (file) => build !== last || current === last || this.#kindOf(build, file)?.classifier,
-        ),
+      const files = builds.flatMap((build) => this.#filesOf(build))
+      const served = files.filter(
+        ({ value, classifier }) => current === last || value !== versionOf(last) || classifier !== '',
       )
-      return metadataDocument(snapshotMetadata({ name, folder, build: versionOf(current), files }))
+      const newest = new Map(served.map((file) => [`${file.classifier}.${file.extension}`, file]))
+      const { timestamp, number } = defined(buildOf(versionOf(current)), 'the time of a build')
+      const state = { timestamp, buildNumber: String(number), files: [...newest.values()] }
+      return metadataDocument(snapshotMetadata(name, folder, state, timestamp.replace('.', '')))
     })
   }
 
@@ -124,15 +128,22 @@ export class HostedArtifact {
     return this.parts.packages.find(kind, this.ref, this.caller, build)
   }
 
-  #kindOf(build: Listed, file: string) {
-    return kindOfFile(splitName(this.name).artifactId, versionOf(build), file)
+  #filesOf(build: Listed): SnapshotFile[] {
+    const value = versionOf(build)
+    const updated = buildOf(value)?.timestamp.replace('.', '')
+    const kinds = (build.files ?? []).flatMap(
+      ({ name }) => kindOfFile(splitName(this.name).artifactId, value, name) ?? [],
+    )
+    return kinds.map((kind) => ({ ...kind, value, updated }))
   }
 
   /** Whether a build has its POM, and the main file that the POM announces. */
   #isWhole(build: Listed): boolean {
-    const main = namesIn(build).filter((file) => this.#kindOf(build, file)?.classifier === '')
+    const main = this.#filesOf(build).flatMap(({ classifier, extension }) =>
+      classifier === '' ? `.${extension}` : [],
+    )
     const hasContent = build.version.metadata.kind === KINDS.pom || !main.every(isDescriptor)
-    return hasContent && main.some((file) => file.endsWith('.pom'))
+    return hasContent && main.includes('.pom')
   }
 
   /** Listings lack a version that was removed, but builds still name it. @throws PURGED, VERSION_DISTRUSTED */
@@ -145,10 +156,6 @@ export class HostedArtifact {
 
 function versionOf({ version }: Listed): string {
   return version.metadata.id.version
-}
-
-function namesIn({ files = [] }: Listed): string[] {
-  return files.map(({ name }) => name)
 }
 
 /** Returns the versions whose files clients get, the lowest first. */

@@ -1,9 +1,10 @@
 // Writes `maven-metadata.xml`.
+
 import { escapedHtml } from '../../../gateway/files/escaped-html.js'
 import type { Version } from '../../../model/version.js'
+import type { SnapshotState } from '../model/maven-format.js'
 import { type PluginPrefix, splitName } from '../model/maven-format.js'
-import { kindOfFile, versionOfFile } from '../model/maven-path.js'
-import { buildOf, MAVEN_VERSIONS, SNAPSHOT } from '../model/maven-versions.js'
+import { MAVEN_VERSIONS, SNAPSHOT } from '../model/maven-versions.js'
 
 /** An element with a text, or with other elements. One without content is left out. */
 type Element = readonly [name: string, content: string | undefined | readonly Element[]]
@@ -46,39 +47,20 @@ function elementsOf({ name, versions: all, lastUpdated }: ArtifactListing): Elem
   return [...Object.entries(splitName(name)), ['versioning', versioning]]
 }
 
-/** The newest files of a snapshot. */
-export interface SnapshotListing {
-  readonly name: string
-  /** Such as `1.0-SNAPSHOT`. */
-  readonly folder: string
-  /** The version of the build that Gradle takes all files from. */
-  readonly build: string
-  /** Maven takes each file from here. Of two of one kind, the later one counts. */
-  readonly files: readonly string[]
-}
-
-export function snapshotMetadata({ name, folder, build, files }: SnapshotListing): string {
-  const coordinates = splitName(name)
-  const timeOf = (version: string) => buildOf(version)?.timestamp.replace('.', '')
-  const newest = new Map<string, Element>()
-  for (const file of files) {
-    const version = versionOfFile({ folder, file })
-    const kind = kindOfFile(coordinates.artifactId, version, file)
-    if (kind === undefined) continue
-    const content: Element[] = [...Object.entries(kind), ['value', version], ['updated', timeOf(version)]]
-    newest.set(JSON.stringify(kind), ['snapshotVersion', content])
-  }
-  const { timestamp, number } = buildOf(build) ?? {}
-  const snapshot: Element[] = [
-    ['timestamp', timestamp],
-    ['buildNumber', number?.toString()],
-  ]
+/** @param folder such as `1.0-SNAPSHOT` */
+export function snapshotMetadata(
+  name: string,
+  folder: string,
+  state: SnapshotState,
+  lastUpdated: string | undefined,
+): string {
+  const { timestamp, buildNumber, files } = state
   const versioning: Element[] = [
-    ['snapshot', snapshot],
-    ['lastUpdated', timeOf(build)],
-    ['snapshotVersions', [...newest.values()]],
+    ['snapshot', Object.entries({ timestamp, buildNumber })],
+    ['lastUpdated', lastUpdated],
+    ['snapshotVersions', files.map((file) => ['snapshotVersion', Object.entries(file)])],
   ]
-  return documentOf([...Object.entries(coordinates), ['version', folder], ['versioning', versioning]])
+  return documentOf([...Object.entries(splitName(name)), ['version', folder], ['versioning', versioning]])
 }
 
 /** Formats a time as metadata has it: `20260131120000`. */

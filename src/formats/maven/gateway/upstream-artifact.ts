@@ -45,14 +45,13 @@ export class UpstreamArtifact {
     const { name } = this
     const of = { protocol: 'maven', name: `${name}/${folder}` } as const
     return this.parts.upstreams.find('snapshot', of, this.caller, async (found) => {
-      const { build, files = [] } = (await listingIn(found)) ?? {}
-      if (build === undefined)
+      const { snapshot, lastUpdated } = (await listingIn(found)) ?? {}
+      if (snapshot === undefined)
         throw notFound(
           `the upstream names no build of ${name}:${folder}`,
           'a cache holds only numbered builds',
         )
-      const names = files.map((file) => file.slice(folder.length + 1))
-      return metadataDocument(snapshotMetadata({ name, folder, build, files: names }))
+      return metadataDocument(snapshotMetadata(name, folder, snapshot, lastUpdated))
     })
   }
 

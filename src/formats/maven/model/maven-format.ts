@@ -8,14 +8,13 @@ import {
   MAVEN_DEPENDENCIES,
   MAVEN_RANGES,
   MAVEN_VERSIONS,
-  SNAPSHOT,
 } from './maven-versions.js'
 import { compareMavenVersions } from './version-order.js'
 
 const NAME_LENGTH_MAX = 200
 /** The folded form has a dot before the colon. */
 const NAME = /^([\w-]+(?:\.[\w-]+)*)\.?:([A-Za-z0-9][\w.+-]*)$/
-const FILE_NAME = /^[A-Za-z0-9][\w.+-]{0,254}$/
+const FILE_NAME = /^[A-Za-z0-9][\w.+~-]{0,254}$/
 
 /** A package is `GROUP:ARTIFACT`, and a group is its scope: `maven:com.acme.*` covers `com.acme:web` and `com.acme.tools:cli`. */
 export const MAVEN = defineFileFormat({
@@ -43,7 +42,7 @@ export const MAVEN = defineFileFormat({
   },
   downloadPath: (name, version, file) => `/${folderOf(name)}/${baseVersionOf(version)}/${file}`,
   // The builds of a snapshot have a document of their own, whose name ends with that snapshot.
-  upstreamNames: /^[\w-]+(\.[\w-]+)*:[A-Za-z0-9][\w.+-]*(\/[A-Za-z0-9][\w.+-]*-SNAPSHOT)?$/,
+  upstreamNames: /^[\w-]+(\.[\w-]+)*:[A-Za-z0-9][\w.+-]*(\/[A-Za-z0-9][\w.+~-]*-SNAPSHOT)?$/,
   namesInRequest,
   triesAllUpstreams: true,
   // A token with a blank has its scheme already, as in `Basic dXNlcjpwYXNz`.
@@ -54,13 +53,32 @@ export const MAVEN = defineFileFormat({
 
 /** The `maven-metadata.xml` of an upstream, as it is kept in memory. */
 export interface UpstreamListing {
-  /** Each is `VERSION/FILE`: the POM of each version, or the files of a snapshot's newest build. */
+  /** The POM of each version, as `VERSION/FILE`. */
   readonly files: string[]
   readonly plugins: readonly PluginPrefix[]
-  /** Only of a snapshot: the version of its newest build. */
-  readonly build?: string | undefined
+  /** Only of a snapshot with builds. */
+  readonly snapshot?: SnapshotState | undefined
   /** Such as `20260131120000`. */
   readonly lastUpdated: string | undefined
+}
+
+/** What the metadata of a snapshot says. */
+export interface SnapshotState {
+  /** These two name the build that Gradle takes all files from. */
+  readonly timestamp: string
+  readonly buildNumber: string
+  /** Maven takes each file from here, unless it is empty. */
+  readonly files: readonly SnapshotFile[]
+}
+
+/** The newest file of one kind. */
+export interface SnapshotFile {
+  /** Empty if it has none. */
+  readonly classifier: string
+  readonly extension: string
+  /** The version of its build. */
+  readonly value: string
+  readonly updated: string | undefined
 }
 
 /** Lets people write `mvn PREFIX:GOAL`. */
@@ -105,6 +123,6 @@ function namesInRequest(name: string): string[] {
 /** @param file as `VERSION/FILE`. One with `SNAPSHOT` in its name changes, so a cache cannot hold it */
 function versionOf(_: string, file: string): string | undefined {
   const [version = '', name = '', ...more] = file.split('/')
-  const mayChange = version.endsWith(SNAPSHOT) && name.includes(SNAPSHOT)
+  const mayChange = version.endsWith('SNAPSHOT') && name.includes('SNAPSHOT')
   return isMavenVersion(version) && isFileName(name) && more.length === 0 && !mayChange ? version : undefined
 }

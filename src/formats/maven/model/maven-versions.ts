@@ -9,7 +9,7 @@ import { compareMavenVersions, compareTexts, hasEarlyQualifier } from './version
 export const SNAPSHOT = '-SNAPSHOT'
 
 const VERSION_LENGTH_MAX = 128
-const VERSION = /^[A-Za-z0-9][\w.+-]*$/
+const VERSION = /^[A-Za-z0-9][\w.+~-]*$/
 const BUILD = /^(.+)-(\d{8}\.\d{6})-(\d{1,9})$/
 
 /** One deploy of a snapshot. */

@@ -28,6 +28,9 @@ export const MAVEN_ADAPTER: UpstreamAdapter = {
   headers: PLAIN,
   functions: { find: findFile, merge: mergeListings },
   lookUp: (name, requests) => (name.split('/').length > 2 ? lookUpFile : lookUpMetadata)(name, requests),
+  // The prefixes of plugins.
+  isAlwaysMerged: (name, versions) =>
+    !name.includes('/') && versions.every(({ version }) => version === METADATA_FILE),
   listsYanked: false,
   async sourceOf({ find, upstream }) {
     const source = await find()
@@ -61,7 +64,7 @@ async function lookUpMetadata(
   name: string,
   { upstream, get }: DocumentRequests,
 ): Promise<ReadDocument | undefined> {
-  const [artifact = '', snapshot] = name.split('/')
+  const [artifact = ''] = name.split('/')
   const { artifactId } = splitName(artifact)
   const body = await get(pathOf(name), PLAIN, async (response) => {
     if (response.status !== 200) throw unexpectedStatus(upstream, name, response.status)
@@ -69,14 +72,12 @@ async function lookUpMetadata(
   })
   if (body === undefined) return undefined
   try {
-    const { versions, files, build, plugins, lastUpdated } = readMetadata(body, { artifactId, snapshot })
-    const ofBuild = [...new Set([...files, ...(build ? [`${artifactId}-${build}.pom`] : [])])]
-    const listed = snapshot
-      ? ofBuild.map((file) => `${snapshot}/${file}`)
-      : versions.map((version) => `${version}/${artifactId}-${version}.pom`)
-    const listing: UpstreamListing = { files: listed, plugins, build, lastUpdated }
+    const { versions, ...others } = readMetadata(body)
+    const files = versions.map((version) => `${version}/${artifactId}-${version}.pom`)
+    const listing: UpstreamListing = { files, ...others }
     // A document without entries would count as missing.
-    const entries = plugins.length > 0 ? [...listed, METADATA_FILE] : listed
+    const hasMore = others.plugins.length > 0 || others.snapshot !== undefined
+    const entries = hasMore ? [...files, METADATA_FILE] : files
     return { document: compressed(listing), versions: entries.map((version) => ({ version })) }
   } catch (cause) {
     if (!(cause instanceof XmlProblem)) throw cause
