@@ -7,6 +7,7 @@
 // Each part first runs with the network, and fills a local repository from Central. That is the upstream of the run that counts.
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { startRegistry } from '../python/registry.mjs'
 import { check, exitWithVerdict } from '../upstream/checks.mjs'
@@ -19,6 +20,7 @@ import { CACHE, startUpstream } from './upstream.mjs'
 import { compareWithMaven } from './versions.mjs'
 
 const PARTS = ['tools', 'plugins', 'kills', 'project', 'versions']
+const POLL_MS = 2_000
 const DEPENDENCIES_MIN = 200
 // `--isolated` is for the second start of this program, inside the network namespace.
 const { values, positionals } = parseArgs({
@@ -88,15 +90,16 @@ async function buildProject(registry, newBuilder, upstream) {
         ]
       })
   }
-  const isCached = async () => {
+  // Nodes store small files after a build is over.
+  const untilStored = async () => {
     const cached = async () =>
       JSON.parse(await registry.market('upstream', 'cache', '--json')).usage[0].cached.versions
     const files = [...upstream.sent].filter((path) => !/\.sha1$|maven-metadata/.test(path)).length
-    for (let tries = 0; tries < 300 && (await cached()) < files; tries++);
+    for (let tries = 0; tries < 300 && (await cached()) < files; tries++) await pause(POLL_MS)
   }
   upstream.sent.clear()
   await compare('through the cache', newBuilder)
-  await isCached()
+  await untilStored()
   upstream.stop()
   await compare('with the upstream stopped', newBuilder)
   const copy = join(registry.cluster.folder, 'copy')

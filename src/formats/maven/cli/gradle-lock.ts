@@ -13,7 +13,7 @@ export function isGradleLock(text: string): boolean {
 /** Each line is `GROUP:ARTIFACT:VERSION=CONFIGURATIONS`. Old releases of Gradle leave out the configurations. @returns undefined if one is not */
 export function readGradleLock(text: string): UsedVersion[] | undefined {
   const used: UsedVersion[] = []
-  for (const line of text.split('\n').map((each) => each.trim())) {
+  for (const line of text.split(/[\r\n]/).map((each) => each.trim())) {
     if (line === '' || line.startsWith('#') || line.startsWith('empty=')) continue
     const [, name, version] = /^([^\s:=]+:[^\s:=]+):([^\s:=]+)(?:=|$)/.exec(line) ?? []
     if (name === undefined || version === undefined) return undefined
