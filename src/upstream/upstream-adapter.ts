@@ -40,6 +40,14 @@ export interface CachedContents {
   ): Promise<Partial<Pick<CachedVersion, 'license' | 'manifest'>>>
   /** Returns the metadata file; undefined if there is none, or not the one that the manifest announces. */
   copyOut?(name: string, file: StoredFile, manifest?: string): Promise<Uint8Array | undefined>
+  /**
+   * Set if a file can announce another one, which clients look for and can do without. If the upstream lacks that, the manifest of the
+   * first one says so as `lacks`. So every node can answer during an outage as the upstream has.
+   */
+  readonly announcement?: {
+    in(name: string, file: StoredFile): Promise<string | undefined>
+    announcerOf(name: string): string | undefined
+  }
   /** Set if the license of a file is in other files. Rules for licenses then hold for downloads, and hide nothing in lists. */
   readonly licenseBeside?: {
     /** Whether a file needs no license. */

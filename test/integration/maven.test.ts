@@ -319,6 +319,18 @@ describe('cached', () => {
     expect(await textsOf('up/both/x', 'version')).toEqual(['1', '2'])
   })
 
+  test('a module file that a cached POM announces in vain is missing during an outage too', async () => {
+    const marker = '<!-- do_not_remove: published-with-gradle-metadata -->'
+    const [lacking, whole] = ['up.marked:x:1', 'up.marked:x:2']
+    const poms = { ...release(lacking, marker), ...release(whole, marker) }
+    const state = await upstream('a', { ...poms, [pathOf(whole, '.module')]: '{}' })
+    for (const id of [lacking, whole]) await get(pathOf(id, '.pom'))
+    await expect.poll(() => site.cachedBytes('maven', 'up.marked:x')).toBe(2 * pomOf(whole, marker).length)
+    state.status = 500
+    expect(await get(pathOf(lacking, '.module'))).toMatch(/^404/)
+    expect(await get(pathOf(whole, '.module'))).toMatch(/^503/)
+  })
+
   test('no upstream learns of a reserved group, or of an own artifact', async () => {
     await putPom('up.mine:x:1')
     const { asked } = await upstream('a', {})

@@ -5,7 +5,7 @@ import { checkBlobSize } from '../../model/metadata-rules.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
 import { type Download, download, isFileStatus, type RemoteFile } from '../../upstream/download.js'
 import { strongestHash, withHash } from '../../upstream/integrity.js'
-import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
+import { documentNameOf, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { ReachedUpstream, UpstreamRequest } from '../../upstream/upstream-client.js'
 import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import { UpstreamFailure, unexpectedStatus } from '../../upstream/upstream-failure.js'
@@ -69,10 +69,24 @@ export function packageJob(
     },
     async describe(file) {
       const { publishedAtMs, license } = offered
-      const inside = await UPSTREAM_ADAPTERS[id.protocol].contents?.inspect?.(id.version, file, manifest)
+      const { contents } = UPSTREAM_ADAPTERS[id.protocol]
+      const lacks = await contents?.announcement?.in(id.version, file)
+      if (lacks !== undefined && (await isMissing(context, upstream, { ...id, version: lacks })))
+        manifest = JSON.stringify({ ...JSON.parse(manifest), lacks })
+      const inside = await contents?.inspect?.(id.version, file, manifest)
       return { manifest, publishedAtMs, license, ...inside }
     },
   }
+}
+
+/** Waits only briefly, since a client waits for another file. */
+async function isMissing(
+  { upstreamDocuments }: Context,
+  upstream: ReachedUpstream,
+  id: UpstreamVersionId,
+): Promise<boolean> {
+  const answer = await upstreamDocuments.find(upstream, documentNameOf(id), { isForPage: true })
+  return answer.kind === 'absent'
 }
 
 /** @throws UPSTREAM_FAILED if the format needs a hash, and the upstream names none */

@@ -120,7 +120,8 @@ export class UpstreamFiles {
       const newest = await this.#newest(id)
       if (newest !== undefined && !newest.evicted) return this.#use(settings, newest)
       if (isQuarantined(settings)) refuseIfBlocked(id, lookup.evaluateOffer(settings, id, id, false))
-      if (outcome.kind === 'away') throw outcome.error
+      if (outcome.kind === 'away')
+        throw (await this.#isKnownMissing(settings, id)) ? versionMissing(id) : outcome.error
       throw outcome.kind === 'absent'
         ? packageMissing(id, settings.route)
         : (staleBecause(outcome) ?? versionMissing(id))
@@ -139,6 +140,15 @@ export class UpstreamFiles {
       return this.#allowedNew(settings, id, fetched)
     }
     return { ...found, finished }
+  }
+
+  /** Whether the upstream lacked a file when the one that announces it was cached. */
+  async #isKnownMissing({ index }: PackageSettings, id: UpstreamVersionId): Promise<boolean> {
+    const announcer = UPSTREAM_ADAPTERS[id.protocol].contents?.announcement?.announcerOf(id.version)
+    if (announcer === undefined) return false
+    await using view = await this.context.state.view({ consistency: 'stale', minIndex: index })
+    const manifest = view.upstreams.version({ ...id, version: announcer })?.manifest
+    return manifest !== undefined && JSON.parse(manifest).lacks === id.version
   }
 
   /** Returns a version whose fetch has ended while the upstream was asked for its document. */

@@ -1,4 +1,5 @@
 import type { StoredFile } from '../../../archive/stored-file.js'
+import { readRange } from '../../../archive/zip-file.js'
 import { undefinedOn } from '../../../model/error.js'
 import type { CachedContents } from '../../../upstream/upstream-adapter.js'
 import { dependenciesOf } from '../archive/maven-file.js'
@@ -6,6 +7,10 @@ import { inheritedLicense, type Pom, readPom } from '../archive/pom.js'
 import { MAVEN, splitName } from '../model/maven-format.js'
 import { isDescriptor, versionOfFile } from '../model/maven-path.js'
 import { baseVersionOf } from '../model/maven-versions.js'
+
+/** Gradle writes it near the start of a POM that has a module file beside it. */
+const MODULE_MARKER = 'do_not_remove: published-with-gradle-metadata'
+const MARKER_BYTES_MAX = 8 * 1024
 
 /** Only a POM says anything about licenses and dependencies. */
 export const MAVEN_CONTENTS: CachedContents = {
@@ -18,6 +23,14 @@ export const MAVEN_CONTENTS: CachedContents = {
       .map((each) => [MAVEN.nativeName(each), each.originalRequirement])
     const about = { license, description, homepage, requires }
     return { license, manifest: JSON.stringify({ ...JSON.parse(manifest), ...about }) }
+  },
+  announcement: {
+    async in(name, file) {
+      if (!name.endsWith('.pom')) return undefined
+      const head = await readRange(file, 0, Math.min(file.sizeBytes, MARKER_BYTES_MAX))
+      return head.includes(MODULE_MARKER) ? name.replace(/pom$/, 'module') : undefined
+    },
+    announcerOf: (name) => (name.endsWith('.module') ? name.replace(/module$/, 'pom') : undefined),
   },
   licenseBeside: {
     // Many parents and BOMs state no license, and no build could do without them.
