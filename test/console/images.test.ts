@@ -140,7 +140,7 @@ test('one search has all formats in one order, and a filter for some', async () 
   const second = await jsonOf(`${path}&cursor=${first.nextCursor}`)
   expect([...named(first), ...named(second)]).toEqual(some)
   expect([first.total, second.total, second.nextCursor]).toEqual([3, 3, undefined])
-  for (const wrong of [`q=web&format=npm&cursor=${first.nextCursor}`, 'format=maven'])
+  for (const wrong of [`q=web&format=npm&cursor=${first.nextCursor}`, 'format=cobol'])
     expect(JSON.stringify(await jsonOf(`/api/v1/search?${wrong}`))).toMatch(
       /PAGE_TOKEN_INVALID|INVALID_ARGUMENT/,
     )
@@ -152,7 +152,7 @@ test('one search has all formats in one order, and a filter for some', async () 
   const links = await (await get('/search?q=web+format:npm+oci:*')).text()
   for (const formats of ['oci', 'npm', 'npm%2Coci%2Ccargo'])
     expect(links).toContain(`q=web+format:${formats}"`)
-  expect(await jsonOf('/api/v1/search?q=format:maven')).toMatchObject({ total: 0 })
+  expect(await jsonOf('/api/v1/search?q=format:cobol')).toMatchObject({ total: 0 })
 })
 
 test('whoever does not ask for images gets none, and none is counted', async () => {
@@ -258,7 +258,7 @@ test('the command line finds and shows them', async () => {
   })
   const { results } = (await run('search --format npm,pypi --format oci web')).json
   expect(results.map(({ format }: FoundItem) => format).sort()).toEqual(['npm', 'oci', 'pypi'])
-  expect((await run('search --format maven')).json.error.message).toMatch(/no format.*maven/)
+  expect((await run('search --format cobol')).json.error.message).toMatch(/no format.*cobol/)
   expect((await run('info oci:acme/tools/web', false)).out).toMatch(/\nv2 .*linux\/arm64\n.*docker pull/s)
   expect((await run('info oci:other/many --versions')).json.tags).toHaveLength(LIMITS.pageEntriesMax + 3)
   expect((await run('info oci:acme/tools/web:v2')).json).toMatchObject({

@@ -54,8 +54,8 @@ for (const [name, backend] of Object.entries(markets)) {
     expect((await search.facets({ query, facets: ['formats'], minIndex })).facets).toEqual([
       { facet: 'formats', values: [{ value: 'ggen', count: 1 }] },
     ])
-    expect((await search.search({ query: '-format:maven' })).total).toBe(1)
-    const unknown = search.search({ query, filter: { formats: ['maven'] } })
+    expect((await search.search({ query: '-format:cobol' })).total).toBe(1)
+    const unknown = search.search({ query, filter: { formats: ['cobol'] } })
     expect((await expectRefusal(unknown, 'INVALID_ARGUMENT')).help).toContain('pypi')
   })
 }
