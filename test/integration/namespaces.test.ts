@@ -35,6 +35,13 @@ async function publish(format: Fixture, send: Send, team: string, number = 1): P
   return upload
 }
 
+/** Creates a namespace, and links the names that it does not cover by itself, such as a Maven group. */
+async function createNamespace(name: string): Promise<void> {
+  await site.command(`namespace create ${name}`)
+  for (const format of FIXTURES.filter(({ needsLink }) => needsLink))
+    await site.command(`namespace link ${name} ${format.scope(name)} --yes`)
+}
+
 /** Returns the commands that a refusal advises. */
 function adviceIn(refusal: string): string[] {
   const found = refusal.matchAll(/ggen-market ((?:token|access|policy|cluster) (?:(?!\. The)[^"\\\n])+)/g)
@@ -49,7 +56,7 @@ test('one token, webhook, restriction and quota cover every format', async () =>
   )
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => server.close().closeAllConnections())
-  await site.command('namespace create acme')
+  await createNamespace('acme')
   await site.command(
     `webhook add all http://127.0.0.1:${(server.address() as AddressInfo).port}/ --private --scope @acme`,
   )
@@ -87,7 +94,7 @@ test('a link to a namespace in use is shown first, and neither an earlier token 
     await sendWith('token create mine --role publisher'),
     await service('shop-ci', '@shop'),
   ]
-  const files = FIXTURES.at(-1) as Fixture
+  const files = FIXTURES.find(({ id }) => id === 'file') as Fixture
   await site.command('policy set file:shop/ --replaceable *')
   for (const number of [1, 2]) await publish(files, admin, 'shop', number)
   const rule = 'policy retention shop old --keep-last 1'
@@ -126,7 +133,7 @@ test('reserving crates leaves the same names of npm to the upstream', async () =
 
 describe.each(FIXTURES)('the advice of a refusal works for $id', (format) => {
   const team = `advised${format.id}`
-  beforeAll(() => site.command(`namespace create ${team}`))
+  beforeAll(() => createNamespace(team))
 
   test('if the token is for another scope', async () => {
     const refusal = await said(await format.upload(await service(`${team}-ci`, '@other'), team, 1))
@@ -148,7 +155,7 @@ describe.each(FIXTURES)('the advice of a refusal works for $id', (format) => {
 
   test('if the quota is used up', async () => {
     const full = `${team}full`
-    await site.command(`namespace create ${full}`)
+    await createNamespace(full)
     await site.command(`cluster quota @${full} --bytes 1`)
     const send = await service(`${full}-ci`, `@${full}`)
     // A push is refused at its first layer.
@@ -157,17 +164,19 @@ describe.each(FIXTURES)('the advice of a refusal works for $id', (format) => {
     await site.command(raise.replace(/ N\b.*/, ' 1000000'))
     await publish(format, send, full)
   })
+})
 
-  // Images and plain files have no manifest for a rule to read.
-  test.runIf(!['oci', 'file'].includes(format.id))('if a rule is broken', async () => {
-    const ruled = `${team}ruled`
-    await site.command(`namespace create ${ruled}`)
-    await site.command(`policy set @${ruled} --licenses Zlib`)
-    const send = await service(`${ruled}-ci`, `@${ruled}`)
-    const [turnOff = ''] = adviceIn(await said(await format.upload(send, ruled, 1)))
-    await site.command(turnOff.replaceAll("'", ''))
-    await publish(format, send, ruled)
-  })
+// Images and plain files have no manifest for a rule to read.
+const WITH_MANIFEST = FIXTURES.filter(({ id }) => !['oci', 'file'].includes(id))
+
+test.each(WITH_MANIFEST)('the advice of a refusal works for $id if a rule is broken', async (format) => {
+  const ruled = `ruled${format.id}`
+  await createNamespace(ruled)
+  await site.command(`policy set @${ruled} --licenses Zlib`)
+  const send = await service(`${ruled}-ci`, `@${ruled}`)
+  const [turnOff = ''] = adviceIn(await said(await format.upload(send, ruled, 1)))
+  await site.command(turnOff.replaceAll("'", ''))
+  await publish(format, send, ruled)
 })
 
 test('a published .crate reaches cargo, and commands take its name with the format', async () => {
@@ -190,6 +199,7 @@ test('people read and type one spelling, and a bare name finds the only package 
   expect((await site.run('owner add @acme/tpyo helper', { json: false })).err).toContain(
     'no package npm:@acme/tpyo',
   )
+  await site.command('owner remove npm:@acme/tpyo helper')
   expect(await text('owner add cargo:small helper')).toBe('helper is an owner of cargo:small\n')
   expect(await text('owner list cargo:small')).toContain('helper  by role in cargo:small')
   expect(await text('access list helper')).toContain('publisher in @acme')
