@@ -183,3 +183,31 @@ it.each([
   expect(await keys(`web format:npm -capability:${values}`)).toEqual(['npm-web'])
   expect(await keys(`web namespace:${values}`)).toEqual(['v63/oci:web'])
 })
+
+it.each([
+  ['memory', async () => new MemorySearchIndex(nodeClock, history)],
+  ['native', () => openNativeIndex(mkdtempSync(join(folder, 'case-')), history)],
+])('the %s index hides prefixes with capitals and underscores', async (_, open) => {
+  await using index = withPrefixedNames(await open())
+  const visible = ['file:Pay_Roll/Open.zip', 'maven:Org.acme.Free:web', 'maven:org.other:web']
+  const restricted = [
+    'file:Pay_Roll/a.zip',
+    'file:Pay_Roll/open.zip',
+    'maven:Org.acme:web',
+    'maven:com.my_org:web',
+  ]
+  const changes = [...visible, ...restricted].map((key) => ({
+    type: 'upsert' as const,
+    document: { ...searchDocument('web'), key: key as PackageKey },
+  }))
+  await index.apply(changes, 1)
+  await index.commit()
+  const hidden = {
+    namespaces: ['file:Pay_Roll/*', 'maven:Org.acme.*', 'maven:com.my_org.*'],
+    exceptions: ['file:Pay_Roll/Open.zip', 'maven:Org.acme.Free.*'],
+  }
+  const { hits } = await index.search({ text: '', limit: 9, hidden })
+  expect(hits.map(({ key }) => key).sort()).toEqual(visible)
+  const { keys } = await index.suggest({ text: 'file:Pay_Roll/', limit: 9, hidden })
+  expect(keys).toEqual(['file:Pay_Roll/Open.zip'])
+})

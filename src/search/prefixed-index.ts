@@ -1,7 +1,13 @@
 import { OCI_PREFIX } from '../model/image-name.js'
-import { normalPrefixedName, prefixOf, withClosedGroup, withOpenGroup } from '../model/name-prefix.js'
+import {
+  fileFormatOf,
+  normalPrefixedName,
+  prefixOf,
+  withClosedGroup,
+  withOpenGroup,
+} from '../model/name-prefix.js'
 import type { PackageKey } from '../model/package-id.js'
-import { isPrefixScope, keyStartOf } from '../model/prefix-scope.js'
+import { isPrefixScope, keyStartOf, namespacesOf } from '../model/prefix-scope.js'
 import { quietly } from '../model/quietly.js'
 import { typedName } from '../model/typed-name.js'
 import {
@@ -64,12 +70,32 @@ function respelled(text: string): PackageKey[] {
 const NOTHING: HiddenPackages = { namespaces: [], exceptions: [] }
 const HIDDEN = new WeakMap<HiddenPackages, Record<'withImages' | 'withoutImages', HiddenPackages>>()
 
+/** Returns a scope as the index compares it: in lower case and with `-` for `_`, also in a format that keeps its spelling. */
+function foldedScope(scope: string): string {
+  const key = indexKey(scope.endsWith('*') ? `${keyStartOf(scope)}*` : scope)
+  return prefixOf(scope) === undefined ? key : key.toLowerCase().replaceAll('_', '-')
+}
+
+/** Whether a stored key may be shown. The index cannot tell an exception from a hidden name that differs only in case. */
+function isVisible(key: PackageKey, { hidden = NOTHING }: HidingQuery): boolean {
+  if (!fileFormatOf(key)?.keepsCase) return true
+  if (hidden.exceptions.includes(withClosedGroup(key))) return true
+  for (const prefix of namespacesOf({ name: key })) {
+    if (hidden.namespaces.includes(prefix as string)) return false
+    if (hidden.exceptions.includes(prefix as string)) return true
+  }
+  return true
+}
+
+function visibleHits<Hit extends Pick<SearchHit, 'key'>>(hits: readonly Hit[], query: HidingQuery): Hit[] {
+  return hits.map(storedHit).filter(({ key }) => isVisible(key, query))
+}
+
 /** Names what is hidden by keys of the index. The same lists give the same objects, which the index caches by. */
 function inIndex(hidden: HiddenPackages) {
   const known = HIDDEN.get(hidden)
   if (known !== undefined) return known
-  const keyOf = (scope: string) => indexKey(scope.endsWith('*') ? `${keyStartOf(scope)}*` : scope)
-  const [namespaces, exceptions] = [hidden.namespaces.map(keyOf), hidden.exceptions.map(keyOf)]
+  const [namespaces, exceptions] = [hidden.namespaces.map(foldedScope), hidden.exceptions.map(foldedScope)]
   const ofImages = hidden.namespaces.filter((each) => !isPrefixScope(each)).map(imageNamespace)
   const both = {
     withImages: { namespaces: [...namespaces, ...ofImages], exceptions },
@@ -143,7 +169,11 @@ export function withPrefixedNames(index: SearchIndex): SearchIndex {
     async search(query) {
       const after = query.after && { ...query.after, key: indexKey(query.after.key) }
       const found = await index.search({ ...(await searching(query)), after })
-      return { ...found, hits: found.hits.map(storedHit), ...(found.next && { next: storedHit(found.next) }) }
+      return {
+        ...found,
+        hits: visibleHits(found.hits, query),
+        ...(found.next && { next: storedHit(found.next) }),
+      }
     },
     async suggest(query) {
       const prefix = prefixOf(query.text) ?? ''
@@ -153,7 +183,8 @@ export function withPrefixedNames(index: SearchIndex): SearchIndex {
       const keys = new Set(found.keys)
       for (const text of others)
         for (const key of (await index.suggest({ ...(await hiding(query)), text })).keys) keys.add(key)
-      return { ...found, keys: [...keys].slice(0, query.limit).map(storedKey) }
+      const visible = [...keys].map(storedKey).filter((key) => isVisible(key, query))
+      return { ...found, keys: visible.slice(0, query.limit) }
     },
     async facets(query) {
       const found = await countWithFormats(index, await searching(query))
@@ -168,7 +199,7 @@ export function withPrefixedNames(index: SearchIndex): SearchIndex {
     },
     async similar(query) {
       const found = await index.similar({ ...(await hiding(query)), document: indexDocument(query.document) })
-      return { ...found, hits: found.hits.map(storedHit) }
+      return { ...found, hits: visibleHits(found.hits, query) }
     },
     correct: async (query) => index.correct(await hiding(query)),
     commit: () => index.commit(),
