@@ -132,7 +132,7 @@ function withConditions(command: Command): Command {
 }
 
 async function set(context: CommandContext, name: string, ruleName: string, options: Options): Promise<void> {
-  const namespace = typedPolicyScope(name)
+  const namespace = ruleScope(name)
   const rule = { rule: toUpstreamName(ruleName, 'RULE'), ...conditionsOf(options, namespace) }
   const { signer } = await context.signingKey(options.key, { make: false })
   await context.withCluster(async ({ policies }) => {
@@ -165,7 +165,7 @@ async function preview(
   rule: string | undefined,
   { purgePrereleases, ...options }: ConditionOptions & { readonly purgePrereleases?: string },
 ): Promise<void> {
-  const namespace = typedPolicyScope(name)
+  const namespace = ruleScope(name)
   const isDescribed = Object.keys(options).length > 0
   if (purgePrereleases !== undefined && (isDescribed || rule !== undefined))
     throw invalid(
