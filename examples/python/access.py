@@ -142,9 +142,15 @@ def every_upstream_method(calls, upstreams, key, cluster_id):
         assert not upstreams.ListUpstreamPackages(upstream.ListUpstreamPackagesRequest(), **proof).packages
         reserved = {"protocol": "npm", "name": "@acme/web"}
         image, digest = {"repository": "acme/web"}, f"sha256:{'0' * 64}"
+
+        def download(request, **options):
+            """A stream fails when it is read, not when it is opened."""
+            return list(upstreams.DownloadUpstreamFile(request, **options))
+
         for method, request in (
             (upstreams.FindUpstreamPackage, upstream.FindUpstreamPackageRequest(**reserved)),
             (upstreams.FetchUpstreamVersion, upstream.FetchUpstreamVersionRequest(version="1.0.0", **reserved)),
+            (download, upstream.DownloadUpstreamFileRequest(version="1.0.0", **reserved)),
             (upstreams.GetUpstreamAttestations, upstream.GetUpstreamAttestationsRequest(name="@acme/web", version="1.0.0")),
             (upstreams.DescribeUpstreamPackage, upstream.DescribeUpstreamPackageRequest(**reserved)),
             (upstreams.GetUpstreamManifest, upstream.GetUpstreamManifestRequest(reference="1.0", **image)),
@@ -231,6 +237,22 @@ def every_identity_method(calls, admin, cluster_id):
         assert found.account == "bob", found
         change(calls, phone, cluster_id, "signIn", beside={"identity_token": token}, **trusted)
         assert calls.WhoAmI(trust.WhoAmIRequest(), **proof_of(phone, cluster_id)).account == "bob"
+
+        # An admin tries the issuer, and looks at the claims of a test sign-in.
+        signed = call_of(admin, cluster_id, "TryIssuer", issuer=address, privateNetwork=True)
+        calls.TryIssuer(trust.TryIssuerRequest(issuer=address, private_network=True), **signed)
+        change(calls, admin, cluster_id, "setSsoRule", issuer=address, allow=["*"], oauthScopes=[], groupsClaim="groups", expiresDays=30)
+        nonce = f"test-{os.urandom(16).hex()}"
+        token = Issuer.token({"iss": address, "aud": "example", "sub": "7", "nonce": nonce, "iat": now, "exp": now + 300})
+        calls.FinishSsoTest(trust.FinishSsoTestRequest(identity_token=token))
+        tested = calls.FindSsoTest(trust.FindSsoTestRequest(nonce=nonce), **call_of(admin, cluster_id, "FindSsoTest", nonce=nonce))
+        assert json.loads(tested.claims)["sub"] == "7", tested
+        try:
+            code = {"callback_url": "http://127.0.0.1/?code=1&state=s", "code_verifier": "v", "state": "s", "nonce": nonce}
+            calls.RedeemSignInCode(trust.RedeemSignInCodeRequest(issuer=address, **code))
+            raise AssertionError("the nodes have no client secret for this issuer")
+        except grpc.RpcError as error:
+            assert error.code() == grpc.StatusCode.PERMISSION_DENIED, error
         server.shutdown()
 
 
