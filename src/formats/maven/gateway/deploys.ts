@@ -1,4 +1,8 @@
+import { hash } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { LRUCache } from 'lru-cache'
+import type { StoredFile } from '../../../archive/stored-file.js'
+import { readRange } from '../../../archive/zip-file.js'
 import type { GatewayCaller } from '../../../gateway/callers.js'
 import type { StreamedBody } from '../../../gateway/edge/streamed-body.js'
 import {
@@ -23,6 +27,7 @@ import {
 } from '../../../model/package-id.js'
 import { PENDING_KIND } from '../../../model/pending-version.js'
 import { quoted } from '../../../model/quoted.js'
+import { entriesAtMost } from '../../../runtime/lru-limit.js'
 import { checkFileName, inspectMavenFile } from '../archive/maven-file.js'
 import { type Coordinates, inheritedLicense, type Pom, readPom } from '../archive/pom.js'
 import { MAVEN } from '../model/maven-format.js'
@@ -42,6 +47,8 @@ import { formatUpdated } from './metadata-xml.js'
 /** Some tools write the name of the file after its checksum. */
 const CHECKSUM_BYTES_MAX = 1_024
 
+const RECENT_CHECKSUMS_MAX = 4_000
+
 /** Between two files of one deploy. */
 const DEPLOY_PAUSE_MS_MAX = 5 * 60_000
 
@@ -55,6 +62,9 @@ interface Target {
 
 /** Takes what Maven, Gradle and sbt upload. Each file is published by itself, so they may come in any order and through any node. */
 export class Deploys {
+  /** The checksums of the small files that came last, as `ALGORITHM PATH`. Tools send them right after each file. */
+  readonly #recent = new LRUCache<string, string>(entriesAtMost(RECENT_CHECKSUMS_MAX))
+
   constructor(
     private readonly parts: GatewayParts,
     private readonly checksums: Checksums,
@@ -84,8 +94,11 @@ export class Deploys {
     await using file = await receiveFile(this.parts, caller, { content: hashing(body.chunks, stated), body })
     for (const checksum of stated) verifyChecksum(checksum, file.sha256)
     const { metadata, identity, pom } = await inspectMavenFile(name, file, id)
-    const add = async (more: Partial<typeof metadata>) =>
-      (await file.addTo({ metadata: { ...metadata, ...more } }, { name, identity })).created
+    const add = async (more: Partial<typeof metadata>) => {
+      const { created } = await file.addTo({ metadata: { ...metadata, ...more } }, { name, identity })
+      if (!isLarge) await this.#rememberChecksums(path, file)
+      return created
+    }
     if (pom !== undefined) {
       const license = await inheritedLicense(pom, (parent) => this.#findPom(caller, parent))
       return await add(license === undefined ? {} : { license })
@@ -97,10 +110,18 @@ export class Deploys {
     })
   }
 
+  async #rememberChecksums(path: VersionFile, file: StoredFile): Promise<void> {
+    const bytes = await readRange(file, 0, file.sizeBytes)
+    for (const algorithm of ['sha1', 'md5'] as const)
+      this.#recent.set(keyOf(path, algorithm), hash(algorithm, bytes))
+  }
+
   /** Nothing is stored. A checksum that comes before its file cannot be compared. @throws HASH_MISMATCH */
   async #compareChecksum(path: VersionFile, algorithm: ChecksumAlgorithm, request: Put): Promise<void> {
     const caller = this.parts.callerOf(request)
     const text = await checksumText(request.body)
+    const words = text.toLowerCase().split(/\s+/)
+    if (words.some((word) => word === this.#recent.get(keyOf(path, algorithm)))) return
     const { id, name } = await this.#targetOf(caller, path, 'last')
     const found = await caller.client
       .get(id, this.#demand())
@@ -109,7 +130,7 @@ export class Deploys {
     if (file === undefined) return
     // The answer does not say whether the scope is restricted, so the bytes stay out of the shared cache.
     const actual = await this.checksums.of(caller, { ...file, restricted: true }, algorithm)
-    if (text.toLowerCase().split(/\s+/).includes(actual)) return
+    if (words.includes(actual)) return
     throw new HttpError(400, {
       reason: 'HASH_MISMATCH',
       message: `the ${algorithm} of ${name} is ${actual} here, and not ${quoted(text.trim())}`,
@@ -183,6 +204,10 @@ export class Deploys {
     const { index: minIndex, historyId } = this.parts.changes
     return { consistency: 'stale', minIndex, historyId } as const
   }
+}
+
+function keyOf({ name, folder, file }: VersionFile, algorithm: ChecksumAlgorithm): string {
+  return `${algorithm} ${name}/${folder}/${file}`
 }
 
 /** @throws INVALID_ARGUMENT */
