@@ -143,6 +143,7 @@ const WAITING_FILES = [
   'state/package/dependents.ts',
   'state/blob/blob-users.ts',
   'state/blob/shared-garbage.ts',
+  'state/policy/advisories.ts',
   'state/policy/policies.ts',
   'state/policy/quota.ts',
   'state/takedown/takedowns.ts',
@@ -408,12 +409,7 @@ describe('tidy', () => {
     const all = [...imports, ...sourceFiles(join(root, 'console')).flatMap(importsOf)]
     const wrong = all.filter(({ file, target }) => {
       const id = later.find((each) => target.includes(`formats/${each}/`))
-      return (
-        id !== undefined &&
-        !/(file-formats|upstream-adapters|cli\/commands|tool-files|project-lock|source-address)\.ts$/.test(
-          file,
-        )
-      )
+      return id !== undefined && !/(file-formats|upstream-adapters|cli\/commands)\.ts$/.test(file)
     })
     expect(wrong).toEqual([])
   })

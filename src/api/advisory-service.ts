@@ -1,6 +1,7 @@
 import type { RegistryContext } from '../registry/context.js'
 import {
   type AdvisedPackage,
+  advisedPackages,
   compareAdvisories,
   type FoundAdvisory,
   findAdvisories,
@@ -15,8 +16,11 @@ export function advisoryService(registry: RegistryContext, api: ApiContext): Adv
   const { historyId } = registry.state
   return {
     FindAdvisories: unary(api, 'FindAdvisories', async (request, options) => {
-      const { ecosystem, packages } = request
+      const { ecosystem, all, after } = request
       const demand = readDemandFromMessage(request)
+      const packages = all
+        ? await advisedPackages(registry, ecosystem, after, demand, options)
+        : request.packages
       const found = await findAdvisories(registry, ecosystem, packages, demand, options)
       const { index, answered, lastImport } = found
       return {

@@ -1,22 +1,19 @@
-import type { Command } from 'commander'
 import { FILE_PUBLISHER } from '../formats/file/cli/upload-files.js'
-import { PYPI_PUBLISHER } from '../formats/pypi/cli/publish-distributions.js'
-import type { FileFormatId } from '../model/file-formats.js'
-import type { CommandContext } from './command-context.js'
-import type { PublishOptions } from './packages/publish.js'
+import { MAVEN_COMMANDS } from '../formats/maven/cli/maven-commands.js'
+import { PYPI_COMMANDS } from '../formats/pypi/cli/pypi-commands.js'
+import { FILE_FORMAT_IDS, type FileFormatId } from '../model/file-formats.js'
+import type { FormatCommands } from './format-commands.js'
 
-/** How `ggen-market publish` takes the files of a format. */
-export interface FormatPublisher {
-  /** Adds the options that only this format has. */
-  addOptions?(command: Command): void
-  /** @param paths absolute @returns false if they are not of this format, and nothing was done */
-  publish(context: CommandContext, paths: readonly string[], options: PublishOptions): Promise<boolean>
+const FORMAT_COMMANDS: Readonly<Record<FileFormatId, FormatCommands>> = {
+  pypi: PYPI_COMMANDS,
+  file: { publisher: FILE_PUBLISHER },
+  maven: MAVEN_COMMANDS,
 }
 
-/** If several would take the same paths, the last one does. */
-export const PUBLISHERS: Readonly<Record<FileFormatId, FormatPublisher>> = {
-  pypi: PYPI_PUBLISHER,
-  file: FILE_PUBLISHER,
-  // Its build tools deploy over HTTP.
-  maven: { publish: async () => false },
+/** Returns one part of each format that has it, in the order of the formats. */
+export function formatsWith<Part extends keyof FormatCommands>(
+  part: Part,
+): Partial<Record<FileFormatId, NonNullable<FormatCommands[Part]>>> {
+  const having = FILE_FORMAT_IDS.filter((id) => FORMAT_COMMANDS[id][part] !== undefined)
+  return Object.fromEntries(having.map((id) => [id, FORMAT_COMMANDS[id][part]]))
 }

@@ -86,13 +86,16 @@ function describe(error: unknown): string {
   return `${error.stack ?? error.message}${cause}`
 }
 
+const COMMAND_NAMES = Object.values(COMMANDS).flatMap((commands) => Object.keys(commands))
+
 /** Returns the program with its commands. The ones that `args` do not name have only a name and a summary. */
 export async function buildProgram(shell: Shell, json: boolean, args: readonly string[]): Promise<Command> {
   // commander would read the exclusion in `search -Vue` as the flags -V, -u and -e.
-  const versionFlags = args.some((arg) => /^-V./.test(arg)) ? '--version' : '-V, --version'
+  const short = args.some((arg) => /^-V./.test(arg)) ? [] : ['-V']
+  // After a command, `--version` is an option of that command, or a mistake.
+  const long = args.some((arg) => COMMAND_NAMES.includes(arg) && arg !== 'help') ? [] : ['--version']
   const program = new Command('ggen-market')
     .description("Publish, find and install signed packages in your team's own registry")
-    .version(packageVersion(), versionFlags, 'Show the version')
     .helpOption('-h, --help', 'Show this help')
     .helpCommand('help [command]', 'Show help for a command')
     .option('--json', 'Print the result as one JSON object')
@@ -113,6 +116,8 @@ export async function buildProgram(shell: Shell, json: boolean, args: readonly s
     })
     .exitOverride()
     .showSuggestionAfterError()
+  const versionFlags = [...short, ...long].join(', ')
+  if (versionFlags !== '') program.version(packageVersion(), versionFlags, 'Show the version')
   program.helpInformation = () => FIRST_HELP
   const named = mayNameCommand(args)
   for (const [heading, commands] of Object.entries(COMMANDS)) {
@@ -133,9 +138,8 @@ export async function buildProgram(shell: Shell, json: boolean, args: readonly s
  * followed by another command.
  */
 function mayNameCommand(args: readonly string[]): readonly string[] {
-  const names = Object.values(COMMANDS).flatMap((commands) => Object.keys(commands))
   const end = args.findIndex(
-    (arg, at) => names.includes(arg) && arg !== 'help' && !args[at - 1]?.startsWith('-'),
+    (arg, at) => COMMAND_NAMES.includes(arg) && arg !== 'help' && !args[at - 1]?.startsWith('-'),
   )
   return end === -1 ? args : args.slice(0, end + 1)
 }

@@ -47,8 +47,8 @@ export interface PlannedPrefix {
 /** Returns the prefix with the name of a namespace in each format that has prefixes. A format in which that is no prefix is left out. */
 export function usualPrefixes(namespace: Namespace): Namespace[] {
   const ofFiles = Object.values(FILE_FORMATS)
-    // A group is a domain name, and a namespace `com` must not get all of those.
-    .filter(({ groupEnd }) => groupEnd === undefined)
+    // A namespace `com` must not get all domains that end so.
+    .filter(({ beginsWithDomain }) => !beginsWithDomain)
     .map(({ prefix, scopeSeparator }) => `${prefix}${namespace}${scopeSeparator}*`)
   return [`${CARGO_PREFIX}${namespace.replaceAll('.', '-')}-*`, ...ofFiles].flatMap(
     (text) => quietly(() => toNamespaceOrPrefix(text)) ?? [],

@@ -25,6 +25,8 @@ export interface DependencyRules {
 /** How OSV's advisories name the packages and versions of a format. */
 export interface AdvisoryRules<Ecosystem extends string> {
   readonly ecosystem: Ecosystem
+  /** The type of its package URLs. Default: the id of the format. */
+  readonly purlType?: string
   /** Returns a function that compares the version with a valid other one. Undefined if the text is no version. */
   comparing(version: string): ((other: string) => number) | undefined
   /** The name of its version scheme, such as `PEP 440`. */
@@ -51,6 +53,7 @@ export interface FileFormatRules<
     | 'canonicalName'
     | 'upstreamNames'
     | 'namesInRequest'
+    | 'nesting'
     | 'triesAllUpstreams'
     | 'authorization'
     | 'versionsIn'
@@ -67,6 +70,10 @@ export interface FileFormatRules<
   readonly scopeSeparator: string
   /** Set if a name is a group and an artifact, with this between them. Only the parts of the group make scopes. */
   readonly groupEnd?: string
+  /** Whether a scope also covers the name that it begins with, as `FORMAT:acme.*` then covers `FORMAT:acme`. */
+  readonly scopeCoversStem?: true
+  /** Whether names begin with a domain name, so that the name of a namespace is no prefix of them. */
+  readonly beginsWithDomain?: true
   /** Whether names that differ only in case, or in `_` and `-`, are two packages. */
   readonly keepsCase: boolean
   readonly versions: VersionScheme

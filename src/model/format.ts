@@ -56,8 +56,15 @@ export interface PackageManagerFormat<OsvEcosystem extends string = Ecosystem> e
   readonly hasTags: boolean
   /** The names that its registries can have. They become parts of URLs, so they must not lead anywhere else. */
   readonly upstreamNames: RegExp
-  /** Returns all names that an upstream learns from a request for a document. Default: only the name itself. */
+  /** Returns all names that an upstream learns from a request for a document, that of its package first. Default: only the name itself. */
   namesInRequest?(nativeName: string): string[]
+  /** Set if a name can lie inside another package, and tools find out which by asking for each beginning of a path. */
+  readonly nesting?: {
+    /** Returns the names that a name may lie in. */
+    parentsOf(nativeName: string): string[]
+    /** Whether tools send this request to find out if a name exists. @param file undefined for a document */
+    isProbe(file: string | undefined): boolean
+  }
   /** Whether all upstreams with equally long patterns for a name are asked in order, without being in a group. */
   readonly triesAllUpstreams?: true
   /** Returns the `Authorization` header with which its tools send a token. */
@@ -70,6 +77,8 @@ export interface PackageManagerFormat<OsvEcosystem extends string = Ecosystem> e
     versionOf(nativeName: string, file: string): string | undefined
     /** Returns the file that another one was copied out of; undefined for a file of its own. */
     containerOf(file: string): string | undefined
+    /** Whether a file has no code, and tools need it also for versions that they do not install. Only a takedown holds it back. */
+    isExemptFromRules?(file: string): boolean
   }
 }
 

@@ -57,16 +57,28 @@ export function hasGroups(text: string): boolean {
   return fileFormatOf(text)?.groupEnd !== undefined
 }
 
-/** Ends the group of a name as its other parts end, so that the name begins like its scope: `FORMAT:com.acme.:web`. Other texts stay. */
+/**
+ * Ends the group of a name as its other parts end, so that the name begins like its scope: `FORMAT:com.acme.:web`. If scopes cover their stem,
+ * the whole name is its group: `FORMAT:acme.web.`. Other texts stay.
+ */
 export function withClosedGroup(text: string): string {
-  const { prefix = '', groupEnd, scopeSeparator = '' } = fileFormatOf(text) ?? {}
-  const at = groupEnd === undefined ? -1 : text.indexOf(groupEnd, prefix.length)
-  if (at < 0 || text[at - 1] === scopeSeparator) return text
-  return text.slice(0, at) + scopeSeparator + text.slice(at)
+  const format = fileFormatOf(text)
+  if (format === undefined) return text
+  const at = endOfGroup(format, text)
+  if (at < 0 || text[at - 1] === format.scopeSeparator) return text
+  return text.slice(0, at) + format.scopeSeparator + text.slice(at)
 }
 
-/** The reverse of {@link withClosedGroup}. */
+/** @param text a name, perhaps with a version, or a pattern @returns -1 if it has no whole group */
+function endOfGroup({ prefix, groupEnd, scopeCoversStem }: FileFormat, text: string): number {
+  if (groupEnd !== undefined) return text.indexOf(groupEnd, prefix.length)
+  if (!scopeCoversStem || text === prefix || text.endsWith('*')) return -1
+  return text.includes('@') ? text.indexOf('@') : text.length
+}
+
+/** The reverse of {@link withClosedGroup}, for a name. */
 export function withOpenGroup(text: string): string {
-  const { groupEnd, scopeSeparator } = fileFormatOf(text) ?? {}
-  return groupEnd === undefined ? text : text.replace(scopeSeparator + groupEnd, groupEnd)
+  const { groupEnd, scopeSeparator = '', scopeCoversStem } = fileFormatOf(text) ?? {}
+  if (groupEnd !== undefined) return text.replace(scopeSeparator + groupEnd, groupEnd)
+  return scopeCoversStem && text.endsWith(scopeSeparator) ? text.slice(0, -1) : text
 }

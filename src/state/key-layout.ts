@@ -413,6 +413,8 @@ export const ranges = {
     ranges.prefix(builder.of(TABLE.upstream).byte(UPSTREAM.version).text(protocol).text(name).finish()),
   upstreamTakedowns: ({ protocol, name }: Omit<UpstreamVersionId, 'version'>): KeyRange =>
     ranges.prefix(takedowns(TAKEDOWN.upstream).text(protocol).text(name).finish()),
+  advisedPackages: (ecosystem: string): KeyRange =>
+    ranges.prefix(builder.of(TABLE.advisory).byte(ADVISORY.package).text(ecosystem).finish()),
   blobTakedowns: (): KeyRange => ranges.prefix(takedowns(TAKEDOWN.blob).finish()),
   dependents: (on: PackageRef): KeyRange => ranges.prefix(refKey(TABLE.dependent, on).finish()),
 } as const

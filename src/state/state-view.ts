@@ -291,7 +291,7 @@ export class StateView implements AsyncDisposable {
   }
 
   get advisories(): StoredAdvisories {
-    return new StoredAdvisories(this.#reader)
+    return new StoredAdvisories(this.#reader, this.#ranges)
   }
 
   get policies(): StoredPolicies {

@@ -62,7 +62,11 @@ type FileId = Pick<CachedVersion, 'name' | 'version'>
 /** How an adapter asks for the parts of a document. */
 export interface DocumentRequests {
   readonly upstream: ReachedUpstream
-  /** @param path follows the address of the upstream @returns undefined if that has nothing there */
+  /** On the wall clock. */
+  readonly nowMs: number
+  /** Returns what the upstream says about itself, such as its other addresses. A format has one such answer, which is cached. */
+  settings<T>(read: () => Promise<T>): Promise<T>
+  /** @param path follows the address of the upstream, unless it is a whole address @returns undefined if that has nothing there */
   get<T>(
     path: string,
     headers: UpstreamRequest['headers'],
@@ -72,10 +76,10 @@ export interface DocumentRequests {
 
 /** How the registries of one format are asked. */
 export interface UpstreamAdapter {
-  /** Returns the path of the document of a package. */
-  pathOf(name: string): string
-  /** Sent with the request for a document. */
-  readonly headers: Readonly<Record<string, string>>
+  /** Returns the path of the document of a package. Absent if it has `lookUp`. */
+  pathOf?(name: string): string
+  /** Sent with the request for that. */
+  readonly headers?: Readonly<Record<string, string>>
   readonly functions: DocumentFunctions
   /** What those functions can call as `modules.library`, beside the {@link DocumentLibrary}. */
   readonly library?: Readonly<Record<string, (...parameters: never[]) => unknown>>
@@ -85,11 +89,17 @@ export interface UpstreamAdapter {
     name: string,
     nowMs: number,
   ): ReadDocument | undefined
-  /**
-   * For registries whose documents list versions, and no files: makes the document of a package, or of the file `NAME/VERSION`.
-   * @returns undefined if the registry lacks it
-   */
+  /** Makes a document in place of one request to `pathOf`. @returns undefined if the registry lacks it */
   lookUp?(name: string, requests: DocumentRequests): Promise<ReadDocument | undefined>
+  /** For registries that may first have to build what `lookUp` asks for. Default: that of `UPSTREAM_LIMITS`. */
+  readonly silenceMs?: number
+  /** For registries whose documents list versions, and no files: returns the name under which `lookUp` makes the document of one file. */
+  documentOfFile?(name: string, file: string): string
+  /**
+   * For registries that may not say when they got a version: returns the small file that dates another one. The time at which that was first
+   * cached here then counts as the time of the publish. Undefined for a file of no version.
+   */
+  datingFileOf?(file: string): string | undefined
   /** Whether a document names no version, and is joined with those of the other upstreams that are asked without a group. */
   isAlwaysMerged?(name: string, versions: readonly OfferedVersion[]): boolean
   /** Whether its lists can mark a version as yanked. */

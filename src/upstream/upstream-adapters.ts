@@ -18,10 +18,10 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
 
 /** Whether each file of a format has a document of its own, and that of a package lists only versions. */
 export function looksUpFiles(protocol: PackageManager): boolean {
-  return UPSTREAM_ADAPTERS[protocol].lookUp !== undefined
+  return UPSTREAM_ADAPTERS[protocol].documentOfFile !== undefined
 }
 
 /** Returns the name of the document that has a version or a file. */
 export function documentNameOf({ protocol, name, version }: UpstreamVersionId): string {
-  return looksUpFiles(protocol) ? `${name}/${version}` : name
+  return UPSTREAM_ADAPTERS[protocol].documentOfFile?.(name, version) ?? name
 }

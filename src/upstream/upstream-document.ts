@@ -31,6 +31,8 @@ export interface Source {
   readonly integrity: string
   /** Of the archive, if the upstream states it. */
   readonly sizeBytes?: number | undefined
+  /** The file itself, if the upstream has sent it when it was looked up. */
+  readonly content?: Uint8Array | undefined
   /** The version in the document, to be kept beside its archive. */
   readonly manifest: string
 }

@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import { type CargoSettings, readCargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
+import { readCargoSettings } from '../formats/cargo/upstream/cargo-settings.js'
 import { defined } from '../model/assert.js'
 import type { PackageManager } from '../model/format.js'
 import { exceededJsonLimit } from '../model/json-limits.js'
@@ -7,6 +7,7 @@ import type { Clock } from '../runtime/clock.js'
 import type { SideThread } from '../runtime/side-thread.js'
 import { type DocumentLibrary, documentText } from './document-text.js'
 import type { Supply } from './group-documents.js'
+import { addressAt } from './look-up.js'
 import type { DocumentFunctions, DocumentRequests } from './upstream-adapter.js'
 import { looksUpFiles, UPSTREAM_ADAPTERS } from './upstream-adapters.js'
 import type { UpstreamResponse as HttpResponse } from './upstream-client.js'
@@ -39,7 +40,7 @@ export const DOCUMENT_LIMITS = {
   freshMs: 60_000,
   /** Somebody may wait for a package that was just published there. */
   absentMs: 10_000,
-  /** The settings of a cargo registry hardly ever change. */
+  /** The settings of a registry hardly ever change. */
   settingsMs: 10 * 60_000,
   /** If there is a stale document, retries end after this long. */
   refreshRetryMs: 3_000,
@@ -106,7 +107,8 @@ export class UpstreamDocuments {
     sizeCalculation: (known) => Math.min(sizeOf(known), DOCUMENT_LIMITS.cachedBytesMax),
   })
   readonly #asking = new Map<string, Promise<UpstreamResponse>>()
-  readonly #cargoSettings = new Map<string, CargoSettings & { readonly askedMs: number }>()
+  /** By format and address. */
+  readonly #settings = new Map<string, { readonly settings: unknown; readonly askedMs: number }>()
   readonly #reduced = new WeakMap<Uint8Array, Uint8Array>()
   /** By the first of their documents. */
   readonly #merged = new WeakMap<Uint8Array, { from: readonly MergedPart[]; merged: ReadDocument }>()
@@ -157,7 +159,7 @@ export class UpstreamDocuments {
     upstream: ReachedUpstream,
     document: Uint8Array,
     version: string,
-    settings = () => this.#settingsOf(upstream),
+    settings = () => this.#settingsOf(upstream, () => readCargoSettings(this.parts.client, upstream)),
   ) {
     const { protocol } = upstream
     const find = (template = '') =>
@@ -245,7 +247,7 @@ export class UpstreamDocuments {
     }
     const retryWithinMs = canUseStale ? DOCUMENT_LIMITS.refreshRetryMs : undefined
     if (adapter.lookUp !== undefined) return this.#lookUp(upstream, name, before, retryWithinMs)
-    const request = { url: `${upstream.url}/${adapter.pathOf(name)}`, headers, retryWithinMs }
+    const request = { url: `${upstream.url}/${adapter.pathOf?.(name)}`, headers, retryWithinMs }
     return this.parts.client.get(upstream, request, async (response) => {
       const { status, headers } = response
       if (status === 304 && before !== undefined) return before
@@ -264,17 +266,23 @@ export class UpstreamDocuments {
     before: Known | undefined,
     retryWithinMs: number | undefined,
   ): Promise<Omit<Known, 'askedMs'>> {
+    const { lookUp, silenceMs } = UPSTREAM_ADAPTERS[upstream.protocol]
     let absence: Known['outcome'] | undefined
     const get: DocumentRequests['get'] = (path, headers, read) =>
       this.parts.client.get(
         upstream,
-        { url: `${upstream.url}/${path}`, headers, retryWithinMs },
+        { url: addressAt(upstream, path), headers, retryWithinMs, silenceMs },
         async (response) => {
           absence = absenceIn(response.status, upstream, before)
           return absence === undefined ? read(response) : undefined
         },
       )
-    const document = await UPSTREAM_ADAPTERS[upstream.protocol].lookUp?.(name, { upstream, get })
+    const document = await lookUp?.(name, {
+      upstream,
+      get,
+      nowMs: this.parts.clock.wallMs(),
+      settings: (read) => this.#settingsOf(upstream, read),
+    })
     return { outcome: document === undefined ? (absence ?? { kind: 'absent' }) : outcomeOf(document) }
   }
 
@@ -301,12 +309,14 @@ export class UpstreamDocuments {
     })
   }
 
-  async #settingsOf(upstream: ReachedUpstream): Promise<CargoSettings> {
-    const known = this.#cargoSettings.get(upstream.url)
+  async #settingsOf<T>({ protocol, url }: ReachedUpstream, read: () => Promise<T>): Promise<T> {
+    const key = `${protocol} ${url}`
+    const known = this.#settings.get(key)
     const askedMs = this.parts.clock.monotonicMs()
-    if (known !== undefined && askedMs - known.askedMs < DOCUMENT_LIMITS.settingsMs) return known
-    const settings = await readCargoSettings(this.parts.client, upstream)
-    this.#cargoSettings.set(upstream.url, { ...settings, askedMs })
+    if (known !== undefined && askedMs - known.askedMs < DOCUMENT_LIMITS.settingsMs)
+      return known.settings as T
+    const settings = await read()
+    this.#settings.set(key, { settings, askedMs })
     return settings
   }
 }

@@ -37,7 +37,8 @@ export function verdictOn(
   nowMs: number,
   advisories: readonly PackageAdvisory[] = [],
 ): Verdict {
-  const { qualifiedName, osvEcosystem } = FORMATS[protocol]
+  const { qualifiedName, osvEcosystem, files } = FORMATS[protocol]
+  if (files?.isExemptFromRules?.(offered.version)) return { isAllowed: false }
   const ranges = rangesOf({ name: qualifiedName(name) })
   const hasLicenses = !isPath({ name: qualifiedName(name) })
   // Most packages have no rule about versions, and thousands of files.

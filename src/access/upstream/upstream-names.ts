@@ -14,11 +14,11 @@ const NAME_LENGTH_MAX = 214
 
 /** Whether an upstream registry can have a package of this name. */
 export function isUpstreamPackageName(protocol: PackageManager, name: string): boolean {
-  const qualified = FORMATS[protocol].qualifiedName(name)
+  const { qualifiedName, namesInRequest, upstreamNames } = FORMATS[protocol]
+  const qualified = qualifiedName(namesInRequest?.(name)[0] ?? name)
   // Such names become paths, so only the normal form is certain to stay below the address of the upstream.
-  if (hasSlashes(qualified))
-    return FORMATS[protocol].upstreamNames.test(name) && normalPattern(qualified) === qualified
-  return name.length <= NAME_LENGTH_MAX && FORMATS[protocol].upstreamNames.test(name)
+  if (hasSlashes(qualified)) return upstreamNames.test(name) && normalPattern(qualified) === qualified
+  return name.length <= NAME_LENGTH_MAX && upstreamNames.test(name)
 }
 
 /** Whether a pattern stands for a name. Names that look alike count as one, so nobody can slip in between them. */

@@ -14,12 +14,8 @@ import type { Signer } from '../../trust/signer.js'
 import { looksUpFiles } from '../../upstream/upstream-adapters.js'
 import { type AddCommand, example } from '../add-command.js'
 import { integrityOf } from '../audit/lock-hashes.js'
-import {
-  findProjectLock,
-  type ProjectLock,
-  readProjectLock,
-  type UsedVersion,
-} from '../audit/project-lock.js'
+import type { ProjectLock, UsedVersion } from '../audit/lock-reader.js'
+import { findProjectLock, readProjectLock } from '../audit/project-lock.js'
 import type { CommandContext } from '../command-context.js'
 import { exitCodeOf, ToldInResult } from '../exit-code.js'
 import { startProgress } from '../progress.js'
@@ -34,7 +30,7 @@ interface PrefetchOptions {
   readonly pin: boolean
 }
 
-type Locked = UpstreamVersionId & Pick<UsedVersion, 'integrity'>
+type Locked = UpstreamVersionId & Pick<UsedVersion, 'integrity' | 'files'>
 
 /** What came of one version of a lock file. */
 type Outcome =
@@ -50,7 +46,7 @@ export const addUpstreamPrefetchCommand: AddCommand = (parent, context) => {
     .description(
       'Cache and pin the packages of a lock file, so that it installs without the upstreams. It ends once a majority of the nodes has them. Pins need an admin.',
     )
-    .argument('[lockfile]', 'A lock file of npm, cargo or Python (default: the nearest one)')
+    .argument('[lockfile]', 'A lock file, as for `audit` (default: the nearest one)')
     .option('--name <name>', 'Name of the pins (default: the folder and the name of the file)')
     .option('--wheels <pattern>', "Of wheels for one platform, only those that match, such as 'cp312*x86_64'")
     .option('--no-pin', 'Only cache them')
@@ -67,8 +63,14 @@ async function prefetch(
   options: PrefetchOptions,
 ): Promise<void> {
   const { output, shell } = context
-  const { path, used, leftOut, others } = await readLock(resolve(shell.workFolder, file ?? ''))
-  const versions = versionsOf(used)
+  const {
+    path,
+    used,
+    consulted = [],
+    leftOut,
+    others,
+  } = await readLock(resolve(shell.workFolder, file ?? ''))
+  const versions = versionsOf([...consulted, ...used])
   const lock = toLockName(options.name ?? defaultName(path), '--name')
   const signer = options.pin ? (await context.signingKey(undefined, { make: false })).signer : undefined
   const outcomes = await context.withCluster(async (client) => {
@@ -106,7 +108,7 @@ async function readLock(place: string): Promise<ProjectLock & { readonly others:
   } catch (error) {
     if (!(error instanceof MarketplaceError) || error.reason !== 'FILE_INVALID') throw error
     const help =
-      'name a lock of npm, cargo, uv, poetry or pdm, or a pylock.toml. With another tool, install once through this registry, and pin the names: ggen-market upstream pin NAME'
+      'name a lock file that `ggen-market audit --help` lists. With another tool, install once through this registry, and pin the names: ggen-market upstream pin NAME'
     throw new MarketplaceError({ ...error, message: error.message, help })
   }
 }
@@ -114,12 +116,12 @@ async function readLock(place: string): Promise<ProjectLock & { readonly others:
 /** Returns each version once, by the name that its upstream is asked for. */
 function versionsOf(used: readonly UsedVersion[]): Locked[] {
   const versions = new Map<string, Locked>()
-  for (const { ecosystem, name, version, integrity } of used) {
+  for (const { ecosystem, name, version, integrity, files } of used) {
     const protocol = PACKAGE_MANAGERS.find((each) => FORMATS[each].osvEcosystem === ecosystem)
     if (protocol === undefined) continue
     const id = { protocol, name: FORMATS[protocol].canonicalName(name), version }
     const key = JSON.stringify(id)
-    versions.set(key, { ...id, integrity: versions.get(key)?.integrity ?? integrity })
+    versions.set(key, { ...id, files, integrity: versions.get(key)?.integrity ?? integrity })
   }
   return [...versions.values()]
 }
@@ -167,12 +169,13 @@ async function fetchAll(
 
 async function fetchVersion(
   client: MarketplaceClient,
-  { integrity, ...id }: Locked,
+  { integrity, files: needed, ...id }: Locked,
   wheels: string | undefined,
 ): Promise<Outcome> {
   const { protocol, name } = id
   try {
-    const files = FORMATS[protocol].files === undefined ? [id.version] : await filesOf(client, id, wheels)
+    const files =
+      needed ?? (FORMATS[protocol].files === undefined ? [id.version] : await filesOf(client, id, wheels))
     let bytes = 0
     let isLocked = integrity === undefined
     for (const version of files) {

@@ -131,11 +131,7 @@ async function findWithUpstream(
     const { upstream, versions = [] } = (hasReason(error, 'PACKAGE_NOT_FOUND') && (await describe())) || {}
     if (looksUpFiles(protocol) && versions.length > 0) {
       // Some repositories have files, and no list of them.
-      const kept = versions.map(({ version, publishedAtMs }) => ({
-        version: `${version}/file`,
-        manifest: '',
-        publishedAtMs,
-      }))
+      const kept = versions.map(({ version, publishedAtMs }) => ({ version, manifest: '', publishedAtMs }))
       const lists = { hidden: [], kept, withdrawn: [], yanked: [] }
       return { found: { ...lists, revision: '', document: undefined, stale: false }, upstream }
     }
@@ -202,7 +198,11 @@ function byRelease(of: Omit<UpstreamVersionId, 'version'>, states: VersionState[
   for (const each of states) {
     const id = { ...of, version: each.version }
     const version = releaseOf(id)
-    if (version === each.version || containerOf(id) !== undefined) continue
+    // A repository without lists is shown by its cached versions.
+    const isVersion = version !== each.version || (each.isOnlyHere && looksUpFiles(of.protocol))
+    const isAside =
+      containerOf(id) !== undefined || FORMATS[of.protocol].files?.isExemptFromRules?.(each.version)
+    if (!isVersion || (isAside && version !== each.version)) continue
     if (!best.has(version) || (each.rule === undefined && best.get(version)?.rule !== undefined))
       best.set(version, { ...each, version })
   }

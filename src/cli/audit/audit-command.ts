@@ -10,7 +10,8 @@ import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
 import { EXIT, ToldInResult } from '../exit-code.js'
 import { whyDistrusted } from '../install/outdated.js'
-import { findProjectLock, type ProjectLock, readProjectLock, type UsedVersion } from './project-lock.js'
+import type { ProjectLock, UsedVersion } from './lock-reader.js'
+import { findProjectLock, LOCK_NAMES, readProjectLock } from './project-lock.js'
 
 interface AuditOptions {
   readonly level: Severity
@@ -44,10 +45,7 @@ export const auditCommand: AddCommand = (parent, context) => {
     .description(
       'Find known vulnerabilities in the packages of this project. The registry answers from the advisories that its admins import. The exit code is 6 if something was found.',
     )
-    .argument(
-      '[file]',
-      'A ggen-market.lock, package-lock.json, npm-shrinkwrap.json, Cargo.lock, uv.lock, poetry.lock, pdm.lock or pylock.toml (default: the nearest one)',
-    )
+    .argument('[file]', `A lock file (default: the nearest ${LOCK_NAMES.join(', ')})`)
     .addOption(
       parent
         .createOption('--level <severity>', 'Leave out vulnerabilities that are less severe')

@@ -3,7 +3,7 @@ import { childrenOf, elementAt, textAt, type XmlElement, xmlRoot } from '../../a
 import { FORMATS, fileFormatNamed, PACKAGE_MANAGERS } from '../../model/format.js'
 import { quietly } from '../../model/quietly.js'
 import { isTable } from '../../model/table.js'
-import type { ProjectLock, UsedVersion } from './project-lock.js'
+import type { ProjectLock, UsedVersion } from './lock-reader.js'
 
 /** The second and the third are where the plugins for Maven and Gradle write it. */
 export const BOM_NAMES = ['bom.json', 'target/bom.json', 'build/reports/cyclonedx/bom.json', 'bom.xml']
@@ -33,10 +33,11 @@ function inXml(parent: XmlElement): string[] {
   return components.flatMap((each) => [textAt(each, 'purl') ?? '', ...inXml(each)])
 }
 
-/** Reads `pkg:TYPE/NAMESPACE/NAME@VERSION`. Its types are the ids of formats. @throws URIError */
+/** Reads `pkg:TYPE/NAMESPACE/NAME@VERSION`. @throws URIError */
 function versionAt(purl: string): UsedVersion | undefined {
   const [, type, path = '', version = ''] = /^pkg:\/*([^/]+)\/([^?#]+)@([^@?#]+)/.exec(purl) ?? []
-  const manager = PACKAGE_MANAGERS.find((each) => each === type?.toLowerCase())
+  const typeOf = (id: string) => fileFormatNamed(id)?.advisories?.purlType ?? id
+  const manager = PACKAGE_MANAGERS.find((each) => typeOf(each) === type?.toLowerCase())
   const ecosystem = manager && FORMATS[manager].osvEcosystem
   if (manager === undefined || ecosystem === undefined) return undefined
   const format = fileFormatNamed(manager)

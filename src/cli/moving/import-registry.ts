@@ -3,6 +3,7 @@ import type { ProtocolFlags } from '../../client/typed-upstream.js'
 import { flaggedFormat } from '../../client/typed-upstream.js'
 import { counted } from '../../model/count.js'
 import { MarketplaceError } from '../../model/error.js'
+import type { PackageManager } from '../../model/format.js'
 import { Semaphore } from '../../runtime/semaphore.js'
 import { type AddCommand, dryRunOption, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
@@ -18,7 +19,6 @@ import { comparePackage, movePackage } from './move-package.js'
 import { type ImageDifference, moveRepository } from './move-repository.js'
 import { refusePublicNames } from './public-mirror.js'
 import { type Refused, readable, type Source } from './source.js'
-import type { SourceFormat } from './source-address.js'
 import { openOciSource, openSource, SOURCE_FORMATS, type SourceOptions } from './source-address.js'
 
 interface ImportRegistryOptions extends SourceOptions, ProtocolFlags {
@@ -40,7 +40,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     .summary('Move packages or images in from another registry')
     .description(
       [
-        'Move packages in from another registry for npm, cargo, Python or Maven: archives, tags, times, deprecations, yanks and owners.',
+        'Move packages in from another registry: archives, tags, times, deprecations, yanks and owners.',
         'With --format oci, it moves images and charts, with their tags and referrers.',
         '',
         'Archives keep their bytes, so lock files stay valid. Run it again to continue, or to fetch what is new.',
@@ -49,7 +49,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     )
     .argument(
       '<url>',
-      'Address of the npm registry, of the index of a cargo registry (sparse+https://…), of a Python index or of a Maven repository, which can be a folder',
+      'Address that its tools use, for cargo with sparse+ before it. A Maven repository can be a folder',
     )
     .argument('[names...]', 'Packages to move (default: all that the registry lists)')
     .addOption(keyOption())
@@ -62,7 +62,7 @@ export const importRegistryCommand: AddCommand = (parent, context) => {
     .option('--oci', 'The same as --format oci')
     .option(
       '--token-file <file>',
-      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc). For Python, Maven and images, also USER:PASSWORD',
+      'Token for the other registry (default: GGEN_MARKET_SOURCE_TOKEN, or your .npmrc). Except for npm and cargo, also USER:PASSWORD',
     )
     .option(
       '--owner <name=account>',
@@ -95,7 +95,7 @@ async function importRegistry(
   url: string,
   named: readonly string[],
   options: ImportRegistryOptions,
-  format: SourceFormat | undefined,
+  format: PackageManager | undefined,
 ): Promise<void> {
   const { output } = context
   const concurrency = concurrencyOf(options.concurrency)

@@ -1,23 +1,14 @@
 import { asTable, entryOf, tableOf, textOf } from '../../archive/plain-value.js'
 import type { PackageManager } from '../../model/format.js'
 import { quietly } from '../../model/quietly.js'
+import { formatsWith } from '../file-formats.js'
 import { type SourceServer, SourceTrouble } from './source-server.js'
 
 /** Names that a team hardly publishes itself, and that every mirror of a public registry has after its first installs. */
 const PUBLIC_NAMES: Readonly<Partial<Record<PackageManager, readonly string[]>>> = {
   npm: ['debug', 'ms', 'semver', 'chalk', 'lodash', 'react', 'typescript', 'tslib', 'glob', 'minimatch'],
   cargo: ['serde', 'syn', 'quote', 'proc-macro2', 'libc', 'cfg-if', 'log', 'rand', 'itoa', 'memchr'],
-  pypi: ['pip', 'setuptools', 'wheel', 'packaging', 'requests', 'urllib3', 'idna', 'certifi', 'six', 'numpy'],
-  maven: [
-    'junit:junit',
-    'org.slf4j:slf4j-api',
-    'commons-io:commons-io',
-    'com.google.guava:guava',
-    'org.ow2.asm:asm',
-    'org.apache:apache',
-    'org.apache.commons:commons-lang3',
-    'org.codehaus.plexus:plexus-utils',
-  ],
+  ...Object.fromEntries(Object.entries(formatsWith('source')).map(([id, each]) => [id, each.publicNames])),
 }
 /** A team may keep patched copies of a few. */
 const PUBLIC_NAMES_MAX = 3

@@ -1,17 +1,16 @@
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
-import { isAbsolute, join, resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { CargoSource } from '../../formats/cargo/cli/cargo-source.js'
-import { MavenSource } from '../../formats/maven/cli/maven-source.js'
-import { folderTree, serverTree } from '../../formats/maven/cli/repository-tree.js'
 import { NpmSource } from '../../formats/npm/cli/npm-source.js'
 import { readNpmrc } from '../../formats/npm/cli/npmrc.js'
 import { OciSource } from '../../formats/oci/cli/oci-source.js'
-import { PypiSource } from '../../formats/pypi/cli/pypi-source.js'
 import { withoutCredentials } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
-import type { PackageManager } from '../../model/format.js'
+import type { ArchiveManager, PackageManager } from '../../model/format.js'
 import type { Shell } from '../command-context.js'
+import { formatsWith } from '../file-formats.js'
+import type { FormatSource } from '../format-commands.js'
 import type { Source } from './source.js'
 import { SourceServer } from './source-server.js'
 
@@ -19,26 +18,19 @@ export interface SourceOptions {
   readonly tokenFile?: string
 }
 
+const OF_FILE_FORMATS: Partial<Record<PackageManager, FormatSource>> = formatsWith('source')
+
 /** The formats that can be imported, beside images. */
-const SOURCES = {
+export const SOURCE_FORMATS = ['npm', 'cargo', ...Object.keys(OF_FILE_FORMATS)] as readonly PackageManager[]
+
+/** How the formats whose versions have one archive are opened. */
+const OF_ARCHIVE_FORMATS: Readonly<
+  Record<ArchiveManager, (shell: Shell, base: string, token: string | undefined) => Promise<Source>>
+> = {
   npm: async (shell, base, token) =>
     new NpmSource(new SourceServer('npm', base, { token: token ?? (await npmrcAuthorization(shell, base)) })),
   cargo: async (_, base, token) => new CargoSource(new SourceServer('cargo', base, { token })),
-  pypi: async (_, base, token) =>
-    new PypiSource(new SourceServer('pypi', base, { token: token && withLogin(token) })),
-  maven: async (_, base, token) => {
-    const server = new SourceServer('maven', base, { token: token && withLogin(token) })
-    return new MavenSource(server, isAbsolute(base) ? folderTree(base) : serverTree(server))
-  },
-} satisfies Partial<
-  Record<PackageManager, (shell: Shell, base: string, token: string | undefined) => Promise<Source>>
->
-
-/** The formats whose repositories can be a folder on this machine. */
-const IN_FOLDERS: readonly SourceFormat[] = ['maven']
-
-export type SourceFormat = keyof typeof SOURCES
-export const SOURCE_FORMATS = Object.keys(SOURCES) as readonly SourceFormat[]
+}
 
 /**
  * Returns the registry at an address. Its token comes from the named file, from the environment, or for npm from the user's .npmrc.
@@ -49,11 +41,14 @@ export async function openSource(
   shell: Shell,
   address: string,
   options: SourceOptions,
-  format: SourceFormat = address.startsWith('sparse+') ? 'cargo' : 'npm',
+  format: PackageManager = address.startsWith('sparse+') ? 'cargo' : 'npm',
 ): Promise<Source> {
-  const isFolder = IN_FOLDERS.includes(format) && !address.includes('://')
+  const source = OF_FILE_FORMATS[format]
+  const isFolder = source?.readsFolders && !address.includes('://')
   const base = isFolder ? resolve(shell.workFolder, address) : baseOf(address)
-  return SOURCES[format](shell, base, await givenToken(shell, options.tokenFile))
+  const token = await givenToken(shell, options.tokenFile)
+  if (source !== undefined) return source.open(base, token && withLogin(token))
+  return OF_ARCHIVE_FORMATS[format as ArchiveManager](shell, base, token)
 }
 
 /** As {@link openSource}, for a registry of images. */

@@ -10,6 +10,8 @@ import { nodeRandom } from '../../runtime/node-random.js'
 import { NodeOutbound } from '../../runtime/outbound/node-outbound.js'
 import type { OutboundStream } from '../../runtime/outbound/outbound.js'
 import { isEncoded, isFileStatus, type RemoteFile } from '../../upstream/download.js'
+import { addressAt } from '../../upstream/look-up.js'
+import type { DocumentRequests } from '../../upstream/upstream-adapter.js'
 import { UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import {
   type ReachedUpstream,
@@ -56,6 +58,8 @@ export class SourceServer<Protocol extends UpstreamProtocol = PackageManager> im
   readonly #outbound = new NodeOutbound()
   /** Other origins that get the token. */
   readonly #origins: string[] = []
+  /** What the registry says about itself. */
+  #settings: unknown
 
   /** @param base address without a slash at the end */
   constructor(
@@ -96,7 +100,29 @@ export class SourceServer<Protocol extends UpstreamProtocol = PackageManager> im
   /** Reads the document of a package, where the adapter of its format looks for it. @throws SourceTrouble */
   packageDocument(this: SourceServer, name: string): Promise<SourceDocument> {
     const { pathOf, headers } = UPSTREAM_ADAPTERS[this.upstream.protocol]
-    return this.document(`${this.base}/${pathOf(name)}`, headers)
+    return this.document(`${this.base}/${pathOf?.(name)}`, headers)
+  }
+
+  /** Runs requests of the adapter of its format. @throws SourceTrouble */
+  async ask<T>(this: SourceServer, question: (requests: DocumentRequests) => Promise<T>): Promise<T> {
+    const { upstream, client } = this
+    const requests: DocumentRequests = {
+      upstream,
+      nowMs: Date.now(),
+      settings: async (read) => {
+        this.#settings ??= await read()
+        return this.#settings as never
+      },
+      get: (path, headers, read) =>
+        client.get(upstream, { url: addressAt(upstream, path), headers }, async (answer) =>
+          answer.status === 404 || answer.status === 410 ? undefined : read(answer),
+        ),
+    }
+    try {
+      return await question(requests)
+    } catch (error) {
+      throw this.troubleOf(error)
+    }
   }
 
   /** Reads a JSON document. @param path begins with a slash. @throws SourceTrouble */

@@ -24,7 +24,7 @@ import type { Signer } from '../../trust/signer.js'
 import { warnOfEnd } from '../access/ending-key.js'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
-import { PUBLISHERS } from '../file-formats.js'
+import { formatsWith } from '../file-formats.js'
 import type { Output } from '../output.js'
 import { startProgress } from '../progress.js'
 import { looksLikeCredentials } from './credential-name.js'
@@ -52,6 +52,9 @@ export interface Prepared extends AsyncDisposable {
 
 /** Reads an archive as if cargo had sent it. */
 const AS_CRATE: ManifestOptions = { manager: 'cargo', foreign: 'keep' }
+
+/** If several would take the same paths, the last one does. */
+const PUBLISHERS = Object.values(formatsWith('publisher'))
 
 /** Most files that a warning lists. */
 const FILES_NAMED_MAX = 10
@@ -82,7 +85,7 @@ export const publishCommand: AddCommand = (parent, context) => {
       ),
     )
     .action((paths, options) => publish(context(command), paths, options))
-  for (const publisher of Object.values(PUBLISHERS)) publisher.addOptions?.(command)
+  for (const publisher of PUBLISHERS) publisher.addOptions?.(command)
   addManifestFlags(command)
 }
 
@@ -93,7 +96,7 @@ async function publish(
 ): Promise<void> {
   const { output, shell } = context
   const [absolute = shell.workFolder, ...others] = paths.map((path) => resolve(shell.workFolder, path))
-  for (const publisher of Object.values(PUBLISHERS).reverse())
+  for (const publisher of PUBLISHERS.toReversed())
     if (await publisher.publish(context, [absolute, ...others], options)) return
   await using prepared = await prepare(
     absolute,

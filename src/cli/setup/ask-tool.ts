@@ -7,7 +7,7 @@ import { devNull } from 'node:os'
 import { CARGO_REGISTRY } from '../../formats/cargo/cli/cargo-files.js'
 import { quietly } from '../../model/quietly.js'
 import { plainAddress } from './other-settings.js'
-import type { Tool, ToolPlace } from './tool-files.js'
+import { setupOf, type Tool, type ToolPlace } from './tool-files.js'
 
 const ANSWER_MS_MAX = 20_000
 /** With which the shim of a version manager ends if the tool is missing. */
@@ -36,7 +36,7 @@ class NoAnswer extends Error {}
 
 /** Runs a program in the project, and returns what it prints. */
 type Run = (words: readonly string[], env?: ToolPlace['env']) => Promise<string>
-type Question = (run: Run, place: ToolPlace, registry: string) => Promise<string[]>
+export type Question = (run: Run, place: ToolPlace, registry: string) => Promise<string[]>
 
 /** twine has no command that says it. */
 const QUESTIONS: Readonly<Partial<Record<Tool, Question>>> = {
@@ -63,7 +63,8 @@ export async function askTool(
   registry: string,
 ): Promise<ToolAnswer | undefined> {
   try {
-    const found = await QUESTIONS[tool]?.((words, env) => runProgram(words, place, env), place, registry)
+    const question = QUESTIONS[tool] ?? setupOf(tool).ask
+    const found = await question?.((words, env) => runProgram(words, place, env), place, registry)
     return found && { registries: [...new Set(found.map(plainAddress))] }
   } catch (error) {
     if (error instanceof NotInstalled) return undefined

@@ -4,7 +4,7 @@ import type { CommandContext } from '../command-context.js'
 import { type ClientKey, type ClientSources, findAuthority, readClientSetting } from '../endpoints.js'
 import { userConfigFile } from '../user-folder.js'
 import { readSetting } from './settings-file.js'
-import type { Tool, ToolFiles, ToolPlace } from './tool-files.js'
+import { type Tool, type ToolFiles, type ToolPlace, withoutToolPath } from './tool-files.js'
 
 /** The gateway of `make cluster`. A cluster does not tell its clients the address of its gateway. */
 export const URL_DEFAULT = 'http://localhost:7701'
@@ -64,8 +64,8 @@ function asUnknown(error: unknown): undefined {
   throw error
 }
 
-/** An address as `setup` writes it. The group is the address of the gateway. */
-const WRITTEN = /^(?:sparse\+)?(https?:\/\/[\w.:/[\]~%-]+)\/(?:npm|maven|cargo\/index|pypi(?:\/simple)?)\/?$/
+/** An address as `setup` writes it. */
+const WRITTEN = /^(?:sparse\+)?(https?:\/\/[\w.:/[\]~%-]+?)\/?$/
 
 /**
  * Returns a warning if the default address is probably not the one that the user means. Call it before the files change.
@@ -82,8 +82,9 @@ export async function warningAboutDefault(
     `ggen-market setup ${tool} ${address}${scope ? ` --scope ${scope}` : ''}`
   const begin = `no address was given, so ${tool} uses ${url}`
   const at = file?.settings.find(({ value }) => value === registry)?.at
-  const [, before] = WRITTEN.exec((file && at && (await readSetting(file, at))) ?? '') ?? []
-  if (before !== undefined && before !== url)
+  const [, written = ''] = WRITTEN.exec((file && at && (await readSetting(file, at))) ?? '') ?? []
+  const before = withoutToolPath(written)
+  if (before !== written && before !== url)
     return `${begin} instead of ${before}. To go back, run: ${command(before)}`
   const endpoints = context.hasCluster ? context.endpoints() : []
   if (endpoints.length === 0 || endpoints.some((each) => isUrl(each) || isLoopback(each))) return undefined

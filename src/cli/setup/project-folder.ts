@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { readIfAny } from '../../runtime/absent.js'
-import { formatOfTool, SETUPS, type Tool, type ToolPlace } from './tool-files.js'
+import { setupOf, type Tool, type ToolPlace } from './tool-files.js'
 
 const VERSION_WAIT_MS = 5000
 
@@ -11,7 +11,7 @@ const VERSION_WAIT_MS = 5000
  * manifest, else the given folder. The search ends at the root of the repository.
  */
 export function projectFolder(from: string, tool: Tool): string {
-  const setup = SETUPS[formatOfTool(tool)]
+  const setup = setupOf(tool)
   let nearest: string | undefined
   for (let folder = from; ; folder = dirname(folder)) {
     const manifest = readIfAny(join(folder, setup.manifest))

@@ -25,12 +25,21 @@ import { home, userFolder } from '../user-folder.js'
 import { askTool } from './ask-tool.js'
 import { authorityFor, defaultUrl, URL_DEFAULT, warningAboutDefault } from './default-address.js'
 import { isSameAddress } from './other-settings.js'
+import { ownNamesFor } from './own-names.js'
 import { projectFolder, usesOldPnpm, usesYarn1 } from './project-folder.js'
 import { copyIfReplaced } from './replaced-files.js'
 import { editFile, linesOf, readSetting, type SettingsFile } from './settings-file.js'
 import { headlineOf, type Verdict, verdictOf } from './setup-check.js'
 import { keepKey, movedToken, tokenFor } from './stored-tokens.js'
-import { formatOfTool, TOOLS, type Tool, type ToolFiles, type ToolPlace, toolFiles } from './tool-files.js'
+import {
+  formatOfTool,
+  TOOLS,
+  type Tool,
+  type ToolFiles,
+  type ToolPlace,
+  toolFiles,
+  withoutToolPath,
+} from './tool-files.js'
 
 interface SetupOptions {
   readonly scope?: string
@@ -48,9 +57,9 @@ export const setupCommand: AddCommand = (parent, context) => {
     .command('setup')
     .summary('Point npm, cargo, pip, Maven, docker or another tool at a registry')
     .description(
-      'Point npm, pnpm, yarn, bun, cargo, pip, uv, poetry, pdm, twine, Maven, Gradle or sbt at a registry, in this project.\n\n' +
+      'Point a package manager or a build tool at a registry, in this project.\n\n' +
         'The address goes into a file of the project, which you can commit. A token goes into your own file.\n\n' +
-        'pip, twine, Maven, Gradle and sbt are set up for your user. With --ca, pip, poetry and twine trust that CA.\n\n' +
+        'Tools without such a file, such as pip and Maven, are set up for your user. With --ca, pip, poetry and twine trust that CA.\n\n' +
         'docker, podman and helm are logged in for your user, through their credential helper if they have one.\n\n' +
         'Afterwards it asks the tool which registry it will use, and names any setting that wins.\n\n' +
         'yarn1 is yarn 1. If the project has its lock file, yarn means the same.',
@@ -122,6 +131,7 @@ async function setup(
     env,
     isForAllCrates,
     isOldPnpm,
+    ownNames: await ownNamesFor(context, tool, url, options.token),
     ...authorityFor(configured, url),
   }
   const files = toolFiles(tool, place)
@@ -367,7 +377,7 @@ function print(context: CommandContext, tool: Tool, files: ToolFiles, token = 'T
 function gatewayUrl(given: string): string {
   try {
     const url = readPublicUrl(given.replace(/^sparse\+/, ''))
-    return url.replace(/\/(npm|cargo|cargo\/index|pypi|pypi\/simple|maven|v2)$/, '')
+    return withoutToolPath(url).replace(/\/v2$/, '')
   } catch (error) {
     if (!(error instanceof Refusal)) throw error
     const meant = `http://${given}`

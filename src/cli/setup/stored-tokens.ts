@@ -6,7 +6,7 @@ import { isOpenUrl } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { CommandContext } from '../command-context.js'
 import { readSetting } from './settings-file.js'
-import { formatOfTool, SETUPS, type Tool, type ToolPlace, toolFiles } from './tool-files.js'
+import { setupOf, type Tool, type ToolPlace, toolFiles } from './tool-files.js'
 import { findSigner, findToolToken, type ToolToken } from './tool-token.js'
 
 /** @param moved the token that the tool had for another address. It is used only if it belongs to an account here */
@@ -18,6 +18,8 @@ export async function tokenFor(
   moved?: string,
 ): Promise<ToolToken> {
   const { url } = place
+  const withoutToken = isImageTool(tool) ? undefined : toolFiles(tool, place).withoutToken
+  if (withoutToken !== undefined) return { hint: `no token was written: ${withoutToken}` }
   if (isOpenUrl(url)) {
     const why = `${url} is not encrypted, and a token would be readable on the way`
     if (given === undefined) return { hint: `no token was written: ${why}. Use https` }
@@ -29,7 +31,7 @@ export async function tokenFor(
     })
   }
   const known = await tokenOf(tool, place)
-  const sharing = isImageTool(tool) ? [] : (SETUPS[formatOfTool(tool)].sharing ?? [])
+  const sharing = isImageTool(tool) ? [] : (setupOf(tool).sharing ?? [])
   const others = [
     ...(await Promise.all([...sharing, ...NAMING_ADDRESS].map((each) => sharedToken(each, place)))),
     ...IMAGE_TOOLS.map((each) => (each === tool ? undefined : sharedLogin(each, place, isImageTool(tool)))),
@@ -75,9 +77,8 @@ async function sharedToken(tool: Tool, place: ToolPlace): Promise<string | undef
 
 /** Some tools keep a token under the name of the registry. Returns it if that name is about to stand for another address. */
 export async function movedToken(tool: Tool, place: ToolPlace): Promise<string | undefined> {
-  const { token, tokenCopy = token } = toolFiles(tool, place)
-  // `.netrc` keeps a token with its host.
-  if (tool === 'pip') return undefined
+  const { token, tokenCopy = token, isTokenForHost } = toolFiles(tool, place)
+  if (isTokenForHost) return undefined
   const addresses = await storedAddresses(tool, place)
   const isMoved = addresses.some(({ stored, wanted }) => stored !== undefined && stored !== wanted)
   return isMoved ? readSetting(tokenCopy, tokenCopy.at) : undefined

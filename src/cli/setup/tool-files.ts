@@ -1,30 +1,15 @@
 import { cargoFiles } from '../../formats/cargo/cli/cargo-files.js'
-import { MAVEN_TOOLS } from '../../formats/maven/cli/maven-files.js'
 import { npmFiles, npmWorkspaceMembers, yarnFiles } from '../../formats/npm/cli/npm-files.js'
-import { PYPI_TOOLS, uvWorkspaceMembers } from '../../formats/pypi/cli/pypi-files.js'
 import { defined } from '../../model/assert.js'
-import type { PackageManager } from '../../model/format.js'
+import { PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
+import { formatsWith } from '../file-formats.js'
+import type { Question } from './ask-tool.js'
 import type { FileSetting } from './file-setting.js'
 import type { OtherSetting, StaleLock } from './other-settings.js'
 import type { SettingsFile } from './settings-file.js'
 
-export const TOOLS = [
-  'npm',
-  'pnpm',
-  'yarn',
-  'bun',
-  'cargo',
-  'yarn1',
-  'pip',
-  'uv',
-  'poetry',
-  'pdm',
-  'twine',
-  'maven',
-  'gradle',
-  'sbt',
-] as const
-export type Tool = (typeof TOOLS)[number]
+/** One of {@link TOOLS}. */
+export type Tool = string
 
 export interface ToolPlace {
   /** Address of the gateway, without a slash at the end. */
@@ -42,6 +27,8 @@ export interface ToolPlace {
   readonly isForAllCrates?: boolean | undefined
   /** Whether pnpm is older than 11, and so gets no workspace file. */
   readonly isOldPnpm?: boolean
+  /** The reserved patterns and the packages of this registry in the format, without its prefix. Absent if it was not asked, or failed. */
+  readonly ownNames?: readonly string[] | undefined
   /** File of the private CA of the gateway. */
   readonly authority?: string | undefined
   /** Whether the user has a private CA that may be for other servers only. */
@@ -57,6 +44,10 @@ export interface ToolFiles {
   readonly user: readonly SettingsFile[]
   /** The file of the user for the token, and the place of the token in it. */
   readonly token: Pick<SettingsFile, 'path' | 'format' | 'conflict'> & { readonly at: FileSetting['at'] }
+  /** Set if the token is stored with the host that it is for, so that no other registry gets it. */
+  readonly isTokenForHost?: true
+  /** Why the tool would not send a token to this address, and what to do. */
+  readonly withoutToken?: string | undefined
   /** A second place for the token, if the tool installs with one and publishes with another. */
   readonly tokenCopy?: ToolFiles['token']
   /** What the tool needs beside the token. */
@@ -68,8 +59,15 @@ export interface ToolFiles {
   readonly notes?: readonly string[]
 }
 
-interface FormatSetup {
+/** How the tools of a format are set up. */
+export interface FormatSetup {
   readonly tools: readonly Tool[]
+  /** What follows the address of the gateway in those of the tools, without a slash at the end. */
+  readonly paths: readonly string[]
+  /** Whether its settings list the names that are not public. */
+  readonly needsOwnNames?: true
+  /** Asks the installed tool which registries it will use. */
+  readonly ask?: Question
   /** Further tools whose token one of these takes in a registry without accounts. */
   readonly sharing?: readonly Tool[]
   readonly manifest: string
@@ -79,46 +77,46 @@ interface FormatSetup {
 }
 
 /** The formats whose tools have settings files. */
-const SETUP_TABLE = {
+const SETUPS: Readonly<Partial<Record<PackageManager, FormatSetup>>> = {
   npm: {
     tools: ['npm', 'pnpm', 'yarn', 'bun', 'yarn1'],
+    paths: ['/npm'],
     manifest: 'package.json',
     workspaceMembers: npmWorkspaceMembers,
     files: (place, tool) => (tool === 'yarn' ? yarnFiles(place) : npmFiles(tool, place)),
   },
   cargo: {
     tools: ['cargo'],
+    paths: ['/cargo', '/cargo/index'],
     manifest: 'Cargo.toml',
     // cargo reads the settings of all folders above.
     workspaceMembers: (text) => (/^\s*\[workspace[\].]/m.test(text) ? ['**'] : undefined),
     files: cargoFiles,
   },
-  pypi: {
-    tools: ['pip', 'uv', 'poetry', 'pdm', 'twine'],
-    sharing: ['uv', 'poetry', 'twine'],
-    manifest: 'pyproject.toml',
-    workspaceMembers: uvWorkspaceMembers,
-    files: (place, tool) => PYPI_TOOLS[tool as keyof typeof PYPI_TOOLS](place),
-  },
-  maven: {
-    tools: ['maven', 'gradle', 'sbt'],
-    sharing: ['maven', 'gradle', 'sbt'],
-    // Their settings are the user's, so it does not matter where the project begins.
-    manifest: 'pom.xml',
-    workspaceMembers: () => undefined,
-    files: (place, tool) => MAVEN_TOOLS[tool as keyof typeof MAVEN_TOOLS](place),
-  },
-} satisfies Partial<Record<PackageManager, FormatSetup>>
+  ...formatsWith('setup'),
+}
 
-type SetupFormat = keyof typeof SETUP_TABLE
+/** All tools that have settings files. */
+export const TOOLS: readonly Tool[] = Object.values(SETUPS).flatMap(({ tools }) => tools)
 
-export const SETUPS: Readonly<Record<SetupFormat, FormatSetup>> = SETUP_TABLE
+/** Returns the address of the gateway in one that a tool uses. Any other address stays. */
+export function withoutToolPath(url: string): string {
+  const paths = Object.values(SETUPS).flatMap((each) => each.paths)
+  const path = paths.find((each) => url.endsWith(each))
+  return path === undefined ? url : url.slice(0, -path.length)
+}
 
-export function formatOfTool(tool: Tool): SetupFormat {
-  const format = (Object.keys(SETUPS) as SetupFormat[]).find((id) => SETUPS[id].tools.includes(tool))
-  return defined(format, `format of ${tool}`)
+export function formatOfTool(tool: Tool): PackageManager {
+  return defined(
+    PACKAGE_MANAGERS.find((id) => SETUPS[id]?.tools.includes(tool)),
+    `format of ${tool}`,
+  )
+}
+
+export function setupOf(tool: Tool): FormatSetup {
+  return defined(SETUPS[formatOfTool(tool)], `setup of ${tool}`)
 }
 
 export function toolFiles(tool: Tool, place: ToolPlace): ToolFiles {
-  return SETUPS[formatOfTool(tool)].files(place, tool)
+  return setupOf(tool).files(place, tool)
 }

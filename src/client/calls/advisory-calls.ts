@@ -74,6 +74,20 @@ export class AdvisoryCalls {
     }
   }
 
+  /** Lists all packages of an ecosystem that have advisories, by name. @throws ADVISORIES_MISSING */
+  async all(ecosystem: Ecosystem, demand: ReadDemand = {}): Promise<AdvisedPackages> {
+    const caller = await this.cluster()
+    const packages: AdvisedPackages['packages'][number][] = []
+    for (;;) {
+      const request = { ecosystem, all: true, after: packages.at(-1)?.name, ...readDemandToMessage(demand) }
+      const answer = await caller.read('advisories', 'findAdvisories', request)
+      for (const { name, advisories } of answer.packages)
+        packages.push({ name, advisories: advisories.map(shown) })
+      const { importedAtMs, imported, newestMs } = answer
+      if (answer.packages.length === 0) return { packages, importedAtMs, imported, newestMs }
+    }
+  }
+
   /** Returns the ids of those advisories that the registry lacks, or has in an older form. At most 10,000 can be compared. */
   async compare(
     forms: readonly { readonly id: string; readonly modifiedMs: number }[],

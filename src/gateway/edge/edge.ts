@@ -7,6 +7,7 @@ import { isOutOfService } from '../../model/out-of-service.js'
 import type { Consistency } from '../../model/read-demand.js'
 import type { Clock, Timer } from '../../runtime/clock.js'
 import type { Logger } from '../../runtime/logger.js'
+import { looksLikeToken } from '../../trust/token-text.js'
 import { type Callers, type GatewayCaller, tokenMissing } from '../callers.js'
 import { forwardedProofIn } from '../forwarded-proof.js'
 import { HttpError, isAccessRefusal, isNodeUnavailable } from '../gateway-error.js'
@@ -94,6 +95,7 @@ export class Edge {
 
   #begin(request: FastifyRequest, reply: FastifyReply): Promise<void> {
     const { connections, logger, clock } = this.parts
+    takeTokenHeader(request)
     const state = new RequestState(request, this.parts, () => {
       this.#throttle.charge(request.ip, THROTTLE_LIMITS.newTokenRequests)
     })
@@ -306,6 +308,13 @@ export class Edge {
 
 function ruleOf({ routeOptions }: FastifyRequest): RouteRule {
   return routeOptions.config?.rule ?? EXPLAINS.config.rule
+}
+
+/** Moves a token from the header of its protocol into `Authorization`, where everything else looks for it. */
+function takeTokenHeader(request: FastifyRequest): void {
+  const { tokenHeader } = ruleOf(request)
+  const token = tokenHeader && request.headers[tokenHeader]
+  if (typeof token === 'string' && looksLikeToken(token)) request.headers.authorization = `Bearer ${token}`
 }
 
 function consistencyOf({ headers }: FastifyRequest, { consistency }: RouteRule): Consistency | undefined {

@@ -42,6 +42,8 @@ export interface RouteRule {
   readonly body?: BodyRule
   /** Whether the header `Authorization` may have a signed proof instead of a token. A node decides about that. */
   readonly takesProof?: boolean
+  /** Another header, in lower case, in which clients send their token. It counts before `Authorization`, unless it has something else. */
+  readonly tokenHeader?: string
   /** Whether a browser whose session has ended goes on anonymously. */
   readonly isPage?: boolean
   /** Whether load balancers call it. It answers for every `Host`, and other requests do not use up its rate limit. */

@@ -14,6 +14,7 @@ import { LIMITS } from '../../model/limit.js'
 import { quoted } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { StoredImport } from '../../state/policy/advisories.js'
+import type { StateView } from '../../state/state-view.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { LongWork } from '../long-work.js'
 import { openView } from '../read-view.js'
@@ -71,17 +72,13 @@ export async function findAdvisories(
   await using view = await openView(context, demand, options)
   const lastImport = view.advisories.lastImport(of)
   if (lastImport === undefined) throw missing(of)
-  const format = PACKAGE_MANAGERS.map((id) => FORMATS[id]).find(({ osvEcosystem }) => osvEcosystem === of)
   const packages: AdvisedPackage[] = []
   let bytes = 0
   let answered = 0
   for (const { name, versions } of installed) {
     await work.step()
-    const isVisible = view.visibility.seesNamed(
-      format?.qualifiedName(ECOSYSTEM_RULES[of].storedName(name)) ?? name,
-    )
     const advisories = await matching(
-      isVisible ? view.advisories.of({ ecosystem: of, name }) : [],
+      isVisible(view, of, name) ? view.advisories.of({ ecosystem: of, name }) : [],
       of,
       versions,
       work,
@@ -94,6 +91,32 @@ export async function findAdvisories(
     if (advisories.length > 0) packages.push({ name, advisories })
   }
   return { index: view.appliedIndex, packages, answered, lastImport }
+}
+
+/** Returns the next packages that have advisories, as a question for {@link findAdvisories}. Hidden ones are left out. */
+export async function advisedPackages(
+  context: Context,
+  ecosystem: string,
+  after: string,
+  demand: ReadDemand,
+  options: CallOptions = {},
+): Promise<InstalledPackage[]> {
+  const of = toEcosystem(ecosystem)
+  await using view = await openView(context, demand, options)
+  for (let last = after; ; ) {
+    const names = await view.advisories.names(of, last, LIMITS.pageEntriesMax)
+    const visible = names.filter((name) => isVisible(view, of, name))
+    if (visible.length > 0 || names.length === 0) return visible.map((name) => ({ name, versions: [] }))
+    last = names.at(-1) as string
+  }
+}
+
+function isVisible({ visibility }: StateView, of: Ecosystem, name: string): boolean {
+  const format = PACKAGE_MANAGERS.map((id) => FORMATS[id]).find(({ osvEcosystem }) => osvEcosystem === of)
+  return (
+    visibility.seesAll ||
+    visibility.seesNamed(format?.qualifiedName(ECOSYSTEM_RULES[of].storedName(name)) ?? name)
+  )
 }
 
 /** Returns the ids of those advisories that the registry lacks, or has in an older form. @throws LIMIT_EXCEEDED, DEADLINE */

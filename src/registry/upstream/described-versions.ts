@@ -60,6 +60,7 @@ export function describeVersions(
 export function byRelease(of: KnownVersions['of'], described: readonly UpstreamVersion[]) {
   if (FORMATS[of.protocol].files === undefined)
     return { versions: described, filesOf: (version: string) => [version] }
+  const { isExemptFromRules } = FORMATS[of.protocol].files ?? {}
   const groups = new Map<string, UpstreamVersion[]>()
   for (const each of described.toSorted(
     (one, other) => (one.publishedAtMs ?? 0) - (other.publishedAtMs ?? 0),
@@ -68,7 +69,10 @@ export function byRelease(of: KnownVersions['of'], described: readonly UpstreamV
     if (release !== each.version && groups.get(release)?.push(each) === undefined) groups.set(release, [each])
   }
   const versions = [...groups].map(([version, all]): UpstreamVersion => {
-    const files = all.filter((each) => containerOf({ ...of, version: each.version }) === undefined)
+    const files = all.filter(
+      ({ version: file }) =>
+        containerOf({ ...of, version: file }) === undefined && !isExemptFromRules?.(file),
+    )
     const shown = files.find(({ hold }) => hold === undefined) ?? files[0] ?? (all[0] as UpstreamVersion)
     const sizeBytes = files.reduce((sum, each) => sum + (each.sizeBytes ?? 0), 0) || undefined
     return { ...shown, version, sizeBytes, sha256: undefined }

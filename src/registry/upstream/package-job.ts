@@ -3,6 +3,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { FORMATS, fileFormatNamed } from '../../model/format.js'
 import { checkBlobSize } from '../../model/metadata-rules.js'
 import type { UpstreamVersionId } from '../../model/upstream-package.js'
+import { once } from '../../runtime/streams.js'
 import { type Download, download, isFileStatus, type RemoteFile } from '../../upstream/download.js'
 import { strongestHash, withHash } from '../../upstream/integrity.js'
 import { documentNameOf, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
@@ -56,6 +57,8 @@ export function packageJob(
           `its manifest of ${what} has more than ${MANIFEST_BYTES_MAX} bytes`,
         )
       manifest = source.manifest
+      if (source.content !== undefined)
+        return take(checked({ sizeBytes: source.content.length, body: once(source.content) }))
       const file = remoteFile(context, upstream, id, source)
       // Older pip accepts a body that is shorter than announced, and pages pass on only SHA-2 hashes.
       const hasWeakHash =

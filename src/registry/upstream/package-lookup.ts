@@ -20,8 +20,15 @@ import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
+import { cachedParentOf, hasPrivateNamesBelow, isProbe, parentsOf, wasCached } from './nested-names.js'
 import { ownPackageNamed } from './upstream-names.js'
-import { nameIsOwn, nameIsReserved, packageMissing } from './upstream-refusals.js'
+import {
+  nameIsAbovePrivate,
+  nameIsInCached,
+  nameIsOwn,
+  nameIsReserved,
+  packageMissing,
+} from './upstream-refusals.js'
 import { routeIn, routeOfFile, type StoredRoute, sourcesIn } from './upstream-route.js'
 
 export type LookupContext = Pick<
@@ -97,11 +104,14 @@ export class PackageLookup {
     await using view = await this.context.state.view(minIndex === 0 ? {} : { consistency: 'stale', minIndex })
     const { settings } = view.upstreams
     const names = 'version' in of ? undefined : FORMATS[of.protocol].namesInRequest?.(of.name)
-    for (const name of names ?? [of.name]) {
-      if (view.upstreams.isRestricted({ ...of, name })) throw packageMissing(of)
-      if (isReserved(settings.reserved, { ...of, name })) throw nameIsReserved(of)
-      if (ownPackageNamed(view, { ...of, name }) !== undefined) throw nameIsOwn(of)
+    /** @param shown the name in the refusal */
+    const refuseIfPrivate = (named: UpstreamPackageId, shown: UpstreamPackageId) => {
+      if (view.upstreams.isRestricted(named)) throw packageMissing(of)
+      if (isReserved(settings.reserved, named)) throw nameIsReserved(shown)
+      if (ownPackageNamed(view, named) !== undefined) throw nameIsOwn(shown)
     }
+    for (const name of names ?? [of.name]) refuseIfPrivate({ ...of, name }, of)
+    for (const parent of parentsOf(of)) refuseIfPrivate(parent, parent)
     const refusal = 'version' in of ? view.takedowns.refusal({ ...of, version: releaseOf(of) }) : undefined
     if (refusal !== undefined) throw refusal
     const [takenDown, kept] = await Promise.all([
@@ -137,7 +147,8 @@ export class PackageLookup {
     // What was kept while there was one can still be installed.
     if (route.upstreams.length === 0)
       return { settings, outcome: { kind: 'away', error: packageMissing(of), supplies: [] } }
-    const { statuses, ...outcome } = await this.#find(of, route, options)
+    const finding = isProbe(of) ? this.#probe(of, settings, options) : this.#find(of, route, options)
+    const { statuses, ...outcome } = await finding
     const changed = statuses.filter(
       ({ url, isQuarantined }) => isQuarantined !== settings.quarantines.includes(url),
     )
@@ -213,6 +224,33 @@ export class PackageLookup {
     return upstreams
       .filter((each) => saysQuarantined(upstreamDocuments.peek(each, name)))
       .map(({ url }) => url)
+  }
+
+  /** As `#find`, for a name that may be only a part of a path. @throws PACKAGE_NOT_FOUND */
+  async #probe(
+    of: UpstreamPackageId | UpstreamVersionId,
+    { index, route }: PackageSettings,
+    options: FindOptions,
+  ): ReturnType<typeof findInGroup> {
+    const openView = () => this.context.state.view({ consistency: 'stale', minIndex: index })
+    {
+      await using view = await openView()
+      const isPublic = async () => this.#hasDatingFile(of, route) || (await wasCached(view, of))
+      if ((await hasPrivateNamesBelow(view, of)) && !(await isPublic())) throw nameIsAbovePrivate(of)
+    }
+    const found = await this.#find(of, route, { ...options, hasFallback: true })
+    if (found.kind !== 'away') return found
+    await using view = await openView()
+    const parent = await cachedParentOf(view, of)
+    if (parent !== undefined) throw nameIsInCached(of, parent)
+    return found
+  }
+
+  /** Whether an upstream has just sent the file that dates another one. It is stored only a moment later. */
+  #hasDatingFile(of: UpstreamPackageId | UpstreamVersionId, route: StoredRoute<PackageManager>): boolean {
+    const version = 'version' in of ? UPSTREAM_ADAPTERS[of.protocol].datingFileOf?.(of.version) : undefined
+    if (version === undefined) return false
+    return this.peek(route, { ...of, name: documentNameOf({ ...of, version }) })?.kind === 'document'
   }
 
   /** Asks for the document of a package, or for that of one file. All files of a version come from the same upstream. */

@@ -114,9 +114,9 @@ export class UpstreamFiles {
     )
       asked = await lookup.ask(asked.settings, id, { isNew: true })
     const { settings, outcome } = asked
-    const offered = versionsOf(outcome).get(id.version)
+    const listed = versionsOf(outcome).get(id.version)
     const supply = supplyOf(outcome, id.version)
-    if (offered === undefined || supply === undefined) {
+    if (listed === undefined || supply === undefined) {
       const newest = await this.#newest(id)
       if (newest !== undefined && !newest.evicted) return this.#use(settings, newest)
       if (isQuarantined(settings)) refuseIfBlocked(id, lookup.evaluateOffer(settings, id, id, false))
@@ -126,6 +126,7 @@ export class UpstreamFiles {
         ? packageMissing(id, settings.route)
         : (staleBecause(outcome) ?? versionMissing(id))
     }
+    const offered = await this.#withFirstSight(settings, id, listed)
     const spelled = await lookup.withSpellings(settings, id, [offered])
     refuseIfBlocked({ ...offered, ...id }, lookup.evaluateOffer(spelled, id, offered, false))
     await this.#refuseIfUnlicensed(settings, { ...offered, ...id })
@@ -140,6 +141,23 @@ export class UpstreamFiles {
       return this.#allowedNew(settings, id, fetched)
     }
     return { ...found, finished }
+  }
+
+  /** Dates a file by the time at which this registry first saw its version. A rule for ages makes it record that time, also if it refuses. */
+  async #withFirstSight(
+    { rules, index }: PackageSettings,
+    id: UpstreamVersionId,
+    offered: OfferedVersion,
+  ): Promise<OfferedVersion> {
+    const version = UPSTREAM_ADAPTERS[id.protocol].datingFileOf?.(id.version)
+    if (version === undefined) return offered
+    const dating = { ...id, version }
+    if (version !== id.version && rules.some(({ demand }) => demand.kind === 'minimumAge'))
+      await this.fetch(dating, index).catch(undefinedOn('PACKAGE_NOT_FOUND', 'VERSION_NOT_FOUND'))
+    await using view = await this.context.state.view({ consistency: 'stale', minIndex: index })
+    const known = [offered, view.upstreams.version(id), view.upstreams.version(dating)]
+    const times = known.flatMap((each) => each?.publishedAtMs ?? [])
+    return { ...offered, publishedAtMs: times.length === 0 ? undefined : Math.min(...times) }
   }
 
   /** Whether the upstream lacked a file when the one that announces it was cached. */

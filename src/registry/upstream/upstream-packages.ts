@@ -76,7 +76,7 @@ export class UpstreamPackages {
     const known = stored.filter((each) => !isTakenDown(each))
     const [kept, evicted] = [known.filter((each) => !each.evicted), known.filter((each) => each.evicted)]
     const { settings: current, outcome } = await this.#askWithNews(asked, of, kept)
-    const offered = await this.#withAges(current, of, versionsOf(outcome))
+    const offered = await this.#withAges(current, of, versionsOf(outcome), stored)
     const settings = await this.#lookup.withSpellings(current, of, [...known, ...offered.values()])
     const judge = (version: Parameters<typeof verdictOn>[2]) =>
       verdictOn(settings.rules, of, version, this.context.clock.wallMs(), settings.malware)
@@ -143,7 +143,7 @@ export class UpstreamPackages {
       : { settings: stored, outcome: lookup.peek(stored.route, of) }
     const upstream = outcome?.supplies[0]?.upstream ?? routeOfFile(asked.route, kept[0]?.source).upstreams[0]
     const listed = outcome === undefined ? new Map<string, OfferedVersion>() : versionsOf(outcome)
-    const offered = await this.#withAges(asked, of, listed, query.mayAsk)
+    const offered = await this.#withAges(asked, of, listed, kept, query.mayAsk)
     const settings = await lookup.withSpellings(asked, of, [...kept, ...offered.values()])
     // An answer that was only remembered may be older than a cached version.
     const isFresh = query.mayAsk && outcome !== undefined && isCertain(outcome) && !looksUpFiles(of.protocol)
@@ -193,22 +193,38 @@ export class UpstreamPackages {
     settings: PackageSettings,
     of: UpstreamPackageId,
     offered: ReadonlyMap<string, OfferedVersion>,
+    stored: readonly StoredVersion[],
     mayAsk = true,
   ): Promise<ReadonlyMap<string, OfferedVersion>> {
     const ageRules = settings.rules.filter(({ demand }) => demand.kind === 'minimumAge')
     if (ageRules.length === 0 || !looksUpFiles(of.protocol)) return offered
-    const dated = new Map([...offered.keys()].map((version) => [version, { version, publishedAtMs: 0 }]))
+    const { datingFileOf } = UPSTREAM_ADAPTERS[of.protocol]
+    const nowMs = this.context.clock.wallMs()
+    const storedTimes = new Map(stored.map(({ version, publishedAtMs }) => [version, publishedAtMs]))
+    const firstSeenAtMs = (version: string) => storedTimes.get(datingFileOf?.(version) ?? '')
+    const askForTime = async (file: string) => {
+      const { outcome } = await this.#lookup.ask(settings, { ...of, version: file }, { hasFallback: true })
+      return versionsOf(outcome).get(file)?.publishedAtMs
+    }
+
     const isFile = (version: string) => releaseOf({ ...of, version }) !== version
     const newest = mayAsk ? [...offered.keys()].filter(isFile).slice(-AGES_ASKED_MAX) : []
+    const times = new Map<string, number>()
+    // An upstream that names no times makes each version new that this registry has not seen.
+    let othersAtMs = datingFileOf === undefined ? 0 : nowMs
     for (const version of newest.toReversed()) {
-      const { outcome } = await this.#lookup.ask(settings, { ...of, version }, { hasFallback: true })
-      const { publishedAtMs } = versionsOf(outcome).get(version) ?? {}
+      const seenAtMs = firstSeenAtMs(version)
+      const publishedAtMs = seenAtMs ?? (await askForTime(datingFileOf?.(version) ?? version))
       if (publishedAtMs === undefined) break
-      dated.set(version, { version, publishedAtMs })
-      const { refusedBy } = verdictOn(ageRules, of, { version, publishedAtMs }, this.context.clock.wallMs())
-      if (refusedBy === undefined) break
+      times.set(version, publishedAtMs)
+      if (verdictOn(ageRules, of, { version, publishedAtMs }, nowMs).refusedBy !== undefined) continue
+      if (seenAtMs === undefined) othersAtMs = 0
+      break
     }
-    return dated
+    const timeOf = (version: string) => times.get(version) ?? firstSeenAtMs(version) ?? othersAtMs
+    return new Map(
+      [...offered.keys()].map((version) => [version, { version, publishedAtMs: timeOf(version) }]),
+    )
   }
 
   /** Asks again if what is cached does not fit what other nodes have cached or noted since. */

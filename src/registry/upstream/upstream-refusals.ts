@@ -114,3 +114,21 @@ export function nameIsOwn({ name }: UpstreamPackageId): MarketplaceError {
     help: 'read it as a package of this registry',
   })
 }
+
+export function nameIsAbovePrivate({ name }: UpstreamPackageId): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    field: 'name',
+    message: `no upstream is searched for ${quoted(name)}, because names below it belong to this registry`,
+    help: 'if it is a public package, write one of its versions into the manifest of your project, and download that first',
+  })
+}
+
+export function nameIsInCached(of: UpstreamPackageId, parent: UpstreamPackageId): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'PACKAGE_NOT_FOUND',
+    field: 'name',
+    message: `the upstream does not answer, so ${quoted(of.name)} counts as a part of the cached ${quoted(parent.name)}`,
+    help: 'if it is a package of its own, try again later',
+  })
+}

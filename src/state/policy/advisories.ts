@@ -21,7 +21,8 @@ import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { ApplyContext } from '../apply-context.js'
 import { sha256 } from '../chain-hash.js'
-import { keys } from '../key-layout.js'
+import { keys, ranges, successor } from '../key-layout.js'
+import type { RangeReader } from '../range-reader.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
@@ -39,7 +40,19 @@ interface KnownAdvisory {
 
 /** Reads the security advisories of one frozen state. */
 export class StoredAdvisories {
-  constructor(private readonly reader: StateReader) {}
+  constructor(
+    private readonly reader: StateReader,
+    private readonly rangeReader: RangeReader,
+  ) {}
+
+  /** Lists the names of the packages that have advisories, in their order. */
+  names(ecosystem: Ecosystem, after: string, limit: number): Promise<string[]> {
+    const range = ranges.advisedPackages(ecosystem)
+    const from = successor(keys.advisories(ecosystem, after))
+    // Without the two bytes that end a text.
+    const nameIn = (key: Uint8Array) => new TextDecoder().decode(key.subarray(range.from.length, -2))
+    return this.rangeReader.list({ ...range, from, limit }, nameIn)
+  }
 
   /** By id. The name may have any spelling that the ecosystem allows. */
   of({ ecosystem, name }: EcosystemPackage): readonly PackageAdvisory[] {

@@ -159,7 +159,7 @@ function inEachOrder(
 
 /** `2` for 2.1.0. Below 1.0.0, each minor version is incompatible with the others, so `0.3` for 0.3.1. An epoch stays: `1!2`. */
 function majorOf({ version }: VersionListing): string {
-  return /^(?:\d+!)?(?:0\.\d+|\d+)/.exec(version)?.[0] ?? version
+  return /^(?:\d+!|v)?(?:0\.\d+|\d+)/.exec(version)?.[0] ?? version
 }
 
 function fitsAny(patterns: readonly string[], text: string): boolean {

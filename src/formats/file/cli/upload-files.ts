@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { CommandContext } from '../../../cli/command-context.js'
-import type { FormatPublisher } from '../../../cli/file-formats.js'
+import type { FormatPublisher } from '../../../cli/format-commands.js'
 import type { Output } from '../../../cli/output.js'
 import { looksLikeCredentials } from '../../../cli/packages/credential-name.js'
 import type { PublishOptions } from '../../../cli/packages/publish.js'

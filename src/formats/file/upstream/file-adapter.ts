@@ -1,13 +1,12 @@
 import { hash } from 'node:crypto'
-import { gzipSync } from 'node:zlib'
 import type { PackageName } from '../../../model/package-id.js'
 import { contentFileName } from '../../../model/path-contents.js'
 import type { Version } from '../../../model/version.js'
 import type { SideModules } from '../../../runtime/side-thread.js'
+import { jsonDocument, probeBaseAddress } from '../../../upstream/look-up.js'
 import type { UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
 import type { UpstreamResponse } from '../../../upstream/upstream-client.js'
 import type { ReadDocument, Source } from '../../../upstream/upstream-document.js'
-import { unexpectedStatus } from '../../../upstream/upstream-failure.js'
 import type { RemoteContent } from '../model/file-format.js'
 
 /**
@@ -30,12 +29,7 @@ export const FILE_ADAPTER: UpstreamAdapter = {
   licenseIn: 'document',
   hasNpmKeys: false,
   listsCachedAfter: () => true,
-  // Many servers have nothing at their base address, so every answer but a demand for credentials will do.
-  probe: (client, upstream, limits) =>
-    client.get(upstream, { url: `${upstream.url}/`, headers: {}, ...limits }, async ({ status }) => {
-      if (status === 401 || status === 407) throw unexpectedStatus(upstream, 'its base address', status)
-      return undefined
-    }),
+  probe: probeBaseAddress,
 }
 
 /** Drops the name of the upstream. Object stores read a bare plus as a blank. */
@@ -65,8 +59,7 @@ function readHead(
     seenAtMs,
   }
   return {
-    // A copy: zlib returns a part of a larger buffer.
-    document: new Uint8Array(gzipSync(JSON.stringify(content))),
+    document: jsonDocument(content),
     versions: [{ version: file, hash: validator, publishedAtMs: modifiedAtMs }],
   }
 }

@@ -1,4 +1,4 @@
-import type { UsedVersion } from '../../../cli/audit/project-lock.js'
+import type { UsedVersion } from '../../../cli/audit/lock-reader.js'
 
 export const GRADLE_LOCK_NAMES = [
   'gradle.lockfile',

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { childrenOf, elementAt, textAt } from '../../../archive/xml-tree.js'
 import type { FileSetting } from '../../../cli/setup/file-setting.js'
+import { PROPERTIES, WHOLE_TEXT } from '../../../cli/setup/line-settings.js'
 import { isSameAddress, type OtherSetting, textOf } from '../../../cli/setup/other-settings.js'
 import type { ToolFiles, ToolPlace } from '../../../cli/setup/tool-files.js'
+import { rootOf, XML_SETTINGS } from '../../../cli/setup/xml-settings.js'
 import { MAVEN } from '../model/maven-format.js'
-import { PROPERTIES, WHOLE_TEXT } from './line-settings.js'
-import { rootOf, XML_SETTINGS } from './xml-settings.js'
 
 /** The id of the registry in the settings of Maven, and the realm of its challenges. */
 const NAME = 'ggen-market'

@@ -1,3 +1,4 @@
+import { isAbsolute } from 'node:path'
 import { fileInMemory, type StoredFile } from '../../../archive/stored-file.js'
 import { XmlProblem } from '../../../archive/xml-tree.js'
 import type { LeftBehind } from '../../../cli/moving/left-behind.js'
@@ -9,7 +10,7 @@ import type {
   SourcePackage,
   SourceVersion,
 } from '../../../cli/moving/source.js'
-import { type SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
+import { SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
 import { undefinedOn } from '../../../model/error.js'
 import { groupBy } from '../../../model/group-by.js'
 import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
@@ -20,7 +21,7 @@ import type { SnapshotFile } from '../model/maven-format.js'
 import { folderOf, isFileName, MAVEN, splitName } from '../model/maven-format.js'
 import { METADATA_FILE, nameAt, parseMavenPath, versionOfFile } from '../model/maven-path.js'
 import { buildOf, formatBuild, isMavenVersion, SNAPSHOT } from '../model/maven-versions.js'
-import type { RepositoryTree } from './repository-tree.js'
+import { folderTree, type RepositoryTree, serverTree } from './repository-tree.js'
 
 /** Real groups have fewer parts. A server whose pages link deeper has no end. */
 const FOLDER_DEPTH_MAX = 20
@@ -40,6 +41,11 @@ const USUAL_ENDINGS = [
   '-javadoc.jar',
   '-tests.jar',
 ]
+
+export function openMavenSource(base: string, token: string | undefined): Source {
+  const server = new SourceServer('maven', base, { token })
+  return new MavenSource(server, isAbsolute(base) ? folderTree(base) : serverTree(server))
+}
 
 /** A Maven repository on a server, or in a folder. */
 export class MavenSource implements Source {

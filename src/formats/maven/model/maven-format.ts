@@ -26,6 +26,7 @@ export const MAVEN = defineFileFormat({
   canonicalName: (name) => name.replace(/\/.*/, ''),
   scopeSeparator: '.',
   groupEnd: ':',
+  beginsWithDomain: true,
   keepsCase: true,
   versions: MAVEN_VERSIONS,
   ranges: MAVEN_RANGES,

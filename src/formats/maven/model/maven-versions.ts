@@ -2,6 +2,7 @@
 // Apply uses this file, so its results and texts never change.
 import { MarketplaceError } from '../../../model/error.js'
 import type { DependencyRules, RangeScheme } from '../../../model/file-format.js'
+import { parseIntervals } from '../../../model/interval-ranges.js'
 import { quoted } from '../../../model/quoted.js'
 import type { Version, VersionScheme } from '../../../model/version.js'
 import { compareMavenVersions, compareTexts, hasEarlyQualifier } from './version-order.js'
@@ -66,16 +67,14 @@ export const MAVEN_VERSIONS: VersionScheme = {
   snapshotOf: (version) => buildOf(version)?.snapshot,
 }
 
-type Test = (version: string) => boolean
-
 /** Maven's ranges, such as `[1.0,2.0)`. A version alone stands for itself, and a snapshot for all its builds. */
 export const MAVEN_RANGES: RangeScheme = {
-  parse(text) {
-    const tests = text.split('||').map((each) => testOf(each.replace(/\s+/g, '')))
-    return tests.every((test) => test !== undefined)
-      ? (version) => tests.some((test) => test(version))
-      : undefined
-  },
+  parse: (text) =>
+    parseIntervals(text, {
+      isVersion: isMavenVersion,
+      compare: (version, bound) => compareMavenVersions(baseVersionOf(version), bound),
+      isNamed: (version, named) => version === named || baseVersionOf(version) === named,
+    }),
   isOnly: (text, version) => text === version || text === `[${version}]`,
   noun: 'range of Maven versions',
   help: "use a version, a range such as '[1.0,2.0)' or '(,1.4]', or * for all",
@@ -85,24 +84,4 @@ export const MAVEN_RANGES: RangeScheme = {
 export const MAVEN_DEPENDENCIES: DependencyRules = {
   rangeIn: (requirement) => (MAVEN_RANGES.parse(requirement) === undefined ? '*' : requirement),
   namesPrerelease: () => true,
-}
-
-function testOf(text: string): Test | undefined {
-  if (text === '*') return () => true
-  if (isMavenVersion(text)) return (version) => version === text || baseVersionOf(version) === text
-  const tests = text.split(/(?<=[\])]),/).map(intervalOf)
-  return tests.every((test) => test !== undefined)
-    ? (version) => tests.some((test) => test(version))
-    : undefined
-}
-
-function intervalOf(text: string): Test | undefined {
-  const [, open, low = '', high = low, close] = /^([[(])([^,]*)(?:,([^,]*))?([\])])$/.exec(text) ?? []
-  const isBound = (bound: string) => (bound === '' ? text.includes(',') : isMavenVersion(bound))
-  if (open === undefined || !isBound(low) || !isBound(high)) return undefined
-  return (version) => {
-    const aboveLow = low === '' ? 1 : compareMavenVersions(baseVersionOf(version), low)
-    const belowHigh = high === '' ? 1 : compareMavenVersions(high, baseVersionOf(version))
-    return (open === '[' ? aboveLow >= 0 : aboveLow > 0) && (close === ']' ? belowHigh >= 0 : belowHigh > 0)
-  }
 }

@@ -1,6 +1,12 @@
-import { gzipSync } from 'node:zlib'
 import { XmlProblem } from '../../../archive/xml-tree.js'
 import type { SideModules } from '../../../runtime/side-thread.js'
+import {
+  headersOfFile,
+  jsonDocument,
+  lastModifiedIn,
+  probeBaseAddress,
+  UNENCODED,
+} from '../../../upstream/look-up.js'
 import type { DocumentRequests, UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
 import { readBody, type UpstreamResponse } from '../../../upstream/upstream-client.js'
 import type { MergedPart, ReadDocument, Source } from '../../../upstream/upstream-document.js'
@@ -12,7 +18,6 @@ import { MAVEN_CONTENTS } from './maven-contents.js'
 
 const METADATA_BYTES_MAX = 4 * 1024 * 1024
 const CHECKSUM_BYTES_MAX = 4 * 1024
-const PLAIN = { accept: '*/*', 'accept-encoding': 'identity' } as const
 
 /** What an upstream says about one file. It is the document about that file, and is kept beside the cached bytes. */
 interface RemoteFile {
@@ -24,10 +29,9 @@ interface RemoteFile {
 
 /** The metadata of a Maven repository lists versions, and no files. Some have no metadata at all. So each file is looked up by itself. */
 export const MAVEN_ADAPTER: UpstreamAdapter = {
-  pathOf,
-  headers: PLAIN,
   functions: { find: findFile, merge: mergeListings },
   lookUp: (name, requests) => (name.split('/').length > 2 ? lookUpFile : lookUpMetadata)(name, requests),
+  documentOfFile: (name, file) => `${name}/${file}`,
   // The prefixes of plugins.
   isAlwaysMerged: (name, versions) =>
     !name.includes('/') && versions.every(({ version }) => version === METADATA_FILE),
@@ -44,12 +48,7 @@ export const MAVEN_ADAPTER: UpstreamAdapter = {
   hasNpmKeys: false,
   // Builds remember a missing version, and not a failure. But most name their versions, and only look whether those are listed.
   listsCachedAfter: (kind) => kind !== 'throttled' && kind !== 'unusable',
-  // Many repositories have no page at their base address, so every answer but a demand for credentials will do.
-  probe: (client, upstream, limits) =>
-    client.get(upstream, { url: `${upstream.url}/`, headers: {}, ...limits }, async ({ status }) => {
-      if (status === 401 || status === 407) throw unexpectedStatus(upstream, 'its base address', status)
-      return undefined
-    }),
+  probe: probeBaseAddress,
 }
 
 /** @param name `GROUP:ARTIFACT`, perhaps followed by `/SNAPSHOT` or by `/VERSION/FILE` */
@@ -66,7 +65,7 @@ async function lookUpMetadata(
 ): Promise<ReadDocument | undefined> {
   const [artifact = ''] = name.split('/')
   const { artifactId } = splitName(artifact)
-  const body = await get(pathOf(name), PLAIN, async (response) => {
+  const body = await get(pathOf(name), UNENCODED, async (response) => {
     if (response.status !== 200) throw unexpectedStatus(upstream, name, response.status)
     return readBody(upstream, response, METADATA_BYTES_MAX)
   })
@@ -78,26 +77,18 @@ async function lookUpMetadata(
     // A document without entries would count as missing.
     const hasMore = others.plugins.length > 0 || others.snapshot !== undefined
     const entries = hasMore ? [...files, METADATA_FILE] : files
-    return { document: compressed(listing), versions: entries.map((version) => ({ version })) }
+    return { document: jsonDocument(listing), versions: entries.map((version) => ({ version })) }
   } catch (cause) {
     if (!(cause instanceof XmlProblem)) throw cause
     throw new UpstreamFailure(upstream, `its metadata of ${name} ${cause.message}`, { cause })
   }
 }
 
-/** Asks for the first byte: an address that is signed for `GET` refuses `HEAD`. Central names the checksum in that answer. */
-async function lookUpFile(
-  name: string,
-  { upstream, get }: DocumentRequests,
-): Promise<ReadDocument | undefined> {
+/** Central names the checksum in the headers of a file. */
+async function lookUpFile(name: string, requests: DocumentRequests): Promise<ReadDocument | undefined> {
+  const { upstream, get } = requests
   const path = pathOf(name)
-  const headers = await get(path, { ...PLAIN, range: 'bytes=0-0' }, async (response) => {
-    const { status } = response
-    if (status !== 200 && status !== 206) throw unexpectedStatus(upstream, name, status)
-    // A connection can be used again once its answer was read.
-    if (status === 206) await readBody(upstream, response, CHECKSUM_BYTES_MAX)
-    return response.headers
-  })
+  const headers = await headersOfFile(requests, path)
   if (headers === undefined) return undefined
   const readChecksum = async (response: UpstreamResponse) => {
     const isPage = /^text\/html/.test(String(response.headers['content-type']))
@@ -105,24 +96,18 @@ async function lookUpFile(
     return sha1In(String(await readBody(upstream, response, CHECKSUM_BYTES_MAX)))
   }
   const sha1 =
-    sha1In(String(headers['x-checksum-sha1'])) ?? (await get(`${path}.sha1`, PLAIN, readChecksum)) ?? ''
-  const modifiedAtMs = Date.parse(String(headers['last-modified']))
+    sha1In(String(headers['x-checksum-sha1'])) ?? (await get(`${path}.sha1`, UNENCODED, readChecksum)) ?? ''
   const file: RemoteFile = { path, sha1 }
   const version = name.slice(name.indexOf('/') + 1)
   return {
-    document: compressed(file),
-    versions: [{ version, hash: sha1, publishedAtMs: modifiedAtMs > 0 ? modifiedAtMs : undefined }],
+    document: jsonDocument(file),
+    versions: [{ version, hash: sha1, publishedAtMs: lastModifiedIn(headers) }],
   }
 }
 
 /** Some tools write the name of the file before or after it. */
 export function sha1In(text: string): string | undefined {
   return /(?<=^|\s)[0-9a-f]{40}(?=$|\s)/i.exec(text)?.[0].toLowerCase()
-}
-
-/** Returns a copy: zlib returns a part of a larger buffer. */
-function compressed(content: RemoteFile | UpstreamListing): Uint8Array {
-  return new Uint8Array(gzipSync(JSON.stringify(content)))
 }
 
 /** Returns the path of a file in place of its address. Runs on a side thread, so it uses nothing outside itself. */

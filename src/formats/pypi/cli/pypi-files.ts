@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { FileSetting } from '../../../cli/setup/file-setting.js'
+import { NETRC, readNetrc } from '../../../cli/setup/netrc.js'
 import {
   ENVIRONMENT,
   isSameAddress,
@@ -18,7 +19,6 @@ import { isOpenUrl } from '../../../model/address.js'
 import { isTable } from '../../../model/table.js'
 import { looksLikeToken } from '../../../trust/token-text.js'
 import { editIni, readIni } from './ini-text.js'
-import { editNetrc, readNetrc } from './netrc.js'
 import { otherIndexes, otherPipSettings, otherUvSettings, PIP_COMMANDS } from './pypi-settings.js'
 
 /** Name of the registry in the settings of uv, poetry, pdm and twine. */
@@ -26,7 +26,6 @@ const NAME = 'ggen-market'
 const USER = '__token__'
 
 const INI: FileFormat = { edit: editIni, read: readIni, forbidsMark: true }
-const NETRC: FileFormat = { edit: editNetrc, read: readNetrc, forbidsMark: true }
 const TOML: FileFormat = { edit: editToml, read: readToml, forbidsMark: true }
 
 /** Returns the files of each tool for Python. */
@@ -60,6 +59,7 @@ function pipFiles(place: ToolPlace): ToolFiles {
     project: [],
     user: [{ path, format: INI, settings }],
     ...netrcToken(place),
+    isTokenForHost: true,
     otherSettings: () => otherPipSettings(place, registry, path),
     notes: aboutAuthority(place),
   }

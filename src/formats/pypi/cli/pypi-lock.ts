@@ -1,5 +1,5 @@
 import { integrityOf } from '../../../cli/audit/lock-hashes.js'
-import type { UsedVersion } from '../../../cli/audit/project-lock.js'
+import type { UsedVersion } from '../../../cli/audit/lock-reader.js'
 import { isTable, type Table } from '../../../model/table.js'
 import { normalPypiName } from '../model/pypi-format.js'
 

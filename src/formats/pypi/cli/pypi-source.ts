@@ -10,7 +10,7 @@ import {
   timeOf,
 } from '../../../cli/moving/source.js'
 import type { SourceDocument } from '../../../cli/moving/source-server.js'
-import { type SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
+import { SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
 import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import type { Version } from '../../../model/version.js'
 import { parseDistributionName } from '../archive/file-name.js'
@@ -21,6 +21,10 @@ import { wheelsFirst } from './distribution-file.js'
 
 /** The first one that an index names is checked. Only SHA-256 can be compared with a file that is here. */
 const ALGORITHMS = ['sha256', 'sha512', 'sha384', 'sha224', 'sha1', 'md5'] as const
+
+export function openPypiSource(base: string, token: string | undefined): Source {
+  return new PypiSource(new SourceServer('pypi', base, { token }))
+}
 
 /** An index with the simple repository API, in JSON or HTML. */
 export class PypiSource implements Source {

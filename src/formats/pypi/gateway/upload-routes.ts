@@ -4,6 +4,7 @@ import type { FastifyInstance } from 'fastify'
 import type { StreamedBody } from '../../../gateway/edge/streamed-body.js'
 import type { ReceivedFile } from '../../../gateway/files/receive-file.js'
 import { receiveFile } from '../../../gateway/files/receive-file.js'
+import { readUploadForm } from '../../../gateway/files/upload-form.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { badRequest, notOffered } from '../../../gateway/gateway-error.js'
 import { checkPublishRight } from '../../../gateway/publish-right.js'
@@ -15,7 +16,15 @@ import { quoted } from '../../../model/quoted.js'
 import { inspectDistribution } from '../archive/distribution.js'
 import { parseDistributionName } from '../archive/file-name.js'
 import { normalPypiName, PYPI } from '../model/pypi-format.js'
-import { type FormFields, readUploadForm } from './upload-form.js'
+
+/** Its fields are compared with the file. All other metadata is read from the file alone. */
+const FORM = {
+  fields: [':action', 'name', 'version', 'filetype', 'sha256_digest', 'blake2_256_digest', 'md5_digest'],
+  fileField: 'content',
+  tools: 'twine, uv, poetry or pdm',
+} as const
+
+type FormFields = Partial<Record<(typeof FORM.fields)[number], string>>
 
 /** The upload API of PyPI: one form for each wheel or source archive. */
 export function uploadRoutes(app: FastifyInstance, parts: GatewayParts): void {
@@ -24,7 +33,7 @@ export function uploadRoutes(app: FastifyInstance, parts: GatewayParts): void {
     refuseCrossOriginForm(request)
     const { body } = request
     const caller = parts.callerOf(request)
-    const { fields, fileName: name, content } = await readUploadForm(request.headers, body)
+    const { fields, fileName: name, content } = await readUploadForm(request.headers, body, FORM)
     checkAction(fields)
     if (name === undefined)
       throw badRequest('the form has no file', 'send it as the field content', 'content')

@@ -7,6 +7,8 @@ import type { Long } from '@grpc/proto-loader';
 export interface FindAdvisoriesRequest {
   'ecosystem'?: (string);
   'packages'?: (_ggen_marketplace_v1_InstalledPackage)[];
+  'all'?: (boolean);
+  'after'?: (string);
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -15,6 +17,8 @@ export interface FindAdvisoriesRequest {
 export interface FindAdvisoriesRequest__Output {
   'ecosystem': (string);
   'packages': (_ggen_marketplace_v1_InstalledPackage__Output)[];
+  'all': (boolean);
+  'after': (string);
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);

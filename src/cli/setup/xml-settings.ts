@@ -1,7 +1,7 @@
-// Changes `settings.xml`, and leaves every other byte of it as it is.
-import { childrenOf, textAt, type XmlElement, XmlProblem, xmlRoot } from '../../../archive/xml-tree.js'
-import type { FileSetting } from '../../../cli/setup/file-setting.js'
-import type { FileFormat } from '../../../cli/setup/settings-file.js'
+// Changes a settings file in XML, and leaves every other byte of it as it is.
+import { childrenOf, textAt, type XmlElement, XmlProblem, xmlRoot } from '../../archive/xml-tree.js'
+import type { FileSetting } from './file-setting.js'
+import type { FileFormat } from './settings-file.js'
 
 const EMPTY = '<settings>\n</settings>\n'
 
@@ -49,7 +49,7 @@ function linesOf([key = '', ...inner]: readonly string[], content: string): stri
 }
 
 /** Adds lines at the end of an element. @param indent of that element */
-function withChild(
+export function withChild(
   text: string,
   { name, start, end }: XmlElement,
   lines: readonly string[],

@@ -1,6 +1,6 @@
 // Files with one setting in a line, and those that only `setup` writes.
-import { insertLines } from '../../../cli/setup/file-setting.js'
-import type { FileFormat } from '../../../cli/setup/settings-file.js'
+import { insertLines } from './file-setting.js'
+import type { FileFormat } from './settings-file.js'
 
 /** `KEY=VALUE`, as in Java's properties and in lists of options. Of two lines with one key, the last one counts. */
 export const PROPERTIES: FileFormat = {

@@ -1,31 +1,31 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { Busboy } from '@fastify/busboy'
-import { mediaTypeOf } from '../../../gateway/edge/request-body.js'
-import type { StreamedBody } from '../../../gateway/edge/streamed-body.js'
-import { badRequest, HttpError } from '../../../gateway/gateway-error.js'
-import { GATEWAY_LIMITS } from '../../../gateway/gateway-limits.js'
-import { quietly } from '../../../model/quietly.js'
+import { quietly } from '../../model/quietly.js'
+import { mediaTypeOf } from '../edge/request-body.js'
+import type { StreamedBody } from '../edge/streamed-body.js'
+import { badRequest, HttpError } from '../gateway-error.js'
+import { GATEWAY_LIMITS } from '../gateway-limits.js'
 
-/** The fields that are compared with the file. All other metadata is read from the file alone. */
-const FIELDS = [
-  ':action',
-  'name',
-  'version',
-  'filetype',
-  'sha256_digest',
-  'blake2_256_digest',
-  'md5_digest',
-] as const
-export type FormFields = Partial<Record<(typeof FIELDS)[number], string>>
+/** What the upload forms of a format have. */
+export interface FormLayout<Field extends string> {
+  /** The fields that are read. All others are skipped. */
+  readonly fields: readonly Field[]
+  /** The name of the field with the file. Absent: any. */
+  readonly fileField?: string
+  /** The tools that send such forms, for messages. */
+  readonly tools: string
+}
 
-/** No valid value of those is longer, so a longer one is cut. */
+export type FormFields<Field extends string> = Partial<Record<Field, string>>
+
+/** No valid value of a field is longer, so a longer one is cut. */
 const VALUE_BYTES_MAX = 1024
 const PART_HEADER_BYTES_MAX = 8 * 1024
 
 /** The form of an upload, read up to its file. */
-export interface UploadForm {
+export interface UploadForm<Field extends string> {
   /** Those after the file are there when `content` has ended. Empty ones are left out. */
-  readonly fields: FormFields
+  readonly fields: FormFields<Field>
   /** Absent if the form has no file. */
   readonly fileName: string | undefined
   /** The bytes of the file. It ends when the whole form was read. */
@@ -33,23 +33,25 @@ export interface UploadForm {
 }
 
 /** Reads `multipart/form-data` (RFC 7578) no further than the file is taken. @throws INVALID_ARGUMENT, LIMIT_EXCEEDED, DEADLINE */
-export async function readUploadForm(
+export async function readUploadForm<Field extends string>(
   headers: IncomingHttpHeaders,
   body: Pick<StreamedBody, 'chunks' | 'signal'>,
-): Promise<UploadForm> {
-  const fields: FormFields = {}
-  const file = fileIn(headers, body, fields)
+  layout: FormLayout<Field>,
+): Promise<UploadForm<Field>> {
+  const fields: FormFields<Field> = {}
+  const file = fileIn(headers, body, layout, fields)
   const { value } = await file.next()
   return { fields, fileName: value as string | undefined, content: file as AsyncIterable<Uint8Array> }
 }
 
 /** Yields the name of the file and then its bytes, and fills in the fields. */
-async function* fileIn(
+async function* fileIn<Field extends string>(
   headers: IncomingHttpHeaders,
   { chunks, signal }: Pick<StreamedBody, 'chunks' | 'signal'>,
-  fields: FormFields,
+  layout: FormLayout<Field>,
+  fields: FormFields<Field>,
 ): AsyncGenerator<string | Uint8Array, void, undefined> {
-  const parser = parserFor(headers)
+  const parser = parserFor(headers, layout.tools)
   const found: (string | Uint8Array)[] = []
   let [hasFile, isFinished, otherBytes, wake] = [false, false, 0, () => {}]
   let failure: unknown
@@ -73,7 +75,7 @@ async function* fileIn(
   })
   parser.on('partsLimit', () => fail(tooLarge(`${GATEWAY_LIMITS.uploadFormFieldsMax} fields`)))
   parser.on('field', (name, value) => {
-    const key = FIELDS.find((each) => each === name)
+    const key = layout.fields.find((each) => each === name)
     if (key === undefined || value === '') return
     if ((fields[key] ?? value) !== value)
       fail(badRequest(`the form has two values for ${key}`, 'send one', key))
@@ -82,8 +84,8 @@ async function* fileIn(
   parser.on('file', (field, stream, name) => {
     stream.on('error', onMalformed)
     // Such as `gpg_signature`.
-    if (field !== 'content') return void stream.resume()
-    if (hasFile) return fail(badRequest('the form has two files', 'send a request for each', 'content'))
+    if (field !== (layout.fileField ?? field)) return void stream.resume()
+    if (hasFile) return fail(badRequest('the form has two files', 'send a request for each', field))
     hasFile = true
     found.push(name ?? '')
     stream.on('data', (chunk: Buffer) => {
@@ -102,7 +104,7 @@ async function* fileIn(
   yield* found
 }
 
-function parserFor(headers: IncomingHttpHeaders) {
+function parserFor(headers: IncomingHttpHeaders, tools: string) {
   const limits = {
     fieldSize: VALUE_BYTES_MAX,
     headerSize: PART_HEADER_BYTES_MAX,
@@ -118,7 +120,7 @@ function parserFor(headers: IncomingHttpHeaders) {
   if (parser) return parser
   throw badRequest(
     'the body is not multipart/form-data with a boundary',
-    'upload with twine, uv, poetry or pdm',
+    `upload with ${tools}`,
     'content-type',
   )
 }

@@ -1,4 +1,5 @@
-import { type EditSetting, type FileSetting, insertLines } from '../../../cli/setup/file-setting.js'
+import { type EditSetting, type FileSetting, insertLines } from './file-setting.js'
+import type { FileFormat } from './settings-file.js'
 
 /** A comment, a macro up to the next empty line, `default`, or a keyword with its value. */
 const PART = /#.*|macdef\s[\s\S]*?(?:\n\r?\n|$)|default(?!\S)|(\S+)\s+("(?:\\.|[^"\\])*"|\S+)/g
@@ -32,6 +33,8 @@ export function readNetrc(text: string, [host, login]: FileSetting['at']): strin
   const { fields } = entriesOf(text).find(({ machine }) => machine === host) ?? {}
   return fields?.get('login')?.value === login ? fields?.get('password')?.value : undefined
 }
+
+export const NETRC: FileFormat = { edit: editNetrc, read: readNetrc, forbidsMark: true }
 
 function entriesOf(text: string): NetrcEntry[] {
   const entries: NetrcEntry[] = []

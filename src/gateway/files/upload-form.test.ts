@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
-import { GATEWAY_LIMITS } from '../../../gateway/gateway-limits.js'
+import { GATEWAY_LIMITS } from '../gateway-limits.js'
 import { readUploadForm } from './upload-form.js'
 
 const part = (name: string, value: string, file = '') =>
@@ -10,12 +10,14 @@ const END = '--edge--\r\n'
 const CONTENT = 'a\r\n--edg\r\r\n-\r\n--ed\r\n--edgf\r'
 const FILE = part('content', CONTENT, 'a-1.zip')
 
+const LAYOUT = { fields: ['name', 'version'], fileField: 'content', tools: 'twine' }
+
 async function read(text: string, chunkBytes = 65_536, type = 'multipart/form-data; boundary=edge') {
   async function* chunks() {
     for (let at = 0; at < text.length; at += chunkBytes) yield Buffer.from(text.slice(at, at + chunkBytes))
   }
   const body = { chunks: chunks(), signal: new AbortController().signal }
-  const { content, ...form } = await readUploadForm({ 'content-type': type }, body)
+  const { content, ...form } = await readUploadForm({ 'content-type': type }, body, LAYOUT)
   return { ...form, content: (await buffer(content as never)).toString() }
 }
 

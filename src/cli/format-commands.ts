@@ -1,0 +1,38 @@
+import type { Command } from 'commander'
+import type { LockReader } from './audit/lock-reader.js'
+import type { CommandContext } from './command-context.js'
+import type { Source } from './moving/source.js'
+import type { PublishOptions } from './packages/publish.js'
+import type { FormatSetup } from './setup/tool-files.js'
+
+/** What the command line does with a format whose versions have files. A command does not offer a format that lacks its part. */
+export interface FormatCommands {
+  /** For `publish`. */
+  readonly publisher?: FormatPublisher
+  /** For `setup`. */
+  readonly setup?: FormatSetup
+  /** For `audit` and `upstream prefetch`. */
+  readonly locks?: LockReader
+  /** For `import registry`. */
+  readonly source?: FormatSource
+}
+
+export interface FormatPublisher {
+  /** Adds the options that only this format has. */
+  addOptions?(command: Command): void
+  /** @param paths absolute @returns false if they are not of this format, and nothing was done */
+  publish(context: CommandContext, paths: readonly string[], options: PublishOptions): Promise<boolean>
+}
+
+export interface FormatSource {
+  /**
+   * Loads its code only now, so that other commands start without it.
+   * @param base an address without a slash at the end, or an absolute path
+   * @param token as an upstream of the format takes it, or a whole header
+   */
+  open(base: string, token: string | undefined): Promise<Source>
+  /** Whether a repository can be a folder on this machine. */
+  readonly readsFolders?: true
+  /** Names that a team hardly publishes itself, and that every mirror of a public registry has after its first installs. */
+  readonly publicNames: readonly string[]
+}
