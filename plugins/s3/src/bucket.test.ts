@@ -1,4 +1,4 @@
-import { afterAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { badLineTo } from '../test/bad-line.mjs'
 import { bytesOf, digestOf, partsOf, readAll } from '../test/blobs.mjs'
 import { credentials, parts, startS3 } from '../test/s3-server.mjs'
@@ -46,6 +46,13 @@ test('a read gives up if connections bring nothing new', async () => {
   line.set({ noBody: true })
   await expect(patient.read(digest)).rejects.toMatchObject({ reason: 'UNREACHABLE' })
   expect(line.connections).toBe(FRUITLESS_READS_MAX)
+})
+
+test('a delete that has failed leaves no request running', async () => {
+  const remove = vi.spyOn(Bucket.prototype, 'remove').mockRejectedValue(new Error('away'))
+  onTestFinished(() => remove.mockRestore())
+  await expect(impatient.delete(digestOf(bytesOf(1)))).rejects.toThrow('away')
+  expect(remove).toHaveBeenCalledTimes(1)
 })
 
 test('while the server is away, calls fail with UNREACHABLE, and work again when it is back', async () => {

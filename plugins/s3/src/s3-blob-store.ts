@@ -104,7 +104,8 @@ export class S3BlobStore implements BlobStore, AsyncDisposable {
   }
 
   async delete(digest: Digest): Promise<void> {
-    await Promise.all([keyOf(digest), damagedKeyOf(digest)].map((key) => this.bucket.remove(key)))
+    // One after the other: a request that is still repeated after this call has failed could remove a blob that was stored again.
+    for (const key of [keyOf(digest), damagedKeyOf(digest)]) await this.bucket.remove(key)
   }
 
   async *list(after?: Digest): AsyncGenerator<BlobInfo> {
