@@ -1,3 +1,4 @@
+import { inspectModule } from '../formats/go/archive/module-zip.js'
 import { inspectMavenFile } from '../formats/maven/archive/maven-file.js'
 import { inspectDistribution } from '../formats/pypi/archive/distribution.js'
 import { defined } from '../model/assert.js'
@@ -21,6 +22,7 @@ type WithManifest = {
 const INSPECTORS: Readonly<Record<WithManifest, Inspector>> = {
   pypi: inspectDistribution,
   maven: inspectMavenFile,
+  go: inspectModule,
 }
 
 /** Reads and checks a file for a package whose versions have files. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED */

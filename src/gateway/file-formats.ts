@@ -1,4 +1,5 @@
 import { FILE_ROUTES } from '../formats/file/gateway/file-routes.js'
+import { GO_ROUTES } from '../formats/go/gateway/go-routes.js'
 import { MAVEN_ROUTES } from '../formats/maven/gateway/maven-routes.js'
 import { PYPI_ROUTES } from '../formats/pypi/gateway/pypi-routes.js'
 import type { FileFormatId } from '../model/file-formats.js'
@@ -9,4 +10,5 @@ export const FORMAT_ROUTES: Readonly<Record<FileFormatId, FormatRoutes>> = {
   pypi: PYPI_ROUTES,
   file: FILE_ROUTES,
   maven: MAVEN_ROUTES,
+  go: GO_ROUTES,
 }

@@ -1,4 +1,5 @@
 import { FILE } from '../formats/file/model/file-format.js'
+import { GO } from '../formats/go/model/go-format.js'
 import { MAVEN } from '../formats/maven/model/maven-format.js'
 import { PYPI } from '../formats/pypi/model/pypi-format.js'
 
@@ -7,6 +8,7 @@ export const FILE_FORMATS = {
   pypi: PYPI,
   file: FILE,
   maven: MAVEN,
+  go: GO,
 } as const
 
 export type FileFormatId = keyof typeof FILE_FORMATS

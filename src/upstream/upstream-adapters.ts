@@ -1,5 +1,6 @@
 import { CARGO_ADAPTER } from '../formats/cargo/upstream/cargo-adapter.js'
 import { FILE_ADAPTER } from '../formats/file/upstream/file-adapter.js'
+import { GO_ADAPTER } from '../formats/go/upstream/go-adapter.js'
 import { MAVEN_ADAPTER } from '../formats/maven/upstream/maven-adapter.js'
 import { NPM_ADAPTER } from '../formats/npm/upstream/npm-adapter.js'
 import { PYPI_ADAPTER } from '../formats/pypi/upstream/pypi-adapter.js'
@@ -14,6 +15,7 @@ export const UPSTREAM_ADAPTERS: Readonly<Record<PackageManager, UpstreamAdapter>
   pypi: PYPI_ADAPTER,
   file: FILE_ADAPTER,
   maven: MAVEN_ADAPTER,
+  go: GO_ADAPTER,
 }
 
 /** Whether each file of a format has a document of its own, and that of a package lists only versions. */

@@ -1,0 +1,45 @@
+/** What the registry reads in a `go.mod`. It skips all other directives, as Go does in dependencies. */
+export interface GoMod {
+  readonly module: string | undefined
+  /** The version of the language, such as `1.24.0`. */
+  readonly go: string | undefined
+  readonly requirements: readonly Requirement[]
+}
+
+export interface Requirement {
+  readonly path: string
+  readonly version: string
+  readonly isIndirect: boolean
+}
+
+/** A comment, a quoted text, a bracket, or a word. */
+const TOKEN = /\/\/.*|"(?:\\.|[^"\\])*"|`[^`]*`|[()]|(?:(?!\/\/)[^\s()])+/g
+/** Longer lines are no directives that are read here. */
+const LINE_LENGTH_MAX = 2_048
+
+export function readGoMod(text: string): GoMod {
+  const first = new Map<string, string | undefined>()
+  const requirements: Requirement[] = []
+  let block: string | undefined
+  for (const line of text.split('\n')) {
+    const tokens: string[] = line.slice(0, LINE_LENGTH_MAX).match(TOKEN) ?? []
+    const comment = tokens.at(-1)?.startsWith('//') ? tokens.pop() : undefined
+    if (tokens.length === 0) continue
+    if (tokens.at(-1) === '(' || tokens.at(-1) === ')') {
+      block = tokens.at(-1) === '(' ? tokens[0] : undefined
+      continue
+    }
+    const [directive = '', value, version] = [
+      ...(block === undefined ? [] : [block]),
+      ...tokens.map(unquoted),
+    ]
+    if (!first.has(directive)) first.set(directive, value)
+    if (directive === 'require' && value !== undefined && version !== undefined)
+      requirements.push({ path: value, version, isIndirect: /^\/\/\s*indirect\b/.test(comment ?? '') })
+  }
+  return { module: first.get('module'), go: first.get('go'), requirements }
+}
+
+function unquoted(token: string): string {
+  return /^["`]/.test(token) ? token.slice(1, -1) : token
+}

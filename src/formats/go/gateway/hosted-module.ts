@@ -1,0 +1,61 @@
+import type { Found } from '../../../gateway/cache/package-cache.js'
+import type { GatewayCaller } from '../../../gateway/callers.js'
+import { type Document, makeDocument } from '../../../gateway/document.js'
+import {
+  findOnlyFile,
+  findOnlyFiles,
+  type ManifestCache,
+  onlyFilesOf,
+} from '../../../gateway/files/only-file.js'
+import type { GatewayParts } from '../../../gateway/gateway.js'
+import { notFound } from '../../../gateway/gateway-error.js'
+import type { PackageRef } from '../../../model/package-id.js'
+import { quoted } from '../../../model/quoted.js'
+import type { Version } from '../../../model/version.js'
+import { goModIn } from '../archive/module-zip.js'
+import { GO, LATEST } from '../model/go-format.js'
+import { isPseudoVersion, latestAmong } from '../model/go-versions.js'
+import { type Content, infoOf, listText, type Made, type Module, TEXT } from './module.js'
+
+/** A module of this registry. All methods throw `PackageAbsent` if it has none of this path. */
+export class HostedModule implements Module {
+  constructor(
+    private readonly parts: Pick<GatewayParts, 'packages' | 'changes'>,
+    private readonly goMods: ManifestCache,
+    private readonly ref: PackageRef,
+    private readonly caller: GatewayCaller,
+  ) {}
+
+  list(): Promise<Found<Document>> {
+    return this.parts.packages.findDocument('go list', this.ref, this.caller, (found) => {
+      const listed = onlyFilesOf(found).filter(({ version, yanked }) => !yanked && !isPseudoVersion(version))
+      return makeDocument(TEXT, listText(listed.map(({ version }) => version)))
+    })
+  }
+
+  /** @throws PACKAGE_NOT_FOUND */
+  async resolve(query: string): Promise<Made> {
+    const { byVersion } = (await findOnlyFiles(this.parts, this.caller, this.ref)).item
+    const path = GO.nativeName(this.ref)
+    if (query !== LATEST)
+      throw notFound(
+        `${path} has no version ${quoted(query)}`,
+        'the registry knows no branches or commits: name a version that was published',
+      )
+    const latest = latestAmong([...byVersion.values()].filter(({ yanked }) => !yanked))
+    if (latest === undefined)
+      throw notFound(`all versions of ${path} are yanked`, 'name one of them, or publish another')
+    return infoOf(latest.version, latest.publishedAtMs)
+  }
+
+  /** @throws PACKAGE_NOT_FOUND, PURGED, VERSION_DISTRUSTED */
+  async file(version: Version, kind: 'info' | 'mod' | 'zip'): Promise<Content> {
+    const zip = await findOnlyFile(this.parts, this.caller, this.ref, version)
+    const { publishedAtMs } = zip
+    // `go get PATH@v2.0.0` may mean `v2.0.0+incompatible`.
+    if (kind === 'info') return infoOf(zip.version, publishedAtMs)
+    if (zip.version !== version)
+      throw notFound(`${GO.nativeName(this.ref)} has no version ${version}`, `it has ${zip.version}`)
+    return kind === 'zip' ? zip : { bytes: await this.goMods.find(this.caller, zip, goModIn), publishedAtMs }
+  }
+}
