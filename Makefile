@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -166,6 +166,12 @@ python: build .build/.stamp ## pip, uv, twine, poetry and pdm while the leader i
 
 maven: build .build/.stamp ## Maven 3.8, 3.9 and 4, Gradle and sbt, also while the leader is killed; a real project through the cache; [QUICK=1]: without that; [PARTS=tools]; needs a JDK, gradle and sbt
 	@node test/maven/main.mjs $(if $(QUICK),--quick) $(PARTS)
+
+go: build .build/.stamp ## Go behind TLS: the hashes of 200 real modules, the checksum database, killed leaders; [QUICK=1]: ten modules; [CHECKOUTS=folder]; needs Go and git
+	@node test/go/main.mjs $(if $(QUICK),--quick) $(if $(CHECKOUTS),--checkouts $(CHECKOUTS))
+
+nuget: build .build/.stamp ## dotnet behind TLS: push, restore, search, audit, a cache of Gitea, killed leaders; [QUICK=1]: one kill; needs dotnet and gitea
+	@node test/nuget/main.mjs $(if $(QUICK),--quick)
 
 images: build .build/.stamp ## the OCI conformance suite; docker, podman, skopeo, crane, oras and helm while the leader is killed every 20 s; [QUICK=1]: one kill; [PARTS=page]; needs root, Go and those
 	@node test/images/main.mjs $(if $(QUICK),--quick) $(PARTS)

@@ -14,6 +14,7 @@ import { flood } from './flood.js'
 import { floors } from './floors.js'
 import { gateway, largePublishes } from './gateway.js'
 import { get } from './get.js'
+import { goAndNuget } from './go-and-nuget.js'
 import { growthOfClients, growthOfMembers, growthOfPackages, growthOfSizes } from './growth.js'
 import { images, largeLayer } from './images.js'
 import { importing } from './import.js'
@@ -181,6 +182,12 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
       'One node and its gateway, and Gitea with SQLite. Both check a token. nginx sends the same bytes from plain files. 64 reads are in flight, or 4 deploys. A deploy is the ten requests of Maven 3.8.',
     needs: [NEEDS.gitea, NEEDS.nginx],
     measure: maven,
+  },
+  'go-nuget': {
+    title: 'Go and NuGet, beside Gitea',
+    about: 'One node and its gateway, and Gitea with SQLite. Both check a token. 64 reads are in flight.',
+    needs: [NEEDS.gitea],
+    measure: goAndNuget,
   },
   'upstream-file': {
     title: 'An uncached file of 1 GiB',

@@ -45,6 +45,8 @@ export const SUITES = {
       'all-formats',
       'plain-files',
       'maven',
+      'go',
+      'nuget',
       'namespaces',
       'oci-upstream',
       'oci-mirror',

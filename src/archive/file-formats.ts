@@ -1,5 +1,6 @@
 import { inspectModule } from '../formats/go/archive/module-zip.js'
 import { inspectMavenFile } from '../formats/maven/archive/maven-file.js'
+import { inspectNupkg } from '../formats/nuget/archive/nupkg.js'
 import { inspectDistribution } from '../formats/pypi/archive/distribution.js'
 import { defined } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
@@ -23,6 +24,7 @@ const INSPECTORS: Readonly<Record<WithManifest, Inspector>> = {
   pypi: inspectDistribution,
   maven: inspectMavenFile,
   go: inspectModule,
+  nuget: inspectNupkg,
 }
 
 /** Reads and checks a file for a package whose versions have files. @throws ARCHIVE_INVALID, MANIFEST_MISMATCH, LIMIT_EXCEEDED */

@@ -1,6 +1,9 @@
+import { hash } from 'node:crypto'
 import { posix } from 'node:path'
+import type { Digest } from '../model/content-hash.js'
 import { markedEncoding } from '../model/file-text.js'
 import { LIMITS } from '../model/limit.js'
+import type { PackageMetadata } from '../model/metadata.js'
 import { PATH_BYTES_MAX } from './entry-path.js'
 
 const README = /^readme(\.(md|markdown|txt|rst))?$/i
@@ -37,4 +40,14 @@ export function fitReadme(bytes: Uint8Array): { readonly bytes: Uint8Array; read
   let end = LIMITS.readmeBytesMax
   while (((clean[end] as number) & 0xc0) === 0x80) end--
   return { bytes: clean.slice(0, end), cut: true }
+}
+
+/** Returns what a version gets from the readme in one of its files. */
+export function readmeFields(text: Uint8Array | undefined): {
+  readonly readme: Uint8Array | undefined
+  readonly signed: Pick<PackageMetadata, 'readmeSha256'>
+} {
+  const readme = text && fitReadme(text).bytes
+  if (!readme?.length) return { readme: undefined, signed: {} }
+  return { readme, signed: { readmeSha256: hash('sha256', readme, 'hex') as Digest } }
 }

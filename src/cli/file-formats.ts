@@ -1,6 +1,7 @@
 import { FILE_PUBLISHER } from '../formats/file/cli/upload-files.js'
 import { GO_COMMANDS } from '../formats/go/cli/go-commands.js'
 import { MAVEN_COMMANDS } from '../formats/maven/cli/maven-commands.js'
+import { NUGET_COMMANDS } from '../formats/nuget/cli/nuget-commands.js'
 import { PYPI_COMMANDS } from '../formats/pypi/cli/pypi-commands.js'
 import { FILE_FORMAT_IDS, type FileFormatId } from '../model/file-formats.js'
 import type { FormatCommands } from './format-commands.js'
@@ -10,6 +11,7 @@ const FORMAT_COMMANDS: Readonly<Record<FileFormatId, FormatCommands>> = {
   file: { publisher: FILE_PUBLISHER },
   maven: MAVEN_COMMANDS,
   go: GO_COMMANDS,
+  nuget: NUGET_COMMANDS,
 }
 
 /** Returns one part of each format that has it, in the order of the formats. */

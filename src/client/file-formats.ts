@@ -1,6 +1,7 @@
 import { FILE_TOOL_LINES } from '../formats/file/client/file-lines.js'
 import { GO_TOOL_LINES } from '../formats/go/client/go-lines.js'
 import { MAVEN_TOOL_LINES } from '../formats/maven/client/maven-lines.js'
+import { NUGET_TOOL_LINES } from '../formats/nuget/client/nuget-lines.js'
 import { PYPI_TOOL_LINES } from '../formats/pypi/client/pypi-lines.js'
 import type { FileFormatId } from '../model/file-formats.js'
 import { fileFormatOf } from '../model/name-prefix.js'
@@ -12,6 +13,7 @@ export const FORMAT_TOOLS: Readonly<Record<FileFormatId, FormatTools>> = {
   file: FILE_TOOL_LINES,
   maven: MAVEN_TOOL_LINES,
   go: GO_TOOL_LINES,
+  nuget: NUGET_TOOL_LINES,
 }
 
 /** Returns the lines for the format of a name; undefined if its versions have no files. */

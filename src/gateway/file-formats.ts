@@ -1,6 +1,7 @@
 import { FILE_ROUTES } from '../formats/file/gateway/file-routes.js'
 import { GO_ROUTES } from '../formats/go/gateway/go-routes.js'
 import { MAVEN_ROUTES } from '../formats/maven/gateway/maven-routes.js'
+import { NUGET_ROUTES } from '../formats/nuget/gateway/nuget-routes.js'
 import { PYPI_ROUTES } from '../formats/pypi/gateway/pypi-routes.js'
 import type { FileFormatId } from '../model/file-formats.js'
 import type { FormatRoutes } from './files/format-routes.js'
@@ -11,4 +12,5 @@ export const FORMAT_ROUTES: Readonly<Record<FileFormatId, FormatRoutes>> = {
   file: FILE_ROUTES,
   maven: MAVEN_ROUTES,
   go: GO_ROUTES,
+  nuget: NUGET_ROUTES,
 }

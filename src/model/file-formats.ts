@@ -1,6 +1,7 @@
 import { FILE } from '../formats/file/model/file-format.js'
 import { GO } from '../formats/go/model/go-format.js'
 import { MAVEN } from '../formats/maven/model/maven-format.js'
+import { NUGET } from '../formats/nuget/model/nuget-format.js'
 import { PYPI } from '../formats/pypi/model/pypi-format.js'
 
 /** The formats whose versions have files, by their ids. Positions are stored, so a new one goes last. */
@@ -9,6 +10,7 @@ export const FILE_FORMATS = {
   file: FILE,
   maven: MAVEN,
   go: GO,
+  nuget: NUGET,
 } as const
 
 export type FileFormatId = keyof typeof FILE_FORMATS

@@ -339,6 +339,23 @@ export const CHECKS: readonly Check[] = [
     guards: ['src/formats/maven', 'test/maven'],
   },
   {
+    name: 'go',
+    proves:
+      'published Go modules have their real hashes, and Go builds through the cache with the checksum database',
+    command: 'make go QUICK=1',
+    needs: ['go', 'openssl', 'ip', 'network'],
+    seconds: 200,
+    guards: ['src/formats/go', 'test/go'],
+  },
+  {
+    name: 'nuget',
+    proves: 'dotnet pushes, restores, searches and audits, also while the leader is killed',
+    command: 'make nuget QUICK=1',
+    needs: ['root', 'dotnet', 'openssl', 'ip', 'network'],
+    seconds: 220,
+    guards: ['src/formats/nuget', 'test/nuget'],
+  },
+  {
     name: 'images',
     proves: 'the OCI conformance suite passes, and six tools work while the leader is killed',
     command: 'make images QUICK=1',

@@ -63,6 +63,7 @@ const NEEDS = {
     packages: ['default-jdk-headless'],
     wrapper: 'bash .ci/with-programs maven',
   },
+  dotnet: { probe: 'type micromamba', wrapper: 'bash .ci/with-programs nuget' },
   ipfs: fromConda('ipfs'),
   kubernetes: fromConda('kubernetes'),
 } satisfies Record<string, Need>

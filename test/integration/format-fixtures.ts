@@ -6,6 +6,7 @@ import { imageOf } from './image-fixture.js'
 import { MIT, pomOf } from './pom-fixture.js'
 import { FORMATS } from './upstream-formats.js'
 import { wheelOf } from './wheel-fixture.js'
+import { MIT_ELEMENT, moduleZipOf, nupkgOf, pushOf } from './zip-fixtures.js'
 
 /** The jobs of the registry. docs/formats.md has a row for each. */
 export const JOBS = [
@@ -65,6 +66,8 @@ export interface Fixture {
   readonly againstOverwriting?: readonly string[]
   /** A prefix that `namespace create` does not link by itself. */
   readonly needsLink?: true
+  /** What a download answers after a takedown. Default: 404 or 410. */
+  readonly takenDownStatus?: number
   /** The page of the package in the web UI. Without images, REST has the same path. */
   page(team: string): string
   /** How another registry of ours is added as an upstream for a team. @returns the arguments of `upstream add` */
@@ -242,4 +245,67 @@ const MAVEN: Fixture = {
   }),
 }
 
-export const FIXTURES: readonly Fixture[] = [NPM, CARGO, PYPI, OCI, FILE, MAVEN]
+/** The module is the very path that the scope begins with. */
+const GO: Fixture = {
+  id: 'go',
+  title: 'Go',
+  lacks: {},
+  scope: (team) => `go:${team}.example/Dist/widget/*`,
+  name: (team) => `go:${team}.example/Dist/widget`,
+  version: (team, number) => `go:${team}.example/Dist/widget@v${semver(number)}`,
+  async upload(send, team, number) {
+    const bytes = moduleZipOf(`${team}.example/Dist/widget`, `v${semver(number)}`, { 'README.md': random() })
+    const path = `/go/${team}.example/%21dist/widget/@v/v${semver(number)}.zip`
+    return { answer: await send(path, { method: 'PUT', body: bytes as BodyInit }), bytes, path }
+  },
+  needsLink: true,
+  takenDownStatus: 403,
+  page: (team) => `/packages/_/go:${team}.example%2FDist%2Fwidget`,
+  upstream: (url, team) => ['go', `${url}/go`, '--format', 'go', '--packages', `${team}.example/*`],
+  source: (url, team) => [`${url}/go`, `${team}.example/Dist/widget`, '--format', 'go'],
+  advised: (team) => ({
+    ecosystem: 'Go',
+    name: `${team}.example/Dist/widget`,
+    lock: ['go.sum', `${team}.example/Dist/widget v1.0.1 h1:AAAA=\n`],
+  }),
+}
+
+const NUGET: Fixture = {
+  id: 'nuget',
+  title: 'NuGet',
+  lacks: {},
+  scope: (team) => `nuget:${team}.*`,
+  name: (team) => `nuget:${team}.widget`,
+  version: (team, number) => `nuget:${team}.widget@${semver(number)}`,
+  async upload(send, team, number) {
+    const version = semver(number)
+    const bytes = nupkgOf(`${team}.Widget`, version, `${MIT_ELEMENT}<readme>a.md</readme>`, {
+      'a.md': random(),
+    })
+    const path = `/nuget/v3/content/${team}.widget/${version}/${team}.widget.${version}.nupkg`
+    return { answer: await send('/nuget/v3/package/', pushOf(bytes)), bytes, path }
+  },
+  page: (team) => `/packages/_/nuget:${team}.widget`,
+  upstream: (url, team) => [
+    'nuget',
+    `${url}/nuget/v3/index.json`,
+    '--format',
+    'nuget',
+    '--packages',
+    `${team}.*`,
+  ],
+  source: (url, team) => [`${url}/nuget/v3/index.json`, `${team}.Widget`, '--format', 'nuget'],
+  advised: (team) => ({
+    ecosystem: 'NuGet',
+    name: `${team}.Widget`,
+    lock: [
+      'packages.lock.json',
+      JSON.stringify({
+        version: 1,
+        dependencies: { 'net8.0': { [`${team}.WIDGET`]: { type: 'Direct', resolved: '1.0.1' } } },
+      }),
+    ],
+  }),
+}
+
+export const FIXTURES: readonly Fixture[] = [NPM, CARGO, PYPI, OCI, FILE, MAVEN, GO, NUGET]

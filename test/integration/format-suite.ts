@@ -228,7 +228,9 @@ export function describeFormats(open: () => Promise<Registry>): void {
         await command('takedown', format.version(team, 1), '--reason', 'it has a secret', '--yes')
         const answer = await admin(isImage ? `/v2/${team}/gadget/manifests/1.0.1` : upload.path)
         expect((await admin(upload.path)).ok).toBe(false)
-        expect(`${answer.status} ${await answer.text()}`).toMatch(/^4(04|10) .*it has a secret/)
+        expect(`${answer.status} ${await answer.text()}`).toMatch(
+          new RegExp(`^${format.takenDownStatus ?? '4(04|10)'} .*it has a secret`),
+        )
       },
 
       async 'audit log'(team) {

@@ -14,6 +14,7 @@ import { bodyOf, crateOf } from './crate-fixture.js'
 import { publishBody } from './gateway-fixture.js'
 import { pushOverHttp, sampleImage } from './image-fixture.js'
 import { wheelOf } from './wheel-fixture.js'
+import { moduleZipOf, nupkgOf, pushOf } from './zip-fixtures.js'
 
 const SEED = randomBytes(32)
 const TOKEN = formatToken(SEED)
@@ -106,6 +107,28 @@ const FORMATS: Record<string, Format> = {
       const metadata = await send(`${url}/maven/com/acme/web/maven-metadata.xml`)
       expect(await metadata.text()).toContain(`<version>${version}</version>`)
       return `${url}/maven/com/acme/web/${version}/web-${version}.jar`
+    },
+  },
+  go: {
+    async publish(url, version) {
+      const bytes = moduleZipOf('example.com/web', `v${version}`)
+      await send(`${url}/go/example.com/web/@v/v${version}.zip`, { method: 'PUT', body: bytes as BodyInit })
+      return bytes
+    },
+    async locate(url, version) {
+      expect(await (await send(`${url}/go/example.com/web/@v/list`)).text()).toContain(`v${version}\n`)
+      return `${url}/go/example.com/web/@v/v${version}.zip`
+    },
+  },
+  nuget: {
+    async publish(url, version) {
+      const bytes = nupkgOf('Acme.Web', version)
+      await send(`${url}/nuget/v3/package/`, pushOf(bytes))
+      return bytes
+    },
+    async locate(url, version) {
+      const { items } = await readJson(`${url}/nuget/v3/registration/acme.web/index.json`)
+      return items[0].items.find(({ catalogEntry }) => catalogEntry.version === version).packageContent
     },
   },
   images: {

@@ -11,6 +11,12 @@ import { collect } from './package-fixture.js'
 import type { TestToken } from './private-registry.js'
 import { wheelOf } from './wheel-fixture.js'
 
+/** Returns routes of NuGet at both its addresses. */
+const inFeeds = (...routes: string[]) =>
+  ['/nuget/v3/', '/nuget/login/v3/']
+    .flatMap((feed) => routes.map((route) => route.replace(' ', ` ${feed}`)))
+    .join(', ')
+
 /**
  * What each route has to do with a restricted package. A gRPC method stands for its Connect routes. A route that is not here fails
  * `restricted-routes.test.ts`.
@@ -21,7 +27,8 @@ const CASES = {
     GET /npm/:name, GET /npm/:name/:version, GET /npm/:name/-/:file, GET /npm/-/package/:name/dist-tags, GET /npm/-/v1/search,
     GET /npm/-/package/:name/visibility, GET /npm/-/package/:name/collaborators, GET /npm/-/org/:scope/package,
     GET /cargo/index/*, GET /cargo/api/v1/crates/:name/:version/download, GET /cargo/api/v1/crates, GET /cargo/api/v1/crates/:name/owners,
-    GET /pypi/simple/, GET /pypi/simple/:name/, GET /pypi/files/:name/:file, GET /files/*, GET /maven/*,
+    GET /pypi/simple/, GET /pypi/simple/:name/, GET /pypi/files/:name/:file, GET /files/*, GET /maven/*, GET /go/*,
+    ${inFeeds('GET content/:id/index.json', 'GET content/:id/:version/:file', 'GET registration/:id/:file', 'GET search')},
     GET /v2/_catalog, GET /v2/:name/tags/list, GET /v2/:name/referrers/:digest, GET /v2/:name/manifests/:reference, GET /v2/:name/blobs/:digest,
     GetManifest, GetImageBlob, ListRepositories, ListImageTags, ListManifests, ListReferrers,
     GET /api/v1/packages, GET /api/v1/packages/:namespace/:name, GET /api/v1/packages/:namespace/:name/versions,
@@ -45,6 +52,7 @@ const CASES = {
     GET /npm/-/team/:scope/:team/package,
     GET /manual, GET /manual/*, GET /cargo/me, GET /cargo/index/config.json, GET /api/openapi.json, GET /api/v1/packages/:name, GET /api/v1/trending,
     GET /pypi/simple, GET /pypi/simple/:name, GET /pypi/_/oidc/audience, GET /files, GET /maven,
+    ${inFeeds('GET index.json', 'GET vulnerabilities/index.json', 'GET vulnerabilities/all.json')},
     GET /v2/, GET /v2/token, POST /v2/token,
     GET /cli.tgz, GET /sign-in/start, GET /sign-in/callback, GET /packages/:name, GET /accounts, GET /accounts/:name, GET /writes,
     GET /setup, GET /webhooks, GET /account, GET /assets/:file, GET /login/key, GET /login/npm/:pageId, GET /login/cargo, GET /login/browser,
@@ -75,7 +83,8 @@ const CASES = {
     PUT /cargo/api/v1/crates/:name/owners, DELETE /cargo/api/v1/crates/:name/owners, POST /cargo/api/v1/trusted_publishing/tokens,
     DELETE /cargo/api/v1/trusted_publishing/tokens, PUT /api/v1/packages/:namespace/:name/:version,
     PUT /api/v1/packages/:namespace/:name/:version/yank, DELETE /api/v1/packages/:namespace/:name/:version/yank,
-    POST /pypi/, POST /pypi/_/oidc/mint-token, POST /pypi/_/oidc/burn-token, PUT /files/*, DELETE /files/*, PUT /maven/*,
+    POST /pypi/, POST /pypi/_/oidc/mint-token, POST /pypi/_/oidc/burn-token, PUT /files/*, DELETE /files/*, PUT /maven/*, PUT /go/*,
+    ${inFeeds('PUT package', 'DELETE package/:id/:version', 'POST package/:id/:version')},
     PUT /v2/:name/manifests/:reference, DELETE /v2/:name/manifests/:reference, DELETE /v2/:name/blobs/:digest, POST /v2/:name/blobs/uploads/,
     PATCH /v2/:name/blobs/uploads/:id, PUT /v2/:name/blobs/uploads/:id, GET /v2/:name/blobs/uploads/:id, DELETE /v2/:name/blobs/uploads/:id,
     CheckPublisher, ChangeImage, AppendBlobUpload, GetBlobUpload, CancelBlobUpload,
@@ -263,6 +272,14 @@ export async function requestOf(
     Object.assign(params, { name: `${namespace}/${name}`, reference: version, digest: image.layer.digest })
   if (route === '/files/*') params['*'] = `${namespace}/${name}`
   if (route === '/maven/*') params['*'] = `com/${namespace}/${name}/1.0/${name}-1.0.jar`
+  if (route === '/go/*') params['*'] = `${namespace}.example/${name}/@v/v1.0.0.zip`
+  if (route.startsWith('/nuget/')) {
+    const id = `${namespace}.${name}`
+    Object.assign(params, {
+      id,
+      file: route.includes('registration') ? 'index.json' : `${id}.${version}.nupkg`,
+    })
+  }
   if (route === '/images/*') params['*'] = `${namespace}/${name}:${version}`
   if (route === '/pypi/' && method === 'POST') return { path: route, ...(await wheelForm()) }
   const path = route.replace(/:(\w+)|\*/g, (all, param = all) => params[param] ?? 'none')
@@ -273,6 +290,8 @@ export async function requestOf(
     '/api/v1/resolve': { package: `${namespace}/${name}` },
     '/api/v1/search': { q: 'web', facets: 'namespaces,formats' },
     '/npm/-/v1/search': { text: 'web' },
+    '/nuget/v3/search': { q: namespace },
+    '/nuget/login/v3/search': { q: namespace },
     '/cargo/api/v1/crates': { q: name },
     '/search': { q: 'web' },
     '/packages/:namespace/:name/:version/changes': { from: version, file: 'README.md' },

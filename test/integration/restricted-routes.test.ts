@@ -39,10 +39,17 @@ import {
   wheelForm,
 } from './restricted-cases.js'
 import { eventually } from './test-cluster.js'
+import { moduleZipOf, nupkgOf, pushOf } from './zip-fixtures.js'
 
-const SCOPES = ['payroll/', 'crates/', 'pypi:payroll-*', 'file:payroll/*', 'maven:com.payroll.*'].map(
-  (text) => parseAccessScope(text),
-)
+const SCOPES = [
+  'payroll/',
+  'crates/',
+  'pypi:payroll-*',
+  'file:payroll/*',
+  'maven:com.payroll.*',
+  'go:payroll.example/*',
+  'nuget:payroll.*',
+].map((text) => parseAccessScope(text))
 
 let registry: PrivateRegistry
 let upstream: OddUpstream
@@ -241,6 +248,9 @@ test('in a guarded registry with warm caches, every route answers an outsider as
   await put('/pypi/', form.body, 'POST', form.type)
   await put(`/files/payroll/${NAME}`, `the file of ${NAME}`)
   await put(`/maven/com/payroll/${NAME}/1.0/${NAME}-1.0.jar`, `the jar of ${NAME}`)
+  await put(`/go/payroll.example/${NAME}/@v/v1.0.0.zip`, moduleZipOf(`payroll.example/${NAME}`, 'v1.0.0'))
+  const push = pushOf(nupkgOf(`payroll.${NAME}`, '1.0.0'))
+  await put('/nuget/v3/package', push.body, 'PUT', push.headers['content-type'])
   await pushOverHttp(sites[0]?.url ?? '', member.text, `payroll/${NAME}`, image, '1.0.0')
   await catchUp()
   for (const { url } of sites) {

@@ -165,6 +165,8 @@ describe.each(FORMATS)('$protocol', (format) => {
       const files: Record<string, string> = {
         pypi: 'overlap-1.0.0-py3-none-any.whl',
         maven: '1.0.0/lib-1.0.0.jar',
+        go: 'v1.0.0.zip',
+        nuget: '1.0.0.nupkg',
       }
       const running = site.client.upstreams.store(protocol, nameOf('overlap'), files[protocol] ?? '1.0.0')
       await eventually('it is being fetched', () => first.ranges.length > 0 || undefined)

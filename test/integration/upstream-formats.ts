@@ -183,4 +183,69 @@ const MAVEN: Format = {
   versionsIn: (list) => Array.from(list.matchAll(/<version>([^<]*)/g), ([, version]) => String(version)),
 }
 
-export const FORMATS: readonly Format[] = [NPM, CARGO, PYPI, OCI, MAVEN]
+/** The word of a test is the host of a module. */
+const GO: Format = {
+  protocol: 'go',
+  flags: ['--format', 'go'],
+  withdrawnIs: 'unlisted',
+  canMerge: true,
+  looksUpFiles: true,
+  nameOf: (word) => `${word}.example/lib`,
+  patternOf: (word) => `go:${word}.example/lib`,
+  reply(path, packages, _, range) {
+    const [, name = '', version] = /^\/(\w+)\.example\/lib\/@v\/(?:list|v(.+)\.zip)$/.exec(path) ?? []
+    const versions = [...(packages.get(name)?.keys() ?? [])]
+    if (version === undefined && versions.length > 0)
+      return { text: versions.map((each) => `v${each}\n`).join('') }
+    const bytes = packages.get(name)?.get(version ?? '')
+    if (bytes === undefined || version === undefined) return fileIn(path)
+    return range === 'bytes=0-0'
+      ? { text: 'x', headers: { 'x-checksum-sha256': sha256(bytes) } }
+      : { name, version }
+  },
+  listPath: (name) => `/go/${name}.example/lib/@v/list`,
+  filePath: (name, version) => `/go/${name}.example/lib/@v/v${version}.zip`,
+  versionsIn: (list) => list.match(/(?<=^v).+/gm) ?? [],
+}
+
+/** Each registration has one page, at an address of its own. */
+const NUGET: Format = {
+  protocol: 'nuget',
+  flags: ['--format', 'nuget'],
+  withdrawnIs: 'yanked',
+  canMerge: true,
+  reply(path, packages, url) {
+    if (path === '/') {
+      const resources = {
+        'RegistrationsBaseUrl/3.6.0': `${url}/about/`,
+        'PackageBaseAddress/3.0.0': `${url}/files`,
+      }
+      return {
+        text: JSON.stringify({
+          resources: Object.entries(resources).map(([type, id]) => ({ '@type': type, '@id': id })),
+        }),
+      }
+    }
+    const [, id = '', file] = /^\/about\/(\w+)\/(index|page)\.json$/.exec(path) ?? []
+    const items = [...(packages.get(id) ?? [])].map(([version, bytes]) => ({
+      catalogEntry: {
+        id,
+        version,
+        packageHashAlgorithm: 'SHA512',
+        packageHash: hash('sha512', bytes, 'base64'),
+      },
+    }))
+    if (items.length === 0) return fileIn(path)
+    return {
+      text: JSON.stringify({ items: file === 'page' ? items : [{ '@id': `${url}/about/${id}/page.json` }] }),
+    }
+  },
+  listPath: (name) => `/nuget/v3/registration/${name}/index.json`,
+  filePath: (name, version) => `/nuget/v3/content/${name}/${version}/${name}.${version}.nupkg`,
+  versionsIn: (list) =>
+    JSON.parse(list).items[0].items.map(({ catalogEntry: { version, listed } }) =>
+      listed ? version : `${version} yanked`,
+    ),
+}
+
+export const FORMATS: readonly Format[] = [NPM, CARGO, PYPI, OCI, MAVEN, GO, NUGET]

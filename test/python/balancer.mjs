@@ -1,14 +1,17 @@
 // One address for all nodes, like HAProxy in deploy/proxies: after an error or a 503 it tries the next node, but it sends only reads twice.
+
 import { EventEmitter, once } from 'node:events'
 import { createServer, request } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
 import { pipeline } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 
 /**
  * Sends each request to the next gateway.
+ * @param tls the `key` and `cert` with which it encrypts
  * @returns its `address`, and its `events`: `upload` when one is passed on, and `broken` when a client gets a 502 or a 503
  */
-export async function startBalancer(gateways, isUpload) {
+export async function startBalancer(gateways, isUpload, tls = undefined) {
   const events = new EventEmitter()
   let turn = 0
   const pass = async (asked, answer) => {
@@ -35,7 +38,8 @@ export async function startBalancer(gateways, isUpload) {
       call.destroy()
     }
   }
-  const server = createServer((asked, answer) => pass(asked, answer).catch(() => answer.destroy()))
+  const serve = (asked, answer) => pass(asked, answer).catch(() => answer.destroy())
+  const server = tls === undefined ? createServer(serve) : createSecureServer(tls, serve)
   await once(server.listen(0, '127.0.0.1').unref(), 'listening')
-  return { address: `http://localhost:${server.address().port}`, events }
+  return { address: `${tls === undefined ? 'http' : 'https'}://localhost:${server.address().port}`, events }
 }

@@ -7,8 +7,8 @@ import { User } from './user.mjs'
  * Starts a private registry. `setUp(user, tool, url)` runs `ggen-market setup` as its admin, in the project of a user.
  * @param userEnv as for {@link User}
  */
-export async function startRegistry(count, userEnv = undefined) {
-  const front = await startCluster(count)
+export async function startRegistry(count, userEnv = undefined, settings = {}) {
+  const front = await startCluster(count, settings)
   await front.market('access', 'mode', 'private')
   const token = (await front.market('token', 'create', 'test', '--role', 'publisher')).trim()
   const { status } = await fetch(`${front.gateways[0]}/pypi/simple/six/`)

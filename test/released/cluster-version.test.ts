@@ -245,7 +245,7 @@ test.each(CLIENT_RELEASES)(
   },
 )
 
-test('plain files, Maven, prefixes of crates, links and default retention are refused as release 4d5fe09 refuses them, and accepted at version 5', async () => {
+test('plain files, Maven, Go, NuGet, prefixes of crates, links and default retention are refused as release 4d5fe09 refuses them, and accepted at version 5', async () => {
   const untilMs = 4_000_000_000_000
   const scope = { name: 'file:tools/*' }
   const rule = { action: 'setUpstreamRule', rule: 'bad', packages: '*', demand: { kind: 'block' } }
@@ -262,7 +262,12 @@ test('plain files, Maven, prefixes of crates, links and default retention are re
       packages: ['file:node/*'],
     },
     { ...rule, protocol: 'file' },
-    { ...rule, protocol: 'maven' },
+    ...['maven', 'go', 'nuget'].map((protocol) => ({ ...rule, protocol })),
+    ...['go:example.com/*', 'nuget:acme.*'].flatMap((prefix) => [
+      { action: 'reserveNames', packages: prefix },
+      { action: 'setQuota', namespace: prefix, quota: { versionsMax: 9 } },
+      { ...changes.grant('anna', 'owner'), scope: { name: prefix.replace('*', 'web') } },
+    ]),
     { action: 'reserveNames', packages: 'maven:com.acme.*' },
     { action: 'setQuota', namespace: 'maven:com.acme.*', quota: { versionsMax: 9 } },
     { ...changes.grant('anna', 'owner'), scope: { name: 'maven:com.acme:web' } },

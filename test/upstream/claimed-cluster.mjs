@@ -9,8 +9,8 @@ const START_MS = 30_000
 const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url))
 
 /** Starts nodes with an admin, whose commands `market` runs. */
-export async function startCluster(count = 3) {
-  const cluster = await ProcessCluster.make(count, { gateways: true })
+export async function startCluster(count = 3, settings = {}) {
+  const cluster = await ProcessCluster.make(count, { gateways: true, settings })
   await cluster.start()
   const env = { ...process.env, GGEN_MARKET_HOME: join(cluster.folder, 'home') }
   env.GGEN_MARKET_ENDPOINTS = cluster.endpoints.join(',')

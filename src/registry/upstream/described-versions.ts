@@ -69,11 +69,9 @@ export function byRelease(of: KnownVersions['of'], described: readonly UpstreamV
     if (release !== each.version && groups.get(release)?.push(each) === undefined) groups.set(release, [each])
   }
   const versions = [...groups].map(([version, all]): UpstreamVersion => {
-    const files = all.filter(
-      ({ version: file }) =>
-        containerOf({ ...of, version: file }) === undefined && !isExemptFromRules?.(file),
-    )
-    const shown = files.find(({ hold }) => hold === undefined) ?? files[0] ?? (all[0] as UpstreamVersion)
+    const files = all.filter((each) => containerOf({ ...of, version: each.version }) === undefined)
+    const ruled = files.filter((each) => !isExemptFromRules?.(each.version))
+    const shown = ruled.find(({ hold }) => hold === undefined) ?? ruled[0] ?? (all[0] as UpstreamVersion)
     const sizeBytes = files.reduce((sum, each) => sum + (each.sizeBytes ?? 0), 0) || undefined
     return { ...shown, version, sizeBytes, sha256: undefined }
   })

@@ -1,5 +1,5 @@
 import { isLicenseName, licenseInTexts } from '../../../archive/license-text.js'
-import { fitReadme, preferredReadme } from '../../../archive/readme.js'
+import { preferredReadme, readmeFields } from '../../../archive/readme.js'
 import type { InspectedFile, StoredFile } from '../../../archive/stored-file.js'
 import { ZipArchive, ZipDamage, type ZipEntry } from '../../../archive/zip-file.js'
 import { MarketplaceError, unlessRefused } from '../../../model/error.js'
@@ -34,7 +34,7 @@ export async function inspectModule(name: string, file: StoredFile, id: PackageI
   checkModuleId(path, id.version)
   if (name !== fileName(id.version, 'zip'))
     throw mismatch(`the file of ${id.version} is named ${quoted(name)}`)
-  const { prefix, goMod, license, readme } = await readModuleZip(file)
+  const { prefix, goMod, license, readme: text } = await readModuleZip(file)
   if (prefix !== `${path}@${id.version}/`)
     throw mismatch(`the zip of ${path}@${id.version} has its files in ${quoted(prefix)}`)
   const manifest = goMod && readGoMod(Buffer.from(goMod).toString())
@@ -44,7 +44,9 @@ export async function inspectModule(name: string, file: StoredFile, id: PackageI
     )
   if (manifest !== undefined && isIncompatible(id.version))
     throw mismatch(`${id.version} is for code without a ${GO_MOD}, and ${path} has one`)
+  const { readme, signed } = readmeFields(text)
   const metadata = {
+    ...signed,
     id,
     kind: 'library',
     language: 'go',
@@ -110,7 +112,7 @@ export function readModuleZip(file: StoredFile): Promise<ModuleZip> {
       prefix,
       goMod: goMod && (await unpacked(zip, goMod)),
       license: licenseInTexts(licenses),
-      readme: readme?.length ? fitReadme(readme).bytes : undefined,
+      readme,
     }
   })
 }

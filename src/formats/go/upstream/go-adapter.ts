@@ -77,7 +77,7 @@ export const GO_ADAPTER: UpstreamAdapter = {
   // The time in `.info` is that of the commit, which its author chooses.
   datingFileOf(file) {
     const { version = '', kind } = splitFile(file) ?? {}
-    return kind === 'zip' || kind === 'mod' ? fileName(version, 'mod') : undefined
+    return kind === 'zip' || kind === 'mod' || kind === 'info' ? fileName(version, 'mod') : undefined
   },
   listsYanked: false,
   async sourceOf({ find, upstream }) {

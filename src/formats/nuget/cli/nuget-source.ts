@@ -1,0 +1,84 @@
+import { entryOf, textOf } from '../../../archive/plain-value.js'
+import { completeNames, readListing } from '../../../cli/moving/listing.js'
+import type { Source, SourceNames, SourcePackage, SourceVersion } from '../../../cli/moving/source.js'
+import { SourceServer, SourceTrouble } from '../../../cli/moving/source-server.js'
+import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
+import { strongestHash } from '../../../upstream/integrity.js'
+import { NUGET, NUPKG } from '../model/nuget-format.js'
+import { fetchJson, resourcesOf, tablesOf } from '../upstream/feed.js'
+import { type RemoteEntry, readRegistration } from '../upstream/registration.js'
+
+const PAGE_ENTRIES = 100
+
+export function openNugetSource(base: string, token: string | undefined): Source {
+  return new NugetSource(new SourceServer('nuget', base, { token }))
+}
+
+/** A feed of protocol 3, by the address of its service index. */
+class NugetSource implements Source {
+  readonly manager = 'nuget'
+
+  constructor(readonly server: SourceServer) {}
+
+  refOf(name: string): PackageRef {
+    return parsePackageRef(NUGET.qualifiedName(name.replace(/^nuget:/, '')))
+  }
+
+  /** A search leaves out packages whose versions are all unlisted. */
+  async list(): Promise<SourceNames> {
+    const { server } = this
+    const { search } = await server.ask(resourcesOf)
+    const listing = await readListing(PAGE_ENTRIES, async (_, from) => {
+      const url = `${search}?q=&skip=${from}&take=${PAGE_ENTRIES}&prerelease=true&semVerLevel=2.0.0`
+      const page = search === undefined ? undefined : await server.ask((requests) => fetchJson(requests, url))
+      const names = tablesOf(page, 'data').flatMap((each) => textOf(each, 'id')?.toLowerCase() ?? [])
+      return { names, total: entryOf(page, 'totalHits') }
+    })
+    return { names: completeNames(server.base, listing), areOwn: false }
+  }
+
+  async read(name: string): Promise<SourcePackage> {
+    const ref = this.refOf(name)
+    const entries = await this.server.ask((requests) => readRegistration(NUGET.nativeName(ref), requests))
+    if (!entries?.length)
+      throw new SourceTrouble({
+        reason: 'PACKAGE_NOT_FOUND',
+        message: `${this.server.base} has no version of ${name}`,
+        help: 'check the address of the feed and the id',
+      })
+    return {
+      name,
+      ref,
+      manager: 'nuget',
+      versions: entries.map(versionOf),
+      tags: new Map(),
+      maintainers: [],
+      refused: [],
+    }
+  }
+}
+
+function versionOf({
+  id,
+  version,
+  url,
+  integrity,
+  listed,
+  deprecated,
+  publishedAtMs,
+}: RemoteEntry): SourceVersion {
+  const named = strongestHash(integrity)
+  const hash = named && {
+    algorithm: named.algorithm,
+    digest: Buffer.from(named.value, 'base64').toString('hex'),
+  }
+  return {
+    version,
+    files: [{ name: `${id}.${version}${NUPKG}`, archiveUrl: url, hash }],
+    publishedAtMs,
+    deprecated,
+    yanked: !listed,
+    archiveUrl: '',
+    hash: undefined,
+  }
+}

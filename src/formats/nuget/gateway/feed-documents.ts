@@ -1,0 +1,102 @@
+// The documents of protocol 3: https://learn.microsoft.com/nuget/api/overview. `base` is the address of the feed, up to `/v3`.
+import { type Document, makeDocument } from '../../../gateway/document.js'
+import type { CatalogEntry } from '../model/catalog-entry.js'
+import { contentPath } from '../model/nuget-format.js'
+
+export const JSON_TYPE = 'application/json; charset=utf-8'
+
+/** As at nuget.org. A client skips the pages outside the range that it wants. */
+const PAGE_VERSIONS = 64
+/** Older clients tell an unlisted version by this time. */
+const UNLISTED_TIME = '1900-01-01T00:00:00Z'
+
+/** An entry, with the hash of a hosted version. A cache behind this registry checks its download by that. */
+export interface ListedEntry extends CatalogEntry {
+  readonly sha256?: string | undefined
+}
+
+/** The resources of the feed, by their paths, with the names that clients of each age look for. */
+const RESOURCES: Readonly<Record<string, readonly string[]>> = {
+  'content/': ['PackageBaseAddress/3.0.0'],
+  'registration/': ['', '/3.0.0-beta', '/3.0.0-rc', '/3.4.0', '/3.6.0'].map(
+    (each) => `RegistrationsBaseUrl${each}`,
+  ),
+  search: ['', '/3.0.0-beta', '/3.0.0-rc'].map((each) => `SearchQueryService${each}`),
+  package: ['PackagePublish/2.0.0'],
+  'vulnerabilities/index.json': ['VulnerabilityInfo/6.7.0'],
+}
+
+export function serviceIndex(base: string): object {
+  const resources = Object.entries(RESOURCES).flatMap(([path, types]) =>
+    types.map((type) => ({ '@id': `${base}/${path}`, '@type': type })),
+  )
+  return { version: '3.0.0', resources }
+}
+
+/** @param versions the lowest first */
+export function versionsDocument(versions: readonly string[]): Promise<Document> {
+  return makeDocument(JSON_TYPE, JSON.stringify({ versions: versions.map((each) => each.toLowerCase()) }))
+}
+
+export function registrationUrl(base: string, id: string, version = 'index'): string {
+  return `${base}/${`registration/${id}/${version}.json`.toLowerCase()}`
+}
+
+/** All its pages are inside it. @param entries the lowest first */
+export function registrationDocument(
+  base: string,
+  id: string,
+  entries: readonly ListedEntry[],
+): Promise<Document> {
+  const url = registrationUrl(base, id)
+  const pages = []
+  for (let from = 0; from < entries.length; from += PAGE_VERSIONS) {
+    const some = entries.slice(from, from + PAGE_VERSIONS)
+    const [lower, upper] = [some[0]?.version, some.at(-1)?.version]
+    const items = some.map((entry) => leafOf(base, entry))
+    pages.push({
+      '@id': `${url}#page/${lower}/${upper}`,
+      count: items.length,
+      lower,
+      upper,
+      parent: url,
+      items,
+    })
+  }
+  return makeDocument(JSON_TYPE, JSON.stringify({ '@id': url, count: pages.length, items: pages }))
+}
+
+export type Leaf = ReturnType<typeof leafOf>
+
+function leafOf(base: string, entry: ListedEntry) {
+  const { id, version, listed, publishedAtMs, deprecated, sha256 } = entry
+  const url = registrationUrl(base, id, version)
+  const packageContent = `${base}/content/${contentPath(id, version)}`
+  const time = publishedAtMs === undefined ? undefined : new Date(publishedAtMs).toISOString()
+  const catalogEntry = {
+    '@id': url,
+    id,
+    version,
+    listed,
+    published: listed ? time : UNLISTED_TIME,
+    description: entry.description,
+    authors: entry.authors,
+    licenseExpression: entry.license,
+    projectUrl: entry.homepage,
+    tags: entry.tags,
+    dependencyGroups: entry.dependencyGroups,
+    packageContent,
+    ...(deprecated !== undefined && { deprecation: { reasons: ['Other'], message: deprecated } }),
+    ...(sha256 !== undefined && {
+      packageHashAlgorithm: 'SHA256',
+      packageHash: Buffer.from(sha256, 'hex').toString('base64'),
+    }),
+  }
+  return {
+    '@id': url,
+    commitTimeStamp: time,
+    catalogEntry,
+    packageContent,
+    registration: registrationUrl(base, id),
+  }
+}

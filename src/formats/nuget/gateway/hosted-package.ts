@@ -1,0 +1,71 @@
+import type { Found } from '../../../gateway/cache/package-cache.js'
+import type { GatewayCaller } from '../../../gateway/callers.js'
+import type { Document } from '../../../gateway/document.js'
+import {
+  findOnlyFile,
+  type ManifestCache,
+  type OnlyFile,
+  onlyFilesOf,
+} from '../../../gateway/files/only-file.js'
+import type { GatewayParts } from '../../../gateway/gateway.js'
+import type { PackageRef } from '../../../model/package-id.js'
+import type { Version } from '../../../model/version.js'
+import { Semaphore } from '../../../runtime/semaphore.js'
+import { nuspecIn } from '../archive/nupkg.js'
+import { readNuspec } from '../archive/nuspec.js'
+import { NUGET } from '../model/nuget-format.js'
+import { type ListedEntry, registrationDocument, versionsDocument } from './feed-documents.js'
+import type { FeedPackage } from './feed-package.js'
+
+/** Packages whose manifests are read at the same time. */
+const READS_MAX = 8
+
+/** Returns the id as the first version that came spells it. */
+export function spelledId(ref: PackageRef, files: readonly OnlyFile[]): string {
+  const id = NUGET.nativeName(ref)
+  const [first] = files.toSorted((one, other) => one.publishedAtMs - other.publishedAtMs)
+  return first?.name.slice(0, id.length) ?? id
+}
+
+/** A package of this registry. All methods throw `PackageAbsent` if it has none of this id. */
+export class HostedPackage implements FeedPackage {
+  constructor(
+    private readonly parts: Pick<GatewayParts, 'packages' | 'changes'>,
+    private readonly nuspecs: ManifestCache,
+    private readonly ref: PackageRef,
+    private readonly caller: GatewayCaller,
+  ) {}
+
+  versions(): Promise<Found<Document>> {
+    return this.parts.packages.findDocument('nuget versions', this.ref, this.caller, (found) =>
+      versionsDocument(onlyFilesOf(found).map(({ version }) => version)),
+    )
+  }
+
+  /** Only the manifests say which dependency is for which framework. */
+  registration(base: string): Promise<Found<Document>> {
+    return this.parts.packages.findDocument(
+      `nuget registration ${base}`,
+      this.ref,
+      this.caller,
+      async (found) => {
+        const files = onlyFilesOf(found)
+        const id = spelledId(this.ref, files)
+        const reads = new Semaphore(READS_MAX)
+        const entries = await Promise.all(files.map((file) => reads.run(() => this.#entryOf(id, file))))
+        return registrationDocument(base, id, entries)
+      },
+    )
+  }
+
+  /** @throws PACKAGE_NOT_FOUND, PURGED, VERSION_DISTRUSTED */
+  file(version: Version): Promise<OnlyFile> {
+    return findOnlyFile(this.parts, this.caller, this.ref, version)
+  }
+
+  async #entryOf(id: string, file: OnlyFile): Promise<ListedEntry> {
+    const { version, yanked, deprecated, publishedAtMs, sha256 } = file
+    const nuspec = readNuspec(await this.nuspecs.find(this.caller, { ...file, stale: true }, nuspecIn))
+    return { ...nuspec, id, version, listed: !yanked, deprecated, publishedAtMs, sha256 }
+  }
+}

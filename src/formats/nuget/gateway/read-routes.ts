@@ -1,0 +1,105 @@
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { findOnEitherSide } from '../../../gateway/cache/upstream-cache.js'
+import { makeDocument, sendDocument, textOf } from '../../../gateway/document.js'
+import type { ManifestCache } from '../../../gateway/files/only-file.js'
+import type { GatewayParts } from '../../../gateway/gateway.js'
+import { notFound } from '../../../gateway/gateway-error.js'
+import { sendArchive } from '../../../gateway/package-file.js'
+import { isPendingArchive } from '../../../gateway/pending-archive.js'
+import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
+import { quoted } from '../../../model/quoted.js'
+import type { Version } from '../../../model/version.js'
+import { nuspecIn } from '../archive/nupkg.js'
+import { isPackageId, NUGET, NUPKG } from '../model/nuget-format.js'
+import { normalVersion } from '../model/nuget-versions.js'
+import { CachedPackage } from './cached-package.js'
+import { JSON_TYPE, type Leaf, serviceIndex } from './feed-documents.js'
+import type { FeedPackage } from './feed-package.js'
+import { HostedPackage } from './hosted-package.js'
+import { type SearchQuery, searchFeed } from './search.js'
+import { vulnerabilityIndex, vulnerabilityPage } from './vulnerabilities.js'
+
+interface Path {
+  readonly Params: { readonly id: string; readonly version: string; readonly file: string }
+}
+
+/** @throws PACKAGE_NOT_FOUND if no package can have the id */
+export function packageIn(id: string): PackageRef {
+  if (isPackageId(id)) return parsePackageRef(NUGET.qualifiedName(id))
+  throw notFound(`${quoted(id)} is not the id of a NuGet package`, 'check the id')
+}
+
+/** Clients send a version as it was typed, or in normal form. @throws PACKAGE_NOT_FOUND */
+export function versionIn(text: string): Version {
+  const version = normalVersion(text)
+  if (version === undefined) throw notFound(`${quoted(text)} is not a NuGet version`, 'check the version')
+  return version
+}
+
+/** Everything that a restore, a search and an audit read. */
+export function readRoutes(app: FastifyInstance, parts: GatewayParts, nuspecs: ManifestCache): void {
+  const baseOf = (request: FastifyRequest) => parts.url(app.prefix, request)
+  const find = <T>(request: FastifyRequest<Path>, ask: (found: FeedPackage) => Promise<T>) => {
+    const [caller, ref] = [parts.callerOf(request), packageIn(request.params.id)]
+    return findOnEitherSide(parts, caller, ref, {
+      own: () => ask(new HostedPackage(parts, nuspecs, ref, caller)),
+      upstream: () => ask(new CachedPackage(parts, NUGET.nativeName(ref), caller)),
+    })
+  }
+
+  app.get('/index.json', async (request, reply) =>
+    reply.header('cache-control', 'no-cache').send(serviceIndex(baseOf(request))),
+  )
+
+  app.get<Path>('/content/:id/index.json', async (request, reply) =>
+    sendDocument(request, reply, await find(request, (each) => each.versions())),
+  )
+
+  app.get<Path>('/content/:id/:version/:file', async (request, reply) => {
+    const { id, version: typed, file } = request.params
+    const version = versionIn(typed)
+    const isManifest = file.toLowerCase() === `${id}.nuspec`.toLowerCase()
+    if (!isManifest && file.toLowerCase() !== `${id}.${typed}${NUPKG}`.toLowerCase())
+      throw notFound(`${id} has no file ${quoted(file)}`, `ask for ${id}.${typed}${NUPKG} or ${id}.nuspec`)
+    const caller = parts.callerOf(request)
+    const found = await find(request, (each) => each.file(version))
+    if (!isManifest) return sendArchive(parts, caller, found, reply)
+    const nuspec = await nuspecs.find(caller, isPendingArchive(found) ? await found.whole() : found, nuspecIn)
+    // An upload must not run in the origin of the web UI.
+    return reply
+      .type('application/xml')
+      .header('content-security-policy', 'sandbox')
+      .header('content-disposition', 'attachment')
+      .send(nuspec)
+  })
+
+  app.get<Path>('/registration/:id/:file', async (request, reply) => {
+    const { id, file } = request.params
+    const registration = await find(request, (each) => each.registration(baseOf(request)))
+    if (file === 'index.json') return sendDocument(request, reply, registration)
+    const version = versionIn(file.replace(/\.json$/, '')).toLowerCase()
+    const pages: { readonly items: readonly Leaf[] }[] = JSON.parse(await textOf(registration.item)).items
+    const leaf = pages
+      .flatMap(({ items }) => items)
+      .find(({ catalogEntry }) => catalogEntry.version.toLowerCase() === version)
+    if (leaf === undefined) throw notFound(`${id} has no version ${version}`, 'check the version')
+    const { catalogEntry, ...addresses } = leaf
+    return { ...addresses, listed: catalogEntry.listed, published: catalogEntry.published }
+  })
+
+  app.get<{ Querystring: SearchQuery }>('/search', (request) =>
+    searchFeed(parts, parts.callerOf(request), baseOf(request), request.query),
+  )
+
+  app.get('/vulnerabilities/index.json', (request) =>
+    vulnerabilityIndex(parts.callerOf(request), baseOf(request)),
+  )
+
+  app.get('/vulnerabilities/all.json', async (request, reply) => {
+    const item = await makeDocument(
+      JSON_TYPE,
+      JSON.stringify(await vulnerabilityPage(parts.callerOf(request))),
+    )
+    return sendDocument(request, reply, { item, stale: false })
+  })
+}

@@ -1,0 +1,296 @@
+// Go modules in a private registry, over HTTP. The real client is in test/go, and what all formats share is in format-suite.ts.
+import { once } from 'node:events'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { UPSTREAM_LIMITS } from '../../src/upstream/upstream-client.js'
+import { DOCUMENT_LIMITS } from '../../src/upstream/upstream-documents.js'
+import { AdminSite } from './admin-site.js'
+import { zipOf } from './wheel-fixture.js'
+import { moduleZipOf } from './zip-fixtures.js'
+
+let site: AdminSite
+let token = ''
+
+beforeAll(async () => {
+  vi.spyOn(DOCUMENT_LIMITS, 'freshMs', 'get').mockReturnValue(0 as never)
+  vi.spyOn(UPSTREAM_LIMITS, 'backoffFirstMs', 'get').mockReturnValue(2 as never)
+  site = await AdminSite.start()
+  token = (await site.command('token create uploads --role publisher')).token
+})
+
+afterAll(async () => {
+  await site?.[Symbol.asyncDispose]()
+  vi.restoreAllMocks()
+})
+
+const get = (path: string) => site.said(`/go/${path}`)
+const put = (path: string, version: string, zip = moduleZipOf(path, version)) =>
+  site.said(`/go/${path}/@v/${version}.zip`, {
+    method: 'PUT',
+    body: zip as BodyInit,
+    headers: { authorization: `Bearer ${token}` },
+  })
+
+describe('hosted', () => {
+  test('the list has neither commits nor yanked versions, which can still be downloaded', async () => {
+    const path = 'own.example/listed'
+    const commit = 'v1.3.1-0.20260101120000-abcdef123456'
+    for (const version of ['v1.10.0', 'v1.2.0', 'v1.11.0-rc.1', commit, 'v1.12.0'])
+      expect(await put(path, version)).toBe('201 ')
+    await site.command(`yank go:${path}@1.12.0`)
+    expect(await get(`${path}/@v/list`)).toBe('200 v1.2.0\nv1.10.0\nv1.11.0-rc.1\n')
+    expect(await get(`${path}/@latest`)).toMatch(/^200 {"Version":"v1.10.0","Time":"20\d\d-.*Z"}$/)
+    for (const version of [commit, 'v1.12.0'])
+      expect(await get(`${path}/@v/${version}.mod`)).toBe(`200 module ${path}\n`)
+    expect(await get(`${path}/@v/main.info`)).toMatch(/^404 .*knows no branches/)
+    expect(await put(path, 'v1.2.0')).toBe('200 ')
+  })
+
+  test('code without a go.mod gets the one that Go assumes, and can be incompatible', async () => {
+    const [path, version] = ['own.example/old', 'v2.0.0+incompatible']
+    expect(await put(path, version, moduleZipOf(path, version, { 'go.mod': undefined }))).toBe('201 ')
+    expect(await get(`${path}/@v/${version}.mod`)).toBe(`200 module ${path}\n`)
+    expect(await get(`${path}/@v/v2.0.0.info`)).toContain(`"${version}"`)
+    expect(await get(`${path}/@v/v2.0.0.zip`)).toMatch(/^404/)
+  })
+
+  const bad = 'own.example/bad'
+  const withFiles = (files: Record<string, string>) => moduleZipOf(bad, 'v1.0.0', files)
+  test.each([
+    ['v2.0.0', moduleZipOf(bad, 'v2.0.0'), 'ends with /v2'],
+    ['v2.0.0+incompatible', moduleZipOf(bad, 'v2.0.0+incompatible'), 'without a go.mod'],
+    ['v1.0', withFiles({}), 'not the path of the zip'],
+    ['v1.0.1', withFiles({}), 'has its files in'],
+    ['v1.0.0', withFiles({ 'go.mod': 'module own.example/other' }), 'names the module "own.example/other"'],
+    ['v1.0.0', withFiles({ 'a/x.go': '', 'A/y.go': '' }), 'differs only in case'],
+    ['v1.0.0', withFiles({ '../x.go': '' }), 'a name that Go does not allow'],
+    ['v1.0.0', withFiles({ 'aux.go': '' }), 'Windows'],
+    ['v1.0.0', withFiles({ 'sub/go.mod': '' }), 'in the top folder'],
+    ['v1.0.0', withFiles({}).subarray(0, -30), 'a part of it is missing'],
+    ['v1.0.0', zipOf([['go.mod', '']]), 'not in a folder PATH@VERSION'],
+  ])('a bad upload of %s is refused (%#), and nothing is stored', async (version, zip, why) => {
+    const said = await put(bad, version, zip)
+    expect([said.slice(0, 3), said]).toEqual(['400', expect.stringContaining(why)])
+    expect(await get(`${bad}/@v/list`)).toMatch(/^404/)
+  })
+
+  test('--version belongs to `publish`, and is a mistake for other packages and commands', async () => {
+    mkdirSync(join(site.work, 'module'))
+    writeFileSync(join(site.work, 'module/go.mod'), 'module "own.example/Folder"\n')
+    expect((await site.run('publish module')).out).toContain('needs a version')
+    await site.command('publish module --version v0.1.0')
+    expect(await get('own.example/!folder/@v/list')).toBe('200 v0.1.0\n')
+    for (const line of ['publish --version v1.0.0', 'info x --version'])
+      expect((await site.run(line)).code, line).toBe(2)
+  })
+})
+
+describe('cached', () => {
+  const files = new Map<string, string | Buffer>()
+  const asked: string[] = []
+  let isDown = false
+  let modified: string | undefined
+  const server = createServer((request, response) => {
+    const path = decodeURIComponent(request.url ?? '').slice(1)
+    asked.push(path)
+    const body = files.get(path)
+    if (isDown) response.destroy()
+    else
+      response
+        .writeHead(body === undefined ? 404 : 200, modified ? { 'last-modified': modified } : {})
+        .end(body)
+  })
+
+  function offer(path: string, ...versions: string[]): void {
+    files.set(`${path}/@v/list`, versions.join('\n'))
+    for (const version of versions) {
+      files.set(
+        `${path}/@v/${version}.info`,
+        JSON.stringify({ Version: version, Time: '2001-01-01T00:00:00Z' }),
+      )
+      files.set(`${path}/@v/${version}.mod`, `module ${path}\n`)
+      files.set(`${path}/@v/${version}.zip`, moduleZipOf(path, version))
+    }
+  }
+
+  const store = (path: string, file: string) => site.client.upstreams.store('go', path, file)
+  const status = async (path: string) => Number((await get(path)).slice(0, 3))
+
+  async function withRule(options: string): Promise<void> {
+    await site.command(`upstream rule trial --format go ${options}`)
+    onTestFinished(() => site.command('upstream rule trial --remove'))
+  }
+
+  beforeAll(async () => {
+    await put('early.example/team/web', 'v1.0.0')
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    await site.command(
+      `upstream add public http://127.0.0.1:${(server.address() as AddressInfo).port} --format go --private-network`,
+    )
+  })
+
+  afterEach(() => {
+    asked.length = 0
+    isDown = false
+    modified = undefined
+  })
+
+  afterAll(() => server.close().closeAllConnections())
+
+  test('no probe and no lookup reveals an own, reserved or restricted name', async () => {
+    await site.command('upstream reserve go:reserved.example/team/*')
+    await site.command('access restrict go:restricted.example/team/web/*')
+    asked.length = 0
+    for (const host of ['early', 'reserved', 'restricted'].map((word) => `${word}.example`)) {
+      for (const path of [host, `${host}/team`, `${host}/team/web/internal`, `${host}/team/web/v2`])
+        for (const end of ['@v/list', '@latest', '@v/v1.0.0.info', '@v/main.info'])
+          expect(await status(`${path}/${end}`), `${path}/${end}`).toBe(404)
+      for (const path of [`${host}/team/web`, `${host}/team/web/v2`])
+        expect(await get(`sumdb/sum.golang.org/lookup/${path}@v1.0.0`)).toMatch(/^404 .*GONOSUMDB/)
+    }
+    expect(asked).toEqual([])
+  })
+
+  test('a public module above a reserved one is listed once a version of it was downloaded', async () => {
+    offer('forked.example/sdk', 'v1.0.0')
+    await site.command('upstream reserve go:forked.example/sdk/storage')
+    expect(await get('forked.example/sdk/@v/list')).toMatch(/^404 .*names below it belong to this registry/)
+    expect([
+      await status('forked.example/sdk/@v/v1.0.0.mod'),
+      await status('forked.example/sdk/@v/v1.0.0.info'),
+    ]).toEqual([200, 200])
+    await store('forked.example/sdk', 'v1.0.0.mod')
+    expect(await get('forked.example/sdk/@v/list')).toBe('200 v1.0.0\n')
+  })
+
+  test('an empty list, a branch and a commit are passed on, and the branch moves', async () => {
+    const [path, commit] = ['public.example/untagged', 'v0.0.0-20260101120000-abcdef123456']
+    offer(path, commit)
+    files.set(`${path}/@v/list`, '')
+    expect(await get(`${path}/@v/list`)).toBe('200 ')
+    for (const Version of ['v0.0.0-20250101120000-123456abcdef', commit])
+      for (const query of ['@latest', '@v/main.info']) {
+        files.set(`${path}/${query}`, JSON.stringify({ Version }))
+        expect(await get(`${path}/${query}`)).toContain(Version)
+      }
+    expect(await status(`${path}/@v/${commit}.zip`)).toBe(200)
+  })
+
+  test('in an outage, a folder of a cached module is missing, and another module fails', async () => {
+    const path = 'public.example/outage'
+    offer(path, 'v1.0.0', 'v1.1.0')
+    for (const file of ['v1.0.0.mod', 'v1.0.0.zip']) await store(path, file)
+    isDown = true
+    expect(await get(`${path}/@v/list`)).toBe('200 v1.0.0\n')
+    expect(await get(`${path}/@v/v1.0.0.info`)).toBe('200 {"Version":"v1.0.0"}')
+    const paths = [
+      `${path}/folder/@v/list`,
+      `${path}/folder/@v/v1.0.0.info`,
+      `${path}/@v/v1.1.0.info`,
+      'public.example/other/@v/list',
+    ]
+    expect(await Promise.all(paths.map(status))).toEqual([404, 404, 503, 503])
+  })
+
+  test('a page for signing in is never cached as a file', async () => {
+    const path = 'public.example/portal'
+    for (const file of ['list', 'v1.0.0.mod', 'v1.0.0.info']) {
+      files.set(`${path}/@v/${file}`, '<html>Sign in</html>')
+      expect(await get(`${path}/@v/${file}`)).toMatch(/^503 .*a web page/)
+    }
+    offer(path, 'v1.0.0')
+    expect(await status(`${path}/@v/v1.0.0.mod`)).toBe(200)
+  })
+
+  test('a minimum age ignores the time of the commit, counts from the first sight, and guards only the zip', async () => {
+    const path = 'public.example/young'
+    offer(path, 'v1.0.0', 'v1.1.0')
+    await withRule('--min-age 7d')
+    expect(await get(`${path}/@v/v1.0.0.zip`)).toMatch(/^403 .*at least 7 days old/)
+    expect(await get(`${path}/@v/list`)).toBe('200 ')
+    const cached = async () =>
+      (await site.client.upstreams.describe('go', path, { mayAsk: false })).versions.filter(
+        ({ sizeBytes }) => sizeBytes,
+      )
+    await expect.poll(cached, { timeout: 20_000 }).toHaveLength(2)
+    expect([await status(`${path}/@v/v1.0.0.mod`), await status(`${path}/@v/v1.0.0.info`)]).toEqual([
+      200, 200,
+    ])
+
+    offer(path, 'v1.0.0', 'v1.1.0', 'v1.2.0')
+    const later = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 8 * 86_400_000)
+    try {
+      const found = await site.client.upstreams.find('go', path)
+      expect(found?.hidden.map(({ version }) => version)).toEqual(['v1.2.0.zip'])
+      await site.client.upstreams.fetch('go', path, 'v1.0.0.zip')
+    } finally {
+      later.mockRestore()
+    }
+  })
+
+  test("an upstream's own time counts for the age", async () => {
+    offer('public.example/dated', 'v1.0.0')
+    modified = new Date(Date.now() - 8 * 86_400_000).toUTCString()
+    await withRule('--min-age 7d')
+    expect([
+      await get('public.example/dated/@v/list'),
+      await status('public.example/dated/@v/v1.0.0.zip'),
+    ]).toEqual(['200 v1.0.0\n', 200])
+  })
+
+  test('a rule for licenses reads the file in the zip', async () => {
+    const path = 'public.example/licensed'
+    offer(path, 'v1.0.0', 'v1.1.0')
+    files.set(`${path}/@v/v1.1.0.zip`, moduleZipOf(path, 'v1.1.0', { LICENSE: 'All rights reserved' }))
+    await withRule('--licenses MIT')
+    expect(
+      await Promise.all(
+        ['v1.0.0.zip', 'v1.1.0.zip', 'v1.1.0.mod'].map((file) => status(`${path}/@v/${file}`)),
+      ),
+    ).toEqual([200, 403, 200])
+  })
+
+  test('the checksum database is cached whatever rules say, and a wider tile stands in for a narrower one', async () => {
+    const [database, record] = ['sumdb/sum.golang.org', '7\npublic.example/Summed v1.0.0 h1:x=\n']
+    const tile = 'a'.repeat(32) + 'b'.repeat(32) + 'c'.repeat(32)
+    files
+      .set(`${database}/lookup/public.example/!summed@v1.0.0`, record)
+      .set(`${database}/tile/8/0/x001/234.p/3`, tile)
+    files.set(`${database}/tile/8/0/005`, 'cut short')
+    await withRule('--block')
+    await store('public.example/Summed', 'v1.0.0.sum')
+    await store('sum.golang.org', 'v0.0.0-tile.0.1234.3.tile')
+    expect(await status(`${database}/tile/8/0/005`)).toBe(503)
+    isDown = true
+    const paths = [
+      'supported',
+      'lookup/public.example/!summed@v1.0.0',
+      'tile/8/0/x001/234.p/3',
+      'tile/8/0/x001/234.p/2',
+    ]
+    expect(await Promise.all(paths.map((path) => get(`${database}/${path}`)))).toEqual(
+      ['', record, tile, tile.slice(0, 64)].map((text) => `200 ${text}`),
+    )
+    expect(await status(`${database}/tile/8/0/x001/234.p/4`)).toBe(503)
+  })
+
+  test('prefetch caches the go.mod of every line of go.sum, and the zip only where a build needs it', async () => {
+    const path = 'public.example/locked'
+    offer(path, 'v1.0.0', 'v1.1.0')
+    writeFileSync(
+      join(site.work, 'go.sum'),
+      ['v1.0.0/go.mod', 'v1.1.0', 'v1.1.0/go.mod'].map((each) => `${path} ${each} h1:x=\n`).join(''),
+    )
+    expect(await site.command('upstream prefetch go.sum')).toMatchObject({ cached: 2, files: 3, refused: [] })
+    isDown = true
+    expect(
+      await Promise.all(
+        ['v1.0.0.mod', 'v1.1.0.mod', 'v1.1.0.zip'].map((file) => status(`${path}/@v/${file}`)),
+      ),
+    ).toEqual([200, 200, 200])
+    expect(JSON.stringify(await site.command(`upstream show go:${path}`))).toContain('"v1.1.0"')
+  })
+})
