@@ -335,8 +335,9 @@ export function describeFormats(open: () => Promise<Registry>): void {
 
   describe.each(FIXTURES)('$id', (format) => {
     const jobs = jobsOf(format)
+    // No team is a part of another one, as `go…` would be of `cargo…`.
     for (const job of JOBS.filter((each) => format.lacks[each] === undefined))
-      test(job, () => jobs[job](`${format.id}${job.replace(/\W/g, '').toLowerCase()}`), 60_000)
+      test(job, () => jobs[job](`x${format.id}${job.replace(/\W/g, '').toLowerCase()}`), 60_000)
   })
 
   test('the page of a namespace has every format, its rules and its usage, unless it is restricted', async () => {

@@ -219,16 +219,19 @@ describe('cached', () => {
     expect([await status(`${path}/@v/v1.0.0.mod`), await status(`${path}/@v/v1.0.0.info`)]).toEqual([
       200, 200,
     ])
+  })
 
-    offer(path, 'v1.0.0', 'v1.1.0', 'v1.2.0')
-    const later = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 8 * 86_400_000)
-    try {
-      const found = await site.client.upstreams.find('go', path)
-      expect(found?.hidden.map(({ version }) => version)).toEqual(['v1.2.0.zip'])
-      await site.client.upstreams.fetch('go', path, 'v1.0.0.zip')
-    } finally {
-      later.mockRestore()
-    }
+  test('a version is as old as its cached go.mod, whatever the upstream says later', async () => {
+    const path = 'public.example/seen'
+    offer(path, 'v0.9.0', 'v1.0.0', 'v1.1.0')
+    modified = new Date(Date.now() - 8 * 86_400_000).toUTCString()
+    await store(path, 'v1.0.0.mod')
+    modified = undefined
+    await withRule('--min-age 7d')
+    expect([await get(`${path}/@v/list`), await status(`${path}/@v/v1.0.0.zip`)]).toEqual([
+      '200 v1.0.0\n',
+      200,
+    ])
   })
 
   test("an upstream's own time counts for the age", async () => {
