@@ -51,6 +51,17 @@ function steep(): Uint8Array {
   return bytes
 }
 
+/** Like a small archive: zeros in front of words with which the stream also begins. */
+function padded(seed: number): Uint8Array {
+  const below = numbers(seed)
+  const body = Buffer.alloc(1 + below(3000))
+  for (let left = below(30); left > 0; left--)
+    body.write('package/'.slice(0, 1 + below(8)), below(body.length))
+  const header = Buffer.alloc(512)
+  header.write(`package/${'a'.repeat(below(40))}`)
+  return Buffer.concat([header, body, header, Buffer.alloc(1024)])
+}
+
 async function compress(gzip: GzipStream, bytes: Uint8Array): Promise<Buffer> {
   const parts: Uint8Array[] = []
   for (let at = 0; at < bytes.length; at += GZIP_PIECE_BYTES)
@@ -79,4 +90,13 @@ test.each<[string, Uint8Array]>([
   const packed = await compress(native, bytes)
   expect(packed.equals(await compress(new PortableGzip(), bytes))).toBe(true)
   expect(gunzipSync(packed).equals(bytes)).toBe(true)
+})
+
+test('neither compressor repeats bytes from before the start of the stream', async () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const bytes = padded(seed)
+    const packed = await compress(startGzip(), bytes)
+    expect(gunzipSync(packed).equals(bytes), `seed ${seed}`).toBe(true)
+    expect(packed.equals(await compress(new PortableGzip(), bytes)), `seed ${seed}`).toBe(true)
+  }
 })

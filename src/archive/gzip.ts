@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import { Gzip } from 'fflate'
 import { unlessRefused } from '../model/error.js'
@@ -25,12 +26,32 @@ export function startGzip(): GzipStream {
   return native === 'missing' ? new PortableGzip() : new native.NativeGzip()
 }
 
+/** How far back a match may begin. */
+const WINDOW_BYTES = 32 * 1024
+
+/**
+ * fflate 0.8.3 takes the zeros in front of a stream for text, and a match that begins there damages the stream.
+ * Such a match covers the last byte of the window and the first three of the stream. So that byte gets a value that
+ * occurs before those three nowhere. Version 0.8.4 has no such fault, but it would change the hash of large archives.
+ */
+function closeWindow(gzip: Gzip, firstPiece: Uint8Array): void {
+  const text = Buffer.from(firstPiece)
+  const values = Array.from({ length: 256 }, (_, value) => value)
+  const unused = values.find((value) => !text.includes(Buffer.of(value, ...text.subarray(0, 3))))
+  assert(unused !== undefined, 'the start of the stream is repeated after every value of a byte')
+  const { b: window } = gzip as unknown as { b: Uint8Array }
+  window[WINDOW_BYTES - 1] = unused
+}
+
 /** Compresses in this thread, on every platform. */
 export class PortableGzip implements GzipStream {
   #ready: Uint8Array[] = []
+  #hasBegun = false
   readonly #gzip = new Gzip({ level: 6, mem: 8, mtime: 0 }, (chunk) => this.#ready.push(chunk))
 
   async push(piece: Uint8Array): Promise<Uint8Array> {
+    if (!this.#hasBegun) closeWindow(this.#gzip, piece)
+    this.#hasBegun = true
     this.#gzip.push(piece, false)
     // Lets this thread do other work between two pieces, such as uploads.
     await setImmediate()

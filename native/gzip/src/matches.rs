@@ -19,11 +19,13 @@ pub struct Matcher {
     chains: Chains,
     /// The first place that is not compressed yet.
     done: usize,
+    /// The first place that belongs to the stream. The window of the first piece does not.
+    start: usize,
 }
 
 impl Default for Matcher {
     fn default() -> Self {
-        Self { text: Text::default(), chains: Chains::default(), done: WINDOW_BYTES }
+        Self { text: Text::default(), chains: Chains::default(), done: WINDOW_BYTES, start: WINDOW_BYTES }
     }
 }
 
@@ -39,6 +41,7 @@ impl Matcher {
         self.text.slide();
         self.chains.slide();
         self.done = WINDOW_BYTES;
+        self.start = 0;
     }
 
     pub fn fill(&mut self, piece: &[u8]) {
@@ -144,7 +147,8 @@ impl Matcher {
                 place = at - distance + inside;
             }
         }
-        if reach > DISTANCE_MAX {
+        let distance_max = DISTANCE_MAX.min(at - self.start);
+        if reach > distance_max {
             return None;
         }
         let [start, end] = [0, length - 3].map(|offset| self.text.four(at + offset));
@@ -152,7 +156,7 @@ impl Matcher {
             let step = self.chains.four_step(place);
             place = place.wrapping_sub(step);
             let further = (at + offset).wrapping_sub(place);
-            if step == 0 || further > DISTANCE_MAX {
+            if step == 0 || further > distance_max {
                 return None;
             }
             let from = at - further;

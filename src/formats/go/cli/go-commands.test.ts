@@ -1,7 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { fileInMemory } from '../../../archive/stored-file.js'
+import { zippedFiles } from '../../../archive/zip-file.js'
 import { GO_SETUP } from './go-files.js'
 import { GO_SUM } from './go-sum.js'
 import { FILES_MAX, packModule } from './pack-module.js'
@@ -54,6 +56,15 @@ test('of go.sum, only the versions with a hash of their code are used', () => {
   const text = 'a.org/b v1.0.0/go.mod h1:x=\r\na.org/b v1.1.0 h1:y=\r\n\r\na.org/b v1.1.0/go.mod h1:z=\r\n'
   expect(GO_SUM.read('go.sum', text)).toMatchObject({ used: [{ name: 'a.org/b', version: 'v1.1.0' }] })
   expect(() => GO_SUM.read('go.sum', `${text}<<<<<<< HEAD`)).toThrow('line 5')
+})
+
+test('a packed file can be unpacked, also one that repeats zeros near its start', async () => {
+  const bytes = Buffer.from('00000000030000000000', 'hex')
+  const path = join(home, 'zeros.zip')
+  await packModule([{ path: 'a', sizeBytes: bytes.length, read: async () => bytes }], 'a.org/b@v1.0.0/', path)
+  const files = []
+  for await (const file of zippedFiles(fileInMemory(readFileSync(path)), bytes.length)) files.push(file)
+  expect(files).toMatchObject([{ name: 'a.org/b@v1.0.0/a', bytes }])
 })
 
 test('a folder with too many files is refused before anything is written', async () => {

@@ -1,11 +1,23 @@
 import { open } from 'node:fs/promises'
-import { Zip, ZipDeflate } from 'fflate'
+import { deflateRawSync } from 'node:zlib'
+import { Zip, ZipPassThrough } from 'fflate'
 import { MarketplaceError } from '../../../model/error.js'
 import { entriesProblem } from '../archive/module-files.js'
 import type { TreeFile } from './module-tree.js'
 
 /** A zip without the extension for large archives counts its files in 16 bits. */
 export const FILES_MAX = 65_534
+
+const DEFLATE = 8
+
+/** Takes its file in one piece. The streaming compressor of fflate makes a damaged stream of some real files, so zlib compresses. */
+class DeflatedEntry extends ZipPassThrough {
+  override compression = DEFLATE
+
+  protected override process(bytes: Uint8Array, isFinal: boolean): void {
+    this.ondata(null, deflateRawSync(bytes), isFinal)
+  }
+}
 
 /** Writes the zip of a module. The same files give the same bytes, so a publish can be repeated. @throws FILE_INVALID */
 export async function packModule(files: readonly TreeFile[], prefix: string, path: string): Promise<void> {
@@ -28,7 +40,7 @@ export async function packModule(files: readonly TreeFile[], prefix: string, pat
   })
   const flush = () => target.appendFile(Buffer.concat(chunks.splice(0)))
   for (const file of files.toSorted((one, other) => (one.path < other.path ? -1 : 1))) {
-    const entry = new ZipDeflate(prefix + file.path)
+    const entry = new DeflatedEntry(prefix + file.path)
     // A zip has local times.
     entry.mtime = new Date(1980, 0, 1, 12)
     zip.add(entry)
