@@ -205,6 +205,34 @@ describe('cached', () => {
     expect(await status(`${path}/@v/v1.0.0.mod`)).toBe(200)
   })
 
+  test.each([
+    ['cut', 'zip', moduleZipOf('public.example/cut', 'v1.0.0').subarray(0, -40)],
+    ['text', 'zip', 'Found'],
+    ['mixed', 'zip', moduleZipOf('public.example/mixed', 'v1.1.0')],
+    ['empty', 'mod', ''],
+    ['error', 'mod', '{"errors":[{"status":500}]}'],
+  ])(
+    'a file that Go cannot use is not cached, so the right one can follow: %s %s',
+    async (name, kind, body) => {
+      const path = `public.example/${name}`
+      const file = `${path}/@v/v1.0.0.${kind}`
+      offer(path, 'v1.0.0')
+      files.set(file, body)
+      expect(await status(file)).toBe(503)
+      offer(path, 'v1.0.0')
+      expect(Buffer.from(await (await site.get(`/go/${file}`)).arrayBuffer())).toEqual(
+        Buffer.from(files.get(file) ?? ''),
+      )
+    },
+  )
+
+  test('a zip is cached with capitals and a plus in its folder, and with names that an upload may not have', async () => {
+    const zip = moduleZipOf('public.example/Odd', 'v2.0.0-RC+incompatible', { 'sub/go.mod': '' })
+    const file = 'public.example/!odd/@v/v2.0.0-!r!c+incompatible.zip'
+    files.set(file, zip)
+    expect(await status(file)).toBe(200)
+  })
+
   test('a minimum age ignores the time of the commit, counts from the first sight, and guards only the zip', async () => {
     const path = 'public.example/young'
     offer(path, 'v1.0.0', 'v1.1.0')

@@ -249,6 +249,20 @@ describe('cached', () => {
     ])
   })
 
+  test.each([
+    ['cut', nupkgOf('cut', '1.0.0').subarray(0, -40)],
+    ['text', Buffer.from('Blocked by the firewall')],
+  ])('a file that is no zip is not cached, so the right one can follow: %s', async (id, body) => {
+    const path = `content/${id}/1.0.0/${id}.1.0.0.nupkg`
+    offerPackage(id, { '1.0.0': {} })
+    files.set(`/elsewhere/${id}/1.0.0`, body)
+    expect(await get(path)).toMatch(/^503 /)
+    offerPackage(id, { '1.0.0': {} })
+    expect(Buffer.from(await (await site.get(`/nuget/v3/${path}`)).arrayBuffer())).toEqual(
+      nupkgOf(id, '1.0.0'),
+    )
+  })
+
   test('a missing page, or too many, fail the list and withdraw nothing', async () => {
     offer('/about/torn/index.json', { items: [{ '@id': `${url}/pages/none` }] })
     offer('/about/endless/index.json', { items: Array(PAGES_MAX + 1).fill({ items: [] }) })

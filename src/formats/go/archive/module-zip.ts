@@ -18,6 +18,8 @@ const DEPENDENCIES_MAX = 800
 /** Of the readme and of each license. A larger one is not read. */
 const TEXT_BYTES_MAX = 1024 * 1024
 const LICENSES_MAX = 8
+/** Of the directory of an upstream's zip. It has room for about half a million files. */
+const DOWNLOAD_LIST_BYTES_MAX = 128 * 1024 * 1024
 
 /** What the zip of a module has in its top folder. */
 export interface ModuleZip {
@@ -115,6 +117,22 @@ export function readModuleZip(file: StoredFile): Promise<ModuleZip> {
       readme,
     }
   })
+}
+
+/**
+ * Says why a download is not the zip of a version; undefined if it is. It checks less than an upload: old public modules break today's rules.
+ * @param prefix `PATH@VERSION/`
+ */
+export async function downloadProblem(file: StoredFile, prefix: string): Promise<string | undefined> {
+  try {
+    await using zip = await ZipArchive.open(file, DOWNLOAD_LIST_BYTES_MAX)
+    for (const { name } of zip.entries())
+      if (!name.startsWith(prefix)) return `${quoted(name)} is not in the folder ${quoted(prefix)}`
+    return undefined
+  } catch (error) {
+    if (error instanceof ZipDamage) return error.message
+    throw error
+  }
 }
 
 /** Returns the `go.mod` in a zip that was checked. Code from before modules has none, and gets the one that Go assumes. @throws ARCHIVE_INVALID */

@@ -1,6 +1,7 @@
 import { asTable, textOf } from '../../../archive/plain-value.js'
+import type { StoredFile } from '../../../archive/stored-file.js'
 import { readRange } from '../../../archive/zip-file.js'
-import { undefinedOn } from '../../../model/error.js'
+import { MarketplaceError, undefinedOn } from '../../../model/error.js'
 import { quietly } from '../../../model/quietly.js'
 import type { SideModules } from '../../../runtime/side-thread.js'
 import {
@@ -16,7 +17,7 @@ import type { MergedPart, ReadDocument, Source } from '../../../upstream/upstrea
 import { UpstreamFailure, unexpectedStatus } from '../../../upstream/upstream-failure.js'
 import { readGoMod } from '../archive/go-mod.js'
 import { MODULE_LIMITS } from '../archive/module-files.js'
-import { dependenciesOf, readModuleZip } from '../archive/module-zip.js'
+import { dependenciesOf, downloadProblem, readModuleZip } from '../archive/module-zip.js'
 import { CHECKSUM_DATABASE, HASH_BYTES, pathOfTile, tileOfVersion } from '../model/checksum-database.js'
 import {
   type FileKind,
@@ -28,7 +29,7 @@ import {
   type VersionList,
 } from '../model/go-format.js'
 import { GO_VERSIONS, isCanonical } from '../model/go-versions.js'
-import { escaped } from '../model/module-path.js'
+import { escaped, unescaped } from '../model/module-path.js'
 
 const PUBLIC_PROXY = 'https://proxy.golang.org'
 /** Between the module and the file, in the name of a document as in its address. */
@@ -56,15 +57,28 @@ const GO_CONTENTS: CachedContents = {
       ])
     if (name.endsWith('.mod'))
       return { manifest: withFacts({ requires: requiresIn(await readRange(file, 0, file.sizeBytes)) }) }
-    const zip = name.endsWith('.zip')
-      ? await readModuleZip(file).catch(undefinedOn('ARCHIVE_INVALID'))
-      : undefined
+    if (!name.endsWith('.zip')) return {}
+    await checkDownload(file, JSON.parse(manifest))
+    const zip = await readModuleZip(file).catch(undefinedOn('ARCHIVE_INVALID'))
     if (zip === undefined) return {}
     return {
       license: zip.license,
       manifest: withFacts({ license: zip.license, requires: requiresIn(zip.goMod) }),
     }
   },
+}
+
+/** Most proxies name no hash, and a cached version never changes. So a zip that was cut would fail every build for ever. @throws UPSTREAM_FAILED */
+async function checkDownload(file: StoredFile, { path }: RemoteFile): Promise<void> {
+  const address = unescaped(decodeURIComponent(path)) ?? ''
+  const release = address.replace(FILES, '@').replace(/\.zip$/, '')
+  const problem = await downloadProblem(file, `${release}/`)
+  if (problem === undefined) return
+  throw new MarketplaceError({
+    reason: 'UPSTREAM_FAILED',
+    message: `the upstream's zip of ${release} is damaged: ${problem}`,
+    help: 'nothing was cached. Try again, and tell whoever runs that registry if it stays so',
+  })
 }
 
 /** A proxy lists only tagged versions, and serves every commit. So each file is looked up by itself. */
@@ -159,7 +173,7 @@ async function fetchSmallFile(module: string, version: string, kind: FileKind, r
     return fetchSmall(
       requests,
       pathAtProxy(module, fileName(version, kind)),
-      kind === 'info' ? isInfo : undefined,
+      kind === 'info' ? isInfo : isGoMod,
     )
   if (kind === 'sum') {
     const isRecord = (bytes: Buffer) => /^\d+\n/.test(bytes.toString())
@@ -200,6 +214,11 @@ export function fetchSmall(
 
 function isWebPage(bytes: Buffer): boolean {
   return /^\s*</.test(bytes.toString('latin1', 0, 100))
+}
+
+/** Go refuses a dependency whose `go.mod` names no module. */
+function isGoMod(bytes: Buffer): boolean {
+  return !isWebPage(bytes) && readGoMod(bytes.toString()).module !== undefined
 }
 
 const INFO_BYTES_MAX = 64 * 1024

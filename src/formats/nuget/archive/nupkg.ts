@@ -87,6 +87,17 @@ export function nuspecIn(file: StoredFile): Promise<Uint8Array> {
   return withZip(file, (zip, entries) => unpacked(zip, nuspecAmong(entries)))
 }
 
+/** Says why a download is no whole zip; undefined if it is one. It checks less than a push: old public packages break today's rules. */
+export async function downloadProblem(file: StoredFile): Promise<string | undefined> {
+  try {
+    await using zip = await ZipArchive.open(file, NUPKG_LIMITS.listBytesMax)
+    return [...zip.entries()].length === 0 ? 'it has no files' : undefined
+  } catch (error) {
+    if (error instanceof ZipDamage) return error.message
+    throw error
+  }
+}
+
 /** Names in a package are written as in an address. */
 function pathOf(name: string): string {
   return quietly(() => decodeURIComponent(name)) ?? name

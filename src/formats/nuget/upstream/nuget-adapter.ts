@@ -1,10 +1,10 @@
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
-import { undefinedOn } from '../../../model/error.js'
+import { MarketplaceError, undefinedOn } from '../../../model/error.js'
 import type { SideModules } from '../../../runtime/side-thread.js'
 import type { CachedContents, DocumentRequests, UpstreamAdapter } from '../../../upstream/upstream-adapter.js'
 import type { MergedPart, OfferedVersion, ReadDocument, Source } from '../../../upstream/upstream-document.js'
-import { readNupkg } from '../archive/nupkg.js'
+import { downloadProblem, readNupkg } from '../archive/nupkg.js'
 import { requirementsOf } from '../model/catalog-entry.js'
 import { cachedName } from '../model/nuget-format.js'
 import { JSON_HEADERS, readServiceIndex } from './feed.js'
@@ -14,6 +14,14 @@ import { type RemoteEntry, readRegistration } from './registration.js'
 const NUGET_CONTENTS: CachedContents = {
   async inspect(_, file, manifest) {
     const entry: RemoteEntry = JSON.parse(manifest)
+    // Most feeds name no hash, and a cached version never changes. So a file that was cut would fail every restore for ever.
+    const problem = await downloadProblem(file)
+    if (problem !== undefined)
+      throw new MarketplaceError({
+        reason: 'UPSTREAM_FAILED',
+        message: `the upstream's file of ${entry.id} ${entry.version} is damaged: ${problem}`,
+        help: 'nothing was cached. Try again, and tell whoever runs that feed if it stays so',
+      })
     const unreadable = undefinedOn('ARCHIVE_INVALID', 'INVALID_NAME', 'INVALID_VERSION')
     const license = entry.license ?? (await readNupkg(file).catch(unreadable))?.metadata.license
     return { license, manifest: JSON.stringify({ ...entry, license, requires: requirementsOf(entry) }) }
