@@ -106,6 +106,38 @@ describe('hosted', () => {
     expect(JSON.stringify(await site.command('info nuget:Acme.Large'))).toMatch(/"MIT".*nuget:dep\.one/)
   })
 
+  test('a range that NuGet cannot read is left out of the registration, which it would refuse as a whole', async () => {
+    const readable = [
+      '1.0',
+      '[1.0]',
+      '(1.0, 2.0]',
+      '(, 2.0)',
+      '[1.0.0-rc.1+abc, )',
+      '6.*',
+      '[6.2.*, )',
+      '1.*-*',
+    ]
+    const unreadable = [
+      '[1.0.0.preview]',
+      '$version$',
+      '(1.0)',
+      '[2.0,1.0]',
+      '[1.0,1.0)',
+      '(,)',
+      '1.*.3',
+      '[1.*]',
+    ]
+    const elements = [...readable, ...unreadable].map(
+      (range, at) => `<dependency id="D${at}" version="${range}"/>`,
+    )
+    await push(nupkgOf('Acme.Ranges', '1.0', `<dependencies>${elements.join('')}</dependencies>`))
+    const [{ dependencies }] = (await entriesOf('acme.ranges'))[0].dependencyGroups
+    expect(dependencies).toEqual([
+      ...readable.map((range) => ({ id: expect.any(String), range })),
+      ...unreadable.map(() => ({ id: expect.any(String) })),
+    ])
+  })
+
   test.each([
     [Buffer.from('no zip'), 'a part of it is missing'],
     [zipOf([['lib/a.nuspec', nuspecOf('Bad', '1.0')]]), 'no .nuspec'],
@@ -247,6 +279,12 @@ describe('cached', () => {
       },
       { version: '2.0.0-RC.1', listed: false },
     ])
+  })
+
+  test('a range of the upstream that NuGet cannot read is left out', async () => {
+    const dependencyGroups = [{ dependencies: [{ id: 'Other', range: '[15.106.0.preview]' }] }]
+    offerPackage('Ranged', { '1.0.0': { dependencyGroups } })
+    expect((await entriesOf('ranged'))[0].dependencyGroups).toEqual([{ dependencies: [{ id: 'Other' }] }])
   })
 
   test.each([

@@ -1,6 +1,7 @@
 // The documents of protocol 3: https://learn.microsoft.com/nuget/api/overview. `base` is the address of the feed, up to `/v3`.
 import { type Document, makeDocument } from '../../../gateway/document.js'
-import type { CatalogEntry } from '../model/catalog-entry.js'
+import type { CatalogEntry, DependencyGroup } from '../model/catalog-entry.js'
+import { isDependencyRange } from '../model/dependency-range.js'
 import { contentPath } from '../model/nuget-format.js'
 
 export const JSON_TYPE = 'application/json; charset=utf-8'
@@ -84,7 +85,7 @@ function leafOf(base: string, entry: ListedEntry) {
     licenseExpression: entry.license,
     projectUrl: entry.homepage,
     tags: entry.tags,
-    dependencyGroups: entry.dependencyGroups,
+    dependencyGroups: entry.dependencyGroups.map(withReadableRanges),
     packageContent,
     ...(deprecated !== undefined && { deprecation: { reasons: ['Other'], message: deprecated } }),
     ...(sha256 !== undefined && {
@@ -99,4 +100,12 @@ function leafOf(base: string, entry: ListedEntry) {
     packageContent,
     registration: registrationUrl(base, id),
   }
+}
+
+/** One range that a client cannot read makes it refuse all versions of the package. In a `.nuspec`, it takes such a range as absent. */
+function withReadableRanges(group: DependencyGroup): DependencyGroup {
+  const dependencies = group.dependencies.map(({ id, range }) =>
+    range !== undefined && isDependencyRange(range) ? { id, range } : { id },
+  )
+  return { ...group, dependencies }
 }
