@@ -301,6 +301,20 @@ describe('cached', () => {
     )
   })
 
+  test('a search offers the cached versions that are listed and allowed', async () => {
+    const entries = { '1.0.0': {}, '1.1.0': {}, '2.0.0': { listed: false }, '3.0.0': {}, '4.0.0-rc': {} }
+    offerPackage('Wombat', { ...entries, '5.0.0': {} })
+    for (const version of Object.keys(entries))
+      await site.client.upstreams.store('nuget', 'wombat', `${version}.nupkg`)
+    await site.command('upstream rule wombat --block --packages nuget:wombat --versions 3.0.0')
+    onTestFinished(() => site.command('upstream rule wombat --remove'))
+    const hitWith = (...versions: string[]) => ({
+      data: [{ version: versions.at(-1), versions: versions.map((version) => ({ version })) }],
+    })
+    expect(await json('search?q=wombat')).toMatchObject(hitWith('1.0.0', '1.1.0'))
+    expect(await json('search?q=wombat&prerelease=true')).toMatchObject(hitWith('1.0.0', '1.1.0', '4.0.0-rc'))
+  })
+
   test('a missing page, or too many, fail the list and withdraw nothing', async () => {
     offer('/about/torn/index.json', { items: [{ '@id': `${url}/pages/none` }] })
     offer('/about/endless/index.json', { items: Array(PAGES_MAX + 1).fill({ items: [] }) })

@@ -99,8 +99,10 @@ async function* hitsOf(parts: GatewayParts, caller: GatewayCaller, query: string
       { query, pageSize: LIMITS.pageEntriesMax, pageToken },
       demand,
     )
-    for (const { protocol, name, version, description } of page.packages)
-      if (protocol === NUGET.id) yield { id: name, versions: [version], description, tags: [] }
+    for (const { protocol, name, description } of page.packages) {
+      if (protocol !== NUGET.id) continue
+      yield { id: name, versions: await cachedVersions(parts, caller, name), description, tags: [] }
+    }
     pageToken = page.nextPageToken
   } while (pageToken !== undefined)
 }
@@ -111,6 +113,16 @@ async function listedVersions(parts: GatewayParts, caller: GatewayCaller, { name
     id: spelledId({ name }, files),
     versions: files.filter(({ yanked }) => !yanked).map(({ version }) => version),
   }
+}
+
+/** Lists the cached versions that are neither unlisted nor held back, the lowest first. No upstream is asked. */
+async function cachedVersions({ changes }: GatewayParts, { client }: GatewayCaller, name: string) {
+  const query = { mayAsk: false, minIndex: changes.index }
+  const found = await client.upstreams.describe('nuget', name, query).catch(undefinedOn('PACKAGE_NOT_FOUND'))
+  return (found?.versions ?? [])
+    .filter(({ sizeBytes, hold }) => sizeBytes !== undefined && hold === undefined)
+    .map(({ version }) => version)
+    .toReversed()
 }
 
 function countIn(query: SearchQuery, name: 'skip' | 'take', usual: number, max: number): number {
