@@ -138,6 +138,11 @@ describe('hosted', () => {
     ])
   })
 
+  test('a long list of authors without commas is no reason to refuse a package', async () => {
+    const nuspec = nuspecOf('Acme.Crowd', '1.0').replace('Ada', 'Zoë; '.repeat(400))
+    expect((await push(zipOf([['Acme.Crowd.nuspec', nuspec]]))).status).toBe(201)
+  })
+
   test.each([
     [Buffer.from('no zip'), 'a part of it is missing'],
     [zipOf([['lib/a.nuspec', nuspecOf('Bad', '1.0')]]), 'no .nuspec'],

@@ -130,14 +130,13 @@ function metadataOf(nuspec: Nuspec): PackageMetadata {
   return {
     id,
     kind: packageTypes.flatMap((type) => KINDS.get(type) ?? [])[0] ?? 'library',
-    // A character has at most three bytes for each of its units.
-    ...(description && { description: description.slice(0, LIMITS.descriptionBytesMax / 3).toWellFormed() }),
+    ...(description && { description: shortened(description, LIMITS.descriptionBytesMax) }),
     ...(license && { license }),
     ...(isWeb(homepage) && { homepage }),
     ...(isWeb(repository) && { repository }),
     authors: authors
       .split(',')
-      .map((each) => each.trim())
+      .map((each) => shortened(each.trim(), LIMITS.textBytesMax))
       .filter(Boolean)
       .slice(0, LIMITS.authorsMax),
     keywords: [...new Set(tags)].slice(0, NUPKG_LIMITS.tagsMax),
@@ -145,6 +144,11 @@ function metadataOf(nuspec: Nuspec): PackageMetadata {
     capabilities: [],
     dependencies,
   }
+}
+
+/** A character has at most three bytes for each of its units. */
+function shortened(text: string, bytesMax: number): string {
+  return text.slice(0, bytesMax / 3).toWellFormed()
 }
 
 async function withZip<T>(
