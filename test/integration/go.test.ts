@@ -65,6 +65,7 @@ describe('hosted', () => {
     ['v1.0', withFiles({}), 'not the path of the zip'],
     ['v1.0.1', withFiles({}), 'has its files in'],
     ['v1.0.0', withFiles({ 'go.mod': 'module own.example/other' }), 'names the module "own.example/other"'],
+    ['v1.0.0', withFiles({ 'go.mod': `\ufeffmodule ${bad}\n` }), 'byte order mark'],
     ['v1.0.0', withFiles({ 'a/x.go': '', 'A/y.go': '' }), 'differs only in case'],
     ['v1.0.0', withFiles({ '../x.go': '' }), 'a name that Go does not allow'],
     ['v1.0.0', withFiles({ 'aux.go': '' }), 'Windows'],

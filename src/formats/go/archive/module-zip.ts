@@ -39,7 +39,15 @@ export async function inspectModule(name: string, file: StoredFile, id: PackageI
   const { prefix, goMod, license, readme: text } = await readModuleZip(file)
   if (prefix !== `${path}@${id.version}/`)
     throw mismatch(`the zip of ${path}@${id.version} has its files in ${quoted(prefix)}`)
-  const manifest = goMod && readGoMod(Buffer.from(goMod).toString())
+  const goModText = goMod && Buffer.from(goMod).toString()
+  if (goModText?.startsWith('\ufeff'))
+    throw new MarketplaceError({
+      reason: 'ARCHIVE_INVALID',
+      field: 'file',
+      message: `the ${GO_MOD} of ${path} begins with a byte order mark, which Go cannot read`,
+      help: 'save it as UTF-8 without a byte order mark',
+    })
+  const manifest = goModText === undefined ? undefined : readGoMod(goModText)
   if (manifest !== undefined && manifest.module !== path)
     throw mismatch(
       `the ${GO_MOD} of ${path} names ${manifest.module === undefined ? 'no module' : `the module ${quoted(manifest.module)}`}`,
