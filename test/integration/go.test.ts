@@ -49,6 +49,13 @@ describe('hosted', () => {
     expect(await put(path, 'v1.2.0')).toBe('200 ')
   })
 
+  test('without a tag, the latest version is the most recent commit', async () => {
+    const path = 'own.example/commits'
+    const recent = 'v0.0.0-20260101120000-abcdef123456'
+    for (const version of [recent, 'v1.3.1-0.20240101120000-123456abcdef']) await put(path, version)
+    expect(await get(`${path}/@latest`)).toContain(recent)
+  })
+
   test('code without a go.mod gets the one that Go assumes, and can be incompatible', async () => {
     const [path, version] = ['own.example/old', 'v2.0.0+incompatible']
     expect(await put(path, version, moduleZipOf(path, version, { 'go.mod': undefined }))).toBe('201 ')

@@ -79,13 +79,18 @@ export const GO_DEPENDENCIES: DependencyRules = {
   namesPrerelease: () => true,
 }
 
-/** Returns the version that `@latest` stands for: the highest release, else the highest pre-release, else the highest commit. */
+/** Returns the version that `@latest` stands for: the highest release, else the highest pre-release, else the most recent commit. */
 export function latestAmong<T extends { readonly version: string }>(
   lowestFirst: readonly T[],
 ): T | undefined {
   return (
     lowestFirst.findLast(({ version }) => !GO_VERSIONS.isPrerelease(version as Version)) ??
     lowestFirst.findLast(({ version }) => !isPseudoVersion(version)) ??
-    lowestFirst.at(-1)
+    lowestFirst.toSorted((one, other) => commitTimeOf(one.version) - commitTimeOf(other.version)).at(-1)
   )
+}
+
+/** Returns the time in a pseudo-version as a number, such as 20260101120000. */
+function commitTimeOf(version: string): number {
+  return Number(/(\d{14})-[^-]+$/.exec(version)?.[1])
 }
