@@ -241,6 +241,13 @@ describe('cached', () => {
     expect(await status(file)).toBe(200)
   })
 
+  test('a missing version is not reported as a missing module', async () => {
+    const path = 'public.example/present'
+    offer(path, 'v1.0.0')
+    for (const kind of ['info', 'mod', 'zip'])
+      expect(await get(`${path}/@v/v1.0.1.${kind}`)).toMatch(/^404 .*v1\.0\.1/)
+  })
+
   test('a minimum age ignores the time of the commit, counts from the first sight, and guards only the zip', async () => {
     const path = 'public.example/young'
     offer(path, 'v1.0.0', 'v1.1.0')

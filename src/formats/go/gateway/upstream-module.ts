@@ -4,7 +4,7 @@ import type { GatewayCaller } from '../../../gateway/callers.js'
 import { type Document, makeDocument, textOf } from '../../../gateway/document.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { notFound } from '../../../gateway/gateway-error.js'
-import { hasReason, undefinedOn } from '../../../model/error.js'
+import { hasReason, MarketplaceError, undefinedOn } from '../../../model/error.js'
 import type { UpstreamVersion } from '../../../model/upstream-description.js'
 import type { Version } from '../../../model/version.js'
 import { fileName, LATEST, type ResolvedQuery, splitFile, type VersionList } from '../model/go-format.js'
@@ -66,11 +66,12 @@ export class UpstreamModule implements Module {
     try {
       return await this.parts.upstreams.archive(this.#id, fileName(version, kind), this.caller)
     } catch (error) {
-      if (kind !== 'info' || !hasReason(error, ...MISSING_OR_FAILED)) throw error
-      // `go build` fetches a version without its `.info`, and `go mod download` fails without one.
-      const cached = await cachedVersions(this.parts, this.#id.name, this.caller)
-      if (cached.some((each) => each.version === version)) return infoOf(version)
-      throw error
+      if (kind === 'info' && hasReason(error, ...MISSING_OR_FAILED)) {
+        // `go build` fetches a version without its `.info`, and `go mod download` fails without one.
+        const cached = await cachedVersions(this.parts, this.#id.name, this.caller)
+        if (cached.some((each) => each.version === version)) return infoOf(version)
+      }
+      throw namingVersion(error, this.#id.name, version)
     }
   }
 
@@ -92,6 +93,13 @@ export async function cachedVersions(
   const query = { mayAsk: false, minIndex: changes.index }
   const found = await client.upstreams.describe('go', path, query).catch(undefinedOn('PACKAGE_NOT_FOUND'))
   return (found?.versions ?? []).filter(({ sizeBytes }) => sizeBytes !== undefined)
+}
+
+/** An upstream is asked for one file. If it lacks that, it may still have the module. */
+function namingVersion(error: unknown, path: string, version: Version): unknown {
+  const isMissing = error instanceof MarketplaceError && error.reason === 'PACKAGE_NOT_FOUND'
+  if (!isMissing || error.details.upstream === undefined) return error
+  return notFound(`neither this registry nor an upstream has the version ${version} of ${path}`, error.help)
 }
 
 async function contentOf<T>({ document }: UpstreamPackage): Promise<Partial<T> | undefined> {
