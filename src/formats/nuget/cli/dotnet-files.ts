@@ -1,13 +1,13 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { childrenOf, elementAt } from '../../../archive/xml-tree.js'
+import { childrenOf, elementAt, type XmlElement } from '../../../archive/xml-tree.js'
 import type { FileSetting } from '../../../cli/setup/file-setting.js'
 import { isSameAddress, type OtherSetting, textOf } from '../../../cli/setup/other-settings.js'
 import type { FormatSetup, ToolFiles, ToolPlace } from '../../../cli/setup/tool-files.js'
 import { rootOf } from '../../../cli/setup/xml-settings.js'
 import { quietly } from '../../../model/quietly.js'
 import { NUGET } from '../model/nuget-format.js'
-import { entriesIn, NUGET_CONFIG } from './nuget-config.js'
+import { entriesIn, NUGET_CONFIG, sourcesDroppedFor } from './nuget-config.js'
 
 /** The name of the source. */
 const NAME = 'ggen-market'
@@ -56,20 +56,18 @@ function dotnetFiles({ url, project, home, env, authority, mayNeedAuthority }: T
     `NuGet/config/${NAME}.config`,
   )
   const credentials = ['packageSourceCredentials', NAME] as const
-  const dropped = before === undefined ? sourcesIn(path) : []
+  const conflict = mappingConflict(path)
+  const dropped = conflict === undefined ? sourcesDroppedFor(textOf(path), NAME) : []
   return {
     registry,
-    project: [{ path, format: NUGET_CONFIG, settings }],
+    project: [{ path, format: NUGET_CONFIG, settings, conflict }],
     // The token belongs to the name of the source. This says which registry it is from.
     user: [{ path: own, format: NUGET_CONFIG, settings: [{ at: ['config', 'ggenMarketUrl'], value: url }] }],
     token: { path: own, format: NUGET_CONFIG, at: [...credentials, 'ClearTextPassword'] },
     beside: [{ at: [...credentials, 'Username'], value: 'token' }],
     otherSettings: () => otherSources(path, registry),
     notes: [
-      ...dropped.map(
-        ({ key }) =>
-          `this project no longer uses the source ${key}. An admin can add it as an upstream: ggen-market upstream add --help`,
-      ),
+      ...dropped.map(noteAboutDropped),
       ...(authority || mayNeedAuthority
         ? [
             `.NET must trust the CA of the registry: add ${authority ?? 'it'} to those of your system. On Linux, SSL_CERT_FILE can name it too`,
@@ -79,20 +77,39 @@ function dotnetFiles({ url, project, home, env, authority, mayNeedAuthority }: T
   }
 }
 
-function sourcesIn(path: string) {
-  return entriesIn(elementAt(rootOf(textOf(path)), 'packageSources')).map(({ attributes }) => attributes)
+function noteAboutDropped({ attributes: { key, value = '' } }: XmlElement): string {
+  const help = isFeed(value)
+    ? 'An admin can add it as an upstream: ggen-market upstream add --help'
+    : 'Publish the packages of that folder, or move its line below the <clear />'
+  return `this project no longer uses the source ${key}. ${help}`
+}
+
+/** Any other source is a folder. */
+function isFeed(source: string): boolean {
+  return /^https?:/i.test(source)
+}
+
+function sectionIn(path: string, name: string): XmlElement | undefined {
+  return elementAt(rootOf(textOf(path)), name)
+}
+
+/** With a mapping, NuGet asks only the sources that it names. */
+function mappingConflict(path: string): string | undefined {
+  const mapped = childrenOf(sectionIn(path, 'packageSourceMapping'), 'packageSource')
+  if (mapped.length === 0 || mapped.some(({ attributes }) => attributes.key === NAME)) return undefined
+  return `its packageSourceMapping leaves out ${NAME}, so dotnet would find no package. Remove the mapping, or give its patterns to the key ${NAME}`
 }
 
 function otherSources(place: string, registry: string): OtherSetting[] {
-  const others = sourcesIn(place).filter(
-    ({ value = '' }) => /^https?:/.test(value) && !isSameAddress(value, registry),
-  )
-  const mapped = childrenOf(elementAt(rootOf(textOf(place)), 'packageSourceMapping'), 'packageSource')
-  const isLeftOut = mapped.length > 0 && !mapped.some(({ attributes }) => attributes.key === NAME)
-  return [
-    ...others.map(({ key }): OtherSetting => ({ place, name: `the source ${key}`, effect: 'adds' })),
-    ...(isLeftOut
-      ? [{ place, name: `a packageSourceMapping without ${NAME}`, effect: 'adds' } as const]
-      : []),
-  ]
+  const entries = (section: string) =>
+    entriesIn(sectionIn(place, section)).map(({ attributes }) => attributes)
+  const settings = entries('packageSources')
+    .filter(({ value = '' }) => isFeed(value) && !isSameAddress(value, registry))
+    .map(({ key }): OtherSetting => ({ place, name: `the source ${key}`, effect: 'adds' }))
+  // NuGet does not read the value of such an entry.
+  if (entries('disabledPackageSources').some(({ key }) => key === NAME))
+    settings.push({ place, name: 'disabledPackageSources', effect: 'wins' })
+  if (mappingConflict(place) !== undefined)
+    settings.push({ place, name: `a packageSourceMapping without ${NAME}`, effect: 'adds' })
+  return settings
 }

@@ -16,6 +16,18 @@ test('the source comes after a <clear />, and the rest of the file stays', () =>
   expect(NUGET_CONFIG.read(text, ['packageSources', 'old'])).toBeUndefined()
 })
 
+test('an older <clear /> is moved, because NuGet ignores a second one', () => {
+  const cleared = BEFORE.replace('    <add', '    <clear />\r\n$&')
+  expect(NUGET_CONFIG.edit(cleared, source('https://a'))).toBe(NUGET_CONFIG.edit(BEFORE, source('https://a')))
+  const twice = cleared.replace('  </packageSources>', '<clear/>$&')
+  expect(NUGET_CONFIG.read(twice, ['packageSources', 'old'])).toBe('https://old.example')
+})
+
+test('a source that was added without a <clear /> gets one', () => {
+  const wanted = NUGET_CONFIG.edit(BEFORE, source('https://a')) ?? ''
+  expect(NUGET_CONFIG.edit(wanted.replace('    <clear />\r\n', ''), source('https://a'))).toBe(wanted)
+})
+
 test('a file that is no configuration is not changed', () => {
   for (const text of ['<configuration>', '<settings/>'])
     expect(NUGET_CONFIG.edit(text, source('https://a'))).toBeUndefined()

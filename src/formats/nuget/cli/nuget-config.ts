@@ -13,20 +13,49 @@ export const NUGET_CONFIG: FileFormat = {
   read: (text, at) => entryAt(rootOf(text), at)?.attributes.value,
 }
 
-/** Returns the entries of a section that count: those after its last `<clear />`. */
+/** Returns the entries of a section that count: those after its first `<clear />`. NuGet ignores a second one. */
 export function entriesIn(section: XmlElement | undefined): XmlElement[] {
   const children = childrenOf(section)
-  return children.slice(children.findLastIndex(({ name }) => name === 'clear') + 1)
+  const afterClear = children.slice(children.findIndex(({ name }) => name === 'clear') + 1)
+  return afterClear.filter(({ name }) => name === 'add')
+}
+
+/** Returns the sources of a file that stop counting when an edit makes this one the only source. */
+export function sourcesDroppedFor(text: string, key: string): XmlElement[] {
+  const sources = (of: string) => entriesIn(elementAt(rootOf(of), 'packageSources'))
+  const edited = edit(text, { at: ['packageSources', key], value: '', isEntry: true }) ?? text
+  const remaining = new Set(sources(edited).map(({ attributes }) => attributes.key))
+  return sources(text).filter(({ attributes }) => !remaining.has(attributes.key))
 }
 
 function entryAt(root: XmlElement | undefined, at: readonly string[]): XmlElement | undefined {
   const key = at.at(-1)?.toLowerCase()
   const entries = entriesIn(elementAt(root, ...at.slice(0, -1)))
-  return entries.findLast(({ name, attributes }) => name === 'add' && attributes.key?.toLowerCase() === key)
+  return entries.findLast(({ attributes }) => attributes.key?.toLowerCase() === key)
 }
 
-function edit(given: string, { at, value, isEntry: isSource }: FileSetting): string | undefined {
+function edit(given: string, setting: FileSetting): string | undefined {
   const text = given.trim() === '' ? EMPTY : given
+  return withEntry(setting.isEntry ? withClearArranged(text, setting.at) : text, setting)
+}
+
+/** A new source brings its own `<clear />`, so older ones go. A source that is there already gets one if its section has none. */
+function withClearArranged(text: string, at: readonly string[]): string {
+  const root = rootOf(text)
+  const clears = childrenOf(elementAt(root, ...at.slice(0, -1)), 'clear')
+  const source = entryAt(root, at)
+  if (source === undefined)
+    return clears.reduceRight(
+      (rest, { start, end }) => rest.slice(0, start).trimEnd() + rest.slice(end),
+      text,
+    )
+  if (clears.length > 0) return text
+  const before = text.slice(0, source.start)
+  const blanks = before.slice(before.trimEnd().length)
+  return before + CLEAR + blanks + text.slice(source.start)
+}
+
+function withEntry(text: string, { at, value, isEntry: isSource }: FileSetting): string | undefined {
   const root = rootOf(text)
   if (root?.name !== 'configuration') return undefined
   const sections = at.slice(0, -1)
