@@ -69,6 +69,11 @@ export class GitCheckout {
     return (await this.#git('rev-list', '--max-count=1', '--ignore-missing', name, '--')).trim() || undefined
   }
 
+  /** Returns the text of the module's `go.mod` in a commit; undefined if it has none. */
+  async goMod(commit: string): Promise<string | undefined> {
+    return (await this.#blob(commit, this.subfolder + GO_MOD))?.toString()
+  }
+
   async hasChanges(): Promise<boolean> {
     return (await this.#git('status', '--porcelain', '.')) !== ''
   }
@@ -152,11 +157,14 @@ export class GitCheckout {
 
   /** A module in a subfolder gets the license of its repository. */
   async #topLicense(commit: string): Promise<TreeFile[]> {
-    const [, blob] =
-      /^\d+ blob (\w+)\t/.exec(await this.#git('ls-tree', '--full-tree', commit, LICENSE)) ?? []
-    if (blob === undefined) return []
-    const bytes = await gitBytes(this.folder, this.env, ['cat-file', 'blob', blob])
-    return [{ path: LICENSE, sizeBytes: bytes.length, read: async () => bytes }]
+    const bytes = await this.#blob(commit, LICENSE)
+    return bytes === undefined ? [] : [{ path: LICENSE, sizeBytes: bytes.length, read: async () => bytes }]
+  }
+
+  /** @param path from the top of the repository */
+  async #blob(commit: string, path: string): Promise<Buffer | undefined> {
+    const [, blob] = /^\d+ blob (\w+)\t/.exec(await this.#git('ls-tree', '--full-tree', commit, path)) ?? []
+    return blob === undefined ? undefined : gitBytes(this.folder, this.env, ['cat-file', 'blob', blob])
   }
 
   #git(...args: string[]): Promise<string> {

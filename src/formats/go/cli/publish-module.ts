@@ -18,6 +18,7 @@ import { GO_MOD, packedFiles } from '../archive/module-files.js'
 import { checkModuleId, inspectModule, readModuleZip } from '../archive/module-zip.js'
 import { fileName, GO } from '../model/go-format.js'
 import { GO_VERSIONS, majorProblem } from '../model/go-versions.js'
+import { majorOfPath } from '../model/module-path.js'
 import { GitCheckout } from './git-checkout.js'
 import { filesInFolder, type TreeFile } from './module-tree.js'
 
@@ -73,19 +74,20 @@ function readZip(path: string, module: string, version: Version): Promise<Versio
 }
 
 async function publishFolder(context: CommandContext, folder: string, options: GoOptions): Promise<void> {
-  const { module } = readGoMod(await readFile(join(folder, GO_MOD), 'utf8'))
-  if (module === undefined)
+  const { module: current } = readGoMod(await readFile(join(folder, GO_MOD), 'utf8'))
+  if (current === undefined)
     throw invalid('PATH', `${join(folder, GO_MOD)} names no module`, 'run `go mod edit -module PATH`')
   const checkout = await GitCheckout.of(folder, context.shell.env)
   const version =
     options.version === undefined
-      ? await taggedVersion(checkout, module)
+      ? await taggedVersion(checkout, current)
       : GO_VERSIONS.parse(options.version, '--version')
+  const module = checkout === undefined ? current : await moduleAtTag(checkout, current, version)
   checkModuleId(module, version)
   const scratch = await mkdtemp(join(tmpdir(), 'ggen-market-go-'))
   try {
     await using tree =
-      checkout && (await checkout.tree(await commitOf(context, checkout, module, version), scratch))
+      checkout && (await checkout.tree(await commitOf(context, checkout, current, version), scratch))
     const files = await withoutOmitted(tree?.files ?? (await filesInFolder(folder)))
     tellAbout(context, files, options)
     const path = join(scratch, 'module.zip')
@@ -116,6 +118,29 @@ async function taggedVersion(checkout: GitCheckout | undefined, module: string):
       ? 'the folder is in no git commit'
       : `this commit has no tag such as ${checkout.tagPrefix(module)}v1.2.3`
   throw invalid('--version', `${module} needs a version, and ${where}`, 'name one, such as --version v1.2.3')
+}
+
+/**
+ * Returns the path that the module had at the tag of a version. That of an older major version ends differently.
+ * @throws INVALID_ARGUMENT if it was another module then
+ */
+async function moduleAtTag(checkout: GitCheckout, current: string, version: Version): Promise<string> {
+  const tag = checkout.tagPrefix(current) + version
+  const commit = await checkout.commit(`refs/tags/${tag}`)
+  const goMod = commit === undefined ? undefined : await checkout.goMod(commit)
+  const { module = current } = readGoMod(goMod ?? '')
+  if (withoutMajor(module) === withoutMajor(current) && majorProblem(module, version) === undefined)
+    return module
+  if (module === current) return current
+  throw invalid(
+    '--version',
+    `at the tag ${tag}, ${GO_MOD} names the module ${module}, and in your checkout ${current}`,
+    `commit your ${GO_MOD}, and tag that commit. To publish ${module}, check out ${tag}`,
+  )
+}
+
+function withoutMajor(module: string): string {
+  return majorOfPath(module) === undefined ? module : module.replace(/[./]v\d+(-unstable)?$/, '')
 }
 
 /** The tag of a version decides, so that its hash is the one that Go gets from the repository. */
