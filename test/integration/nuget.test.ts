@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { NUPKG_LIMITS } from '../../src/formats/nuget/archive/nupkg.js'
+import type { Leaf } from '../../src/formats/nuget/gateway/feed-documents.js'
 import { SEARCH_LIMITS } from '../../src/formats/nuget/gateway/search.js'
 import { PAGES_MAX } from '../../src/formats/nuget/upstream/registration.js'
 import { LIMITS } from '../../src/model/limit.js'
@@ -36,7 +37,7 @@ const anonymously = (path: string, init?: RequestInit) =>
   fetch(`${site.gateway.publicUrl}/nuget/${path}`, init)
 const push = (nupkg: Buffer) => anonymously('v3/package/', pushOf(nupkg, key))
 const entriesOf = async (id: string) =>
-  (await json(`registration/${id}/index.json`)).items.flatMap(({ items }) =>
+  (await json(`registration/${id}/index.json`)).items.flatMap(({ items }: { items: Leaf[] }) =>
     items.map(({ catalogEntry }) => catalogEntry),
   )
 
@@ -66,7 +67,9 @@ describe('hosted', () => {
   test('a delete unlists: search passes over the version, and a restore still gets it', async () => {
     for (const version of ['1.0', '2.0', '3.0-rc']) await push(nupkgOf('Acme.Quokka', version))
     const latest = async (query = '') =>
-      (await json(`search?q=quokka${query}`)).data.map(({ id, version }) => `${id} ${version}`)
+      (await json(`search?q=quokka${query}`)).data.map(
+        ({ id, version }: Record<string, string>) => `${id} ${version}`,
+      )
     await expect.poll(latest).toEqual(['Acme.Quokka 2.0.0'])
     expect(await latest('&prerelease=true')).toEqual(['Acme.Quokka 3.0.0-rc'])
     expect((await anonymously('v3/package/ACME.quokka/2.0', { method: 'DELETE', headers: key })).status).toBe(

@@ -13,7 +13,7 @@ test('a scope covers the module that it begins with, and no sibling with a longe
   expect(foldName('go:a.org/B_c')).toBe('go:a.org/B_c/')
 })
 
-test.each([
+test.each<readonly [string, boolean]>([
   ['a.org/B/v2', true],
   ['gopkg.in/yaml.v3', true],
   [`a.org/${'b'.repeat(PATH_LENGTH_MAX - 6)}`, true],
