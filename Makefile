@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget inventory images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -173,6 +173,9 @@ go: build .build/.stamp ## Go behind TLS: the hashes of 200 real modules, the ch
 nuget: build .build/.stamp ## dotnet behind TLS: push, restore, search, audit, a cache of Gitea, killed leaders; [QUICK=1]: one kill; needs dotnet and gitea
 	@node test/nuget/main.mjs $(if $(QUICK),--quick)
 
+inventory: build .build/.stamp ## a real Debian image: syft, trivy, cosign and oras, with osv-scanner and dpkg as oracles; [QUICK=1]: fewer versions; needs root, debootstrap, crane and those
+	@node test/inventory/main.mjs $(if $(QUICK),--quick)
+
 images: build .build/.stamp ## the OCI conformance suite; docker, podman, skopeo, crane, oras and helm while the leader is killed every 20 s; [QUICK=1]: one kill; [PARTS=page]; needs root, Go and those
 	@node test/images/main.mjs $(if $(QUICK),--quick) $(PARTS)
 
@@ -211,7 +214,7 @@ pods: image .build/.stamp ## the chart's pods in containers under load: new addr
 	@QUICK=$(QUICK) node test/pods/main.mjs
 
 power-cut: build .build/.stamp ## [TLS=1] [ACCESS=1] real power cuts: xfs shut down under load, ROUNDS=8 for one node and for three; needs root and xfsprogs
-	@node test/chaos/power-cut.mjs $(or $(ROUNDS),8) $(SEED)
+	@unshare --mount node test/chaos/power-cut.mjs $(or $(ROUNDS),8) $(SEED)
 
 bench: build .build/.stamp ## speeds beside those of other programs in the same run; writes bench/README.md with charts; [LARGE=1]: also what only shows scale; [QUICK=1]: one round of two parts, into .build
 	@node .build/bench/main.js $(if $(QUICK),--only get --only watch --rounds 1 --report .build/quick-bench,--report bench $(if $(LARGE),--large))

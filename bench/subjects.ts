@@ -18,6 +18,7 @@ import { goAndNuget } from './go-and-nuget.js'
 import { growthOfClients, growthOfMembers, growthOfPackages, growthOfSizes } from './growth.js'
 import { images, largeLayer } from './images.js'
 import { importing } from './import.js'
+import { inventory } from './inventory.js'
 import { manyPackages } from './many-packages.js'
 import { maven } from './maven.js'
 import { NEEDS, type Need } from './needs.js'
@@ -188,6 +189,12 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about: 'One node and its gateway, and Gitea with SQLite. Both check a token. 64 reads are in flight.',
     needs: [NEEDS.gitea],
     measure: goAndNuget,
+  },
+  inventory: {
+    title: '10,000 images of 500 components, and 355,000 advisories',
+    about:
+      'One node. The advisories are generated, and so are the SBOMs, which have only package URLs. Each question asks for the first page of its answer.',
+    measure: inventory,
   },
   'upstream-file': {
     title: 'An uncached file of 1 GiB',

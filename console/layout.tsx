@@ -13,7 +13,16 @@ export interface LayoutProps {
   /** Text in the search field. */
   readonly query?: string | undefined
   /** Which entry of the menu the page belongs to. */
-  readonly place?: 'packages' | 'images' | 'setup' | 'admin' | 'cluster' | 'manual' | 'account' | undefined
+  readonly place?:
+    | 'packages'
+    | 'images'
+    | 'affected'
+    | 'setup'
+    | 'admin'
+    | 'cluster'
+    | 'manual'
+    | 'account'
+    | undefined
   /** The registry for which the reader can sign on this page. Absent: the page changes nothing. */
   readonly signsFor?: ClusterId | undefined
   /** The start page has a search field of its own. */
@@ -60,6 +69,9 @@ export function Layout({ title, query, place, signsFor, isStart = false, childre
             </Link>
             <Link to="/images" current={place === 'images'}>
               Images
+            </Link>
+            <Link to="/affected" current={place === 'affected'}>
+              Affected
             </Link>
             <Link to="/setup" current={place === 'setup'}>
               Setup

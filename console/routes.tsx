@@ -24,6 +24,7 @@ import { Readmes } from './readmes.js'
 import { rightsOf } from './rights.js'
 import { accountRoutes } from './routes/account-routes.js'
 import { adminRoutes } from './routes/admin-routes.js'
+import { affectedRoutes } from './routes/affected-routes.js'
 import { auditRoutes } from './routes/audit-routes.js'
 import { fileRoutes } from './routes/file-routes.js'
 import { imageRoutes } from './routes/image-routes.js'
@@ -45,6 +46,7 @@ const ROUTES = [
   packageRoutes,
   fileRoutes,
   imageRoutes,
+  affectedRoutes,
   // Upstreams
   upstreamRoutes,
   // Accounts

@@ -71,6 +71,11 @@ export function imagePage(ref: PackageRef, reference?: ManifestReference): strin
   return `/images/${reference === undefined ? repositoryName(ref) : formatImage(ref, reference)}`
 }
 
+/** Returns the path of the page that lists what an advisory or a package affects. */
+export function affectedPage(query: string): string {
+  return `/affected?${new URLSearchParams({ q: query })}`
+}
+
 export function namespacePage(namespace: string): string {
   return `/namespaces/${nameInPath(namespace)}`
 }

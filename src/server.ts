@@ -21,6 +21,7 @@ import { type Exchange, startExchange } from './server/exchange.js'
 import { openFolder } from './server/folder.js'
 import { foundOrJoin } from './server/found-or-join.js'
 import { serveHealth } from './server/health.js'
+import { startInventory } from './server/inventory.js'
 import { serveInvitations } from './server/invitations.js'
 import { type MirrorAge, startMirror } from './server/mirror-age.js'
 import { checkOwnAddress, openServerNode, replayWatch } from './server/node.js'
@@ -113,7 +114,8 @@ async function start(startup: StartupContext): Promise<RunningServer> {
   core.start()
   closers.add('operator services', () => operator.stop())
   serveInvitations(startup, folder, members, transport, core, operator.membership)
-  startWebhooks(startup, core.node)
+  startWebhooks(startup, core.context)
+  startInventory(startup, core.context)
   startPurger(startup, core.node)
   startEvictor(startup, core.context)
   if (behind !== undefined) copier = startTieredStorage(startup, core, behind)

@@ -47,6 +47,7 @@ export const SUITES = {
       'maven',
       'go',
       'nuget',
+      'inventory',
       'namespaces',
       'oci-upstream',
       'oci-mirror',

@@ -186,7 +186,7 @@ const NODE_MODULES_ALLOWED: Record<string, readonly string[]> = {
   resolver: ['node:assert'],
   webhooks: ['node:crypto'],
   transparency: [],
-  upstream: ['node:crypto', 'node:zlib'],
+  upstream: ['node:crypto', 'node:util', 'node:zlib'],
 }
 /** The Node-bound halves of storage: LevelDB's folder and the process lock. */
 const AT_THE_RIM = ['storage/level/', 'storage/folder-lock']

@@ -1,4 +1,5 @@
 import { type AccessChange, readAccessChange } from '../../src/access/access-change.js'
+import type { RepositoryCalls } from '../../src/client/delete-repository.js'
 import type { DeprecatedVersion } from '../../src/client/deprecation-range.js'
 import { MarketplaceError } from '../../src/model/error.js'
 import type { KeyId } from '../../src/model/metadata.js'
@@ -6,6 +7,7 @@ import type { OwnerScope } from '../../src/model/owner-scope.js'
 import type { PackageRef } from '../../src/model/package-id.js'
 import { shellWord } from '../../src/model/quoted.js'
 import { canonicalScope } from '../../src/model/typed-namespace.js'
+import type { ImageChange } from '../../src/trust/image-change.js'
 import type { PackageChange } from '../../src/trust/package-change.js'
 import type { Change } from '../../src/trust/signed-form.js'
 
@@ -38,6 +40,9 @@ export interface PackageCalls {
   versionsOf(ref: PackageRef): Promise<readonly DeprecatedVersion[]>
   changeVersion(change: Pick<Change, 'action' | 'id' | 'text'>): Promise<unknown>
   changePackage(change: PackageChange): Promise<unknown>
+  changeImage(change: ImageChange): Promise<unknown>
+  imageTags(repository: string): ReturnType<RepositoryCalls['tags']>
+  imageManifests(repository: string): ReturnType<RepositoryCalls['manifests']>
   removeOwner(scope: OwnerScope, keyId: KeyId): Promise<unknown>
   pingWebhook(name: string): Promise<unknown>
 }

@@ -1,4 +1,5 @@
 import { ACCOUNT_FORMS } from './account-forms.js'
+import { IMAGE_FORMS } from './image-forms.js'
 import { PACKAGE_FORMS } from './package-forms.js'
 import { PEOPLE_FORMS } from './people-forms.js'
 import { POLICY_FORMS } from './policy-forms.js'
@@ -19,6 +20,7 @@ export const FORMS = {
   ...UPSTREAM_FORMS,
   ...WEBHOOK_FORMS,
   ...PACKAGE_FORMS,
+  ...IMAGE_FORMS,
   ...POLICY_FORMS,
   ...PUBLISHER_FORMS,
 }

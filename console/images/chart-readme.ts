@@ -16,8 +16,12 @@ const README_NAMES = ['readme.md', 'readme.txt', 'readme']
 /** A larger archive is not unpacked. */
 export const CHART_BYTES_MAX = 32 * 1024 * 1024
 
-/** Sanitized HTML, or why there is none. */
-export type ChartReadme = { readonly html: string } | { readonly absence: string }
+const VALUES_BYTES_MAX = 128 * 1024
+
+/** Sanitized HTML, or why there is none. `values` is the start of the chart's `values.yaml`. */
+export type ChartReadme = ({ readonly html: string } | { readonly absence: string }) & {
+  readonly values?: string | undefined
+}
 
 export async function readChartReadme(
   { files, readmes }: { readonly files: VersionFiles; readonly readmes: Readmes },
@@ -43,11 +47,14 @@ export async function readChartReadme(
     const [file] = README_NAMES.flatMap((wanted) =>
       top.flatMap(({ name }) => (name.toLowerCase() === wanted && listing.file(name)) || []),
     )
-    if (file === undefined) return none
-    if (file.place === undefined) return { absence: 'The readme of this chart is too large to show.' }
+    const valuesFile = listing.file('values.yaml')
+    const valuesBytes = valuesFile?.place === undefined ? undefined : await files.bytes(archive, valuesFile)
+    const values = valuesBytes && new TextDecoder().decode(valuesBytes.subarray(0, VALUES_BYTES_MAX))
+    if (file === undefined) return { ...none, values }
+    if (file.place === undefined) return { absence: 'The readme of this chart is too large to show.', values }
     const read = async () =>
       new TextDecoder().decode((await files.bytes(archive, file)).subarray(0, LIMITS.readmeBytesMax))
-    return { html: await readmes.html({ sha256: file.sha256, repository: undefined, read }) }
+    return { html: await readmes.html({ sha256: file.sha256, repository: undefined, read }), values }
   } catch (error) {
     if (!(error instanceof TaskFailed || error instanceof MarketplaceError)) throw error
     return { absence: `The readme cannot be shown: ${error.message}.` }

@@ -1,6 +1,8 @@
 import type { ComponentChildren } from 'preact'
 import type { ImageCalls } from '../../src/client/calls/image-calls.js'
 import { describeEach } from '../../src/client/image-overview.js'
+import type { MarketplaceClient } from '../../src/client/marketplace-client.js'
+import { type ImageConfig, readImageConfig } from '../../src/formats/oci/archive/image-config.js'
 import type { Annotations, Descriptor } from '../../src/formats/oci/archive/image-manifest.js'
 import { manifestContents } from '../../src/formats/oci/archive/stored-manifest.js'
 import { formatCount } from '../../src/model/count.js'
@@ -13,9 +15,11 @@ import {
   toImageDigest,
   toImageTag,
 } from '../../src/model/image-name.js'
-import { startOfText } from '../../src/model/quoted.js'
+import type { ImageReport } from '../../src/model/inventory.js'
+import { shellWord, startOfText } from '../../src/model/quoted.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'
 import { formatBytes } from '../../src/model/size.js'
+import { Vulnerabilities } from '../inventory/vulnerability-parts.js'
 import { Layout } from '../layout.js'
 import { Link, NextPage } from '../parts.js'
 import { imagePage, qualified, searchPage } from '../site.js'
@@ -36,10 +40,12 @@ import { ROWS_SHOWN } from './repository-page.js'
 /** Of layers and annotations. An image of docker has at most 127 layers. */
 const LONG_ROWS_SHOWN = 128
 const TEXT_LENGTH_MAX = 500
+/** A larger config is not read. */
+const CONFIG_BYTES_MAX = 256 * 1024
 
 /** Reads a manifest, what it names, and a page of its referrers. It is no pull. @throws VERSION_NOT_FOUND, PURGED */
 export async function readManifest(
-  images: ImageCalls,
+  { images, inventory }: Pick<MarketplaceClient, 'images' | 'inventory'>,
   ref: RepositoryRef,
   reference: ManifestReference,
   cursor: string | undefined,
@@ -49,18 +55,34 @@ export async function readManifest(
   const manifest = await images.describeManifest(ref, reference, first)
   const { digest, index, historyId } = manifest
   const demand = { consistency: 'stale', minIndex: index, historyId } as const
-  const [{ content }, referrers, signature] = await Promise.all([
+  const [{ content }, referrers, signature, reports] = await Promise.all([
     images.getManifest(ref, { digest }, demand),
     images.listReferrers(ref, digest, { ...demand, after, limit: ROWS_SHOWN }),
     // Where cosign puts a signature unless it uses referrers.
     images
       .describeManifest(ref, { tag: toImageTag(`sha256-${digest}.sig`) }, demand)
       .catch(undefinedOn('VERSION_NOT_FOUND', 'PURGED', 'VERSION_DISTRUSTED')),
+    // Nodes of earlier releases lack the method.
+    inventory.reports(ref, { digest }, demand).catch(undefinedOn('UNSUPPORTED')),
   ])
   const parsed = manifestContents(content)
   const named = [...parsed.manifests.slice(0, ROWS_SHOWN), ...referrers.entries].map((each) => each.digest)
   const others = await describeEach(images, ref, named, demand)
-  return { ref, reference, manifest, parsed, referrers, signature, others, demand }
+  const config =
+    manifest.details.kind === 'image' ? await readConfig(images, ref, parsed.config, demand) : undefined
+  return { ref, reference, manifest, parsed, referrers, signature, others, demand, reports, config }
+}
+
+async function readConfig(
+  images: ImageCalls,
+  ref: RepositoryRef,
+  config: Descriptor | undefined,
+  demand: ReadDemand,
+): Promise<ImageConfig | undefined> {
+  if (config === undefined || config.isForeign || config.sizeBytes > CONFIG_BYTES_MAX) return undefined
+  const chunks: Uint8Array[] = []
+  for await (const chunk of images.download(ref, config.digest, { demand })) chunks.push(chunk)
+  return readImageConfig(Buffer.concat(chunks))
 }
 
 type ManifestData = Awaited<ReturnType<typeof readManifest>>
@@ -73,7 +95,7 @@ export function ManifestPage({
   readonly data: ManifestData
   readonly readme: ChartReadme | undefined
 }) {
-  const { ref, reference, manifest, parsed, others } = data
+  const { ref, reference, manifest, parsed, others, config } = data
   const suffix = 'tag' in reference ? `:${reference.tag}` : `@${shortDigest(manifest.digest)}`
   const annotations = Object.entries(parsed.annotations)
   return (
@@ -87,7 +109,7 @@ export function ManifestPage({
           pulled={reference}
         />
         <div class="beside">
-          <div class="sections">
+          <div class="sections" id="live">
             {parsed.isOmitted && (
               <p class="soft">This manifest is too large to show its layers and annotations.</p>
             )}
@@ -96,6 +118,15 @@ export function ManifestPage({
             {readme && 'html' in readme && (
               <section class="readme" dangerouslySetInnerHTML={{ __html: readme.html }} />
             )}
+            {readme?.values !== undefined && (
+              <section>
+                <h2>Values</h2>
+                <pre tabIndex={0}>
+                  <code>{readme.values}</code>
+                </pre>
+              </section>
+            )}
+            <Vulnerabilities of={ref} found={data.reports} />
             <Part
               title={manifest.details.platforms.length > 0 ? 'Platforms' : 'Manifests'}
               columns={['Digest', 'Content', SIZE_COLUMN]}
@@ -122,7 +153,17 @@ export function ManifestPage({
                 formatBytes(layer.sizeBytes),
               ])}
             />
+            <Part
+              title="Build steps"
+              columns={['Step', 'Instruction']}
+              rows={config?.steps.map((step, at) => [at + 1, <code>{cut(step)}</code>]) ?? []}
+            />
             <Referrers data={data} />
+            <Part
+              title="Labels"
+              columns={['Name', 'Value']}
+              rows={config?.labels.map(([name, value]) => [<code>{cut(name)}</code>, cut(value)]) ?? []}
+            />
             <Part
               title="Annotations"
               columns={['Name', 'Value']}
@@ -187,14 +228,20 @@ function Referrers({
         <Pushed of={each} />,
       ])}
     >
-      <p class="soft">The registry does not verify these.</p>
+      <p class="soft">
+        The registry verifies a signature only with the keys of a{' '}
+        <Link to="/manual/pull-rules">rule for pulls</Link>.
+      </p>
       <NextPage to={imagePage(ref, reference)} cursor={last && formatDigest(last.digest)} />
     </Part>
   )
 }
 
-function Facts({ data: { ref, manifest } }: { readonly data: ManifestData }) {
+function Facts({ data: { ref, manifest, reports, config } }: { readonly data: ManifestData }) {
   const { digest, tags, tagCount, subject, details, mediaType, artifactType } = manifest
+  const words = (list: readonly string[] = []) =>
+    list.length > 0 && <code>{cut(list.map(shellWord).join(' '))}</code>
+  const signatures = reports?.reports.map(({ signature }) => signature) ?? []
   const facts: Record<string, ComponentChildren> = {
     Digest: <code>{formatDigest(digest)}</code>,
     Tags: tagCount > 0 && (
@@ -206,7 +253,14 @@ function Facts({ data: { ref, manifest } }: { readonly data: ManifestData }) {
       </span>
     ),
     'First pushed': <Pushed of={manifest} />,
+    'Immutable tags': reports?.immutableTags.join(', '),
+    Pulls: reports && formatCount(reports.pulls),
     Platforms: details.platforms.join(', '),
+    Entrypoint: words(config?.entrypoint),
+    Command: words(config?.command),
+    User: cut(config?.user ?? ''),
+    Ports: cut(config?.ports.join(', ') ?? ''),
+    Signature: signatures.length > 0 && signatureInWords(signatures),
     'Refers to': subject && <ShortDigest of={subject} in={ref} />,
     Keywords: details.keywords.length > 0 && (
       <span class="tags">
@@ -231,6 +285,12 @@ function Facts({ data: { ref, manifest } }: { readonly data: ManifestData }) {
       )}
     </dl>
   )
+}
+
+/** @param all of each image of an index */
+function signatureInWords(all: readonly ImageReport['signature'][]): string {
+  if (all.every((each) => each === 'verified')) return 'verified with a key of its rule'
+  return all.includes('') ? 'none by cosign' : 'by cosign, not verified'
 }
 
 function entryInWords({ annotations, platform }: Descriptor): string | undefined {

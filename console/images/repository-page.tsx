@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import type { ImageCalls } from '../../src/client/calls/image-calls.js'
 import { describeEach, readTagPage, type TagPage } from '../../src/client/image-overview.js'
+import { formatCount } from '../../src/model/count.js'
 import type { RepositorySummary } from '../../src/model/image.js'
 import {
   formatDigest,
@@ -11,9 +12,10 @@ import {
 } from '../../src/model/image-name.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'
 import { formatBytes } from '../../src/model/size.js'
-import { Field } from '../change-form.js'
+import { AskedChange, Field, FoldedChange } from '../change-form.js'
 import { Layout } from '../layout.js'
 import { Age, Count, Link, NextPage } from '../parts.js'
+import { powersIn } from '../settings/powers.js'
 import { imagePage, useSite } from '../site.js'
 import { Table } from '../table.js'
 import { contentOf, ImageHeader, Pushed, ShortDigest, SIZE_COLUMN, sizeOf } from './image-parts.js'
@@ -21,7 +23,7 @@ import { contentOf, ImageHeader, Pushed, ShortDigest, SIZE_COLUMN, sizeOf } from
 export const ROWS_SHOWN = 30
 
 function RepositoryFrame({
-  repository: { ref, details, shownTag, tags, sizeBytes, changedAtMs },
+  repository: { ref, details, shownTag, tags, sizeBytes, changedAtMs, pulls = 0 },
   part,
   children,
 }: {
@@ -40,7 +42,10 @@ function RepositoryFrame({
           </Link>
         </span>
       )}{' '}
-      <Age atMs={changedAtMs} /> <span>{formatBytes(sizeBytes)} stored</span>
+      <Age atMs={changedAtMs} /> <span>{formatBytes(sizeBytes)} stored</span>{' '}
+      <span>
+        <Count of={pulls} one="pull" />
+      </span>
     </>
   )
   return (
@@ -57,7 +62,7 @@ function RepositoryFrame({
             {details.kind === 'chart' && newest && <Link to={imagePage(ref, newest)}>Readme</Link>}
           </nav>
         </ImageHeader>
-        {children}
+        <div id="live">{children}</div>
       </article>
     </Layout>
   )
@@ -77,9 +82,12 @@ export function readTags(
 }
 
 export function TagsPage({ page, prefix }: { readonly page: TagPage; readonly prefix: string }) {
-  const { path } = useSite()
+  const site = useSite()
+  const { path } = site
   const { repository, tags, order, next } = page
   const { ref } = repository
+  const name = repositoryName(ref)
+  const mayDelete = powersIn(site, ref, { owners: [] }).publishes
   return (
     <RepositoryFrame repository={repository} part="tags">
       {(repository.tags > ROWS_SHOWN || prefix !== '') && (
@@ -96,19 +104,51 @@ export function TagsPage({ page, prefix }: { readonly page: TagPage; readonly pr
           'Content',
           SIZE_COLUMN,
           'Pushed',
+          { name: 'Pulls', class: 'number' },
+          ...(mayDelete ? [''] : []),
         ]}
         empty={`There is no ${prefix === '' ? '' : 'such '}tag.`}
-        rows={tags.map((each) => [
-          <Link to={imagePage(ref, { tag: each.tag })} class="name">
-            {each.tag}
-          </Link>,
+        rows={tags.map((each, at) => [
+          <>
+            <Link to={imagePage(ref, { tag: each.tag })} class="name">
+              {each.tag}
+            </Link>
+            {each.isImmutable && (
+              <>
+                {' '}
+                <span class="flag plain">immutable</span>
+              </>
+            )}
+          </>,
           <ShortDigest of={each.digest} in={ref} />,
           contentOf(each.manifest),
           sizeOf(each.manifest),
           <Pushed of={each} />,
+          formatCount(each.pulls),
+          !each.isImmutable && (
+            <AskedChange
+              id={`delete-tag-${at}`}
+              label="Delete"
+              title={`Delete the tag ${each.tag}`}
+              change="deleteImageTag"
+              values={{ repository: name, tag: each.tag }}
+            >
+              Its image stays, and can be pulled by its digest until a retention rule removes it.
+            </AskedChange>
+          ),
         ])}
       />
       <NextPage to={imagePage(ref)} cursor={next} query={{ ...(prefix && { tag: prefix }) }} />
+      {mayDelete && (
+        <FoldedChange
+          title="Delete this repository"
+          label="Delete"
+          change="deleteRepository"
+          values={{ repository: name }}
+        >
+          <Field label={`This cannot be undone. Type ${name} to confirm`} name="confirmed" isLong required />
+        </FoldedChange>
+      )}
     </RepositoryFrame>
   )
 }

@@ -1,6 +1,8 @@
 import type { ShownAdvisory } from '../../src/client/calls/advisory-calls.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
 import { FORMATS, PACKAGE_MANAGERS } from '../../src/model/format.js'
+import { Link } from '../parts.js'
+import { affectedPage } from '../site.js'
 import { ifThere, type PackageData } from './package-data.js'
 
 /** Reads the advisories about some versions, the most severe first. There are none until an admin imports them. */
@@ -41,6 +43,8 @@ export function Advisories({ of }: { readonly of: readonly ShownAdvisory[] }) {
               {patchedVersions === ''
                 ? 'No fix is known'
                 : `Fixed in ${patchedVersions.replace(/>=(\S+)( <\S+)?/g, '$1').replaceAll(' ||', ',')}`}
+              {' · '}
+              <Link to={affectedPage(id)}>Where else</Link>
             </p>
           </li>
         ))}

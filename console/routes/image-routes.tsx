@@ -17,12 +17,13 @@ export function imageRoutes(app: FastifyInstance, parts: PageParts): void {
     ))
   })
   app.get<Asked & { readonly Params: { readonly '*': string } }>('/images/*', (request, reply) =>
-    show(request, reply, async ({ client: { images } }) => {
+    show(request, reply, async ({ client }) => {
+      const { images } = client
       const { ref, reference } = parseImage(request.params['*'])
       const { cursor, untagged, tag = '' } = request.query
       if (reference !== undefined) {
         const data = await readNewest((consistency) =>
-          readManifest(images, ref, reference, cursor, { consistency }),
+          readManifest(client, ref, reference, cursor, { consistency }),
         )
         const isChart = data.manifest.details.kind === 'chart' && data.parsed.config !== undefined
         const readme = isChart

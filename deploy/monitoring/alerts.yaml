@@ -189,6 +189,24 @@ groups:
           action: 'Run `ggen-market cluster backup`, and look at the job that should do so every day.'
           docs: docs/backup.md
 
+      - alert: GgenMarketAdvisoriesOld
+        expr: time() - max by (job, ecosystem) (ggen_advisories_import_timestamp_seconds) > 3 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.job }} has imported no advisories for {{ $labels.ecosystem }} in three days, so it misses new vulnerabilities.'
+          action: 'Run `ggen-market import advisories`, and look at the job that should do so every day.'
+          docs: docs/audit.md#import-advisories
+
+      - alert: GgenMarketAdvisoriesOld
+        expr: time() - max by (job, ecosystem) (ggen_advisories_import_timestamp_seconds) > 3 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.job }} has imported no advisories for {{ $labels.ecosystem }} in three days, so it misses new vulnerabilities.'
+          action: 'Run `ggen-market import advisories`, and look at the job that should do so every day.'
+          docs: docs/audit.md#import-advisories
+
       - alert: GgenMarketCertificateEnds
         expr: ggen_tls_certificate_end_seconds - time() < 14 * 86400
         for: 5m

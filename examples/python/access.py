@@ -31,6 +31,8 @@ upstream = importlib.import_module("ggen.marketplace.v1.upstream_service_pb2")
 upstream_grpc = importlib.import_module("ggen.marketplace.v1.upstream_service_pb2_grpc")
 advisory = importlib.import_module("ggen.marketplace.v1.advisory_service_pb2")
 advisory_grpc = importlib.import_module("ggen.marketplace.v1.advisory_service_pb2_grpc")
+inventory = importlib.import_module("ggen.marketplace.v1.inventory_service_pb2")
+inventory_grpc = importlib.import_module("ggen.marketplace.v1.inventory_service_pb2_grpc")
 log = importlib.import_module("ggen.marketplace.v1.transparency_service_pb2")
 log_grpc = importlib.import_module("ggen.marketplace.v1.transparency_service_pb2_grpc")
 
@@ -82,6 +84,7 @@ def main():
                 ("WebhookService", webhook, webhook_grpc),
                 ("UpstreamService", upstream, upstream_grpc),
                 ("AdvisoryService", advisory, advisory_grpc),
+                ("InventoryService", inventory, inventory_grpc),
                 ("PolicyService", policy, policy_grpc),
                 ("TransparencyService", log, log_grpc),
             )
@@ -188,6 +191,21 @@ def every_advisory_method(calls, known, key, cluster_id):
     assert one.severity == "high" and one.versions == ["1.0.0"] and one.vulnerable_versions == "<2.0.0", one
     forms = [{"id": "EX-1", "modified_ms": 5}, {"id": "EX-2", "modified_ms": 5}]
     assert known.CompareAdvisories(advisory.CompareAdvisoriesRequest(advisories=forms), **proof).new_ids == ["EX-2"]
+
+
+def every_inventory_method(contents, key, cluster_id):
+    """Asks what the imported advisory affects. This registry has no such package, and no image."""
+    proof = proof_of(key, cluster_id)
+    question = inventory.FindAffectedRequest(query="EX-1")
+    assert contents.FindAffected(question, **proof).total == 0
+    assert contents.FindDownloaders(question, **call_of(key, cluster_id, "FindDownloaders", query="EX-1")).history_since
+    assert not contents.ListImages(inventory.ListImagesRequest(namespace="*"), **proof).images
+    assert contents.ReportDownloads(inventory.ReportDownloadsRequest(), **proof).index > 0
+    try:
+        contents.GetImageReports(inventory.GetImageReportsRequest(repository="acme/web", reference="1.0"), **proof)
+        raise AssertionError("an image that is not there has a report")
+    except grpc.RpcError as error:
+        assert error.code() == grpc.StatusCode.NOT_FOUND, error
 
 
 def base64url(value):
@@ -307,7 +325,7 @@ def every_log_method(calls):
         assert error.code() == grpc.StatusCode.NOT_FOUND, error
 
 
-def every_method(calls, hooks, upstreams, known, rules, entries, packages, secret):
+def every_method(calls, hooks, upstreams, known, contents, rules, entries, packages, secret):
     ada, bob = Key(), Key()
     stranger = calls.WhoAmI(trust.WhoAmIRequest())
     assert not stranger.claimed and stranger.account == ""
@@ -354,6 +372,7 @@ def every_method(calls, hooks, upstreams, known, rules, entries, packages, secre
     every_upstream_method(calls, upstreams, ada, cluster_id)
     every_identity_method(calls, ada, cluster_id)
     every_advisory_method(calls, known, ada, cluster_id)
+    every_inventory_method(contents, ada, cluster_id)
     every_log_method(entries)
     every_policy_method(calls, rules, ada, cluster_id)
 

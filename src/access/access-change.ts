@@ -106,6 +106,8 @@ export type AccessChange =
       readonly purpose?: TokenPurpose | undefined
       /** Set if it can take backups, as long as its account can. */
       readonly backup?: true | undefined
+      /** Set if it deletes no image. */
+      readonly noDelete?: true | undefined
     }
   /** Sets the password of the signer's own account, or removes one. The record itself is sent beside the signed text, which is public. */
   | {
@@ -204,6 +206,7 @@ export function accessArguments(change: AccessChange): SignedArguments {
         until: timeText(change.untilMs),
         purpose: change.purpose,
         backup: change.backup,
+        noDelete: change.noDelete,
       }
     case 'setPassword':
       return { name: change.name, recordSha256: change.recordSha256 }
@@ -317,6 +320,7 @@ function readFields(action: string, fields: JsonFields): AccessChange {
         purpose:
           fields.optionalText('purpose') === undefined ? undefined : fields.oneOf('purpose', TOKEN_PURPOSES),
         backup: fields.flag('backup'),
+        ...(fields.flag('noDelete') && { noDelete: true }),
       }
     case 'setPassword': {
       const recordSha256 = fields.optionalBytes('recordSha256', 32)

@@ -3,7 +3,7 @@ import type { AccessChange } from './access-change.js'
 import { type AccessScope, formatAccessScope, isWholeRegistry } from './access-scope.js'
 import { type AccessContext, type AccessSettings, isClaimable } from './access-store.js'
 import type { AccountName } from './account-name.js'
-import { governs, isAdmin, type KeyHolder } from './authority.js'
+import { canRead, governs, isAdmin, type KeyHolder } from './authority.js'
 import { notAllowed } from './change-refusal.js'
 import { checkOneTime, isOneTime } from './one-time-token.js'
 import { backupRightOf } from './people/backup-right.js'
@@ -55,6 +55,8 @@ export function checkMay(context: AccessContext, holder: KeyHolder, change: Acce
   const setsPassword = change.action === 'setPassword' && change.recordSha256 !== undefined
   if (setsPassword && !isAccountItself(holder, change.name)) throw notItsPassword(change.name)
   if (isAdmin(context, holder)) return
+  if (change.action === 'importAdvisories' && holder.key?.token?.advisories && canRead(context, holder))
+    return
   // Otherwise an account could name a colleague, and catch their first sign-in.
   if (change.action === 'trustIdentity' && change.use === 'person' && ssoRuleOf(settings, change.issuer))
     throw needs(settings, 'admin', {})

@@ -11,6 +11,7 @@ import type { NamespaceLink } from './people/namespace-links.js'
 import type { InvitationTerms } from './people/people-change.js'
 import type { SsoRule } from './people/sso-rule.js'
 import type { Role } from './role.js'
+import type { TokenAbilities } from './token-abilities.js'
 import type { IdentityUse, TrustedIdentity } from './trusted-identity.js'
 
 /** A role that an account has in a scope. */
@@ -75,7 +76,7 @@ export interface AccountKey {
   readonly untilMs?: number | undefined
   /** Set if the key is a token. */
   readonly token?:
-    | {
+    | (TokenAbilities & {
         readonly role: TokenRole
         readonly scope: AccessScope
         readonly label: string
@@ -84,7 +85,7 @@ export interface AccountKey {
         readonly backup?: boolean | undefined
         /** The admin who made it, for a token of a service account. */
         readonly createdBy?: AccountName | undefined
-      }
+      })
     | undefined
   readonly revoked?: { readonly index: number; readonly atMs: number } | undefined
   /** In log time. What the key signed from then on does not count. Only a revoked key has it. */

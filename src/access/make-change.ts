@@ -10,6 +10,7 @@ import { isOneTime } from './one-time-token.js'
 import { changePeople } from './people/apply-people-change.js'
 import { isPeopleChange } from './people/people-change.js'
 import { RETENTION_ACTIONS } from './policy-retention.js'
+import { abilitiesOf, withAbilities } from './token-abilities.js'
 import { UPSTREAM_ACTIONS } from './upstream/upstream-change.js'
 
 /** Actions that change something else than accounts, keys, roles and the mode. */
@@ -79,7 +80,7 @@ function make(
       const backup = hasPeopleRules(at) ? change.backup === true : undefined
       return maker.addKey(change.name, change.publicKey, {
         untilMs,
-        token: { role, scope, label, purpose, backup },
+        token: { role, scope, label, purpose, backup, ...withAbilities(abilitiesOf(change)) },
       })
     }
     case 'revokeKey':

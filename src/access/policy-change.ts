@@ -4,11 +4,14 @@ import { isPath } from '../model/name-prefix.js'
 import { isPrefixScope } from '../model/prefix-scope.js'
 import { quoted } from '../model/quoted.js'
 import type { AccessScope } from './access-scope.js'
+import { isWholeRegistry } from './access-scope.js'
 import { checkPatterns } from './image-rules.js'
 import type { JsonFields } from './json-fields.js'
 import type { RetentionChange } from './policy-retention.js'
 import { EVERYWHERE, formatPolicyScope, type PolicyScope, parsePolicyScope } from './policy-scope.js'
 import { listOf, type PublishRuleChange, publishRuleArguments, readPublishRules } from './publish-rules.js'
+import type { Acceptance, PullRuleChange } from './pull-rules.js'
+import { pullRuleArguments, readPullRuleChange } from './pull-rules.js'
 
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
@@ -16,7 +19,7 @@ import { listOf, type PublishRuleChange, publishRuleArguments, readPublishRules 
 const SIGNERS_MAX = 2
 
 /** Changes the rules of a namespace. What is absent stays as it is. */
-export interface PolicyChange extends PublishRuleChange {
+export interface PolicyChange extends PublishRuleChange, PullRuleChange {
   readonly action: 'setPolicy'
   readonly namespace: PolicyScope
   /** After this many days, pre-releases that nothing needs are purged. 0: never. */
@@ -40,6 +43,15 @@ export function policyScope({ namespace }: Pick<PolicyChange, 'namespace'>): Acc
   return namespace === EVERYWHERE ? {} : { namespace }
 }
 
+/** Returns the change that accepts a vulnerability in a package, a namespace or the whole registry. */
+export function acceptanceChange(
+  scope: AccessScope,
+  acceptance: Omit<Acceptance, 'package'>,
+): Pick<PolicyChange, 'namespace' | 'accept'> {
+  const namespace = isWholeRegistry(scope) ? EVERYWHERE : scope.namespace
+  return { namespace, accept: { ...acceptance, package: scope.name === undefined ? undefined : scope } }
+}
+
 export function policyChangeArguments(change: PolicyChange) {
   const { namespace, purgePrereleasesDays, signersMin } = change
   return {
@@ -49,6 +61,7 @@ export function policyChangeArguments(change: PolicyChange) {
     immutableTags: change.immutableTags?.join(','),
     replaceable: change.replaceable?.join(','),
     ...publishRuleArguments(change),
+    ...pullRuleArguments(change),
   }
 }
 
@@ -62,7 +75,15 @@ export function readPolicyChange(fields: JsonFields): PolicyChange {
   checkPatterns('immutableTags', immutableTags ?? [], 'arguments.immutableTags')
   const replaceable = listOf(fields, 'replaceable')
   checkReplaceable(namespace, replaceable ?? [], 'arguments.replaceable')
-  const rules = { ...published, ...(immutableTags && { immutableTags }), ...(replaceable && { replaceable }) }
+  const ofPulls = readPullRuleChange(fields)
+  if (ofPulls.downloadHistory !== undefined && namespace !== EVERYWHERE)
+    throw fields.refused('downloadHistory', 'can be set for the whole registry only')
+  const rules = {
+    ...published,
+    ...ofPulls,
+    ...(immutableTags && { immutableTags }),
+    ...(replaceable && { replaceable }),
+  }
   if (purgePrereleasesDays === undefined && signersMin === undefined && Object.keys(rules).length === 0)
     throw fields.refused('signersMin', 'or another rule must be given')
   if (purgePrereleasesDays !== undefined && purgePrereleasesDays > LIMITS.purgeDaysMax)

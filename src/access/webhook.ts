@@ -20,6 +20,7 @@ export const WEBHOOK_EVENTS = [
   'file.added',
   'image.pushed',
   'image.deleted',
+  'advisories.matched',
 ] as const
 export type WebhookEvent = (typeof WEBHOOK_EVENTS)[number]
 

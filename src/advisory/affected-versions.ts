@@ -1,5 +1,7 @@
 import { parse } from 'semver'
 import { type AffectedRange, type AffectedVersions, affects, type Ecosystem } from '../model/advisory.js'
+import type { Distribution } from '../model/distribution.js'
+import { DISTRIBUTION_RULES, DISTRIBUTIONS } from '../model/distribution.js'
 import { unlessRefused } from '../model/error.js'
 import type { FileFormat } from '../model/file-format.js'
 import { FILE_FORMATS } from '../model/file-formats.js'
@@ -40,7 +42,13 @@ const VERSIONS = {
   npm: SEMVER,
   'crates.io': SEMVER,
   ...Object.fromEntries(Object.values(FILE_FORMATS).flatMap(versionsOfFormat)),
+  ...Object.fromEntries(DISTRIBUTIONS.map((each) => [each, versionsOfDistribution(each)])),
 } as Readonly<Record<Ecosystem, Versions>>
+
+function versionsOfDistribution(distribution: Distribution): Versions {
+  const { scheme, lowestVersion, isVersion, compare } = DISTRIBUTION_RULES[distribution]
+  return { name: scheme, first: lowestVersion, read: (text) => (isVersion(text) ? text : undefined), compare }
+}
 
 function versionsOfFormat({ advisories, versions }: FileFormat): [string, Versions][] {
   if (advisories === undefined) return []

@@ -142,3 +142,28 @@ it('reads a record of PyPI in the order of PEP 440, with one entry for all spell
   expect([...hit, ...safe].filter((each) => affects(found, each, 'PyPI'))).toEqual(hit)
   expect(readOsvRecord(given, ['npm'])).toBeUndefined()
 })
+
+test('a record of a distribution is about source packages in releases, and has its rating', () => {
+  const entry = (ecosystem: string, name: string, fixed: string, more = {}) => ({
+    package: { ecosystem, name },
+    ranges: [{ type: 'ECOSYSTEM', events: [{ introduced: '0' }, { fixed }] }],
+    ...more,
+  })
+  const read = (affected: object[], more = {}) =>
+    readOsvRecord({ id: 'X-1', modified: '2026-01-01T00:00:00Z', affected, ...more })
+  const unimportant = { ecosystem_specific: { urgency: 'unimportant' } }
+  expect(read([entry('Debian:12', 'tzdata', '0~2012', unimportant)], { upstream: ['CVE-1'] })).toMatchObject({
+    aliases: ['CVE-1'],
+    severity: 'low',
+    affected: [{ ecosystem: 'Debian', name: '12/tzdata', ranges: [{ from: undefined, before: '0~2012' }] }],
+  })
+  const kernels = ['linux', 'linux-aws'].map((name) => entry('Ubuntu:22.04:LTS', name, '5.15.0-1'))
+  expect(read(kernels, { severity: [{ type: 'Ubuntu', score: 'medium' }] })).toMatchObject({
+    severity: 'moderate',
+    affected: [{ name: '22.04/linux' }],
+  })
+  // Alpine writes 0 for a release that never had the fault.
+  expect(
+    read([entry('Alpine:v3.18', 'musl', '0'), entry('Alpine:v3.19', 'musl', '1.2-r1')])?.affected,
+  ).toMatchObject([{ name: '3.19/musl' }])
+})

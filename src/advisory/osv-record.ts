@@ -4,8 +4,10 @@ import {
   ECOSYSTEM_RULES,
   ECOSYSTEMS,
   type Ecosystem,
+  SEVERITIES,
   type Severity,
 } from '../model/advisory.js'
+import { isDistribution, releaseOfEcosystem, sourcePackageName } from '../model/distribution.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
 import { quoted } from '../model/quoted.js'
@@ -15,9 +17,13 @@ import { severityOfVector } from './cvss.js'
 
 const SUMMARY_LENGTH_MAX = 300
 const LISTED_MAX = 32
+/** One update of a browser or a kernel repairs hundreds. */
+const CVES_MAX = 1_000
 const EVENTS = ['introduced', 'fixed', 'last_affected', 'limit']
 
 const SEVERITY_OF: Readonly<Record<string, Severity>> = {
+  NEGLIGIBLE: 'low',
+  UNIMPORTANT: 'low',
   LOW: 'low',
   MODERATE: 'moderate',
   MEDIUM: 'moderate',
@@ -57,12 +63,16 @@ export function readOsvRecord(
   return {
     id,
     modifiedMs,
-    aliases: texts(record.aliases),
+    // A distribution names the CVEs that it repairs as `upstream`.
+    aliases: texts(
+      [record.aliases, record.upstream].flat(),
+      ours.some(isOfDistribution) ? CVES_MAX : LISTED_MAX,
+    ),
     summary: summaryOf(record) ?? id,
     severity: severityOf(id, record, details, ours),
     url: PAGES.find(([start]) => id.startsWith(start))?.[1](id) ?? `https://osv.dev/vulnerability/${id}`,
     cwes: texts(details.cwe_ids).filter((each) => /^CWE-\d+$/.test(each)),
-    affected: isWithdrawn ? [] : affectedOf(id, ours),
+    affected: isWithdrawn ? [] : affectedOf(id, withoutOtherKernels(ours)),
   }
 }
 
@@ -74,22 +84,36 @@ function affectedOf(id: string, entries: readonly Table[]): Advisory['affected']
     const given = isTable(entry.package) ? entry.package.name : undefined
     if (typeof given !== 'string' || given === '' || given.length > LIMITS.advisoryNameLengthMax)
       throw refused(`${id} names no package`)
-    const name = ECOSYSTEM_RULES[ecosystem].storedName(given)
+    const release = releaseOf(entry)?.release
+    const name =
+      release === undefined ? ECOSYSTEM_RULES[ecosystem].storedName(given) : sourcePackageName(release, given)
+    if (name.length > LIMITS.advisoryNameLengthMax) throw refused(`${id} names no package`)
     const known = found.get(`${ecosystem} ${name}`) ?? { ecosystem, name, entries: [] }
     known.entries.push(entry)
     found.set(`${ecosystem} ${name}`, known)
   }
-  return [...found.values()].map(({ ecosystem, name, entries }) => {
+  return [...found.values()].flatMap(({ ecosystem, name, entries }) => {
     const versions = entries.flatMap((each) => (Array.isArray(each.versions) ? each.versions : []))
+    const ranges = entries.flatMap((each) => knownRanges(id, each, ecosystem))
+    // Distributions list every version inside their ranges, often thousands.
     const affected = simplified(
-      entries.flatMap((each) => knownRanges(id, each, ecosystem)),
-      versions,
+      ranges,
+      isDistribution(ecosystem) && ranges.length > 0 ? [] : versions,
       ecosystem,
     )
+    if (isDistribution(ecosystem) && ranges.length + versions.length === 0) return []
     if (affected.ranges.length + affected.versions.length === 0)
       throw refused(`${id} does not say which versions of ${name} are affected`)
     return { ecosystem, name, ...affected }
   })
+}
+
+/** Ubuntu repeats each advisory about `linux` for about a hundred other builds of the kernel. An image has only the headers, from `linux`. */
+function withoutOtherKernels(entries: readonly Table[]): readonly Table[] {
+  const nameOf = (entry: Table) => (isTable(entry.package) ? String(entry.package.name) : '')
+  const ofUbuntu = entries.filter((entry) => ecosystemOf(entry) === 'Ubuntu')
+  if (!ofUbuntu.some((entry) => nameOf(entry) === 'linux')) return entries
+  return entries.filter((entry) => ecosystemOf(entry) !== 'Ubuntu' || !nameOf(entry).startsWith('linux-'))
 }
 
 function knownRanges(id: string, entry: Table, of: Ecosystem): AffectedRange[] {
@@ -118,6 +142,8 @@ function versionRanges(id: string, { type, events }: Table, of: Ecosystem): Affe
   if (type !== 'SEMVER' && type !== 'ECOSYSTEM')
     throw refused(`${id} has a range of the type ${quoted(String(type))}, not SEMVER, ECOSYSTEM or GIT`)
   const read = listed(id, events, 'events').map((event) => eventOf(id, event))
+  // So a distribution says that a release never had the fault.
+  if (isDistribution(of) && read.some(({ fixed }) => fixed === '0')) return []
   if (read.some(({ introduced }) => introduced !== undefined)) return rangesOf(read, of)
   throw refused(`${id} has a range without the event "introduced"`)
 }
@@ -142,6 +168,8 @@ function listed(id: string, value: unknown, field: string): readonly Table[] {
 function severityOf(id: string, record: Table, details: Table, affected: readonly Table[]): Severity {
   const named = SEVERITY_OF[String(details.severity).toUpperCase()]
   if (named !== undefined) return named
+  const ofDistribution = ratingOfDistribution(record, affected)
+  if (ofDistribution !== undefined) return ofDistribution
   // A malicious package.
   if (id.startsWith('MAL-')) return 'critical'
   const vectors = [record, ...affected].flatMap((each) => objects(each.severity))
@@ -154,6 +182,18 @@ function severityOf(id: string, record: Table, details: Table, affected: readonl
     ({ database_specific: more }) => isTable(more) && typeof more.informational === 'string',
   )
   return isNotice ? 'low' : 'high'
+}
+
+/** Ubuntu gives a record a priority. Debian gives each release an urgency, and the highest counts if all have one. */
+function ratingOfDistribution(record: Table, affected: readonly Table[]): Severity | undefined {
+  const rated = (word: unknown) => SEVERITY_OF[String(word).toUpperCase()]
+  const priority = objects(record.severity).find(({ type }) => type === 'Ubuntu')
+  if (priority !== undefined) return rated(priority.score)
+  const urgencies = affected.map(({ ecosystem_specific: more }) =>
+    isTable(more) ? rated(more.urgency) : undefined,
+  )
+  if (urgencies.includes(undefined)) return undefined
+  return SEVERITIES.findLast((severity) => urgencies.includes(severity))
 }
 
 function summaryOf({ summary, details }: Table): string | undefined {
@@ -176,13 +216,23 @@ function checkEcosystem(id: string, { package: of }: Table): void {
     throw refused(`${id} names the ecosystem ${quoted(given)}, which is written "${meant}"`)
 }
 
-function ecosystemOf({ package: of }: Table): Ecosystem | undefined {
-  return isTable(of) ? ECOSYSTEMS.find((each) => each === of.ecosystem) : undefined
+/** A distribution counts only with a release. */
+function ecosystemOf(entry: Table): Ecosystem | undefined {
+  const given = isTable(entry.package) ? entry.package.ecosystem : undefined
+  return releaseOf(entry)?.ecosystem ?? ECOSYSTEMS.find((each) => each === given && !isDistribution(each))
 }
 
-function texts(value: unknown): string[] {
+function releaseOf({ package: of }: Table): ReturnType<typeof releaseOfEcosystem> {
+  return isTable(of) ? releaseOfEcosystem(String(of.ecosystem)) : undefined
+}
+
+function isOfDistribution(entry: Table): boolean {
+  return releaseOf(entry) !== undefined
+}
+
+function texts(value: unknown, countMax = LISTED_MAX): string[] {
   const all = Array.isArray(value) ? value.filter((each) => typeof each === 'string') : []
-  return all.filter((each) => each.length <= LIMITS.advisoryIdLengthMax).slice(0, LISTED_MAX)
+  return [...new Set(all)].filter((each) => each.length <= LIMITS.advisoryIdLengthMax).slice(0, countMax)
 }
 
 function objects(value: unknown): Table[] {

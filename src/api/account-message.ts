@@ -1,6 +1,7 @@
 import { formatAccessScope } from '../access/access-scope.js'
 import type { AccountKey } from '../access/access-store.js'
 import { accountUntilMs, type HeldRole } from '../access/people/membership.js'
+import { abilitiesOf } from '../access/token-abilities.js'
 import type { ListedAccount, ListedKey } from '../registry/access/access.js'
 import type { Sent } from '../wire/message.js'
 import { identityToMessage } from './identity-message.js'
@@ -51,8 +52,15 @@ export function tokenToMessage({
   scope,
   label,
   createdBy,
+  ...rest
 }: NonNullable<AccountKey['token']>): Sent<'Token'> {
-  return { role, scope: formatAccessScope(scope), label, createdBy: createdBy ?? '' }
+  return {
+    role,
+    scope: formatAccessScope(scope),
+    label,
+    createdBy: createdBy ?? '',
+    abilities: abilitiesOf(rest),
+  }
 }
 
 /** Returns nothing for a key that is no invitation. */

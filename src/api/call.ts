@@ -11,7 +11,7 @@ import { PROTOCOL_HEADER, parseClientProtocol } from '../model/client-protocol.j
 import { isDiskFull, OwnDiskFull } from '../model/disk-full.js'
 import { type ErrorReason, hasReason, MarketplaceError } from '../model/error.js'
 import { outOfService } from '../model/out-of-service.js'
-import type { CallerCheck, Credentials } from '../registry/access/caller-check.js'
+import type { CallerCheck, Credentials, KnownCaller } from '../registry/access/caller-check.js'
 import type { CallOptions, Principal } from '../registry/context.js'
 import type { Clock, Timer } from '../runtime/clock.js'
 import type { Runtime } from '../runtime/runtime.js'
@@ -222,6 +222,9 @@ async function admittedCaller(
     // A node that was behind may only then learn that the key has an account.
     get known() {
       return known
+    },
+    get holder() {
+      return (rights as Partial<KnownCaller>).holder
     },
     get visibility() {
       return rights.visibility

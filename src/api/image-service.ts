@@ -118,14 +118,18 @@ export function imageService(
     ListImageTags: unary(api, 'ListImageTags', async (request, options) => {
       const [ref, demand] = [toRepository(request.repository), listDemand(request, (text) => text)]
       const { entries, repository, ...page } = await listTags(registry, ref, demand, options)
-      const tags = entries.map(({ tag, digest, keyId, pushedAtMs, createdAtMs, account }) => ({
-        isImported: createdAtMs !== undefined,
-        tag,
-        keyId,
-        pushedAtMs,
-        account,
-        digest: formatDigest(digest),
-      }))
+      const tags = entries.map(
+        ({ tag, digest, keyId, pushedAtMs, createdAtMs, account, pulls, isImmutable }) => ({
+          isImported: createdAtMs !== undefined,
+          tag,
+          keyId,
+          pushedAtMs,
+          account,
+          pulls,
+          isImmutable,
+          digest: formatDigest(digest),
+        }),
+      )
       return { ...page, historyId, tags, repository: repositoryToMessage(repository) }
     }),
     ListManifests: unary(api, 'ListManifests', async (request, options) => {

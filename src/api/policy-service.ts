@@ -1,6 +1,8 @@
+import { formatAccessScope } from '../access/access-scope.js'
 import { checkCleanupConditions } from '../access/image-rules.js'
 import { checkConditions, type RetentionRule } from '../access/policy-retention.js'
 import { formatPolicyScope, parsePolicyScope } from '../access/policy-scope.js'
+import { hasPullRules } from '../access/pull-rules.js'
 import type { RegistryContext } from '../registry/context.js'
 import { previewCleanup } from '../registry/image/cleanup-preview.js'
 import { checkVersion } from '../registry/policy/evaluate-policies.js'
@@ -20,7 +22,18 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
     ListPolicies: unary(api, 'ListPolicies', async (request, options) => {
       const { index, policies } = await listPolicies(registry, readDemandFromMessage(request), options)
       const shown = policies.map(
-        ({ scope, purge, signersMin, publish, retention, replaceable, ...ofImages }) => ({
+        ({
+          scope,
+          purge,
+          signersMin,
+          publish,
+          retention,
+          replaceable,
+          pull,
+          accepted,
+          downloadHistory,
+          ...ofImages
+        }) => ({
           namespace: formatPolicyScope(scope),
           purgePrereleasesDays: purge?.days ?? 0,
           signersMin,
@@ -36,6 +49,12 @@ export function policyService(registry: RegistryContext, api: ApiContext): Polic
           })),
           immutableTags: [...ofImages.immutableTags],
           replaceable: [...replaceable],
+          pull: hasPullRules(pull) ? { ...pull, signedBy: [...pull.signedBy] } : null,
+          accepted: accepted.map((each) => ({
+            ...each,
+            package: each.package && formatAccessScope(each.package),
+          })),
+          withoutDownloadHistory: !downloadHistory,
         }),
       )
       return { index, historyId, policies: shown }

@@ -8,6 +8,7 @@ import { streamLimits } from './call-limit.js'
 import { CallService, callServiceDefinition, type ServedService } from './call-service.js'
 import { type ClusterParts, clusterService } from './cluster-service.js'
 import { imageService } from './image-service.js'
+import { inventoryService } from './inventory-service.js'
 import { packageStoreService } from './package-store-service.js'
 import { policyService } from './policy-service.js'
 import { registryService } from './registry-service.js'
@@ -47,6 +48,7 @@ export function addServices(
     [serving('ggen.marketplace.v1.WebhookService'), webhookService(registry, api)],
     [serving('ggen.marketplace.v1.UpstreamService'), upstreamService(registry, api, limits)],
     [serving('ggen.marketplace.v1.AdvisoryService'), advisoryService(registry, api)],
+    [serving('ggen.marketplace.v1.InventoryService'), inventoryService(registry, api)],
     [serving('ggen.marketplace.v1.PolicyService'), policyService(registry, api)],
     [serving('ggen.marketplace.v1.ImageService'), imageService(registry, api, limits)],
     [serving('ggen.marketplace.v1.TransparencyService'), transparencyService(registry, api)],

@@ -36,7 +36,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCom
     },
     migrate: {
       summary: 'Move a registry to another cluster or store',
-      load: async () => (await import('./migrate.js')).migrateCommand,
+      load: async () => (await import('./moving/migrate.js')).migrateCommand,
     },
     doctor: {
       summary: 'Check a machine, its node and the cluster',
@@ -118,6 +118,10 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCom
       summary: 'Set or remove a tag, such as next',
       load: async () => (await import('./packages/tag.js')).tagCommand,
     },
+    delete: {
+      summary: 'Delete a tag or a repository of images',
+      load: async () => (await import('./packages/delete-command.js')).deleteCommand,
+    },
     takedown: {
       summary: 'Remove the files of a version for good',
       load: async () => (await import('./packages/takedown.js')).takedownCommand,
@@ -175,6 +179,14 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, ListedCom
     audit: {
       summary: 'Find known vulnerabilities in the packages of this project',
       load: async () => (await import('./audit/audit-command.js')).auditCommand,
+    },
+    affected: {
+      summary: 'List what an advisory affects, and who downloaded it',
+      load: async () => (await import('./inventory/affected-command.js')).affectedCommand,
+    },
+    scan: {
+      summary: 'Make SBOMs for the images that lack one',
+      load: async () => (await import('./inventory/scan-command.js')).scanCommand,
     },
     log: {
       summary: 'Check the transparency log',

@@ -18,6 +18,8 @@ import type { ReplicatedState } from '../node/replicated-state.js'
 import { PluginHost } from '../plugin/plugin-host.js'
 import type { RegistryContext } from '../registry/context.js'
 import { ImageDescriber } from '../registry/image/image-describer.js'
+import { SBOM_FUNCTIONS, SBOM_LIBRARY } from '../registry/inventory/component-lists.js'
+import { Inventory } from '../registry/inventory/inventory.js'
 import { PinnedPlugins } from '../registry/policy/pinned-plugins.js'
 import { DistrustedContent } from '../registry/publish/distrusted-content.js'
 import { ManifestReader } from '../registry/publish/manifest-reader.js'
@@ -165,6 +167,11 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     'thread for large documents',
     new SideThread(DOCUMENT_FUNCTIONS, DOCUMENT_LIBRARY),
   )
+  const sbomThread = closers.use('thread for SBOMs', new SideThread(SBOM_FUNCTIONS, SBOM_LIBRARY))
+  const inventory = closers.use(
+    'inventory',
+    new Inventory({ state, blobs, thread: sbomThread, clock, logger }),
+  )
   const plugins = closers.use('plugins', new PluginHost({ logger }))
   const pinnedPlugins = new PinnedPlugins({ state, blobs, plugins, logger })
   closers.add('list of plugins', async () => pinnedPlugins[Symbol.dispose]())
@@ -183,6 +190,7 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     search,
     searchFeed,
     describer,
+    inventory,
     popularityFeed,
     searches: new PopularSearches(clock),
     solver: sources.solver,

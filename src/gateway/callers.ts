@@ -7,6 +7,7 @@ import type { Clock } from '../runtime/clock.js'
 import { Ed25519Signer } from '../trust/signer.js'
 import { looksLikeToken, parseToken } from '../trust/token-text.js'
 import { DownloadBatches } from './download-batches.js'
+import { DownloadReports } from './download-reports.js'
 import { HttpError } from './gateway-error.js'
 
 /** Clients that are kept while nobody uses them. The one that was idle longest goes first. */
@@ -29,6 +30,7 @@ export class GatewayCaller {
   /** Requests under way. */
   uses = 0
   readonly downloads: DownloadBatches
+  readonly reports: DownloadReports
 
   constructor(
     /** Makes calls in the name of this caller. */
@@ -39,10 +41,11 @@ export class GatewayCaller {
     readonly key = '',
   ) {
     this.downloads = new DownloadBatches(() => client.registry, clock)
+    this.reports = new DownloadReports(() => client.inventory, clock)
   }
 
   async close(): Promise<void> {
-    await this.downloads.flush()
+    await Promise.all([this.downloads.flush(), this.reports.flush()])
     await this.client.close()
   }
 

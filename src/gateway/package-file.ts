@@ -116,7 +116,16 @@ export async function sendArchive(
   reply: FastifyReply,
   { type, name, mayChange = false, modifiedAtMs }: SentAs = { type: 'application/octet-stream' },
 ): Promise<FastifyReply> {
-  if (isPendingArchive(found) && canSendPending(found, reply)) return sendPending(found, reply, type)
+  if (isPendingArchive(found) && canSendPending(found, reply)) {
+    // Its hash is known only at the end.
+    const report = () =>
+      found.whole().then(
+        (whole) => reportFile(caller, whole, reply),
+        () => {},
+      )
+    if (reply.request.method === 'GET') reply.raw.once('finish', report)
+    return sendPending(found, reply, type)
+  }
   const archive = isPendingArchive(found) ? await found.whole() : found
   const { sha256, sizeBytes, notice } = archive
   const { headers, method } = reply.request
@@ -129,6 +138,7 @@ export async function sendArchive(
     reply.header('content-range', `bytes */${sizeBytes}`)
     throw beyond(headers.range, sizeBytes)
   }
+  reportFile(caller, archive, reply)
   const { from, to } = range ?? { from: 0, to: sizeBytes }
   const lifetime = mayChange ? 'no-cache' : 'public, max-age=31536000, immutable'
   reply
@@ -150,6 +160,15 @@ export async function sendArchive(
   // Without any stream, Fastify would say that the archive is empty.
   if (method === 'HEAD') return reply.send(Readable.from([]))
   return reply.send(await bytesOf(parts, caller, archive, { from, to }))
+}
+
+/** For the download history. An image is there by its manifest, so layers are left out. */
+function reportFile(
+  { reports }: GatewayCaller,
+  { sha256, repository }: Archive,
+  { request }: FastifyReply,
+): void {
+  if (request.method === 'GET' && repository === undefined) reports.addFile(sha256)
 }
 
 /** Gives access to parts of an archive. Reading them is no download. */

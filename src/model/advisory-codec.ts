@@ -12,9 +12,12 @@ import {
   SEVERITIES,
 } from './advisory.js'
 import { DecodeError, Decoder, Encoder } from './codec.js'
+import { DISTRIBUTIONS, isDistribution } from './distribution.js'
 import { LIMITS } from './limit.js'
 
 const BATCH_VERSION = 1
+/** Formats have the codes below it, so that a new format moves no distribution. */
+const FIRST_DISTRIBUTION_CODE = 128
 
 /** Advisories that are imported together, and the ecosystems that are complete with them. */
 export interface AdvisoryBatch {
@@ -39,7 +42,7 @@ export function encodeBatch(
 ): Uint8Array {
   const out = new Encoder(64 * 1024).byte(BATCH_VERSION)
   out.list(imports, ({ ecosystem, advisories, newestMs }) =>
-    out.byte(ECOSYSTEMS.indexOf(ecosystem)).uint(advisories).uint(newestMs),
+    out.byte(codeOf(ecosystem)).uint(advisories).uint(newestMs),
   )
   out.list(advisories, (each) => out.raw(each))
   return out.finish()
@@ -53,7 +56,7 @@ export function decodeBatch(bytes: Uint8Array, clusterVersion: number): Advisory
   if (version !== BATCH_VERSION) throw new DecodeError(`format ${version} is not known`)
   const batch = {
     imports: input.list(() => ({
-      ecosystem: oneOf(known, input),
+      ecosystem: readEcosystem(input, known),
       advisories: input.uint(),
       newestMs: input.uint(),
     })),
@@ -76,11 +79,11 @@ export function decodeBatch(bytes: Uint8Array, clusterVersion: number): Advisory
 }
 
 export function writePackage(out: Encoder, { ecosystem, name }: EcosystemPackage): void {
-  out.byte(ECOSYSTEMS.indexOf(ecosystem)).text(name)
+  out.byte(codeOf(ecosystem)).text(name)
 }
 
 export function readPackage(input: Decoder, known: readonly Ecosystem[] = ECOSYSTEMS): EcosystemPackage {
-  const ecosystem = oneOf(known, input)
+  const ecosystem = readEcosystem(input, known)
   const name = input.text()
   if (name === '' || name.length > LIMITS.advisoryNameLengthMax)
     throw new DecodeError(`the name of a package has ${name.length} characters`)
@@ -96,7 +99,7 @@ export function readPackageAdvisory(input: Decoder, of: Ecosystem): PackageAdvis
   return { ...readText(input), ...readAffected(input, of) }
 }
 
-function writeText(out: Encoder, advisory: AdvisoryText): void {
+export function writeText(out: Encoder, advisory: AdvisoryText): void {
   const { id, modifiedMs, aliases, summary, severity, url, cwes } = advisory
   out.text(id).uint(modifiedMs)
   out.list(aliases, (each) => out.text(each))
@@ -104,7 +107,7 @@ function writeText(out: Encoder, advisory: AdvisoryText): void {
   out.list(cwes, (each) => out.text(each))
 }
 
-function readText(input: Decoder): AdvisoryText {
+export function readText(input: Decoder): AdvisoryText {
   return {
     id: input.text(),
     modifiedMs: input.uint(),
@@ -116,7 +119,7 @@ function readText(input: Decoder): AdvisoryText {
   }
 }
 
-function writeAffected(out: Encoder, { ranges, versions }: AffectedVersions): void {
+export function writeAffected(out: Encoder, { ranges, versions }: AffectedVersions): void {
   const version = (text: string) => out.text(text)
   out.list(ranges, ({ from, before, through }) =>
     out.optional(from, version).optional(before, version).optional(through, version),
@@ -124,7 +127,7 @@ function writeAffected(out: Encoder, { ranges, versions }: AffectedVersions): vo
   out.list(versions, version)
 }
 
-function readAffected(input: Decoder, of: Ecosystem): AffectedVersions {
+export function readAffected(input: Decoder, of: Ecosystem): AffectedVersions {
   const version = () => {
     const text = input.text()
     if (ECOSYSTEM_RULES[of].comparing(text) === undefined)
@@ -139,6 +142,18 @@ function readAffected(input: Decoder, of: Ecosystem): AffectedVersions {
     })),
     versions: input.list(version),
   }
+}
+
+function codeOf(ecosystem: Ecosystem): number {
+  if (isDistribution(ecosystem)) return FIRST_DISTRIBUTION_CODE + DISTRIBUTIONS.indexOf(ecosystem)
+  return ECOSYSTEMS.indexOf(ecosystem)
+}
+
+function readEcosystem(input: Decoder, known: readonly Ecosystem[]): Ecosystem {
+  const code = input.byte()
+  const found = known.find((each) => codeOf(each) === code)
+  if (found === undefined) throw new DecodeError(`there is no choice ${code} before ${input.offset}`)
+  return found
 }
 
 function oneOf<T>(choices: readonly T[], input: Decoder): T {

@@ -1,14 +1,22 @@
+import {
+  DISTRIBUTION_RULES,
+  DISTRIBUTIONS,
+  type Distribution,
+  INVENTORY_CLUSTER_VERSION,
+} from './distribution.js'
 import type { FileFormat } from './file-format.js'
 import { FILE_FORMATS } from './file-formats.js'
-import { type Ecosystem, FORMATS, PACKAGE_MANAGERS } from './format.js'
+import { FORMATS, type Ecosystem as FormatEcosystem, PACKAGE_MANAGERS } from './format.js'
 import { compareVersionParts, splitVersion, type VersionParts } from './version.js'
 
-export type { Ecosystem }
+/** What advisories can be about: the formats of this registry, and the distributions inside images. */
+export type Ecosystem = FormatEcosystem | Distribution
 
-/** The order is part of stored formats. */
-export const ECOSYSTEMS: readonly Ecosystem[] = PACKAGE_MANAGERS.flatMap(
-  (id) => FORMATS[id].osvEcosystem ?? [],
-)
+/** The order of the formats is part of stored formats. */
+export const ECOSYSTEMS: readonly Ecosystem[] = [
+  ...PACKAGE_MANAGERS.flatMap((id) => FORMATS[id].osvEcosystem ?? []),
+  ...DISTRIBUTIONS,
+]
 
 /** Compares a version with the one in the text, which must be valid. */
 type Comparison = (text: string) => number
@@ -39,7 +47,18 @@ export const ECOSYSTEM_RULES = {
   npm: SEMVER_RULES,
   'crates.io': SEMVER_RULES,
   ...Object.fromEntries(Object.values(FILE_FORMATS).flatMap(rulesOfFormat)),
+  ...Object.fromEntries(DISTRIBUTIONS.map((each) => [each, rulesOfDistribution(each)])),
 } as Readonly<Record<Ecosystem, EcosystemRules>>
+
+function rulesOfDistribution(distribution: Distribution): EcosystemRules {
+  const { isVersion, compare } = DISTRIBUTION_RULES[distribution]
+  return {
+    since: INVENTORY_CLUSTER_VERSION,
+    storedName: (name) => name,
+    comparing: (version) => (isVersion(version) ? (text) => compare(version, text) : undefined),
+    and: ' ',
+  }
+}
 
 function rulesOfFormat({
   advisories,
@@ -50,7 +69,7 @@ function rulesOfFormat({
   return [[advisories.ecosystem, { ...advisories, since: sinceClusterVersion, storedName: canonicalName }]]
 }
 
-/** Returns the ecosystems that a cluster version has. Later ones come last, so the positions stay. */
+/** Returns the ecosystems that a cluster version has. */
 export function ecosystemsAt(clusterVersion: number): readonly Ecosystem[] {
   return ECOSYSTEMS.filter((each) => ECOSYSTEM_RULES[each].since <= clusterVersion)
 }
@@ -82,7 +101,7 @@ export interface AffectedVersions {
   readonly versions: readonly string[]
 }
 
-/** A package as its ecosystem writes it, such as `@acme/web`. */
+/** A package as its ecosystem writes it, such as `@acme/web`. For a distribution, see `sourcePackageName`. */
 export interface EcosystemPackage {
   readonly ecosystem: Ecosystem
   readonly name: string
@@ -136,6 +155,16 @@ export function affects({ ranges, versions }: AffectedVersions, version: string,
     ) ||
     versions.some((each) => compared(each) === 0)
   )
+}
+
+/** Returns the first version after an affected one that is repaired; undefined if none is known. */
+export function fixedVersion(
+  { ranges }: AffectedVersions,
+  version: string,
+  of: Ecosystem,
+): string | undefined {
+  const compared = ECOSYSTEM_RULES[of].comparing(version)
+  return compared && ranges.find((range) => affects({ ranges: [range], versions: [] }, version, of))?.before
 }
 
 /** Returns the affected versions as a range that npm reads. For PyPI, a comma joins two bounds. */

@@ -3,12 +3,15 @@ import type {
   CleanupCommand,
   Command,
   DownloadsCommand,
+  FileDownload,
   ImageCommand,
+  ImagePulls,
   RegisterCommand,
   TickCommand,
   UpstreamCommand,
 } from './command.js'
 import type { Digest } from './content-hash.js'
+import { decodeOwnerScope, encodeOwnerScope } from './owner-scope.js'
 import { decodeAddedFile, encodeAddedFile } from './release-file.js'
 import { decodeUpstreamTag, encodeUpstreamTag } from './upstream-image.js'
 import {
@@ -147,6 +150,28 @@ const TAIL_FIELDS: readonly TailField[] = [
     sinceClusterVersion: 5,
     write: encodeQuarantine,
     read: decodeQuarantine,
+  },
+  {
+    tag: 15,
+    types: ['dailyDownloads'],
+    name: 'downloaders' satisfies keyof DownloadsCommand,
+    sinceClusterVersion: 5,
+    write: (out, all: readonly FileDownload[]) =>
+      out.list(all, ({ digest, keyId }) => out.hex(digest, 32).hex(keyId, 8)),
+    read: (input) => input.list(() => ({ digest: input.hex(32), keyId: input.hex(8) })),
+  },
+  {
+    tag: 16,
+    types: ['dailyDownloads'],
+    name: 'pulls' satisfies keyof DownloadsCommand,
+    sinceClusterVersion: 5,
+    write: (out, all: readonly ImagePulls[]) =>
+      out.list(all, ({ ref, digest, count }) => {
+        encodeOwnerScope(out, ref)
+        out.hex(digest, 32).uint(count)
+      }),
+    read: (input) =>
+      input.list(() => ({ ref: decodeOwnerScope(input), digest: input.hex(32), count: input.uint() })),
   },
 ]
 

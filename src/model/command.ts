@@ -110,6 +110,24 @@ export interface DownloadsCommand {
   readonly counts: readonly { readonly id: PackageId; readonly count: number }[]
   /** Blobs whose download began, also by their hash alone. That is use, but no count. From cluster version 4 on. */
   readonly digests?: readonly Digest[] | undefined
+  /** Who downloaded which files and manifests. From cluster version 5 on. */
+  readonly downloaders?: readonly FileDownload[] | undefined
+  /** From cluster version 5 on. */
+  readonly pulls?: readonly ImagePulls[] | undefined
+}
+
+/** Stands for the key of anonymous callers. */
+export const ANONYMOUS_KEY_ID = '0000000000000000' as KeyId
+
+export interface FileDownload {
+  readonly digest: Digest
+  readonly keyId: KeyId
+}
+
+export interface ImagePulls {
+  readonly ref: RepositoryRef
+  readonly digest: Digest
+  readonly count: number
 }
 
 /** Advances log time and lets remembered requests expire. */

@@ -111,6 +111,7 @@ export const STATUS_OF_REASON = {
   SECOND_SIGNATURE_MISSING: 'FAILED_PRECONDITION',
   PUBLISH_REFUSED: 'FAILED_PRECONDITION',
   RULES_CHANGED: 'ABORTED',
+  PULL_REFUSED: 'PERMISSION_DENIED',
 } as const satisfies Record<string, StatusCode>
 
 /** The exact cause of an error. Callers may branch on it: the list is closed. */

@@ -19,6 +19,9 @@ export const OCI_PREFIX = 'oci:'
  */
 export type RepositoryRef = PackageRef & { readonly __kind: 'RepositoryRef' }
 
+/** Holds the SBOMs of cached images. Nothing can be pushed into the repository of an upstream. */
+export const CACHED_SBOMS = { name: `${OCI_PREFIX}cached-sboms` } as RepositoryRef
+
 /** Made by {@link toImageTag} only. */
 export type ImageTag = string & { readonly __brand: 'ImageTag' }
 

@@ -105,6 +105,9 @@ export function listedRepository(row: Repository | undefined): Repository | unde
   return { ...row, manifests, tags, takenDownManifests: 0, takenDownTags: 0 }
 }
 
+/** The artifact types that a token for scans may push. Apply uses them. */
+export const SBOM_TYPES: readonly string[] = ['application/vnd.cyclonedx+json', 'application/spdx+json']
+
 export const IMAGE_KINDS = ['image', 'chart', 'artifact'] as const
 export type ImageKind = (typeof IMAGE_KINDS)[number]
 
@@ -121,6 +124,8 @@ export interface ImageDetails {
 /** A repository as lists and searches show it. */
 export interface RepositorySummary extends Pick<Repository, 'ref' | 'manifests' | 'tags' | 'changedAtMs'> {
   readonly sizeBytes: number
+  /** Only a list of its tags has it. */
+  readonly pulls?: number | undefined
   /** The tag that was set last, unless that is gone or a signature's. */
   readonly shownTag: string | undefined
   /** Of the manifest with that tag, or else of any. */

@@ -155,6 +155,14 @@ export const LIMITS = {
   advisoriesComparedMax: 10_000,
   /** Longest time to find the advisories of one question. */
   advisoriesMs: 10_000,
+  /** Public keys in a rule for pulls, and the length of each in base64. */
+  pullKeysMax: 8,
+  pullKeyLengthMax: 1_024,
+  /** Accepted vulnerabilities of one namespace, and the length of each reason. */
+  acceptancesMax: 500,
+  acceptanceReasonLengthMax: 200,
+  /** Files and manifests in one report of downloads. */
+  reportedDownloadsMax: 2_000,
   /** Writes of callers that the audit keeps, the newest ones. Apply uses this limit, so it may change only with a new cluster version. */
   auditWritesMax: 100_000,
   /** Entries of the audit log that one call searches. The next page goes on behind them. */

@@ -1,3 +1,4 @@
+import type { KeyHolder } from '../access/authority.js'
 import type { Visibility } from '../access/people/visibility.js'
 import type { Expectation } from '../blob/blob-error.js'
 import type { BlobInfo, BlobRange, BlobStore, OpenedBlob } from '../blob/blob-store.js'
@@ -7,6 +8,7 @@ import type { HeldBlob } from '../blob/replication.js'
 import type { BlobUploads } from '../blob/upload-sessions.js'
 import type { OciClient } from '../formats/oci/upstream/oci-client.js'
 import type { ClientProtocol } from '../model/client-protocol.js'
+import type { FileDownload, ImagePulls } from '../model/command.js'
 import type { Digest } from '../model/content-hash.js'
 import type { NodeId } from '../model/node-id.js'
 import type { NpmSignature } from '../model/npm-signature.js'
@@ -24,6 +26,7 @@ import type { UpstreamClient } from '../upstream/upstream-client.js'
 import type { UpstreamDocuments } from '../upstream/upstream-documents.js'
 import type { KnownCaller } from './access/caller-check.js'
 import type { ImageDescriber } from './image/image-describer.js'
+import type { Inventory } from './inventory/inventory.js'
 import type { PinnedPlugins } from './policy/pinned-plugins.js'
 import type { DistrustedContent } from './publish/distrusted-content.js'
 import type { ManifestReader } from './publish/manifest-reader.js'
@@ -81,6 +84,10 @@ export interface DownloadTally {
   count(id: PackageId): void
   /** Records that a download of a blob began today, for retention rules. Needs cluster version 4. */
   use(digest: Digest): void
+  /** Records who downloaded a file today. Needs cluster version 5. */
+  downloaded(download: FileDownload): void
+  /** Needs cluster version 5. */
+  pulled(pulls: ImagePulls): void
 }
 
 /** The dependencies of the use cases. `registry-context.ts` creates it. */
@@ -91,6 +98,7 @@ export interface RegistryContext extends Omit<Runtime, 'metrics'> {
   readonly search: SearchIndex
   readonly searchFeed: Pick<SearchFeed, 'rebuild' | 'reach' | 'verify'>
   readonly describer: ImageDescriber
+  readonly inventory: Inventory
   /** Counts the search texts of this node. */
   readonly searches: PopularSearches
   readonly solver: DependencySolver
@@ -142,6 +150,8 @@ export interface Principal {
   readonly address: string
   /** The key that it proved to have. Absent if the call does not depend on it. */
   readonly known?: KnownCaller | undefined
+  /** Whose key that is. Also set for downloads and pulls that everybody may make. */
+  readonly holder?: KeyHolder | undefined
   /** Which packages exist for it. Absent: all. It may change with each `confirm`. */
   readonly visibility?: Visibility | undefined
   /** Whether it can take a backup, and so download all content by its hash. */

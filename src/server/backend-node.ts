@@ -16,6 +16,7 @@ import { backendOperator } from './backend-operator.js'
 import { clientSecurity, serveClients } from './client-api.js'
 import { startEvictor } from './evictor.js'
 import { readiness, withGateway } from './health.js'
+import { startInventory } from './inventory.js'
 import { loadBackend } from './load-backend.js'
 import { npmSigner } from './npm-signer.js'
 import { loadPlugins } from './plugins.js'
@@ -79,7 +80,8 @@ export async function startOnBackends(
   const { context } = core
   const { state } = context
   await loadPlugins(startup, context)
-  startWebhooks(startup, state)
+  startWebhooks(startup, context)
+  startInventory(startup, context)
   startPurger(startup, state)
   startEvictor(startup, context)
   const operator = backendOperator(core, parts.onReopen)

@@ -25,6 +25,7 @@ const SERVICES = [
   'WebhookService',
   'UpstreamService',
   'AdvisoryService',
+  'InventoryService',
   'PolicyService',
   'ImageService',
   'TransparencyService',

@@ -17,6 +17,7 @@ import {
   everyImageCommand,
   importAndCollectCommands,
 } from '../../test/state/image-commands.js'
+import { inventoryCommands } from '../../test/state/inventory-commands.js'
 import { MemoryKeyValueStore } from '../../test/state/memory-key-value-store.js'
 import {
   ADVISORY_COMMANDS,
@@ -264,6 +265,11 @@ describe('golden files of format 1', () => {
         ...cleanupCommands(),
         ...importAndCollectCommands(),
       },
+    ],
+    [
+      'the inventory',
+      'inventory',
+      { 'raise-version-to-5': raise(5), claim: AUDITED_COMMANDS.claim as Command, ...inventoryCommands() },
     ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(

@@ -77,6 +77,8 @@ export const TABLE = {
   tagTombstone: 0x42,
   importRank: 0x43,
   superseded: 0x44,
+  downloadHistory: 0x45,
+  imagePulls: 0x46,
 } as const
 
 export type Table = (typeof TABLE)[keyof typeof TABLE]
@@ -121,7 +123,7 @@ const UPSTREAM = {
   quarantine: 16,
 } as const
 /** Second byte of the keys in the advisory table; never reused. */
-const ADVISORY = { package: 1, id: 2, import: 3 } as const
+const ADVISORY = { package: 1, id: 2, import: 3, source: 4, text: 5, alias: 6, index: 7, news: 8 } as const
 
 /** Second byte of the keys in the table about what evaluates publishes; never reused. */
 const JUDGE = { rulesIndex: 1, plugins: 2, cleanupIndex: 3 } as const
@@ -361,6 +363,18 @@ export const keys = {
     builder.of(TABLE.advisory).byte(ADVISORY.package).text(ecosystem).text(name).finish(),
   /** The packages that an advisory is about. */
   advisory: (id: string) => builder.of(TABLE.advisory).byte(ADVISORY.id).text(id).finish(),
+  /** The versions of a distribution's source package that one advisory is about. */
+  sourceAdvisory: (ecosystem: string, name: string, id: string) =>
+    builder.of(TABLE.advisory).byte(ADVISORY.source).text(ecosystem).text(name).text(id).finish(),
+  /** What an advisory about a distribution says. */
+  advisoryText: (id: string) => builder.of(TABLE.advisory).byte(ADVISORY.text).text(id).finish(),
+  advisoryAlias: (alias: string, id: string) =>
+    builder.of(TABLE.advisory).byte(ADVISORY.alias).text(alias).text(id).finish(),
+  /** Log index of the newest change to advisories. */
+  advisoryIndex: () => builder.of(TABLE.advisory).byte(ADVISORY.index).finish(),
+  advisoryNewsCount: () => builder.of(TABLE.advisory).byte(ADVISORY.news).finish(),
+  advisoryNews: (sequence: number) =>
+    builder.of(TABLE.advisory).byte(ADVISORY.news).number(sequence).finish(),
   /** The last complete import of an ecosystem. */
   advisoryImport: (ecosystem: string) =>
     builder.of(TABLE.advisory).byte(ADVISORY.import).text(ecosystem).finish(),
@@ -415,6 +429,16 @@ export const ranges = {
     ranges.prefix(takedowns(TAKEDOWN.upstream).text(protocol).text(name).finish()),
   advisedPackages: (ecosystem: string): KeyRange =>
     ranges.prefix(builder.of(TABLE.advisory).byte(ADVISORY.package).text(ecosystem).finish()),
+  sourceAdvisories: (ecosystem: string, name: string): KeyRange =>
+    ranges.prefix(builder.of(TABLE.advisory).byte(ADVISORY.source).text(ecosystem).text(name).finish()),
+  advisoryAliases: (alias: string): KeyRange =>
+    ranges.prefix(builder.of(TABLE.advisory).byte(ADVISORY.alias).text(alias).finish()),
+  /** The cached repositories of images. */
+  cachedImages: (): KeyRange =>
+    ranges.prefix(builder.of(TABLE.upstream).byte(UPSTREAM.version).text('oci').finish()),
+  /** Without the two bytes that end a text. */
+  cachedManifests: (name: string): KeyRange =>
+    ranges.prefix(keys.upstreamVersion({ protocol: 'oci', name, version: 'manifests/' }).slice(0, -2)),
   blobTakedowns: (): KeyRange => ranges.prefix(takedowns(TAKEDOWN.blob).finish()),
   dependents: (on: PackageRef): KeyRange => ranges.prefix(refKey(TABLE.dependent, on).finish()),
 } as const

@@ -12,6 +12,7 @@ import {
   readRegistryDays,
   sumOfDays,
 } from './statistics/download-days.js'
+import { StoredHistory } from './statistics/download-history.js'
 import { readPackageDownloads, readVersionDownloads } from './statistics/downloads.js'
 import { isUnrecorded, retentionFacts } from './statistics/last-downloads.js'
 import { decodeBody, type StateReader } from './stored-value.js'
@@ -23,6 +24,10 @@ export class StoredDownloads {
     private readonly ranges: RangeReader,
     private readonly logTimeMs: number,
   ) {}
+
+  get history(): StoredHistory {
+    return new StoredHistory(this.reader, this.ranges)
+  }
 
   ofPackage(ref: PackageRef): number {
     return readPackageDownloads(this.reader, ref)

@@ -34,6 +34,7 @@ export function visiblePairs(visibility: Visibility): PairFilter {
       case TABLE.manifestTag:
       case TABLE.blobLink:
       case TABLE.referrer:
+      case TABLE.imagePulls:
         return sees(key, 1)
       case TABLE.author:
         return sees(key, afterText(key, 1))

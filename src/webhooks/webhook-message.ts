@@ -2,6 +2,8 @@ import { type AccessScope, formatAccessScope } from '../access/access-scope.js'
 import type { LinkSettings } from '../access/people/namespace-links.js'
 import { coversWithLinks } from '../access/people/namespace-links.js'
 import type { WebhookEvent, WebhookSettings } from '../access/webhook.js'
+import type { AdvisoryText } from '../model/advisory.js'
+import { SEVERITIES } from '../model/advisory.js'
 import { formatDigest, repositoryName } from '../model/image-name.js'
 import type { HistoryId } from '../model/node-id.js'
 import { type PackageId, packageKey } from '../model/package-id.js'
@@ -75,8 +77,54 @@ export function missingMessage(
   }
 }
 
+/** A version or an image that new advisories are about. */
+export interface AdvisoryMatch {
+  /** The whole registry, for what comes from an upstream. */
+  readonly scope: AccessScope
+  readonly package: string
+  readonly advisories: readonly Pick<AdvisoryText, 'id' | 'severity'>[]
+}
+
+/** Advisories, and packages, that one event names. */
+export const MATCHES_LISTED_MAX = 20
+
+/** Returns the event for the advisories that were imported at one log index, if they affect something in the webhook's scope. */
+export function matchMessages(
+  { scope, events }: Pick<WebhookSettings, 'scope' | 'events'>,
+  {
+    index,
+    logTimeMs,
+    matches = [],
+  }: Pick<ChangesAtIndex, 'index' | 'logTimeMs'> & {
+    readonly matches?: readonly AdvisoryMatch[] | undefined
+  },
+  historyId: HistoryId,
+  settings?: LinkSettings,
+): WebhookMessage[] {
+  const event = 'advisories.matched'
+  const own = matches.filter((each) => coversWithLinks(settings, scope, each.scope))
+  if (own.length === 0 || !(events.length === 0 || events.includes(event))) return []
+  const rank = ({ severity }: Pick<AdvisoryText, 'severity'>) => SEVERITIES.indexOf(severity)
+  const advisories = own.flatMap((each) => each.advisories).sort((one, other) => rank(other) - rank(one))
+  const ids = [...new Set(advisories.map(({ id }) => id))]
+  const data = {
+    advisories: ids.slice(0, MATCHES_LISTED_MAX),
+    advisoryCount: ids.length,
+    severity: advisories[0]?.severity ?? '',
+    packages: [...new Set(own.map((each) => each.package))].slice(0, MATCHES_LISTED_MAX),
+    versionCount: own.length,
+    index,
+    historyId,
+  }
+  return [{ id: `advisories_${historyId}_${index}`, event, body: bodyOf(event, logTimeMs, data) }]
+}
+
 /** The form that the Standard Webhooks specification recommends. */
-export function bodyOf(type: string, atMs: number, data: Readonly<Record<string, string | number>>): string {
+export function bodyOf(
+  type: string,
+  atMs: number,
+  data: Readonly<Record<string, string | number | readonly string[]>>,
+): string {
   return JSON.stringify({ type, timestamp: new Date(atMs).toISOString(), data })
 }
 

@@ -4,8 +4,10 @@ import type { HistoryId } from '../model/node-id.js'
 import { hasArrived, type WebhookDelivery, type WebhookProgress } from '../model/webhook-delivery.js'
 import type { Webhook } from '../state/access/webhooks.js'
 import type { ChangesAtIndex } from '../state/change-feed.js'
+import type { AdvisoryMatch } from './webhook-message.js'
 import {
   type FileNameAt,
+  matchMessages,
   messagesOf,
   missingMessage,
   PING_EVENT,
@@ -24,10 +26,15 @@ const HOURLY_TRIES = 72
 /** By this answer a receiver says that it does not want this message. */
 const GONE = 410
 
+/** The changes at a log index, or what the advisories affect that were imported there. */
+export interface FeedEntry extends ChangesAtIndex {
+  readonly matches?: readonly AdvisoryMatch[] | undefined
+}
+
 /** The change feed behind the last index that a webhook was told of. */
 export interface FeedPart {
   /** Undefined if the feed no longer has all of them. */
-  readonly changes: readonly ChangesAtIndex[] | undefined
+  readonly changes: readonly FeedEntry[] | undefined
   /** The lowest index from which the feed is complete. */
   readonly firstRetainedIndex: number
   readonly logTimeMs: number
@@ -78,12 +85,11 @@ export function nextRound(
   let handledIndex = position
   for (const each of changes) {
     if (messages.length >= end) break
-    messages.push(
-      ...messagesOf(webhook, each, historyId, fileNameAt, settings).map((message) => ({
-        ...message,
-        tries: 0,
-      })),
-    )
+    const added = [
+      ...messagesOf(webhook, each, historyId, fileNameAt, settings),
+      ...matchMessages(webhook, each, historyId, settings),
+    ]
+    messages.push(...added.map((message) => ({ ...message, tries: 0 })))
     handledIndex = each.index
   }
   return { messages, handledIndex }

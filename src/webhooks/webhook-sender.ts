@@ -7,8 +7,10 @@ import { LeaderTask } from '../runtime/leader-task.js'
 import type { Outbound } from '../runtime/outbound/outbound.js'
 import type { Runtime } from '../runtime/runtime.js'
 import type { Webhook } from '../state/access/webhooks.js'
+import type { AdvisoryNews } from '../state/policy/advisory-news.js'
 import type { StateView } from '../state/state-view.js'
-import type { FileNameAt } from './webhook-message.js'
+import type { AdvisoryMatch, FileNameAt } from './webhook-message.js'
+import type { FeedEntry } from './webhook-round.js'
 import {
   deliveryAfter,
   type FeedPart,
@@ -34,6 +36,8 @@ const UPDATES_MAX = 32
 const FEED_INDEXES_MAX = 1_000
 /** A webhook that wants none of so many log entries is noted all the same, so that the next leader need not read them again. */
 const UNNOTED_INDEXES_MAX = 1_000
+/** Imports of advisories that one look matches with what the registry has. */
+const MATCHED_IMPORTS_MAX = 4
 /** The specification recommends 15 to 30 s. */
 const ANSWER_MS = 15_000
 const ERROR_LENGTH_MAX = 200
@@ -41,6 +45,11 @@ const ERROR_LENGTH_MAX = 200
 export interface WebhookSenderParts extends Runtime {
   readonly state: Pick<ReplicatedState, 'applied' | 'historyId' | 'onLanded' | 'propose' | 'status' | 'view'>
   readonly outbound: Outbound
+  /** Returns what some advisories affect; undefined if that is not known yet. Absent: webhooks are not told of advisories. */
+  readonly matchAdvisories?: (
+    view: StateView,
+    news: AdvisoryNews,
+  ) => Promise<readonly AdvisoryMatch[] | undefined>
 }
 
 /**
@@ -136,14 +145,40 @@ export class WebhookSender implements AsyncDisposable {
     const { firstRetainedIndex } = view.changes
     const { historyId } = this.parts.state
     const known = new Map<number, FeedPart>()
+    const matched = new Map<number, readonly AdvisoryMatch[] | undefined>()
     return async (position) => {
       const found = known.get(position)
       if (found !== undefined) return found
-      const changes = await view.changes.after(position, FEED_INDEXES_MAX)
+      const stored = await view.changes.after(position, FEED_INDEXES_MAX)
+      const changes = stored && (await this.#withAdvisories(view, position, stored, matched))
       const part = { changes, firstRetainedIndex, logTimeMs, historyId }
       known.set(position, part)
       return part
     }
+  }
+
+  /** Puts imports of advisories among the changes. The result ends before the first import that has to wait for the next look. */
+  async #withAdvisories(
+    view: StateView,
+    position: number,
+    changes: readonly FeedEntry[],
+    matched: Map<number, readonly AdvisoryMatch[] | undefined>,
+  ): Promise<readonly FeedEntry[]> {
+    const { matchAdvisories } = this.parts
+    if (matchAdvisories === undefined) return changes
+    const entries = [...changes]
+    let endIndex = changes[FEED_INDEXES_MAX - 1]?.index ?? Number.POSITIVE_INFINITY
+    for (const [at, news] of view.advisories.newsAfter(position).entries()) {
+      const { index, logTimeMs } = news
+      if (index > endIndex) break
+      if (!matched.has(index) && at < MATCHED_IMPORTS_MAX)
+        matched.set(index, await matchAdvisories(view, news))
+      const matches = matched.get(index)
+      if (matches === undefined) endIndex = index - 1
+      else entries.push({ index, logTimeMs, records: [], matches })
+    }
+    if (endIndex !== Number.POSITIVE_INFINITY) this.#task.runIn(NOTE_MS)
+    return entries.filter(({ index }) => index <= endIndex).sort((one, other) => one.index - other.index)
   }
 
   async #send(webhook: Webhook, { messages, handledIndex }: WebhookRound): Promise<void> {

@@ -1,17 +1,17 @@
 import { accountUntilMs, rolesOf } from '../access/people/membership.js'
 import { visibilityOf } from '../access/people/visibility.js'
 import type { Webhook } from '../state/access/webhooks.js'
-import type { ChangesAtIndex } from '../state/change-feed.js'
 import type { StateView } from '../state/state-view.js'
 import { scopeOf } from './webhook-message.js'
+import type { FeedEntry } from './webhook-round.js'
 
 /** A webhook is told of a restricted scope only while the account that set it last can read that scope. */
 export function visibleChanges(
   view: StateView,
   { setIndex }: Webhook,
-  changes: readonly ChangesAtIndex[],
+  changes: readonly FeedEntry[],
   nowMs: number,
-): readonly ChangesAtIndex[] {
+): readonly FeedEntry[] {
   const facts = view.accessFacts(Math.max(view.logTimeMs, nowMs))
   if (changes.length === 0 || !facts.book.settings?.restricted?.length) return changes
   const key = view.access.signerOf(setIndex)
@@ -23,5 +23,9 @@ export function visibleChanges(
   return changes.map((each) => ({
     ...each,
     records: each.records.filter((record) => visibility.sees(scopeOf(record))),
+    matches: each.matches?.filter(
+      (match) =>
+        visibility.sees(match.scope) && visibility.seesNamed(match.package.replace(/^(npm|oci):/, '')),
+    ),
   }))
 }

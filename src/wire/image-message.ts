@@ -31,6 +31,7 @@ export function repositorySummaryFromMessage(message: Received<'ImageRepository'
     tags,
     sizeBytes,
     changedAtMs,
+    ...(message.pulls > 0 && { pulls: message.pulls }),
     shownTag: textOrAbsent(message.shownTag),
     details: imageDetailsFromMessage(required(message.details, 'repository.details')),
   }

@@ -356,6 +356,14 @@ export const CHECKS: readonly Check[] = [
     guards: ['src/formats/nuget', 'test/nuget'],
   },
   {
+    name: 'inventory',
+    proves: 'the findings in a real image equal those of osv-scanner, and rules verify what cosign signs',
+    command: 'make inventory QUICK=1',
+    needs: ['root', 'scanners', 'ip', 'network'],
+    seconds: 180,
+    guards: ['src/registry/inventory', 'src/cli/inventory', 'src/advisory', 'test/inventory'],
+  },
+  {
     name: 'images',
     proves: 'the OCI conformance suite passes, and six tools work while the leader is killed',
     command: 'make images QUICK=1',

@@ -64,6 +64,11 @@ const NEEDS = {
     wrapper: 'bash .ci/with-programs maven',
   },
   dotnet: { probe: 'type micromamba', wrapper: 'bash .ci/with-programs nuget' },
+  scanners: {
+    probe: 'type micromamba debootstrap',
+    packages: ['debootstrap'],
+    wrapper: 'bash .ci/with-programs scanners',
+  },
   ipfs: fromConda('ipfs'),
   kubernetes: fromConda('kubernetes'),
 } satisfies Record<string, Need>

@@ -80,6 +80,9 @@ it('the command of each form about a package has the effect of the form, also fo
   await run(['access', 'grant', 'bob', 'owner', '*', '--key', bytesToHex(signer.publicKey)])
   await using client = new MarketplaceBuilder().withCluster(cluster.endpoints).withIdentity(signer).build()
   const packages: PackageCalls = {
+    changeImage: (change) => client.images.change(signer, change),
+    imageTags: async () => [],
+    imageManifests: async () => [],
     versionsOf: async (ref) => (await client.listVersions(ref)).versions,
     changeVersion: ({ action, id, text }) =>
       action === 'unyank' ? client.unyank(id, signer) : client[action](id, text, signer),

@@ -163,8 +163,8 @@ const OCI: Fixture = {
   title: 'Images',
   lacks: {
     'license rules': 'an image states no license that the registry reads',
-    advisories: 'the registry does not know what is in an image',
-    'download counts': 'only the day of the last pull is recorded',
+    advisories: 'they match the components of its SBOM: inventory.test.ts',
+    'download counts': 'pulls are counted by manifest: inventory.test.ts',
     REST: 'only search finds images there; /v2/ lists them',
     GraphQL: 'only search finds images there',
   },

@@ -128,7 +128,9 @@ const FORMATS: Record<string, Format> = {
     },
     async locate(url, version) {
       const { items } = await readJson(`${url}/nuget/v3/registration/acme.web/index.json`)
-      return items[0].items.find(({ catalogEntry }) => catalogEntry.version === version).packageContent
+      return items[0].items.find(
+        ({ catalogEntry }: { catalogEntry: { version: string } }) => catalogEntry.version === version,
+      ).packageContent
     },
   },
   images: {

@@ -250,7 +250,12 @@ test('in a guarded registry with warm caches, every route answers an outsider as
   await put(`/maven/com/payroll/${NAME}/1.0/${NAME}-1.0.jar`, `the jar of ${NAME}`)
   await put(`/go/payroll.example/${NAME}/@v/v1.0.0.zip`, moduleZipOf(`payroll.example/${NAME}`, 'v1.0.0'))
   const push = pushOf(nupkgOf(`payroll.${NAME}`, '1.0.0'))
-  await put('/nuget/v3/package', push.body, 'PUT', push.headers['content-type'])
+  await put(
+    '/nuget/v3/package',
+    push.body as Buffer,
+    'PUT',
+    new Headers(push.headers).get('content-type') ?? '',
+  )
   await pushOverHttp(sites[0]?.url ?? '', member.text, `payroll/${NAME}`, image, '1.0.0')
   await catchUp()
   for (const { url } of sites) {

@@ -200,6 +200,21 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   SearchStats: ANY,
   FindAdvisories: [{ ecosystem: 'npm', packages: [{ name: '@payroll/zebracanary' }] }],
   CompareAdvisories: ANY,
+  FindAffected: [
+    'npm:@payroll/zebracanary',
+    'zebracanary',
+    wheel.name,
+    `oci:${REPOSITORY}`,
+    'npm:@acme/web',
+  ].map((query) => ({ query })),
+  GetImageReports: inRepository({ reference: 'ibextag' }, { reference: `sha256:${IMAGE.sha256}` }),
+  ListImages: [{ namespace: '*' }, { namespace: 'payroll' }, { namespace: '*', rules: { scanned: true } }],
+  ReportDownloads: [
+    {
+      files: [`sha256:${IMAGE.sha256}`],
+      pulls: inRepository({ digest: `sha256:${IMAGE.sha256}`, count: 1 }),
+    },
+  ],
   ListQuotas: [{}, { pageSize: 1 }, ...['payroll', PREFIX, 'pypi:*'].map((namespace) => ({ namespace }))],
   ListAccounts: [{}, { name: 'mia' }, { scope: PREFIX }, { scope: 'pypi:*' }],
   ListTeams: ANY,

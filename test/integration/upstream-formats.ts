@@ -243,8 +243,9 @@ const NUGET: Format = {
   listPath: (name) => `/nuget/v3/registration/${name}/index.json`,
   filePath: (name, version) => `/nuget/v3/content/${name}/${version}/${name}.${version}.nupkg`,
   versionsIn: (list) =>
-    JSON.parse(list).items[0].items.map(({ catalogEntry: { version, listed } }) =>
-      listed ? version : `${version} yanked`,
+    JSON.parse(list).items[0].items.map(
+      ({ catalogEntry: { version, listed } }: { catalogEntry: { version: string; listed: boolean } }) =>
+        listed ? version : `${version} yanked`,
     ),
 }
 

@@ -105,7 +105,11 @@ export async function auditInRestore(registry, author, user) {
   await registry.market('import', 'advisories', join(user.project, 'advisory.json'))
   return [
     ...lacking(await restore(user, 'Acme.Weak', '1.0'), 'NU1903', 'TEST-1'),
-    ...lacking(await user.dotnet('list app package --vulnerable'), 'TEST-1'),
+    ...lacking(
+      await user.dotnet('list app package --vulnerable'),
+      'has the following vulnerable packages',
+      'TEST-1',
+    ),
     ...lacking(await user.market('audit', 'app').catch(String), 'TEST-1'),
   ]
 }

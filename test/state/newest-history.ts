@@ -14,6 +14,7 @@ import { encodePassword } from '../../src/model/password-record.js'
 import { sha256Hex } from '../../src/trust/sha256.js'
 import { access, changes, realKey, signedBy } from './access.js'
 import { change, configuration, Log, NOON_MS, raise, register, requestId } from './history.js'
+import { inventoryCommands } from './inventory-commands.js'
 import {
   packageChange,
   packageStatement,
@@ -535,6 +536,7 @@ export function newestHistory(): Log {
   )
   log.stampMs += 61_000
   log.command(...Object.values(groupCommands(log.stampMs)))
+  log.command(...Object.values(inventoryCommands(log.stampMs)))
   log.command({ type: 'tick', requestId: requestId(0), endLeasesUntilMs: log.stampMs + 1 })
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',

@@ -122,6 +122,49 @@ export class SignedCalls implements PackageCalls {
     return this.#send('ChangePackage', signed, 'RegistryService')
   }
 
+  async changeImage(change: ImageChange): Promise<unknown> {
+    const signed = await this.#signChange(change.action, imageChangeArguments(change))
+    return this.#send('ChangeImage', signed, 'ImageService')
+  }
+
+  imageTags(repository: string): Promise<{ readonly tag: string; readonly isImmutable?: boolean }[]> {
+    return this.#listInRepository(
+      'ListImageTags',
+      'tags',
+      { repository, withDetails: true },
+      ({ tag }) => tag,
+    )
+  }
+
+  imageManifests(repository: string): Promise<{ readonly digest: string; readonly parents?: number }[]> {
+    return this.#listInRepository('ListManifests', 'manifests', { repository }, ({ digest }) => digest)
+  }
+
+  /** Reads all pages. A repository that is gone has no entries. */
+  async #listInRepository<Entry>(
+    method: string,
+    field: string,
+    request: object,
+    keyOf: (entry: Entry) => string,
+  ): Promise<Entry[]> {
+    const all: Entry[] = []
+    try {
+      for (let hasMore = true; hasMore; ) {
+        const last = all.at(-1)
+        const page = await this.#send<Record<string, unknown>>(
+          method,
+          { ...request, after: last && keyOf(last) },
+          'ImageService',
+        )
+        all.push(...((page[field] ?? []) as Entry[]))
+        hasMore = page.hasMore === true
+      }
+    } catch (error) {
+      if (!(error instanceof Refusal && error.reason === 'PACKAGE_NOT_FOUND')) throw error
+    }
+    return all
+  }
+
   async changeVersion(change: Pick<Change, 'action' | 'id' | 'text'>): Promise<unknown> {
     const [method, field] = VERSION_CALLS[change.action]
     const signed = await this.#signForm((moment) => changeForm({ ...change, ...moment }))

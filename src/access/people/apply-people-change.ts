@@ -8,6 +8,7 @@ import type { AccountName } from '../account-name.js'
 import { type ChangeMaker, checkPlace } from '../change-maker.js'
 import { notAllowed, tooMany } from '../change-refusal.js'
 import { includesRole } from '../role.js'
+import { abilitiesOf, withAbilities } from '../token-abilities.js'
 import { changeSso } from './apply-sso-change.js'
 import { isTeam, membershipsOf } from './membership.js'
 import { linksOf, withLink, withoutLink } from './namespace-links.js'
@@ -147,7 +148,15 @@ function createServiceToken(maker: ChangeMaker, change: PeopleChangeOf<'createSe
     ? account.roles
     : [...account.roles.filter((each) => each !== before), { role, scope, index }]
   const backupIndex = account.backupIndex ?? (backup && index)
-  const token = { role, scope, label, backup: backup === true, createdBy: nameOf(maker, signer) }
+  const abilities = withAbilities(abilitiesOf(change))
+  const token = {
+    role,
+    scope,
+    label,
+    backup: backup === true,
+    createdBy: nameOf(maker, signer),
+    ...abilities,
+  }
   return maker.add({ ...account, roles, backupIndex }, publicKey, { untilMs, token })
 }
 

@@ -10,6 +10,8 @@ import { type AccountName, toAccountName } from '../account-name.js'
 import { readIssuerAddress } from '../issuer.js'
 import type { JsonFields } from '../json-fields.js'
 import { ROLES, type Role } from '../role.js'
+import type { TokenAbilities } from '../token-abilities.js'
+import { readAbilities } from '../token-abilities.js'
 import { readSsoSettings, type SsoSettings } from './sso-rule.js'
 
 /** The first cluster version with these changes, and with readers of a part of the registry. */
@@ -57,7 +59,7 @@ export type PeopleChange =
       readonly signature: Uint8Array
     }
   /** Adds a token to a service account, which is made and given the role if necessary. */
-  | {
+  | (TokenAbilities & {
       readonly action: 'createServiceToken'
       readonly name: AccountName
       readonly publicKey: Uint8Array
@@ -66,7 +68,7 @@ export type PeopleChange =
       readonly label: string
       readonly untilMs: number
       readonly backup?: true | undefined
-    }
+    })
   | ({ readonly action: 'setSsoRule' } & SsoSettings)
   | { readonly action: 'removeSsoRule'; readonly issuer: string }
   /** Lets a group of the issuer give a team, or ends that. */
@@ -170,6 +172,7 @@ const READERS: { readonly [Which in Action]: (fields: JsonFields) => Omit<People
       label: fields.shortText('label', LIMITS.tokenLabelLengthMax),
       untilMs: fields.time('until'),
       backup: fields.flag('backup'),
+      ...readAbilities(fields),
     }),
     setSsoRule: readSsoSettings,
     removeSsoRule: (fields) => ({ issuer: readIssuerAddress(fields) }),

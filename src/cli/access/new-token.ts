@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import type { TokenPurpose, TokenRole } from '../../access/access-change.js'
 import { type AccessScope, formatAccessScope } from '../../access/access-scope.js'
 import { type AccountName, toAccountName } from '../../access/account-name.js'
+import type { TokenAbilities } from '../../access/token-abilities.js'
 import { effectiveRole } from '../../client/calls/token-rights.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { KeyId } from '../../model/metadata.js'
@@ -9,7 +10,7 @@ import { Ed25519Signer } from '../../trust/signer.js'
 import { formatToken } from '../../trust/token-text.js'
 import type { CommandContext } from '../command-context.js'
 
-export interface TokenWish {
+export interface TokenWish extends TokenAbilities {
   readonly role: TokenRole
   readonly scope: AccessScope
   /** What it is for. */

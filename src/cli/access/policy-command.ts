@@ -2,6 +2,7 @@ import { displayNamespace } from '../../access/display-name.js'
 import { checkReplaceable } from '../../access/policy-change.js'
 import { SNAPSHOT_RETENTION, SNAPSHOT_SCOPES } from '../../access/policy-retention.js'
 import { EVERYWHERE, formatPolicyScope } from '../../access/policy-scope.js'
+import { NO_PULL_RULES } from '../../access/pull-rules.js'
 import { toUpstreamName } from '../../access/upstream/upstream.js'
 import type { NamespacePolicy, NewPolicy } from '../../client/calls/policy-calls.js'
 import { newPolicyOf, OFF, type PolicyOptions, typedPolicyScope } from '../../client/typed-policy.js'
@@ -14,6 +15,15 @@ import type { CommandContext } from '../command-context.js'
 import { confirmDefaults } from './confirm-defaults.js'
 import { addCleanupCommand, cleanupLine, warnOfFullNames } from './policy-cleanup.js'
 import { withPolicyOptions } from './policy-options.js'
+import type { PullOptions } from './policy-pulls.js'
+import {
+  acceptanceLines,
+  addAcceptCommand,
+  previewPullRules,
+  pullChangeOf,
+  pullRuleLines,
+  withPullOptions,
+} from './policy-pulls.js'
 import { addRetentionCommands, ruleLine, ruleScope, SCOPE } from './policy-retention.js'
 import { addPolicyTestCommand } from './policy-test.js'
 
@@ -29,7 +39,7 @@ export const policyCommand: AddCommand = (parent, context) => {
       'Change the rules of a namespace. What you do not name stays as it is. Owners can change everything but --signers, and admins everything.',
     )
     .argument('<namespace>', SCOPE)
-  withPolicyOptions(setCommand)
+  withPullOptions(withPolicyOptions(setCommand))
     .option(
       '--immutable-tags <list>',
       `Tags of images that cannot be moved or deleted: 'v*,web:stable', or ${OFF}`,
@@ -45,10 +55,12 @@ export const policyCommand: AddCommand = (parent, context) => {
         'policy set @acme --licenses MIT,Apache-2.0 --require readme,repository',
         "policy set '*' --min-dependency-age 3d",
         'policy set @acme --purge-prereleases 90d --signers 2',
+        'policy set @acme --pull-max-severity high --dry-run',
       ),
     )
     .action((namespace, options, command) => set(context(command), namespace, options))
   addPolicyTestCommand(policy, context)
+  addAcceptCommand(policy, context)
   policy
     .command('list')
     .description('List the namespaces that have rules')
@@ -71,9 +83,14 @@ export const policyCommand: AddCommand = (parent, context) => {
     )
 }
 
-async function set(context: CommandContext, name: string, options: PolicyOptions & KeyOption): Promise<void> {
+async function set(
+  context: CommandContext,
+  name: string,
+  options: PolicyOptions & PullOptions & KeyOption,
+): Promise<void> {
   const namespace = typedPolicyScope(name)
-  const rules = newPolicyOf(options)
+  const rules = { ...newPolicyOf(options), ...pullChangeOf(context, options) }
+  if (options.dryRun) return previewPullRules(context, namespace, rules)
   if (Object.values(rules).every((rule) => rule === undefined)) throw nothingSet(name)
   if (namespace === EVERYWHERE && rules.purgePrereleasesDays) throw oneAtATime()
   if (rules.purgePrereleasesDays === 0)
@@ -98,7 +115,8 @@ async function remove(context: CommandContext, name: string, { key, yes }: Remov
   // Older clusters do not know these fields.
   const ofImages = immutableTags.length > 0 && { immutableTags: [] }
   const ofPaths = replaceable.length > 0 && { replaceable: [] }
-  await send(context, { ...change, ...ofImages, ...ofPaths }, key, [...ofVersions, ...onlyImages])
+  const ofPulls = policy.pull && { pull: NO_PULL_RULES }
+  await send(context, { ...change, ...ofImages, ...ofPaths, ...ofPulls }, key, [...ofVersions, ...onlyImages])
 }
 
 async function removeOne(
@@ -193,14 +211,16 @@ function lines(policy: NamespacePolicy): readonly string[] {
     ageDays > 0 && `dependencies are at least ${counted(ageDays, 'day')} old`,
     policy.immutableTags.length > 0 && `immutable tags: ${policy.immutableTags.join(', ')}`,
     policy.replaceable.length > 0 && `replaceable paths: ${policy.replaceable.join(', ')}`,
+    ...pullRuleLines(policy),
   ].filter((rule) => rule !== false)
   const { ofVersions, ofImages } = namedRulesOf(policy)
   const named = [
     ...ofVersions.map((rule) => ruleLine(namespace, rule)),
     ...ofImages.map((rule) => cleanupLine(namespace, rule)),
   ]
-  if (rules.length === 0 && named.length > 0) return named
-  return [`${displayNamespace(namespace)}: ${rules.join('; ') || 'no rules'}`, ...named]
+  const accepted = acceptanceLines(policy)
+  if (rules.length + accepted.length === 0 && named.length > 0) return named
+  return [`${displayNamespace(namespace)}: ${rules.join('; ') || 'no rules'}`, ...accepted, ...named]
 }
 
 /** `namespace` is `/` for packages without one, and `*` for the whole registry. */

@@ -2,6 +2,7 @@ import { TOKEN_ROLES } from '../../access/access-change.js'
 import { formatAccessScope } from '../../access/access-scope.js'
 import { toAccountName } from '../../access/account-name.js'
 import { displayScope } from '../../access/display-name.js'
+import { abilitiesOf, withAbilities } from '../../access/token-abilities.js'
 import { effectiveRole, formatTokenRole } from '../../client/calls/token-rights.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type AddCommand, example } from '../add-command.js'
@@ -28,6 +29,9 @@ export const tokenCommand: AddCommand = (parent, context) => {
     .option('--until <time>', 'When it expires: a number of days, or a day such as 2030-01-31', '90')
     .option('--service', 'The token belongs to no person, and gets its role whatever yours is. For admins')
     .option('--backup', 'It can take backups, which contain all packages and secrets')
+    .option('--no-delete', 'It can push images, but not delete them')
+    .option('--scan', 'It can attach SBOMs to images, and pull those that rules refuse. Needs --service')
+    .option('--advisories', 'It can import advisories. Needs --service')
     .addHelpText(
       'after',
       example('token create laptop', 'token create ci --service --role publisher --scope @acme'),
@@ -53,6 +57,9 @@ interface CreateOptions {
   readonly until: string
   readonly service?: true
   readonly backup?: true
+  readonly delete: boolean
+  readonly scan?: true
+  readonly advisories?: true
 }
 
 async function create(context: CommandContext, label: string, options: CreateOptions): Promise<void> {
@@ -66,7 +73,15 @@ async function create(context: CommandContext, label: string, options: CreateOpt
     })
   const scope = parseScopeArgument(options.scope, '--scope')
   const untilMs = parseUntil(options.until, '--until', Date.now())
-  const wish = { role, scope, label, untilMs, backup: options.backup }
+  const abilities = abilitiesOf({ ...options, noDelete: options.delete ? undefined : true })
+  const wish = { role, scope, label, untilMs, backup: options.backup, ...withAbilities(abilities) }
+  if (!options.service && (options.scan || options.advisories))
+    throw new MarketplaceError({
+      reason: 'INVALID_ARGUMENT',
+      field: options.scan ? '--scan' : '--advisories',
+      message: 'only the token of a service account can scan, or import advisories',
+      help: 'add --service, and a name',
+    })
   if (options.service && label === '')
     throw new MarketplaceError({
       reason: 'INVALID_ARGUMENT',
@@ -83,12 +98,22 @@ async function create(context: CommandContext, label: string, options: CreateOpt
   )
   if (!context.output.json)
     context.output.note(
-      `token ${keyId}${options.service ? ` of the service account ${account}` : ''}: ${effectiveRole} in ${displayScope(scope)}${options.backup ? ', takes backups,' : ''} until ${formatDay(untilMs)}; it is not shown again`,
+      `token ${keyId}${options.service ? ` of the service account ${account}` : ''}: ${effectiveRole} in ${displayScope(scope)}${options.backup ? ', takes backups,' : ''}${abilityWords(abilities)} until ${formatDay(untilMs)}; it is not shown again`,
     )
   if (effectiveRole !== role && !context.output.json)
     context.output.note(
       `warning: ${account} is no ${role} there, so neither is the token until that role is granted`,
     )
+}
+
+const ABILITY_WORDS: Readonly<Record<string, string>> = {
+  scan: 'scans',
+  advisories: 'imports advisories',
+  noDelete: 'deletes no image',
+}
+
+function abilityWords(abilities: readonly string[] = []): string {
+  return abilities.length === 0 ? '' : ` (${abilities.map((each) => ABILITY_WORDS[each] ?? each).join(', ')})`
 }
 
 async function list(context: CommandContext): Promise<void> {
@@ -109,7 +134,7 @@ async function list(context: CommandContext): Promise<void> {
     tokens.length === 0
       ? ['you have no tokens']
       : tokens.map(({ token, untilMs = 0, ...key }) =>
-          `${key.keyId}  ${formatTokenRole(me.roles, token, now)} in ${displayScope(token.scope)} until ${formatDay(untilMs)}, ${formatUse(key)}  ${token.label}`.trimEnd(),
+          `${key.keyId}  ${formatTokenRole(me.roles, token, now)} in ${displayScope(token.scope)}${abilityWords(token.abilities)} until ${formatDay(untilMs)}, ${formatUse(key)}  ${token.label}`.trimEnd(),
         ),
   )
 }

@@ -1,9 +1,10 @@
 // A software bill of materials (ECMA-424), in JSON or XML.
+
 import { childrenOf, elementAt, textAt, type XmlElement, xmlRoot } from '../../archive/xml-tree.js'
-import { FORMATS, fileFormatNamed, PACKAGE_MANAGERS } from '../../model/format.js'
-import { quietly } from '../../model/quietly.js'
+import { isDistribution } from '../../model/distribution.js'
+import { readPackageUrl } from '../../model/package-url.js'
 import { isTable } from '../../model/table.js'
-import type { ProjectLock, UsedVersion } from './lock-reader.js'
+import type { ProjectLock } from './lock-reader.js'
 
 /** The second and the third are where the plugins for Maven and Gradle write it. */
 export const BOM_NAMES = ['bom.json', 'target/bom.json', 'build/reports/cyclonedx/bom.json', 'bom.xml']
@@ -17,7 +18,10 @@ export function readCycloneDx(text: string): Pick<ProjectLock, 'used' | 'leftOut
   const addresses = text.trimStart().startsWith('<')
     ? inXml(xmlRoot(text.trimStart()))
     : inJson(JSON.parse(text))
-  const used = addresses.flatMap((purl) => quietly(() => versionAt(purl)) ?? [])
+  const versions = addresses.flatMap((purl) => readPackageUrl(purl)?.advised ?? [])
+  const used = versions.flatMap(({ ecosystem, ...rest }) =>
+    isDistribution(ecosystem) ? [] : [{ ecosystem, ...rest }],
+  )
   return { used, leftOut: addresses.length - used.length }
 }
 
@@ -31,19 +35,4 @@ function inJson(parent: unknown): string[] {
 function inXml(parent: XmlElement): string[] {
   const components = childrenOf(elementAt(parent, 'components'), 'component')
   return components.flatMap((each) => [textAt(each, 'purl') ?? '', ...inXml(each)])
-}
-
-/** Reads `pkg:TYPE/NAMESPACE/NAME@VERSION`. @throws URIError */
-function versionAt(purl: string): UsedVersion | undefined {
-  const [, type, path = '', version = ''] = /^pkg:\/*([^/]+)\/([^?#]+)@([^@?#]+)/.exec(purl) ?? []
-  const typeOf = (id: string) => fileFormatNamed(id)?.advisories?.purlType ?? id
-  const manager = PACKAGE_MANAGERS.find((each) => typeOf(each) === type?.toLowerCase())
-  const ecosystem = manager && FORMATS[manager].osvEcosystem
-  if (manager === undefined || ecosystem === undefined) return undefined
-  const format = fileFormatNamed(manager)
-  const name = path
-    .split('/')
-    .map(decodeURIComponent)
-    .join(format?.groupEnd ?? '/')
-  return { ecosystem, name: format?.canonicalName(name) ?? name, version: decodeURIComponent(version) }
 }

@@ -53,7 +53,7 @@ export function differencesOf(there: SourcePackage, here: PackageHere | undefine
   // A refused version is reported as such, and one that was published here since is no less there.
   for (const {
     version: { metadata },
-  } of versionsHere.values())
+  } of there.isPartial ? [] : versionsHere.values())
     found.push({ package: name, what: 'version', version: metadata.id.version, here: metadata.id.version })
   for (const address of here === undefined ? [] : oldIndexesOf(there, here))
     found.push({ package: name, what: 'index', there: 'the same registry', here: address })

@@ -54,6 +54,8 @@ export interface Refused {
 }
 
 export interface SourcePackage {
+  /** Set if only some of its versions were asked for. */
+  readonly isPartial?: boolean | undefined
   /** As the source calls it. */
   readonly name: string
   readonly ref: PackageRef

@@ -13,7 +13,8 @@ async function recordsOf(bytes: Buffer) {
   )
   const shell = { stdin: Readable.from(pieces) } as unknown as Shell
   const records = []
-  for await (const { name: _, ...record } of advisoryRecords(shell, ['-'])) records.push(record)
+  for await (const { name: _, ...record } of advisoryRecords(shell, ['-'], async function* () {}))
+    records.push(record)
   return records
 }
 

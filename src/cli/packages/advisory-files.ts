@@ -7,6 +7,7 @@ import { createGunzip } from 'node:zlib'
 import { type JsonText, JsonValues } from '../../archive/json-values.js'
 import { fileOfHandle } from '../../archive/stored-file.js'
 import { ZipDamage, zippedFiles } from '../../archive/zip-file.js'
+import { isUrl } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
 import { markedEncoding } from '../../model/file-text.js'
 import { startingWith } from '../../runtime/streams.js'
@@ -24,15 +25,17 @@ export type NamedRecord = { readonly name: string } & (
 )
 
 /**
- * Reads the JSON objects of files, of folders with files, and of zip archives. Holds one object at a time.
+ * Reads the JSON objects of files, of folders with files, of zip archives, and of such files at an address. Holds one object at a time.
  * @throws FILE_INVALID, and the system's errors for a file
  */
 export async function* advisoryRecords(
   { stdin, workFolder }: Shell,
   paths: readonly string[],
+  download: (address: string) => AsyncIterable<{ readonly path: string; readonly name: string }>,
 ): AsyncGenerator<NamedRecord, void, undefined> {
   for (const path of paths) {
     if (path === '-' && stdin !== undefined) yield* recordsIn('standard input', stdin)
+    else if (isUrl(path)) for await (const file of download(path)) yield* recordsAt(file.path, file.name)
     else yield* recordsAt(resolve(workFolder, path), path)
   }
 }

@@ -1,10 +1,12 @@
 import type { DescribedManifest, ImageCalls } from '../../client/calls/image-calls.js'
+import type { InventoryCalls } from '../../client/calls/inventory-calls.js'
 import { type DescribedTag, describeEach, pullLines, readTagPage } from '../../client/image-overview.js'
 import { runnable } from '../../formats/oci/archive/image-details.js'
 import { manifestContents } from '../../formats/oci/archive/stored-manifest.js'
 import { isLoopback, isUrl } from '../../model/address.js'
 import { formatAge } from '../../model/age.js'
 import { counted } from '../../model/count.js'
+import { undefinedOn } from '../../model/error.js'
 import type { ImageKind } from '../../model/image.js'
 import {
   formatDigest,
@@ -15,10 +17,14 @@ import {
   repositoryName,
   toImageTag,
 } from '../../model/image-name.js'
+import type { ImageReport } from '../../model/inventory.js'
+import { describeReport } from '../../model/inventory.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { formatBytes } from '../../model/size.js'
 import { type CommandContext, readDemand, type StaleOption } from '../command-context.js'
+import { matchLine } from '../inventory/affected-command.js'
 import { localUrl } from '../setup/default-address.js'
+import { aligned } from './aligned.js'
 
 /** Tags without `--versions`, and platforms and referrers of a manifest. */
 const ROWS_SHOWN = 20
@@ -40,10 +46,12 @@ export async function imageInfo(
 ): Promise<void> {
   const { ref, reference } = parseImage(text)
   const demand = readDemand(options)
-  const { object, lines, pulled } = await context.withClient(({ images }) =>
+  const { object, lines, pulled } = await context.withClient(({ images, inventory }) =>
     reference === undefined || options.versions
       ? showRepository(images, ref, demand, options.versions === true)
-      : showManifest(images, ref, reference, demand),
+      : showManifest(images, ref, reference, demand).then((shown) =>
+          withReports(shown, inventory, ref, reference, demand),
+        ),
   )
   const pull = pulled && pullLines(await gatewayUrl(context), ref, pulled.reference, pulled.kind)
   const [line] = Object.values(pull ?? {})
@@ -51,6 +59,36 @@ export async function imageInfo(
     ...lines,
     ...(line === undefined ? [] : [`(pull it with \`${line}\`)`]),
   ])
+}
+
+/** Adds pulls and vulnerabilities. Nodes of earlier releases know neither. */
+async function withReports(
+  shown: Shown,
+  inventory: InventoryCalls,
+  ref: RepositoryRef,
+  reference: ManifestReference,
+  demand: ReadDemand,
+): Promise<Shown> {
+  const found = await inventory.reports(ref, reference, demand).catch(undefinedOn('UNSUPPORTED'))
+  if (found === undefined) return shown
+  const { reports, refusal, pulls, immutableTags } = found
+  const reportLines = (report: ImageReport) => [
+    `${reports.length > 1 ? `${report.digest.slice(0, 19)}: ` : ''}${describeReport(report)}`,
+    ...report.vulnerabilities
+      .slice(0, reports.length > 1 ? 0 : ROWS_SHOWN)
+      .map((each) => `  ${matchLine(each, true)}`),
+    ...(reports.length === 1 && report.vulnerabilities.length > ROWS_SHOWN ? ['  (--json lists more)'] : []),
+  ]
+  return {
+    ...shown,
+    object: { ...shown.object, pulls, immutableTags, refusal: refusal || undefined, reports },
+    lines: [
+      ...shown.lines,
+      `pulled ${counted(pulls, 'time')}`,
+      ...reports.flatMap(reportLines),
+      ...(refusal ? [refusal] : []),
+    ],
+  }
 }
 
 /** A cluster does not tell its clients the address of its gateway. Without a URL, it is that on this machine, or a placeholder. */
@@ -93,11 +131,12 @@ async function showRepository(
       sizeBytes,
       manifests,
       tagCount: repository.tags,
+      pulls: repository.pulls ?? 0,
       tags: tags.map(formatTag),
       index,
     },
     lines: [
-      `${repositoryName(ref)}  ${details.kind}  ${counted(repository.tags, 'tag')}  ${formatBytes(sizeBytes)}`,
+      `${repositoryName(ref)}  ${details.kind}  ${counted(repository.tags, 'tag')}  ${formatBytes(sizeBytes)}${repository.pulls ? `  ${counted(repository.pulls, 'pull')}` : ''}`,
       ...(details.description === undefined ? [] : [details.description]),
       ...(rows.length === 0
         ? []
@@ -175,9 +214,9 @@ async function showManifest(
   }
 }
 
-function formatTag({ tag, digest, manifest, ...push }: DescribedTag) {
+function formatTag({ tag, digest, manifest, pulls, ...push }: DescribedTag) {
   const known = manifest && { sizeBytes: manifest.totalBytes, platforms: manifest.details.platforms }
-  return { tag, digest: formatDigest(digest), ...known, ...formatPush(push) }
+  return { tag, digest: formatDigest(digest), ...known, ...formatPush(push), pulls }
 }
 
 function formatPush({
@@ -186,16 +225,4 @@ function formatPush({
   pushedAtMs,
 }: Pick<DescribedManifest, 'keyId' | 'account' | 'pushedAtMs'>) {
   return { pushedAt: new Date(pushedAtMs).toISOString(), keyId, account: account || undefined }
-}
-
-function aligned(rows: readonly (readonly string[])[]): string[] {
-  const widths = (rows[0] ?? []).map((_, at) =>
-    rows.reduce((most, row) => Math.max(most, row[at]?.length ?? 0), 0),
-  )
-  return rows.map((row) =>
-    row
-      .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  )
 }

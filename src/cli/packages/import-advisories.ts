@@ -17,6 +17,7 @@ import { EXIT, ToldInResult } from '../exit-code.js'
 import { asMarketplaceError } from '../output.js'
 import { startCount } from '../progress.js'
 import { CHANGE_SECONDS_DEFAULT } from '../time-limit.js'
+import { downloadedFiles, OSV_ARCHIVES } from './advisory-downloads.js'
 import { advisoryRecords, type NamedRecord } from './advisory-files.js'
 
 /** Advisories that are compared with the registry at once. */
@@ -53,7 +54,9 @@ export async function importAdvisories(
     .withCluster(async (client) => {
       const sender = new Sender(client.advisories, signer, tally)
       const known = ecosystemsAt((await client.clusterStatus()).clusterVersion ?? 0)
-      for await (const record of advisoryRecords(shell, files)) {
+      const download = (address: string) =>
+        downloadedFiles(address, known, (url) => output.note(`skipped ${url}: there is no such file`))
+      for await (const record of advisoryRecords(shell, files, download)) {
         const advisory = tally.read(record, known)
         if (advisory !== undefined) await sender.add(advisory)
         tell(() => tally.text)
@@ -215,6 +218,6 @@ function noFile(): MarketplaceError {
     reason: 'INVALID_ARGUMENT',
     field: 'FILE',
     message: 'nothing to import: no file was named',
-    help: 'download the advisories of npm from https://osv-vulnerabilities.storage.googleapis.com/npm/all.zip, and name that file',
+    help: `name a file or an address, such as ${OSV_ARCHIVES}npm/all.zip`,
   })
 }

@@ -62,8 +62,10 @@ export const importCommand: AddCommand = (parent, context) => {
     .action((path, _, command) => importRecords(context(command), 'debian', path, command.optsWithGlobals()))
   command
     .command('advisories')
-    .description('Import security advisories from OSV records. Only admins can do this')
-    .argument('[path...]', 'Files, folders and zip archives, or - for standard input')
+    .description(
+      'Import security advisories from OSV records. It needs an admin, or a token made with --advisories',
+    )
+    .argument('[path...]', 'Files, folders, zip archives and addresses, or - for standard input')
     .addOption(keyOption())
     .addHelpText('after', example('import advisories npm-all.zip'))
     .action((paths, _, command) => importAdvisories(context(command), paths, command.optsWithGlobals()))

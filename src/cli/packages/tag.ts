@@ -1,10 +1,12 @@
 import { displayName } from '../../access/display-name.js'
+import { namesImage } from '../../model/image-name.js'
 import { packageKey } from '../../model/package-id.js'
 import { toTagName } from '../../model/tag-name.js'
 import { parseTypedPackage } from '../../model/typed-namespace.js'
 import type { RemoveTag, SetTag } from '../../trust/package-change.js'
 import { type AddCommand, example, type KeyOption, keyOption } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { deleteImage } from './delete-command.js'
 import { isGgenPackage, parseExactId } from './package-argument.js'
 
 const TAG = 'Name of the tag, such as next'
@@ -33,13 +35,14 @@ export const tagCommand: AddCommand = (parent, context) => {
     .argument('<tag>', TAG)
     .addOption(keyOption())
     .addHelpText('after', example('tag remove npm:@acme/web next'))
-    .action((ref, name, options, command) =>
-      send(
+    .action((ref, name, options, command) => {
+      if (namesImage(ref)) return deleteImage(context(command), `${ref}:${name}`, options)
+      return send(
         context(command),
         { action: 'removeTag', ref: parseTypedPackage(ref, 'NAME'), tag: toTagName(name, 'TAG') },
         options,
-      ),
-    )
+      )
+    })
 }
 
 async function send(context: CommandContext, change: SetTag | RemoveTag, { key }: KeyOption): Promise<void> {

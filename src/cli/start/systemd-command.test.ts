@@ -3,7 +3,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { backupScript, unitLines } from './systemd-command.js'
+import { unitLines } from './systemd-command.js'
+import { backupScript } from './systemd-timers.js'
 
 test('paths with spaces, quotes, specifiers and variables reach the command as they are', () => {
   expect(unitLines(['/usr/bin/node', '/opt/my "apps"/a\\b', '/srv/100%/$HOME'], 'ada', '/srv')).toContain(

@@ -1,16 +1,21 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
+import { toAccountName } from '../../access/account-name.js'
 import { reachableAddress } from '../../config/advertised-address.js'
 import { CONFIG_FILE_NAME } from '../../config/config-file.js'
 import { loadServerConfig } from '../../config/server-config.js'
+import { isUrl } from '../../model/address.js'
 import { MarketplaceError } from '../../model/error.js'
+import { createServiceToken } from '../access/new-token.js'
 import { type AddCommand, example } from '../add-command.js'
 import type { CommandContext } from '../command-context.js'
+import { OSV_ARCHIVES } from '../packages/advisory-downloads.js'
 import { DATA_OPTION, type StartOptions, startFolder } from './start-options.js'
+import { advisoriesScript, backupScript, mountLine, unitWord, VARIABLES_FILE } from './systemd-timers.js'
 
-/** Not in the unit, which everybody can read: they may have passwords. */
-const VARIABLES_FILE = '/etc/default/ggen-market'
+/** The timer's token expires after this time. The alert for old advisories then says so. */
+const TOKEN_DAYS = 5 * 365
 const KEPT_VARIABLES = /^((https?|no)_proxy|NODE_EXTRA_CA_CERTS|GGEN_MARKET_GATEWAY_CLIENT_SECRETS)$/i
 
 /** `ggen-market systemd` */
@@ -26,11 +31,16 @@ export const systemdCommand: AddCommand = (parent, context) => {
       '--backup <folder>',
       'Print a script instead, which installs a timer for nightly backups to this folder',
     )
+    .option(
+      '--advisories [address]',
+      'Print a script instead, which installs a timer that imports advisories (default: from osv.dev). It has a new token. For admins',
+    )
     .addHelpText(
       'after',
       example(
         'systemd | sudo tee /etc/systemd/system/ggen-market.service',
         'systemd --backup /mnt/backup/registry | sudo sh',
+        'systemd --advisories | sudo sh',
       ),
     )
     .action((options, command) =>
@@ -41,9 +51,11 @@ export const systemdCommand: AddCommand = (parent, context) => {
 interface SystemdOptions extends StartOptions {
   readonly user?: string
   readonly backup?: string
+  readonly advisories?: string | true
 }
 
-function print({ shell, output }: CommandContext, options: SystemdOptions): void {
+async function print(context: CommandContext, options: SystemdOptions): Promise<void> {
+  const { shell, output } = context
   const { config, user = userInfo().username } = options
   const folder = startFolder(shell, options)
   const file = config === undefined ? join(folder, CONFIG_FILE_NAME) : resolve(shell.workFolder, config)
@@ -61,6 +73,17 @@ function print({ shell, output }: CommandContext, options: SystemdOptions): void
   if (options.backup !== undefined) {
     const target = resolve(shell.workFolder, options.backup)
     const script = backupScript([...program, ...backupCommand(file, target)], user, target)
+    return output.result({ script: `${script.join('\n')}\n` }, script)
+  }
+  if (options.advisories !== undefined) {
+    const source = options.advisories === true ? OSV_ARCHIVES : options.advisories
+    const path = isUrl(source) ? source : resolve(shell.workFolder, source)
+    const token = await advisoriesToken(context)
+    const script = advisoriesScript(
+      [...program, 'import', 'advisories', path, ...nodeFlags(file)],
+      user,
+      token,
+    )
     return output.result({ script: `${script.join('\n')}\n` }, script)
   }
   const command = config === undefined ? ['start', '--data', folder] : ['serve', '--config', file]
@@ -102,56 +125,24 @@ export function unitLines(command: readonly string[], user: string, data: string
 
 /** The node's own secret allows this backup, so the job has no token that could expire. */
 function backupCommand(file: string, target: string): string[] {
-  const { dataFolder, listen, advertise, tls } = settingsIn(file)
-  const endpoint = advertise.client ?? reachableAddress(listen.client, ['127.0.0.1:1']) ?? listen.client
-  const authority = tls.mode === 'require' ? (tls.authority ?? 'system') : 'off'
-  return ['cluster', 'backup', target, '--data', dataFolder, '--endpoint', endpoint, '--ca', authority]
+  return ['cluster', 'backup', target, '--data', settingsIn(file).dataFolder, ...nodeFlags(file)]
 }
 
-/** A timer needs two unit files. The script also takes the first backup, so that a wrong setting shows at once. */
-export function backupScript(command: readonly string[], user: string, target: string): string[] {
-  return [
-    'set -e',
-    "cat > /etc/systemd/system/ggen-market-backup.service <<'UNIT'",
-    '[Unit]',
-    'Description=Backup of the ggen-marketplace registry',
-    'After=ggen-market.service',
-    mountLine(target),
-    '',
-    '[Service]',
-    'Type=oneshot',
-    `User=${user}`,
-    `ExecStart=${command.map(unitWord).join(' ')}`,
-    'NoNewPrivileges=yes',
-    'UNIT',
-    "cat > /etc/systemd/system/ggen-market-backup.timer <<'UNIT'",
-    '[Unit]',
-    'Description=Nightly backup of the ggen-marketplace registry',
-    '',
-    '[Timer]',
-    'OnCalendar=03:15',
-    'RandomizedDelaySec=15min',
-    'Persistent=true',
-    '',
-    '[Install]',
-    'WantedBy=timers.target',
-    'UNIT',
-    'systemctl daemon-reload',
-    'systemctl enable --now ggen-market-backup.timer',
-    'systemctl start ggen-market-backup.service',
-  ]
+/** Returns the flags that lead a command to the node with these settings. */
+function nodeFlags(file: string): string[] {
+  const { listen, advertise, tls } = settingsIn(file)
+  const endpoint = advertise.client ?? reachableAddress(listen.client, ['127.0.0.1:1']) ?? listen.client
+  const authority = tls.mode === 'require' ? (tls.authority ?? 'system') : 'off'
+  return ['--endpoint', endpoint, '--ca', authority]
+}
+
+/** It reads, imports advisories, and does nothing else. */
+async function advisoriesToken(context: CommandContext): Promise<string> {
+  const untilMs = Date.now() + TOKEN_DAYS * 86_400_000
+  const wish = { role: 'reader', scope: {}, label: 'timer', untilMs, advisories: true } as const
+  return (await createServiceToken(context, toAccountName('advisories'), wish)).text
 }
 
 function settingsIn(file: string) {
   return loadServerConfig({ configFile: file, workFolder: dirname(file), env: {}, flags: {} }).config
-}
-
-function mountLine(folder: string): string {
-  return `RequiresMountsFor=${JSON.stringify(folder.replaceAll('%', '%%'))}`
-}
-
-/** Escapes an argument as systemd.service(5) demands under "Command lines". */
-function unitWord(word: string): string {
-  const escaped = word.replace(/[%$]/g, '$&$&')
-  return /^[\w%$@+=:,./-]+$/.test(word) ? escaped : JSON.stringify(escaped)
 }

@@ -28,6 +28,8 @@ export interface ShownToken {
   readonly label: string
   /** The admin who made it, if it is of a service account. */
   readonly createdBy?: string | undefined
+  /** Some of `scan`, `advisories` and `noDelete`. Absent: none. */
+  readonly abilities?: readonly string[]
 }
 
 /** A one-time key that gives an account to a person. */
@@ -262,6 +264,18 @@ export function roleFromMessage({ role, scope, untilMs, team }: Received<'Grante
   return { role: role as Role, scope, untilMs: untilMs || undefined, team: textOrAbsent(team) }
 }
 
-export function tokenFromMessage({ role, scope, label, createdBy }: Received<'Token'>): ShownToken {
-  return { role: role as TokenRole, scope, label, createdBy: textOrAbsent(createdBy) }
+export function tokenFromMessage({
+  role,
+  scope,
+  label,
+  createdBy,
+  abilities,
+}: Received<'Token'>): ShownToken {
+  return {
+    role: role as TokenRole,
+    scope,
+    label,
+    createdBy: textOrAbsent(createdBy),
+    ...(abilities.length > 0 && { abilities }),
+  }
 }

@@ -40,7 +40,7 @@ import { RESENT_BYTES_PER_MS } from './publish-call.js'
 import { uploadOnce } from './upload-call.js'
 
 export interface ShownRepository
-  extends Omit<Received<'ImageRepository'>, 'repository' | 'lastTag' | 'shownTag' | 'details'> {
+  extends Omit<Received<'ImageRepository'>, 'repository' | 'lastTag' | 'shownTag' | 'details' | 'pulls'> {
   readonly ref: RepositoryRef
   /** The tag that was set last. It may be gone. */
   readonly lastTag: string | undefined
@@ -396,6 +396,7 @@ function repositoryFromMessage({
   lastTag,
   shownTag: _tag,
   details: _details,
+  pulls: _pulls,
   ...rest
 }: Received<'ImageRepository'>): ShownRepository {
   return { ...rest, ref: toRepository(repository), lastTag: textOrAbsent(lastTag) }

@@ -1,5 +1,8 @@
 import { type AccessChange, accessArguments } from '../../access/access-change.js'
+import { PULL_RULE_ARGUMENTS } from '../../access/pull-rules.js'
+import { TOKEN_ABILITIES } from '../../access/token-abilities.js'
 import { CLUSTER_VERSION } from '../../model/command.js'
+import { INVENTORY_CLUSTER_VERSION } from '../../model/distribution.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { namesImage } from '../../model/image-name.js'
 import { fileFormatOf, prefixOf } from '../../model/name-prefix.js'
@@ -9,6 +12,9 @@ import type { RpcClient } from '../transport/rpc-client.js'
 /** The first cluster version with images, Python packages, people and takedowns. */
 const FORMATS_CLUSTER_VERSION = 4
 
+/** Signed arguments that came with cluster version 5. A change of rules with only those is refused for lack of a rule. */
+const INVENTORY_ARGUMENTS = [...PULL_RULE_ARGUMENTS, ...TOKEN_ABILITIES]
+
 /** Whether an older cluster version refuses a change in this way. Members store and hash their refusals, so those cannot say why. */
 export function isTooNew(error: unknown, change: AccessChange): boolean {
   if (hasReason(error, 'INVALID_NAME'))
@@ -16,8 +22,10 @@ export function isTooNew(error: unknown, change: AccessChange): boolean {
       .flatMap((value) => String(value).split(','))
       .some((text) => prefixOf(text) !== undefined || namesImage(text))
   if (!hasReason(error, 'INVALID_ARGUMENT')) return false
+  if (versionNamedBy(change) >= INVENTORY_CLUSTER_VERSION && change.action === 'setPolicy') return true
   if (change.action === 'setWebhook' && error.field === 'arguments.events') return true
   if (change.action === 'grantRole') return change.role === 'reader' && error.field === 'arguments.scope'
+  if (INVENTORY_ARGUMENTS.some((name) => error.field === `arguments.${name}`)) return true
   return ['action', 'arguments.backup', 'arguments.protocol', 'arguments.replaceable'].includes(
     error.field ?? '',
   )
@@ -26,7 +34,10 @@ export function isTooNew(error: unknown, change: AccessChange): boolean {
 /** Returns the first cluster version that has the formats and rules which a change names. */
 export function versionNamedBy(change: AccessChange): number {
   if (change.action === 'setPolicy' && change.replaceable !== undefined) return PATHS_CLUSTER_VERSION
-  const texts = Object.entries(accessArguments(change)).flatMap(([name, value]) =>
+  const given = accessArguments(change)
+  if (INVENTORY_ARGUMENTS.some((name) => given[name] !== undefined)) return INVENTORY_CLUSTER_VERSION
+  if (String(given.events).includes('advisories.matched')) return INVENTORY_CLUSTER_VERSION
+  const texts = Object.entries(given).flatMap(([name, value]) =>
     name === 'protocol' ? `${value}:` : String(value).split(','),
   )
   return Math.max(0, ...texts.map((text) => fileFormatOf(text)?.sinceClusterVersion ?? 0))

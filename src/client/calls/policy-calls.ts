@@ -4,15 +4,18 @@ import type { TaggedRetentionRule } from '../../access/policy-retention.js'
 import { NO_CONDITIONS, type RetentionRule } from '../../access/policy-retention.js'
 import { formatPolicyScope, type PolicyScope, parsePolicyScope } from '../../access/policy-scope.js'
 import { toNameRule } from '../../access/publish-rules.js'
+import type { PullRules } from '../../access/pull-rules.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
 import { MarketplaceError } from '../../model/error.js'
 import type { PackageMetadata } from '../../model/metadata.js'
 import type { PackageId } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
+import type { Received } from '../../wire/message.js'
 import { required } from '../../wire/message.js'
 import { metadataToMessage } from '../../wire/metadata-message.js'
 import { packageIdFromMessage } from '../../wire/package-id-message.js'
+import { pullRulesFromMessage } from '../../wire/pull-rules-message.js'
 import { readDemandToMessage } from '../../wire/request-options.js'
 import type { RpcClient } from '../transport/rpc-client.js'
 import type { AccessCalls } from './access-calls.js'
@@ -41,6 +44,12 @@ export interface NamespacePolicy {
   readonly immutableTags: readonly string[]
   /** Paths that can get another content, such as `latest/*`. */
   readonly replaceable: readonly string[]
+  /** Absent if every image can be pulled. */
+  readonly pull?: PullRules
+  /** Accepted vulnerabilities. `package` is a scope, or empty for the whole namespace. Absent: none. */
+  readonly accepted?: readonly Received<'AcceptedVulnerability'>[]
+  /** Only for `*`: set if nodes do not record who downloads what. */
+  readonly withoutDownloadHistory?: true
 }
 
 /** A cleanup rule for images with its name, and at least one condition. */
@@ -159,7 +168,13 @@ export class PolicyCalls {
   ): Promise<Reflected & { readonly policies: readonly NamespacePolicy[] }> {
     const answer = await (await this.cluster()).read('policies', 'listPolicies', readDemandToMessage(demand))
     const { index, historyId, policies } = answer
-    const read = policies.map((each) => ({ ...each, namespace: parsePolicyScope(each.namespace) }))
+    const read = policies.map(({ pull, accepted, withoutDownloadHistory, ...each }) => ({
+      ...each,
+      namespace: parsePolicyScope(each.namespace),
+      ...(pull && { pull: pullRulesFromMessage(pull) }),
+      ...(accepted.length > 0 && { accepted }),
+      ...(withoutDownloadHistory && { withoutDownloadHistory }),
+    }))
     return { policies: read, index, historyId }
   }
 

@@ -8,6 +8,7 @@ import { AdvisoryCalls } from '../calls/advisory-calls.js'
 import { openStateStream, reportBackup, type StateStream } from '../calls/backup-call.js'
 import { BlobCalls } from '../calls/blob-calls.js'
 import { ImageCalls } from '../calls/image-calls.js'
+import { InventoryCalls } from '../calls/inventory-calls.js'
 import { LogCalls } from '../calls/log-calls.js'
 import { NamedCalls } from '../calls/named-call.js'
 import { PeopleCalls } from '../calls/people-calls.js'
@@ -37,6 +38,7 @@ export interface ProvenCalls {
   readonly webhooks: WebhookCalls
   readonly named: NamedCalls
   readonly people: PeopleCalls
+  readonly inventory: InventoryCalls
   usage(): Promise<RegistryUsage>
 }
 
@@ -68,6 +70,9 @@ export abstract class ClusterAdministration {
   /** Known vulnerabilities of packages. */
   readonly advisories = new AdvisoryCalls(() => this.cluster(), this.access)
 
+  /** What is inside images, what an advisory affects, and who downloaded it. */
+  readonly inventory = new InventoryCalls(() => this.cluster())
+
   /** Container images, Helm charts and other OCI artifacts. */
   readonly images = new ImageCalls(() => this.cluster(), this.access)
 
@@ -94,6 +99,7 @@ export abstract class ClusterAdministration {
       people: new PeopleCalls(cluster, access),
       webhooks: new WebhookCalls(cluster, access),
       named: new NamedCalls(cluster),
+      inventory: new InventoryCalls(cluster),
     }
   }
 

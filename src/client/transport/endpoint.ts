@@ -32,6 +32,7 @@ export const SERVICES = {
   webhooks: 'ggen.marketplace.v1.WebhookService',
   upstreams: 'ggen.marketplace.v1.UpstreamService',
   advisories: 'ggen.marketplace.v1.AdvisoryService',
+  inventory: 'ggen.marketplace.v1.InventoryService',
   policies: 'ggen.marketplace.v1.PolicyService',
   images: 'ggen.marketplace.v1.ImageService',
   transparency: 'ggen.marketplace.v1.TransparencyService',

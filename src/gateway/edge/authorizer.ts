@@ -22,6 +22,8 @@ export interface Grant {
   readonly isPublisher: boolean
   /** Whether its token can change no package at all. */
   readonly isReadOnly: boolean
+  /** Set for a token that has the right to scan. */
+  readonly scans?: true
   /** What it reads in restricted scopes. Callers with equal lists see the same packages. Absent: nothing. */
   readonly restrictedScopes?: ReadonlySet<string> | undefined
   /** Why its token does not count. In a registry that everybody may read, it then reads as everybody. */
@@ -116,6 +118,7 @@ export function grantOf({ mode, account, roles, token, restrictedScopes }: WhoAm
     account,
     isReadOnly,
     isPublisher,
+    ...(token?.abilities?.includes('scan') && { scans: true }),
     restrictedScopes: restrictedScopes && new Set(restrictedScopes),
   }
 }

@@ -182,9 +182,8 @@ export class Edge {
     const rule = ruleOf(request)
     const caller = state.caller()
     const grant = await this.parts.authorizer.authorize(caller, consistencyOf(request, rule))
-    await checkRole(rule.role, caller, grant, () =>
-      rule.packageIn?.(request.params as Record<string, string>),
-    )
+    const role = rule.admitsScanners && grant.scans ? 'token' : rule.role
+    await checkRole(role, caller, grant, () => rule.packageIn?.(request.params as Record<string, string>))
     return grant
   }
 

@@ -32,6 +32,8 @@ export interface BodyRule extends JsonLimits {
 /** A row of the route table. */
 export interface RouteRule {
   readonly role: RouteRole
+  /** Set if a token for scans passes, whatever its role. A node lets it attach SBOMs, and do nothing else. */
+  readonly admitsScanners?: true
   /**
    * How new the state must be by which the caller is authorized. Default: linearizable, and at a mirror what that has.
    * - `linearizable`: also at a mirror.

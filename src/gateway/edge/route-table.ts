@@ -81,7 +81,7 @@ const AUDIT: RouteRule = { role: 'reader', body: BODIES.audit }
 const NPM_WRITE: RouteRule = { role: 'publisher', packageIn: ({ name = '' }) => parseNpmName(name) }
 const CRATE_WRITE: RouteRule = { role: 'publisher', packageIn: ({ name = '' }) => parseCrateName(name) }
 const API_WRITE: RouteRule = { role: 'publisher', packageIn: refIn }
-const IMAGE_WRITE: RouteRule = { role: 'publisher' }
+const IMAGE_WRITE: RouteRule = { role: 'publisher', admitsScanners: true }
 const BLOB_UPLOAD: RouteRule = { ...IMAGE_WRITE, body: BODIES.imageBlob }
 
 /** A `HEAD` has the row of its `GET`. */
@@ -220,6 +220,7 @@ const ROWS: Readonly<Record<string, RouteRule>> = {
   'GET /packages/:namespace/:name/:version/changes': PACKAGE_PAGE,
   'GET /images': PAGE,
   'GET /images/*': PAGE,
+  'GET /affected': PAGE,
   'GET /upstream': PAGE,
   'GET /upstream/image': PAGE,
   'GET /accounts': PAGE,

@@ -92,6 +92,14 @@ const TELLING_APART: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['WhoAmI', 'Sta
 /** Methods that take larger blobs from a publisher. */
 const UPLOADING: ReadonlySet<ApiMethod> = new Set<ApiMethod>(['Upload', 'AppendBlobUpload', 'ChangeImage'])
 
+/** The download history and the rules for pulls depend on who makes these calls. */
+const DOWNLOADING: ReadonlySet<ApiMethod> = new Set<ApiMethod>([
+  'Download',
+  'RecordDownload',
+  'ReportDownloads',
+  'GetManifest',
+])
+
 /** How often a node without calls notes that it has contact with a majority. */
 const CONTACT_MS = 1_000
 
@@ -184,7 +192,7 @@ export class CallerCheck {
   }
 
   /**
-   * Decides which packages exist for an admitted caller. If a scope is restricted, this identifies the callers of open methods too. One whose
+   * Decides which packages exist for an admitted caller. If a scope is restricted, or for a download, this identifies the callers of open methods too. One whose
    * authorization does not count reads as anonymous.
    */
   readRights(
@@ -194,7 +202,8 @@ export class CallerCheck {
   ): ReadRights | Promise<ReadRights> {
     if (known !== undefined) return known
     const { restricted = [], changedIndex = 0 } = this.parts.state.applied.access ?? {}
-    if (restricted.length === 0) return UNRESTRICTED
+    const asksWho = DOWNLOADING.has(method) && changedIndex > 0 && credentials.authorization !== undefined
+    if (restricted.length === 0 && !asksWho) return UNRESTRICTED
     if (this.#anonymous?.changedIndex !== changedIndex)
       this.#anonymous = { ...anonymousRights(restricted), changedIndex }
     const anonymous = this.#anonymous

@@ -16,6 +16,7 @@ import { blobLost } from '../../model/missing-blob.js'
 import { once } from '../../runtime/streams.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
 import { refusalError } from '../../state/command-result.js'
+import { mayAttachSboms } from '../../state/image/image-plan.js'
 import type { RepositoryRows } from '../../state/image/image-rows.js'
 import type { ImageChange } from '../../trust/image-change.js'
 import { proposeFor } from '../access/caller-protocol.js'
@@ -107,7 +108,8 @@ async function storeBlob(
     // The blobs may have come through another node a moment ago.
     await using view = await context.state.view({ deadlineMs: options.deadlineMs })
     const refusal = view.owners.signerRefusal(change.ref, [signer])
-    if (refusal !== undefined) throw refusalError(withCause(view, refusal, change.ref, signer.keyId))
+    if (refusal !== undefined && !mayAttachSboms(view.accessFacts(), view.images.in(change.ref), signer))
+      throw refusalError(withCause(view, refusal, change.ref, signer.keyId))
     facts = factsOf(view.visibleTo(options.caller?.visibility).images.in(change.ref), change, bytes)
     checkChange(view, { change, signer, sizeBytes: bytes.length, manifest: facts })
   }

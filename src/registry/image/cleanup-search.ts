@@ -3,6 +3,7 @@ import type { Digest } from '../../model/content-hash.js'
 import type { BlobLink, ImageManifest, ImageRemoval, Repository } from '../../model/image.js'
 import type { ImageTag, RepositoryRef } from '../../model/image-name.js'
 import type { Namespace } from '../../model/package-id.js'
+import { packageKey } from '../../model/package-id.js'
 import {
   CleanupCheck,
   type CleanupKept,
@@ -164,10 +165,24 @@ class Planner {
       const manifest = this.#existing(digest)
       // The leader before may have ended between a manifest and what follows it.
       if (manifest.expiredAtMs !== undefined) await remove(await this.#followers(manifest))
-      else if (rule.untagged && !this.#keeps(`@${digest}`, check.keepsManifest(manifest)))
+      else if (
+        rule.untagged &&
+        !this.#keeps(`@${digest}`, check.keepsManifest(manifest) ?? this.#keptFor(manifest))
+      )
         await remove([{ digest }])
     }
     return { rule: rule.rule, lastTags, removals }
+  }
+
+  /** cosign can keep signatures in another repository than their images, and the SBOMs of cached images are in one. */
+  #keptFor({ subject }: ImageManifest): CleanupKept | undefined {
+    if (subject === undefined) return undefined
+    const { images, upstreams } = this.view.unfiltered
+    for (const other of images.repositoriesWith(subject)) {
+      const isOther = packageKey(other) !== packageKey(this.ref)
+      if (isOther && images.in(other).manifest(subject) !== undefined) return 'referrer'
+    }
+    return upstreams.repositoriesWith(subject).length > 0 ? 'referrer' : undefined
   }
 
   #keeps(key: string, reason: CleanupKept | undefined): boolean {

@@ -16,6 +16,8 @@ import type { StateView } from '../../state/state-view.js'
 import { Names } from '../access/names.js'
 import { isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext } from '../context.js'
+import { isScan } from '../inventory/downloaders.js'
+import { checkPull } from '../inventory/image-checks.js'
 import { openView } from '../read-view.js'
 import { SHOWN_TAGS_MAX } from './list-images.js'
 import { readWhole } from './manifest-bytes.js'
@@ -24,7 +26,7 @@ import { manifestRefusal, takedownRefusal } from './refused-image.js'
 export interface ManifestDemand extends ReadDemand {
   /** Whether the answer has the bytes, if they are few enough. */
   readonly withContent?: boolean | undefined
-  /** Whether it counts as a pull for cleanup. */
+  /** Whether it counts as a pull for cleanup, and the rules for pulls apply. */
   readonly isPull?: boolean | undefined
   /** Whether the answer also has what only people need. */
   readonly withDetails?: boolean | undefined
@@ -41,7 +43,7 @@ export interface FoundManifest {
   }
 }
 
-/** @throws VERSION_NOT_FOUND, also if there is no such repository; PURGED, VERSION_DISTRUSTED */
+/** @throws VERSION_NOT_FOUND, also if there is no such repository; PURGED, VERSION_DISTRUSTED, PULL_REFUSED */
 export async function getManifest(
   context: RegistryContext,
   ref: RepositoryRef,
@@ -52,7 +54,8 @@ export async function getManifest(
   await using view = await openView(context, demand, options)
   const manifest = findManifest(view, ref, reference)
   const { digest, sizeBytes } = manifest
-  if (demand.isPull && view.downloads.isUnrecorded(digest, context.clock.wallMs()))
+  if (demand.isPull) await checkPull(context, view, { ref, reference, manifest }, options)
+  if (demand.isPull && !isScan(options) && view.downloads.isUnrecorded(digest, context.clock.wallMs()))
     context.downloads.use(digest)
   const isInline = demand.withContent && sizeBytes <= LIMITS.inlineFileBytesMax
   return {

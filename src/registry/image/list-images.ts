@@ -55,6 +55,12 @@ export async function listRepositories(
   return { ...page, entries: demand.withDetails ? await context.describer.summaries(view, entries) : entries }
 }
 
+interface TagDetails {
+  readonly account: string | undefined
+  readonly pulls: number
+  readonly isImmutable: boolean
+}
+
 /** @throws PACKAGE_NOT_FOUND */
 export async function listTags(
   context: RegistryContext,
@@ -62,7 +68,7 @@ export async function listTags(
   demand: ImageListDemand<string>,
   options: CallOptions = {},
 ): Promise<
-  ImagePage<TaggedImage & { readonly account?: string | undefined }> & {
+  ImagePage<TaggedImage & Partial<TagDetails>> & {
     readonly repository: Repository | RepositorySummary
   }
 > {
@@ -73,8 +79,15 @@ export async function listTags(
   const page = await pageOf(context, view, demand, read, (tag) => isListed(view, ref, tag))
   if (!demand.withDetails) return { repository, ...page }
   const names = new Names(view)
-  const entries = page.entries.map((each) => ({ ...each, account: names.accountOf(each.keyId) }))
-  return { ...page, entries, repository: await context.describer.summary(view, repository) }
+  const isImmutable = view.images.immutableIn(ref)
+  const entries = page.entries.map((each) => ({
+    ...each,
+    account: names.accountOf(each.keyId),
+    pulls: view.images.pulls(ref, each.digest),
+    isImmutable: isImmutable(each.tag),
+  }))
+  const summary = await context.describer.summary(view, repository)
+  return { ...page, entries, repository: { ...summary, pulls: view.images.pulls(ref) } }
 }
 
 /** @throws PACKAGE_NOT_FOUND */

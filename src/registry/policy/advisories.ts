@@ -8,6 +8,7 @@ import {
   patchedRange,
   SEVERITIES,
 } from '../../model/advisory.js'
+import { isDistribution } from '../../model/distribution.js'
 import { MarketplaceError } from '../../model/error.js'
 import { FORMATS, PACKAGE_MANAGERS } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
@@ -78,7 +79,7 @@ export async function findAdvisories(
   for (const { name, versions } of installed) {
     await work.step()
     const advisories = await matching(
-      isVisible(view, of, name) ? view.advisories.of({ ecosystem: of, name }) : [],
+      isVisible(view, of, name) ? await view.advisories.about({ ecosystem: of, name }) : [],
       of,
       versions,
       work,
@@ -111,7 +112,9 @@ export async function advisedPackages(
   }
 }
 
-function isVisible({ visibility }: StateView, of: Ecosystem, name: string): boolean {
+/** Whether a name is outside the restricted scopes that a view hides. */
+export function isVisible({ visibility }: StateView, of: Ecosystem, name: string): boolean {
+  if (isDistribution(of)) return true
   const format = PACKAGE_MANAGERS.map((id) => FORMATS[id]).find(({ osvEcosystem }) => osvEcosystem === of)
   return (
     visibility.seesAll ||
@@ -133,7 +136,9 @@ export async function compareAdvisories(
   const newIds: string[] = []
   for (const { id, modifiedMs } of forms) {
     await work.step()
-    if ((view.advisories.modifiedMs(id) ?? -1) < modifiedMs) newIds.push(id)
+    const storedMs = view.advisories.modifiedMs(id) ?? -1
+    if (storedMs < modifiedMs || (storedMs === modifiedMs && view.advisories.lacksAliases(id)))
+      newIds.push(id)
   }
   return { index: view.appliedIndex, newIds }
 }
@@ -180,7 +185,7 @@ function withoutCopies(found: readonly FoundAdvisory[]): readonly FoundAdvisory[
   return kept
 }
 
-function isSame(one: PackageAdvisory, other: PackageAdvisory): boolean {
+export function isSame(one: PackageAdvisory, other: PackageAdvisory): boolean {
   const ids = [other.id, ...other.aliases]
   return [one.id, ...one.aliases].some((id) => ids.includes(id))
 }

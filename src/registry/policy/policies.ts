@@ -14,13 +14,17 @@ import { planPurge } from './purge-search.js'
 
 /** Lists the rules of all namespaces that have some. */
 export async function listPolicies(
-  context: Pick<RegistryContext, 'state'>,
+  context: Pick<RegistryContext, 'state' | 'clock'>,
   demand: ReadDemand,
   options: CallOptions = {},
 ) {
   await using view = await openView(context, demand, options)
+  const nowMs = Math.max(view.logTimeMs, context.clock.wallMs())
   const policies = (await view.policies.list()).map((policy) => ({
     ...policy,
+    accepted: policy.accepted.filter(
+      (each) => each.untilMs > nowMs && view.visibility.sees(each.package ?? {}),
+    ),
     retention: policy.retention.map((rule) => ({
       ...ruleOf(rule),
       suspended: view.policies.isSuspended(rule),

@@ -12,6 +12,7 @@ import type { BlobUsage, StateView } from '../../state/state-view.js'
 import { findCopy, isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { checkInRepository } from '../image/find-image.js'
+import { noteDownload } from '../inventory/downloaders.js'
 import type { ListDemand } from '../package/listing.js'
 import { findVersion, refuseGone } from '../package/lookup.js'
 import { type Page, type PlaceCodec, requestedPage } from '../page.js'
@@ -82,7 +83,9 @@ export async function download(
       // A client that already has every byte may ask for the rest. It gets nothing, and was counted
       // before.
       const sentLast = end === info.sizeBytes && demand.offset < end
-      if (id !== undefined && sentLast) context.downloads.count(id)
+      if (id === undefined || !sentLast) return
+      context.downloads.count(id)
+      if (target.isRecorded) noteDownload(context, target.digest, options)
     },
   }
 }
@@ -92,6 +95,8 @@ interface Target extends Pick<Download, 'index' | 'yanked' | 'yankReason'> {
   /** What the state says; 0 if it does not know. */
   readonly sizeBytes: number
   readonly id?: PackageId | undefined
+  /** Whether the download history is on. */
+  readonly isRecorded?: boolean | undefined
   /** Set if the blob is still being fetched. */
   readonly blobs?: Pick<BlobStore, 'info' | 'read'> | undefined
 }
@@ -162,6 +167,7 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     digest,
     sizeBytes: sizeOf(digest),
     id,
+    isRecorded: view.downloads.history.isOn,
     yanked: version.yanked,
     yankReason: version.yankReason,
   }

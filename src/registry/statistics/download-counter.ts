@@ -1,16 +1,21 @@
+import { LRUCache } from 'lru-cache'
 import { assert } from '../../model/assert.js'
-import type { DownloadsCommand } from '../../model/command.js'
+import type { DownloadsCommand, FileDownload, ImagePulls } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
-import { formatPackageId, type PackageId } from '../../model/package-id.js'
+import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { Timer } from '../../runtime/clock.js'
+import { entriesAtMost } from '../../runtime/lru-limit.js'
+import { dayOf } from '../../state/statistics/download-days.js'
 import type { DownloadTally, RegistryContext } from '../context.js'
 
 /** Time between two batches. */
 const INTERVAL_MS = 5_000
 /** Most versions in one batch. A full batch is proposed immediately. */
 const BATCH_ENTRIES_MAX = 10_000
+
+const NOTED_MAX = 50_000
 
 interface Batch {
   readonly command: DownloadsCommand
@@ -33,6 +38,10 @@ interface Count {
 export class DownloadCounter implements DownloadTally, AsyncDisposable {
   #gathering = new Map<string, Count>()
   #used = new Set<Digest>()
+  #downloaders = new Map<string, FileDownload>()
+  #pulls = new Map<string, ImagePulls>()
+  /** The day on which this node last took each download. Most are repeats, which change nothing. */
+  readonly #noted = new LRUCache<string, number>(entriesAtMost(NOTED_MAX))
   #batch: Batch | undefined
   #epoch = 0
   #timer: Timer | undefined
@@ -60,10 +69,35 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
   }
 
   use(digest: Digest): void {
-    if (this.#used.size >= BATCH_ENTRIES_MAX) void this.flush()
-    if (this.#stopped || this.#used.size >= BATCH_ENTRIES_MAX) return
+    if (!this.#hasRoom(() => this.#used.size)) return
     this.#used.add(digest)
     this.#again()
+  }
+
+  downloaded(download: FileDownload): void {
+    const key = download.digest + download.keyId
+    const today = dayOf(this.context.clock.wallMs())
+    if (this.#noted.get(key) === today || !this.#hasRoom(() => this.#downloaders.size)) return
+    this.#noted.set(key, today)
+    this.#downloaders.set(key, download)
+    this.#again()
+  }
+
+  pulled(pulls: ImagePulls): void {
+    const key = `${packageKey(pulls.ref)}@${pulls.digest}`
+    if (!this.#pulls.has(key) && !this.#hasRoom(() => this.#pulls.size)) return
+    this.#pulls.set(key, { ...pulls, count: pulls.count + (this.#pulls.get(key)?.count ?? 0) })
+    this.#again()
+  }
+
+  /** A full list is proposed at once. It stays full while the batch before is in progress. */
+  #hasRoom(size: () => number): boolean {
+    if (size() >= BATCH_ENTRIES_MAX) void this.flush()
+    return !this.#stopped && size() < BATCH_ENTRIES_MAX
+  }
+
+  get #isEmpty(): boolean {
+    return this.#gathering.size + this.#used.size + this.#downloaders.size + this.#pulls.size === 0
   }
 
   /**
@@ -107,13 +141,17 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
         'could not propose a batch of download counts; trying again later',
       )
     }
-    if (this.#batch !== undefined || this.#gathering.size + this.#used.size > 0) this.#again()
+    if (this.#batch !== undefined || !this.#isEmpty) this.#again()
   }
 
   #take(): Batch | undefined {
-    if (this.#gathering.size + this.#used.size === 0) return undefined
+    if (this.#isEmpty) return undefined
     const counts = this.#gathering
     const digests = [...this.#used]
+    const downloaders = [...this.#downloaders.values()]
+    const pulls = [...this.#pulls.values()]
+    this.#downloaders = new Map()
+    this.#pulls = new Map()
     this.#gathering = new Map()
     this.#used = new Set()
     this.#epoch = Math.max(this.#epoch + 1, this.context.clock.wallMs())
@@ -127,12 +165,16 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
         epoch: this.#epoch,
         counts: [...counts.values()].map(({ id, count }) => ({ id, count })),
         ...(digests.length > 0 && { digests }),
+        ...(downloaders.length > 0 && { downloaders }),
+        ...(pulls.length > 0 && { pulls }),
       },
     }
   }
 
   #giveBack({ counts, command }: Batch): void {
     for (const digest of command.digests ?? []) this.#used.add(digest)
+    for (const each of command.downloaders ?? []) this.#downloaders.set(each.digest + each.keyId, each)
+    for (const each of command.pulls ?? []) this.pulled(each)
     this.#epoch += EPOCH_LEAP_MS
     for (const [name, { id, count }] of counts) {
       const known = this.#gathering.get(name)

@@ -9,6 +9,7 @@ import type { StateView } from '../../state/state-view.js'
 import { formatDay } from '../../state/statistics/download-days.js'
 import type { Unstamped } from '../answer.js'
 import type { CallOptions, RegistryContext } from '../context.js'
+import { noteDownload } from '../inventory/downloaders.js'
 import { findVersion, requirePackage } from '../package/lookup.js'
 import { openView } from '../read-view.js'
 
@@ -97,6 +98,7 @@ export async function recordDownload(
     queries.filter((each) => {
       const found = unlessRefused(() => findVersion(view, each))
       if (found !== undefined) context.downloads.count(found.metadata.id)
+      if (found?.content && view.downloads.history.isOn) noteDownload(context, found.content.sha256, options)
       return found === undefined
     })
   let unknown: readonly PackageQuery[]

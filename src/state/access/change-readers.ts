@@ -6,10 +6,13 @@ import { ONE_TIME_CLUSTER_VERSION } from '../../access/one-time-token.js'
 import { LINKS_CLUSTER_VERSION } from '../../access/people/namespace-links.js'
 import { isPeopleChange, PEOPLE_CLUSTER_VERSION } from '../../access/people/people-change.js'
 import { isRetentionChange, RETENTION_CLUSTER_VERSION } from '../../access/policy-retention.js'
+import { PULL_RULE_ARGUMENTS } from '../../access/pull-rules.js'
 import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
+import { TOKEN_ABILITIES } from '../../access/token-abilities.js'
 import { isLockPinChange } from '../../access/upstream/lock-pins.js'
 import { isCacheChange } from '../../access/upstream/upstream-change.js'
 import { isRoutingChange, UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream/upstream-routing.js'
+import { INVENTORY_CLUSTER_VERSION } from '../../model/distribution.js'
 import { FILE_FORMATS } from '../../model/file-formats.js'
 import { IMAGES_CLUSTER_VERSION } from '../../model/image-name.js'
 import { PREFIXED_NAMES_CLUSTER_VERSION } from '../../model/name-prefix.js'
@@ -38,6 +41,9 @@ export function accessReader(clusterVersion: number): ReadChange<AccessChange> {
     ...(clusterVersion < PEOPLE_CLUSTER_VERSION ? ['backup'] : []),
     ...(clusterVersion < PREFIXED_NAMES_CLUSTER_VERSION ? ['events=file.added'] : []),
     ...(clusterVersion < PATHS_CLUSTER_VERSION ? ['replaceable'] : []),
+    ...(clusterVersion < INVENTORY_CLUSTER_VERSION
+      ? [...PULL_RULE_ARGUMENTS, ...TOKEN_ABILITIES, 'events=advisories.matched']
+      : []),
     ...laterFormats(clusterVersion),
     ...(clusterVersion < IMAGES_CLUSTER_VERSION
       ? ['events=image.pushed', 'events=image.deleted', 'immutableTags', 'protocol=oci']

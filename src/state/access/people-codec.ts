@@ -3,6 +3,7 @@ import type { AccessSettings, Account, AccountKey } from '../../access/access-st
 import type { AccountName } from '../../access/account-name.js'
 import type { NamespaceLink } from '../../access/people/namespace-links.js'
 import { ROLES, type Role } from '../../access/role.js'
+import { abilitiesOf, TOKEN_ABILITIES, withAbilities } from '../../access/token-abilities.js'
 import type { Decoder, Encoder } from '../../model/codec.js'
 import type { Namespace } from '../../model/package-id.js'
 
@@ -56,6 +57,8 @@ export function encodeKeyTail(out: Encoder, { token, invitation }: AccountKey): 
     texts(out.text(inviter).text(name), teams).byte(ROLES.indexOf(role))
     out.text(formatAccessScope(scope)).bool(existing === true)
   })
+  const abilities = abilitiesOf(token)
+  if (abilities.length > 0) out.list(abilities, (each) => out.byte(TOKEN_ABILITIES.indexOf(each)))
 }
 
 export function withKeyTail(input: Decoder, key: AccountKey): AccountKey {
@@ -69,7 +72,9 @@ export function withKeyTail(input: Decoder, key: AccountKey): AccountKey {
     scope: parseAccessScope(input.text()),
     existing: readFlag(input),
   }))
-  return { ...key, token: key.token && { ...key.token, backup, createdBy }, invitation }
+  const codes = input.remaining === 0 ? [] : input.list(() => input.byte())
+  const abilities = withAbilities(TOKEN_ABILITIES.filter((_, code) => codes.includes(code)))
+  return { ...key, token: key.token && { ...key.token, backup, createdBy, ...abilities }, invitation }
 }
 
 export function hasSettingsTail({ backupsConfirmed, restricted, ssoRules, links }: AccessSettings): boolean {

@@ -17,7 +17,8 @@ export const DETAIL_LENGTH_MAX = 200
 const SHOWN = `
   file tag tags digest role mode kind team teams group label webhook events upstream rule plugin package packages prefix versions alias issuer use subject claims allow
   admins expiresDays keyId add promote remove bytesMax versionsMax sizeBytesMax unusedDaysMax signersMin purgePrereleasesDays licenses names
-  required minDependencyAgeDays keepLast olderThanDays notDownloadedDays notPulledDays repositories untagged immutableTags replaceable releases existing purpose backup until compromisedSince batchSha256 reason`
+  required minDependencyAgeDays keepLast olderThanDays notDownloadedDays notPulledDays repositories untagged immutableTags replaceable releases existing purpose backup
+  scan advisories noDelete pullSignedBy pullScanned pullSeverityMax accept downloadHistory until compromisedSince batchSha256 reason`
   .trim()
   .split(/\s+/)
 

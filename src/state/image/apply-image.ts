@@ -44,7 +44,8 @@ export function applyImageChange(context: ApplyContext, command: ImageCommand): 
     changed = rows.changes.length > 0
     if (changed) appendChanges(context, rows.changes, rows.blobs)
     if (!changed || event === undefined) return
-    if (readOwnership(writer, ref) === undefined && isFree(facts.book, ref))
+    const isScanner = facts.book.key(signer.keyId)?.token?.scan === true
+    if (!isScanner && readOwnership(writer, ref) === undefined && isFree(facts.book, ref))
       claim(context, ref, claimantsOf(facts.book, [signer.keyId]))
     keepKey(writer, signer, { index, logTimeMs: counters.logTimeMs })
     keepPackageStatement(context, statement)

@@ -14,6 +14,8 @@ export const imageKeys = {
   manifestTag: (ref: RepositoryRef, digest: Digest, position: number) =>
     refKey(TABLE.manifestTag, ref).raw(hexToBytes(digest)).number(position).finish(),
   link: (ref: RepositoryRef, digest: Digest) => refKey(TABLE.blobLink, ref).raw(hexToBytes(digest)).finish(),
+  /** Without a digest, those of the whole repository. */
+  pulls: (ref: RepositoryRef, digest = '') => refKey(TABLE.imagePulls, ref).raw(hexToBytes(digest)).finish(),
   /** Without a digest, the start of the keys for all referrers of a subject. */
   referrer: (ref: RepositoryRef, subject: Digest, digest = '') =>
     refKey(TABLE.referrer, ref)

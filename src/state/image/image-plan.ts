@@ -1,11 +1,15 @@
 import type { AccessContext } from '../../access/access-store.js'
+import { canRead, holderOf, isHiddenFrom, isInTokenScope } from '../../access/authority.js'
 import { assertNever } from '../../model/assert.js'
 import type { ImageCommand, VerifiedKey } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
-import { MarketplaceError } from '../../model/error.js'
+import { INVENTORY_CLUSTER_VERSION } from '../../model/distribution.js'
+import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import type { ImageManifest } from '../../model/image.js'
-import { EMPTY_DIGEST, type ImageTag, type RepositoryRef } from '../../model/image-name.js'
+import { SBOM_TYPES } from '../../model/image.js'
+import { CACHED_SBOMS, EMPTY_DIGEST, type ImageTag, type RepositoryRef } from '../../model/image-name.js'
 import { LIMITS } from '../../model/limit.js'
+import { packageKey } from '../../model/package-id.js'
 import type { ImageChange } from '../../trust/image-change.js'
 import type { ImageEvent } from '../../trust/transparency/image-event.js'
 import { checkSigners, isHiddenFromSigners } from '../access/signer-check.js'
@@ -57,10 +61,13 @@ export interface ImagePlan {
 export function planImageChange(reader: StateReader, facts: AccessContext, request: ImageRequest): ImagePlan {
   const { change, signer } = request
   const { ref } = change
-  refuse(checkSigners(reader, facts, ref, [signer], readOwnership(reader, ref)))
   const rows = new RepositoryRows(reader, ref)
+  if (!isScan(facts, rows, request))
+    refuse(checkSigners(reader, facts, ref, [signer], readOwnership(reader, ref)))
   const isPush = change.action === 'linkBlob' || change.action === 'putManifest'
-  if (isPush && rows.repository() === undefined) refuse(checkNameIsOwn(reader, ref))
+  if (isPush && rows.repository() === undefined && !holdsCachedSboms(facts, ref))
+    refuse(checkNameIsOwn(reader, ref))
+  if (!isPush && facts.book.key(signer.keyId)?.token?.noDelete) throw mayNotDelete(signer)
   switch (change.action) {
     case 'linkBlob':
       return planLink(reader, facts, rows, { ...request, change })
@@ -90,6 +97,47 @@ export function planImageChange(reader: StateReader, facts: AccessContext, reque
     default:
       return assertNever(change, 'image change')
   }
+}
+
+/** Whether a token for scans may push to a repository: it can read it, and makes no new one for an image. */
+export function mayAttachSboms(
+  facts: AccessContext,
+  rows: RepositoryRows,
+  { keyId }: Pick<VerifiedKey, 'keyId'>,
+): boolean {
+  if (facts.book.key(keyId)?.token?.scan !== true) return false
+  const holder = unlessRefused(() => holderOf(facts, keyId))
+  if (holder === undefined || !canRead(facts, holder) || isHiddenFrom(facts, holder, rows.ref)) return false
+  if (holdsCachedSboms(facts, rows.ref)) return true
+  return isInTokenScope(facts.book, holder, rows.ref) && rows.repository() !== undefined
+}
+
+/** Such a token uploads blobs, and adds SBOMs. It sets no tag, so nobody pulls what it pushed in place of an image. */
+function isScan(
+  facts: AccessContext,
+  rows: RepositoryRows,
+  { change, signer, manifest }: ImageRequest,
+): boolean {
+  if (!mayAttachSboms(facts, rows, signer)) return false
+  if (change.action === 'linkBlob') return true
+  const isSbom = manifest?.subject !== undefined && SBOM_TYPES.includes(manifest.artifactType ?? '')
+  return change.action === 'putManifest' && change.tags.length === 0 && isSbom
+}
+
+function holdsCachedSboms(
+  { storedAtVersion = INVENTORY_CLUSTER_VERSION }: AccessContext,
+  ref: RepositoryRef,
+): boolean {
+  return storedAtVersion >= INVENTORY_CLUSTER_VERSION && packageKey(ref) === packageKey(CACHED_SBOMS)
+}
+
+function mayNotDelete({ keyId }: VerifiedKey): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'NOT_ALLOWED',
+    field: 'signatures',
+    message: `token ${keyId} may push, but not delete`,
+    help: 'use a token that was made without --no-delete',
+  })
 }
 
 function planLink(

@@ -13,6 +13,7 @@ import type { ApplyContext } from '../apply-context.js'
 import { END_LEASES_CLUSTER_VERSION } from '../blob/ended-leases.js'
 import { DistrustedVersions } from '../package/distrusted-versions.js'
 import { countUse } from '../policy/quota.js'
+import { forgetPulls } from '../statistics/image-pulls.js'
 import { bodyEncoder } from '../stored-value.js'
 import { countReference } from './blob-namespaces.js'
 import { hasBytes } from './blob-repositories.js'
@@ -159,6 +160,7 @@ export class RepositoryWriter extends RepositoryRows {
   /** Deletes the row of an expired manifest, and its reference to its own bytes. */
   forgetManifest(manifest: ImageManifest): void {
     this.context.writer.delete(imageKeys.manifest(this.ref, manifest.digest))
+    forgetPulls(this.context.writer, this.ref, manifest.digest)
     this.#row.otherRows--
     countReference(this.context, this.ref, manifest, -1)
   }
@@ -231,7 +233,10 @@ export class RepositoryWriter extends RepositoryRows {
       [row.changedIndex, row.changedAtMs] = [index, this.#nowMs]
     const key = imageKeys.repository(this.ref)
     if (row.manifests + row.otherRows > 0) writer.put(key, encodeRepository(row))
-    else writer.delete(key)
+    else {
+      writer.delete(key)
+      forgetPulls(writer, this.ref)
+    }
   }
 
   /** Lets go of all that a manifest names. */

@@ -2,11 +2,12 @@ import type { AccessContext } from '../../access/access-store.js'
 import { bytesToHex, type Decoder } from '../../model/codec.js'
 import type { Digest } from '../../model/content-hash.js'
 import type { BlobLink, ImageManifest, Repository } from '../../model/image.js'
-import type { RepositoryRef } from '../../model/image-name.js'
+import type { ImageTag, RepositoryRef } from '../../model/image-name.js'
 import type { Namespace } from '../../model/package-id.js'
 import { KeyBuilder } from '../key-builder.js'
 import { ranges, refKey, successor, TABLE } from '../key-layout.js'
 import type { RangeReader } from '../range-reader.js'
+import { readPulls } from '../statistics/image-pulls.js'
 import { decodeBody, type StateReader } from '../stored-value.js'
 import { type ImageTakedownPlan, planImageTakedown } from '../takedown/image-takedown.js'
 import { readBlobNamespaces } from './blob-namespaces.js'
@@ -22,6 +23,7 @@ import {
   RepositoryRows,
   type TagRow,
 } from './image-rows.js'
+import { immutableIn } from './tag-patterns.js'
 
 /** Reads the images of one frozen state. Each list has up to `limit` rows that come after a given one. */
 export class StoredImages {
@@ -47,6 +49,15 @@ export class StoredImages {
   /** Also hidden ones. */
   repositoriesWith(digest: Digest): Iterable<RepositoryRef> {
     return repositoriesWith(this.reader, digest)
+  }
+
+  /** Of one manifest, or of the whole repository. */
+  pulls(ref: RepositoryRef, digest?: Digest): number {
+    return readPulls(this.reader, ref, digest)
+  }
+
+  immutableIn(ref: RepositoryRef): (tag: ImageTag) => boolean {
+    return immutableIn(this.reader, ref)
   }
 
   hasBytes(ref: RepositoryRef, digest: Digest): boolean {

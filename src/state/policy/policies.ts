@@ -35,6 +35,14 @@ import type { RangeReader } from '../range-reader.js'
 import { recordLastDownloads } from '../statistics/last-downloads.js'
 import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 import { readPlugins, type StoredPlugin } from './pinned-plugins.js'
+import {
+  changedPullPolicy,
+  decodePullPolicy,
+  encodePullPolicy,
+  isSamePullPolicy,
+  NO_PULL_POLICY,
+  type PullPolicy,
+} from './pull-policy.js'
 import { noteRuleChange, readRulesIndex } from './rules-index.js'
 
 /** Says how long pre-releases are kept, and who signed that. */
@@ -60,7 +68,7 @@ type StoredRule = Required<Omit<SignedRule, 'isBuiltIn'>>
 export type SignedCleanupRule = CleanupRule & Required<Omit<SignedRule, keyof RetentionRule | 'isBuiltIn'>>
 
 /** The rules of a namespace. */
-export interface Policy {
+export interface Policy extends PullPolicy {
   readonly scope: PolicyScope
   /** The retention rule without a name. */
   readonly purge?: PurgeRule | undefined
@@ -87,13 +95,14 @@ export function readPolicy(reader: StateReader, scope: PolicyScope): Policy {
       cleanup: [],
       immutableTags: [],
       replaceable: [],
+      ...NO_PULL_POLICY,
     }
   )
 }
 
-/** Returns whether something changed. */
+/** Returns whether something changed. @throws LIMIT_EXCEEDED */
 export function changePolicy(
-  { writer, index }: Pick<ApplyContext, 'writer' | 'index'>,
+  { writer, index, counters }: Pick<ApplyContext, 'writer' | 'index' | 'counters'>,
   change: PolicyChange,
   { publicKey, signature }: SignedStatement,
 ): boolean {
@@ -107,10 +116,21 @@ export function changePolicy(
   const { immutableTags = before.immutableTags, replaceable = before.replaceable } = change
   const sameTags = immutableTags.join() === before.immutableTags.join()
   const samePaths = replaceable.join() === before.replaceable.join()
-  if (sameDays && sameRules && sameTags && samePaths && signers === before.signersMin) return false
+  const ofPulls = changedPullPolicy(before, change, keyIdOf(publicKey), counters.logTimeMs)
+  const samePulls = isSamePullPolicy(before, ofPulls)
+  if (sameDays && sameRules && sameTags && samePaths && samePulls && signers === before.signersMin)
+    return false
   const rule = { days, keyId: keyIdOf(publicKey), proofSha256: proofOfSignature(signature) }
   const purge = sameDays ? before.purge : days === 0 ? undefined : rule
-  writePolicy(writer, { ...before, purge, signersMin: signers, publish, immutableTags, replaceable })
+  writePolicy(writer, {
+    ...before,
+    ...ofPulls,
+    purge,
+    signersMin: signers,
+    publish,
+    immutableTags,
+    replaceable,
+  })
   if (!sameTags) writer.put(keys.cleanupIndex(), encodeNumber(index))
   if (!sameRules) noteRuleChange(writer, index)
   return true
@@ -247,18 +267,20 @@ export function removeDistrustedRule(
   const purge = before.purge && stolen.has(before.purge.keyId) ? undefined : before.purge
   const retention = before.retention.filter(({ keyId }) => !stolen.has(keyId))
   const cleanup = before.cleanup.filter(({ keyId }) => !stolen.has(keyId))
-  if (purge !== before.purge || retention.length + cleanup.length < namedCount(before))
-    writePolicy(writer, { ...before, purge, retention, cleanup })
+  const accepted = before.accepted.filter(({ keyId }) => !stolen.has(keyId))
+  if (purge !== before.purge || retention.length + cleanup.length + accepted.length < signedCount(before))
+    writePolicy(writer, { ...before, purge, retention, cleanup, accepted })
 }
 
-function namedCount({ retention, cleanup }: Policy): number {
-  return retention.length + cleanup.length
+function signedCount({ retention, cleanup, accepted }: Policy): number {
+  return retention.length + cleanup.length + accepted.length
 }
 
 function writePolicy(writer: StateWriter, policy: Policy): void {
   const { scope, purge, signersMin, publish, retention, cleanup, immutableTags, replaceable } = policy
   // Each list at the end needs those before it.
-  const forImages = cleanup.length + immutableTags.length + replaceable.length > 0
+  const forPulls = !isSamePullPolicy(policy, NO_PULL_POLICY)
+  const forImages = cleanup.length + immutableTags.length + replaceable.length > 0 || forPulls
   const { licenses, names, required, minDependencyAgeDays } = publish
   const hasRules =
     licenses.length + names.length + required.length + minDependencyAgeDays + retention.length > 0
@@ -273,7 +295,8 @@ function writePolicy(writer: StateWriter, policy: Policy): void {
   if (retention.length > 0 || forImages) out.list(retention, (rule) => encodeRule(out, rule))
   if (forImages)
     out.list(cleanup, (rule) => encodeCleanupRule(out, rule)).list(immutableTags, (tag) => out.text(tag))
-  if (replaceable.length > 0) out.list(replaceable, (pattern) => out.text(pattern))
+  if (replaceable.length > 0 || forPulls) out.list(replaceable, (pattern) => out.text(pattern))
+  if (forPulls) encodePullPolicy(out, policy)
   writer.put(keys.policy(scope), out.view())
 }
 
@@ -338,6 +361,7 @@ function decodePolicy(input: Decoder): Policy {
     cleanup: input.remaining === 0 ? [] : input.list(() => decodeCleanupRule(input)),
     immutableTags: input.remaining === 0 ? [] : input.list(() => input.text()),
     replaceable: input.remaining === 0 ? [] : input.list(() => input.text()),
+    ...(input.remaining === 0 ? NO_PULL_POLICY : decodePullPolicy(input)),
   }
 }
 

@@ -6,6 +6,8 @@ import { keys } from '../key-layout.js'
 import { encodeNumber, readNumber } from '../meta.js'
 import type { StateReader } from '../stored-value.js'
 import { addPackageDay, addRegistryDay, dayOf, sum } from './download-days.js'
+import { recordDownloaders } from './download-history.js'
+import { countPulls } from './image-pulls.js'
 import { recordLastDownloads } from './last-downloads.js'
 
 /** Downloads of all versions: the popularity of a package. */
@@ -46,5 +48,7 @@ export function applyDownloads(context: ApplyContext, command: DownloadsCommand)
     command.counts.map(({ id }) => id),
     command.digests,
   )
+  recordDownloaders(context, command.downloaders ?? [])
+  countPulls(writer, command.pulls ?? [])
   return { type: 'counted', counted: true }
 }

@@ -125,6 +125,13 @@ export class StoredUpstreams {
     return [...new Set(readCachedImages(this.reader, digest).map(({ name }) => name))]
   }
 
+  /** The manifests of a repository that are cached now. */
+  async cachedManifests(name: string): Promise<Digest[]> {
+    const range = { ...ranges.cachedManifests(name), limit: VERSIONS_MAX }
+    const all = await this.ranges.list(range, (key, body) => decodeBody(key, body, decodeStoredVersion))
+    return all.flatMap(({ evicted, sha256 }) => (evicted ? [] : [sha256]))
+  }
+
   /** The tags of a repository that were pulled, in ASCII order. */
   imageTags(name: string): Promise<string[]> {
     const prefix = keys.upstreamTag(name)

@@ -52,7 +52,16 @@ class GoSource implements Source {
       })
     const versions: SourceVersion[] = []
     for (const version of listed) versions.push(await this.#version(module, version))
-    return { name, ref, manager: 'go', versions, tags: new Map(), maintainers: [], refused: [] }
+    return {
+      name: module,
+      ref,
+      manager: 'go',
+      isPartial: named !== undefined,
+      versions,
+      tags: new Map(),
+      maintainers: [],
+      refused: [],
+    }
   }
 
   async #version(module: string, version: Version): Promise<SourceVersion> {

@@ -17,7 +17,7 @@ import { JSON_TYPE, type Leaf, serviceIndex } from './feed-documents.js'
 import type { FeedPackage } from './feed-package.js'
 import { HostedPackage } from './hosted-package.js'
 import { type SearchQuery, searchFeed } from './search.js'
-import { vulnerabilityIndex, vulnerabilityPage } from './vulnerabilities.js'
+import { AdvisedRegistrations, vulnerabilityIndex, vulnerabilityPage } from './vulnerabilities.js'
 
 interface Path {
   readonly Params: { readonly id: string; readonly version: string; readonly file: string }
@@ -39,6 +39,7 @@ export function versionIn(text: string): Version {
 /** Everything that a restore, a search and an audit read. */
 export function readRoutes(app: FastifyInstance, parts: GatewayParts, nuspecs: ManifestCache): void {
   const baseOf = (request: FastifyRequest) => parts.url(app.prefix, request)
+  const advised = new AdvisedRegistrations(parts.clock)
   const find = <T>(request: FastifyRequest<Path>, ask: (found: FeedPackage) => Promise<T>) => {
     const [caller, ref] = [parts.callerOf(request), packageIn(request.params.id)]
     return findOnEitherSide(parts, caller, ref, {
@@ -76,7 +77,13 @@ export function readRoutes(app: FastifyInstance, parts: GatewayParts, nuspecs: M
   app.get<Path>('/registration/:id/:file', async (request, reply) => {
     const { id, file } = request.params
     const registration = await find(request, (each) => each.registration(baseOf(request)))
-    if (file === 'index.json') return sendDocument(request, reply, registration)
+    if (file === 'index.json') {
+      // Without a majority, the lookup would only hold the answer back.
+      const item = registration.stale
+        ? registration.item
+        : await advised.registration(parts.callerOf(request), id, registration.item)
+      return sendDocument(request, reply, { ...registration, item })
+    }
     const version = versionIn(file.replace(/\.json$/, '')).toLowerCase()
     const pages: { readonly items: readonly Leaf[] }[] = JSON.parse(await textOf(registration.item)).items
     const leaf = pages

@@ -41,6 +41,7 @@ export function manifestRoutes(app: FastifyInstance, parts: GatewayParts): void 
   app.get<ManifestRoute>(PATH, async (request, reply) => {
     const ref = repositoryIn(request)
     const found = await findManifest(parts, request, ref, existingReference(request.params.reference))
+    if (request.method === 'GET') parts.callerOf(request).reports.addPull(ref, found.digest)
     const digest = formatDigest(found.digest)
     const etag = `"${digest}"`
     reply.header('docker-content-digest', digest).header('etag', etag).header('cache-control', 'no-cache')

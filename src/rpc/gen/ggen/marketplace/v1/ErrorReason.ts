@@ -92,6 +92,7 @@ export const ErrorReason = {
   ERROR_REASON_SECOND_SIGNATURE_MISSING: 'ERROR_REASON_SECOND_SIGNATURE_MISSING',
   ERROR_REASON_PUBLISH_REFUSED: 'ERROR_REASON_PUBLISH_REFUSED',
   ERROR_REASON_RULES_CHANGED: 'ERROR_REASON_RULES_CHANGED',
+  ERROR_REASON_PULL_REFUSED: 'ERROR_REASON_PULL_REFUSED',
 } as const;
 
 export type ErrorReason =
@@ -277,5 +278,7 @@ export type ErrorReason =
   | 101
   | 'ERROR_REASON_RULES_CHANGED'
   | 102
+  | 'ERROR_REASON_PULL_REFUSED'
+  | 103
 
 export type ErrorReason__Output = typeof ErrorReason[keyof typeof ErrorReason]

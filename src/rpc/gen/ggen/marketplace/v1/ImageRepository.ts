@@ -10,6 +10,7 @@ export interface ImageRepository {
   'sizeBytes'?: (number | string | Long);
   'changedAtMs'?: (number | string | Long);
   'lastTag'?: (string);
+  'pulls'?: (number | string | Long);
   'shownTag'?: (string);
   'details'?: (_ggen_marketplace_v1_ImageDetails | null);
 }
@@ -21,6 +22,7 @@ export interface ImageRepository__Output {
   'sizeBytes': (number);
   'changedAtMs': (number);
   'lastTag': (string);
+  'pulls': (number);
   'shownTag': (string);
   'details': (_ggen_marketplace_v1_ImageDetails__Output | null);
 }

@@ -2,6 +2,8 @@
 
 import type { RetentionRule as _ggen_marketplace_v1_RetentionRule, RetentionRule__Output as _ggen_marketplace_v1_RetentionRule__Output } from '../../../ggen/marketplace/v1/RetentionRule.js';
 import type { CleanupRule as _ggen_marketplace_v1_CleanupRule, CleanupRule__Output as _ggen_marketplace_v1_CleanupRule__Output } from '../../../ggen/marketplace/v1/CleanupRule.js';
+import type { PullRules as _ggen_marketplace_v1_PullRules, PullRules__Output as _ggen_marketplace_v1_PullRules__Output } from '../../../ggen/marketplace/v1/PullRules.js';
+import type { AcceptedVulnerability as _ggen_marketplace_v1_AcceptedVulnerability, AcceptedVulnerability__Output as _ggen_marketplace_v1_AcceptedVulnerability__Output } from '../../../ggen/marketplace/v1/AcceptedVulnerability.js';
 
 export interface Policy {
   'namespace'?: (string);
@@ -15,6 +17,9 @@ export interface Policy {
   'cleanupRules'?: (_ggen_marketplace_v1_CleanupRule)[];
   'immutableTags'?: (string)[];
   'replaceable'?: (string)[];
+  'pull'?: (_ggen_marketplace_v1_PullRules | null);
+  'accepted'?: (_ggen_marketplace_v1_AcceptedVulnerability)[];
+  'withoutDownloadHistory'?: (boolean);
 }
 
 export interface Policy__Output {
@@ -29,4 +34,7 @@ export interface Policy__Output {
   'cleanupRules': (_ggen_marketplace_v1_CleanupRule__Output)[];
   'immutableTags': (string)[];
   'replaceable': (string)[];
+  'pull': (_ggen_marketplace_v1_PullRules__Output | null);
+  'accepted': (_ggen_marketplace_v1_AcceptedVulnerability__Output)[];
+  'withoutDownloadHistory': (boolean);
 }

@@ -8,6 +8,8 @@ export interface TaggedImage {
   'keyId'?: (string);
   'pushedAtMs'?: (number | string | Long);
   'isImported'?: (boolean);
+  'pulls'?: (number | string | Long);
+  'isImmutable'?: (boolean);
   'account'?: (string);
 }
 
@@ -17,5 +19,7 @@ export interface TaggedImage__Output {
   'keyId': (string);
   'pushedAtMs': (number);
   'isImported': (boolean);
+  'pulls': (number);
+  'isImmutable': (boolean);
   'account': (string);
 }

@@ -6,6 +6,7 @@ export interface Token {
   'scope'?: (string);
   'label'?: (string);
   'createdBy'?: (string);
+  'abilities'?: (string)[];
 }
 
 export interface Token__Output {
@@ -13,4 +14,5 @@ export interface Token__Output {
   'scope': (string);
   'label': (string);
   'createdBy': (string);
+  'abilities': (string)[];
 }

@@ -1,13 +1,13 @@
 import { resolve } from 'node:path'
-import type { Migration, MigrationSource, MigrationTarget } from '../disaster/migration.js'
-import { isSocketFile, isUrl, toEndpoint } from '../model/address.js'
-import { formatBytes } from '../model/size.js'
-import { Closers } from '../runtime/closers.js'
-import { silentLogger } from '../runtime/logger.js'
-import { type AddCommand, example } from './add-command.js'
-import { LOG_REFUSED, TOKENS_SUSPENDED } from './cluster/restore-notes.js'
-import type { CommandContext } from './command-context.js'
-import { startCount } from './progress.js'
+import type { Migration, MigrationSource, MigrationTarget } from '../../disaster/migration.js'
+import { isSocketFile, isUrl, toEndpoint } from '../../model/address.js'
+import { formatBytes } from '../../model/size.js'
+import { Closers } from '../../runtime/closers.js'
+import { silentLogger } from '../../runtime/logger.js'
+import { type AddCommand, example } from '../add-command.js'
+import { LOG_REFUSED, TOKENS_SUSPENDED } from '../cluster/restore-notes.js'
+import type { CommandContext } from '../command-context.js'
+import { startCount } from '../progress.js'
 
 /** `ggen-market migrate FROM TO` */
 export const migrateCommand: AddCommand = (parent, context) => {
@@ -58,7 +58,7 @@ async function withSource<T>(
 ): Promise<T> {
   if (isCluster(from)) return context.withCluster(use, undefined, endpointsOf(from))
   return withClosers(async (closers) => {
-    const { backendSource, folderSource } = await import('../compose/backend-migration.js')
+    const { backendSource, folderSource } = await import('../../compose/backend-migration.js')
     return use(
       isStores(from)
         ? await backendSource(await backendsOf(from, 'from'), closers)
@@ -68,7 +68,7 @@ async function withSource<T>(
 }
 
 async function moveTo(context: CommandContext, source: MigrationSource, to: string): Promise<Migration> {
-  const { migrate, migrateToNode } = await import('../disaster/migration.js')
+  const { migrate, migrateToNode } = await import('../../disaster/migration.js')
   if (isCluster(to))
     return context.withCluster((node) => migrateToNode(source, node), undefined, endpointsOf(to))
   const tell = startCount(context.output)
@@ -80,10 +80,10 @@ async function moveTo(context: CommandContext, source: MigrationSource, to: stri
 
 async function targetAt(context: CommandContext, to: string, closers: Closers): Promise<MigrationTarget> {
   if (isStores(to)) {
-    const { backendTarget } = await import('../compose/backend-migration.js')
+    const { backendTarget } = await import('../../compose/backend-migration.js')
     return backendTarget(await backendsOf(to, 'to'), closers)
   }
-  const { folderTarget } = await import('../disaster/folder-target.js')
+  const { folderTarget } = await import('../../disaster/folder-target.js')
   return folderTarget(resolve(context.shell.workFolder, to), closers)
 }
 
@@ -111,6 +111,6 @@ function endpointsOf(place: string): readonly string[] {
 
 /** The addresses may contain commas themselves. */
 async function backendsOf(place: string, field: string) {
-  const { loadBackend } = await import('../server/load-backend.js')
+  const { loadBackend } = await import('../../server/load-backend.js')
   return Promise.all(place.split(/,(?=[a-z0-9]+:\/\/)/).map((address) => loadBackend(address, field)))
 }

@@ -1,0 +1,131 @@
+import type { exceededJsonLimit, JsonLimits } from '../../../model/json-limits.js'
+import type { SideModules } from '../../../runtime/side-thread.js'
+import type { Descriptor, ParsedManifest } from './image-manifest.js'
+
+export const SBOM_LIMITS = {
+  /** As it is stored, and unpacked. */
+  bytesMax: 32 * 1024 * 1024,
+  depthMax: 64,
+  valuesMax: 2_000_000,
+  componentsMax: 50_000,
+  packageUrlLengthMax: 1_024,
+} as const
+
+const SBOM_WORD = /spdx|cyclonedx/i
+const ENVELOPE_TYPE = /in-toto|dsse|sigstore\.bundle/
+
+/** Returns the layers of a manifest that say they are an SBOM, as oras, cosign and buildx attach them. */
+export function sbomLayers({ layers, artifactType = '', annotations }: ParsedManifest): Descriptor[] {
+  return layers.filter((layer) => {
+    const mediaType = layer.mediaType ?? ''
+    if (!ENVELOPE_TYPE.test(mediaType)) return SBOM_WORD.test(mediaType) || SBOM_WORD.test(artifactType)
+    const predicateType =
+      layer.annotations['in-toto.io/predicate-type'] ??
+      layer.annotations.predicateType ??
+      annotations['dev.sigstore.bundle.predicateType']
+    return SBOM_WORD.test(predicateType ?? '')
+  })
+}
+
+export type SbomContent =
+  /** Each once. */
+  | { readonly packageUrls: readonly string[] }
+  /** The end of a sentence, such as `is not JSON`. */
+  | { readonly problem: string }
+
+/**
+ * Lists the package URLs of an SBOM: SPDX as JSON or tag-value, or CycloneDX as JSON or XML. It may be gzipped, and inside an in-toto statement,
+ * a DSSE envelope and a Sigstore bundle. Uses nothing outside itself, so a side thread can run it.
+ */
+export function readSbom(
+  { zlib, library }: SideModules,
+  stored: Uint8Array,
+  limits: JsonLimits & Record<'bytesMax' | 'componentsMax' | 'packageUrlLengthMax', number>,
+): SbomContent {
+  type Fields = Readonly<Record<string, unknown>>
+  const exceeded = (library as { exceededJsonLimit: typeof exceededJsonLimit }).exceededJsonLimit
+  const fieldsOf = (value: unknown) => (typeof value === 'object' && value !== null ? value : {}) as Fields
+  const listOf = (value: unknown) => (Array.isArray(value) ? value.map(fieldsOf) : [])
+  const urls = new Set<string>()
+
+  /** trivy names the source package beside the URL. syft puts it inside, as the qualifier `upstream`. */
+  function add(url: unknown, source?: string): void {
+    if (typeof url !== 'string' || !url.startsWith('pkg:')) return
+    if (url.length > limits.packageUrlLengthMax)
+      throw new Error(`has a package URL of more than ${limits.packageUrlLengthMax} characters`)
+    const qualifier =
+      source && `${url.includes('?') ? '&' : '?'}upstream=${encodeURIComponent(source.slice(0, 512))}`
+    urls.add(qualifier && /^pkg:(deb|apk)\//.test(url) ? url + qualifier : url)
+    if (urls.size > limits.componentsMax) throw new Error(`has more than ${limits.componentsMax} components`)
+  }
+
+  function parse(bytes: Uint8Array): Fields {
+    const limit = exceeded(bytes, limits)
+    if (limit !== undefined) throw new Error(limit)
+    try {
+      return fieldsOf(JSON.parse(new TextDecoder().decode(bytes)))
+    } catch {
+      throw new Error('is not JSON')
+    }
+  }
+
+  function unwrap(outer: Fields): Fields {
+    const { payload } = fieldsOf(outer.dsseEnvelope ?? outer)
+    const statement = typeof payload === 'string' ? parse(Buffer.from(payload, 'base64')) : outer
+    // Older releases of cosign put the document into `Data`, and a tag-value document into a text.
+    const predicate = fieldsOf(statement.predicate).Data ?? statement.predicate ?? statement
+    return typeof predicate === 'string' ? { text: predicate } : fieldsOf(predicate)
+  }
+
+  function readSpdx(document: Fields): void {
+    for (const { externalRefs, sourceInfo } of listOf(document.packages)) {
+      const [, name, version] =
+        /^built package from: (\S+) (\S+)/.exec(typeof sourceInfo === 'string' ? sourceInfo : '') ?? []
+      for (const { referenceType, referenceLocator } of listOf(externalRefs))
+        if (referenceType === 'purl') add(referenceLocator, name && `${name}@${version}`)
+    }
+  }
+
+  function readCycloneDx(parent: Fields): void {
+    for (const component of listOf(parent.components)) {
+      const [name, epoch, version, release] = ['Name', 'Epoch', 'Version', 'Release'].map((part) => {
+        const found = listOf(component.properties).find(
+          (each) => each.name === `aquasecurity:trivy:Src${part}`,
+        )
+        return typeof found?.value === 'string' ? found.value : ''
+      })
+      add(component.purl, name && `${name}@${epoch && `${epoch}:`}${version}${release && `-${release}`}`)
+      readCycloneDx(component)
+    }
+  }
+
+  function readText(text: string): void {
+    if (text.includes('cyclonedx.org/schema/bom')) {
+      for (const [, url = ''] of text.matchAll(/<purl>\s{0,99}([^<\s]+)/g)) add(url.replaceAll('&amp;', '&'))
+    } else if (/^SPDXVersion:/m.test(text)) {
+      for (const [, url] of text.matchAll(/^ExternalRef: {0,9}PACKAGE.MANAGER {1,9}purl {1,9}(\S+)/gm))
+        add(url)
+    } else throw new Error('is neither SPDX 2 nor CycloneDX')
+  }
+
+  function unpack(): Uint8Array {
+    if (stored[0] !== 0x1f || stored[1] !== 0x8b) return stored
+    try {
+      return zlib.gunzipSync(stored, { maxOutputLength: limits.bytesMax })
+    } catch {
+      throw new Error(`is damaged, or unpacks to more than ${limits.bytesMax} bytes`)
+    }
+  }
+
+  try {
+    const bytes = unpack()
+    const isJson = new TextDecoder().decode(bytes.subarray(0, 256)).trimStart().startsWith('{')
+    const document = isJson ? unwrap(parse(bytes)) : { text: new TextDecoder().decode(bytes) }
+    if ('spdxVersion' in document) readSpdx(document)
+    else if ('bomFormat' in document) readCycloneDx(document)
+    else readText(typeof document.text === 'string' ? document.text : '')
+    return { packageUrls: [...urls] }
+  } catch (error) {
+    return { problem: (error as Error).message }
+  }
+}

@@ -1,0 +1,71 @@
+import { ECOSYSTEM_RULES, type Ecosystem } from './advisory.js'
+import { DISTRIBUTION_RULES, DISTRIBUTIONS, sourcePackageName } from './distribution.js'
+import { FORMATS, fileFormatNamed, PACKAGE_MANAGERS } from './format.js'
+import { quietly } from './quietly.js'
+
+/** A version of a package inside an image or a project. */
+export interface Component {
+  /** A format of this registry, or else the type of its package URL, such as `deb` or `gem`. */
+  readonly type: string
+  /** As its tools write it. */
+  readonly name: string
+  readonly version: string
+  /** What advisories about it name. Absent if there can be none, or if its release or its version cannot be read. */
+  readonly advised?: AdvisedVersion | undefined
+}
+
+/** For a distribution, that of the source package. */
+export interface AdvisedVersion {
+  readonly ecosystem: Ecosystem
+  readonly name: string
+  readonly version: string
+}
+
+const PACKAGE_URL = /^pkg:\/*([^/]+)\/([^?#]+?)(?:@([^@/?#]*))?(?:\?([^#]*))?(?:#.*)?$/
+
+/** Reads `pkg:TYPE/NAMESPACE/NAME@VERSION?QUALIFIERS` (ECMA-427). Undefined for any other text. */
+export function readPackageUrl(text: string): Component | undefined {
+  const [, type, path = '', version = '', query = ''] = PACKAGE_URL.exec(text) ?? []
+  if (type === undefined) return undefined
+  return quietly(() => {
+    const parts = path.split('/').map(decodeURIComponent)
+    const pairs = query.split('&').map((pair) => pair.split('=').map(decodeURIComponent))
+    return componentOf(type.toLowerCase(), parts, decodeURIComponent(version), Object.fromEntries(pairs))
+  })
+}
+
+type Qualifiers = Readonly<Record<string, string | undefined>>
+
+function componentOf(type: string, parts: string[], version: string, qualifiers: Qualifiers): Component {
+  if (type === 'deb' || type === 'apk') return systemComponent(type, parts, version, qualifiers)
+  const manager = PACKAGE_MANAGERS.find((id) => (fileFormatNamed(id)?.advisories?.purlType ?? id) === type)
+  const ecosystem = manager && FORMATS[manager].osvEcosystem
+  if (manager === undefined || ecosystem === undefined) return { type, name: parts.join('/'), version }
+  const format = fileFormatNamed(manager)
+  const name = ECOSYSTEM_RULES[ecosystem].storedName(parts.join(format?.groupEnd ?? '/'))
+  return { type: manager, name, version, advised: ifReadable({ ecosystem, name, version }) }
+}
+
+function systemComponent(type: string, parts: string[], given: string, qualifiers: Qualifiers): Component {
+  const name = parts.at(-1) ?? ''
+  const version = qualifiers.epoch && !given.includes(':') ? `${qualifiers.epoch}:${given}` : given
+  const ecosystem = DISTRIBUTIONS.find(
+    (each) => each.toLowerCase() === parts[0]?.toLowerCase() && DISTRIBUTION_RULES[each].purlType === type,
+  )
+  if (ecosystem === undefined) return { type, name, version }
+  // syft writes `distro=debian-12`, trivy also `distro=3.19.1`, and Docker Scout `os_version=12`.
+  const system = (qualifiers.os_version ?? qualifiers.distro ?? '').replace(/^[a-z]+-/i, '')
+  const [release] = DISTRIBUTION_RULES[ecosystem].release.exec(system) ?? []
+  if (release === undefined) return { type, name, version }
+  const [source, sourceVersion] = (qualifiers.upstream ?? '').split('@')
+  const advised = {
+    ecosystem,
+    name: sourcePackageName(release, source || name),
+    version: sourceVersion || version,
+  }
+  return { type, name, version, advised: ifReadable(advised) }
+}
+
+function ifReadable(advised: AdvisedVersion): AdvisedVersion | undefined {
+  return ECOSYSTEM_RULES[advised.ecosystem].comparing(advised.version) === undefined ? undefined : advised
+}

@@ -1,0 +1,91 @@
+import { ANONYMOUS_KEY_ID } from '../../model/command.js'
+import type { Digest } from '../../model/content-hash.js'
+import { INVENTORY_CLUSTER_VERSION } from '../../model/distribution.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { RepositoryRef } from '../../model/image-name.js'
+import type { Downloader } from '../../model/inventory.js'
+import { LIMITS } from '../../model/limit.js'
+import type { StateView } from '../../state/state-view.js'
+import { formatDay } from '../../state/statistics/download-days.js'
+import type { CallOptions, RegistryContext } from '../context.js'
+import type { LongWork } from '../long-work.js'
+import { openView } from '../read-view.js'
+
+/** A caller pulls no manifest more often between two reports. */
+const PULLS_IN_REPORT_MAX = 100_000
+
+/** Returns who downloaded any of these files, the latest first. Each CI job and each sign-in has a new key, so those count for their account. */
+export async function downloadersOf(
+  view: StateView,
+  digests: readonly Digest[],
+  today: number,
+  work: LongWork,
+): Promise<Downloader[]> {
+  const { book } = view.accessFacts()
+  const found = new Map<string, Omit<Downloader, 'days'> & { readonly days: Set<number> }>()
+  for (const digest of new Set(digests))
+    for await (const row of view.downloads.history.of(digest, today)) {
+      await work.step()
+      const key = book.key(row.keyId)
+      const account = key?.account ?? ''
+      const keyId = row.keyId === ANONYMOUS_KEY_ID || key?.signedIn !== undefined ? '' : row.keyId
+      const label = key?.signedIn === undefined ? (key?.token?.label ?? '') : SIGNED_IN[key.signedIn]
+      const name = `${account} ${keyId} ${label}`
+      const downloader = found.get(name) ?? { account, keyId, label, days: new Set() }
+      for (const day of row.days) downloader.days.add(day)
+      found.set(name, downloader)
+    }
+  const all = [...found.values()].map((each) => ({
+    ...each,
+    days: [...each.days].sort((one, other) => other - one),
+  }))
+  all.sort((one, other) => (other.days[0] ?? 0) - (one.days[0] ?? 0))
+  return all.map((each) => ({ ...each, days: each.days.map(formatDay) }))
+}
+
+const SIGNED_IN = { build: 'CI jobs', person: 'single sign-on' } as const
+
+/** Notes that the caller has downloaded a file or a manifest. A scan is no download. */
+export function noteDownload(
+  { state, downloads }: Pick<RegistryContext, 'state' | 'downloads'>,
+  digest: Digest,
+  { caller }: CallOptions,
+): void {
+  if (state.applied.clusterVersion < INVENTORY_CLUSTER_VERSION || isScan({ caller })) return
+  downloads.downloaded({ digest, keyId: caller?.holder?.keyId ?? ANONYMOUS_KEY_ID })
+}
+
+export function isScan({ caller }: CallOptions): boolean {
+  const token = caller?.holder?.key?.token
+  // A token that also publishes is one of a build, which pulls base images.
+  return token?.scan === true && token.role === 'reader'
+}
+
+export interface DownloadReport {
+  readonly files: readonly Digest[]
+  readonly pulls: readonly { readonly ref: RepositoryRef; readonly digest: Digest; readonly count: number }[]
+}
+
+/** Takes what a gateway has sent to the caller. Returns before that is durable. @throws LIMIT_EXCEEDED */
+export async function reportDownloads(
+  context: RegistryContext,
+  { files, pulls }: DownloadReport,
+  options: CallOptions = {},
+): Promise<number> {
+  if (files.length + pulls.length > LIMITS.reportedDownloadsMax)
+    throw new MarketplaceError({
+      reason: 'LIMIT_EXCEEDED',
+      field: 'files',
+      message: `the call reports ${files.length + pulls.length} downloads, the limit is ${LIMITS.reportedDownloadsMax}`,
+      help: 'send them in several calls',
+    })
+  // stale: apply skips what the registry lacks.
+  await using view = await openView(context, { consistency: 'stale' }, options)
+  if (context.state.applied.clusterVersion < INVENTORY_CLUSTER_VERSION || isScan(options))
+    return view.appliedIndex
+  if (view.downloads.history.isOn) for (const digest of files) noteDownload(context, digest, options)
+  for (const { ref, digest, count } of pulls)
+    if (view.visibility.sees(ref))
+      context.downloads.pulled({ ref, digest, count: Math.min(count, PULLS_IN_REPORT_MAX) })
+  return view.appliedIndex
+}
