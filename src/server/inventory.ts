@@ -14,14 +14,16 @@ export function startInventory(
   { inventory, state }: RegistryContext,
 ): void {
   inventory.start(FIRST_ROUND_MS)
-  const help = 'When advisories of an ecosystem were last imported, in seconds since the Unix epoch.'
+  const help = 'Time since advisories of an ecosystem were last imported.'
   const measure = () =>
     // stale: an alert counts in days.
     readStale(state, ({ advisories }) => {
       for (const ecosystem of ECOSYSTEMS) {
         const found = advisories.lastImport(ecosystem)
         if (found)
-          metrics.gauge('advisories_import_timestamp_seconds', help, found.importedAtMs / 1000, { ecosystem })
+          metrics.gauge('advisories_age_seconds', help, (Date.now() - found.importedAtMs) / 1000, {
+            ecosystem,
+          })
       }
     }).catch((error: unknown) => {
       if (!(error instanceof MarketplaceError)) throw error

@@ -179,5 +179,34 @@ export const FAILURES = [
       await Promise.all(others.map((each) => cluster.kill(each)))
     },
   },
+  {
+    name: 'unadvised',
+    settings: PATIENT,
+    alerts: ['GgenMarketAdvisoriesOld'],
+    prepare() {
+      const folder = mkdtempSync(join(tmpdir(), 'ggen-failures-'))
+      return { folder, library: buildFaultLibrary(folder), volumes: [] }
+    },
+    cleanUp({ folder }) {
+      rmSync(folder, { recursive: true, force: true })
+    },
+    async provoke({ cluster }) {
+      const env = {
+        GGEN_MARKET_HOME: join(cluster.folder, 'home'),
+        GGEN_MARKET_ENDPOINTS: cluster.endpoints.join(','),
+      }
+      const market = (args, input) =>
+        execFileSync(process.execPath, [join(root, 'dist/cli/main.js'), ...args], { env, input })
+      market(['access', 'claim', 'ada', '--data', cluster.dataFolder(cluster.nodes[0])])
+      market(['access', 'mode', 'open'])
+      const affected = [{ package: { ecosystem: 'npm', name: 'weak' }, versions: ['1.0.0'] }]
+      market(
+        ['import', 'advisories', '-'],
+        JSON.stringify({ id: 'TEST-1', modified: '2026-01-01T00:00:00Z', affected }),
+      )
+      await pause(60_000)
+      for (const node of cluster.nodes) node.control.clockOffsetMs(4 * 86_400_000)
+    },
+  },
   { name: 'healthy', settings: PATIENT, alerts: [], encrypted: true, watchS: 420 },
 ]
