@@ -190,16 +190,7 @@ groups:
           docs: docs/backup.md
 
       - alert: GgenMarketAdvisoriesOld
-        expr: time() - max by (job, ecosystem) (ggen_advisories_import_timestamp_seconds) > 3 * 86400
-        for: 1h
-        labels: {severity: warning}
-        annotations:
-          summary: '{{ $labels.job }} has imported no advisories for {{ $labels.ecosystem }} in three days, so it misses new vulnerabilities.'
-          action: 'Run `ggen-market import advisories`, and look at the job that should do so every day.'
-          docs: docs/audit.md#import-advisories
-
-      - alert: GgenMarketAdvisoriesOld
-        expr: time() - max by (job, ecosystem) (ggen_advisories_import_timestamp_seconds) > 3 * 86400
+        expr: min by (job, ecosystem) (ggen_advisories_age_seconds) > 3 * 86400
         for: 1h
         labels: {severity: warning}
         annotations:
