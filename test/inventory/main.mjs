@@ -13,7 +13,7 @@ import { check, exitWithVerdict } from '../upstream/checks.mjs'
 import { runMarket, startCluster } from '../upstream/claimed-cluster.mjs'
 import { runWithLoopbackOnly } from '../upstream/loopback-only.mjs'
 import { LAYER, makeLayer } from './image.mjs'
-import { makeRecords } from './records.mjs'
+import { makeRecords, sourcesWithOtherBinaryVersion } from './records.mjs'
 import { compareWithDpkg } from './versions.mjs'
 
 // `--isolated` is for the second start of this program, inside the network namespace.
@@ -30,6 +30,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 const { cluster, market, gateways } = await startCluster(3)
 const host = new URL(gateways[0]).host
 const records = makeRecords()
+const rebuilt = sourcesWithOtherBinaryVersion()
 const json = async (...args) => JSON.parse(await market(...args, '--json'))
 
 /** A user with a token of a service account, who is logged in for the tools of images. */
@@ -64,8 +65,16 @@ async function findingsOfOsvScanner(user, target) {
   )
 }
 
+/** There, the version of the source and that of a binary are on two sides of the bound. We go by the source. */
+function isAtBoundOfRebuilt({ package: { name }, ranges: [{ events }] }) {
+  const version = rebuilt.get(name)
+  return version !== undefined && events.some((event) => Object.values(event)[0].startsWith(version))
+}
+
 function differences(ours, theirs, isCompared) {
-  const compared = records.filter(({ affected }) => isCompared(affected[0].package.ecosystem))
+  const compared = records.filter(
+    ({ affected: [first] }) => isCompared(first.package.ecosystem) && !isAtBoundOfRebuilt(first),
+  )
   const found = compared.filter(({ id }) => theirs.has(id)).length
   console.log(`      osv-scanner finds ${found} of ${compared.length} records`)
   const wrong = compared.filter(({ id }) => ours.has(id) !== theirs.has(id))
@@ -142,7 +151,8 @@ try {
     ]
     const problems = []
     const expected = records.filter(
-      ({ id, affected }) => isDebian(affected[0].package.ecosystem) && ofImage.has(id),
+      ({ id, affected }) =>
+        isDebian(affected[0].package.ecosystem) && !isAtBoundOfRebuilt(affected[0]) && ofImage.has(id),
     )
     for (const [at, way] of ways.entries()) {
       await ci.line(`crane copy ${host}/acme/web:1 ${host}/ways/${at}:1`)

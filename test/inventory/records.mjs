@@ -12,21 +12,29 @@ const LIBRARIES = [
   ['Maven', 'org.apache.logging.log4j:log4j-core', ['2.0-beta9', '2.14.1', '2.14.1-sp1', '2.15.0', '2.3.1']],
 ]
 
-/** Returns the name and the version of each source package, as dpkg lists them. */
-export function debianSources() {
+/** Returns the name and the version of the source of each installed package, and its own version, as dpkg lists them. */
+function debianPackages() {
   const status = execFileSync('tar', ['--extract', '--to-stdout', '--file', LAYER, './var/lib/dpkg/status'], {
     encoding: 'utf8',
   })
-  const sources = status
+  return status
     .trim()
     .split('\n\n')
     .map((entry) => {
       const field = (name) => new RegExp(`^${name}: (.*)`, 'm').exec(entry)?.[1]
       const [, source = field('Package'), version = field('Version')] =
         /^(\S+)(?: \((.*)\))?$/.exec(field('Source') ?? '') ?? []
-      return [source, version]
+      return { source, version, binaryVersion: field('Version') }
     })
-  return [...new Map(sources)]
+}
+
+/**
+ * Returns the version of each source package of which a binary has another version, such as `5.2.15-2+b2` after a rebuild. Debian's advisories name the
+ * version of the source, and osv-scanner compares that of the binary with them.
+ */
+export function sourcesWithOtherBinaryVersion() {
+  const other = debianPackages().filter(({ version, binaryVersion }) => version !== binaryVersion)
+  return new Map(other.map(({ source, version }) => [source, version]))
 }
 
 export function makeRecords() {
@@ -43,7 +51,7 @@ export function makeRecords() {
     }
   }
   for (const [ecosystem, name, bounds] of LIBRARIES) around(ecosystem, name, bounds)
-  for (const [source, version] of debianSources()) {
+  for (const [source, version] of new Map(debianPackages().map((each) => [each.source, each.version]))) {
     around('Debian:12', source, [
       version,
       `${version}~rc1`,
