@@ -143,7 +143,7 @@ it('reads a record of PyPI in the order of PEP 440, with one entry for all spell
   expect(readOsvRecord(given, ['npm'])).toBeUndefined()
 })
 
-test('a record of a distribution is about source packages in releases, and has its rating', () => {
+it('a record of a distribution is about source packages in releases, and has its rating', () => {
   const entry = (ecosystem: string, name: string, fixed: string, more = {}) => ({
     package: { ecosystem, name },
     ranges: [{ type: 'ECOSYSTEM', events: [{ introduced: '0' }, { fixed }] }],

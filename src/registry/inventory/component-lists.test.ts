@@ -16,7 +16,7 @@ function newLists(limits: object) {
   const stored = new Map<string, Buffer>()
   const blobs = {
     read: async (digest: string) => ({ body: once(stored.get(digest) as Buffer) }),
-  } as ComponentListParts['blobs']
+  } as unknown as ComponentListParts['blobs']
   const thread = new SideThread(SBOM_FUNCTIONS, SBOM_LIBRARY)
   const lists = new ComponentLists({ blobs, thread, limits: { ...INVENTORY_LIMITS, ...limits } })
   const read = (names: string[], padding = '') => {
