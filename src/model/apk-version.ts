@@ -3,8 +3,10 @@ import { compareDigits } from './dpkg-version.js'
 
 /** From lowest to highest. The empty one stands for no suffix. */
 const SUFFIXES = ['alpha', 'beta', 'pre', 'rc', '', 'cvs', 'svn', 'git', 'hg', 'p']
+/** Packages and advisories also have forms that the manual lacks: `1.9.5p2-r0`, `1.2A` and `0.8.r2`. */
 const VERSION =
-  /^(\d+(?:\.\d+)*)([a-z]?)((?:_(?:alpha|beta|pre|rc|cvs|svn|git|hg|p)\d*)*)(?:~[0-9a-f]+)?(?:-r(\d+))?$/
+  /^(\d+(?:\.\d+)*)([A-Za-z]\d*)?((?:_?(?:alpha|beta|pre|rc|cvs|svn|git|hg|p)\d*)*)(?:~([0-9a-f]+))?(?:[-.]r(\d+))?$/
+const SUFFIX = /(?:alpha|beta|pre|rc|cvs|svn|git|hg|p)\d*/g
 const VERSION_LENGTH_MAX = 256
 
 export function isApkVersion(text: string): boolean {
@@ -13,13 +15,15 @@ export function isApkVersion(text: string): boolean {
 
 /** Both must be versions. */
 export function compareApkVersions(one: string, other: string): number {
-  const [, numbers = '', letter = '', suffixes = '', build = ''] = VERSION.exec(one) ?? []
-  const [, otherNumbers = '', otherLetter = '', otherSuffixes = '', otherBuild = ''] =
+  const [, numbers = '', letter = '', suffixes = '', commit = '', build = ''] = VERSION.exec(one) ?? []
+  const [, otherNumbers = '', otherLetter = '', otherSuffixes = '', otherCommit = '', otherBuild = ''] =
     VERSION.exec(other) ?? []
   return (
     compareNumbers(numbers.split('.'), otherNumbers.split('.')) ||
-    compareAscii(letter, otherLetter) ||
-    compareSuffixes(suffixes.split('_').slice(1), otherSuffixes.split('_').slice(1)) ||
+    compareAscii(letter.slice(0, 1), otherLetter.slice(0, 1)) ||
+    compareDigits(letter.slice(1), otherLetter.slice(1)) ||
+    compareSuffixes(suffixes.match(SUFFIX) ?? [], otherSuffixes.match(SUFFIX) ?? []) ||
+    compareAscii(commit, otherCommit) ||
     compareDigits(build, otherBuild)
   )
 }

@@ -17,6 +17,8 @@ interface DistributionRules {
   readonly lowestVersion: string
   /** Finds the release in a version of the distribution, such as `12` in `12.4`. */
   readonly release: RegExp
+  /** Releases by their code names, which some package URLs have instead of a number. */
+  readonly codeNames: ReadonlyMap<string, string>
   isVersion(text: string): boolean
   compare(one: string, other: string): number
 }
@@ -29,14 +31,39 @@ const DPKG = {
   compare: compareDpkgVersions,
 } as const
 
+const DEBIAN_CODE_NAMES = new Map([
+  ['jessie', '8'],
+  ['stretch', '9'],
+  ['buster', '10'],
+  ['bullseye', '11'],
+  ['bookworm', '12'],
+  ['trixie', '13'],
+  ['forky', '14'],
+  ['duke', '15'],
+])
+
+const UBUNTU_CODE_NAMES = new Map([
+  ['trusty', '14.04'],
+  ['xenial', '16.04'],
+  ['bionic', '18.04'],
+  ['focal', '20.04'],
+  ['jammy', '22.04'],
+  ['noble', '24.04'],
+  ['oracular', '24.10'],
+  ['plucky', '25.04'],
+  ['questing', '25.10'],
+  ['resolute', '26.04'],
+])
+
 export const DISTRIBUTION_RULES: Readonly<Record<Distribution, DistributionRules>> = {
-  Debian: { ...DPKG, release: /^\d+/ },
-  Ubuntu: { ...DPKG, release: /^\d+\.\d+/ },
+  Debian: { ...DPKG, release: /^\d+/, codeNames: DEBIAN_CODE_NAMES },
+  Ubuntu: { ...DPKG, release: /^\d+\.\d+/, codeNames: UBUNTU_CODE_NAMES },
   Alpine: {
     purlType: 'apk',
     scheme: 'apk',
     lowestVersion: '0_alpha',
     release: /^\d+\.\d+/,
+    codeNames: new Map(),
     isVersion: isApkVersion,
     compare: compareApkVersions,
   },

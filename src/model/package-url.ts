@@ -22,6 +22,8 @@ export interface AdvisedVersion {
 }
 
 const PACKAGE_URL = /^pkg:\/*([^/]+)\/([^?#]+?)(?:@([^@/?#]*))?(?:\?([^#]*))?(?:#.*)?$/
+/** Such as `go1.20`, `1.22rc1`, or `1.21.8 X:boringcrypto` with an experiment. */
+const GO_RELEASE = /^(?:go|v)?(\d+\.\d+)(\.\d+)?(?:(beta|rc)(\d+))?(?:[ -]X:.*)?$/
 
 /** Reads `pkg:TYPE/NAMESPACE/NAME@VERSION?QUALIFIERS` (ECMA-427). Undefined for any other text. */
 export function readPackageUrl(text: string): Component | undefined {
@@ -43,7 +45,19 @@ function componentOf(type: string, parts: string[], version: string, qualifiers:
   if (manager === undefined || ecosystem === undefined) return { type, name: parts.join('/'), version }
   const format = fileFormatNamed(manager)
   const name = ECOSYSTEM_RULES[ecosystem].storedName(parts.join(format?.groupEnd ?? '/'))
-  return { type: manager, name, version, advised: ifReadable({ ecosystem, name, version }) }
+  const advised = ecosystem === 'Go' ? advisedGoModule(name, version) : { ecosystem, name, version }
+  return { type: manager, name, version, advised: ifReadable(advised) }
+}
+
+/** Advisories name the standard library `stdlib`, and write its releases as semver. */
+function advisedGoModule(name: string, version: string): AdvisedVersion {
+  // Go marks a build from a checkout with changes as dirty.
+  if (name !== 'stdlib' && name !== 'std')
+    return { ecosystem: 'Go', name, version: version.replace(/[+.]dirty$/, '') }
+  const [, minor, patch = '.0', stage, number] = GO_RELEASE.exec(version) ?? []
+  if (minor === undefined) return { ecosystem: 'Go', name: 'stdlib', version }
+  const prerelease = stage === undefined ? '' : `-${stage}.${number}`
+  return { ecosystem: 'Go', name: 'stdlib', version: `${minor}${patch}${prerelease}` }
 }
 
 function systemComponent(type: string, parts: string[], given: string, qualifiers: Qualifiers): Component {
@@ -53,11 +67,14 @@ function systemComponent(type: string, parts: string[], given: string, qualifier
     (each) => each.toLowerCase() === parts[0]?.toLowerCase() && DISTRIBUTION_RULES[each].purlType === type,
   )
   if (ecosystem === undefined) return { type, name, version }
-  // syft writes `distro=debian-12`, trivy also `distro=3.19.1`, and Docker Scout `os_version=12`.
+  // syft writes `distro=debian-12`, trivy also `distro=3.19.1`, Docker Scout `os_version=12`, and osv-scanner `distro=bookworm`.
   const system = (qualifiers.os_version ?? qualifiers.distro ?? '').replace(/^[a-z]+-/i, '')
-  const [release] = DISTRIBUTION_RULES[ecosystem].release.exec(system) ?? []
+  const rules = DISTRIBUTION_RULES[ecosystem]
+  const release = rules.release.exec(system)?.[0] ?? rules.codeNames.get(system)
   if (release === undefined) return { type, name, version }
-  const [source, sourceVersion] = (qualifiers.upstream ?? '').split('@')
+  // osv-scanner has qualifiers of its own for the source package.
+  const upstream = qualifiers.upstream ?? qualifiers.source ?? qualifiers.origin ?? ''
+  const [source, sourceVersion = qualifiers.sourceversion] = upstream.split('@')
   const advised = {
     ecosystem,
     name: sourcePackageName(release, source || name),
