@@ -36,3 +36,42 @@ test.each<[string, object | string, object]>([
 ])('a problem says: %s', (words, content, limits) => {
   expect(read(content, limits)).toEqual({ problem: expect.stringContaining(words) })
 })
+
+const FORMS: Record<string, (name: string, purl: string) => object | string> = {
+  CycloneDX: (name, purl) => ({ bomFormat: 'CycloneDX', components: [{ name, purl }] }),
+  SPDX: (name, purl) => ({ spdxVersion: 'SPDX-2.3', packages: [{ name, ...spdxOf([purl]).packages[0] }] }),
+  'tag-value': (name, purl) =>
+    `SPDXVersion: SPDX-2.3\nPackageName: ${name}\nExternalRef: PACKAGE-MANAGER purl ${purl}\n`,
+}
+
+test.each([
+  [
+    'example.com/Acme/web',
+    'pkg:golang/example.com/acme/web@v1.0.0',
+    'pkg:golang/example.com/Acme/web@v1.0.0',
+  ],
+  [
+    'example.com/a/web/v2',
+    'pkg:golang/example.com/a/web@v2.0.0#v2',
+    'pkg:golang/example.com/a/web/v2@v2.0.0',
+  ],
+  ['example.com/a/web', 'pkg:golang/example.com/a/web@v1.0.0#cmd', 'pkg:golang/example.com/a/web@v1.0.0#cmd'],
+  ['Something else', 'pkg:golang/example.com/web@v1.0.0', 'pkg:golang/example.com/web@v1.0.0'],
+])('the name %s restores what %s has lost of it', (name, purl, expected) => {
+  for (const [form, write] of Object.entries(FORMS))
+    expect(read(write(name, purl)), form).toEqual({ packageUrls: [expected] })
+})
+
+test('in tag-value, a source package belongs to its own package only', () => {
+  const lines = [
+    'SPDXVersion: SPDX-2.3',
+    'PackageName: libc6',
+    'ExternalRef: PACKAGE-MANAGER purl pkg:deb/debian/libc6@2.36-9',
+    'PackageSourceInfo: built package from: glibc 2.36-9',
+    'PackageName: bash',
+    `ExternalRef: PACKAGE-MANAGER purl ${URL}`,
+  ]
+  expect(read(lines.join('\r\n'))).toEqual({
+    packageUrls: ['pkg:deb/debian/libc6@2.36-9?upstream=glibc%402.36-9', URL],
+  })
+})

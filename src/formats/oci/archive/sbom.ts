@@ -48,11 +48,20 @@ export function readSbom(
   const listOf = (value: unknown) => (Array.isArray(value) ? value.map(fieldsOf) : [])
   const urls = new Set<string>()
 
+  /** Advisories name a Go module exactly. trivy writes its URL in lower case, and older releases of syft move its end into the subpath. */
+  function withModulePath(url: string, name: unknown): string {
+    const [, path, rest, subpath] = /^pkg:golang\/([^@?#]+)([^#]*)(?:#(.*))?$/.exec(url) ?? []
+    if (path === undefined || typeof name !== 'string' || name.length > url.length) return url
+    const isSame = [path, `${path}/${subpath}`].some((each) => each.toLowerCase() === name.toLowerCase())
+    return isSame && name !== path ? `pkg:golang/${name}${rest}` : url
+  }
+
   /** trivy names the source package beside the URL. syft puts it inside, as the qualifier `upstream`. */
-  function add(url: unknown, source?: string): void {
-    if (typeof url !== 'string' || !url.startsWith('pkg:')) return
-    if (url.length > limits.packageUrlLengthMax)
+  function add(given: unknown, name?: unknown, source?: string): void {
+    if (typeof given !== 'string' || !given.startsWith('pkg:')) return
+    if (given.length > limits.packageUrlLengthMax)
       throw new Error(`has a package URL of more than ${limits.packageUrlLengthMax} characters`)
+    const url = withModulePath(given, name)
     const qualifier =
       source && `${url.includes('?') ? '&' : '?'}upstream=${encodeURIComponent(source.slice(0, 512))}`
     urls.add(qualifier && /^pkg:(deb|apk)\//.test(url) ? url + qualifier : url)
@@ -77,12 +86,26 @@ export function readSbom(
     return typeof predicate === 'string' ? { text: predicate } : fieldsOf(predicate)
   }
 
+  function sourceIn(sourceInfo: unknown): string | undefined {
+    const [, name, version] =
+      /^built package from: (\S+) (\S+)/.exec(typeof sourceInfo === 'string' ? sourceInfo : '') ?? []
+    return name && `${name}@${version}`
+  }
+
   function readSpdx(document: Fields): void {
-    for (const { externalRefs, sourceInfo } of listOf(document.packages)) {
-      const [, name, version] =
-        /^built package from: (\S+) (\S+)/.exec(typeof sourceInfo === 'string' ? sourceInfo : '') ?? []
+    for (const { name, externalRefs, sourceInfo } of listOf(document.packages)) {
+      const source = sourceIn(sourceInfo)
       for (const { referenceType, referenceLocator } of listOf(externalRefs))
-        if (referenceType === 'purl') add(referenceLocator, name && `${name}@${version}`)
+        if (referenceType === 'purl') add(referenceLocator, name, source)
+    }
+  }
+
+  function readTagValue(text: string): void {
+    for (const section of text.split(/^(?=PackageName:)/m)) {
+      const [, name] = /^PackageName: {0,9}(\S+)/.exec(section) ?? []
+      const source = sourceIn(/^PackageSourceInfo: {0,9}(.*)/m.exec(section)?.[1])
+      for (const [, url] of section.matchAll(/^ExternalRef: {0,9}PACKAGE.MANAGER {1,9}purl {1,9}(\S+)/gm))
+        add(url, name, source)
     }
   }
 
@@ -94,7 +117,8 @@ export function readSbom(
         )
         return typeof found?.value === 'string' ? found.value : ''
       })
-      add(component.purl, name && `${name}@${epoch && `${epoch}:`}${version}${release && `-${release}`}`)
+      const source = name && `${name}@${epoch && `${epoch}:`}${version}${release && `-${release}`}`
+      add(component.purl, component.name, source)
       readCycloneDx(component)
     }
   }
@@ -103,8 +127,7 @@ export function readSbom(
     if (text.includes('cyclonedx.org/schema/bom')) {
       for (const [, url = ''] of text.matchAll(/<purl>\s{0,99}([^<\s]+)/g)) add(url.replaceAll('&amp;', '&'))
     } else if (/^SPDXVersion:/m.test(text)) {
-      for (const [, url] of text.matchAll(/^ExternalRef: {0,9}PACKAGE.MANAGER {1,9}purl {1,9}(\S+)/gm))
-        add(url)
+      readTagValue(text)
     } else throw new Error('is neither SPDX 2 nor CycloneDX')
   }
 
