@@ -67,7 +67,7 @@ it('a withdrawn record affects nothing, and one of other ecosystems is none', ()
   const good = record(semver({ introduced: '0' }))
   expect(readOsvRecord({ ...good, withdrawn: '2026-01-01T00:00:00Z' })?.affected).toEqual([])
   expect(
-    readOsvRecord({ ...good, affected: [{ package: { ecosystem: 'Go', name: 'web' } }] }),
+    readOsvRecord({ ...good, affected: [{ package: { ecosystem: 'Hex', name: 'web' } }] }),
   ).toBeUndefined()
 })
 
@@ -166,4 +166,59 @@ it('a record of a distribution is about source packages in releases, and has its
   expect(
     read([entry('Alpine:v3.18', 'musl', '0'), entry('Alpine:v3.19', 'musl', '1.2-r1')])?.affected,
   ).toMatchObject([{ name: '3.19/musl' }])
+})
+
+describe('records as the distributions publish them', () => {
+  const entry = (ecosystem: string, events: object[], more = {}) => ({
+    package: { ecosystem, name: 'tool' },
+    ranges: [{ type: 'ECOSYSTEM', events }],
+    ...more,
+  })
+  const ubuntu = (more = {}) => entry('Ubuntu:22.04:LTS', [{ introduced: '0' }, { fixed: '1.0-1' }], more)
+  const read = (id: string, affected: object[], more = {}) =>
+    readOsvRecord({ id, modified: '2026-01-01T00:00:00Z', affected, ...more })
+
+  it.each([
+    ['a start after the fix', [{ introduced: '5.28.0' }, { fixed: '5.26.3-r0' }], { before: '5.26.3-r0' }],
+    ['a start at the fix', [{ introduced: '2.4' }, { fixed: '2.4-r0' }], { before: '2.4-r0' }],
+    ['a start that is no version', [{ introduced: '2.0-b1' }, { fixed: '2.4-r0' }], { before: '2.4-r0' }],
+    ['a sound start', [{ introduced: '2.0' }, { fixed: '2.4-r0' }], { from: '2.0', before: '2.4-r0' }],
+    ['a fix beside 0', [{ introduced: '0' }, { fixed: '0' }, { fixed: '2.4-r0' }], { before: '2.4-r0' }],
+    ['a number after a letter', [{ introduced: '0' }, { fixed: '1.9p2-r0' }], { before: '1.9p2-r0' }],
+  ])('a range of Alpine with %s ends at the fix', (_, events, range) => {
+    expect(read('ALPINE-CVE-2026-1', [entry('Alpine:v3.19', events)])?.affected[0]?.ranges).toEqual([range])
+  })
+
+  it('a CVE is an alias also if only an id of the distribution names it', () => {
+    const upstream = ['UBUNTU-CVE-2026-1', 'UBUNTU-CVE-2026-2']
+    expect(read('USN-1-1', [ubuntu()], { upstream })?.aliases).toEqual([
+      'CVE-2026-1',
+      'CVE-2026-2',
+      ...upstream,
+    ])
+    expect(read('UBUNTU-CVE-2026-1', [ubuntu()])?.aliases).toEqual(['CVE-2026-1'])
+  })
+
+  it('a notice with hundreds of CVEs, each under two ids, keeps them all', () => {
+    const cves = Array.from({ length: 700 }, (_, at) => `CVE-2026-${at}`)
+    const upstream = cves.flatMap((cve) => [`UBUNTU-${cve}`, cve])
+    expect(read('USN-1-1', [ubuntu()], { upstream })?.aliases.slice(0, 700)).toEqual(cves)
+  })
+
+  it('a notice of Ubuntu has the highest priority of its CVEs, and is high if one has none', () => {
+    const severityWith = (...scores: string[]) => {
+      const cves = scores.map((score) => ({ severity: [{ type: 'Ubuntu', score }] }))
+      return read('USN-1-1', [ubuntu({ database_specific: { cves_map: { cves } } })])?.severity
+    }
+    expect(severityWith('low', 'medium')).toBe('moderate')
+    expect(severityWith('critical', 'low')).toBe('critical')
+    expect(severityWith('low', 'untriaged')).toBe('high')
+    expect(severityWith('critical', 'untriaged')).toBe('critical')
+    expect(severityWith()).toBe('high')
+  })
+
+  it('an older record of Ubuntu has its priority in each entry', () => {
+    const older = ubuntu({ ecosystem_specific: { ubuntu_priority: 'low' } })
+    expect(read('UBUNTU-CVE-2026-1', [older])?.severity).toBe('low')
+  })
 })

@@ -7,6 +7,7 @@ import {
   SEVERITIES,
   type Severity,
 } from '../model/advisory.js'
+import { compareApkVersions, isApkVersion } from '../model/apk-version.js'
 import { isDistribution, releaseOfEcosystem, sourcePackageName } from '../model/distribution.js'
 import { MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
@@ -19,6 +20,7 @@ const SUMMARY_LENGTH_MAX = 300
 const LISTED_MAX = 32
 /** One update of a browser or a kernel repairs hundreds. */
 const CVES_MAX = 1_000
+const CVE_ID = /^(?:(?:DEBIAN|UBUNTU|ALPINE)-)?(CVE-\d+-\d+)$/
 const EVENTS = ['introduced', 'fixed', 'last_affected', 'limit']
 
 const SEVERITY_OF: Readonly<Record<string, Severity>> = {
@@ -63,17 +65,22 @@ export function readOsvRecord(
   return {
     id,
     modifiedMs,
-    // A distribution names the CVEs that it repairs as `upstream`.
-    aliases: texts(
-      [record.aliases, record.upstream].flat(),
-      ours.some(isOfDistribution) ? CVES_MAX : LISTED_MAX,
-    ),
+    aliases: aliasesOf(id, record, ours.some(isOfDistribution)),
     summary: summaryOf(record) ?? id,
     severity: severityOf(id, record, details, ours),
     url: PAGES.find(([start]) => id.startsWith(start))?.[1](id) ?? `https://osv.dev/vulnerability/${id}`,
     cwes: texts(details.cwe_ids).filter((each) => /^CWE-\d+$/.test(each)),
     affected: isWithdrawn ? [] : affectedOf(id, withoutOtherKernels(ours)),
   }
+}
+
+/** A distribution names the CVEs that it repairs as `upstream`, and some records only by ids such as `UBUNTU-CVE-2024-6387`. */
+function aliasesOf(id: string, record: Table, isOfDistribution: boolean): string[] {
+  const given = [record.aliases, record.upstream].flat()
+  if (!isOfDistribution) return texts(given)
+  const cves = [id, ...given].flatMap((each) => (typeof each === 'string' && CVE_ID.exec(each)?.[1]) || [])
+  // The CVEs come first, so that the limit cuts the other ids.
+  return texts([...cves.filter((cve) => cve !== id), ...given], CVES_MAX)
 }
 
 /** A record can name a package several times, such as once for each major version. */
@@ -143,9 +150,26 @@ function versionRanges(id: string, { type, events }: Table, of: Ecosystem): Affe
     throw refused(`${id} has a range of the type ${quoted(String(type))}, not SEMVER, ECOSYSTEM or GIT`)
   const read = listed(id, events, 'events').map((event) => eventOf(id, event))
   // So a distribution says that a release never had the fault.
-  if (isDistribution(of) && read.some(({ fixed }) => fixed === '0')) return []
-  if (read.some(({ introduced }) => introduced !== undefined)) return rangesOf(read, of)
-  throw refused(`${id} has a range without the event "introduced"`)
+  const isNever = ({ fixed }: RangeEvent) => isDistribution(of) && fixed === '0'
+  const others = read.filter((event) => !isNever(event))
+  if (read.some(isNever) && others.every(({ fixed }) => fixed === undefined)) return []
+  if (others.every(({ introduced }) => introduced === undefined))
+    throw refused(`${id} has a range without the event "introduced"`)
+  return rangesOf(of === 'Alpine' ? withSoundStarts(others) : others, of)
+}
+
+/**
+ * Alpine publishes only fixes. OSV adds a start from the CVE, which may be of a later branch, or no version of Alpine.
+ * Such a start counts as 0. Otherwise the range would never end, and miss the versions before the fix.
+ */
+function withSoundStarts(events: readonly RangeEvent[]): readonly RangeEvent[] {
+  const fixes = events.flatMap(({ fixed }) => (fixed !== undefined && isApkVersion(fixed) ? [fixed] : []))
+  if (fixes.length === 0) return events
+  const isSound = (start: string) =>
+    isApkVersion(start) && fixes.some((fix) => compareApkVersions(start, fix) < 0)
+  const starts = events.flatMap(({ introduced }) => introduced ?? [])
+  if (starts.some(isSound)) return events
+  return events.map((event) => (event.introduced === undefined ? event : { ...event, introduced: '0' }))
 }
 
 function eventOf(id: string, event: Table): RangeEvent {
@@ -184,16 +208,25 @@ function severityOf(id: string, record: Table, details: Table, affected: readonl
   return isNotice ? 'low' : 'high'
 }
 
-/** Ubuntu gives a record a priority. Debian gives each release an urgency, and the highest counts if all have one. */
+/** Ubuntu gives a record a priority. Otherwise the highest rating of its entries counts, if all have one or none can be higher. */
 function ratingOfDistribution(record: Table, affected: readonly Table[]): Severity | undefined {
   const rated = (word: unknown) => SEVERITY_OF[String(word).toUpperCase()]
-  const priority = objects(record.severity).find(({ type }) => type === 'Ubuntu')
-  if (priority !== undefined) return rated(priority.score)
-  const urgencies = affected.map(({ ecosystem_specific: more }) =>
-    isTable(more) ? rated(more.urgency) : undefined,
-  )
-  if (urgencies.includes(undefined)) return undefined
-  return SEVERITIES.findLast((severity) => urgencies.includes(severity))
+  const priority = ubuntuPriorityOf(record)
+  if (priority !== undefined) return rated(priority)
+  const ratings = affected.flatMap(ratingsOfEntry).map(rated)
+  const highest = SEVERITIES.findLast((severity) => ratings.includes(severity))
+  return ratings.includes(undefined) && highest !== 'critical' ? undefined : highest
+}
+
+/** Debian gives each release an urgency. A notice of Ubuntu has the priority of each CVE that it repairs there. */
+function ratingsOfEntry({ ecosystem_specific: own, database_specific: details }: Table): unknown[] {
+  const cves = isTable(details) && isTable(details.cves_map) ? objects(details.cves_map.cves) : []
+  if (cves.length > 0) return cves.map(ubuntuPriorityOf)
+  return [isTable(own) ? (own.urgency ?? own.ubuntu_priority) : undefined]
+}
+
+function ubuntuPriorityOf({ severity }: Table): unknown {
+  return objects(severity).find(({ type }) => type === 'Ubuntu')?.score
 }
 
 function summaryOf({ summary, details }: Table): string | undefined {
