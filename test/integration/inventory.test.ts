@@ -230,6 +230,31 @@ describe('rules for pulls', () => {
     expect(await fresh('1')).toMatch(/^200/)
   })
 
+  test('a notice of a distribution does not count again what the records of its CVEs say', async () => {
+    const record = (id: string, name: string, upstream: string[], fields = {}) =>
+      osvRecord(id, 'Debian:12', name, '2.0-1', { upstream, ...fields })
+    const moderate = {
+      severity: [{ type: 'CVSS_V3', score: 'CVSS:3.1/AV:N/AC:L/PR:N/UI:N/S:U/C:L/I:N/A:N' }],
+    }
+    await importRecords(
+      record('DEBIAN-CVE-2026-71', 'covered', ['CVE-2026-71'], moderate),
+      record('DSA-71-1', 'covered', ['CVE-2026-71', 'DEBIAN-CVE-2026-71']),
+      record('DEBIAN-CVE-2026-72', 'partly', ['CVE-2026-72'], moderate),
+      record('DSA-72-1', 'partly', ['CVE-2026-72', 'CVE-2026-73']),
+    )
+    await site.command('policy set @noticed --pull-max-severity moderate')
+    for (const name of ['covered', 'partly']) {
+      const image = imageOf([name])
+      await push('noticed/web', image, name)
+      const sbom = sbomOf(image, [`pkg:deb/debian/${name}@1.0-1?distro=debian-12`])
+      await push('noticed/web', sbom, undefined, 'scanner')
+    }
+    expect((await reportOf('noticed/web:covered')).counts).toEqual({ moderate: 1 })
+    expect(await pull('noticed/web', 'covered')).toMatch(/^200/)
+    expect(await pull('noticed/web', 'partly')).toMatch(/^403 .*DSA-72-1/)
+    expect(namesOf(await affected('DSA-71-1'))).toEqual(['oci:noticed/web covered'])
+  })
+
   test("a publisher cannot tie a scanner's SBOM to another image", async () => {
     const [clean, evil] = [imageOf(['clean']), imageOf(['evil'])]
     const sbom = sbomOf(clean, [])

@@ -20,6 +20,8 @@ import { isSame } from '../policy/advisories.js'
 
 /** Advisories and versions that are cached, together. */
 const CACHED_ENTRIES_MAX = 200_000
+/** The id of a distribution's record about one CVE. */
+const CVE_RECORD = /^(?:[A-Z]+-)?(CVE-\d+-\d+)$/
 
 /** A vulnerability of a component. */
 export interface Finding {
@@ -79,11 +81,25 @@ export function bySeverity(
   return SEVERITIES.indexOf(other.severity) - SEVERITIES.indexOf(one.severity)
 }
 
-/** Several sources describe the same vulnerability of a library. An advisory of a distribution can cover many, so all of those stay. */
+/** Several sources describe the same vulnerability of a library. An advisory of a distribution can cover many, so a shared alias does not make it a copy. */
 export function withoutCopies(all: readonly PackageAdvisory[], of: Ecosystem): PackageAdvisory[] {
   const sorted = [...all].sort(bySeverity)
-  if (isDistribution(of)) return sorted
+  if (isDistribution(of)) return withoutCoveredNotices(sorted)
   return sorted.filter((each, at) => !sorted.slice(0, at).some((other) => isSame(each, other)))
+}
+
+/**
+ * A notice such as a DSA or a USN repeats the records of its CVEs, often without a rating, so that it counts as high.
+ * It stays only if one of its CVEs has no record among the others.
+ */
+function withoutCoveredNotices(all: readonly PackageAdvisory[]): PackageAdvisory[] {
+  const cveOf = ({ id }: PackageAdvisory) => CVE_RECORD.exec(id)?.[1]
+  const covered = new Set(all.map(cveOf))
+  return all.filter((each) => {
+    if (cveOf(each) !== undefined) return true
+    const cves = each.aliases.filter((alias) => alias.startsWith('CVE-'))
+    return cves.length === 0 || !cves.every((cve) => covered.has(cve))
+  })
 }
 
 /** Returns the acceptance in force for an advisory, if there is one. */
