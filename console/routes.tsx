@@ -74,6 +74,7 @@ export function consolePages(folder: string): (parts: GatewayParts) => FastifyPl
       path: (below) => path(below, request),
       asset: (file) => path(`/assets/${assets.name(file)}`, request),
       nowMs: parts.clock.wallMs(),
+      clusterId: me?.clusterId,
       viewer: me?.account,
       viewerUntilMs: me?.accountUntilMs,
       rights: rightsOf(me?.roles ?? [], parts.clock.wallMs()),

@@ -3,6 +3,7 @@ import { useContext } from 'preact/hooks'
 import { nameInPath } from '../src/gateway/rest/package-path.js'
 import { FORMATS, type FormatId } from '../src/model/format.js'
 import { formatImage, type ManifestReference, repositoryName } from '../src/model/image-name.js'
+import type { ClusterId } from '../src/model/node-id.js'
 import type { PackageId, PackageRef } from '../src/model/package-id.js'
 import type { SearchFacet } from '../src/model/search-facet.js'
 import type { Rights } from './rights.js'
@@ -21,6 +22,8 @@ export interface Site {
   /** When the reader's account expires without another sign-in with SSO. */
   readonly viewerUntilMs?: number | undefined
   readonly rights: Rights
+  /** The registry that the reader is signed in to. Absent: an anonymous caller. */
+  readonly clusterId?: ClusterId | undefined
 }
 
 const SiteContext = createContext<Site | undefined>(undefined)

@@ -19,10 +19,10 @@ import type { ImageReport } from '../../src/model/inventory.js'
 import { shellWord, startOfText } from '../../src/model/quoted.js'
 import type { ReadDemand } from '../../src/model/read-demand.js'
 import { formatBytes } from '../../src/model/size.js'
-import { Vulnerabilities } from '../inventory/vulnerability-parts.js'
+import { mayAccept, Vulnerabilities } from '../inventory/vulnerability-parts.js'
 import { Layout } from '../layout.js'
 import { Link, NextPage } from '../parts.js'
-import { imagePage, qualified, searchPage } from '../site.js'
+import { imagePage, qualified, searchPage, useSite } from '../site.js'
 import { type Column, type Row, Table } from '../table.js'
 import type { ChartReadme } from './chart-readme.js'
 import {
@@ -96,10 +96,11 @@ export function ManifestPage({
   readonly readme: ChartReadme | undefined
 }) {
   const { ref, reference, manifest, parsed, others, config } = data
+  const { rights, clusterId } = useSite()
   const suffix = 'tag' in reference ? `:${reference.tag}` : `@${shortDigest(manifest.digest)}`
   const annotations = Object.entries(parsed.annotations)
   return (
-    <Layout title={formatImage(ref, reference)} place="images">
+    <Layout title={formatImage(ref, reference)} place="images" signsFor={mayAccept(rights, ref) ? clusterId : undefined}>
       <article class="package image">
         <ImageHeader
           of={ref}

@@ -31,6 +31,8 @@ function RepositoryFrame({
   readonly part: 'tags' | 'untagged'
   readonly children: ComponentChildren
 }) {
+  const site = useSite()
+  const signs = part === 'tags' && powersIn(site, ref, { owners: [] }).publishes
   const newest = shownTag === undefined ? undefined : { tag: toImageTag(shownTag) }
   const facts = (
     <>
@@ -49,7 +51,7 @@ function RepositoryFrame({
     </>
   )
   return (
-    <Layout title={repositoryName(ref)} place="images">
+    <Layout title={repositoryName(ref)} place="images" signsFor={signs ? site.clusterId : undefined}>
       <article class="package image">
         <ImageHeader of={ref} facts={facts} details={details} pulled={newest}>
           <nav class="parts" aria-label="Repository">

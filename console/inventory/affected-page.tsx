@@ -8,6 +8,7 @@ import {
   describeDays,
   describeDownloader,
 } from '../../src/model/inventory.js'
+import { shellWord } from '../../src/model/quoted.js'
 import { Field } from '../change-form.js'
 import { Layout } from '../layout.js'
 import { Link, NextPage, Refusal } from '../parts.js'
@@ -27,10 +28,10 @@ export interface AffectedData {
 /** Answers "are we affected?". */
 export function AffectedSearchPage(data: AffectedData) {
   const { query, offset, who, found } = data
-  const { path } = useSite()
+  const { path, clusterId } = useSite()
   const show = (page: AffectedPage) => <Results data={data} page={page} />
   return (
-    <Layout title={query === '' ? 'Are we affected?' : `Affected by ${query}`} place="affected">
+    <Layout title={query === '' ? 'Are we affected?' : `Affected by ${query}`} place="affected" signsFor={who ? clusterId : undefined}>
       <h1>Are we affected?</h1>
       <form class="fields wide filters" action={path('/affected')}>
         <Field
@@ -50,7 +51,7 @@ export function AffectedSearchPage(data: AffectedData) {
             arguments={{ query, offset: offset || undefined }}
             found={found}
             who="admins"
-            command="affected WHAT --who"
+            command={`affected ${shellWord(query)} --who`}
           >
             {show}
           </SignedPart>
