@@ -53,6 +53,8 @@ export interface Form {
   commands(typed: Typed): readonly (readonly string[])[]
   /** @throws MarketplaceError if the registry would refuse what was typed, or Refusal if it does */
   send(typed: Typed, signing: Signing): Promise<void>
+  /** For a change that removes its own page: the page that opens instead, without a slash at the start. */
+  readonly nextPage?: string
 }
 
 /** Signs a change to access. @param given its signed arguments; undefined ones are left out */

@@ -15,6 +15,7 @@ export const IMAGE_FORMS = {
     },
   },
   deleteRepository: {
+    nextPage: 'images',
     commands: ({ repository }) => [['delete', `${OCI_PREFIX}${repository}`]],
     async send({ repository = '', confirmed = '' }, { packages }) {
       if (confirmed !== repository)

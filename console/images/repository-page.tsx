@@ -52,7 +52,7 @@ function RepositoryFrame({
   )
   return (
     <Layout title={repositoryName(ref)} place="images" signsFor={signs ? site.clusterId : undefined}>
-      <article class="package image">
+      <article class="package image" id="live">
         <ImageHeader of={ref} facts={facts} details={details} pulled={newest}>
           <nav class="parts" aria-label="Repository">
             <Link to={imagePage(ref)} current={part === 'tags'}>
@@ -64,7 +64,7 @@ function RepositoryFrame({
             {details.kind === 'chart' && newest && <Link to={imagePage(ref, newest)}>Readme</Link>}
           </nav>
         </ImageHeader>
-        <div id="live">{children}</div>
+        <div>{children}</div>
       </article>
     </Layout>
   )

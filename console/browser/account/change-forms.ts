@@ -96,6 +96,8 @@ async function send(form: HTMLFormElement, calls: SignedCalls): Promise<void> {
     if (made !== undefined) showToken(made)
     throw error
   })
+  const { nextPage } = formOf(form)
+  if (nextPage !== undefined) return location.replace(placeOfPage().root + nextPage)
   // The change is made, and a reload would lose the secret.
   const refresh = async () => (await readSignedPart(calls)) || replaceLive(location.href)
   const restore = keepInput(form)
