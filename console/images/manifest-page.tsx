@@ -100,7 +100,11 @@ export function ManifestPage({
   const suffix = 'tag' in reference ? `:${reference.tag}` : `@${shortDigest(manifest.digest)}`
   const annotations = Object.entries(parsed.annotations)
   return (
-    <Layout title={formatImage(ref, reference)} place="images" signsFor={mayAccept(rights, ref) ? clusterId : undefined}>
+    <Layout
+      title={formatImage(ref, reference)}
+      place="images"
+      signsFor={mayAccept(rights, ref) ? clusterId : undefined}
+    >
       <article class="package image">
         <ImageHeader
           of={ref}

@@ -1,5 +1,6 @@
 import { counted, formatCount } from '../../src/model/count.js'
 import { MarketplaceError } from '../../src/model/error.js'
+import type { PackageManager } from '../../src/model/format.js'
 import { namesImage } from '../../src/model/image-name.js'
 import {
   type AffectedPage,
@@ -15,6 +16,8 @@ import { Link, NextPage, Refusal } from '../parts.js'
 import { type Signed, SignedPart } from '../signed-part.js'
 import { affectedPage, useSite } from '../site.js'
 import { Table } from '../table.js'
+import { cachedImagePage } from '../upstream/cached-image.js'
+import { nativePage } from '../upstream/upstream-formats.js'
 import { AdvisoryLink, Fix } from './vulnerability-parts.js'
 
 export interface AffectedData {
@@ -31,7 +34,11 @@ export function AffectedSearchPage(data: AffectedData) {
   const { path, clusterId } = useSite()
   const show = (page: AffectedPage) => <Results data={data} page={page} />
   return (
-    <Layout title={query === '' ? 'Are we affected?' : `Affected by ${query}`} place="affected" signsFor={who ? clusterId : undefined}>
+    <Layout
+      title={query === '' ? 'Are we affected?' : `Affected by ${query}`}
+      place="affected"
+      signsFor={who ? clusterId : undefined}
+    >
       <h1>Are we affected?</h1>
       <form class="fields wide filters" action={path('/affected')}>
         <Field
@@ -126,25 +133,29 @@ function Results({
 }
 
 function Name({ of }: { readonly of: AffectedVersion }) {
-  const name = affectedName(of)
-  if (of.source !== 'hosted')
-    return (
-      <>
-        {name} <span class="flag plain">{of.source}</span>
-      </>
-    )
-  const page = namesImage(of.package)
-    ? `/images/${of.package.replace('oci:', '')}@${of.version}`
-    : `/packages/${name.replace(/^npm:@?/, '')}`
+  const otherTags = of.tags.slice(1)
   return (
-    <Link to={page} class="name">
-      {name}
-    </Link>
+    <>
+      <Link to={pageOf(of)} class="name">
+        {affectedName(of)}
+      </Link>{' '}
+      {of.source !== 'hosted' && <span class="flag plain">{of.source}</span>}
+      {otherTags.length > 0 && <div class="soft">also {otherTags.join(', ')}</div>}
+    </>
   )
 }
 
+/** An image is linked by its digest, since its tag may move. */
+function pageOf({ package: qualified, version, source }: AffectedVersion): string {
+  const colonAt = qualified.indexOf(':')
+  const name = qualified.slice(colonAt + 1)
+  if (!namesImage(qualified))
+    return nativePage({ protocol: qualified.slice(0, colonAt) as PackageManager, name }, version)
+  return source === 'hosted' ? `/images/${name}@${version}` : cachedImagePage(name)
+}
+
 function Downloaders({ of: { downloaders, moreDownloaders } }: { readonly of: AffectedVersion }) {
-  if (downloaders.length === 0) return <span class="soft">nobody</span>
+  if (downloaders.length === 0) return <span class="soft">none recorded</span>
   return (
     <>
       {downloaders.map((each) => (
