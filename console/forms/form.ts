@@ -43,6 +43,8 @@ export interface PackageCalls {
   changeImage(change: ImageChange): Promise<unknown>
   imageTags(repository: string): ReturnType<RepositoryCalls['tags']>
   imageManifests(repository: string): ReturnType<RepositoryCalls['manifests']>
+  /** @throws Refusal if no imported advisory has this id */
+  checkAdvisory(id: string): Promise<unknown>
   removeOwner(scope: OwnerScope, keyId: KeyId): Promise<unknown>
   pingWebhook(name: string): Promise<unknown>
 }

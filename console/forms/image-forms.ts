@@ -41,11 +41,12 @@ export const IMAGE_FORMS = {
         [...option('reason', reason || 'REASON'), ...option('until', days)],
       ),
     ],
-    send(typed, signing) {
+    async send(typed, signing) {
       const { advisory = '', reason = '' } = typed
       const untilMs = Date.parse(untilOf(typed, signing) ?? '')
       const change = acceptanceChange(parseAccessScope(scopeOf(typed)), { advisory, reason, untilMs })
-      return signing.change({ action: 'setPolicy', ...change })
+      await signing.packages.checkAdvisory(advisory)
+      await signing.change({ action: 'setPolicy', ...change })
     },
   },
 } satisfies Record<string, Form>

@@ -101,11 +101,14 @@ describe.skipIf(browserPath === undefined)('the pages about vulnerabilities and 
     expect(await reader.locator('#vulnerabilities').innerText()).not.toContain('Accept')
   })
 
-  test('a vulnerability is accepted on the page of an image', async () => {
+  test('a vulnerability is accepted on the page of an image, and a mistyped id is refused', async () => {
     await page.goto(`${site.url}/images/acme/web:1.0`)
     await page.getByText('Accept a vulnerability').click()
-    await page.getByLabel('Advisory').fill('CVE-2026-1')
+    await page.getByLabel('Advisory').fill('CVE-2026-11')
     await page.getByLabel('Reason').fill('it opens no connection')
+    await press(page, 'Accept')
+    expect(await refusalOn(page)).toMatch(/no imported advisory has the id/i)
+    await page.getByLabel('Advisory').fill('CVE-2026-1')
     expect(await flawsOf(page, 'accept')).toEqual([])
     await press(page, 'Accept')
     await page.getByText(/accepted by root until .*: it opens no connection/).waitFor()

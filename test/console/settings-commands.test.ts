@@ -83,6 +83,7 @@ it('the command of each form about a package has the effect of the form, also fo
     changeImage: (change) => client.images.change(signer, change),
     imageTags: async () => [],
     imageManifests: async () => [],
+    checkAdvisory: (id) => client.inventory.affectedPage(id),
     versionsOf: async (ref) => (await client.listVersions(ref)).versions,
     changeVersion: ({ action, id, text }) =>
       action === 'unyank' ? client.unyank(id, signer) : client[action](id, text, signer),

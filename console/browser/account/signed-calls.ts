@@ -141,6 +141,10 @@ export class SignedCalls implements PackageCalls {
     return this.#listInRepository('ListManifests', 'manifests', { repository }, ({ digest }) => digest)
   }
 
+  checkAdvisory(id: string): Promise<unknown> {
+    return this.#send('FindAffected', { query: id }, 'InventoryService')
+  }
+
   /** Reads all pages. A repository that is gone has no entries. */
   async #listInRepository<Entry>(
     method: string,
