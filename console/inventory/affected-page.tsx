@@ -39,7 +39,7 @@ export function AffectedSearchPage(data: AffectedData) {
       place="affected"
       signsFor={who ? clusterId : undefined}
     >
-      <h1>Are we affected?</h1>
+      <h1 class="top-title">Are we affected?</h1>
       <form class="fields wide filters" action={path('/affected')}>
         <Field
           label="Advisory or package"
@@ -51,7 +51,7 @@ export function AffectedSearchPage(data: AffectedData) {
         />
         <button type="submit">Find</button>
       </form>
-      <div id="live">
+      <div id="live" class="affected">
         {query !== '' && who && (
           <SignedPart
             call="FindDownloaders"
