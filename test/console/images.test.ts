@@ -172,7 +172,7 @@ test('pages lead from a list to tags, platforms, layers and referrers', async ()
   const tags = await textOf('/images/acme/tools/web')
   expect(tags).toContain(`docker pull ${host}/acme/tools/web:v2`)
   expect(tags).toMatch(
-    new RegExp(`v2${web.sha256.slice(0, 12)}linux/amd64, linux/arm64.*by ${token.account}a-old`),
+    new RegExp(`v2${web.sha256.slice(0, 12)}linux/amd64, linux/arm64.*by ${token.account}0Delete.*a-old`),
   )
   const untagged = await textOf('/images/acme/tools/web?untagged')
   expect(untagged).toContain(`${sbom.sha256.slice(0, 12)}SBOM for`)
