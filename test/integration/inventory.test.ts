@@ -81,6 +81,26 @@ beforeAll(async () => {
 
 afterAll(() => site?.[Symbol.asyncDispose]())
 
+test.each([
+  ['pkg:npm/lodash@4.17.20', 'INVALID_ARGUMENT'],
+  ['npm:lodash@^4.17.0', 'INVALID_ARGUMENT'],
+  ['debian:openssl', 'INVALID_ARGUMENT'],
+  ['acme/web:1.0', 'INVALID_ARGUMENT'],
+  ['oci:acme/mistyped:1.0', 'VERSION_NOT_FOUND'],
+])('the question %s is an error, and no all-clear', async (query, reason) => {
+  expect((await site.run(`affected ${query}`)).json.error).toMatchObject({ reason })
+})
+
+test('an admin learns by its digest who has pulled an image that is gone', async () => {
+  const image = imageOf(['leaked'])
+  await push('gone/web', image, '1')
+  await pull('gone/web', '1')
+  const ask = async () => (await affected(`oci:gone/web@${image.digest} --who`))[0]?.downloaders
+  await expect.poll(ask).toMatchObject([{ account: 'cluster' }])
+  await site.command('delete oci:gone/web --yes')
+  expect(await ask()).toMatchObject([{ account: 'cluster' }])
+})
+
 describe('SBOMs', () => {
   test('are read as oras, buildx and cosign attach them, and an image without one is not scanned', async () => {
     const [byOras, byBuildx, byCosign, bare] = ['oras', 'buildx', 'cosign', 'bare'].map((name) =>

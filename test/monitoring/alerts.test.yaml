@@ -551,3 +551,21 @@ tests:
       - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[1h]))
         eval_time: 480s
         exp_samples: []
+  - name: "unadvised: GgenMarketAdvisoriesOld"
+    interval: 15s
+    input_series:
+      - series: ggen_advisories_age_seconds{ecosystem="npm", instance="node-1", job="ggen-market"}
+        values: 5.486+0x1 35.486+0x1 345665.49+0x1 345695.507+0x1 345725.515 345725.515+0x240
+      - series: ggen_advisories_age_seconds{ecosystem="npm", instance="node-2", job="ggen-market"}
+        values: 5.41+0x1 35.41+0x1 345665.413+0x1 345695.416+0x1 345725.422 345725.422+0x240
+      - series: ggen_advisories_age_seconds{ecosystem="npm", instance="node-3", job="ggen-market"}
+        values: 5.471+0x1 35.471+0x1 345665.472+0x1 345695.473+0x1 345725.486 345725.486+0x240
+    promql_expr_test:
+      - expr: group by (alertname) (ALERTS{alertname="GgenMarketAdvisoriesOld", alertstate="firing"})
+        eval_time: 15s
+        exp_samples: []
+      - expr: group by (alertname) (ALERTS{alertname="GgenMarketAdvisoriesOld", alertstate="firing"})
+        eval_time: 3720s
+        exp_samples:
+          - labels: '{alertname="GgenMarketAdvisoriesOld"}'
+            value: 1

@@ -14,6 +14,15 @@ const QUERY_LENGTH_MAX = 1_024
 const ADVISORY_ID = /^(?:[A-Z][A-Z0-9]+-[\w:.-]+|(?:cve|ghsa)-[\w-]+)$/
 const PACKAGE = /^(?:([a-z]+):)?(@?[^@\s]+)(?:@(\S+))?$/
 
+const RANGE = /^~|[\^<>=*|,]|\.x$/
+/** The formats, and the other types of package URLs that scanners write. */
+const TYPES: readonly string[] = [
+  ...PACKAGE_MANAGERS,
+  ...'alpm apk bitnami cocoapods composer conan conda cran deb gem generic github hackage hex luarocks pub rpm swift'.split(
+    ' ',
+  ),
+]
+
 export type AffectedQuery =
   | { readonly kind: 'advisory'; readonly packages: readonly AdvisedPackage[] }
   | {
@@ -46,7 +55,11 @@ export async function readAffectedQuery(view: StateView, typed: string): Promise
   }
   // Build tools write the version of a Maven artifact after a colon too.
   const [, type, name, version] = PACKAGE.exec(text.replace(/^(maven:[^:@]+:[^:@]+):/, '$1@')) ?? []
-  if (name === undefined) throw unreadable(text)
+  // An empty answer to a question that was not understood would read as "not affected".
+  const isKnownType = type === undefined || TYPES.includes(type)
+  const isBareImage = type === undefined && /\/.*:|:.*\//.test(name ?? '')
+  if (name === undefined || !isKnownType || isBareImage) throw unreadable(text)
+  if (RANGE.test(version ?? '')) throw notOneVersion(version ?? '')
   const formats = PACKAGE_MANAGERS.filter((format) => (type ?? format) === format)
   const packages = formats.flatMap((format) => {
     const spelled = unlessRefused(() => FORMATS[format].canonicalName(name))
@@ -81,6 +94,15 @@ function unreadable(text: string): MarketplaceError {
     field: 'query',
     message: `${quoted(text)} is neither the id of an advisory nor a package`,
     help: 'write for example CVE-2021-44228, npm:lodash@4.17.20, deb:openssl or oci:acme/web:1.0',
+  })
+}
+
+function notOneVersion(range: string): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'query',
+    message: `${quoted(range)} is a range`,
+    help: 'name one version, or leave it out to list all',
   })
 }
 

@@ -1,13 +1,14 @@
 import { displayName } from '../../access/display-name.js'
 import { affects, ECOSYSTEM_RULES, type Ecosystem, type PackageAdvisory } from '../../model/advisory.js'
 import type { Digest } from '../../model/content-hash.js'
-import { unlessRefused } from '../../model/error.js'
+import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { FORMATS, PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
 import { formatDigest, OCI_PREFIX, repositoryName } from '../../model/image-name.js'
 import type { AffectedPage, AffectedVersion } from '../../model/inventory.js'
 import { LIMITS } from '../../model/limit.js'
 import { type PackageRef, parsePackageRef } from '../../model/package-id.js'
 import type { Component } from '../../model/package-url.js'
+import { quoted } from '../../model/quoted.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { releaseOf } from '../../model/upstream-package.js'
 import type { AdvisedPackage } from '../../state/policy/advisories.js'
@@ -63,7 +64,9 @@ export async function findAffected(
   await using view = await openView(context, question, options)
   const work = new LongWork(context.clock, 'the search for affected versions', LIMITS.advisoriesMs, options)
   const query = await readAffectedQuery(view, question.query)
-  const { hits, ...rest } = await findHits(context, view, query, work)
+  const { hits: found, ...rest } = await findHits(context, view, query, work)
+  const isAbsentImage = query.kind === 'image' && found.length === 0 && rest.pendingRepositories === 0
+  const hits = isAbsentImage ? [absentImageHit(query, question)] : found
   const nowMs = Math.max(view.logTimeMs, context.clock.wallMs())
   const { history } = view.downloads
   const showsHistory = question.withDownloaders && history.isOn
@@ -90,6 +93,21 @@ export async function findAffected(
   }
   const historySince = showsHistory ? formatDay(history.completeSinceDay(dayOf(nowMs))) : ''
   return { ...rest, index: view.appliedIndex, affected, total: hits.length, historySince }
+}
+
+/** The history outlives an image, so an admin can ask by its digest who has pulled one that was deleted or taken down. @throws VERSION_NOT_FOUND */
+function absentImageHit(
+  { ref, reference }: AffectedQuery & { kind: 'image' },
+  question: AffectedQuestion,
+): Hit {
+  if (question.withDownloaders && reference !== undefined && 'digest' in reference)
+    return imageHit({ repository: repositoryName(ref), ref, digest: reference.digest, tags: [] }, [])
+  throw new MarketplaceError({
+    reason: 'VERSION_NOT_FOUND',
+    field: 'query',
+    message: `the registry has no image ${quoted(question.query)}`,
+    help: 'check the name. For one that was deleted or taken down, ask with --who for oci:NAME@sha256:DIGEST',
+  })
 }
 
 /** Returns the versions of packages first, and then the images. @throws DEADLINE */

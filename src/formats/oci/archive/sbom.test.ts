@@ -20,6 +20,7 @@ test.each<[string, object | string]>([
   ['an old attestation', { payload: base64({ predicate: { Data: cycloneDxOf([URL]) } }) }],
   ['tag-value', `SPDXVersion: SPDX-2.3\r\nExternalRef: PACKAGE-MANAGER purl ${URL}\r\n`],
   ['XML', `<bom xmlns="http://cyclonedx.org/schema/bom/1.6"><purl>${URL.replace('&', '&amp;')}</purl></bom>`],
+  ['CDATA', `<bom xmlns="http://cyclonedx.org/schema/bom/1.6"><purl><![CDATA[${URL}]]></purl></bom>`],
   ['gzip', zlib.gzipSync(JSON.stringify(cycloneDxOf([URL])))],
 ])('%s is read', (_, content) => {
   expect(read(content)).toEqual({ packageUrls: [URL] })
@@ -27,6 +28,12 @@ test.each<[string, object | string]>([
 
 test.each<[string, object | string, object]>([
   ['is not JSON', '{"spdxVersion"', {}],
+  [
+    'is neither SPDX 2 nor CycloneDX',
+    'a log line\n{"$schema":"http://cyclonedx.org/schema/bom-1.6.schema.json"}',
+    {},
+  ],
+  ['ends before its </bom>', `<bom xmlns="http://cyclonedx.org/schema/bom/1.6"><purl>${URL}</purl>`, {}],
   ['is neither SPDX 2 nor CycloneDX', { '@context': 'https://spdx.org/rdf/3.0.1/spdx-context.jsonld' }, {}],
   ['64', `{"a":${'['.repeat(64)}`, {}],
   ['has more than 5 values', cycloneDxOf([URL, URL, URL]), { valuesMax: 5 }],

@@ -124,8 +124,10 @@ export function readSbom(
   }
 
   function readText(text: string): void {
-    if (text.includes('cyclonedx.org/schema/bom')) {
-      for (const [, url = ''] of text.matchAll(/<purl>\s{0,99}([^<\s]+)/g)) add(url.replaceAll('&amp;', '&'))
+    if (text.trimStart().startsWith('<') && text.includes('cyclonedx.org/schema/bom')) {
+      if (!text.slice(-1_000).includes('</bom>')) throw new Error('ends before its </bom>')
+      for (const [, url = ''] of text.matchAll(/<purl>\s{0,99}(?:<!\[CDATA\[)?([^<\s\]]+)/g))
+        add(url.replaceAll('&amp;', '&'))
     } else if (/^SPDXVersion:/m.test(text)) {
       readTagValue(text)
     } else throw new Error('is neither SPDX 2 nor CycloneDX')
