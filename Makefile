@@ -1,7 +1,7 @@
 # Everything installs and builds what it needs first. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget inventory images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
+.PHONY: help start reference check build native cluster stop demo examples test test-unit test-long fuzz pages verify simulate mutants check-history bench profile clean reset lint kill-test rolling-restart rolling-upgrade rolling-tls grow-and-shrink clients settings issuers python maven go nuget inventory leave images upstream tools image chart kubernetes chaos mirrors pods power-cut monitoring transparency moving backends release first-hour proxies compose
 
 SEEDS ?= 100
 SEED_FROM ?= 1
@@ -172,6 +172,9 @@ go: build .build/.stamp ## Go behind TLS: the hashes of 200 real modules, the ch
 
 nuget: build .build/.stamp ## dotnet behind TLS: push, restore, search, audit, a cache of Gitea, killed leaders; [QUICK=1]: one kill; needs dotnet and gitea
 	@node test/nuget/main.mjs $(if $(QUICK),--quick)
+
+leave: build .build/.stamp ## moves from mocks of Nexus and Artifactory with real clients, and from a real Gitea with kills; [PARTS=many]: measure 100,000 files; needs Go, a JDK, dotnet and gitea
+	@node test/moving/leave.mjs $(PARTS)
 
 inventory: build .build/.stamp ## a real Debian image: syft, trivy, cosign and oras, with osv-scanner and dpkg as oracles; [QUICK=1]: fewer versions; needs root, debootstrap, crane and those
 	@node test/inventory/main.mjs $(if $(QUICK),--quick)

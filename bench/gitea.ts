@@ -6,7 +6,7 @@ import { GITEA } from './needs.js'
 import { freeAddress, serve } from './python-peers.js'
 
 export interface Gitea {
-  /** Of the packages of its one user, `ada`. The name of a format follows it. */
+  /** Of the packages of its one user, `ada`, who is an admin. The name of a format follows it. */
   readonly url: string
   readonly token: string
   /** Can be called again. */
@@ -41,9 +41,9 @@ export async function startGitea(): Promise<Gitea> {
   const run = (words: string) => execFileSync(program, [...args, ...words.split(' ')], { encoding: 'utf8' })
   run('migrate')
   run(
-    'admin user create --username ada --random-password --email ada@example.org --must-change-password=false',
+    'admin user create --username ada --random-password --email ada@example.org --must-change-password=false --admin',
   )
-  const token = run('admin user generate-access-token --username ada --scopes write:package --raw').trim()
+  const token = run('admin user generate-access-token --username ada --scopes all --raw').trim()
   const stopServer = await serve(program, [...args, 'web'], `http://${host}/api/healthz`)
   let stopped: Promise<void> | undefined
   const stop = async () => {

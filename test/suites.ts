@@ -48,6 +48,7 @@ export const SUITES = {
       'go',
       'nuget',
       'inventory',
+      'import-manager',
       'namespaces',
       'oci-upstream',
       'oci-mirror',
@@ -138,6 +139,7 @@ export const SUITES = {
     about: 'the web UI in Chromium',
     files: inFolder('test/console', [
       'admin',
+      'affected',
       'console',
       'files',
       'images',

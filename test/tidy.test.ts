@@ -147,6 +147,7 @@ const WAITING_FILES = [
   'state/policy/policies.ts',
   'state/policy/quota.ts',
   'state/takedown/takedowns.ts',
+  'state/statistics/download-history.ts',
   'state/stored-blobs.ts',
   'state/stored-downloads.ts',
   'state/upstream/stored-upstreams.ts',

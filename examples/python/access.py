@@ -139,6 +139,9 @@ def every_upstream_method(calls, upstreams, key, cluster_id):
         proof = proof_of(key, cluster_id)
         listed = upstreams.ListUpstreams(upstream.ListUpstreamsRequest(min_index=index), **proof)
         assert listed.upstreams[0].url == url and listed.reserved == ["@acme/*"], listed
+        assert change(calls, key, cluster_id, "setOldAddress", path="/repository/js", format="npm").changed
+        assert upstreams.FindOldAddress(upstream.FindOldAddressRequest(path="/repository/js/web")).address.format == "npm"
+        assert upstreams.ListOldAddresses(upstream.ListOldAddressesRequest(), **call_of(key, cluster_id, "ListOldAddresses")).addresses
         assert not upstreams.ListUpstreamKeys(upstream.ListUpstreamKeysRequest(), **proof).npm_keys
         assert upstreams.TryUpstream(upstream.TryUpstreamRequest(name="main"), **proof).outcome != "works"
         assert not upstreams.GetUpstreamCache(upstream.GetUpstreamCacheRequest(), **proof).usage

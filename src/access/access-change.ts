@@ -407,6 +407,8 @@ function readFields(action: string, fields: JsonFields): AccessChange {
     case 'removeUpstreamGroup':
     case 'mapImageHost':
     case 'unmapImageHost':
+    case 'setOldAddress':
+    case 'removeOldAddress':
       return readUpstreamChange(action as UpstreamChange['action'], fields)
     case 'setClientSecret':
       return readClientSecretChange(fields)

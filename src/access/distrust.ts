@@ -140,6 +140,7 @@ export function distrustedBy(
       case 'setUpstreamRule':
       case 'setUpstreamGroup':
       case 'mapImageHost':
+      case 'setOldAddress':
       case 'releaseNames':
       case 'setUpstreamCacheLimit':
       case 'unpinUpstreamPackages':

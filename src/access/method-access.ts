@@ -25,6 +25,8 @@ export const METHOD_ACCESS = {
   // The answer is encrypted.
   FindLogin: 'nothing',
   ListIssuers: 'nothing',
+  // A gateway must find the route of a request before it knows how that carries a token.
+  FindOldAddress: 'nothing',
   // The token is checked.
   FindIdentities: 'nothing',
   FinishSsoTest: 'nothing',
@@ -152,6 +154,7 @@ export const METHOD_ACCESS = {
   GetUsage: 'administer',
   ListWrites: 'administer',
   FindDownloaders: 'administer',
+  ListOldAddresses: 'administer',
   TryIssuer: 'administer',
   FindSsoTest: 'administer',
   PreviewDeletion: 'administer',

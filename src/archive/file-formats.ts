@@ -1,11 +1,20 @@
+import { CARGO_LAYOUT } from '../formats/cargo/model/cargo-layout.js'
+import { FILE_LAYOUT } from '../formats/file/model/file-layout.js'
 import { inspectModule } from '../formats/go/archive/module-zip.js'
+import { GO_LAYOUT } from '../formats/go/model/go-layout.js'
 import { inspectMavenFile } from '../formats/maven/archive/maven-file.js'
+import { MAVEN_LAYOUT } from '../formats/maven/model/maven-layout.js'
+import { NPM_LAYOUT } from '../formats/npm/model/npm-layout.js'
 import { inspectNupkg } from '../formats/nuget/archive/nupkg.js'
+import { NUGET_LAYOUT } from '../formats/nuget/model/nuget-layout.js'
 import { inspectDistribution } from '../formats/pypi/archive/distribution.js'
+import { PYPI_LAYOUT } from '../formats/pypi/archive/pypi-layout.js'
 import { defined } from '../model/assert.js'
 import { MarketplaceError } from '../model/error.js'
 import type { FILE_FORMATS, FileFormatId } from '../model/file-formats.js'
+import type { PackageManager } from '../model/format.js'
 import { fileFormatOf } from '../model/name-prefix.js'
+import type { OldLayout } from '../model/old-layout.js'
 import type { PackageId } from '../model/package-id.js'
 import { formatPackageId } from '../model/package-id.js'
 import { CONTENT_IDENTITY, contentFileName, contentMetadata } from '../model/path-contents.js'
@@ -40,4 +49,15 @@ export async function inspectFile(id: PackageId, name: string, file: StoredFile)
     message: `the file of ${formatPackageId(id)} is named ${quoted(name)}`,
     help: `name it ${expected}`,
   })
+}
+
+/** A format that is missing here has no old addresses, and is not imported from a repository manager. */
+export const OLD_LAYOUTS: Readonly<Partial<Record<PackageManager, OldLayout>>> = {
+  npm: NPM_LAYOUT,
+  cargo: CARGO_LAYOUT,
+  pypi: PYPI_LAYOUT,
+  file: FILE_LAYOUT,
+  maven: MAVEN_LAYOUT,
+  go: GO_LAYOUT,
+  nuget: NUGET_LAYOUT,
 }

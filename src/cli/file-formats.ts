@@ -8,7 +8,11 @@ import type { FormatCommands } from './format-commands.js'
 
 const FORMAT_COMMANDS: Readonly<Record<FileFormatId, FormatCommands>> = {
   pypi: PYPI_COMMANDS,
-  file: { publisher: FILE_PUBLISHER },
+  file: {
+    publisher: FILE_PUBLISHER,
+    movePath: async (...parts) =>
+      (await import('../formats/file/cli/move-plain-file.js')).movePlainFile(...parts),
+  },
   maven: MAVEN_COMMANDS,
   go: GO_COMMANDS,
   nuget: NUGET_COMMANDS,

@@ -44,6 +44,8 @@ import { GATEWAY_LIMITS } from './gateway-limits.js'
 import { graphqlRoutes } from './graphql/graphql-routes.js'
 import { healthRoutes } from './health-routes.js'
 import { logRoutes } from './log-routes.js'
+import { OldAddresses, originForm } from './old-addresses/old-addresses.js'
+import { linkedPath } from './old-addresses/old-urls.js'
 import { type AskedName, PublicUrls } from './public-urls.js'
 import { refuse } from './refusal.js'
 import { traceRequests } from './request-trace.js'
@@ -82,7 +84,7 @@ export interface GatewayOptions {
 
 /** What the routes of every protocol work with. */
 export interface GatewayParts {
-  /** Returns the address that clients use for a path of the gateway: with the name that a request has asked for, else the main one. */
+  /** Returns the address that clients use for a path of the gateway: with the name and the old address that a request has asked for, else the main one. */
   url(path: string, request?: AskedName): string
   readonly changes: ChangeFeed
   readonly authorizer: Pick<Authorizer, 'current'>
@@ -101,7 +103,7 @@ export interface GatewayParts {
   /** Aborts when the gateway begins to stop. Answers without an end must end then. */
   readonly stopping: AbortSignal
   /** Returns what the edge has decided about a request. */
-  stateOf(request: FastifyRequest): Pick<RequestState, 'grant' | 'proof' | 'refusal'>
+  stateOf(request: FastifyRequest): Pick<RequestState, 'grant' | 'proof' | 'refusal' | 'oldAddress'>
   /**
    * Returns who sent a request.
    * @param authorization instead of the header of the request, if the token is elsewhere
@@ -128,13 +130,14 @@ export class Gateway implements AsyncDisposable {
     const { clock, logger, listen } = options
     const callers = new Callers(options.connect, options.clock)
     const { certificate, trustedProxies } = options
+    const oldAddresses = new OldAddresses(clock)
     const secure = certificate && new SecureServer(certificate)
     const settings: FastifyHttpOptions<Server> = {
       ...(secure && { serverFactory: (handler) => secure.listenTo(handler) }),
       trustProxy: trustedProxies ?? false,
       schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
       genReqId: requestIds(),
-      rewriteUrl: ({ url = '/' }: IncomingMessage) => routeUrl(originForm(url)),
+      rewriteUrl: (raw: IncomingMessage) => routeUrl(oldAddresses.rewrite(raw, originForm(raw.url ?? '/'))),
       // Such a request passes no hook, so nothing else would stop its body.
       frameworkErrors: (error, request, reply) => {
         if (request.raw.httpVersionMajor === 1) reply.header('connection', 'close')
@@ -183,6 +186,7 @@ export class Gateway implements AsyncDisposable {
       clock,
       logger,
       publicUrls,
+      oldAddresses,
     })
     const parts: GatewayParts = {
       changes,
@@ -192,7 +196,10 @@ export class Gateway implements AsyncDisposable {
       anonymous,
       logger,
       clock,
-      url: (path, request) => `${publicUrls().of(request)}${path}`,
+      url(path, request) {
+        const old = oldAddresses.of(request?.raw)
+        return publicUrls().of(request) + (old === undefined ? path : linkedPath(old, path))
+      },
       packages: new PackageCache(changes, authorizer, GATEWAY_LIMITS.documentBytesMax, documents),
       images: new ImageCache(changes, authorizer, GATEWAY_LIMITS.imageCacheBytesMax),
       upstreams: new UpstreamCache(clock, GATEWAY_LIMITS.upstreamDocumentBytesMax, archives, changes),
@@ -225,6 +232,7 @@ export class Gateway implements AsyncDisposable {
     app.register(restRoutes(parts), { prefix: '/api' })
     app.register(signInRoutes(parts, options.clientSecrets), { prefix: '/sign-in' })
     app.register(logRoutes(parts), { prefix: '/log' })
+    app.register(oldAddresses.lookupRoute(anonymous))
     app.register(clientPackageRoutes())
     app.register(healthRoutes(parts))
     app.register(connectRoutes(parts))
@@ -271,11 +279,6 @@ function routeUrl(given: string): string {
   let url = npmUrl(given)
   for (const id of FILE_FORMAT_IDS) url = FORMAT_ROUTES[id].rewriteUrl?.(url) ?? url
   return ociUrl(url)
-}
-
-/** Returns the path and query of a target. A proxy may send the whole URL (RFC 9112 §3.2.2). */
-function originForm(target: string): string {
-  return target.replace(/^https?:\/\/[^/?#]*\/?/i, '/')
 }
 
 /** Gives each parameter of a query one text, so that no handler meets a list. */

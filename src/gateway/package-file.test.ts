@@ -35,7 +35,10 @@ test.each([
         body = sent
       },
     }
-    const [parts, caller] = [{ archives: new ArchiveCache(1) }, { client: { download } }]
+    const [parts, caller] = [
+      { archives: new ArchiveCache(1) },
+      { client: { download }, reports: { addFile() {} } },
+    ]
     await sendArchive(
       parts as never,
       caller as never,

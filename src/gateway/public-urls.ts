@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 
-export type AskedName = Pick<FastifyRequest, 'host' | 'protocol'>
+export type AskedName = Pick<FastifyRequest, 'host' | 'protocol'> & Partial<Pick<FastifyRequest, 'raw'>>
 
 /** The addresses that a gateway answers for, each without a slash at the end. A request only selects one of them, so it cannot plant a link. */
 export class PublicUrls {

@@ -11,6 +11,7 @@ import type {
   UpstreamCommand,
 } from './command.js'
 import type { Digest } from './content-hash.js'
+import type { OldAddressUse } from './old-address.js'
 import { decodeOwnerScope, encodeOwnerScope } from './owner-scope.js'
 import { decodeAddedFile, encodeAddedFile } from './release-file.js'
 import { decodeUpstreamTag, encodeUpstreamTag } from './upstream-image.js'
@@ -172,6 +173,15 @@ const TAIL_FIELDS: readonly TailField[] = [
       }),
     read: (input) =>
       input.list(() => ({ ref: decodeOwnerScope(input), digest: input.hex(32), count: input.uint() })),
+  },
+  {
+    tag: 17,
+    types: ['dailyDownloads'],
+    name: 'oldAddressUses' satisfies keyof DownloadsCommand,
+    sinceClusterVersion: 5,
+    write: (out, all: readonly OldAddressUse[]) =>
+      out.list(all, ({ path, keyId }) => out.text(path).hex(keyId, 8)),
+    read: (input) => input.list(() => ({ path: input.text(), keyId: input.hex(8) })),
   },
 ]
 

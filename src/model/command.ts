@@ -5,6 +5,7 @@ import type { ImageTag, RepositoryRef } from './image-name.js'
 import type { ContentDigests, KeyId, PackageMetadata, Signature } from './metadata.js'
 import type { NodeId } from './node-id.js'
 import type { NpmSignature } from './npm-signature.js'
+import type { OldAddressUse } from './old-address.js'
 import type { OwnerScope } from './owner-scope.js'
 import type { Namespace, PackageId } from './package-id.js'
 import type { AddedFile } from './release-file.js'
@@ -114,6 +115,8 @@ export interface DownloadsCommand {
   readonly downloaders?: readonly FileDownload[] | undefined
   /** From cluster version 5 on. */
   readonly pulls?: readonly ImagePulls[] | undefined
+  /** From cluster version 5 on. */
+  readonly oldAddressUses?: readonly OldAddressUse[] | undefined
 }
 
 /** Stands for the key of anonymous callers. */

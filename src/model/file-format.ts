@@ -27,6 +27,8 @@ export interface AdvisoryRules<Ecosystem extends string> {
   readonly ecosystem: Ecosystem
   /** The type of its package URLs. Default: the id of the format. */
   readonly purlType?: string
+  /** Returns a component of an SBOM as advisories name it. Default: as it is. */
+  advisedAs?(name: string, version: string): { readonly name: string; readonly version: string }
   /** Returns a function that compares the version with a valid other one. Undefined if the text is no version. */
   comparing(version: string): ((other: string) => number) | undefined
   /** The name of its version scheme, such as `PEP 440`. */

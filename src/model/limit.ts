@@ -129,6 +129,9 @@ export const LIMITS = {
   lockPinBatchBytesMax: 128 * KIB,
   /** Hosts of other registries whose images a namespace stands in for. */
   mappedHostsMax: 64,
+  oldAddressesMax: 1_000,
+  /** The keys that used an old address last. */
+  oldAddressKeysMax: 200,
   upstreamTextLengthMax: 1_024,
   /**
    * Longest time that a policy keeps old pre-releases for. Apply uses this limit, so it may change only with a new cluster version.

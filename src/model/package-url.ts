@@ -22,8 +22,6 @@ export interface AdvisedVersion {
 }
 
 const PACKAGE_URL = /^pkg:\/*([^/]+)\/([^?#]+?)(?:@([^@/?#]*))?(?:\?([^#]*))?(?:#.*)?$/
-/** Such as `go1.20`, `1.22rc1`, or `1.21.8 X:boringcrypto` with an experiment. */
-const GO_RELEASE = /^(?:go|v)?(\d+\.\d+)(\.\d+)?(?:(beta|rc)(\d+))?(?:[ -]X:.*)?$/
 
 /** Reads `pkg:TYPE/NAMESPACE/NAME@VERSION?QUALIFIERS` (ECMA-427). Undefined for any other text. */
 export function readPackageUrl(text: string): Component | undefined {
@@ -45,19 +43,8 @@ function componentOf(type: string, parts: string[], version: string, qualifiers:
   if (manager === undefined || ecosystem === undefined) return { type, name: parts.join('/'), version }
   const format = fileFormatNamed(manager)
   const name = ECOSYSTEM_RULES[ecosystem].storedName(parts.join(format?.groupEnd ?? '/'))
-  const advised = ecosystem === 'Go' ? advisedGoModule(name, version) : { ecosystem, name, version }
+  const advised = { ecosystem, name, version, ...format?.advisories?.advisedAs?.(name, version) }
   return { type: manager, name, version, advised: ifReadable(advised) }
-}
-
-/** Advisories name the standard library `stdlib`, and write its releases as semver. */
-function advisedGoModule(name: string, version: string): AdvisedVersion {
-  // Go marks a build from a checkout with changes as dirty.
-  if (name !== 'stdlib' && name !== 'std')
-    return { ecosystem: 'Go', name, version: version.replace(/[+.]dirty$/, '') }
-  const [, minor, patch = '.0', stage, number] = GO_RELEASE.exec(version) ?? []
-  if (minor === undefined) return { ecosystem: 'Go', name: 'stdlib', version }
-  const prerelease = stage === undefined ? '' : `-${stage}.${number}`
-  return { ecosystem: 'Go', name: 'stdlib', version: `${minor}${patch}${prerelease}` }
 }
 
 function systemComponent(type: string, parts: string[], given: string, qualifiers: Qualifiers): Component {

@@ -12,6 +12,7 @@ import type { FileDownload, ImagePulls } from '../model/command.js'
 import type { Digest } from '../model/content-hash.js'
 import type { NodeId } from '../model/node-id.js'
 import type { NpmSignature } from '../model/npm-signature.js'
+import type { OldAddressUse } from '../model/old-address.js'
 import type { PackageId } from '../model/package-id.js'
 import type { ReplicatedState } from '../node/replicated-state.js'
 import type { PluginHost } from '../plugin/plugin-host.js'
@@ -88,6 +89,8 @@ export interface DownloadTally {
   downloaded(download: FileDownload): void
   /** Needs cluster version 5. */
   pulled(pulls: ImagePulls): void
+  /** Needs cluster version 5. */
+  usedOldAddress(use: OldAddressUse): void
 }
 
 /** The dependencies of the use cases. `registry-context.ts` creates it. */

@@ -39,6 +39,7 @@ import {
   WEBHOOK_COMMANDS,
   WITNESS_COMMANDS,
 } from '../../test/state/newest-history.js'
+import { oldAddressCommands } from '../../test/state/old-address-commands.js'
 import { fileCommands } from '../../test/state/release-file.js'
 import { retentionCommands } from '../../test/state/retention.js'
 import { cacheCommands, groupCommands } from '../../test/state/upstream-cache.js'
@@ -270,6 +271,11 @@ describe('golden files of format 1', () => {
       'the inventory',
       'inventory',
       { 'raise-version-to-5': raise(5), claim: AUDITED_COMMANDS.claim as Command, ...inventoryCommands() },
+    ],
+    [
+      'old addresses',
+      'old-address',
+      { 'raise-version-to-5': raise(5), claim: AUDITED_COMMANDS.claim as Command, ...oldAddressCommands() },
     ],
     ['moves', 'move', { 'raise-version-to-4': raise(4), ...MOVE_COMMANDS }],
   ])(

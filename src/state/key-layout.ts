@@ -104,7 +104,7 @@ const LOCAL = { markersFrom: 1, marker: 2, pieces: 3, piece: 4, place: 5 } as co
 const WEBHOOK = { list: 1, webhook: 2, progress: 3 } as const
 
 /** Second byte of the keys in the upstream table; never reused. */
-const UPSTREAM = {
+export const UPSTREAM = {
   settings: 1,
   version: 2,
   npmKeys: 3,
@@ -121,6 +121,8 @@ const UPSTREAM = {
   lock: 14,
   pinCount: 15,
   quarantine: 16,
+  oldAddresses: 17,
+  oldAddressUses: 18,
 } as const
 /** Second byte of the keys in the advisory table; never reused. */
 const ADVISORY = { package: 1, id: 2, import: 3, source: 4, text: 5, alias: 6, index: 7, news: 8 } as const

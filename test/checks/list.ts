@@ -356,6 +356,15 @@ export const CHECKS: readonly Check[] = [
     guards: ['src/formats/nuget', 'test/nuget'],
   },
   {
+    name: 'leave',
+    proves:
+      'projects build and publish at the addresses of Nexus and Artifactory, and a move from Gitea survives kills',
+    command: 'make leave',
+    needs: ['root', 'dotnet', 'build-tools', 'go', 'python', 'openssl', 'ip', 'network'],
+    seconds: 240,
+    guards: ['src/cli/moving/manager', 'src/gateway/old-addresses', 'test/moving'],
+  },
+  {
     name: 'inventory',
     proves: 'the findings in a real image equal those of osv-scanner, and rules verify what cosign signs',
     command: 'make inventory QUICK=1',

@@ -191,11 +191,11 @@ test.each(Object.entries(FORMATS))(
 
     const before = await format.publish(await urlOf(leader), '1.0.0')
     await cluster.kill(leader)
-    const after = await format.publish(survivorUrl, '2.0.0')
+    const after = await format.publish(survivorUrl, '1.1.0')
     for (const node of survivors) await expectAt(node, '1.0.0', before)
 
     cluster.launch(leader)
     await cluster.ready(leader)
-    for (const node of cluster.nodes) await expectAt(node, '2.0.0', after)
+    for (const node of cluster.nodes) await expectAt(node, '1.1.0', after)
   },
 )

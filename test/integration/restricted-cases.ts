@@ -59,7 +59,7 @@ const CASES = {
     GET /packages/:namespace/:name/settings, GET /namespaces/:namespace/settings,
     GET /admin, GET /admin/tokens, GET /admin/sso, GET /admin/scopes, GET /admin/storage, GET /admin/takedown,
     FindAdvisories, CompareAdvisories, ListQuotas, List, Stats, SearchStats, VerifyIntegrity, ListPolicies, PreviewPurge, PreviewCleanup, CheckVersion, ListPlugins,
-    TryPlugin, ListNpmKeys, ListTrending, ListUsedTogether, ListSigners, ListLeaves, ProveVersions, WhoAmI, FindLogin, ListIssuers, FindIdentities,
+    TryPlugin, ListNpmKeys, ListTrending, ListUsedTogether, ListSigners, ListLeaves, ProveVersions, WhoAmI, FindLogin, FindOldAddress, ListIssuers, FindIdentities,
     ListAccounts, ListTeams, ListInvitations, GetAccessSettings, ListAccessChanges, ListWrites, IsRevoked, PreviewRevocation, ListUpstreams, GetUpstreamCache,
     DescribeUpstreamPackage, ListUpstreamPackages, GET /upstream, GET /upstream/image, GET /admin/upstreams, GET /admin/upstreams/cache,
     GetUpstreamManifest, GetUpstreamBlob, ListUpstreamTags, ListUpstreamReferrers,

@@ -134,6 +134,7 @@ const CASES: Record<Exclude<ApiMethod, AdminMethod>, Case> = {
   ServerReflectionInfo: NO_STATE,
   LogIn: NO_STATE,
   FindLogin: NO_STATE,
+  FindOldAddress: [{ path: '/repository/payroll/x' }],
   FinishLogin: NO_STATE,
   TryUpstream: NO_STATE,
   FinishSsoTest: NO_STATE,

@@ -9,7 +9,7 @@ import { buffer } from 'node:stream/consumers'
 /**
  * Sends each request to the next gateway.
  * @param tls the `key` and `cert` with which it encrypts
- * @returns its `address`, and its `events`: `upload` when one is passed on, and `broken` when a client gets a 502 or a 503
+ * @returns its `address`, its `targets`, which can be changed, and its `events`: `upload` when one is passed on, and `broken` when a client gets a 502 or a 503
  */
 export async function startBalancer(gateways, isUpload, tls = undefined) {
   const events = new EventEmitter()
@@ -41,5 +41,9 @@ export async function startBalancer(gateways, isUpload, tls = undefined) {
   const serve = (asked, answer) => pass(asked, answer).catch(() => answer.destroy())
   const server = tls === undefined ? createServer(serve) : createSecureServer(tls, serve)
   await once(server.listen(0, '127.0.0.1').unref(), 'listening')
-  return { address: `${tls === undefined ? 'http' : 'https'}://localhost:${server.address().port}`, events }
+  return {
+    address: `${tls === undefined ? 'http' : 'https'}://localhost:${server.address().port}`,
+    events,
+    targets: gateways,
+  }
 }

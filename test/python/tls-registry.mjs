@@ -14,7 +14,11 @@ export async function startTlsRegistry(isUpload) {
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
   const [key, cert] = [join(folder, 'key.pem'), join(folder, 'cert.pem')]
   const request = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost'
-  execFileSync('openssl', [...request.split(' '), '-keyout', key, '-out', cert], { stdio: 'ignore' })
+  execFileSync(
+    'openssl',
+    [...request.split(' '), '-addext', 'basicConstraints=CA:FALSE', '-keyout', key, '-out', cert],
+    { stdio: 'ignore' },
+  )
   const gateways = []
   const balancer = await startBalancer(gateways, isUpload, {
     key: readFileSync(key),

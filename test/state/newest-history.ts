@@ -15,6 +15,7 @@ import { sha256Hex } from '../../src/trust/sha256.js'
 import { access, changes, realKey, signedBy } from './access.js'
 import { change, configuration, Log, NOON_MS, raise, register, requestId } from './history.js'
 import { inventoryCommands } from './inventory-commands.js'
+import { oldAddressCommands } from './old-address-commands.js'
 import {
   packageChange,
   packageStatement,
@@ -536,7 +537,10 @@ export function newestHistory(): Log {
   )
   log.stampMs += 61_000
   log.command(...Object.values(groupCommands(log.stampMs)))
+  log.stampMs += 61_000
   log.command(...Object.values(inventoryCommands(log.stampMs)))
+  log.stampMs += 61_000
+  log.command(...Object.values(oldAddressCommands(log.stampMs)))
   log.command({ type: 'tick', requestId: requestId(0), endLeasesUntilMs: log.stampMs + 1 })
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',

@@ -11,6 +11,13 @@ import {
   lockPinArguments,
   readLockPinChange,
 } from './lock-pins.js'
+import type { OldAddressChange } from './old-address-change.js'
+import {
+  isOldAddressChange,
+  OLD_ADDRESS_ACTIONS,
+  oldAddressArguments,
+  readOldAddressChange,
+} from './old-address-change.js'
 import {
   type CacheLimit,
   type NamePattern,
@@ -45,6 +52,7 @@ export type UpstreamChange =
   | { readonly action: 'removeUpstreamRule'; readonly rule: UpstreamName }
   | CacheChange
   | RoutingChange
+  | OldAddressChange
   | LockPinChange
 
 /** A change to what is evicted from the cache. A limit replaces the one before as a whole. */
@@ -61,6 +69,7 @@ export function isCacheChange(change: { readonly action: string }): change is Ca
 export const UPSTREAM_ACTIONS = [
   ...CACHE_ACTIONS,
   ...ROUTING_ACTIONS,
+  ...OLD_ADDRESS_ACTIONS,
   ...LOCK_PIN_ACTIONS,
   'setUpstream',
   'removeUpstream',
@@ -76,6 +85,7 @@ export function isUpstreamChange(change: { readonly action: string }): change is
 
 export function upstreamChangeArguments(change: UpstreamChange) {
   if (isRoutingChange(change)) return routingChangeArguments(change)
+  if (isOldAddressChange(change)) return oldAddressArguments(change)
   if (isLockPinChange(change)) return lockPinArguments(change)
   switch (change.action) {
     case 'setUpstream': {
@@ -158,6 +168,9 @@ export function readUpstreamChange(action: UpstreamChange['action'], fields: Jso
     case 'mapImageHost':
     case 'unmapImageHost':
       return readRoutingChange(action, fields)
+    case 'setOldAddress':
+    case 'removeOldAddress':
+      return readOldAddressChange(action, fields)
     case 'pinUpstreamLock':
     case 'unpinUpstreamLock':
       return readLockPinChange(action, fields)

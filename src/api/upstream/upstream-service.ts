@@ -20,6 +20,7 @@ import { toBuffer } from '../../wire/metadata-message.js'
 import { readDemandFromMessage } from '../../wire/request-options.js'
 import { type ApiContext, unary } from '../call.js'
 import type { StreamLimits } from '../call-limit.js'
+import { oldAddressMethods } from './old-address-methods.js'
 import { fileMethods, protocolOf } from './upstream-file-methods.js'
 
 /** Of a document. Leaves room for the other fields in a message of 4 MiB. */
@@ -39,6 +40,7 @@ export function upstreamService(
   return {
     ...imageMethods(registry, api),
     ...fileMethods(registry, api, limits),
+    ...oldAddressMethods(registry, api),
     ListUpstreams: unary(api, 'ListUpstreams', async (request, options) => {
       await using view = await openView(registry, readDemandFromMessage(request), options)
       const { upstreams, reserved, rules } = view.upstreams.settings

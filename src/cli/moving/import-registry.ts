@@ -18,6 +18,7 @@ import { Maintainers, readRenamed } from './maintainers.js'
 import { comparePackage, movePackage } from './move-package.js'
 import { type ImageDifference, moveRepository } from './move-repository.js'
 import { refusePublicNames } from './public-mirror.js'
+import { shortened } from './shortened.js'
 import { type Refused, readable, type Source } from './source.js'
 import { openOciSource, openSource, SOURCE_FORMATS, type SourceOptions } from './source-address.js'
 
@@ -29,8 +30,6 @@ interface ImportRegistryOptions extends SourceOptions, ProtocolFlags {
   readonly concurrency?: string
 }
 
-/** Differences and refusals that are listed in text output; `--json` lists all. */
-const SHOWN_MAX = 50
 const IMPORT_FORMATS = [...SOURCE_FORMATS, 'oci'] as const
 
 /** `ggen-market import registry URL` */
@@ -327,12 +326,4 @@ async function forEach(
   } finally {
     progress.stop()
   }
-}
-
-function shortened(lines: readonly string[]): string[] {
-  const hidden = lines.length - SHOWN_MAX
-  return [
-    ...lines.slice(0, SHOWN_MAX),
-    ...(hidden > 0 ? [`… and ${hidden} more; --json lists them all`] : []),
-  ]
 }

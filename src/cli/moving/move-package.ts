@@ -230,7 +230,7 @@ async function findPackage(
 }
 
 /** Does a part of the work, and reports its failure. @throws if this registry fails: then the import ends, and the user repeats it later */
-async function attempt(
+export async function attempt(
   { onRefused }: Pick<Move, 'onRefused'>,
   about: Omit<Refused, 'error'>,
   work: () => Promise<unknown>,

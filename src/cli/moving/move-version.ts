@@ -3,21 +3,26 @@ import { createReadStream, createWriteStream } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { inspectFile } from '../../archive/file-formats.js'
 import { inspectArchive, readmeOf } from '../../archive/inspect.js'
 import { toMetadata } from '../../archive/manifest.js'
+import type { InspectedFile, StoredFile } from '../../archive/stored-file.js'
+import { fileInMemory } from '../../archive/stored-file.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
+import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
 import { ARCHIVE_MANAGERS } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageId } from '../../model/package-id.js'
 import { formatPackageId, packageKey } from '../../model/package-id.js'
 import { versionIdentity } from '../../model/version.js'
+import { once } from '../../runtime/streams.js'
 import { sha256Hex } from '../../trust/sha256.js'
 import type { Signer } from '../../trust/signer.js'
 import { download, type RemoteFile } from '../../upstream/download.js'
-import { readVersionFile } from '../packages/version-file.js'
+import { readVersionFile, type VersionFile } from '../packages/version-file.js'
 import type { Source, SourceFile, SourcePackage, SourceVersion } from './source.js'
 import { type SourceServer, SourceTrouble, withinLimit } from './source-server.js'
 
@@ -68,26 +73,46 @@ export function moveFile(
   { name, ...place }: SourceFile,
   importRank: number,
 ): Promise<void> {
-  return withArchive(source.server, { name, ...place }, LIMITS.largeBlobBytesMax, async (path) => {
-    const { metadata, readme, content } = await readVersionFile(path, name, async (file) => {
-      const inspected = await inspectFile(id, name, file)
-      const license = inspected.inheritsLicense ? await source.inheritedLicense?.(file) : undefined
-      return license === undefined
-        ? inspected
-        : { ...inspected, metadata: { ...inspected.metadata, license } }
-    })
-    await client.addFile({ metadata, readme, signers: [signer], importRank }, name, content)
-  })
+  const inspect = async (file: StoredFile) => {
+    const inspected = await inspectFile(id, name, file)
+    const license = inspected.inheritsLicense ? await source.inheritedLicense?.(file) : undefined
+    return license === undefined ? inspected : { ...inspected, metadata: { ...inspected.metadata, license } }
+  }
+  return withFetchedFile(
+    source.server,
+    { name, ...place },
+    inspect,
+    async ({ metadata, readme, content }) => {
+      await client.addFile({ metadata, readme, signers: [signer], importRank }, name, content)
+    },
+  )
+}
+
+/** Fetches and checks a file for the time of `use`. One that is known to be small stays in memory. @throws SourceTrouble */
+export async function withFetchedFile<T>(
+  server: SourceServer,
+  file: SourceFile,
+  inspect: (file: StoredFile) => Promise<InspectedFile>,
+  use: (file: VersionFile) => Promise<T>,
+): Promise<T> {
+  const { name, sizeBytes = Number.POSITIVE_INFINITY } = file
+  if (sizeBytes > LIMITS.inlineFileBytesMax)
+    return withArchive(server, file, LIMITS.largeBlobBytesMax, async (path) =>
+      use(await readVersionFile(path, name, inspect)),
+    )
+  const bytes = await fetchArchive(server, file, LIMITS.inlineFileBytesMax, (body) => buffer(body))
+  const content = { sha256: sha256Hex(bytes) as Digest, sizeBytes: bytes.length, read: () => once(bytes) }
+  return use({ ...(await inspect(fileInMemory(bytes))), name, content })
 }
 
 type Archive = Omit<SourceFile, 'name'> & Partial<Pick<SourceFile, 'name'>>
 
-async function withArchive(
+async function withArchive<T>(
   server: SourceServer,
   archive: Archive,
   bytesMax: number,
-  use: (path: string) => Promise<void>,
-): Promise<void> {
+  use: (path: string) => Promise<T>,
+): Promise<T> {
   if (archive.path !== undefined) {
     await checkHash(archive.path, archive)
     return use(archive.path)
@@ -95,8 +120,8 @@ async function withArchive(
   const folder = await mkdtemp(join(tmpdir(), 'ggen-market-import-'))
   try {
     const path = join(folder, 'archive')
-    await fetchArchive(server, archive, bytesMax, path)
-    await use(path)
+    await fetchArchive(server, archive, bytesMax, (body) => pipeline(body, createWriteStream(path)))
+    return await use(path)
   } finally {
     await rm(folder, { recursive: true, force: true })
   }
@@ -116,13 +141,13 @@ async function checkHash(path: string, { hash }: Archive): Promise<void> {
     )
 }
 
-/** Writes the archive to a file. @throws SourceTrouble; the system's errors for the file */
-async function fetchArchive(
+/** @param take can be called again, if a download must start over @throws SourceTrouble; the errors of `take` */
+async function fetchArchive<T>(
   server: SourceServer,
   { archiveUrl, hash, name = '' }: Archive,
   bytesMax: number,
-  path: string,
-): Promise<void> {
+  take: (body: AsyncIterable<Uint8Array>) => Promise<T>,
+): Promise<T> {
   const file: RemoteFile = {
     ...server.file(archiveUrl),
     hash: hash && { algorithm: hash.algorithm, value: Buffer.from(hash.digest, 'hex').toString('base64') },
@@ -130,9 +155,7 @@ async function fetchArchive(
     mismatch: (found) => otherBytes(archiveUrl, `${hash?.algorithm} ${hash?.digest}`, found),
   }
   try {
-    await download(file, ({ body }) =>
-      pipeline(withinLimit(body, archiveUrl, bytesMax), createWriteStream(path)),
-    )
+    return await download(file, ({ body }) => take(withinLimit(body, archiveUrl, bytesMax)))
   } catch (error) {
     throw server.troubleOf(error, archiveUrl)
   }

@@ -24,13 +24,13 @@ const OF_FILE_FORMATS: Partial<Record<PackageManager, FormatSource>> = formatsWi
 export const SOURCE_FORMATS = ['npm', 'cargo', ...Object.keys(OF_FILE_FORMATS)] as readonly PackageManager[]
 
 /** How the formats whose versions have one archive are opened. */
-const OF_ARCHIVE_FORMATS: Readonly<
-  Record<ArchiveManager, (shell: Shell, base: string, token: string | undefined) => Promise<Source>>
-> = {
-  npm: async (shell, base, token) =>
-    new NpmSource(new SourceServer('npm', base, { token: token ?? (await npmrcAuthorization(shell, base)) })),
-  cargo: async (_, base, token) => new CargoSource(new SourceServer('cargo', base, { token })),
+const OF_ARCHIVE_FORMATS: Readonly<Record<ArchiveManager, FormatSource['open']>> = {
+  npm: async (base, token) => new NpmSource(new SourceServer('npm', base, { token })),
+  cargo: async (base, token) => new CargoSource(new SourceServer('cargo', base, { token })),
 }
+
+/** Finds the token in the settings of a format's own tool. */
+const STORED_TOKENS: Partial<Record<PackageManager, typeof npmrcAuthorization>> = { npm: npmrcAuthorization }
 
 /**
  * Returns the registry at an address. Its token comes from the named file, from the environment, or for npm from the user's .npmrc.
@@ -47,8 +47,15 @@ export async function openSource(
   const isFolder = source?.readsFolders && !address.includes('://')
   const base = isFolder ? resolve(shell.workFolder, address) : baseOf(address)
   const token = await givenToken(shell, options.tokenFile)
-  if (source !== undefined) return source.open(base, token && withLogin(token))
-  return OF_ARCHIVE_FORMATS[format as ArchiveManager](shell, base, token)
+  if (source !== undefined) return sourceAt(format, base, token && withLogin(token))
+  return sourceAt(format, base, token ?? (await STORED_TOKENS[format]?.(shell, base)))
+}
+
+/** @param token as an upstream of the format takes it, or a whole header */
+export function sourceAt(format: PackageManager, base: string, token: string | undefined): Promise<Source> {
+  return (
+    OF_FILE_FORMATS[format]?.open(base, token) ?? OF_ARCHIVE_FORMATS[format as ArchiveManager](base, token)
+  )
 }
 
 /** As {@link openSource}, for a registry of images. */
@@ -61,11 +68,12 @@ export async function openOciSource(
 }
 
 /** Turns `USER:PASSWORD` into a header. Any other token stays. */
-function withLogin(token: string): string {
+export function withLogin(token: string): string {
   return token.includes(':') ? `Basic ${Buffer.from(token).toString('base64')}` : token
 }
 
-function baseOf(address: string): string {
+/** @throws INVALID_ARGUMENT */
+export function baseOf(address: string): string {
   const text = address.replace(/^sparse\+/, '').replace(/\/+$/, '')
   const url = URL.canParse(text) ? new URL(text) : undefined
   const isServer = url?.protocol === 'https:' || url?.protocol === 'http:'
@@ -80,7 +88,11 @@ function baseOf(address: string): string {
   })
 }
 
-async function givenToken({ env, workFolder }: Shell, file: string | undefined): Promise<string | undefined> {
+/** @throws FILE_INVALID */
+export async function givenToken(
+  { env, workFolder }: Shell,
+  file: string | undefined,
+): Promise<string | undefined> {
   if (file === undefined) return env.GGEN_MARKET_SOURCE_TOKEN?.trim() || undefined
   const token = (await readFile(resolve(workFolder, file), 'utf8')).trim()
   if (/^[\x21-\x7e]+( [\x21-\x7e]+)?$/.test(token)) return token

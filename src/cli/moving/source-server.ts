@@ -30,6 +30,8 @@ export interface SourceServerOptions {
   readonly token?: string | undefined
   /** Replaces the waiting times of {@link PATIENCE}. */
   readonly patience?: Patience
+  /** In PEM. Only servers with a certificate of this CA are trusted then. */
+  readonly ca?: string | undefined
 }
 
 type Patience = Pick<UpstreamRequest, 'silenceMs' | 'retryWithinMs' | 'throttledWithinMs'>
@@ -41,6 +43,8 @@ const PATIENCE: Patience = {
 }
 /** The largest document of a package in the public registry has about 100 MB. */
 const DOCUMENT_BYTES_MAX = 512 * 1024 * 1024
+/** A server may sort millions of files for one query. */
+const QUERY_MS = 10 * 60_000
 const RUN_AGAIN = 'run the command again; it goes on where it was'
 
 /** A text, with its type and its address after redirects. */
@@ -55,7 +59,7 @@ export class SourceServer<Protocol extends UpstreamProtocol = PackageManager> im
   readonly upstream: ReachedUpstream<Protocol>
   /** Throws {@link UpstreamFailure}, which {@link troubleOf} explains to the user of an import. */
   readonly client: Pick<UpstreamClient, 'get' | 'retrying'>
-  readonly #outbound = new NodeOutbound()
+  readonly #outbound: NodeOutbound
   /** Other origins that get the token. */
   readonly #origins: string[] = []
   /** What the registry says about itself. */
@@ -65,8 +69,9 @@ export class SourceServer<Protocol extends UpstreamProtocol = PackageManager> im
   constructor(
     protocol: Protocol,
     readonly base: string,
-    { token, patience = PATIENCE }: SourceServerOptions = {},
+    { token, patience = PATIENCE, ca }: SourceServerOptions = {},
   ) {
+    this.#outbound = new NodeOutbound(process.env, undefined, ca)
     this.upstream = {
       upstream: toUpstreamName('source'),
       protocol,
@@ -128,6 +133,20 @@ export class SourceServer<Protocol extends UpstreamProtocol = PackageManager> im
   /** Reads a JSON document. @param path begins with a slash. @throws SourceTrouble */
   async json(path: string): Promise<unknown> {
     return jsonIn(await this.document(`${this.base}${path}`))
+  }
+
+  /** Sends a query as plain text, and reads the answer as JSON. The token must be a whole header. @throws SourceTrouble */
+  async post(url: string, query: string): Promise<unknown> {
+    const { token } = this.upstream
+    const headers = { 'content-type': 'text/plain', ...(token && { authorization: token }) }
+    const limits = { timeoutMs: QUERY_MS, answerBytesMax: DOCUMENT_BYTES_MAX, mayBePrivate: true }
+    const { status, body } = await this.#outbound
+      .send({ method: 'POST', url, headers, body: query, ...limits })
+      .catch((cause: MarketplaceError) => {
+        throw new SourceTrouble({ reason: 'UNREACHABLE', message: cause.message, help: RUN_AGAIN, cause })
+      })
+    if (status !== 200) throw refusedBySource(url, status)
+    return jsonIn({ text: Buffer.from(body).toString(), url })
   }
 
   /** @throws SourceTrouble */
@@ -227,6 +246,7 @@ function refusedBySource(url: string, status: number): SourceTrouble {
   return new SourceTrouble({
     reason: isMissing ? 'PACKAGE_NOT_FOUND' : 'UNREACHABLE',
     message,
+    details: { status: String(status) },
     help: 'check the name, and the address of the registry. That of another ggen-market ends with its format, such as /npm/',
   })
 }

@@ -18,6 +18,8 @@ export interface SourceHash {
 export interface SourceFile {
   readonly name: string
   readonly archiveUrl: string
+  /** Set if a listing names it. */
+  readonly sizeBytes?: number | undefined
   /** Set if the source is a folder on this machine. */
   readonly path?: string
   /** Undefined if the source names none. */

@@ -1,6 +1,7 @@
 import { Option } from 'commander'
 import { type AddCommand, example, keyOption } from '../add-command.js'
 import { importRegistryCommand } from '../moving/import-registry.js'
+import { addManagerCommands } from '../moving/manager/manager-commands.js'
 import { CONCURRENCY_DEFAULT, importNodeModules } from './import.js'
 import { importAdvisories } from './import-advisories.js'
 import { importPacks } from './import-packs.js'
@@ -25,6 +26,7 @@ export const importCommand: AddCommand = (parent, context) => {
     .addOption(new Option('--namespace <name>').hideHelp())
     .addHelpText('after', example('import registry https://npm.example.org', 'import node_modules ./web'))
   importRegistryCommand(command, context)
+  addManagerCommands(command, context)
   command
     .command('node_modules')
     .description('Publish all packages that npm, pnpm, Yarn or Bun installed')

@@ -280,7 +280,7 @@ describe('setup', () => {
     [['npm', '--token', 'secret'], 'does not begin with ggm_'],
     [['npm', '--scope', 'a b'], '"a b" is not a scope'],
     [['cargo', '--scope', 'acme'], 'cargo has no scopes'],
-    [['ant'], 'npm, pnpm, yarn, bun, cargo'],
+    [['ant'], 'npm, pnpm, yarn, bun, yarn1, cargo'],
   ])('%j is refused', async (args, text) => {
     const { code, err } = await setup(args)
     expect([code, err]).toEqual([EXIT.usage, expect.stringContaining(text)])

@@ -109,10 +109,12 @@ export class InventoryCalls {
   async reportDownloads(
     files: readonly Digest[],
     pulls: readonly { readonly ref: RepositoryRef; readonly digest: Digest; readonly count: number }[],
+    oldAddresses: readonly string[] = [],
   ): Promise<void> {
     const caller = await this.cluster()
     await caller.write('inventory', 'reportDownloads', {
       files: files.map(formatDigest),
+      oldAddresses: [...oldAddresses],
       pulls: pulls.map(({ ref, digest, count }) => ({
         repository: repositoryName(ref),
         digest: formatDigest(digest),

@@ -3,6 +3,7 @@ import type { Reflected } from '../../interface/answer.js'
 import type { Digest } from '../../model/content-hash.js'
 import type { PackageManager } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
+import type { OldAddress } from '../../model/old-address.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type {
@@ -70,6 +71,9 @@ export interface ShownUpstreams extends Reflected {
   /** Hosts of other registries whose images are those of a namespace here. */
   readonly mappedHosts: readonly { readonly host: string; readonly namespace: string }[]
 }
+
+/** The fields are explained in upstream_service.proto. */
+export type ShownOldAddress = Received<'OldAddress'>
 
 /** What the cache of upstream versions holds, and what a limit evicts. */
 export interface ShownUpstreamCache extends Reflected {
@@ -177,6 +181,19 @@ export class UpstreamCalls {
       index: answer.index,
       historyId: answer.historyId,
     }
+  }
+
+  /** Returns the old address that a path is at. Only gateways need it. */
+  async findOldAddress(path: string, demand: ReadDemand = {}): Promise<OldAddress | undefined> {
+    const request = { path, ...readDemandToMessage(demand) }
+    const { address } = await (await this.cluster()).read('upstreams', 'findOldAddress', request)
+    return (address ?? undefined) as OldAddress | undefined
+  }
+
+  /** Lists the old addresses, and who has used them. Only for admins. */
+  async oldAddresses(): Promise<readonly ShownOldAddress[]> {
+    const { addresses } = await (await this.cluster()).read('upstreams', 'listOldAddresses', {})
+    return addresses
   }
 
   /** Says what the cache holds. It reads all cached versions. @param preview a limit to try instead of the present one */

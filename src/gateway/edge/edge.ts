@@ -12,6 +12,7 @@ import { type Callers, type GatewayCaller, tokenMissing } from '../callers.js'
 import { forwardedProofIn } from '../forwarded-proof.js'
 import { HttpError, isAccessRefusal, isNodeUnavailable } from '../gateway-error.js'
 import { BODY_BUDGET_BYTES, GATEWAY_LIMITS } from '../gateway-limits.js'
+import type { OldAddresses } from '../old-addresses/old-addresses.js'
 import type { PublicUrls } from '../public-urls.js'
 import { refuseCrossOrigin, refuseOtherAudience } from '../request-guard.js'
 import { sessionCookies } from '../session-cookie.js'
@@ -36,6 +37,7 @@ export interface EdgeParts {
   readonly logger: Logger
   /** Known once the server listens. */
   readonly publicUrls: () => PublicUrls
+  readonly oldAddresses: Pick<OldAddresses, 'of'>
 }
 
 /**
@@ -99,6 +101,7 @@ export class Edge {
     const state = new RequestState(request, this.parts, () => {
       this.#throttle.charge(request.ip, THROTTLE_LIMITS.newTokenRequests)
     })
+    state.oldAddress = this.parts.oldAddresses.of(request.raw)
     this.#states.set(request, state)
     const beganMs = clock.monotonicMs()
     connections.beginRequest()
@@ -146,7 +149,9 @@ export class Edge {
         if (!isAccessRefusal(error)) throw error
       })
     if (rule.role === 'anyone' || state.proof !== undefined) return
-    if (rule.alwaysChallenges && request.headers.authorization === undefined) throw tokenMissing()
+    const { oldAddress } = state
+    const challenges = rule.alwaysChallenges || oldAddress?.needsLogin
+    if (challenges && request.headers.authorization === undefined) throw tokenMissing()
     if (rule.role !== 'reader') state.caller().requiredSigner
     try {
       state.grant = await this.#authorize(request, state)
@@ -166,6 +171,7 @@ export class Edge {
       reply.header('set-cookie', sessionCookies(undefined, request, new URL(publicUrls().of(request))))
       state.grant = await this.#authorize(request, state)
     }
+    if (oldAddress !== undefined) state.caller().reports.addOldAddress(oldAddress.path)
     if (rule.followsChallenge && state.grant.account !== undefined) this.#throttle.charge(request.ip, -1)
     if (isKnown) return
     connections.trust(request.socket)

@@ -5,6 +5,7 @@ import { MarketplaceError } from '../../model/error.js'
 import type { RepositoryRef } from '../../model/image-name.js'
 import type { Downloader } from '../../model/inventory.js'
 import { LIMITS } from '../../model/limit.js'
+import type { KeyId } from '../../model/metadata.js'
 import type { StateView } from '../../state/state-view.js'
 import { formatDay } from '../../state/statistics/download-days.js'
 import type { CallOptions, RegistryContext } from '../context.js'
@@ -14,7 +15,7 @@ import { openView } from '../read-view.js'
 /** A caller pulls no manifest more often between two reports. */
 const PULLS_IN_REPORT_MAX = 100_000
 
-/** Returns who downloaded any of these files, the latest first. Each CI job and each sign-in has a new key, so those count for their account. */
+/** Returns who downloaded any of these files, the latest first. */
 export async function downloadersOf(
   view: StateView,
   digests: readonly Digest[],
@@ -26,10 +27,7 @@ export async function downloadersOf(
   for (const digest of new Set(digests))
     for await (const row of view.downloads.history.of(digest, today)) {
       await work.step()
-      const key = book.key(row.keyId)
-      const account = key?.account ?? ''
-      const keyId = row.keyId === ANONYMOUS_KEY_ID || key?.signedIn !== undefined ? '' : row.keyId
-      const label = key?.signedIn === undefined ? (key?.token?.label ?? '') : SIGNED_IN[key.signedIn]
+      const { account, keyId, label } = holderNameOf(book, row.keyId)
       const name = `${account} ${keyId} ${label}`
       const downloader = found.get(name) ?? { account, keyId, label, days: new Set() }
       for (const day of row.days) downloader.days.add(day)
@@ -44,6 +42,19 @@ export async function downloadersOf(
 }
 
 const SIGNED_IN = { build: 'CI jobs', person: 'single sign-on' } as const
+
+/** Says who has a key. Each CI job and each sign-in has a new one, so those count for their account. */
+export function holderNameOf(
+  book: ReturnType<StateView['accessFacts']>['book'],
+  keyId: KeyId,
+): Omit<Downloader, 'days'> {
+  const key = book.key(keyId)
+  return {
+    account: key?.account ?? '',
+    keyId: keyId === ANONYMOUS_KEY_ID || key?.signedIn !== undefined ? '' : keyId,
+    label: key?.signedIn === undefined ? (key?.token?.label ?? '') : SIGNED_IN[key.signedIn],
+  }
+}
 
 /** Notes that the caller has downloaded a file or a manifest. A scan is no download. */
 export function noteDownload(
@@ -64,19 +75,22 @@ export function isScan({ caller }: CallOptions): boolean {
 export interface DownloadReport {
   readonly files: readonly Digest[]
   readonly pulls: readonly { readonly ref: RepositoryRef; readonly digest: Digest; readonly count: number }[]
+  /** The paths of the old addresses that the caller has used. */
+  readonly oldAddresses: readonly string[]
 }
 
 /** Takes what a gateway has sent to the caller. Returns before that is durable. @throws LIMIT_EXCEEDED */
 export async function reportDownloads(
   context: RegistryContext,
-  { files, pulls }: DownloadReport,
+  { files, pulls, oldAddresses }: DownloadReport,
   options: CallOptions = {},
 ): Promise<number> {
-  if (files.length + pulls.length > LIMITS.reportedDownloadsMax)
+  const entries = files.length + pulls.length + oldAddresses.length
+  if (entries > LIMITS.reportedDownloadsMax)
     throw new MarketplaceError({
       reason: 'LIMIT_EXCEEDED',
       field: 'files',
-      message: `the call reports ${files.length + pulls.length} downloads, the limit is ${LIMITS.reportedDownloadsMax}`,
+      message: `the call reports ${entries} downloads, the limit is ${LIMITS.reportedDownloadsMax}`,
       help: 'send them in several calls',
     })
   // stale: apply skips what the registry lacks.
@@ -84,6 +98,10 @@ export async function reportDownloads(
   if (context.state.applied.clusterVersion < INVENTORY_CLUSTER_VERSION || isScan(options))
     return view.appliedIndex
   if (view.downloads.history.isOn) for (const digest of files) noteDownload(context, digest, options)
+  const keyId = options.caller?.holder?.keyId ?? ANONYMOUS_KEY_ID
+  const known = oldAddresses.length === 0 ? [] : view.upstreams.oldAddresses
+  for (const { path } of known)
+    if (oldAddresses.includes(path)) context.downloads.usedOldAddress({ path, keyId })
   for (const { ref, digest, count } of pulls)
     if (view.visibility.sees(ref))
       context.downloads.pulled({ ref, digest, count: Math.min(count, PULLS_IN_REPORT_MAX) })

@@ -3,6 +3,7 @@ import { assert } from '../../model/assert.js'
 import type { DownloadsCommand, FileDownload, ImagePulls } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { MarketplaceError } from '../../model/error.js'
+import type { OldAddressUse } from '../../model/old-address.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
 import { newRequestId } from '../../model/request-id.js'
 import type { Timer } from '../../runtime/clock.js'
@@ -40,6 +41,7 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
   #used = new Set<Digest>()
   #downloaders = new Map<string, FileDownload>()
   #pulls = new Map<string, ImagePulls>()
+  #oldAddressUses = new Map<string, OldAddressUse>()
   /** The day on which this node last took each download. Most are repeats, which change nothing. */
   readonly #noted = new LRUCache<string, number>(entriesAtMost(NOTED_MAX))
   #batch: Batch | undefined
@@ -90,6 +92,15 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
     this.#again()
   }
 
+  usedOldAddress(use: OldAddressUse): void {
+    const key = use.path + use.keyId
+    const today = dayOf(this.context.clock.wallMs())
+    if (this.#noted.get(key) === today || !this.#hasRoom(() => this.#oldAddressUses.size)) return
+    this.#noted.set(key, today)
+    this.#oldAddressUses.set(key, use)
+    this.#again()
+  }
+
   /** A full list is proposed at once. It stays full while the batch before is in progress. */
   #hasRoom(size: () => number): boolean {
     if (size() >= BATCH_ENTRIES_MAX) void this.flush()
@@ -97,7 +108,8 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
   }
 
   get #isEmpty(): boolean {
-    return this.#gathering.size + this.#used.size + this.#downloaders.size + this.#pulls.size === 0
+    const lists = [this.#gathering, this.#used, this.#downloaders, this.#pulls, this.#oldAddressUses]
+    return lists.every(({ size }) => size === 0)
   }
 
   /**
@@ -150,6 +162,8 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
     const digests = [...this.#used]
     const downloaders = [...this.#downloaders.values()]
     const pulls = [...this.#pulls.values()]
+    const oldAddressUses = [...this.#oldAddressUses.values()]
+    this.#oldAddressUses = new Map()
     this.#downloaders = new Map()
     this.#pulls = new Map()
     this.#gathering = new Map()
@@ -167,6 +181,7 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
         ...(digests.length > 0 && { digests }),
         ...(downloaders.length > 0 && { downloaders }),
         ...(pulls.length > 0 && { pulls }),
+        ...(oldAddressUses.length > 0 && { oldAddressUses }),
       },
     }
   }
@@ -175,6 +190,7 @@ export class DownloadCounter implements DownloadTally, AsyncDisposable {
     for (const digest of command.digests ?? []) this.#used.add(digest)
     for (const each of command.downloaders ?? []) this.#downloaders.set(each.digest + each.keyId, each)
     for (const each of command.pulls ?? []) this.pulled(each)
+    for (const each of command.oldAddressUses ?? []) this.#oldAddressUses.set(each.path + each.keyId, each)
     this.#epoch += EPOCH_LEAP_MS
     for (const [name, { id, count }] of counts) {
       const known = this.#gathering.get(name)

@@ -99,6 +99,8 @@ import type { FindIdentitiesRequest as ggen_marketplace_v1_FindIdentitiesRequest
 import type { FindIdentitiesResponse as ggen_marketplace_v1_FindIdentitiesResponse, FindIdentitiesResponse__Output as ggen_marketplace_v1_FindIdentitiesResponse__Output } from './ggen/marketplace/v1/FindIdentitiesResponse.js'
 import type { FindLoginRequest as ggen_marketplace_v1_FindLoginRequest, FindLoginRequest__Output as ggen_marketplace_v1_FindLoginRequest__Output } from './ggen/marketplace/v1/FindLoginRequest.js'
 import type { FindLoginResponse as ggen_marketplace_v1_FindLoginResponse, FindLoginResponse__Output as ggen_marketplace_v1_FindLoginResponse__Output } from './ggen/marketplace/v1/FindLoginResponse.js'
+import type { FindOldAddressRequest as ggen_marketplace_v1_FindOldAddressRequest, FindOldAddressRequest__Output as ggen_marketplace_v1_FindOldAddressRequest__Output } from './ggen/marketplace/v1/FindOldAddressRequest.js'
+import type { FindOldAddressResponse as ggen_marketplace_v1_FindOldAddressResponse, FindOldAddressResponse__Output as ggen_marketplace_v1_FindOldAddressResponse__Output } from './ggen/marketplace/v1/FindOldAddressResponse.js'
 import type { FindSsoTestRequest as ggen_marketplace_v1_FindSsoTestRequest, FindSsoTestRequest__Output as ggen_marketplace_v1_FindSsoTestRequest__Output } from './ggen/marketplace/v1/FindSsoTestRequest.js'
 import type { FindSsoTestResponse as ggen_marketplace_v1_FindSsoTestResponse, FindSsoTestResponse__Output as ggen_marketplace_v1_FindSsoTestResponse__Output } from './ggen/marketplace/v1/FindSsoTestResponse.js'
 import type { FindUpstreamPackageRequest as ggen_marketplace_v1_FindUpstreamPackageRequest, FindUpstreamPackageRequest__Output as ggen_marketplace_v1_FindUpstreamPackageRequest__Output } from './ggen/marketplace/v1/FindUpstreamPackageRequest.js'
@@ -193,6 +195,8 @@ import type { ListManifestsRequest as ggen_marketplace_v1_ListManifestsRequest, 
 import type { ListManifestsResponse as ggen_marketplace_v1_ListManifestsResponse, ListManifestsResponse__Output as ggen_marketplace_v1_ListManifestsResponse__Output } from './ggen/marketplace/v1/ListManifestsResponse.js'
 import type { ListNpmKeysRequest as ggen_marketplace_v1_ListNpmKeysRequest, ListNpmKeysRequest__Output as ggen_marketplace_v1_ListNpmKeysRequest__Output } from './ggen/marketplace/v1/ListNpmKeysRequest.js'
 import type { ListNpmKeysResponse as ggen_marketplace_v1_ListNpmKeysResponse, ListNpmKeysResponse__Output as ggen_marketplace_v1_ListNpmKeysResponse__Output } from './ggen/marketplace/v1/ListNpmKeysResponse.js'
+import type { ListOldAddressesRequest as ggen_marketplace_v1_ListOldAddressesRequest, ListOldAddressesRequest__Output as ggen_marketplace_v1_ListOldAddressesRequest__Output } from './ggen/marketplace/v1/ListOldAddressesRequest.js'
+import type { ListOldAddressesResponse as ggen_marketplace_v1_ListOldAddressesResponse, ListOldAddressesResponse__Output as ggen_marketplace_v1_ListOldAddressesResponse__Output } from './ggen/marketplace/v1/ListOldAddressesResponse.js'
 import type { ListOwnersRequest as ggen_marketplace_v1_ListOwnersRequest, ListOwnersRequest__Output as ggen_marketplace_v1_ListOwnersRequest__Output } from './ggen/marketplace/v1/ListOwnersRequest.js'
 import type { ListOwnersResponse as ggen_marketplace_v1_ListOwnersResponse, ListOwnersResponse__Output as ggen_marketplace_v1_ListOwnersResponse__Output } from './ggen/marketplace/v1/ListOwnersResponse.js'
 import type { ListPackagesRequest as ggen_marketplace_v1_ListPackagesRequest, ListPackagesRequest__Output as ggen_marketplace_v1_ListPackagesRequest__Output } from './ggen/marketplace/v1/ListPackagesRequest.js'
@@ -248,6 +252,8 @@ import type { NodeStatus as ggen_marketplace_v1_NodeStatus, NodeStatus__Output a
 import type { NodeVerification as ggen_marketplace_v1_NodeVerification, NodeVerification__Output as ggen_marketplace_v1_NodeVerification__Output } from './ggen/marketplace/v1/NodeVerification.js'
 import type { NpmManifest as ggen_marketplace_v1_NpmManifest, NpmManifest__Output as ggen_marketplace_v1_NpmManifest__Output } from './ggen/marketplace/v1/NpmManifest.js'
 import type { NpmSignature as ggen_marketplace_v1_NpmSignature, NpmSignature__Output as ggen_marketplace_v1_NpmSignature__Output } from './ggen/marketplace/v1/NpmSignature.js'
+import type { OldAddress as ggen_marketplace_v1_OldAddress, OldAddress__Output as ggen_marketplace_v1_OldAddress__Output } from './ggen/marketplace/v1/OldAddress.js'
+import type { OldAddressUser as ggen_marketplace_v1_OldAddressUser, OldAddressUser__Output as ggen_marketplace_v1_OldAddressUser__Output } from './ggen/marketplace/v1/OldAddressUser.js'
 import type { OptimizeRequest as ggen_marketplace_v1_OptimizeRequest, OptimizeRequest__Output as ggen_marketplace_v1_OptimizeRequest__Output } from './ggen/marketplace/v1/OptimizeRequest.js'
 import type { OptimizeResponse as ggen_marketplace_v1_OptimizeResponse, OptimizeResponse__Output as ggen_marketplace_v1_OptimizeResponse__Output } from './ggen/marketplace/v1/OptimizeResponse.js'
 import type { OwnerScope as ggen_marketplace_v1_OwnerScope, OwnerScope__Output as ggen_marketplace_v1_OwnerScope__Output } from './ggen/marketplace/v1/OwnerScope.js'
@@ -595,6 +601,8 @@ export interface Messages {
   'ggen.marketplace.v1.FindIdentitiesResponse': { input: ggen_marketplace_v1_FindIdentitiesResponse; output: ggen_marketplace_v1_FindIdentitiesResponse__Output }
   'ggen.marketplace.v1.FindLoginRequest': { input: ggen_marketplace_v1_FindLoginRequest; output: ggen_marketplace_v1_FindLoginRequest__Output }
   'ggen.marketplace.v1.FindLoginResponse': { input: ggen_marketplace_v1_FindLoginResponse; output: ggen_marketplace_v1_FindLoginResponse__Output }
+  'ggen.marketplace.v1.FindOldAddressRequest': { input: ggen_marketplace_v1_FindOldAddressRequest; output: ggen_marketplace_v1_FindOldAddressRequest__Output }
+  'ggen.marketplace.v1.FindOldAddressResponse': { input: ggen_marketplace_v1_FindOldAddressResponse; output: ggen_marketplace_v1_FindOldAddressResponse__Output }
   'ggen.marketplace.v1.FindSsoTestRequest': { input: ggen_marketplace_v1_FindSsoTestRequest; output: ggen_marketplace_v1_FindSsoTestRequest__Output }
   'ggen.marketplace.v1.FindSsoTestResponse': { input: ggen_marketplace_v1_FindSsoTestResponse; output: ggen_marketplace_v1_FindSsoTestResponse__Output }
   'ggen.marketplace.v1.FindUpstreamPackageRequest': { input: ggen_marketplace_v1_FindUpstreamPackageRequest; output: ggen_marketplace_v1_FindUpstreamPackageRequest__Output }
@@ -687,6 +695,8 @@ export interface Messages {
   'ggen.marketplace.v1.ListManifestsResponse': { input: ggen_marketplace_v1_ListManifestsResponse; output: ggen_marketplace_v1_ListManifestsResponse__Output }
   'ggen.marketplace.v1.ListNpmKeysRequest': { input: ggen_marketplace_v1_ListNpmKeysRequest; output: ggen_marketplace_v1_ListNpmKeysRequest__Output }
   'ggen.marketplace.v1.ListNpmKeysResponse': { input: ggen_marketplace_v1_ListNpmKeysResponse; output: ggen_marketplace_v1_ListNpmKeysResponse__Output }
+  'ggen.marketplace.v1.ListOldAddressesRequest': { input: ggen_marketplace_v1_ListOldAddressesRequest; output: ggen_marketplace_v1_ListOldAddressesRequest__Output }
+  'ggen.marketplace.v1.ListOldAddressesResponse': { input: ggen_marketplace_v1_ListOldAddressesResponse; output: ggen_marketplace_v1_ListOldAddressesResponse__Output }
   'ggen.marketplace.v1.ListOwnersRequest': { input: ggen_marketplace_v1_ListOwnersRequest; output: ggen_marketplace_v1_ListOwnersRequest__Output }
   'ggen.marketplace.v1.ListOwnersResponse': { input: ggen_marketplace_v1_ListOwnersResponse; output: ggen_marketplace_v1_ListOwnersResponse__Output }
   'ggen.marketplace.v1.ListPackagesRequest': { input: ggen_marketplace_v1_ListPackagesRequest; output: ggen_marketplace_v1_ListPackagesRequest__Output }
@@ -742,6 +752,8 @@ export interface Messages {
   'ggen.marketplace.v1.NodeVerification': { input: ggen_marketplace_v1_NodeVerification; output: ggen_marketplace_v1_NodeVerification__Output }
   'ggen.marketplace.v1.NpmManifest': { input: ggen_marketplace_v1_NpmManifest; output: ggen_marketplace_v1_NpmManifest__Output }
   'ggen.marketplace.v1.NpmSignature': { input: ggen_marketplace_v1_NpmSignature; output: ggen_marketplace_v1_NpmSignature__Output }
+  'ggen.marketplace.v1.OldAddress': { input: ggen_marketplace_v1_OldAddress; output: ggen_marketplace_v1_OldAddress__Output }
+  'ggen.marketplace.v1.OldAddressUser': { input: ggen_marketplace_v1_OldAddressUser; output: ggen_marketplace_v1_OldAddressUser__Output }
   'ggen.marketplace.v1.OptimizeRequest': { input: ggen_marketplace_v1_OptimizeRequest; output: ggen_marketplace_v1_OptimizeRequest__Output }
   'ggen.marketplace.v1.OptimizeResponse': { input: ggen_marketplace_v1_OptimizeResponse; output: ggen_marketplace_v1_OptimizeResponse__Output }
   'ggen.marketplace.v1.OwnerScope': { input: ggen_marketplace_v1_OwnerScope; output: ggen_marketplace_v1_OwnerScope__Output }

@@ -49,10 +49,18 @@ export class NodeOutbound implements Outbound {
   readonly #free: Agents
   readonly #guarded: Agents
 
-  /** @param resolve finds the addresses of hosts that must be public */
-  constructor(env: Environment = process.env, resolve: Resolve = resolveInDns) {
+  /**
+   * @param resolve finds the addresses of hosts that must be public
+   * @param ca in PEM. It replaces the CAs of the system
+   */
+  constructor(env: Environment = process.env, resolve: Resolve = resolveInDns, ca?: string) {
     const lookupPublic = publicLookup(resolve)
-    const options = { keepAlive: true, timeout: IDLE_MS, autoSelectFamilyAttemptTimeout: ADDRESS_ATTEMPT_MS }
+    const options = {
+      keepAlive: true,
+      timeout: IDLE_MS,
+      autoSelectFamilyAttemptTimeout: ADDRESS_ATTEMPT_MS,
+      ...(ca && { ca }),
+    }
     const guarded = { ...options, lookup: lookupPublic }
     this.#free = { 'http:': new ProxyAgent(options, env), 'https:': new SecureProxyAgent(options, env) }
     this.#guarded = {

@@ -10,12 +10,14 @@ import { PULL_RULE_ARGUMENTS } from '../../access/pull-rules.js'
 import { TAKEDOWN_CLUSTER_VERSION } from '../../access/takedown-change.js'
 import { TOKEN_ABILITIES } from '../../access/token-abilities.js'
 import { isLockPinChange } from '../../access/upstream/lock-pins.js'
+import { isOldAddressChange } from '../../access/upstream/old-address-change.js'
 import { isCacheChange } from '../../access/upstream/upstream-change.js'
 import { isRoutingChange, UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream/upstream-routing.js'
 import { INVENTORY_CLUSTER_VERSION } from '../../model/distribution.js'
 import { FILE_FORMATS } from '../../model/file-formats.js'
 import { IMAGES_CLUSTER_VERSION } from '../../model/image-name.js'
 import { PREFIXED_NAMES_CLUSTER_VERSION } from '../../model/name-prefix.js'
+import { OLD_ADDRESSES_CLUSTER_VERSION } from '../../model/old-address.js'
 import { namespaceRuleOf } from '../../model/package-id.js'
 import { PATHS_CLUSTER_VERSION } from '../../model/path-contents.js'
 import { type PackageChange, readPackageChange } from '../../trust/package-change.js'
@@ -63,6 +65,7 @@ function firstVersionWith(action: string): number {
   if (action === 'linkPrefix' || action === 'unlinkPrefix') return LINKS_CLUSTER_VERSION
   if (isMoveChange({ action })) return MOVES_CLUSTER_VERSION
   if (isPeopleChange({ action })) return PEOPLE_CLUSTER_VERSION
+  if (isOldAddressChange({ action })) return OLD_ADDRESSES_CLUSTER_VERSION
   if (isRoutingChange({ action }) || isLockPinChange({ action })) return UPSTREAM_GROUPS_CLUSTER_VERSION
   if (isCacheChange({ action })) return EVICTION_CLUSTER_VERSION
   if (isRetentionChange({ action })) return RETENTION_CLUSTER_VERSION

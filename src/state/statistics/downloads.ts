@@ -5,6 +5,7 @@ import type { CountedResult } from '../command-result.js'
 import { keys } from '../key-layout.js'
 import { encodeNumber, readNumber } from '../meta.js'
 import type { StateReader } from '../stored-value.js'
+import { recordOldAddressUses } from '../upstream/old-addresses.js'
 import { addPackageDay, addRegistryDay, dayOf, sum } from './download-days.js'
 import { recordDownloaders } from './download-history.js'
 import { countPulls } from './image-pulls.js'
@@ -50,5 +51,6 @@ export function applyDownloads(context: ApplyContext, command: DownloadsCommand)
   )
   recordDownloaders(context, command.downloaders ?? [])
   countPulls(writer, command.pulls ?? [])
+  recordOldAddressUses(context, command.oldAddressUses ?? [])
   return { type: 'counted', counted: true }
 }

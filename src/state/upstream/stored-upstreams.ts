@@ -31,6 +31,8 @@ import {
   type StoredVersion,
 } from './cached-versions.js'
 import { isUnhidden, readIndexAliases } from './moved-packages.js'
+import type { LastUse, StoredOldAddress } from './old-addresses.js'
+import { readLastUses, readOldAddresses } from './old-addresses.js'
 import { isPinnedByLock, type PinnedLock, readPinnedLocks } from './pinned-locks.js'
 import { type Routing, readRouting } from './stored-routing.js'
 import { countUpstreams, readUpstreamSettings, type UpstreamSettings } from './upstream-settings.js'
@@ -52,6 +54,14 @@ export class StoredUpstreams {
 
   get routing(): Routing {
     return readRouting(this.reader)
+  }
+
+  get oldAddresses(): readonly StoredOldAddress[] {
+    return readOldAddresses(this.reader)
+  }
+
+  lastUsesOf(oldPath: string): readonly LastUse[] {
+    return readLastUses(this.reader, oldPath)
   }
 
   get pinnedLocks(): readonly PinnedLock[] {

@@ -1,4 +1,6 @@
 import { isLockPinChange, type LockPinChange } from '../../access/upstream/lock-pins.js'
+import type { OldAddressChange } from '../../access/upstream/old-address-change.js'
+import { isOldAddressChange } from '../../access/upstream/old-address-change.js'
 import {
   type NamePattern,
   toUpstreamName,
@@ -23,6 +25,7 @@ import { sha256 } from '../chain-hash.js'
 import { keys } from '../key-layout.js'
 import { bodyEncoder, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 import { changeCache } from './cache-settings.js'
+import { changeOldAddresses, removeDistrustedOldAddresses } from './old-addresses.js'
 import { checkFolderOfUpstream } from './own-names.js'
 import { changeLockPins } from './pinned-locks.js'
 import { changeRouting, checkFormatOfMember, pruneGroups, removeDistrustedRouting } from './stored-routing.js'
@@ -67,6 +70,7 @@ export function changeUpstreams(
   if (isCacheChange(change)) return changeCache(context, change)
   const { writer, index, clusterVersion } = context
   if (isLockPinChange(change)) return changeLockPins(writer, change, attachment)
+  if (isOldAddressChange(change)) return changeOldAddresses(writer, change, index)
   const before = readUpstreamSettings(writer)
   if (isRoutingChange(change)) return changeRouting(writer, change, before.upstreams, index)
   if (change.action === 'setUpstream') {
@@ -109,12 +113,13 @@ export function removeDistrustedUpstreams(
   const isSame = after.upstreams.length === upstreams.length && after.rules.length === rules.length
   if (!isSame || after.reserved.length !== reserved.length) writeSettings(writer, after)
   removeDistrustedRouting(writer, distrustedIndexes)
+  removeDistrustedOldAddresses(writer, distrustedIndexes)
   pruneGroups(writer, after.upstreams)
 }
 
 function changed(
   before: UpstreamSettings,
-  change: Exclude<UpstreamChange, CacheChange | LockPinChange | RoutingChange>,
+  change: Exclude<UpstreamChange, CacheChange | LockPinChange | OldAddressChange | RoutingChange>,
   token: string | undefined,
   setIndex: number,
 ): UpstreamSettings {

@@ -24,11 +24,12 @@ export function indexRoutes(app: FastifyInstance, parts: GatewayParts): void {
     throw isAccessRefusal(error) && error.field !== 'host' ? new HttpError(401, error) : error
   }
   app.get('/index/config.json', { errorHandler }, async (request, reply) => {
-    const isPrivate = parts.stateOf(request).grant?.mode === 'private'
+    const { grant, oldAddress } = parts.stateOf(request)
+    const needsToken = grant?.mode === 'private' || oldAddress?.needsLogin
     return reply.header('cache-control', 'no-cache').send({
       dl: parts.url('/cargo/api/v1/crates', request),
       api: parts.url('/cargo', request),
-      ...(isPrivate && { 'auth-required': true }),
+      ...(needsToken && { 'auth-required': true }),
     })
   })
 

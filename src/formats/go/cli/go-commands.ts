@@ -10,6 +10,7 @@ export const GO_COMMANDS: FormatCommands = {
   // No proxy lists its modules, so none can list those of a mirror.
   source: {
     open: async (base, token) => (await import('./go-source.js')).openGoSource(base, token),
+    openListed: async (server, files) => (await import('./go-source.js')).openListedGoSource(server, files),
     publicNames: [],
   },
 }

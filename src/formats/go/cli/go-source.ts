@@ -1,4 +1,5 @@
 import { asTable, entryOf } from '../../../archive/plain-value.js'
+import type { ListedPackageFile } from '../../../cli/format-commands.js'
 import {
   type Source,
   type SourceNames,
@@ -18,11 +19,20 @@ export function openGoSource(base: string, token: string | undefined): Source {
   return new GoSource(new SourceServer('go', base, { token }))
 }
 
+/** A listing also has the versions that name a commit, and the hash of each zip. */
+export function openListedGoSource(server: SourceServer, files: readonly ListedPackageFile[]): Source {
+  const zips = files.filter(({ path }) => path.endsWith('.zip'))
+  return new GoSource(server, new Map(zips.map((each) => [GO_VERSIONS.parse(each.version), each])))
+}
+
 /** A module proxy. A name can have a version, because lists leave out those that name a commit. */
 class GoSource implements Source {
   readonly manager = 'go'
 
-  constructor(readonly server: SourceServer) {}
+  constructor(
+    readonly server: SourceServer,
+    private readonly zips?: ReadonlyMap<Version, ListedPackageFile>,
+  ) {}
 
   refOf(name: string): PackageRef {
     return parsePackageRef(GO.qualifiedName(splitAtVersion(name).ref.replace(/^go:/, '')))
@@ -40,10 +50,7 @@ class GoSource implements Source {
     const ref = this.refOf(name)
     const module = GO.nativeName(ref)
     const named = splitAtVersion(name).rest
-    const listed =
-      named === undefined
-        ? await this.server.ask((requests) => listedVersions(module, requests))
-        : [GO_VERSIONS.parse(named)]
+    const listed = named === undefined ? await this.#versionsOf(module) : [GO_VERSIONS.parse(named)]
     if (!listed?.length)
       throw new SourceTrouble({
         reason: 'PACKAGE_NOT_FOUND',
@@ -64,6 +71,10 @@ class GoSource implements Source {
     }
   }
 
+  async #versionsOf(module: string): Promise<readonly Version[] | undefined> {
+    return this.zips ? [...this.zips.keys()] : this.server.ask((requests) => listedVersions(module, requests))
+  }
+
   async #version(module: string, version: Version): Promise<SourceVersion> {
     const { server } = this
     const found = await server.ask((requests) =>
@@ -71,9 +82,10 @@ class GoSource implements Source {
     )
     const info = asTable(quietly(() => JSON.parse(String(found?.bytes))))
     const name = fileName(version, 'zip')
+    const { hash, sizeBytes } = this.zips?.get(version) ?? {}
     return {
       version,
-      files: [{ name, archiveUrl: `${server.base}/${pathAtProxy(module, name)}`, hash: undefined }],
+      files: [{ name, archiveUrl: `${server.base}/${pathAtProxy(module, name)}`, hash, sizeBytes }],
       publishedAtMs: timeOf(entryOf(info, 'Time')),
       archiveUrl: '',
       hash: undefined,

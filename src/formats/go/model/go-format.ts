@@ -1,9 +1,11 @@
 // Apply uses this file, so its results and texts never change.
+
 import { MarketplaceError } from '../../../model/error.js'
 import { defineFileFormat } from '../../../model/file-format.js'
 import { quietly } from '../../../model/quietly.js'
 import { quoted } from '../../../model/quoted.js'
 import type { Version } from '../../../model/version.js'
+import { advisedModule } from './advised-module.js'
 import { GO_DEPENDENCIES, GO_RANGES, GO_VERSIONS, isCanonical } from './go-versions.js'
 import { escaped, hasPathElements, PATH_LENGTH_MAX, parentPaths } from './module-path.js'
 
@@ -26,6 +28,7 @@ export const GO = defineFileFormat({
   advisories: {
     ecosystem: 'Go',
     purlType: 'golang',
+    advisedAs: advisedModule,
     scheme: 'semver',
     lowestVersion: 'v0.0.0-0',
     comparing(text) {

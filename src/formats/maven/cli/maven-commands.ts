@@ -25,6 +25,8 @@ export const MAVEN_COMMANDS: FormatCommands = {
   },
   source: {
     open: async (base, token) => (await import('./maven-source.js')).openMavenSource(base, token),
+    openListed: async (server, files) =>
+      (await import('./maven-source.js')).openListedMavenSource(server, files),
     readsFolders: true,
     publicNames: [
       'junit:junit',

@@ -1,6 +1,7 @@
 import { isAbsolute } from 'node:path'
 import { fileInMemory, type StoredFile } from '../../../archive/stored-file.js'
 import { XmlProblem } from '../../../archive/xml-tree.js'
+import type { ListedPackageFile } from '../../../cli/format-commands.js'
 import type { LeftBehind } from '../../../cli/moving/left-behind.js'
 import { completeNames } from '../../../cli/moving/listing.js'
 import type {
@@ -21,6 +22,7 @@ import type { SnapshotFile } from '../model/maven-format.js'
 import { folderOf, isFileName, MAVEN, splitName } from '../model/maven-format.js'
 import { METADATA_FILE, nameAt, parseMavenPath, versionOfFile } from '../model/maven-path.js'
 import { buildOf, formatBuild, isMavenVersion, SNAPSHOT } from '../model/maven-versions.js'
+import { listedTree } from './listed-tree.js'
 import { folderTree, type RepositoryTree, serverTree } from './repository-tree.js'
 
 /** Real groups have fewer parts. A server whose pages link deeper has no end. */
@@ -45,6 +47,10 @@ const USUAL_ENDINGS = [
 export function openMavenSource(base: string, token: string | undefined): Source {
   const server = new SourceServer('maven', base, { token })
   return new MavenSource(server, isAbsolute(base) ? folderTree(base) : serverTree(server))
+}
+
+export function openListedMavenSource(server: SourceServer, files: readonly ListedPackageFile[]): Source {
+  return new MavenSource(server, listedTree(server, files))
 }
 
 /** A Maven repository on a server, or in a folder. */

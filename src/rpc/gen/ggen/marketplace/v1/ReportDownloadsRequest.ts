@@ -5,9 +5,11 @@ import type { ReportedPulls as _ggen_marketplace_v1_ReportedPulls, ReportedPulls
 export interface ReportDownloadsRequest {
   'files'?: (string)[];
   'pulls'?: (_ggen_marketplace_v1_ReportedPulls)[];
+  'oldAddresses'?: (string)[];
 }
 
 export interface ReportDownloadsRequest__Output {
   'files': (string)[];
   'pulls': (_ggen_marketplace_v1_ReportedPulls__Output)[];
+  'oldAddresses': (string)[];
 }

@@ -8,6 +8,8 @@ import type { DownloadUpstreamFileRequest as _ggen_marketplace_v1_DownloadUpstre
 import type { DownloadUpstreamFileResponse as _ggen_marketplace_v1_DownloadUpstreamFileResponse, DownloadUpstreamFileResponse__Output as _ggen_marketplace_v1_DownloadUpstreamFileResponse__Output } from '../../../ggen/marketplace/v1/DownloadUpstreamFileResponse.js';
 import type { FetchUpstreamVersionRequest as _ggen_marketplace_v1_FetchUpstreamVersionRequest, FetchUpstreamVersionRequest__Output as _ggen_marketplace_v1_FetchUpstreamVersionRequest__Output } from '../../../ggen/marketplace/v1/FetchUpstreamVersionRequest.js';
 import type { FetchUpstreamVersionResponse as _ggen_marketplace_v1_FetchUpstreamVersionResponse, FetchUpstreamVersionResponse__Output as _ggen_marketplace_v1_FetchUpstreamVersionResponse__Output } from '../../../ggen/marketplace/v1/FetchUpstreamVersionResponse.js';
+import type { FindOldAddressRequest as _ggen_marketplace_v1_FindOldAddressRequest, FindOldAddressRequest__Output as _ggen_marketplace_v1_FindOldAddressRequest__Output } from '../../../ggen/marketplace/v1/FindOldAddressRequest.js';
+import type { FindOldAddressResponse as _ggen_marketplace_v1_FindOldAddressResponse, FindOldAddressResponse__Output as _ggen_marketplace_v1_FindOldAddressResponse__Output } from '../../../ggen/marketplace/v1/FindOldAddressResponse.js';
 import type { FindUpstreamPackageRequest as _ggen_marketplace_v1_FindUpstreamPackageRequest, FindUpstreamPackageRequest__Output as _ggen_marketplace_v1_FindUpstreamPackageRequest__Output } from '../../../ggen/marketplace/v1/FindUpstreamPackageRequest.js';
 import type { FindUpstreamPackageResponse as _ggen_marketplace_v1_FindUpstreamPackageResponse, FindUpstreamPackageResponse__Output as _ggen_marketplace_v1_FindUpstreamPackageResponse__Output } from '../../../ggen/marketplace/v1/FindUpstreamPackageResponse.js';
 import type { GetUpstreamAttestationsRequest as _ggen_marketplace_v1_GetUpstreamAttestationsRequest, GetUpstreamAttestationsRequest__Output as _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamAttestationsRequest.js';
@@ -18,6 +20,8 @@ import type { GetUpstreamCacheRequest as _ggen_marketplace_v1_GetUpstreamCacheRe
 import type { GetUpstreamCacheResponse as _ggen_marketplace_v1_GetUpstreamCacheResponse, GetUpstreamCacheResponse__Output as _ggen_marketplace_v1_GetUpstreamCacheResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamCacheResponse.js';
 import type { GetUpstreamManifestRequest as _ggen_marketplace_v1_GetUpstreamManifestRequest, GetUpstreamManifestRequest__Output as _ggen_marketplace_v1_GetUpstreamManifestRequest__Output } from '../../../ggen/marketplace/v1/GetUpstreamManifestRequest.js';
 import type { GetUpstreamManifestResponse as _ggen_marketplace_v1_GetUpstreamManifestResponse, GetUpstreamManifestResponse__Output as _ggen_marketplace_v1_GetUpstreamManifestResponse__Output } from '../../../ggen/marketplace/v1/GetUpstreamManifestResponse.js';
+import type { ListOldAddressesRequest as _ggen_marketplace_v1_ListOldAddressesRequest, ListOldAddressesRequest__Output as _ggen_marketplace_v1_ListOldAddressesRequest__Output } from '../../../ggen/marketplace/v1/ListOldAddressesRequest.js';
+import type { ListOldAddressesResponse as _ggen_marketplace_v1_ListOldAddressesResponse, ListOldAddressesResponse__Output as _ggen_marketplace_v1_ListOldAddressesResponse__Output } from '../../../ggen/marketplace/v1/ListOldAddressesResponse.js';
 import type { ListUpstreamKeysRequest as _ggen_marketplace_v1_ListUpstreamKeysRequest, ListUpstreamKeysRequest__Output as _ggen_marketplace_v1_ListUpstreamKeysRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamKeysRequest.js';
 import type { ListUpstreamKeysResponse as _ggen_marketplace_v1_ListUpstreamKeysResponse, ListUpstreamKeysResponse__Output as _ggen_marketplace_v1_ListUpstreamKeysResponse__Output } from '../../../ggen/marketplace/v1/ListUpstreamKeysResponse.js';
 import type { ListUpstreamPackagesRequest as _ggen_marketplace_v1_ListUpstreamPackagesRequest, ListUpstreamPackagesRequest__Output as _ggen_marketplace_v1_ListUpstreamPackagesRequest__Output } from '../../../ggen/marketplace/v1/ListUpstreamPackagesRequest.js';
@@ -54,6 +58,15 @@ export interface UpstreamServiceClient extends grpc.Client {
   fetchUpstreamVersion(argument: _ggen_marketplace_v1_FetchUpstreamVersionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>): grpc.ClientUnaryCall;
   fetchUpstreamVersion(argument: _ggen_marketplace_v1_FetchUpstreamVersionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>): grpc.ClientUnaryCall;
   fetchUpstreamVersion(argument: _ggen_marketplace_v1_FetchUpstreamVersionRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>): grpc.ClientUnaryCall;
+  
+  FindOldAddress(argument: _ggen_marketplace_v1_FindOldAddressRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindOldAddressResponse__Output>): grpc.ClientUnaryCall;
+  FindOldAddress(argument: _ggen_marketplace_v1_FindOldAddressRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FindOldAddressResponse__Output>): grpc.ClientUnaryCall;
+  FindOldAddress(argument: _ggen_marketplace_v1_FindOldAddressRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindOldAddressResponse__Output>): grpc.ClientUnaryCall;
+  FindOldAddress(argument: _ggen_marketplace_v1_FindOldAddressRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FindOldAddressResponse__Output>): grpc.ClientUnaryCall;
+  findOldAddress(argument: _ggen_marketplace_v1_FindOldAddressRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindOldAddressResponse__Output>): grpc.ClientUnaryCall;
+  findOldAddress(argument: _ggen_marketplace_v1_FindOldAddressRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FindOldAddressResponse__Output>): grpc.ClientUnaryCall;
+  findOldAddress(argument: _ggen_marketplace_v1_FindOldAddressRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindOldAddressResponse__Output>): grpc.ClientUnaryCall;
+  findOldAddress(argument: _ggen_marketplace_v1_FindOldAddressRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_FindOldAddressResponse__Output>): grpc.ClientUnaryCall;
   
   FindUpstreamPackage(argument: _ggen_marketplace_v1_FindUpstreamPackageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_FindUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
   FindUpstreamPackage(argument: _ggen_marketplace_v1_FindUpstreamPackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_FindUpstreamPackageResponse__Output>): grpc.ClientUnaryCall;
@@ -99,6 +112,15 @@ export interface UpstreamServiceClient extends grpc.Client {
   getUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
   getUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
   getUpstreamManifest(argument: _ggen_marketplace_v1_GetUpstreamManifestRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_GetUpstreamManifestResponse__Output>): grpc.ClientUnaryCall;
+  
+  ListOldAddresses(argument: _ggen_marketplace_v1_ListOldAddressesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListOldAddressesResponse__Output>): grpc.ClientUnaryCall;
+  ListOldAddresses(argument: _ggen_marketplace_v1_ListOldAddressesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListOldAddressesResponse__Output>): grpc.ClientUnaryCall;
+  ListOldAddresses(argument: _ggen_marketplace_v1_ListOldAddressesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListOldAddressesResponse__Output>): grpc.ClientUnaryCall;
+  ListOldAddresses(argument: _ggen_marketplace_v1_ListOldAddressesRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListOldAddressesResponse__Output>): grpc.ClientUnaryCall;
+  listOldAddresses(argument: _ggen_marketplace_v1_ListOldAddressesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListOldAddressesResponse__Output>): grpc.ClientUnaryCall;
+  listOldAddresses(argument: _ggen_marketplace_v1_ListOldAddressesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListOldAddressesResponse__Output>): grpc.ClientUnaryCall;
+  listOldAddresses(argument: _ggen_marketplace_v1_ListOldAddressesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListOldAddressesResponse__Output>): grpc.ClientUnaryCall;
+  listOldAddresses(argument: _ggen_marketplace_v1_ListOldAddressesRequest, callback: grpc.requestCallback<_ggen_marketplace_v1_ListOldAddressesResponse__Output>): grpc.ClientUnaryCall;
   
   ListUpstreamKeys(argument: _ggen_marketplace_v1_ListUpstreamKeysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamKeysResponse__Output>): grpc.ClientUnaryCall;
   ListUpstreamKeys(argument: _ggen_marketplace_v1_ListUpstreamKeysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_ggen_marketplace_v1_ListUpstreamKeysResponse__Output>): grpc.ClientUnaryCall;
@@ -163,6 +185,8 @@ export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementati
   
   FetchUpstreamVersion: grpc.handleUnaryCall<_ggen_marketplace_v1_FetchUpstreamVersionRequest__Output, _ggen_marketplace_v1_FetchUpstreamVersionResponse>;
   
+  FindOldAddress: grpc.handleUnaryCall<_ggen_marketplace_v1_FindOldAddressRequest__Output, _ggen_marketplace_v1_FindOldAddressResponse>;
+  
   FindUpstreamPackage: grpc.handleUnaryCall<_ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse>;
   
   GetUpstreamAttestations: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse>;
@@ -172,6 +196,8 @@ export interface UpstreamServiceHandlers extends grpc.UntypedServiceImplementati
   GetUpstreamCache: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamCacheRequest__Output, _ggen_marketplace_v1_GetUpstreamCacheResponse>;
   
   GetUpstreamManifest: grpc.handleUnaryCall<_ggen_marketplace_v1_GetUpstreamManifestRequest__Output, _ggen_marketplace_v1_GetUpstreamManifestResponse>;
+  
+  ListOldAddresses: grpc.handleUnaryCall<_ggen_marketplace_v1_ListOldAddressesRequest__Output, _ggen_marketplace_v1_ListOldAddressesResponse>;
   
   ListUpstreamKeys: grpc.handleUnaryCall<_ggen_marketplace_v1_ListUpstreamKeysRequest__Output, _ggen_marketplace_v1_ListUpstreamKeysResponse>;
   
@@ -191,11 +217,13 @@ export interface UpstreamServiceDefinition extends grpc.ServiceDefinition {
   DescribeUpstreamPackage: MethodDefinition<_ggen_marketplace_v1_DescribeUpstreamPackageRequest, _ggen_marketplace_v1_DescribeUpstreamPackageResponse, _ggen_marketplace_v1_DescribeUpstreamPackageRequest__Output, _ggen_marketplace_v1_DescribeUpstreamPackageResponse__Output>
   DownloadUpstreamFile: MethodDefinition<_ggen_marketplace_v1_DownloadUpstreamFileRequest, _ggen_marketplace_v1_DownloadUpstreamFileResponse, _ggen_marketplace_v1_DownloadUpstreamFileRequest__Output, _ggen_marketplace_v1_DownloadUpstreamFileResponse__Output>
   FetchUpstreamVersion: MethodDefinition<_ggen_marketplace_v1_FetchUpstreamVersionRequest, _ggen_marketplace_v1_FetchUpstreamVersionResponse, _ggen_marketplace_v1_FetchUpstreamVersionRequest__Output, _ggen_marketplace_v1_FetchUpstreamVersionResponse__Output>
+  FindOldAddress: MethodDefinition<_ggen_marketplace_v1_FindOldAddressRequest, _ggen_marketplace_v1_FindOldAddressResponse, _ggen_marketplace_v1_FindOldAddressRequest__Output, _ggen_marketplace_v1_FindOldAddressResponse__Output>
   FindUpstreamPackage: MethodDefinition<_ggen_marketplace_v1_FindUpstreamPackageRequest, _ggen_marketplace_v1_FindUpstreamPackageResponse, _ggen_marketplace_v1_FindUpstreamPackageRequest__Output, _ggen_marketplace_v1_FindUpstreamPackageResponse__Output>
   GetUpstreamAttestations: MethodDefinition<_ggen_marketplace_v1_GetUpstreamAttestationsRequest, _ggen_marketplace_v1_GetUpstreamAttestationsResponse, _ggen_marketplace_v1_GetUpstreamAttestationsRequest__Output, _ggen_marketplace_v1_GetUpstreamAttestationsResponse__Output>
   GetUpstreamBlob: MethodDefinition<_ggen_marketplace_v1_GetUpstreamBlobRequest, _ggen_marketplace_v1_GetUpstreamBlobResponse, _ggen_marketplace_v1_GetUpstreamBlobRequest__Output, _ggen_marketplace_v1_GetUpstreamBlobResponse__Output>
   GetUpstreamCache: MethodDefinition<_ggen_marketplace_v1_GetUpstreamCacheRequest, _ggen_marketplace_v1_GetUpstreamCacheResponse, _ggen_marketplace_v1_GetUpstreamCacheRequest__Output, _ggen_marketplace_v1_GetUpstreamCacheResponse__Output>
   GetUpstreamManifest: MethodDefinition<_ggen_marketplace_v1_GetUpstreamManifestRequest, _ggen_marketplace_v1_GetUpstreamManifestResponse, _ggen_marketplace_v1_GetUpstreamManifestRequest__Output, _ggen_marketplace_v1_GetUpstreamManifestResponse__Output>
+  ListOldAddresses: MethodDefinition<_ggen_marketplace_v1_ListOldAddressesRequest, _ggen_marketplace_v1_ListOldAddressesResponse, _ggen_marketplace_v1_ListOldAddressesRequest__Output, _ggen_marketplace_v1_ListOldAddressesResponse__Output>
   ListUpstreamKeys: MethodDefinition<_ggen_marketplace_v1_ListUpstreamKeysRequest, _ggen_marketplace_v1_ListUpstreamKeysResponse, _ggen_marketplace_v1_ListUpstreamKeysRequest__Output, _ggen_marketplace_v1_ListUpstreamKeysResponse__Output>
   ListUpstreamPackages: MethodDefinition<_ggen_marketplace_v1_ListUpstreamPackagesRequest, _ggen_marketplace_v1_ListUpstreamPackagesResponse, _ggen_marketplace_v1_ListUpstreamPackagesRequest__Output, _ggen_marketplace_v1_ListUpstreamPackagesResponse__Output>
   ListUpstreamReferrers: MethodDefinition<_ggen_marketplace_v1_ListUpstreamReferrersRequest, _ggen_marketplace_v1_ListUpstreamReferrersResponse, _ggen_marketplace_v1_ListUpstreamReferrersRequest__Output, _ggen_marketplace_v1_ListUpstreamReferrersResponse__Output>

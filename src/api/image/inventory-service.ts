@@ -1,14 +1,14 @@
-import { parsePolicyScope } from '../access/policy-scope.js'
-import { toImageDigest, toManifestReference, toRepository } from '../model/image-name.js'
-import type { CallOptions, RegistryContext } from '../registry/context.js'
-import { findAffected } from '../registry/inventory/affected.js'
-import { reportDownloads } from '../registry/inventory/downloaders.js'
-import { getImageReports, listImages } from '../registry/inventory/image-reports.js'
-import type { InventoryServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/InventoryService.js'
-import { type Received, toCount } from '../wire/message.js'
-import { pullRulesFromMessage } from '../wire/pull-rules-message.js'
-import { readDemandFromMessage } from '../wire/request-options.js'
-import { type ApiContext, unary } from './call.js'
+import { parsePolicyScope } from '../../access/policy-scope.js'
+import { toImageDigest, toManifestReference, toRepository } from '../../model/image-name.js'
+import type { CallOptions, RegistryContext } from '../../registry/context.js'
+import { findAffected } from '../../registry/inventory/affected.js'
+import { reportDownloads } from '../../registry/inventory/downloaders.js'
+import { getImageReports, listImages } from '../../registry/inventory/image-reports.js'
+import type { InventoryServiceHandlers } from '../../rpc/gen/ggen/marketplace/v1/InventoryService.js'
+import { type Received, toCount } from '../../wire/message.js'
+import { pullRulesFromMessage } from '../../wire/pull-rules-message.js'
+import { readDemandFromMessage } from '../../wire/request-options.js'
+import { type ApiContext, unary } from '../call.js'
 
 /** Implements ggen.marketplace.v1.InventoryService. */
 export function inventoryService(registry: RegistryContext, api: ApiContext): InventoryServiceHandlers {
@@ -40,6 +40,7 @@ export function inventoryService(registry: RegistryContext, api: ApiContext): In
     ReportDownloads: unary(api, 'ReportDownloads', async (request, options) => {
       const report = {
         files: request.files.map((text) => toImageDigest(text, 'files')),
+        oldAddresses: request.oldAddresses,
         pulls: request.pulls.map(({ repository, digest, count }) => ({
           ref: toRepository(repository, 'pulls.repository'),
           digest: toImageDigest(digest, 'pulls.digest'),

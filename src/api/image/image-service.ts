@@ -1,35 +1,40 @@
 import { Metadata } from '@grpc/grpc-js'
-import type { UploadState } from '../model/blob-upload.js'
-import { MarketplaceError } from '../model/error.js'
-import type { ImageManifest, Repository, RepositorySummary } from '../model/image.js'
+import type { UploadState } from '../../model/blob-upload.js'
+import { MarketplaceError } from '../../model/error.js'
+import type { ImageManifest, Repository, RepositorySummary } from '../../model/image.js'
 import {
   formatDigest,
   repositoryName,
   toImageDigest,
   toManifestReference,
   toRepository,
-} from '../model/image-name.js'
-import { toNamespace } from '../model/package-id.js'
-import type { RegistryContext } from '../registry/context.js'
-import { changeImage } from '../registry/image/change-image.js'
-import { getImageBlob, getManifest } from '../registry/image/find-image.js'
+} from '../../model/image-name.js'
+import { toNamespace } from '../../model/package-id.js'
+import type { RegistryContext } from '../../registry/context.js'
+import { changeImage } from '../../registry/image/change-image.js'
+import { getImageBlob, getManifest } from '../../registry/image/find-image.js'
 import {
   type ImageListDemand,
   listManifests,
   listReferrers,
   listRepositories,
   listTags,
-} from '../registry/image/list-images.js'
-import { appendUpload, cancelUpload, type SignedUpload, uploadStatus } from '../registry/image/upload-blob.js'
-import { previewImageTakedown } from '../registry/takedown/image-takedown-preview.js'
-import type { ImageServiceHandlers } from '../rpc/gen/ggen/marketplace/v1/ImageService.js'
-import { imageDetailsToMessage, repositorySummaryToMessage } from '../wire/image-message.js'
-import { type Received, required, type Sent, textOrAbsent, toCount } from '../wire/message.js'
-import { toBuffer } from '../wire/metadata-message.js'
-import { readDemandFromMessage, requestIdFromMessage } from '../wire/request-options.js'
-import { type ApiContext, clientStream, unary } from './call.js'
-import type { StreamLimits } from './call-limit.js'
-import { openUpload } from './upload.js'
+} from '../../registry/image/list-images.js'
+import {
+  appendUpload,
+  cancelUpload,
+  type SignedUpload,
+  uploadStatus,
+} from '../../registry/image/upload-blob.js'
+import { previewImageTakedown } from '../../registry/takedown/image-takedown-preview.js'
+import type { ImageServiceHandlers } from '../../rpc/gen/ggen/marketplace/v1/ImageService.js'
+import { imageDetailsToMessage, repositorySummaryToMessage } from '../../wire/image-message.js'
+import { type Received, required, type Sent, textOrAbsent, toCount } from '../../wire/message.js'
+import { toBuffer } from '../../wire/metadata-message.js'
+import { readDemandFromMessage, requestIdFromMessage } from '../../wire/request-options.js'
+import { type ApiContext, clientStream, unary } from '../call.js'
+import type { StreamLimits } from '../call-limit.js'
+import { openUpload } from '../upload.js'
 
 /** Implements ggen.marketplace.v1.ImageService. */
 export function imageService(

@@ -1,0 +1,186 @@
+// The REST API of Artifactory, and its query language AQL.
+import { asTable, entryOf, type Table, tableOf, textOf, textsOf } from '../../../archive/plain-value.js'
+import { timeOf } from '../source.js'
+import { type SourceServer, SourceTrouble } from '../source-server.js'
+import {
+  answersAnonymous,
+  hashesIn,
+  type ListedFile,
+  membersOf,
+  type OpenManager,
+  type RemoteAccount,
+  type RemoteRepository,
+  type RemoteSettings,
+  requiredText,
+  sizeOf,
+  tablesIn,
+  unexpected,
+  upstreamUrlOf,
+} from './manager.js'
+
+const PAGE_ENTRIES = 1_000
+const FORMATS: Readonly<Record<string, string>> = {
+  generic: 'file',
+  gradle: 'maven',
+  sbt: 'maven',
+  docker: 'oci',
+  helmoci: 'oci',
+}
+const KINDS: Readonly<Record<string, RemoteRepository['kind']>> = {
+  local: 'hosted',
+  federated: 'hosted',
+  remote: 'proxy',
+  virtual: 'group',
+}
+/** The paths of the protocol of each format, before the name of the repository, and what tools add to the first one. */
+const APIS: Readonly<Record<string, { readonly paths: readonly string[]; readonly tool: string }>> = {
+  npm: { paths: ['api/npm'], tool: '' },
+  pypi: { paths: ['api/pypi'], tool: '/simple' },
+  cargo: { paths: ['api/cargo'], tool: '/index' },
+  go: { paths: ['api/go'], tool: '' },
+  nuget: { paths: ['api/nuget/v3', 'api/nuget'], tool: '/index.json' },
+}
+const ANONYMOUS: RemoteAccount = { name: 'anonymous', isAdmin: false, roles: [] }
+
+export const openArtifactory: OpenManager = (server) => ({
+  settings: () => readSettings(server),
+  files: (repository) => listItems(server, repository),
+})
+
+/** Reads a list that has only names, and then each of its entries. */
+async function readEach(server: SourceServer, path: string, key: string): Promise<Table[]> {
+  const url = server.base + path
+  const details: Table[] = []
+  for (const entry of tablesIn(await server.json(path), url)) {
+    const name = requiredText(entry, key, url)
+    details.push({ ...entry, ...asTable(await server.json(`${path}/${encodeURIComponent(name)}`)) })
+  }
+  return details
+}
+
+async function readSettings(server: SourceServer): Promise<RemoteSettings> {
+  const listed = (await readEach(server, '/api/repositories', 'key')).map((each) =>
+    repositoryOf(server, each),
+  )
+  const users = await readEach(server, '/api/security/users', 'name')
+  const permissions = await readEach(server, '/api/security/permissions', 'name')
+  const accounts = users
+    .map((each) => ({
+      name: requiredText(each, 'name', server.base),
+      isAdmin: entryOf(each, 'admin') === true,
+      roles: textsOf(each, 'groups'),
+    }))
+    .filter(({ name }) => name !== ANONYMOUS.name)
+  const whole = permissions.filter((each) => !isForSomePaths(each))
+  // The rights of the anonymous user count only while anonymous access is on.
+  const allowsAnonymous = await answersAnonymous(server, '/api/repositories')
+  const repositories = listed.map((repository) => {
+    // A virtual repository shows each caller those of its members that the caller may read.
+    const members = membersOf(repository, listed)
+    const stores = [repository, ...listed.filter(({ name }) => members.includes(name))]
+    const having = (right: string) => (account: RemoteAccount) =>
+      account.isAdmin || stores.some((store) => whole.some((each) => grants(each, account, right, store)))
+    const isOpen = (store: Listed) =>
+      store.kind === 'group' || whole.some((each) => grants(each, ANONYMOUS, 'r', store))
+    return {
+      ...repository,
+      isReadByAnonymous: allowsAnonymous && stores.every(isOpen),
+      readers: accounts.filter(having('r')).map(({ name }) => name),
+      writers: accounts.filter(having('w')).map(({ name }) => name),
+    }
+  })
+  const warnings = permissions
+    .filter(isForSomePaths)
+    .map(
+      (each) =>
+        `the permission ${textOf(each, 'name')} is for some paths only, and is left out; a role for a prefix can do that`,
+    )
+  return { repositories, accounts, warnings }
+}
+
+type Listed = Omit<RemoteRepository, 'isReadByAnonymous' | 'readers' | 'writers'>
+
+function repositoryOf({ base }: SourceServer, settings: Table): Listed {
+  const name = requiredText(settings, 'key', base)
+  const theirs = requiredText(settings, 'packageType', base).toLowerCase()
+  const format = FORMATS[theirs] ?? theirs
+  const kind = KINDS[(textOf(settings, 'rclass') ?? textOf(settings, 'type') ?? '').toLowerCase()]
+  const filesUrl = `${base}/${name}`
+  const { paths = [], tool = '' } = APIS[format] ?? {}
+  const apiUrls = paths.map((path) => `${base}/${path}/${name}`)
+  // For Python, `url` is the server of the files. For NuGet, it is that of protocol 2.
+  const index = { pypi: 'pyPIRegistryUrl', nuget: 'v3FeedUrl' }[format]
+  const remoteUrl = (index && textOf(settings, index)) || textOf(settings, 'url')
+  return {
+    name,
+    kind: kind ?? 'hosted',
+    // Such as a repository of release bundles.
+    format: kind === undefined ? `${theirs} (${textOf(settings, 'rclass')})` : format,
+    toolUrl: (apiUrls[0] ?? filesUrl) + tool,
+    filesUrl,
+    urls: [...apiUrls, filesUrl],
+    members: textsOf(settings, 'repositories'),
+    remoteUrl: kind === 'proxy' ? upstreamUrlOf(format, remoteUrl) : undefined,
+    hasRemoteLogin: Boolean(textOf(settings, 'username')),
+    // Whoever may delete can overwrite.
+    allowsRedeploy: true,
+    images: format === 'oci' ? { registry: new URL(base).origin, alsoAt: [] } : undefined,
+  }
+}
+
+function isForSomePaths(permission: Table): boolean {
+  const includes = textOf(permission, 'includesPattern') || '**'
+  return !['**', '**/*'].includes(includes) || Boolean(textOf(permission, 'excludesPattern'))
+}
+
+function grants(permission: Table, account: RemoteAccount, right: string, { name, kind }: Listed): boolean {
+  const names = [name, `${name}-cache`, 'ANY', kind === 'proxy' ? 'ANY REMOTE' : 'ANY LOCAL']
+  if (kind === 'group' || !textsOf(permission, 'repositories').some((each) => names.includes(each)))
+    return false
+  const principals = tableOf(permission, 'principals')
+  const ofGroups = account.roles.flatMap((group) => textsOf(tableOf(principals, 'groups'), group))
+  return [...textsOf(tableOf(principals, 'users'), account.name), ...ofGroups].includes(right)
+}
+
+async function* listItems(server: SourceServer, repository: RemoteRepository): AsyncIterable<ListedFile> {
+  const { name, kind, format } = repository
+  for await (const item of queryItems(server, kind === 'proxy' ? `${name}-cache` : name)) {
+    const folder = requiredText(item, 'path', server.base)
+    const path = (folder === '.' ? '' : `${folder}/`) + requiredText(item, 'name', server.base)
+    // Manifests without a tag are in folders such as `sha256__HEX`. A manifest brings its blobs along.
+    const [, image, tag] = /^(.+)\/(?!sha256[_:])([^/]+)\/(?:list\.)?manifest\.json$/.exec(path) ?? []
+    if (path.startsWith('.jfrog/') || (format === 'oci' && tag === undefined)) continue
+    yield {
+      path: format === 'oci' ? `${name}/${image}/manifests/${tag}` : path,
+      sizeBytes: sizeOf(entryOf(item, 'size')),
+      hashes: hashesIn({ sha256: entryOf(item, 'sha256'), sha1: entryOf(item, 'actual_sha1') }),
+      modifiedAtMs: timeOf(entryOf(item, 'modified')) ?? timeOf(entryOf(item, 'created')),
+    }
+  }
+}
+
+/** `range.total` counts only one page, and a server may cut a page short. So only an empty page is the end. */
+async function* queryItems(server: SourceServer, repo: string): AsyncIterable<Table> {
+  const url = `${server.base}/api/search/aql`
+  const fields = '"repo","path","name","size","sha256","actual_sha1","created","modified"'
+  const query = `items.find(${JSON.stringify({ repo, type: 'file' })}).include(${fields})`
+  let before = ''
+  for (let offset = 0; ; ) {
+    const paged = `${query}.sort({"$asc":["path","name"]}).offset(${offset}).limit(${PAGE_ENTRIES})`
+    const page = await server.post(url, paged).catch((error: unknown) => {
+      // The open source edition can neither sort nor skip.
+      if (offset === 0 && error instanceof SourceTrouble && error.details.status === '400') return undefined
+      throw error
+    })
+    const answer = asTable(page ?? (await server.post(url, query)))
+    const items = tablesIn(entryOf(answer, 'results'), url)
+    if (page === undefined && entryOf(tableOf(answer, 'range'), 'notification') !== undefined)
+      throw unexpected(url, `lists only a part of ${repo}`)
+    if (items.length > 0 && JSON.stringify(items[0]) === before)
+      throw unexpected(url, 'has the same page again and again')
+    yield* items
+    if (page === undefined || items.length === 0) return
+    before = JSON.stringify(items[0])
+    offset += items.length
+  }
+}

@@ -1,0 +1,201 @@
+import { readFile, writeFile } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import type { MarketplaceClient } from '../../../client/marketplace-client.js'
+import { counted, formatCount } from '../../../model/count.js'
+import { MarketplaceError } from '../../../model/error.js'
+import type { CommandContext } from '../../command-context.js'
+import { EXIT, ToldInResult } from '../../exit-code.js'
+import { concurrencyOf } from '../../packages/import.js'
+import { startCount } from '../../progress.js'
+import { defaultUrl } from '../../setup/default-address.js'
+import { shortened } from '../shortened.js'
+import { baseOf, givenToken, withLogin } from '../source-address.js'
+import { SourceServer } from '../source-server.js'
+import { openArtifactory } from './artifactory.js'
+import { openGitea } from './gitea.js'
+import { Listing } from './listing.js'
+import { inOrderOfGroups, isServed, makePlan } from './make-plan.js'
+import type { OpenManager, RemoteRepository, RemoteSettings, RepositoryManager } from './manager.js'
+import type { ManagerOptions, Product } from './manager-commands.js'
+import { NameSurvey } from './name-survey.js'
+import { openNexus } from './nexus.js'
+import type { Outcome } from './outcome.js'
+import { type Plan, parsePlan } from './plan.js'
+import { missingChanges, movedRepositories } from './plan-changes.js'
+import { planLines } from './plan-lines.js'
+import { hasFilesToMove, runMove } from './run-move.js'
+
+const MANAGERS: Readonly<Record<Product, OpenManager>> = {
+  nexus: openNexus,
+  artifactory: openArtifactory,
+  gitea: openGitea,
+}
+
+/** Plans a move, and makes it. */
+export async function importManager(
+  context: CommandContext,
+  product: Product,
+  address: string,
+  options: ManagerOptions,
+): Promise<void> {
+  const { output, shell } = context
+  const concurrency = concurrencyOf(options.concurrency)
+  const credentials = await givenToken(shell, options.tokenFile)
+  if (credentials === undefined) throw noCredentials()
+  const saved = options.plan === undefined ? undefined : await readPlan(context, options.plan)
+  using server = new SourceServer('file', startPageOf(product, address), { token: headerOf(credentials) })
+  await context.withCluster(async (client) => {
+    const isPrivate = await checkAdmin(client)
+    const manager = MANAGERS[product](server)
+    const settings = await manager.settings()
+    const remotes = new Map(settings.repositories.map((each) => [each.name, each]))
+    if (saved === undefined) checkMode(settings, isPrivate)
+
+    // The caches of proxies show which names are those of others.
+    const toList = saved
+      ? movedRepositories(saved, remotes)
+          .filter(hasFilesToMove)
+          .map(({ remote }) => remote)
+      : inOrderOfGroups(settings.repositories.filter(isServed)).filter(({ kind }) => kind !== 'group')
+    await using listing = await Listing.open()
+    await listAll(context, manager, toList, listing)
+    const here = { ...(await client.upstreams.list()), isPrivate, sourceUrl: server.base }
+    const plan = saved ?? makePlan(settings, await surveyOf(listing, remotes), here)
+    const moved = movedRepositories(plan, remotes)
+    const changes = await missingChanges(client, plan, moved, server.base)
+
+    const lines = planLines(plan, remotes)
+    if (options.savePlan !== undefined) {
+      await savePlan(context, options.savePlan, plan)
+      return output.result({ plan }, [
+        ...lines,
+        `Nothing was changed. Edit the plan, and go on with --plan ${options.savePlan}`,
+      ])
+    }
+    if (options.dryRun)
+      return output.result({ plan, dryRun: true }, [...lines, 'dry run: nothing was changed'])
+    if (!output.json) for (const line of saved ? [] : lines) output.note(line)
+    if (!saved && changes.length > 0 && !options.yes && (await context.confirm('Go on?')) !== true)
+      throw notConfirmed()
+
+    const gatewayUrl = baseOf(options.url ?? (await defaultUrl(context, 'npm')))
+    const parts = { context, client, server, credentials, plan, moved, listing, gatewayUrl, concurrency }
+    const leftOut = settings.repositories.filter(
+      ({ name }) => !moved.some(({ remote }) => remote.name === name),
+    )
+    report(
+      context,
+      await runMove(parts),
+      leftOut.map(({ name }) => name),
+    )
+  })
+}
+
+/** People copy the address from their browser, or leave out `/artifactory`. */
+function startPageOf(product: Product, address: string): string {
+  const base = baseOf(address.replace(/#.*/, ''))
+  return product === 'artifactory' ? `${base.replace(/\/(ui|artifactory)(\/.*)?$/, '')}/artifactory` : base
+}
+
+function headerOf(credentials: string): string {
+  const token = withLogin(credentials)
+  return token.includes(' ') ? token : `Bearer ${token}`
+}
+
+/** @returns whether the registry is private @throws NOT_ALLOWED */
+async function checkAdmin({ access }: MarketplaceClient): Promise<boolean> {
+  const { roles, mode, token } = await access.whoAmI()
+  if (token === undefined && roles.some(({ role }) => role === 'admin')) return mode === 'private'
+  throw new MarketplaceError({
+    reason: 'NOT_ALLOWED',
+    message: 'only an admin can move a whole registry in, and not with a token',
+    help: 'log in as an admin. A publisher can move single packages with `ggen-market import registry`',
+  })
+}
+
+/** @throws NOT_ALLOWED if the move would show a private registry to everybody */
+function checkMode({ repositories }: RemoteSettings, isPrivate: boolean): void {
+  if (isPrivate || repositories.length === 0 || repositories.some((each) => each.isReadByAnonymous)) return
+  throw new MarketplaceError({
+    reason: 'NOT_ALLOWED',
+    message: 'the other registry lets nobody read without a login, and this one does',
+    help: 'run `ggen-market access mode private` first',
+  })
+}
+
+async function listAll(
+  { output }: CommandContext,
+  manager: RepositoryManager,
+  repositories: readonly RemoteRepository[],
+  listing: Listing,
+): Promise<void> {
+  const tell = startCount(output)
+  for (const repository of repositories)
+    for await (const file of manager.files(repository)) {
+      await listing.add(repository, file)
+      tell(() => `listed ${counted(listing.files, 'file')}, now in ${repository.name}`)
+    }
+}
+
+async function surveyOf(
+  listing: Listing,
+  remotes: ReadonlyMap<string, RemoteRepository>,
+): Promise<NameSurvey> {
+  const survey = new NameSurvey(remotes)
+  for await (const entries of listing.groups()) survey.add(entries)
+  return survey
+}
+
+async function readPlan({ shell }: CommandContext, file: string): Promise<Plan> {
+  const text = await readFile(resolve(shell.workFolder, file), 'utf8')
+  // Some editors put a byte order mark first.
+  return parsePlan(text.replace(/^\uFEFF/, ''), file)
+}
+
+async function savePlan({ shell }: CommandContext, file: string, plan: Plan): Promise<void> {
+  const text = `${JSON.stringify(plan, undefined, 2)}\n`
+  await writeFile(resolve(shell.workFolder, file), text, { flag: 'wx' }).catch(
+    (cause: NodeJS.ErrnoException) => {
+      if (cause.code !== 'EEXIST') throw cause
+      throw new MarketplaceError({
+        reason: 'FILE_INVALID',
+        field: '--save-plan',
+        message: `${file} exists, and may have your changes`,
+        help: 'name another file, or remove it',
+      })
+    },
+  )
+}
+
+function report({ output }: CommandContext, outcome: Outcome, leftOut: readonly string[]): void {
+  const { published, cached, same, generated, internal, purged, warnings } = outcome
+  const missing = outcome.missing.toSorted((a, b) => (a.repository + a.path < b.repository + b.path ? -1 : 1))
+  const done = missing.length === 0
+  output.result({ done, published, cached, same, generated, internal, purged, missing, warnings, leftOut }, [
+    ...shortened(warnings.map((each) => `warning: ${each}`)),
+    ...shortened(missing.map(({ repository, path, cause }) => `missing in ${repository}: ${path}: ${cause}`)),
+    ...(leftOut.length > 0 ? [`not in the plan: ${leftOut.join(', ')}`] : []),
+    ...(purged > 0 ? [`skipped ${counted(purged, 'file')} purged or unpublished here`] : []),
+    ...(internal > 0 ? [`skipped ${counted(internal, 'file')} that only the other registry needs`] : []),
+    `${formatCount(published)} published. At their old addresses, ${counted(same, 'file')} with the same hash, and ${counted(generated, 'index or checksum', 'indexes and checksums')}`,
+    done ? 'done: no file is missing' : `not done: ${counted(missing.length, 'file')} missing`,
+  ])
+  if (!done) throw new ToldInResult(EXIT.conflict)
+}
+
+function noCredentials(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: '--token-file',
+    message: 'only an admin of the other registry sees all its repositories and their readers',
+    help: 'write USER:PASSWORD of an admin there into a file, and name it with --token-file',
+  })
+}
+
+function notConfirmed(): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'CANCELLED',
+    message: 'nothing was changed',
+    help: 'use --yes to follow this plan, or --save-plan FILE to edit it',
+  })
+}

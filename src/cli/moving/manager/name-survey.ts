@@ -1,0 +1,147 @@
+// Decides which names a move reserves, and which scopes it restricts. No upstream is asked, since a name may be secret.
+
+import { counted } from '../../../model/count.js'
+import { groupBy } from '../../../model/group-by.js'
+import { type Entry, isOfPackage, type PackageEntry } from './listing.js'
+import { areOtherBytes, hasPaths, type RemoteRepository } from './manager.js'
+import { exactPattern, refOf, scopesOf, typedName } from './package-names.js'
+
+/** The usual names of repositories for the packages of others. */
+const THIRD_PARTY = /3rd-?party|third-?party|^ext-/i
+/** Everybody has names below these. */
+const SHARED_SCOPE =
+  /^(maven:(\w+|(io|com)\.(github|gitlab|gitee)|(co|com|org)\.(uk|au|br|cn|jp)|uk\.co)\.|go:(github\.com|gitlab\.com|bitbucket\.org|codeberg\.org)\/)\*$/
+/** In these formats, a scope belongs to whoever has one name in it. */
+const WITH_OWNED_SCOPES = ['npm', 'oci', 'maven', 'go']
+/** In the others, anybody can publish below a prefix. So it is reserved only for this many own names. */
+const NAMES_IN_PREFIX_MIN = 3
+
+interface HostedName {
+  readonly format: string
+  readonly name: string
+  /** The widest first. */
+  readonly scopes: readonly string[]
+  readonly repositories: readonly string[]
+  readonly isThirdParty: boolean
+}
+
+export interface Restrictions {
+  /** For each repository with limited readers. */
+  readonly scopes: ReadonlyMap<string, readonly string[]>
+  readonly problems: readonly string[]
+}
+
+/** What the listings say about names. It keeps the name of each hosted package, and no file. */
+export class NameSurvey {
+  /** Sentences about what cannot move. */
+  readonly problems: string[] = []
+  readonly #hosted: HostedName[] = []
+  /** The scopes in which others have packages, each after its format. */
+  readonly #publicScopes = new Set<string>()
+  /** The number of listed paths that fit no package, by repository. */
+  readonly #strayFiles = new Map<string, number>()
+
+  constructor(private readonly repositories: ReadonlyMap<string, RemoteRepository>) {}
+
+  /** @param entries those of one package, or one other entry */
+  add(entries: readonly Entry[]): void {
+    const isHosted = ({ repository }: Entry) => this.repositories.get(repository)?.kind === 'hosted'
+    for (const { repository } of entries.filter((each) => isHosted(each) && each.kind === undefined))
+      this.#strayFiles.set(repository, (this.#strayFiles.get(repository) ?? 0) + 1)
+    const files = entries.filter(isOfPackage)
+    const [first] = files
+    if (first === undefined || hasPaths(first.format)) return
+    const { format, kind } = first
+    const hosted = files.filter(isHosted)
+    const ref = refOf(format, kind.name)
+    if (ref === undefined) {
+      if (hosted.length > 0)
+        this.problems.push(`${typedName(format, kind.name)}: no package here can have this name`)
+      return
+    }
+    const repositories = [...new Set(hosted.map(({ repository }) => repository))]
+    const isThirdParty = hosted.length < files.length || repositories.every((each) => THIRD_PARTY.test(each))
+    const scopes = scopesOf(ref)
+    if (isThirdParty) for (const scope of scopes) this.#publicScopes.add(`${format} ${scope}`)
+    if (hosted.length > 0) this.#hosted.push({ format, name: kind.name, scopes, repositories, isThirdParty })
+    this.#findOtherContents(hosted)
+  }
+
+  get strayProblems(): string[] {
+    return [...this.#strayFiles].map(
+      ([name, count]) => `${name}: ${counted(count, 'file')} whose paths fit no package`,
+    )
+  }
+
+  /** The names of others in hosted repositories, as patterns that would reserve them. */
+  get thirdParty(): string[] {
+    const names = this.#hosted.filter(({ isThirdParty }) => isThirdParty)
+    return names.map(({ format, name }) => exactPattern(format, name)).sort()
+  }
+
+  /** Returns patterns that cover all own names, and none of others that the listings show. */
+  reserved(): string[] {
+    const own = this.#hosted.filter(({ isThirdParty }) => !isThirdParty)
+    const counts = new Map<string, number>()
+    for (const { scopes } of own) for (const scope of scopes) counts.set(scope, (counts.get(scope) ?? 0) + 1)
+    const patterns = own.map(({ format, name, scopes }) => {
+      const isOwn = (scope: string) =>
+        !SHARED_SCOPE.test(scope) &&
+        !this.#publicScopes.has(`${format} ${scope}`) &&
+        (WITH_OWNED_SCOPES.includes(format) || (counts.get(scope) ?? 0) >= NAMES_IN_PREFIX_MIN)
+      const scope = scopes.find(isOwn)
+      if (scope === undefined) return exactPattern(format, name)
+      if (format === 'oci') return `oci:${scope.slice(1)}/*`
+      return scope.startsWith('@') ? `${scope}/*` : scope
+    })
+    return [...new Set(patterns)].sort()
+  }
+
+  /**
+   * Chooses for each package with limited readers the widest scope in which all packages have the same readers, or else the narrowest.
+   * @param readersOf returns equal texts for repositories with the same readers, and undefined if everybody reads it
+   */
+  restrictions(readersOf: (repository: string) => string | undefined): Restrictions {
+    const readersIn = new Map<string, Set<string | undefined>>()
+    for (const { scopes, repositories } of this.#hosted)
+      for (const scope of scopes)
+        readersIn.set(scope, new Set([...(readersIn.get(scope) ?? []), ...repositories.map(readersOf)]))
+    const chosen = new Map<string, Set<string>>()
+    const problems = new Set<string>()
+    for (const { format, name, scopes, repositories } of this.#hosted)
+      for (const repository of repositories.filter((each) => readersOf(each) !== undefined)) {
+        const isUniform = (scope: string) =>
+          readersIn.get(scope)?.size === 1 &&
+          !SHARED_SCOPE.test(scope) &&
+          !this.#publicScopes.has(`${format} ${scope}`)
+        const scope = scopes.find(isUniform) ?? scopes.findLast((each) => !SHARED_SCOPE.test(each))
+        if (scope === undefined) {
+          problems.add(
+            `${typedName(format, name)}: ${repository} has limited readers, and this name is in no scope that could be restricted`,
+          )
+          continue
+        }
+        if (!isUniform(scope))
+          problems.add(
+            `${scope}: it is restricted for ${repository}, but also has packages with other readers. They all get the same readers`,
+          )
+        chosen.set(repository, (chosen.get(repository) ?? new Set<string>()).add(scope))
+      }
+    const scopes = new Map([...chosen].map(([repository, all]) => [repository, [...all].sort()]))
+    return { scopes, problems: [...problems].sort() }
+  }
+
+  #findOtherContents(files: readonly PackageEntry[]): void {
+    const fileOf = ({ kind, path }: PackageEntry) => `${kind.version} ${kind.cachedAs ?? path}`
+    const told = new Set<string>()
+    for (const [first, ...others] of groupBy(files, fileOf).values()) {
+      const other = others.find(({ hashes }) => first !== undefined && areOtherBytes(first.hashes, hashes))
+      if (first === undefined || other === undefined || told.has(first.kind.version)) continue
+      told.add(first.kind.version)
+      const id = `${typedName(first.format, first.kind.name)}@${first.kind.version}`
+      this.problems.push(
+        `${id}: it has two contents. That of ${first.repository} moves, and that of ${other.repository} does not`,
+      )
+    }
+  }
+}

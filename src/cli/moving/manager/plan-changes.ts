@@ -1,0 +1,107 @@
+import type { AccessChange } from '../../../access/access-change.js'
+import { formatAccessScope } from '../../../access/access-scope.js'
+import { toOldPath } from '../../../access/upstream/old-address-change.js'
+import { toUpstreamName, type Upstream } from '../../../access/upstream/upstream.js'
+import type { MarketplaceClient } from '../../../client/marketplace-client.js'
+import { parsePatternArgument, readUpstream } from '../../../client/typed-upstream.js'
+import type { PackageManager } from '../../../model/format.js'
+import { toNamespaceOrPrefix } from '../../../model/prefix-scope.js'
+import { quoted } from '../../../model/quoted.js'
+import { parseScopeArgument } from '../../access/scope-argument.js'
+import { canCopyCache, isServed } from './make-plan.js'
+import type { RemoteRepository } from './manager.js'
+import { hasPaths } from './manager.js'
+import { type Plan, type PlannedRepository, type PlannedUpstream, planInvalid } from './plan.js'
+
+/** A repository of a plan, with what the other registry says about it today. */
+export interface Moved {
+  readonly remote: RemoteRepository
+  readonly planned: PlannedRepository
+}
+
+/** @throws FILE_INVALID if the plan does not fit the other registry */
+export function movedRepositories(plan: Plan, remotes: ReadonlyMap<string, RemoteRepository>): Moved[] {
+  return plan.repositories.map((planned) => {
+    const name = quoted(planned.name)
+    const remote = remotes.get(planned.name)
+    if (remote === undefined) throw planInvalid(`the other registry has no repository ${name}`)
+    if (!isServed(remote))
+      throw planInvalid(`${name} has the format ${remote.format}, which this registry does not serve`)
+    if (hasPaths(remote.format) !== (planned.folder !== undefined))
+      throw planInvalid(
+        `${name} has the format ${remote.format}. Plain files need a "folder", and no other format has one`,
+      )
+    if (planned.copyCache && (planned.upstream === undefined || !canCopyCache(remote)))
+      throw planInvalid(
+        `the cache of ${name} cannot be copied: that needs an "upstream", and a format other than images and plain files`,
+      )
+    return { remote, planned }
+  })
+}
+
+export function upstreamOf(
+  { format }: RemoteRepository,
+  { name, url, privateNetwork }: PlannedUpstream,
+): Upstream {
+  return readUpstream(name, url, { format, privateNetwork, packages: hasPaths(format) ? '*' : undefined })
+}
+
+/**
+ * Returns the changes that this registry still lacks. Restrictions and reservations come first, so that no upstream learns of an own name.
+ * @param sourceUrl an upstream that leads there is set again. Any other stays, with its token
+ * @throws INVALID_NAME, INVALID_ARGUMENT
+ */
+export async function missingChanges(
+  client: MarketplaceClient,
+  plan: Plan,
+  moved: readonly Moved[],
+  sourceUrl: string,
+): Promise<AccessChange[]> {
+  const { restrictedScopes } = await client.people.settings()
+  const here = await client.upstreams.list()
+  const addressesHere = await client.upstreams.oldAddresses()
+  const { policies } = await client.policies.list()
+  const changes: AccessChange[] = []
+  for (const text of new Set(moved.flatMap(({ planned }) => planned.restrict ?? []))) {
+    const scope = parseScopeArgument(text, 'restrict')
+    if (!restrictedScopes.includes(formatAccessScope(scope))) changes.push({ action: 'restrictScope', scope })
+  }
+  for (const packages of plan.reserve.map((each) => parsePatternArgument(each, 'reserve')))
+    if (!here.reserved.includes(packages)) changes.push({ action: 'reserveNames', packages })
+  const kept = new Set(
+    here.upstreams.filter(({ url }) => !url.startsWith(`${sourceUrl}/`)).map(({ name }) => name),
+  )
+  for (const { remote, planned } of moved) {
+    if (planned.upstream === undefined || kept.has(planned.upstream.name)) continue
+    kept.add(planned.upstream.name)
+    changes.push({ action: 'setUpstream', ...upstreamOf(remote, planned.upstream) })
+  }
+  for (const { name, members } of plan.groups.filter(
+    (each) => !here.groups.some(({ name }) => name === each.name),
+  ))
+    changes.push({
+      action: 'setUpstreamGroup',
+      group: toUpstreamName(name, 'groups'),
+      members: members.map((each) => toUpstreamName(each, 'members')),
+      merged: [],
+    })
+  for (const { planned } of moved.filter((each) => each.planned.replaceable)) {
+    const namespace = toNamespaceOrPrefix(`file:${planned.folder}/*`, 'folder')
+    const hasRule = policies.some((each) => each.namespace === namespace && each.replaceable.length > 0)
+    if (!hasRule) changes.push({ action: 'setPolicy', namespace, replaceable: ['*'] })
+  }
+  for (const { remote, planned } of moved)
+    for (const text of planned.addresses) {
+      const { folder = '', needsLogin } = planned
+      const address = {
+        path: toOldPath(text, 'addresses'),
+        format: remote.format as PackageManager,
+        folder,
+        needsLogin,
+      }
+      const before = addressesHere.find(({ path }) => path === text)
+      if (before?.format !== address.format || before.folder !== folder || before.needsLogin !== needsLogin)
+        changes.push({ action: 'setOldAddress', ...address })
+    }
+  return changes
+}

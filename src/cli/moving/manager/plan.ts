@@ -1,0 +1,124 @@
+// The plan of a move, as people save and edit it. docs/leave.md explains each field.
+import { asTable, entryOf, type Table } from '../../../archive/plain-value.js'
+import { MarketplaceError } from '../../../model/error.js'
+import { quoted } from '../../../model/quoted.js'
+
+export interface PlannedUpstream {
+  readonly name: string
+  readonly url: string
+  readonly privateNetwork: boolean
+}
+
+export interface PlannedRepository {
+  /** As the other registry calls it. */
+  readonly name: string
+  /** The paths at which gateways answer for it. */
+  readonly addresses: readonly string[]
+  readonly needsLogin: boolean
+  /** For plain files: the folder that they get here. */
+  readonly folder?: string | undefined
+  /** For plain files: whether a path can get another content. */
+  readonly replaceable?: boolean | undefined
+  /** If set, these scopes are restricted, and only packages inside them move. */
+  readonly restrict?: readonly string[] | undefined
+  /** For images: the address that `docker pull` takes. */
+  readonly registry?: string | undefined
+  /** For a proxy. */
+  readonly upstream?: PlannedUpstream | undefined
+  /** For a proxy: whether its cache is copied. */
+  readonly copyCache?: boolean | undefined
+}
+
+export interface PlannedAccount {
+  readonly name: string
+  /** As the other registry names them. */
+  readonly roles: readonly string[]
+  /** What an admin runs to give it the same rights here. */
+  readonly commands: readonly string[]
+}
+
+export interface Plan {
+  /** If two have the same version, the first one counts. */
+  readonly repositories: readonly PlannedRepository[]
+  /** Names that no upstream is asked for. */
+  readonly reserve: readonly string[]
+  /** The order of the upstreams of each format. */
+  readonly groups: readonly { readonly name: string; readonly members: readonly string[] }[]
+  /** The rest is only for people to read. */
+  readonly thirdParty: readonly string[]
+  readonly cannotMove: readonly string[]
+  readonly accounts: readonly PlannedAccount[]
+}
+
+/** `text`, `flag`, a list of one shape, or an object. The name of an optional field ends with `?`. */
+type Shape = 'text' | 'flag' | readonly [Shape] | { readonly [field: string]: Shape }
+
+const PLAN: Shape = {
+  repositories: [
+    {
+      name: 'text',
+      addresses: ['text'],
+      needsLogin: 'flag',
+      'folder?': 'text',
+      'replaceable?': 'flag',
+      'restrict?': ['text'],
+      'registry?': 'text',
+      'upstream?': { name: 'text', url: 'text', privateNetwork: 'flag' },
+      'copyCache?': 'flag',
+    },
+  ],
+  reserve: ['text'],
+  groups: [{ name: 'text', members: ['text'] }],
+  thirdParty: ['text'],
+  cannotMove: ['text'],
+  accounts: [{ name: 'text', roles: ['text'], commands: ['text'] }],
+}
+
+/** Refuses unknown fields: a misspelt `restrict` would show packages to everybody. @throws FILE_INVALID */
+export function parsePlan(text: string, file: string): Plan {
+  let value: unknown
+  try {
+    value = JSON.parse(text)
+  } catch (error) {
+    throw planInvalid(`${file} is not JSON: ${(error as Error).message}`)
+  }
+  const problem = problemIn(value, PLAN, 'plan')
+  if (problem !== undefined) throw planInvalid(`in ${file}, ${problem}`)
+  return value as Plan
+}
+
+export function planInvalid(message: string): MarketplaceError {
+  return new MarketplaceError({
+    reason: 'FILE_INVALID',
+    field: '--plan',
+    message,
+    help: 'correct the plan, or write a new one with --save-plan FILE',
+  })
+}
+
+function problemIn(value: unknown, shape: Shape, place: string): string | undefined {
+  if (shape === 'text') return typeof value === 'string' ? undefined : `${place} is not a text`
+  if (shape === 'flag') return typeof value === 'boolean' ? undefined : `${place} is not true or false`
+  if (Array.isArray(shape)) {
+    if (!Array.isArray(value)) return `${place} is not a list`
+    return value.map((each, at) => problemIn(each, shape[0], `${place}[${at}]`)).find(Boolean)
+  }
+  const table = asTable(value)
+  return table === undefined ? `${place} is not an object` : problemInFields(table, shape as Fields, place)
+}
+
+type Fields = Readonly<Record<string, Shape>>
+
+function problemInFields(table: Table, fields: Fields, place: string): string | undefined {
+  const known = Object.keys(fields).map((each) => each.replace('?', ''))
+  const unknown = Object.keys(table).find((each) => !known.includes(each))
+  if (unknown !== undefined) return `${place} has the unknown field ${quoted(unknown)}`
+  for (const [key, shape] of Object.entries(fields)) {
+    const name = key.replace('?', '')
+    const value = entryOf(table, name)
+    const problem =
+      value === undefined && key !== name ? undefined : problemIn(value, shape, `${place}.${name}`)
+    if (problem !== undefined) return problem
+  }
+  return undefined
+}

@@ -1,0 +1,44 @@
+import { isAccountName } from '../../../access/account-name.js'
+import type { RemoteAccount, RemoteRepository } from './manager.js'
+import type { PlannedAccount, PlannedRepository } from './plan.js'
+
+/** Words in the names of accounts that programs use. */
+const SERVICE =
+  /(^|[-_.])(ci|cd|build|builder|deploy|deployer|deployment|jenkins|bamboo|teamcity|gitlab|github|bot|svc|service|robot)([-_.\d]|$)/i
+
+/** Returns for each account the commands that give it its rights here. A writer of any open repository can publish everywhere. */
+export function plannedAccounts(
+  accounts: readonly RemoteAccount[],
+  repositories: readonly { readonly remote: RemoteRepository; readonly planned: PlannedRepository }[],
+): PlannedAccount[] {
+  const hosted = repositories.filter(({ remote }) => remote.kind === 'hosted')
+  return accounts.map((account) => {
+    const { name: theirs, isAdmin, roles } = account
+    const name = accountNameFor(theirs)
+    const writes = hosted.some(({ remote, planned }) => !planned.restrict && remote.writers.includes(theirs))
+    const inScopes = new Map<string, string>()
+    for (const { remote, planned } of hosted)
+      for (const scope of planned.restrict ?? []) {
+        if (remote.writers.includes(theirs)) inScopes.set(scope, 'publisher')
+        else if (remote.readers.includes(theirs) && !inScopes.has(scope)) inScopes.set(scope, 'reader')
+      }
+    const isService = SERVICE.test(theirs)
+    const role = writes ? 'publisher' : 'reader'
+    const first = isService
+      ? `ggen-market token create ${name} --service --role ${role}`
+      : `ggen-market invite ${name} --role ${isAdmin ? 'admin' : role}`
+    const grants = [...inScopes].map(([scope, each]) => `ggen-market access grant ${name} ${each} '${scope}'`)
+    return { name: theirs, roles, commands: [first, ...(isAdmin && !isService ? [] : grants)] }
+  })
+}
+
+/** The result also goes into a shell as it is. */
+function accountNameFor(theirs: string): string {
+  const plain = theirs
+    .toLowerCase()
+    .replace(/@.*/, '')
+    .replace(/[^a-z0-9]+/g, '-')
+    .replace(/^-|-$/g, '')
+  if (isAccountName(theirs)) return theirs
+  return isAccountName(plain) ? plain : 'NAME'
+}

@@ -1,0 +1,17 @@
+import type { OldLayout } from '../../../model/old-layout.js'
+import { MAVEN } from './maven-format.js'
+import { parseMavenPath, versionOfFile } from './maven-path.js'
+
+export const MAVEN_LAYOUT: OldLayout = {
+  base: MAVEN.basePath,
+  route: (path) => path,
+  kindOf(path) {
+    if (/^(\.index\/|\.meta\/|\.nexus\/|archetype-catalog\.xml)/.test(path)) return 'internal'
+    const found = parseMavenPath(path)
+    if (found === undefined) return undefined
+    if (found.kind !== 'file' || found.checksum !== undefined) return 'generated'
+    const { name, folder, file } = found
+    const isCached = MAVEN.files.versionOf(name, `${folder}/${file}`) !== undefined
+    return { name, version: versionOfFile(found), cachedAs: isCached ? `${folder}/${file}` : undefined }
+  },
+}

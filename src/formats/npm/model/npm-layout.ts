@@ -1,0 +1,17 @@
+import type { OldLayout } from '../../../model/old-layout.js'
+
+/** The name, perhaps its scope again or the version as a folder, and the file. */
+const ARCHIVE = /^((?:@[^/]+\/)?([^/]+))\/-\/(?:[^/]+\/)?\2-([^/]+)\.tgz$/
+const DOCUMENT = /^(@[^/]+\/)?[^/]+$/
+
+export const NPM_LAYOUT: OldLayout = {
+  base: '/npm',
+  // Gitea has the version as a folder before the file.
+  route: (path) => path.replace(/\/-\/\d[^/]*\/(?=[^/]+\.tgz$)/, '/-/'),
+  kindOf(path) {
+    const [, name, , version] = ARCHIVE.exec(path) ?? []
+    if (name !== undefined && version !== undefined) return { name, version, cachedAs: version }
+    if (path.startsWith('.npm/') || path.startsWith('-/')) return 'internal'
+    return DOCUMENT.test(path) && !path.endsWith('.tgz') ? 'generated' : undefined
+  },
+}

@@ -1,0 +1,32 @@
+/** A file of a package, as its path in another registry names it. */
+export interface NamedFile {
+  /** As the tools of its format write it. */
+  readonly name: string
+  readonly version: string
+  /** What an upstream of the format is asked for to get it. Undefined if a cache does not keep it. */
+  readonly cachedAs: string | undefined
+}
+
+/**
+ * What a listed path is:
+ * - `generated`: an index or a checksum, which this registry makes by itself.
+ * - `internal`: something that only the other registry itself needs.
+ */
+export type ListedKind = NamedFile | 'generated' | 'internal'
+
+/** How Nexus, Artifactory and Gitea lay out a repository of one format. */
+export interface OldLayout {
+  /** The path of this registry for which an old address stands. Links below it get the old address instead. */
+  readonly base: string
+  /**
+   * Returns the path below `base` that answers a request.
+   * @param path below the old address, as it was sent. It begins with a slash, and has no query
+   */
+  route(path: string, method: string): string
+  /** @param path decoded, without a slash before it @returns undefined if it fits nothing */
+  kindOf(path: string): ListedKind | undefined
+  /** Returns the remote of a proxy as an upstream takes it. Default: as it is. */
+  upstreamUrlOf?(remote: string): string
+  /** Says why the remote of a proxy cannot be an upstream. */
+  remoteProblem?(remote: string): string | undefined
+}
