@@ -174,7 +174,7 @@ nuget: build .build/.stamp ## dotnet behind TLS: push, restore, search, audit, a
 	@node test/nuget/main.mjs $(if $(QUICK),--quick)
 
 leave: build .build/.stamp ## moves from mocks of Nexus and Artifactory with real clients, and from a real Gitea with kills; [PARTS=many]: measure 100,000 files; needs Go, a JDK, dotnet and gitea
-	@node test/moving/leave.mjs $(PARTS)
+	@$(if $(FILES),FILES=$(FILES)) node test/moving/leave.mjs $(PARTS)
 
 inventory: build .build/.stamp ## a real Debian image: syft, trivy, cosign and oras, with osv-scanner and dpkg as oracles; [QUICK=1]: fewer versions; needs root, debootstrap, crane and those
 	@node test/inventory/main.mjs $(if $(QUICK),--quick)
