@@ -145,6 +145,12 @@ describe.each(['nexus', 'artifactory'] as const)('from %s', (product) => {
     expect(await put('tools', '/empty', 'replaced')).toBe(201)
     expect(await site.said('/files/tools/empty')).toBe('200 replaced')
 
+    const exploded = await send('tools', '/site.zip', {
+      method: 'PUT',
+      body: 'x',
+      headers: { 'x-explode-archive': 'true' },
+    })
+    expect(await exploded.text()).toContain('cannot be unpacked')
     const asReader = await site.get(`${old.pathOf('tools')}/new`, { method: 'PUT', body: 'x' })
     expect([asReader.status, (await fetch(url('tools', '/empty'))).status]).toEqual([403, 401])
     expect(await site.said(`${old.pathOf('nothing')}/x`)).toMatch(/^404 .*no repository has this address/)
@@ -317,4 +323,21 @@ test('in a registry that everybody reads, an address that needed a login still a
   const paths = ['/artifactory/open/a', '/artifactory/staff/b', '/files/staff/b']
   const answers = await Promise.all(paths.map((path) => fetch(site.gateway.publicUrl + path)))
   expect(answers.map(({ status }) => status)).toEqual([200, 401, 404])
+})
+
+test('a login that is no admin of Nexus is refused, since its lists would silently lack files', async () => {
+  const { old, move } = await started()
+  old.adminPrivileges = []
+  expect((await move()).json.error.message).toContain('admin is no admin of Nexus')
+})
+
+test('the open source edition of Artifactory moves, and the plan says that rights are unknown', async () => {
+  const { old, move } = await started('artifactory')
+  old.isPro = false
+  old.canSort = false
+  old.add({ name: 'tools', format: 'file' }).put('a', 'a')
+  expect((await move('--dry-run')).json.plan.cannotMove).toEqual([
+    expect.stringContaining('lists no accounts'),
+  ])
+  expect((await move()).json).toMatchObject({ done: true, same: 1 })
 })

@@ -20,6 +20,10 @@ export class ManagerMock implements Disposable {
   allowsAnonymous = false
   /** Whether AQL can sort and skip. That of the open source edition cannot. */
   canSort = true
+  /** Whether Artifactory lists accounts and settings. */
+  isPro = true
+  /** The privileges of the user `admin` in Nexus. */
+  adminPrivileges = ['nx-all']
   /** Where links lead. Default: to the server itself. */
   publicUrl: string | undefined
   /** The paths of the files that it has sent. */
@@ -68,6 +72,8 @@ export class ManagerMock implements Disposable {
     const body = request.method === 'POST' ? await text(request) : ''
     if (body.includes('.sort(') && !this.canSort)
       return void response.writeHead(400).end('Sorting is not supported')
+    if (!this.isPro && /^\/artifactory\/api\/(security|repositories\/)/.test(path))
+      return void response.writeHead(400).end('only in Artifactory Pro')
     const ofApi =
       this.product === 'nexus' ? this.#nexus(path, url.searchParams) : this.#artifactory(path, body)
     const found = ofApi ?? this.#content(path)
@@ -144,8 +150,10 @@ export class ManagerMock implements Disposable {
             ...(id === 'jenkins' ? [`${name}-add`] : []),
           ])
           return [
-            { id, privileges: id === 'admin' ? ['nx-all'] : [], roles: [`${id}-inner`] },
+            { id, privileges: id === 'admin' ? this.adminPrivileges : [], roles: [`${id}-inner`] },
             { id: `${id}-inner`, privileges, roles: [] },
+            // The group in LDAP to which the role is mapped.
+            ...(query.has('source') ? [] : [{ id, privileges: [], roles: [] }]),
           ]
         })
       case 'security/privileges':
@@ -185,7 +193,12 @@ export class ManagerMock implements Disposable {
     const settings = this.repositories.get(key ?? '')?.settings
     switch (list) {
       case 'repositories':
-        if (settings === undefined) return all.map(({ name }) => ({ key: name }))
+        if (settings === undefined)
+          return all.map(({ name, kind = 'hosted', format }) => ({
+            key: name,
+            type: ARTIFACTORY_KINDS[kind].toUpperCase(),
+            packageType: ARTIFACTORY_FORMATS[format] ?? format,
+          }))
         return {
           rclass: ARTIFACTORY_KINDS[settings.kind ?? 'hosted'],
           packageType: ARTIFACTORY_FORMATS[settings.format] ?? settings.format,

@@ -36,6 +36,11 @@ export function refuseOtherMeanings({ headers }: FastifyRequest): void {
       'a file cannot be uploaded by its checksum alone',
       'send its bytes, without X-Checksum-Deploy',
     )
+  if (headers['x-explode-archive'] === 'true' || headers['x-explode-archive-atomic'] === 'true')
+    throw notOffered(
+      'an archive cannot be unpacked here',
+      'upload each of its files, without X-Explode-Archive',
+    )
   if (headers['if-match'] !== undefined || headers['if-none-match'] !== undefined)
     throw notOffered(
       'an upload cannot have a condition',

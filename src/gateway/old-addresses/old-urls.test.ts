@@ -33,7 +33,12 @@ test.each<[PackageManager, string, string, string]>([
   ['nuget', 'GET', '/content/a.2/1.0.0/a.2.1.0.0.nupkg', '/nuget/v3/content/a.2/1.0.0/a.2.1.0.0.nupkg'],
   ['nuget', 'GET', '/v3/registration/5/a/index.json', '/nuget/v3/registration/a/index.json'],
   ['nuget', 'DELETE', '/package/a/1.0.0', '/nuget/v3/package/a/1.0.0'],
+  ['nuget', 'GET', '/Download/A/1.0.0', '/nuget/v3/content/a/1.0.0/a.1.0.0.nupkg'],
+  ['nuget', 'GET', '/A.1.0.0+b5.nupkg', '/nuget/v3/content/a/1.0.0/a.1.0.0.nupkg'],
   ['file', 'GET', '/a;b', '/files/tools/a;b'],
+  ['file', 'PUT', '/a;', '/files/tools/a'],
+  ['file', 'PUT', '/a;;b=c', '/files/tools/a'],
+  ['file', 'PUT', '/a;vcs.branch=feature/x', '/files/tools/a'],
 ])('%s %s %s is %s', (format, method, rest, routed) => {
   expect(routedUrl(addressOf(format), `/artifactory/x${rest}`, method)).toBe(routed)
 })

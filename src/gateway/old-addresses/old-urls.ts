@@ -2,10 +2,17 @@
 import { OLD_LAYOUTS } from '../../archive/file-formats.js'
 import { isAtOrBelow, type OldAddress } from '../../model/old-address.js'
 
-/** Returns the path of a URL. Artifactory's clients may add properties such as `;build.number=7` to any part of it. */
+/** A repository of Artifactory, its properties, and the rest. */
+const IN_ARTIFACTORY = /^(\/artifactory\/(?:api\/(?:nuget\/v3|[^/;]+)\/)?[^/;]+)(?:;[^/]*)?(.*)$/s
+
+/**
+ * Returns the path of a URL. Artifactory's clients may add properties such as `;build.number=7` to the repository, or at the end. There a
+ * value can have slashes, and the list can be empty.
+ */
 export function pathOf(url: string): string {
   const [path = ''] = url.split('?', 1)
-  return path.startsWith('/artifactory/') ? path.replace(/;[^/=;]+=[^/]*/g, '') : path
+  const [, repository, rest = ''] = IN_ARTIFACTORY.exec(path) ?? []
+  return repository === undefined ? path : repository + rest.replace(/;(?:;|[^/=;]+=|$).*/s, '')
 }
 
 /** Returns the URL of the route that answers for one below an old address. Undefined if its format has no layout. */

@@ -47,13 +47,24 @@ export const openArtifactory: OpenManager = (server) => ({
   files: (repository) => listItems(server, repository),
 })
 
+/** The open source edition answers 400 to what only the others can do. */
+function unlessPro(asking: Promise<unknown>): Promise<unknown> {
+  return asking.catch((error: unknown) => {
+    if (error instanceof SourceTrouble && error.details.status === '400') return undefined
+    throw error
+  })
+}
+
 /** Reads a list that has only names, and then each of its entries. */
 async function readEach(server: SourceServer, path: string, key: string): Promise<Table[]> {
   const url = server.base + path
   const details: Table[] = []
-  for (const entry of tablesIn(await server.json(path), url)) {
+  for (const entry of tablesIn((await unlessPro(server.json(path))) ?? [], url)) {
     const name = requiredText(entry, key, url)
-    details.push({ ...entry, ...asTable(await server.json(`${path}/${encodeURIComponent(name)}`)) })
+    details.push({
+      ...entry,
+      ...asTable(await unlessPro(server.json(`${path}/${encodeURIComponent(name)}`))),
+    })
   }
   return details
 }
@@ -80,11 +91,10 @@ async function readSettings(server: SourceServer): Promise<RemoteSettings> {
     const stores = [repository, ...listed.filter(({ name }) => members.includes(name))]
     const having = (right: string) => (account: RemoteAccount) =>
       account.isAdmin || stores.some((store) => whole.some((each) => grants(each, account, right, store)))
-    const isOpen = (store: Listed) =>
-      store.kind === 'group' || whole.some((each) => grants(each, ANONYMOUS, 'r', store))
+    const isOpen = (store: Listed) => whole.some((each) => grants(each, ANONYMOUS, 'r', store))
     return {
       ...repository,
-      isReadByAnonymous: allowsAnonymous && stores.every(isOpen),
+      isReadByAnonymous: allowsAnonymous && stores.some(isOpen),
       readers: accounts.filter(having('r')).map(({ name }) => name),
       writers: accounts.filter(having('w')).map(({ name }) => name),
     }
@@ -94,6 +104,15 @@ async function readSettings(server: SourceServer): Promise<RemoteSettings> {
     .map(
       (each) =>
         `the permission ${textOf(each, 'name')} is for some paths only, and is left out; a role for a prefix can do that`,
+    )
+  if (listed.length === 0) throw unexpected(`${server.base}/api/repositories`, 'lists no repository')
+  if (users.length === 0)
+    warnings.push(
+      'this edition lists no accounts, rights or members. So every reader here gets all packages, unless you add "restrict" to the plan',
+    )
+  for (const { name } of listed.filter(({ kind, format }) => kind === 'group' && format === 'oci'))
+    warnings.push(
+      `${name}: images get the name of their local repository here, so pulls of ${name}/IMAGE must change`,
     )
   return { repositories, accounts, warnings }
 }
@@ -111,6 +130,9 @@ function repositoryOf({ base }: SourceServer, settings: Table): Listed {
   // For Python, `url` is the server of the files. For NuGet, it is that of protocol 2.
   const index = { pypi: 'pyPIRegistryUrl', nuget: 'v3FeedUrl' }[format]
   const remoteUrl = (index && textOf(settings, index)) || textOf(settings, 'url')
+  // A remote for Go can be a host of git repositories, which is no module proxy.
+  const isGitHost =
+    /^https:\/\/(github\.com|gitlab\.com|bitbucket\.org)\/?$/.test(remoteUrl ?? '') && theirs !== 'generic'
   return {
     name,
     kind: kind ?? 'hosted',
@@ -120,7 +142,7 @@ function repositoryOf({ base }: SourceServer, settings: Table): Listed {
     filesUrl,
     urls: [...apiUrls, filesUrl],
     members: textsOf(settings, 'repositories'),
-    remoteUrl: kind === 'proxy' ? upstreamUrlOf(format, remoteUrl) : undefined,
+    remoteUrl: kind === 'proxy' && !isGitHost ? upstreamUrlOf(format, remoteUrl) : undefined,
     hasRemoteLogin: Boolean(textOf(settings, 'username')),
     // Whoever may delete can overwrite.
     allowsRedeploy: true,
@@ -167,11 +189,8 @@ async function* queryItems(server: SourceServer, repo: string): AsyncIterable<Ta
   let before = ''
   for (let offset = 0; ; ) {
     const paged = `${query}.sort({"$asc":["path","name"]}).offset(${offset}).limit(${PAGE_ENTRIES})`
-    const page = await server.post(url, paged).catch((error: unknown) => {
-      // The open source edition can neither sort nor skip.
-      if (offset === 0 && error instanceof SourceTrouble && error.details.status === '400') return undefined
-      throw error
-    })
+    // The open source edition can neither sort nor skip.
+    const page = await (offset === 0 ? unlessPro(server.post(url, paged)) : server.post(url, paged))
     const answer = asTable(page ?? (await server.post(url, query)))
     const items = tablesIn(entryOf(answer, 'results'), url)
     if (page === undefined && entryOf(tableOf(answer, 'range'), 'notification') !== undefined)

@@ -126,7 +126,8 @@ function planUpstreams(
   const kept = here.upstreams.filter(({ url }) => !url.startsWith(`${here.sourceUrl}/`))
   const known = kept.map(({ name, protocol, url }) => ({ name, format: protocol as string, url }))
   const planned = new Map<string, PlannedUpstream>()
-  for (const { name, format, remoteUrl: url, hasRemoteLogin } of repositories) {
+  for (const { name, format, kind, remoteUrl: url, hasRemoteLogin } of repositories) {
+    if (kind === 'proxy' && url === undefined) cannotMove.push(`${name}: its remote is no registry`)
     if (url === undefined) continue
     const problem = remoteProblem(format, url)
     const isSame = (other: string) => other === url || (isDockerHub(other) && isDockerHub(url))

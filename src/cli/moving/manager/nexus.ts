@@ -1,7 +1,7 @@
 // The REST API of Nexus Repository 3.
 import { asTable, entryOf, type Table, tableOf, textOf, textsOf } from '../../../archive/plain-value.js'
 import { timeOf } from '../source.js'
-import type { SourceServer } from '../source-server.js'
+import { type SourceServer, SourceTrouble } from '../source-server.js'
 import {
   hashesIn,
   type ImagePlace,
@@ -112,7 +112,10 @@ function imagePlaceOf({ base }: SourceServer, name: string, docker: Table | unde
 
 async function readUsers(server: SourceServer) {
   const listed = await listOf(server, 'security/users')
-  const roles = new Map((await listOf(server, 'security/roles')).map((each) => [textOf(each, 'id'), each]))
+  // Other sources list each mapped role once more, without its privileges.
+  const roles = new Map(
+    (await listOf(server, 'security/roles?source=default')).map((each) => [textOf(each, 'id'), each]),
+  )
   const privileges = await listOf(server, 'security/privileges')
   const byName = new Map<string | undefined, Table>(privileges.map((each) => [textOf(each, 'name'), each]))
   const anonymous = asTable(await server.json(`${API}/security/anonymous`))
@@ -133,6 +136,13 @@ async function readUsers(server: SourceServer) {
   const all = active.map(userOf)
   const isAnonymous = ({ name }: User) => name === (textOf(anonymous, 'userId') ?? 'anonymous')
   const warnings: string[] = []
+  // Nexus leaves out of its lists what the caller may not read, and does not say so.
+  const me = all.find(({ name }) => name.toLowerCase() === loginOf(server)?.toLowerCase())
+  if (me !== undefined && !isAdmin(me)) throw notAdmin(me.name)
+  if (me === undefined)
+    warnings.push(
+      'the login names no user of Nexus. Unless it is that of an admin, Nexus hides some files, and they are not missed here',
+    )
   if (listed.filter((each) => textOf(each, 'source') !== 'default').length >= EXTERNAL_USERS_MAX)
     warnings.push(
       `Nexus lists only ${EXTERNAL_USERS_MAX} users of LDAP or SAML, so check the readers of each repository`,
@@ -146,6 +156,26 @@ async function readUsers(server: SourceServer) {
   }
 }
 
+function loginOf({ upstream: { token = '' } }: SourceServer): string | undefined {
+  const [, encoded] = /^Basic (.+)/.exec(token) ?? []
+  return encoded && Buffer.from(encoded, 'base64').toString().split(':')[0]
+}
+
+function notAdmin(name: string): SourceTrouble {
+  return new SourceTrouble({
+    reason: 'NOT_ALLOWED',
+    message: `${name} is no admin of Nexus, so its lists may lack files`,
+    help: 'give the login of a user with the role nx-admin',
+  })
+}
+
+/** A wildcard such as `nexus:repository-view:maven2:*:read` has a list or a star in each part. Missing parts at its end allow everything. */
+function covers(pattern: string, parts: readonly string[]): boolean {
+  const coversPart = (part: string, at: number) =>
+    part === '*' || part.split(',').includes(parts[at]?.toLowerCase() ?? '')
+  return pattern.toLowerCase().split(':').every(coversPart)
+}
+
 function isAdmin({ privileges }: User): boolean {
   return privileges.some((each) => textOf(each, 'pattern') === 'nexus:*')
 }
@@ -156,7 +186,8 @@ function may(user: User, action: string, format: string, repository: string): bo
     ['*', format].includes(textOf(privilege, 'format') ?? '') &&
     ['*', repository].includes(textOf(privilege, 'repository') ?? '') &&
     textsOf(privilege, 'actions').some((each) => each === action || each === 'ALL')
-  return isAdmin(user) || user.privileges.some(allows)
+  const wanted = ['nexus', 'repository-view', format, repository, action]
+  return user.privileges.some((each) => allows(each) || covers(textOf(each, 'pattern') ?? '', wanted))
 }
 
 /** The list of components would leave out the files that have none. No answer says how many there are. */

@@ -12,9 +12,11 @@ export function plannedAccounts(
   repositories: readonly { readonly remote: RemoteRepository; readonly planned: PlannedRepository }[],
 ): PlannedAccount[] {
   const hosted = repositories.filter(({ remote }) => remote.kind === 'hosted')
+  const taken = new Set(accounts.map(({ name }) => name))
   return accounts.map((account) => {
     const { name: theirs, isAdmin, roles } = account
-    const name = accountNameFor(theirs)
+    const name = accountNameFor(theirs, taken)
+    taken.add(name)
     const writes = hosted.some(({ remote, planned }) => !planned.restrict && remote.writers.includes(theirs))
     const inScopes = new Map<string, string>()
     for (const { remote, planned } of hosted)
@@ -32,13 +34,16 @@ export function plannedAccounts(
   })
 }
 
-/** The result also goes into a shell as it is. */
-function accountNameFor(theirs: string): string {
+/** Two people must not share an account, so a name that is taken gets a number. The result also goes into a shell as it is. */
+function accountNameFor(theirs: string, taken: ReadonlySet<string>): string {
   const plain = theirs
     .toLowerCase()
     .replace(/@.*/, '')
     .replace(/[^a-z0-9]+/g, '-')
     .replace(/^-|-$/g, '')
   if (isAccountName(theirs)) return theirs
-  return isAccountName(plain) ? plain : 'NAME'
+  const stem = isAccountName(plain) ? plain : 'user'
+  let name = stem
+  for (let number = 2; taken.has(name); number++) name = `${stem}-${number}`
+  return name
 }

@@ -12,7 +12,7 @@ export const NUGET_LAYOUT: OldLayout = {
     if (method === 'PUT') return PUSH.test(path) ? '/package' : path
     if (path === '/') return '/index.json'
     const isRead = method === 'GET' || method === 'HEAD'
-    const named = isRead ? packageAt(path.slice(1)) : undefined
+    const named = isRead ? packageAt(path.replace(/^\/(Download\/)?/, '')) : undefined
     if (named !== undefined) return `/content/${contentPath(named.name, named.version)}`
     if (!isRead) return path
     // Gitea has its content below the address for pushes.
@@ -34,7 +34,7 @@ function packageAt(path: string): NamedFile | undefined {
   // An id can end with a number, so a folder that names it decides.
   const id = folders.find((each) => stem.toLowerCase().startsWith(`${each.toLowerCase()}.`))
   const byFolder = id === undefined ? undefined : named(id, stem.slice(id.length + 1))
-  const [, name, version] = /^(.+?)\.(\d+\.\d+\.\d+(?:\.\d+)?(?:-.+)?)$/.exec(stem) ?? []
+  const [, name, version] = /^(.+?)\.(\d+\.\d+\.\d+(?:\.\d+)?(?:[-+].+)?)$/.exec(stem) ?? []
   return byFolder ?? named(name, version)
 }
 
