@@ -1,6 +1,6 @@
 import { patternFor } from '../../../access/upstream/upstream-names.js'
 import { unlessRefused } from '../../../model/error.js'
-import { FORMATS, type PackageManager } from '../../../model/format.js'
+import { FORMATS, managerOf, type PackageManager } from '../../../model/format.js'
 import { toRepository } from '../../../model/image-name.js'
 import { type PackageRef, parsePackageRef } from '../../../model/package-id.js'
 import { isPrefixScope, namespacesOf } from '../../../model/prefix-scope.js'
@@ -26,8 +26,9 @@ export function exactPattern(format: string, name: string): string {
 /** Returns the scopes of a package as people type them, the widest first. Those of a whole format are left out. */
 export function scopesOf(ref: PackageRef): string[] {
   const scopes = namespacesOf(ref).flatMap((namespace) => {
-    if (namespace === undefined || namespace === 'crates' || namespace.endsWith(':*')) return []
-    return isPrefixScope(namespace) ? namespace : `@${namespace}`
+    if (namespace === undefined || namespace.endsWith(':*')) return []
+    if (isPrefixScope(namespace)) return namespace
+    return FORMATS[managerOf({ namespace })].hasScopes ? `@${namespace}` : []
   })
   return scopes.reverse()
 }
