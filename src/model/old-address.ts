@@ -9,6 +9,8 @@ export const OLD_ADDRESSES_CLUSTER_VERSION = 5
 export const OLD_ROOTS = ['/repository/', '/nexus/', '/content/', '/artifactory/', '/api/packages/'] as const
 
 export const OLD_PATH_LENGTH_MAX = 256
+/** A gateway may still answer this long after an address was changed or removed. */
+export const OLD_ADDRESS_CACHED_MS = 3_000
 
 /** The path of a repository in the registry that a team has left. Gateways answer there as they do at the path of its format. */
 export interface OldAddress {

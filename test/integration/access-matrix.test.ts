@@ -228,7 +228,8 @@ test('a token that expires is refused everywhere, although nothing was written',
 
 test('in a guarded registry everybody reads, until it is private again', async () => {
   await registry.change(changes.mode('guarded'))
-  const isOpen = (row: Row) => !CHALLENGES.includes(row.key) && having('reader')(row)
+  const isOpen = (row: Row) =>
+    !CHALLENGES.includes(row.key) && !row.rule.alwaysChallenges && having('reader')(row)
   expect(await wrongFor(undefined, isOpen)).toEqual([])
   expect(await wrongFor(newToken(), ({ rule }) => (rule.role === 'publisher' ? false : undefined))).toEqual(
     [],

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { parsePackageRef } from '../../src/model/package-id.js'
+import { parsePackageId, parsePackageRef } from '../../src/model/package-id.js'
 import { serve } from '../moving/local-server.js'
 import { ADMIN_LOGIN, ManagerMock } from '../moving/manager-mock.js'
 import { FIRST_MS, type Product } from '../moving/old-repository.js'
@@ -340,4 +340,24 @@ test('the open source edition of Artifactory moves, and the plan says that right
     expect.stringContaining('lists no accounts'),
   ])
   expect((await move()).json).toMatchObject({ done: true, same: 1 })
+})
+
+test('what was removed or replaced here after it arrived does not count as missing', async () => {
+  const { site, old, move, tokenOf } = await started()
+  await addAllFormats(old)
+  await move()
+  const headers = { authorization: await tokenOf('ci --service --role publisher') }
+  await site.get('/repository/tools/empty', { method: 'PUT', body: 'other', headers })
+  await site.get('/repository/tools/large.bin', { method: 'DELETE', headers })
+  await site.client.changePackage({ action: 'unpublish', id: parsePackageId('acme/web@1.0.0') }, site.signer)
+  expect((await move()).json).toMatchObject({ done: true, published: 0, purged: 3 })
+})
+
+test('a plan is refused if it has an address twice', async () => {
+  const { old, moveEdited } = await started()
+  for (const name of ['one', 'two']) old.add({ name, format: 'file' })
+  const { json } = await moveEdited(({ repositories: [first, second] }) =>
+    second.addresses.push(...first.addresses),
+  )
+  expect(json.error.message).toContain('"/repository/one" twice')
 })

@@ -64,7 +64,7 @@ const CASES = {
     DescribeUpstreamPackage, ListUpstreamPackages, GET /upstream, GET /upstream/image, GET /admin/upstreams, GET /admin/upstreams/cache,
     GetUpstreamManifest, GetUpstreamBlob, ListUpstreamTags, ListUpstreamReferrers,
     FindUpstreamPackage, FetchUpstreamVersion, DownloadUpstreamFile, ListUpstreamKeys, GetUpstreamAttestations, ListWebhooks, Backup, PreviewDeletion, PreviewTakedown,
-    PreviewImageTakedown`,
+    PreviewImageTakedown, FindAffected, FindDownloaders, GetImageReports, ListImages, GET /affected, ListOldAddresses`,
   /** The answer changes with the log or with the requests before it. So it is only searched for canaries. */
   varies: `
     GET /readyz, GET /cluster, GET /log/checkpoint, GET /log/tile/*, POST /npm/-/v1/login,
@@ -90,7 +90,7 @@ const CASES = {
     CheckPublisher, ChangeImage, AppendBlobUpload, GetBlobUpload, CancelBlobUpload,
     POST /account, POST /account/sign-out,
     Heal, Restore, AddPeer, PromotePeer, RemovePeer, TransferLeadership, Snapshot, SetQuota, Upload, Delete, CopyTo, Compact, Register,
-    RegisterMany, Publish, ChangePackage, UpdateMetadata, Yank, Unyank, AddOwner, RemoveOwner, TransferOwnership, RecordDownload, Rebuild, Optimize,
+    RegisterMany, Publish, ChangePackage, UpdateMetadata, Yank, Unyank, AddOwner, RemoveOwner, TransferOwnership, RecordDownload, ReportDownloads, Rebuild, Optimize,
     ChangeAccess, LogIn, FinishLogin, TryUpstream, PingWebhook, RedeemSignInCode, TryIssuer, FinishSsoTest, FindSsoTest`,
 }
 

@@ -37,6 +37,11 @@ export function sourcesWithOtherBinaryVersion() {
   return new Map(other.map(({ source, version }) => [source, version]))
 }
 
+/** Returns the name and the version of each source package. */
+export function debianSources() {
+  return [...new Map(debianPackages().map(({ source, version }) => [source, version]))]
+}
+
 export function makeRecords() {
   const records = []
   const add = (ecosystem, name, ...events) => {
@@ -51,7 +56,7 @@ export function makeRecords() {
     }
   }
   for (const [ecosystem, name, bounds] of LIBRARIES) around(ecosystem, name, bounds)
-  for (const [source, version] of new Map(debianPackages().map((each) => [each.source, each.version]))) {
+  for (const [source, version] of debianSources()) {
     around('Debian:12', source, [
       version,
       `${version}~rc1`,

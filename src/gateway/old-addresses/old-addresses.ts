@@ -1,6 +1,12 @@
 import type { IncomingMessage } from 'node:http'
 import type { FastifyPluginAsync } from 'fastify'
-import { hasOldRoot, isAtOrBelow, OLD_PATH_LENGTH_MAX, type OldAddress } from '../../model/old-address.js'
+import {
+  hasOldRoot,
+  isAtOrBelow,
+  OLD_ADDRESS_CACHED_MS,
+  OLD_PATH_LENGTH_MAX,
+  type OldAddress,
+} from '../../model/old-address.js'
 import type { Clock } from '../../runtime/clock.js'
 import type { GatewayCaller } from '../callers.js'
 import { EXPLAINS } from '../edge/route-rule.js'
@@ -9,8 +15,6 @@ import { pathOf, routedUrl } from './old-urls.js'
 
 /** The route of a request whose address is not in the cache. */
 const LOOKUP = '/old-address'
-/** A gateway may still answer this long after an address was changed or removed. */
-const CACHED_MS = 3_000
 
 /**
  * Gives a request to an old address the URL of a route, before the router sees it. So it passes the same row of the route table, and the same
@@ -48,7 +52,7 @@ export class OldAddresses {
           handler: async ({ raw, originalUrl }, reply) => {
             const url = originForm(originalUrl)
             const path = pathOf(url).slice(0, OLD_PATH_LENGTH_MAX + 1)
-            const expiresMs = this.clock.monotonicMs() + CACHED_MS
+            const expiresMs = this.clock.monotonicMs() + OLD_ADDRESS_CACHED_MS
             // A node that is behind may lack an address that was just set.
             const address =
               (await client.upstreams.findOldAddress(path, { consistency: 'stale' })) ??

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { asTable, entryOf, textOf } from '../../../archive/plain-value.js'
+import type { MarketplaceClient } from '../../../client/marketplace-client.js'
 import { MANIFEST_TYPES } from '../../../formats/oci/archive/image-manifest.js'
 import { quietly } from '../../../model/quietly.js'
 import type { UpstreamResponse } from '../../../upstream/upstream-client.js'
@@ -10,6 +11,7 @@ import type { Entry } from './listing.js'
 import { strongestOf, urlOf } from './manager.js'
 import type { Outcome } from './outcome.js'
 import type { Moved } from './plan-changes.js'
+import { wasRemovedHere } from './removed-here.js'
 
 const REFUSAL_BYTES_MAX = 1024 * 1024
 const REFUSAL_LENGTH_MAX = 300
@@ -22,6 +24,7 @@ const MANIFESTS = Object.values(MANIFEST_TYPES).join(', ')
  */
 export async function checkFile(
   gateway: SourceServer,
+  client: MarketplaceClient,
   moved: Moved,
   entry: Entry,
   outcome: Outcome,
@@ -39,7 +42,7 @@ export async function checkFile(
     const problem = await gateway.client.get(gateway.upstream, request, (answer) =>
       problemWith(answer, entry),
     )
-    if (problem === PURGED) outcome.purged++
+    if (problem === PURGED || (problem && (await wasRemovedHere(client, moved, entry)))) outcome.purged++
     else if (problem !== undefined) outcome.miss(entry, problem)
     else if (entry.kind === 'generated') outcome.generated++
     else outcome.same++
@@ -64,7 +67,8 @@ async function problemWith(
 ): Promise<string | undefined> {
   if (status !== 200) {
     const text = (await buffer(withinLimit(body, url, REFUSAL_BYTES_MAX))).toString()
-    if (status === 410) return PURGED
+    // The checksum of a purged file.
+    if (status === 410 && entry.kind === 'generated') return PURGED
     if (entry.kind === undefined) return `its path fits no package of the format ${entry.format}`
     return `status ${status}: ${messageIn(text).slice(0, REFUSAL_LENGTH_MAX)}`
   }

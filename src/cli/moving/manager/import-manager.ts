@@ -175,7 +175,7 @@ function report({ output }: CommandContext, outcome: Outcome, leftOut: readonly 
     ...shortened(warnings.map((each) => `warning: ${each}`)),
     ...shortened(missing.map(({ repository, path, cause }) => `missing in ${repository}: ${path}: ${cause}`)),
     ...(leftOut.length > 0 ? [`not in the plan: ${leftOut.join(', ')}`] : []),
-    ...(purged > 0 ? [`skipped ${counted(purged, 'file')} purged or unpublished here`] : []),
+    ...(purged > 0 ? [`skipped ${counted(purged, 'file')} removed or replaced here`] : []),
     ...(internal > 0 ? [`skipped ${counted(internal, 'file')} that only the other registry needs`] : []),
     `${formatCount(published)} published. At their old addresses, ${counted(same, 'file')} with the same hash, and ${counted(generated, 'index or checksum', 'indexes and checksums')}`,
     done ? 'done: no file is missing' : `not done: ${counted(missing.length, 'file')} missing`,

@@ -54,6 +54,14 @@ async function readSettings(server: SourceServer): Promise<RemoteSettings> {
     const format = textOf(each, 'format') ?? ''
     const reads = (user: User) => readAs.some((repository) => may(user, 'READ', format, repository))
     const writes = (user: User) => ['ADD', 'EDIT'].some((action) => may(user, action, format, name))
+    const isOnlyThroughGroup = (user: User) => reads(user) && !may(user, 'READ', format, name)
+    if (
+      textOf(each, 'type') === 'hosted' &&
+      [...users, ...(anonymous ? [anonymous] : [])].some(isOnlyThroughGroup)
+    )
+      warnings.push(
+        `${name}: some read it only through ${groups.map((group) => group.name).join(' or ')}. They count as its readers`,
+      )
     return repositoryOf(server, each, {
       isReadByAnonymous: anonymous !== undefined && reads(anonymous),
       readers: users.filter(reads).map((user) => user.name),

@@ -21,6 +21,9 @@ export interface Moved {
 
 /** @throws FILE_INVALID if the plan does not fit the other registry */
 export function movedRepositories(plan: Plan, remotes: ReadonlyMap<string, RemoteRepository>): Moved[] {
+  const addresses = plan.repositories.flatMap((each) => each.addresses)
+  const repeated = addresses.find((each, at) => addresses.indexOf(each) !== at)
+  if (repeated !== undefined) throw planInvalid(`the plan has the address ${quoted(repeated)} twice`)
   return plan.repositories.map((planned) => {
     const name = quoted(planned.name)
     const remote = remotes.get(planned.name)

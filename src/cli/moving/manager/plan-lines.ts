@@ -42,5 +42,8 @@ function repositoryLine(planned: PlannedRepository, remote: RemoteRepository | u
 }
 
 function accountLines({ name, roles, commands: [first, ...more] }: Plan['accounts'][number]): string[] {
-  return [`${first}  # ${name}${roles.length === 0 ? '' : `: ${roles.join(', ')}`}`, ...more]
+  return [
+    `${first}  # ${name}${roles.length === 0 ? '' : `: ${roles.join(', ')}`}`,
+    ...more.map((line) => `${line}  # once the account exists`),
+  ]
 }

@@ -4,6 +4,9 @@ import type { NamePattern } from '../../../access/upstream/upstream.js'
 import type { MarketplaceClient } from '../../../client/marketplace-client.js'
 import { formatCount } from '../../../model/count.js'
 import { MarketplaceError } from '../../../model/error.js'
+import { OLD_ADDRESS_CACHED_MS } from '../../../model/old-address.js'
+import { pause } from '../../../runtime/clock.js'
+import { nodeClock } from '../../../runtime/node-clock.js'
 import { createToken } from '../../access/new-token.js'
 import type { CommandContext } from '../../command-context.js'
 import { startCount } from '../../progress.js'
@@ -45,8 +48,12 @@ export async function runMove(parts: MoveParts): Promise<Outcome> {
   const { context, client, server, plan, moved } = parts
   const { signer } = await context.signingKey(undefined, { make: false })
   await checkGateway(context, parts.gatewayUrl)
-  for (const change of await missingChanges(client, plan, moved, server.base))
-    await client.access.change(signer, change)
+  const addresses = new Set((await client.upstreams.oldAddresses()).map(({ path }) => path))
+  const changes = await missingChanges(client, plan, moved, server.base)
+  for (const change of changes) await client.access.change(signer, change)
+  // The check must not find files at the place that an address led to before.
+  if (changes.some((each) => each.action === 'setOldAddress' && addresses.has(each.path)))
+    await pause(nodeClock, OLD_ADDRESS_CACHED_MS)
 
   const outcome = new Outcome()
   const destination = { client, signer }
@@ -81,7 +88,7 @@ export async function runMove(parts: MoveParts): Promise<Outcome> {
     await forEachGroup(parts, 'checked', async (entries) => {
       for (const entry of entries) {
         const repository = repositories.get(entry.repository)
-        if (repository !== undefined) await checkFile(gateway, repository, entry, outcome)
+        if (repository !== undefined) await checkFile(gateway, client, repository, entry, outcome)
       }
     })
   } finally {

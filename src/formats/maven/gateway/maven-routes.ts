@@ -50,10 +50,7 @@ function mavenRoutes(parts: GatewayParts): FastifyPluginAsync {
   return async (app) => {
     app.setErrorHandler((error, request, reply) => refuse(error, request, reply, parts.logger))
     app.setNotFoundHandler(async ({ method }) => {
-      throw notFound(
-        `there is no ${method} here`,
-        'deploy with PUT. `ggen-market unpublish` removes a version',
-      )
+      throw notFound(`there is no ${method} here`, 'deploy with PUT. `ggen-market yank` withdraws a version')
     })
 
     // The redirect is relative, so it also works below the path prefix of a proxy.
