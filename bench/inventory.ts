@@ -106,7 +106,7 @@ async function* importing(bed: Bed, node: NodeProcess, admin: MarketplaceClient)
     )
   yield valueFigure('first import of the advisories', (await timed(run)) / 1_000, 's')
   yield valueFigure('the same import again', (await timed(run)) / 1_000, 's')
-  yield valueFigure('state after it', bytesIn(join(node.data, 'state')) / MIB, 'MiB')
+  yield valueFigure('state after it', bytesIn(join(node.data, 'state-1')) / MIB, 'MiB')
   yield valueFigure('peak memory of the node in it', peakMib(node), 'MiB', PEAK_MIB_MAX)
 }
 
