@@ -12,8 +12,8 @@ import { Traffic } from './traffic.mjs'
 const DATA_MS = 45_000
 /** As Grafana would fill them in. */
 const VARIABLES = { job: 'ggen-market', instance: '.*', __rate_interval: '15s' }
-/** They exist only during a failure that a healthy cluster does not have. */
-const ONLY_IN_FAILURES = ['ggen_errors_total']
+/** They exist only after an error, or after an import of advisories. The recorded failures have them. */
+const ONLY_IN_FAILURES = ['ggen_errors_total', 'ggen_advisories_age_seconds']
 
 /** A busy machine with a full disk gives these a reason, however well the cluster is. */
 const OF_THE_MACHINE = /(Slow|DiskFilling|DiskFullSoon|Elections)$/
