@@ -81,7 +81,7 @@ class ScanRounds {
     private readonly key: string | undefined,
   ) {}
 
-  /** Goes on while the registry is away. It ends if its token does. */
+  /** Goes on while the registry is down. It ends if its token does. */
   async repeat(everyMs: number): Promise<void> {
     for (;;) {
       await this.once().catch((error: unknown) => {
