@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { GITEA } from './needs.js'
@@ -36,7 +36,10 @@ export async function startGitea(): Promise<Gitea> {
   chmodSync(file, 0o666)
   const asNobody =
     process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : []
-  const command = [...asNobody, 'env', `HOME=${folder}`, GITEA, '--work-path', folder, '--config', file]
+  // The other user may not enter the folder of the program, such as root's home.
+  const copy = join(folder, 'gitea')
+  copyFileSync(execFileSync('which', [GITEA], { encoding: 'utf8' }).trim(), copy)
+  const command = [...asNobody, 'env', `HOME=${folder}`, copy, '--work-path', folder, '--config', file]
   const [program = '', ...args] = command
   const run = (words: string) => execFileSync(program, [...args, ...words.split(' ')], { encoding: 'utf8' })
   run('migrate')

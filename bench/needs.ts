@@ -16,7 +16,7 @@ export const GITEA = process.env.GITEA ?? 'gitea'
 export const NEEDS = {
   gitea: {
     name: 'Gitea',
-    help: 'micromamba install -c conda-forge gitea, where every user can run it; or name it in GITEA',
+    help: 'micromamba install -c conda-forge gitea; or name it in GITEA',
     probe: [GITEA, '--version'],
   },
   go: { name: 'Go', help: 'https://go.dev/dl; it builds etcd', probe: ['go', 'version'] },

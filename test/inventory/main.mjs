@@ -4,7 +4,7 @@
 //   node test/inventory/main.mjs          30,000 versions
 //   node test/inventory/main.mjs --quick  a tenth of them
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { zipOf } from '../../.build/test/integration/wheel-fixture.js'
@@ -28,6 +28,8 @@ if (!isolated) {
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 
 const { cluster, market, gateways } = await startCluster(3)
+// `.ci/with-programs` puts all the tools into one folder, and names each in a variable.
+const PATH = process.env.SYFT ? `${dirname(process.env.SYFT)}:${process.env.PATH}` : process.env.PATH
 const host = new URL(gateways[0]).host
 const records = makeRecords()
 const rebuilt = sourcesWithOtherBinaryVersion()
@@ -37,7 +39,7 @@ const json = async (...args) => JSON.parse(await market(...args, '--json'))
 async function newUser(name, ...flags) {
   const { token } = await json('token', 'create', name, '--service', ...flags)
   const env = {
-    PATH: process.env.PATH,
+    PATH,
     GGEN_MARKET_ENDPOINTS: gateways[0],
     GGEN_MARKET_TOKEN: token,
     COSIGN_PASSWORD: '',
