@@ -5,6 +5,7 @@ import { calls } from './calls.js'
 import { cargo } from './cargo.js'
 import type { Chart } from './chart.js'
 import { downloadCheck } from './download-check.js'
+import { downloadHistory } from './download-history.js'
 import { emptyNode } from './empty-node.js'
 import { encryption } from './encryption.js'
 import { failover } from './failover.js'
@@ -195,6 +196,13 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about:
       'One node. The advisories are generated, and so are the SBOMs, which have only package URLs. Each question asks for the first page of its answer.',
     measure: inventory,
+  },
+  'download-history': {
+    title: 'What the download history costs',
+    about:
+      'One node. Four new tokens download 500 files again and again for five seconds, so each turn writes 2,000 rows. The processor time includes writing them. ' +
+      'The gateway sends its reports in both cases.',
+    measure: downloadHistory,
   },
   'upstream-file': {
     title: 'An uncached file of 1 GiB',

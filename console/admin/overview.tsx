@@ -41,6 +41,7 @@ export function OverviewPage({
   const figures = [
     ['/packages', stats.packages, 'package'],
     ['/admin/storage', stats.versions, 'version'],
+    ['/images', stats.images?.tags ?? 0, 'image tag'],
     ['/accounts', accounts.length - teams, 'account'],
     ['/accounts', teams, 'team'],
     ['/cluster', facts.status.nodes.length, 'node'],

@@ -5,40 +5,50 @@ import {
   targetArguments,
 } from '../../src/access/takedown-change.js'
 import type { ShownWrite, WhoAmI } from '../../src/client/calls/access-answers.js'
-import type { TakedownPreview } from '../../src/client/calls/takedown-calls.js'
+import type { ImageTakedownPreview, TakedownPreview } from '../../src/client/calls/takedown-calls.js'
 import type { Page } from '../../src/interface/answer.js'
-import { LIMITS } from '../../src/model/limit.js'
-import { ChangeForm, Checkbox, Field } from '../change-form.js'
+import { Checkbox, Field } from '../change-form.js'
 import { Writes } from '../pages/writes.js'
 import { Link } from '../parts.js'
 import { type Signed, SignedPart } from '../signed-part.js'
 import { useSite } from '../site.js'
 import { AdminFrame } from './admin-frame.js'
+import { ImagePreview } from './image-takedown.js'
+import { TakedownForm } from './takedown-form.js'
 
 /** The call for past takedowns. */
 export const PAST_TAKEDOWNS = { action: 'takedown', pageSize: 20 }
 
-/** A page has one signed call: the preview of a version, or else the past takedowns. */
+/** A page has one signed call: the preview of a version or of an image, or else the past takedowns. */
 export function TakedownPage({
   me,
   asked,
   preview,
+  image,
   past,
 }: {
   readonly me: WhoAmI
   readonly asked: { readonly version: string | undefined; readonly upstream: true | undefined }
   readonly preview?: Signed<TakedownPreview>
+  readonly image?: { readonly call: object; readonly preview: Signed<ImageTakedownPreview> }
   readonly past?: Signed<Page<ShownWrite>>
 }) {
   const { path } = useSite()
   const form = (
     <div class="wide">
       <p class="intro">
-        A takedown removes the archive and the readme of a version for good, whatever depends on it.{' '}
+        A takedown removes the files of a version or an image for good, whatever depends on it.{' '}
         <strong>If a secret leaked, replace it first:</strong> whoever installed the version has it.
       </p>
       <form class="fields" action={path('/admin/takedown')}>
-        <Field label="Version" name="version" required placeholder="@acme/web@1.2.0" value={asked.version} />
+        <Field
+          label="Version or image"
+          name="version"
+          required
+          placeholder="npm:@acme/web@1.2.0 or oci:acme/web:1.2"
+          isLong
+          value={asked.version}
+        />
         <Checkbox
           label="Of an upstream, even if it is not cached"
           name="upstream"
@@ -50,7 +60,17 @@ export function TakedownPage({
   )
   return (
     <AdminFrame me={me} page="/admin/takedown" above={form}>
-      {asked.version === undefined ? (
+      {image !== undefined ? (
+        <SignedPart
+          call="PreviewImageTakedown"
+          arguments={image.call}
+          found={image.preview}
+          who="admins"
+          command="takedown oci:REPOSITORY:TAG --dry-run"
+        >
+          {(found) => <ImagePreview {...found} />}
+        </SignedPart>
+      ) : asked.version === undefined ? (
         <section>
           <h2>Past takedowns</h2>
           <SignedPart
@@ -69,7 +89,7 @@ export function TakedownPage({
           arguments={asked}
           found={preview}
           who="admins"
-          command="takedown NAME@VERSION --preview"
+          command="takedown NAME@VERSION --dry-run"
         >
           {(found) => <Preview {...found} />}
         </SignedPart>
@@ -132,19 +152,7 @@ function Preview({
       </dl>
       {partial && <p class="notice">There may be more: the registry is too large to list all.</p>}
       {reason === undefined ? (
-        <ChangeForm change="takedown" values={{ id, ...targetArguments(target) }}>
-          <Field
-            label="Reason. Every reader sees it, so keep the secret out"
-            name="reason"
-            isLong
-            required
-            maxLength={LIMITS.takedownReasonLengthMax}
-          />
-          <Field label={`This cannot be undone. Type ${id} to confirm`} name="confirmed" isLong required />
-          <button type="submit" class="danger signs">
-            Take down
-          </button>
-        </ChangeForm>
+        <TakedownForm change="takedown" name={id} values={{ id, ...targetArguments(target) }} />
       ) : (
         <>
           <h3>If it had a secret</h3>

@@ -11,6 +11,7 @@ import {
   formatDigest,
   formatImage,
   type ManifestReference,
+  OCI_PREFIX,
   type RepositoryRef,
   toImageDigest,
   toImageTag,
@@ -99,6 +100,7 @@ export function ManifestPage({
   const { rights, clusterId } = useSite()
   const suffix = 'tag' in reference ? `:${reference.tag}` : `@${shortDigest(manifest.digest)}`
   const annotations = Object.entries(parsed.annotations)
+  const takedownQuery = new URLSearchParams({ version: OCI_PREFIX + formatImage(ref, manifest) })
   return (
     <Layout
       title={formatImage(ref, reference)}
@@ -180,6 +182,7 @@ export function ManifestPage({
           </div>
           <aside aria-label="Facts">
             <Facts data={data} />
+            {rights.isAdmin && <Link to={`/admin/takedown?${takedownQuery}`}>Take down</Link>}
           </aside>
         </div>
       </article>

@@ -55,6 +55,13 @@ export function StartPage({
         <p class="soft">
           <Count of={stats.packages} one="package" /> · <Count of={stats.versions} one="version" /> ·{' '}
           <Count of={stats.downloads} one="download" />
+          {stats.images !== undefined && (
+            <>
+              {' '}
+              · <Count of={stats.images.tags} one="image tag" /> ·{' '}
+              <Count of={stats.images.pulls} one="pull" />
+            </>
+          )}
         </p>
         {stats.packages + images.length === 0 && <FirstSteps me={me} />}
       </section>

@@ -4,6 +4,7 @@ import type { VNode } from 'preact'
 import type { WhoAmI } from '../../src/client/calls/access-answers.js'
 import { allEntries } from '../../src/client/pages.js'
 import type { GatewayCaller } from '../../src/gateway/callers.js'
+import { formatReference, namesImage, parseExactImage, repositoryName } from '../../src/model/image-name.js'
 import { readAdmin } from '../admin/admin-frame.js'
 import { OverviewPage, readOverview } from '../admin/overview.js'
 import { ScopesPage } from '../admin/scopes.js'
@@ -59,6 +60,14 @@ export function adminRoutes(app: FastifyInstance, { gateway, show }: PageParts):
     if (version === undefined) {
       const past = await readSigned(gateway, request, reply, ({ access }) => access.writes(PAST_TAKEDOWNS))
       return <TakedownPage me={me} asked={asked} past={past} />
+    }
+    if (namesImage(version)) {
+      const { ref, reference } = parseExactImage(version)
+      const call = { repository: repositoryName(ref), reference: formatReference(reference) }
+      const preview = await readSigned(gateway, request, reply, ({ access }) =>
+        access.previewImageTakedown(ref, reference),
+      )
+      return <TakedownPage me={me} asked={asked} image={{ call, preview }} />
     }
     const preview = await readSigned(gateway, request, reply, ({ access }) =>
       access.previewTakedown(version, { upstream: upstream !== undefined }),

@@ -134,6 +134,8 @@ export interface RegistryStatsAnswer extends Reflected {
    * nothing has been written since yesterday, yesterday is the newest.
    */
   readonly days: readonly { readonly date: string; readonly downloads: number }[]
+  /** For the whole registry, if it has images of its own. */
+  readonly images?: { readonly repositories: number; readonly tags: number; readonly pulls: number }
   /** For one package: downloads per version, highest version first. */
   readonly versionDownloads: readonly { readonly version: string; readonly downloads: number }[]
 }

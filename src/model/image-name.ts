@@ -138,6 +138,18 @@ export function parseImage(text: string): {
   return tag === undefined ? { ref } : { ref, reference: { tag: toImageTag(tag) } }
 }
 
+/** Does the same for a text that must have a tag or a digest. @throws INVALID_NAME, INVALID_ARGUMENT */
+export function parseExactImage(text: string): Required<ReturnType<typeof parseImage>> {
+  const { ref, reference } = parseImage(text)
+  if (reference !== undefined) return { ref, reference }
+  throw new MarketplaceError({
+    reason: 'INVALID_ARGUMENT',
+    field: 'id',
+    message: `${text} names neither a tag nor a digest`,
+    help: `write ${text}:TAG or ${text}@sha256:HEX`,
+  })
+}
+
 /** Whether a typed text begins with a repository, as in `oci:acme/web:1.0`. */
 export function namesImage(text: string): boolean {
   return /^([^/]*\/)?oci:/.test(text)

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { toRepository } from '../../src/model/image-name.js'
+import { descriptorOf, imageOf, pushImage } from '../integration/image-fixture.js'
 import { packageFixture } from '../integration/package-fixture.js'
 import { browserPath, flawsOf } from './browser.js'
 import { type ClaimedSite, press, refusalOn, startClaimedSite } from './claimed-site.js'
@@ -167,6 +169,28 @@ describe.skipIf(browserPath === undefined)('an admin in a browser', () => {
     await press(page, 'Take down')
     await page.getByRole('link', { name: 'Past takedowns' }).click()
     await row('takedown npm:@acme/web@1.0.0 reason had a credential ida').waitFor()
+  })
+
+  test('takes an image down with its referrers', async () => {
+    const image = imageOf(['a secret'])
+    const provenance = imageOf(['a secret argument'], { subject: descriptorOf(image) })
+    await pushImage(site.client, site.ada, 'acme/app', image, 'v1')
+    await pushImage(site.client, site.ada, 'acme/app', provenance)
+    await go('/images/acme/app')
+    await page.getByRole('table').getByRole('link', { name: 'v1' }).click()
+    await page.getByRole('link', { name: 'Take down' }).click()
+    await page.getByText('These refer to it, and go too').waitFor()
+    await expectFlawless('admin-takedown-image')
+    await page.getByLabel('Reason').fill('had a key')
+    await page.getByLabel('to confirm').fill('oci:acme/app')
+    await press(page, 'Take down')
+    await page.getByText('It is taken down: had a key').waitFor()
+    for (const { sha256: digest } of [image, provenance])
+      await expect(
+        site.client.images.getManifest(toRepository('acme/app'), { digest }),
+      ).rejects.toMatchObject({
+        reason: 'PURGED',
+      })
   })
 
   test('deletes an account after its preview, which ends the invitations to it', async () => {

@@ -110,7 +110,15 @@ test('a takedown removes an index with its images, referrers and own layers from
   expect(await (await fetch(url, { headers: { authorization: 'Bearer anonymous' } })).text()).toContain(
     'BLOB_UNKNOWN',
   )
+  const { sha256 } = blobOf('secret one')
+  await expect(collect(client.download({ sha256 }))).rejects.toMatchObject({ reason: 'BLOB_NOT_FOUND' })
+  const [ref, from] = [toRepository('acme/mounted'), toRepository('acme/again')]
+  await expect(
+    client.images.change(signer, { action: 'linkBlob', ref, from, digest: sha256 }),
+  ).rejects.toMatchObject({ reason: 'BLOB_NOT_FOUND' })
   await push('acme/web', imageOf(['base layer', 'secret two', 'fixed']), '1.0')
+  expect(String(await collect(client.download({ sha256: blobOf('secret two').sha256 })))).toBe('secret two')
+  expect((await client.stats()).images).toMatchObject({ repositories: 1, tags: 2 })
   for (const path of ['manifests/1.0', `blobs/${blobOf('secret two').digest}`])
     expect(await pull(`acme/web/${path}`)).toBe('ok')
 })

@@ -2,8 +2,7 @@ import { formatTarget } from '../../access/takedown-change.js'
 import type { ImageTakedownPreview } from '../../client/calls/takedown-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { counted } from '../../model/count.js'
-import { MarketplaceError } from '../../model/error.js'
-import { formatDigest, parseImage } from '../../model/image-name.js'
+import { formatDigest, parseExactImage } from '../../model/image-name.js'
 
 /** Entries of a list that are printed. `--json` has up to 1000. */
 const SHOWN_MAX = 20
@@ -26,14 +25,7 @@ export async function previewImages(
   const waiting = new Set(texts)
   const listed = new Set<string>()
   for (const text of waiting) {
-    const { ref, reference } = parseImage(text)
-    if (reference === undefined)
-      throw new MarketplaceError({
-        reason: 'INVALID_ARGUMENT',
-        field: 'id',
-        message: `${text} names neither a tag nor a digest`,
-        help: `write ${text}:TAG or ${text}@sha256:HEX`,
-      })
+    const { ref, reference } = parseExactImage(text)
     const preview = await access.previewImageTakedown(ref, reference)
     if (!found.has(preview.target.digest)) {
       // They belong to the repository, so each of its previews has them.

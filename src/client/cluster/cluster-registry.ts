@@ -280,7 +280,8 @@ export class ClusterRegistry implements Registry {
     }
     const answer = await this.caller.read('registry', 'getStats', request)
     const { index, historyId, packages, versions, downloads, days, versionDownloads } = answer
-    return { index, historyId, packages, versions, downloads, days, versionDownloads }
+    const images = answer.images && { images: answer.images }
+    return { index, historyId, packages, versions, downloads, days, versionDownloads, ...images }
   }
 
   async listTrending({ days = 0, category = '', ...options }: TrendingOptions = {}) {

@@ -1,5 +1,5 @@
 import type { RegistryStatsAnswer } from '../../interface/registry.js'
-import { count, list, object, text } from './schema.js'
+import { count, list, object, optional, text } from './schema.js'
 
 export const statsShape = object('Stats', 'Counts of the registry or of one package.', {
   packages: count('Packages.'),
@@ -12,6 +12,13 @@ export const statsShape = object('Stats', 'Counts of the registry or of one pack
       downloads: count('On that day.'),
     }),
   ),
+  images: optional(
+    object('ImageStats', 'Own images and charts, if the registry has any.', {
+      repositories: count('Repositories.'),
+      tags: count('Tags.'),
+      pulls: count('Pulls in total.'),
+    }),
+  ),
   versionDownloads: list(
     'Of one package, the highest version first.',
     object('VersionStats', 'A version.', { version: text('Semver.'), downloads: count('In total.') }),
@@ -19,5 +26,5 @@ export const statsShape = object('Stats', 'Counts of the registry or of one pack
 })
 
 export function formatStats({ index, historyId, ...stats }: RegistryStatsAnswer) {
-  return { index, historyId, body: stats }
+  return { index, historyId, body: { ...stats, images: stats.images } }
 }

@@ -17,6 +17,7 @@ import { once } from '../../runtime/streams.js'
 import { isAboutCopies } from '../../state/blob/holders.js'
 import { refusalError } from '../../state/command-result.js'
 import { mayAttachSboms } from '../../state/image/image-plan.js'
+import { linkNotFound } from '../../state/image/image-refusals.js'
 import type { RepositoryRows } from '../../state/image/image-rows.js'
 import type { ImageChange } from '../../trust/image-change.js'
 import { proposeFor } from '../access/caller-protocol.js'
@@ -27,6 +28,7 @@ import type { CallOptions, RegistryContext, ReplicatedBlob } from '../context.js
 import { requireRequestId } from '../package/change.js'
 import { ensureBlob } from '../publish/uploaded-blob.js'
 import { readWhole } from './manifest-bytes.js'
+import { isLeftFromTakedown } from './refused-image.js'
 import { checkBlob, checkChange, finishUpload, readSignedChange, type SignedRequest } from './upload-blob.js'
 
 /** A proposal is refused if the members changed and too few of the current ones hold the blob. One change of members has two steps. */
@@ -96,6 +98,11 @@ async function storeBlob(
     // Only a signer that may mount the blob learns that it is lost. Its client then uploads it.
     await checkBlob(context, { change, signer }, 0, options)
     throw blobLost(change.digest)
+  }
+  if (change.action === 'linkBlob' && change.from !== undefined) {
+    await using view = await context.state.view({ deadlineMs: options.deadlineMs })
+    // The client then uploads it, if it has the bytes.
+    if (isLeftFromTakedown(view, change.digest)) throw linkNotFound(change.from, change.digest)
   }
   if (change.action !== 'putManifest') return {}
   const { digest } = change

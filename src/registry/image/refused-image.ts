@@ -38,3 +38,14 @@ export function takedownRefusal(
   if (takedown?.sha256 !== digest || view.images.hasBytes(ref, digest)) return undefined
   return takenDown(takedown, digest, ref)
 }
+
+/**
+ * Whether a blob went with a takedown, and nothing uses it since. Somebody who pushes the image again uploads its blobs before its manifest is
+ * refused. Such links give nobody the bytes.
+ */
+export function isLeftFromTakedown({ unfiltered: view }: StateView, digest: Digest): boolean {
+  if (view.takedowns.ofBlob(digest) === undefined) return false
+  const holders = [...view.images.repositoriesWith(digest)]
+  const unused = holders.filter((ref) => view.images.in(ref).link(digest)?.manifests === 0)
+  return (view.blobs.reference(digest)?.references ?? 0) <= unused.length
+}

@@ -12,6 +12,7 @@ import type { BlobUsage, StateView } from '../../state/state-view.js'
 import { findCopy, isLost } from '../blob/stored-copy.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { checkInRepository } from '../image/find-image.js'
+import { isLeftFromTakedown } from '../image/refused-image.js'
 import { noteDownload } from '../inventory/downloaders.js'
 import type { ListDemand } from '../package/listing.js'
 import { findVersion, refuseGone } from '../package/lookup.js'
@@ -139,7 +140,9 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     const refusal = demand.withDistrusted ? undefined : await context.distrustedContent.refusal(view, digest)
     if (refusal !== undefined) throw refusal
     // A store that was down may still have it.
-    if (view.takedowns.ofBlob(digest) !== undefined && !view.blobs.isReferenced(digest))
+    const isGone = view.takedowns.ofBlob(digest) !== undefined && !view.blobs.isReferenced(digest)
+    // A backup needs every blob that the state refers to.
+    if (isGone || (options.caller?.backsUp !== true && isLeftFromTakedown(view, digest)))
       throw view.takedowns.archiveRefusal(digest) ?? blobNotFound(digest)
     if (context.isMirror && !demand.withDistrusted && !view.blobs.isReferenced(digest))
       throw unreferenced(digest)

@@ -283,6 +283,8 @@ const INDEXED_KINDS: readonly ChangeRecord['kind'][] = [
   'manifestPushed',
   'manifestDeleted',
   'tagDeleted',
+  // The takedown of a config takes its words out of the index.
+  'blobUnlinked',
 ]
 
 function addRefs(
@@ -290,7 +292,7 @@ function addRefs(
   changes: readonly Pick<AppliedChanges, 'records' | 'published'>[],
 ): void {
   for (const { records, published } of changes) {
-    // Changes of owners and layers of images are skipped, because they are not in the search index.
+    // Changes of owners and new layers of images are skipped, because they are not in the search index.
     for (const record of records) {
       if ('id' in record) refs.set(packageKey(record.id), { ref: record.id, published })
       else if (INDEXED_KINDS.includes(record.kind))

@@ -1,6 +1,7 @@
 import type { Visibility } from '../../access/people/visibility.js'
 import type { RegistryStatsAnswer, StatsOptions } from '../../interface/registry.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
+import { listedRepository } from '../../model/image.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageRef } from '../../model/package-id.js'
 import { namespacesOf } from '../../model/prefix-scope.js'
@@ -24,7 +25,8 @@ export async function getStats(
 ): Promise<RegistryStats> {
   await using view = await openView(context, demand, options)
   const index = view.appliedIndex
-  if (ref === undefined) return { index, ...(await totalsOf(view)), versionDownloads: [] }
+  if (ref === undefined)
+    return { index, ...(await totalsOf(view)), ...(await imageTotalsOf(view)), versionDownloads: [] }
   const record = requirePackage(view, ref)
   const asked = new Set(demand.versions)
   const counted = record.versions.filter(({ version }) => asked.size === 0 || asked.has(version))
@@ -69,6 +71,18 @@ async function totalsOf(view: StateView): Promise<Totals> {
   while (days.at(-1)?.downloads === 0) days.pop()
   visibleTotals.set(visibility, { all, totals })
   return totals
+}
+
+async function imageTotalsOf(view: StateView): Promise<Pick<RegistryStats, 'images'>> {
+  const images = { repositories: 0, tags: 0, pulls: 0 }
+  for await (const row of view.images.allRepositories()) {
+    const listed = listedRepository(row)
+    if (listed === undefined || !view.visibility.sees(listed.ref)) continue
+    images.repositories++
+    images.tags += listed.tags
+    images.pulls += view.images.pulls(listed.ref)
+  }
+  return images.repositories === 0 ? {} : { images }
 }
 
 function daysOf(view: StateView, ref?: PackageRef): RegistryStats['days'] {

@@ -155,6 +155,7 @@ import type { ImageManifest as ggen_marketplace_v1_ImageManifest, ImageManifest_
 import type { ImageReport as ggen_marketplace_v1_ImageReport, ImageReport__Output as ggen_marketplace_v1_ImageReport__Output } from './ggen/marketplace/v1/ImageReport.js'
 import type { ImageRepository as ggen_marketplace_v1_ImageRepository, ImageRepository__Output as ggen_marketplace_v1_ImageRepository__Output } from './ggen/marketplace/v1/ImageRepository.js'
 import type { ImageServiceClient as ggen_marketplace_v1_ImageServiceClient, ImageServiceDefinition as ggen_marketplace_v1_ImageServiceDefinition } from './ggen/marketplace/v1/ImageService.js'
+import type { ImageStats as ggen_marketplace_v1_ImageStats, ImageStats__Output as ggen_marketplace_v1_ImageStats__Output } from './ggen/marketplace/v1/ImageStats.js'
 import type { ImageStatus as ggen_marketplace_v1_ImageStatus, ImageStatus__Output as ggen_marketplace_v1_ImageStatus__Output } from './ggen/marketplace/v1/ImageStatus.js'
 import type { InstalledPackage as ggen_marketplace_v1_InstalledPackage, InstalledPackage__Output as ggen_marketplace_v1_InstalledPackage__Output } from './ggen/marketplace/v1/InstalledPackage.js'
 import type { InstalledVersion as ggen_marketplace_v1_InstalledVersion, InstalledVersion__Output as ggen_marketplace_v1_InstalledVersion__Output } from './ggen/marketplace/v1/InstalledVersion.js'
@@ -656,6 +657,7 @@ export interface Messages {
   'ggen.marketplace.v1.ImageManifest': { input: ggen_marketplace_v1_ImageManifest; output: ggen_marketplace_v1_ImageManifest__Output }
   'ggen.marketplace.v1.ImageReport': { input: ggen_marketplace_v1_ImageReport; output: ggen_marketplace_v1_ImageReport__Output }
   'ggen.marketplace.v1.ImageRepository': { input: ggen_marketplace_v1_ImageRepository; output: ggen_marketplace_v1_ImageRepository__Output }
+  'ggen.marketplace.v1.ImageStats': { input: ggen_marketplace_v1_ImageStats; output: ggen_marketplace_v1_ImageStats__Output }
   'ggen.marketplace.v1.ImageStatus': { input: ggen_marketplace_v1_ImageStatus; output: ggen_marketplace_v1_ImageStatus__Output }
   'ggen.marketplace.v1.InstalledPackage': { input: ggen_marketplace_v1_InstalledPackage; output: ggen_marketplace_v1_InstalledPackage__Output }
   'ggen.marketplace.v1.InstalledVersion': { input: ggen_marketplace_v1_InstalledVersion; output: ggen_marketplace_v1_InstalledVersion__Output }

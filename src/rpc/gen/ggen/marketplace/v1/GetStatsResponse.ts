@@ -2,6 +2,7 @@
 
 import type { DayDownloads as _ggen_marketplace_v1_DayDownloads, DayDownloads__Output as _ggen_marketplace_v1_DayDownloads__Output } from '../../../ggen/marketplace/v1/DayDownloads.js';
 import type { VersionDownloads as _ggen_marketplace_v1_VersionDownloads, VersionDownloads__Output as _ggen_marketplace_v1_VersionDownloads__Output } from '../../../ggen/marketplace/v1/VersionDownloads.js';
+import type { ImageStats as _ggen_marketplace_v1_ImageStats, ImageStats__Output as _ggen_marketplace_v1_ImageStats__Output } from '../../../ggen/marketplace/v1/ImageStats.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetStatsResponse {
@@ -12,6 +13,7 @@ export interface GetStatsResponse {
   'downloads'?: (number | string | Long);
   'days'?: (_ggen_marketplace_v1_DayDownloads)[];
   'versionDownloads'?: (_ggen_marketplace_v1_VersionDownloads)[];
+  'images'?: (_ggen_marketplace_v1_ImageStats | null);
 }
 
 export interface GetStatsResponse__Output {
@@ -22,4 +24,5 @@ export interface GetStatsResponse__Output {
   'downloads': (number);
   'days': (_ggen_marketplace_v1_DayDownloads__Output)[];
   'versionDownloads': (_ggen_marketplace_v1_VersionDownloads__Output)[];
+  'images': (_ggen_marketplace_v1_ImageStats__Output | null);
 }
