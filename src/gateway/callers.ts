@@ -22,6 +22,8 @@ export const GATEWAY_TIMES = {
   attemptMs: LIMITS.indexWaitMs + 1_000,
   idleMs: 1_000,
 } as const
+/** A caller that closes waits this long for a node to take its last downloads. The client itself would try for minutes. */
+export const LAST_REPORTS_MS = 2_000
 const BEARER = /^bearer +/i
 const BASIC = /^basic +/i
 
@@ -36,7 +38,7 @@ export class GatewayCaller {
     /** Makes calls in the name of this caller. */
     readonly client: MarketplaceClient,
     private readonly signer: Signer | undefined,
-    clock: Clock,
+    private readonly clock: Clock,
     /** Its place among the callers. */
     readonly key = '',
   ) {
@@ -45,7 +47,13 @@ export class GatewayCaller {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.downloads.flush(), this.reports.flush()])
+    await new Promise<void>((resolve) => {
+      const late = this.clock.after(LAST_REPORTS_MS, resolve)
+      void Promise.all([this.downloads.flush(), this.reports.flush()]).then(() => {
+        late.cancel()
+        resolve()
+      })
+    })
     await this.client.close()
   }
 
