@@ -110,3 +110,9 @@ export interface PlacedFile {
  * Node, each of these steps would wake a thread.
  */
 export declare function placeFile(path: string, beside: string, bytes: Uint8Array): Promise<PlacedFile>
+
+/**
+ * Returns the free pages of `malloc` to the system, on one of libuv's threads. By itself, glibc returns only those at the end of its heap.
+ * With another C library it does nothing.
+ */
+export declare function trimMemory(): Promise<void>

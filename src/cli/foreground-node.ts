@@ -7,6 +7,7 @@ import type { RunningServer } from '../server.js'
 import type { CommandContext } from './command-context.js'
 import { endSignals, endSoon } from './end-signal.js'
 import { GatewayProcess } from './gateway-process.js'
+import { keepMemoryLow } from './start/memory-upkeep.js'
 
 /** What a command does while its node starts. A node that is healed or restored starts again. */
 export interface StartSteps {
@@ -73,6 +74,7 @@ export async function runInForeground(
           await steps.onGateway?.(beside, asked.signal)
         }
         letYoungGenerationGrow()
+        using _memory = keepMemoryLow()
         await Promise.race([stopped, reopening])
       } finally {
         // A node that is reopened answers no call meanwhile, so no transfer could finish.

@@ -207,10 +207,10 @@ export const SERVER_SETTINGS = {
     help: 'longest delay until stale reads and watches on this node see a committed change, in milliseconds. Other reads flush it at once',
   }),
   'compaction.entries': wholeNumber({
-    default: 50_000,
+    default: 10_000,
     min: 100,
     max: 100_000_000,
-    help: 'log entries, beyond compaction.tailEntries, that trigger a compaction',
+    help: 'log entries, beyond compaction.tailEntries, that trigger a compaction. A node holds its whole log in memory',
   }),
   'compaction.bytes': wholeNumber({
     default: 32 * MIB,

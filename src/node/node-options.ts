@@ -46,7 +46,7 @@ export const NODE_DEFAULTS: NodeOptions = {
   heartbeatTicks: 2,
   readLease: false,
   priority: 10,
-  compactEntries: 50_000,
+  compactEntries: 10_000,
   compactBytes: 32 * 1024 * 1024,
   tailEntries: 10_000,
   tailBytes: 16 * 1024 * 1024,

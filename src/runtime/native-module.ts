@@ -20,7 +20,7 @@ export interface NativePlatform {
 /** The interface version that this code needs: `BRIDGE_VERSION` in native/bridge/src/lib.rs. */
 const BRIDGE_VERSION = 4
 /** What was added without a new interface version. */
-const ADDED = ['NativeGzip', 'NativeEd25519', 'placeFile'] as const
+const ADDED = ['NativeGzip', 'NativeEd25519', 'placeFile', 'trimMemory'] as const
 const BASE_NAME = 'ggen-search'
 
 /** The folder into which `make build` puts the module: `native/`, next to `src/` and `dist/`. */

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8'
 
 /** Growth of the heap between two full garbage collections, in percent. */
-const GROWTH_PERCENT = 300
+export const GROWTH_PERCENT = 300
 /** A command has loaded its modules by then, and a short one has ended. */
 const LOADING_MS = 250
 /** A server has answered the calls that waited for its start by then. */
@@ -31,7 +31,12 @@ export function tuneForServer(): void {
  * collections, which took more than half of the processor time.
  */
 function growHeapInLargeSteps(): void {
-  setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`)
+  setHeapGrowth(GROWTH_PERCENT)
+}
+
+/** It counts from the next full garbage collection on. */
+export function setHeapGrowth(percent: number): void {
+  setFlagsFromString(`--heap-growing-percent=${percent}`)
 }
 
 /**

@@ -6,6 +6,8 @@ mod ed25519;
 #[cfg_attr(test, allow(dead_code))]
 mod file;
 mod gzip;
+#[cfg_attr(test, allow(dead_code))]
+mod memory;
 mod resolution;
 
 use std::time::Duration;
