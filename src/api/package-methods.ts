@@ -29,7 +29,11 @@ export function packageMethods(
       'GetPackage',
       async function* (request, options) {
         const ref = packageRefFromMessage(request.ref, 'ref')
-        const demand = { ...readDemandFromMessage(request), npmManifests: request.npmManifests }
+        const demand = {
+          ...readDemandFromMessage(request),
+          npmManifests: request.npmManifests,
+          versions: request.versions,
+        }
         for await (const part of describePackage(registry, ref, demand, options))
           yield {
             index: part.index,

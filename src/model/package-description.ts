@@ -66,6 +66,8 @@ export interface DescribedVersion {
 export interface PackageDemand extends ReadDemand {
   /** Whether versions come with their `npmManifest`. */
   readonly npmManifests?: boolean | undefined
+  /** Only these versions are wanted. A registry may send all. */
+  readonly versions?: readonly string[] | undefined
 }
 
 /** A package without its versions. */

@@ -77,6 +77,7 @@ export class FakeRegistry {
           ref,
           ...(ref.namespace === 'payroll' && { restricted: true }),
           changedIndex: this.index,
+          versions: [] as PackageAnswer['versions'],
           index: this.index,
           historyId: this.historyId,
         } as PackageAnswer

@@ -32,6 +32,7 @@ async function readPackage(
   const request = {
     ref: packageRefToMessage(ref),
     npmManifests: demand.npmManifests ?? false,
+    versions: [...(demand.versions ?? [])],
     ...readDemandToMessage(demand),
   }
   const call = endpoint.registry.getPackage(request, new Metadata())

@@ -9,6 +9,7 @@ import type { Document } from '../document.js'
 import type { Authorizer } from '../edge/authorizer.js'
 import { orOwnCall } from '../gateway-error.js'
 import type { ChangeFeed } from './change-feed.js'
+import { KnownVersions } from './known-versions.js'
 import type { SharedDocuments } from './shared-documents.js'
 
 /** Something about a package that is worth caching. */
@@ -45,6 +46,8 @@ export class PackageAbsent extends MarketplaceError {}
 export class PackageCache {
   /** By {@link #place}. */
   readonly #entries: LRUCache<string, Entry>
+  /** What documents are made from, without and with the manifests of npm. */
+  readonly #known = { plain: new KnownVersions(), npm: new KnownVersions() }
 
   constructor(
     private readonly feed: ChangeFeed,
@@ -58,6 +61,9 @@ export class PackageCache {
       const keys = changes?.map(keyOfChange) ?? [undefined]
       if (keys.includes(undefined)) this.#entries.clear()
       else for (const key of keys) this.#entries.delete(key ?? '')
+      for (const known of Object.values(this.#known))
+        if (keys.includes(undefined)) known.clear()
+        else for (const change of changes ?? []) known.note(keyOfChange(change) ?? '', change)
     })
   }
 
@@ -98,7 +104,8 @@ export class PackageCache {
     const { isStale: stale, index: minIndex, historyId } = this.feed
     const npmManifests = kind.startsWith('npm ')
     const demand = { consistency: 'stale', minIndex, historyId, npmManifests } as const
-    const ask = () => caller.client.registry.getPackage(ref, demand).catch(asAbsence)
+    const ask = (versions?: readonly string[]) =>
+      caller.client.registry.getPackage(ref, { ...demand, versions }).catch(asAbsence)
     const make = () => ask().then(unlessUnhidden).then(build)
     const { key, isRestricted } = this.#place(ref, caller) ?? {}
     if (key === undefined) return { item: await make(), stale }
@@ -108,7 +115,10 @@ export class PackageCache {
     // Whatever changes from here on removes the entry, so a reader that comes later does not get this.
     const makeForAll = async () => {
       // The node may know of a change to access that the feed does not, and its clock may end a role earlier.
-      const found = await ask().catch((error: unknown) => {
+      // Changes that came while the shared cache was asked are not in what `ask` demands.
+      const isKept = !isRestricted && this.feed.index === minIndex && this.feed.historyId === historyId
+      const asking = isKept ? this.#known[npmManifests ? 'npm' : 'plain'].read(key, minIndex, ask) : ask()
+      const found = await asking.catch((error: unknown) => {
         throw isRestricted && error instanceof PackageAbsent ? notForAll() : error
       })
       if ((found.restricted === true) !== isRestricted) throw notForAll()

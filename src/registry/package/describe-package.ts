@@ -1,8 +1,10 @@
 import { isRestricted } from '../../access/authority.js'
 import { CARGO } from '../../formats/cargo/model/cargo-format.js'
 import { NO_INDEX_METADATA } from '../../model/index-metadata.js'
+import { versionsOf } from '../../model/name-prefix.js'
 import type { DescribedVersion, PackageDemand, PackageHead } from '../../model/package-description.js'
 import type { PackageRef } from '../../model/package-id.js'
+import type { Version } from '../../model/version.js'
 import { changedAtMsOf, changedIndexOf, type PackageRecord } from '../../state/package/packages.js'
 import { tagsOf } from '../../state/package/tags.js'
 import type { StateView } from '../../state/state-view.js'
@@ -51,7 +53,8 @@ export async function* describePackage(
     ...takenDownOf(view, record),
     ...(isRestricted(view.accessFacts().book, ref) && { restricted: true }),
   }
-  const shown = record.versions.filter(({ unpublished }) => !unpublished)
+  const isAsked = askedAmong(record.ref, demand.versions)
+  const shown = record.versions.filter(({ version, unpublished }) => !unpublished && isAsked(version))
   let [versions, manifestBytes]: [DescribedVersion[], number] = [[], 0]
   let hasReadArchives = false
   const readArchive: ReadArchive = (sha256) => {
@@ -81,6 +84,14 @@ export async function* describePackage(
 }
 
 type ReadArchive = RegistryContext['manifests']['read']
+
+/** @throws INVALID_VERSION */
+function askedAmong(ref: PackageRef, asked: readonly string[] = []): (version: Version) => boolean {
+  if (asked.length === 0) return () => true
+  const { identity, parse } = versionsOf(ref)
+  const identities = new Set(asked.map((each) => identity(parse(each, 'versions'))))
+  return (version) => identities.has(identity(version))
+}
 
 function takenDownOf(
   view: StateView,

@@ -7,6 +7,7 @@ import type { Long } from '@grpc/proto-loader';
 export interface GetPackageRequest {
   'ref'?: (_ggen_marketplace_v1_PackageRef | null);
   'npmManifests'?: (boolean);
+  'versions'?: (string)[];
   'historyId'?: (string);
   'minIndex'?: (number | string | Long);
   'consistency'?: (_ggen_marketplace_v1_Consistency);
@@ -15,6 +16,7 @@ export interface GetPackageRequest {
 export interface GetPackageRequest__Output {
   'ref': (_ggen_marketplace_v1_PackageRef__Output | null);
   'npmManifests': (boolean);
+  'versions': (string)[];
   'historyId': (string);
   'minIndex': (number);
   'consistency': (_ggen_marketplace_v1_Consistency__Output);
