@@ -67,7 +67,9 @@ export class HttpReader {
     this.#isHeadOver = true
     const head = this.#head.toString('latin1', 0, end)
     if (!head.startsWith('HTTP/1.1 200'))
-      return this.#failed?.(new Error(`${this.#path} of ${this.origin.host}: ${head.split('\r\n', 1)[0]}`))
+      return this.#failed?.(
+        new Error(`${this.#path} of ${this.origin.host}: ${this.#head.toString('latin1', 0, 2_000)}`),
+      )
     this.#isLast = /\r\nconnection: *close/i.test(head)
     const length = /\r\ncontent-length: *(\d+)/i.exec(head)?.[1]
     if (length !== undefined) this.#expected = end + HEAD_END.length + Number(length)

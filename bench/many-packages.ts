@@ -19,6 +19,8 @@ const IN_FLIGHT = 256
 const RATE_MIN = 2_500
 /** For the search index to commit, the log to be compacted and followers to flush what is left. */
 const SETTLE_MS = 5_000
+/** By then V8 has noticed that the node is idle, and has shrunk its heap. */
+const QUIET_MS = 30_000
 const IDLE_MS = 20_000
 /** After its start, a node reads the popularity of packages and prepares segments of its log. */
 const STARTING_MS = 30_000
@@ -78,6 +80,10 @@ export async function manyPackages(bed: Bed): Promise<Figure[]> {
     valueFigure('60,000 packages: resident after the import', worst(cluster.nodes, residentMib), 'MiB', 250),
     valueFigure('the same without mapped files', worst(cluster.nodes, allocatedMib), 'MiB'),
   ]
+  await pause(QUIET_MS - SETTLE_MS)
+  figures.push(
+    valueFigure('resident half a minute after the import', worst(cluster.nodes, residentMib), 'MiB'),
+  )
   const restarts: number[] = []
   for (const node of cluster.nodes) {
     await cluster.kill(node)

@@ -110,11 +110,12 @@ export async function claim(leader: NodeProcess): Promise<MarketplaceClient> {
   return client
 }
 
-/** Gives the admin of {@link claim} a token for an hour. */
+/** Gives the admin of {@link claim} a token. */
 export async function createToken(
   admin: MarketplaceClient,
   seed: Uint8Array,
   role: 'reader' | 'publisher',
+  forMs = 3_600_000,
 ): Promise<void> {
   await admin.access.change(benchSigner, {
     action: 'createToken',
@@ -123,6 +124,6 @@ export async function createToken(
     role,
     scope: {},
     label: role,
-    untilMs: Date.now() + 3_600_000,
+    untilMs: Date.now() + forMs,
   })
 }

@@ -7,6 +7,13 @@ import { HttpReader } from './http-reader.js'
 const TARBALL_TYPE = 'application/octet-stream'
 const ANY_TOKEN = formatToken(randomBytes(32))
 
+export interface HttpWrite {
+  readonly method: string
+  readonly path: string
+  readonly body: Buffer
+  readonly type?: string | undefined
+}
+
 /** The few requests of npm that a bench repeats, without npm around them. */
 export class NpmClient {
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 64 })
@@ -45,20 +52,20 @@ export class NpmClient {
     return this.put(`/${name.replace('/', '%2f')}`, body, 'application/json')
   }
 
-  put(path: string, body: Buffer, type = TARBALL_TYPE): Promise<void> {
+  put(path: string, body: Buffer, type?: string): Promise<void> {
+    return this.write({ method: 'PUT', path, body, type })
+  }
+
+  write({ method, path, body, type = TARBALL_TYPE }: HttpWrite): Promise<void> {
     const headers = { 'content-type': type, authorization: `Bearer ${this.token ?? ANY_TOKEN}` }
     return new Promise((resolve, reject) => {
-      const call = request(
-        `${this.registry}${path}`,
-        { method: 'PUT', agent: this.#agent, headers },
-        (answer) => {
-          answer.resume().on('error', reject)
-          answer.on('end', () => {
-            if ((answer.statusCode ?? 500) < 300) resolve()
-            else reject(new Error(`PUT ${this.registry}${path}: ${answer.statusCode}`))
-          })
-        },
-      )
+      const call = request(`${this.registry}${path}`, { method, agent: this.#agent, headers }, (answer) => {
+        answer.resume().on('error', reject)
+        answer.on('end', () => {
+          if ((answer.statusCode ?? 500) < 300) resolve()
+          else reject(new Error(`${method} ${this.registry}${path}: ${answer.statusCode}`))
+        })
+      })
       call.on('error', reject)
       call.end(body)
     })

@@ -122,6 +122,20 @@ test('a report begins with the shared cores, then ten figures with their peers, 
   expect(svg.match(/[\d.]+ ×/g)).toEqual(['0.40 ×', '1.50 ×'])
 })
 
+test('the table of formats has a row for each, with its ratios', async () => {
+  const folder = await newFolder()
+  const beside = (peer: string, name: string, value: number) =>
+    ratioFigure(name, '/s', [value], { name: peer, values: [100] })
+  const found = [
+    { subject: 'formats', figures: [beside('Gitea', 'Python: read', 900)], charts: [] },
+    { subject: 'python', figures: [beside('devpi', 'upload of a wheel of 50 KB', 50)], charts: [] },
+  ]
+  writeReport(folder, 3, found, { formats: titled('Every format'), python: titled('Python') })
+  const report = await readFile(join(folder, 'README.md'), 'utf8')
+  expect(report).toContain('| Python | 9.00 | not measured | not measured | 0.50 (devpi) |')
+  expect(report).toContain('| Go | not measured | not measured |  |  |')
+})
+
 test.each(HEADLINES)('$subject.ts still names the figure "$figure"', async ({ subject, figure }) => {
   const source = await readFile(join(import.meta.dirname, `${subject}.ts`), 'utf8')
   // The search puts its names together of a measure and a group.

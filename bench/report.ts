@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { type Chart, drawChart, drawRatios } from './chart.js'
 import { type Figure, formatNumber, goalText } from './figure.js'
+import { formatsTable } from './formats-table.js'
 import { figureOf, HEADLINES, type Headline } from './headline.js'
 import { MIB } from './size.js'
 
@@ -143,6 +144,12 @@ function reportText(machine: Machine, sections: readonly Measured[], subjects: S
     ...(barsOf(sections).length === 0 ? [] : [`![The ratios of the table](${CHARTS}/${RATIOS})`, '']),
     'A ratio below 1 means that the other program is better. nginx is no registry: it shows the least that these bytes cost.',
     'The goals of search and fail-over are for the measured value, and the others for the ratio.',
+    '',
+    '## Formats',
+    '',
+    'Our rate as a multiple of that of other registries. An empty cell means that Gitea is the only one that was measured.',
+    '',
+    ...formatsTable((subject) => sectionOf(subject)?.figures ?? []),
     '',
     '## How it is measured',
     '',

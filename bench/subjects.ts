@@ -13,6 +13,7 @@ import type { Figure } from './figure.js'
 import { files } from './files.js'
 import { flood } from './flood.js'
 import { floors } from './floors.js'
+import { formats } from './formats.js'
 import { gateway, largePublishes } from './gateway.js'
 import { get } from './get.js'
 import { goAndNuget } from './go-and-nuget.js'
@@ -31,6 +32,7 @@ import type { SubjectText } from './report.js'
 import { resolve } from './resolve.js'
 import { search } from './search.js'
 import { searchMemory, searchSize } from './search-size.js'
+import { teamDay } from './team-day.js'
 import { teams } from './teams.js'
 import { largeBlob, transfer } from './transfer.js'
 import { transparency } from './transparency.js'
@@ -190,6 +192,23 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     about: 'One node and its gateway, and Gitea with SQLite. Both check a token. 64 reads are in flight.',
     needs: [NEEDS.gitea],
     measure: goAndNuget,
+  },
+  formats: {
+    title: 'Every format, beside Gitea',
+    about:
+      'One node and its gateway, and Gitea with SQLite. Both check a token. Each package has 50 KB. 64 downloads are in flight, or 4 publishes. ' +
+      'An image takes three requests, and a Maven artifact two. [What a write costs](../docs/design/write-cost.md) says what bounds the writes.',
+    needs: [NEEDS.gitea],
+    measure: formats,
+  },
+  'team-day': {
+    title: "A team's day",
+    about:
+      'Twenty CI jobs, four for each format, install 40 packages of 50 KB through a private cluster of three nodes, and then build for four seconds on average. ' +
+      'Two others publish twice a second. All twenty start at once on the cold cache. Its upstream is one more node on the same machine. ' +
+      'Times are those of single requests. It runs for an hour, or as long as `MINUTES` says.',
+    isLarge: true,
+    measure: teamDay,
   },
   inventory: {
     title: '10,000 images of 500 components, and 355,000 advisories',
