@@ -7,7 +7,7 @@ import { formatToken } from '../src/trust/token-text.js'
 import type { Bed } from './bed.js'
 import { type Figure, median, valueFigure } from './figure.js'
 import { startGateway } from './gateway.js'
-import { load, timed } from './load.js'
+import { load, rounds, timed } from './load.js'
 import { registerMany } from './many-packages.js'
 import { processorMsOf, registryOf, rootFile } from './nodes.js'
 import { NpmClient, npmArchive } from './npm-client.js'
@@ -15,6 +15,7 @@ import { metadataOf } from './registration.js'
 
 const VERSIONS = 3_000
 const PACKAGES = 10_000
+const CHANGES = 9
 const GOAL_MS = 50
 const GOAL_KB = 150
 const VIEWS = { inFlight: 1, forMs: 10_000, callsMax: 20 }
@@ -25,7 +26,7 @@ export async function pages(bed: Bed): Promise<Figure[]> {
   const node = await cluster.leader()
   const front = await startGateway(cluster)
   try {
-    await publishVersions(cluster.endpoints, front.address)
+    const npm = await publishVersions(cluster.endpoints, front.address)
     const registry = registryOf(node)
     await registerMany(registry, PACKAGES).finally(() => registry.close())
     const reader = new NpmClient(front.address)
@@ -33,10 +34,11 @@ export async function pages(bed: Bed): Promise<Figure[]> {
     const spentMs = () => processorMsOf(node.child?.pid ?? 0) + processorMsOf(front.pid ?? 0)
     const figures = [
       valueFigure(
-        '3,000 versions, the first view after a change',
+        '3,000 versions, the first view after a start',
         await timed(() => get('/packages/_/many/versions')),
         'ms',
       ),
+      valueFigure('the first view after a change', median(await viewsAfterChanges(npm, get)), 'ms', GOAL_MS),
       valueFigure('10,000 packages, the first list after a start', await timed(() => get('/packages')), 'ms'),
     ]
     for (const [name, path] of [
@@ -66,7 +68,7 @@ export async function pages(bed: Bed): Promise<Figure[]> {
 }
 
 /** The latest versions come from npm, with the readme of this project. The others have only metadata. */
-async function publishVersions(endpoints: readonly string[], address: string): Promise<void> {
+async function publishVersions(endpoints: readonly string[], address: string): Promise<NpmClient> {
   const seed = randomBytes(32)
   const signer = Ed25519Signer.fromSeed(seed)
   await using client = new MarketplaceBuilder().withCluster(endpoints).build()
@@ -80,4 +82,16 @@ async function publishVersions(endpoints: readonly string[], address: string): P
   const readme = readFileSync(new URL(rootFile('README.md')))
   for (const name of ['one', 'many'])
     await npm.publish(name, '2.0.0', await npmArchive(name, '2.0.0', 100, readme))
+  return npm
+}
+
+/** @returns milliseconds of the view that follows each of some publishes */
+async function viewsAfterChanges(npm: NpmClient, get: (path: string) => Promise<unknown>): Promise<number[]> {
+  return rounds(CHANGES, async (round) => {
+    const version = `0.0.${round + 1}`
+    await npm.publish('many', version, await npmArchive('many', version, 100))
+    // The other figures are of the version with the readme.
+    await npm.put('/-/package/many/dist-tags/latest', Buffer.from('"2.0.0"'), 'application/json')
+    return timed(() => get('/packages/_/many/versions'))
+  })
 }

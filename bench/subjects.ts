@@ -299,7 +299,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   pages: {
     title: 'The web UI',
     about:
-      'Medians at one node. The gateway caches the versions of a package until it changes. A node sorts packages in memory, and reads them at the first list after its start.',
+      'Medians at one node. The gateway caches the versions of a package, and after a change reads only those that changed. A node sorts packages in memory, and reads them at the first list after its start.',
     measure: pages,
   },
   import: {
@@ -320,7 +320,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     title: 'With 60,000 packages',
     about:
       'All nodes share the machine, so the processor bounds the import. Memory is traded for speed. Beyond what an [empty node](#an-empty-node) takes, ' +
-      "LevelDB has 64 MiB of buffers and the search index 32 MiB. The heap may grow fourfold between full collections. With a quarter of LevelDB's buffers, writes are a " +
+      "LevelDB has 64 MiB of buffers and the search index 32 MiB. The heap may gather 48 MiB of garbage. With a quarter of LevelDB's buffers, writes are a " +
       'tenth slower. An idle node wakes up for heartbeats, pings and its clock. It is measured 30 s after a restart, and is busier before. A bigger pause between heartbeats would make fail-over slower.',
     measure: manyPackages,
   },
