@@ -35,7 +35,7 @@ function put(path: string, body: Uint8Array | string, type?: string): HttpWrite 
   return { method: 'PUT', path, body: Buffer.from(body), type }
 }
 
-async function withForm(method: string, path: string, form: BodyInit | null | undefined): Promise<HttpWrite> {
+async function withForm(method: string, path: string, form: FormData): Promise<HttpWrite> {
   const encoded = new Response(form)
   const type = encoded.headers.get('content-type') ?? undefined
   return { method, path, type, body: Buffer.from(await encoded.arrayBuffer()) }
@@ -150,13 +150,13 @@ export const BENCH_FORMATS = {
     title: 'NuGet',
     async make(product, team, name) {
       const id = `${team}.${name}`
-      const { body } = pushOf(nupkgOf(id, VERSION, undefined, { content: content() }))
+      const { body, headers } = pushOf(nupkgOf(id, VERSION, undefined, { content: content() }))
       const [pushPath, base] =
         product === 'ours'
           ? ['/nuget/v3/package', '/nuget/v3/content']
           : [`${GITEA}/nuget`, `${GITEA}/nuget/package`]
       return {
-        writes: [await withForm('PUT', pushPath, body)],
+        writes: [put(pushPath, body as Buffer, new Headers(headers).get('content-type') ?? undefined)],
         lookups: [`${base}/${id}/index.json`],
         file: `${base}/${id}/${VERSION}/${id}.${VERSION}.nupkg`,
       }

@@ -7,7 +7,9 @@ import { load, rateOfAll } from './load.js'
 import { NpmClient } from './npm-client.js'
 
 const READS = { inFlight: 64, forMs: 1_000 }
-const WRITES = { inFlight: 4, count: 100 }
+const WRITES = { inFlight: 4, count: 60 }
+/** Until then, V8 is still busy with optimizing the code of a node. */
+const WARM_WRITES = 1_000
 
 interface Side {
   readonly product: Product
@@ -19,6 +21,10 @@ export async function* formats(bed: Bed): AsyncIterable<Figure> {
   await using both = await startBoth(bed)
   const { ours, gitea } = both
   const { origin } = new URL(gitea.url)
+  const first = new NpmClient(ours.url, ours.token)
+  await load({ ...WRITES, forMs: Number.POSITIVE_INFINITY, callsMax: WARM_WRITES }, async (n) =>
+    publishTo(first, await BENCH_FORMATS.npm.make('ours', 'acme', `warm${n}`)),
+  )
   for (const [id, format] of Object.entries(BENCH_FORMATS)) {
     const sides: Side[] = [
       { product: 'ours', client: new NpmClient(ours.url, ours.token) },

@@ -219,7 +219,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   'download-history': {
     title: 'What the download history costs',
     about:
-      'One node. Four new tokens download 500 files again and again for five seconds, so each turn writes 2,000 rows. The processor time includes writing them. ' +
+      'Two registries of one node take turns. In each round, four new tokens download 500 files ten times, so a tenth of the downloads writes a row. The processor time includes that. ' +
       'The gateway sends its reports in both cases.',
     measure: downloadHistory,
   },
