@@ -112,6 +112,7 @@ test('a takedown removes an index with its images, referrers and own layers from
   )
   const { sha256 } = blobOf('secret one')
   await expect(collect(client.download({ sha256 }))).rejects.toMatchObject({ reason: 'BLOB_NOT_FOUND' })
+  expect(String(await collect(client.download({ sha256, withDistrusted: true })))).toBe('secret one')
   const [ref, from] = [toRepository('acme/mounted'), toRepository('acme/again')]
   await expect(
     client.images.change(signer, { action: 'linkBlob', ref, from, digest: sha256 }),
@@ -133,6 +134,18 @@ test('the takedown of a layer reaches every image that names it, and it cannot c
   for (const path of ['second/app/manifests/v2', `second/app/blobs/${layer.digest}`])
     expect(await pull(path)).toContain('(leaked)')
   await expect(push('third/app', imageOf(['malware']))).rejects.toMatchObject({ reason: 'PURGED' })
+})
+
+test('search forgets the words of a config that was taken down', async () => {
+  const Labels = { 'org.opencontainers.image.description': 'zebrafish' }
+  const settings = JSON.stringify({ os: 'linux', architecture: 'amd64', config: { Labels } })
+  const config = blobOf(settings, 'application/vnd.oci.image.config.v1+json')
+  const image = imageOf(['labelled'], { config: descriptorOf(config) })
+  await push('labelled/app', { ...image, blobs: [config, blobOf('labelled')] }, 'v1')
+  const isFound = async () => (await run('search zebrafish')).out.includes('labelled/app')
+  await eventually('search finds it', async () => (await isFound()) || undefined)
+  await site.takeDown(`oci:labelled/app@${config.digest}`)
+  await eventually('search forgets it', async () => !(await isFound()) || undefined)
 })
 
 test('bytes that a package and an image share stay until both are taken down', async () => {

@@ -3,6 +3,7 @@ import { connect } from 'node:net'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { MarketplaceBuilder } from '../../src/compose/marketplace-builder.js'
+import { MANY_VERSIONS_MIN } from '../../src/gateway/cache/known-versions.js'
 import type { Gateway } from '../../src/gateway/gateway.js'
 import { LogLines, newToken, publishBody, startGateway } from './gateway-fixture.js'
 import { TestCluster } from './test-cluster.js'
@@ -258,6 +259,31 @@ test('what this registry does not have is refused with what to do, and never wit
   expect(Object.values((await send('/-/package/served/collaborators')).json)).toEqual(['write'])
   expect((await send('/-/org/acme/package')).json).toEqual({ '@acme/_private': 'write' })
   expect((await send('/served/latest')).json).toMatchObject({ name: 'served', version: '1.0.0' })
+})
+
+test('after each change, a package with many versions is the same as a new gateway gives it', async () => {
+  await publish('many', '1.0.0')
+  for (let minor = 1; minor <= MANY_VERSIONS_MIN / 10; minor++)
+    await Promise.all(Array.from({ length: 10 }, (_, patch) => publish('many', `1.${minor}.${patch}`)))
+  const change = async (path: string, edit: (versions: Record<string, object>) => void) => {
+    const { _rev, versions } = (await send('/many?write=true')).json
+    edit(versions)
+    return send(path.replace('REV', _rev), { method: 'PUT', json: { _rev, versions } })
+  }
+  for (const makeChange of [
+    () => publish('many', '1.0.1', { tag: 'old' }),
+    () => change('/many', (versions) => Object.assign(versions['1.2.3'] ?? {}, { deprecated: 'broken' })),
+    () => change('/many/-rev/REV', (versions) => delete versions['1.4.5']),
+    () => send('/-/package/many/dist-tags/old', { method: 'PUT', json: '1.1.1' }),
+  ]) {
+    const before = (await send('/many')).json
+    expect((await makeChange()).status).toBe(201)
+    await using fresh = await startGateway(cluster.endpoints, log)
+    const whole = await (await fetch(`${fresh.publicUrl}/npm/many`)).text()
+    const after = (await send('/many')).json
+    expect(after).not.toEqual(before)
+    expect(JSON.stringify(after)).toBe(whole.replaceAll(fresh.publicUrl, gateways[0]?.publicUrl ?? ''))
+  }
 })
 
 test('no token is ever in a log', async () => {

@@ -142,7 +142,7 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     // A store that was down may still have it.
     const isGone = view.takedowns.ofBlob(digest) !== undefined && !view.blobs.isReferenced(digest)
     // A backup needs every blob that the state refers to.
-    if (isGone || (options.caller?.backsUp !== true && isLeftFromTakedown(view, digest)))
+    if (isGone || (!isForBackup(context, demand, options) && isLeftFromTakedown(view, digest)))
       throw view.takedowns.archiveRefusal(digest) ?? blobNotFound(digest)
     if (context.isMirror && !demand.withDistrusted && !view.blobs.isReferenced(digest))
       throw unreferenced(digest)
@@ -174,6 +174,12 @@ async function locate(context: RegistryContext, demand: DownloadDemand, options:
     yanked: version.yanked,
     yankReason: version.yankReason,
   }
+}
+
+/** In an open registry, anybody may take one. */
+function isForBackup({ state }: RegistryContext, demand: DownloadDemand, { caller }: CallOptions): boolean {
+  const isOpen = (state.applied.access?.mode ?? 'open') === 'open'
+  return demand.withDistrusted === true && (isOpen || caller === undefined || caller.backsUp === true)
 }
 
 /** @throws INVALID_ARGUMENT unless the hash is that of one of the version's files; VERSION_DISTRUSTED */
