@@ -78,7 +78,7 @@ test('records come from files, lines and archives; bad ones are named, and the r
       'GHSA-2.json': text(record('GHSA-2', '@acme/web', '1.5.0', { database_specific: { severity: 'LOW' } })),
       'RUSTSEC-1.json': text(record('RUSTSEC-1', 'serde', '1.0.9', {}, 'crates.io')),
       'bomb.json': new Uint8Array(17 * 1024 * 1024),
-      'GO-1.json': text(record('GO-1', 'web', '1.0.0', {}, 'Go')),
+      'GEM-1.json': text(record('GEM-1', 'web', '1.0.0', {}, 'RubyGems')),
     }),
   )
   const gone = { ...record('GHSA-3', 'web', '9.0.0'), withdrawn: '2026-01-02T00:00:00Z' }

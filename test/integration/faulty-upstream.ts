@@ -28,7 +28,9 @@ export class FaultyUpstream implements Disposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`
   }
 
-  publish(name: string, version: string, bytes: Buffer): Buffer {
+  /** @returns the file that it serves */
+  publish(name: string, version: string, content: Buffer): Buffer {
+    const bytes = this.format.pack?.(name, version, content) ?? content
     this.packages.set(name, (this.packages.get(name) ?? new Map()).set(version, bytes))
     return bytes
   }

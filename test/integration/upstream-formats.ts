@@ -1,5 +1,6 @@
 // What the suite for upstreams needs to know of each format. A new format is one entry in FORMATS.
 import { hash } from 'node:crypto'
+import { zipSync } from 'fflate'
 import { indexPathOf } from '../../src/formats/cargo/model/cargo-format.js'
 import type { UpstreamProtocol } from '../../src/model/upstream-package.js'
 import { imageOf } from './image-fixture.js'
@@ -25,6 +26,8 @@ export interface Format {
   /** Returns the name of the package that a test calls by one word, and its pattern. Default: that word. */
   nameOf?(word: string): string
   patternOf?(word: string): string
+  /** Makes a file of some bytes, if nodes check what it is. Default: the bytes themselves. */
+  pack?(name: string, version: string, content: Buffer): Buffer
   /** Answers as an upstream does. */
   reply(path: string, packages: ReadonlyMap<string, Versions>, url: string, range?: string): Reply
   /** The paths at the registry. */
@@ -39,6 +42,8 @@ export interface Format {
 }
 
 const sha256 = (bytes: Buffer) => hash('sha256', bytes)
+/** It is not compressed, so it has about the size of its content. */
+const zipWith = (path: string, content: Buffer) => Buffer.from(zipSync({ [path]: content }, { level: 0 }))
 const fileIn = (path: string): Reply => {
   const [, name, version] = /^\/files\/([^/]+)\/([^/]+)\//.exec(path) ?? []
   return name === undefined || version === undefined ? undefined : { name, version }
@@ -192,6 +197,7 @@ const GO: Format = {
   looksUpFiles: true,
   nameOf: (word) => `${word}.example/lib`,
   patternOf: (word) => `go:${word}.example/lib`,
+  pack: (name, version, content) => zipWith(`${name}.example/lib@v${version}/data`, content),
   reply(path, packages, _, range) {
     const [, name = '', version] = /^\/(\w+)\.example\/lib\/@v\/(?:list|v(.+)\.zip)$/.exec(path) ?? []
     const versions = [...(packages.get(name)?.keys() ?? [])]
@@ -212,6 +218,7 @@ const GO: Format = {
 const NUGET: Format = {
   protocol: 'nuget',
   flags: ['--format', 'nuget'],
+  pack: (_name, _version, content) => zipWith('data', content),
   withdrawnIs: 'yanked',
   canMerge: true,
   reply(path, packages, url) {
