@@ -55,6 +55,9 @@ export interface AppliedChanges extends ChangesAtIndex {
   readonly published?: PublishedVersion | undefined
 }
 
+/** Up to so many entries are read one by one. An iterator costs more, because it waits for other threads. */
+const POINT_READS_MAX = 16
+
 /** A kind is stored as its position in this list, so positions are never reused. */
 const KINDS: readonly ChangeRecord['kind'][] = [
   'published',
@@ -175,9 +178,13 @@ export class StoredChanges {
    * All changes of the next log indexes after `index`, in order, for at most `limit` indexes. Undefined if the feed no
    * longer reaches back that far (COMPACTED).
    */
-  after(index: number, limit: number): Promise<ChangesAtIndex[] | undefined> {
-    if (index < this.counters.feedTrimmedIndex) return Promise.resolve(undefined)
-    const from = keys.change(firstAfter(this.reader, this.counters, index))
+  async after(index: number, limit: number): Promise<ChangesAtIndex[] | undefined> {
+    if (index < this.counters.feedTrimmedIndex) return undefined
+    const first = firstAfter(this.reader, this.counters, index)
+    const count = Math.min(this.counters.feedTail - first, limit)
+    if (count <= POINT_READS_MAX)
+      return Array.from({ length: count }, (_, at) => readChanges(this.reader, first + at))
+    const from = keys.change(first)
     const { to } = ranges.table(TABLE.change)
     return this.ranges.list({ from, to, limit }, (key, body) => decodeBody(key, body, decodeChanges))
   }
