@@ -4,6 +4,7 @@ import { toUpstreamName } from '../src/access/upstream/upstream.js'
 import type { MarketplaceClient } from '../src/client/marketplace-client.js'
 import { parsePatternArgument } from '../src/client/typed-upstream.js'
 import { formatToken } from '../src/trust/token-text.js'
+import { SeededRandom } from '../test/sim/seeded-random.js'
 import type { Bed } from './bed.js'
 import { type Figure, median, percentile, valueFigure } from './figure.js'
 import { BENCH_FORMATS, type BenchPackage, publishTo } from './format-packages.js'
@@ -88,6 +89,7 @@ export async function* teamDay(bed: Bed): AsyncIterable<Figure> {
   const newest = new Map<FormatId, BenchPackage>()
   let published = 0
   let isOver = false
+  const random = new SeededRandom(1)
 
   const publishAllDay = async (client: NpmClient) => {
     while (!isOver) {
@@ -106,7 +108,7 @@ export async function* teamDay(bed: Bed): AsyncIterable<Figure> {
     })
   const installAllDay = async (job: Job) => {
     while (!isOver) {
-      await pause(2 * BUILD_MS * Math.random())
+      await pause(random.below(2 * BUILD_MS))
       await install(job)
     }
   }

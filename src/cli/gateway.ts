@@ -18,6 +18,7 @@ import { type AddCommand, example } from './add-command.js'
 import type { CommandContext } from './command-context.js'
 import { endSignals, endSoon } from './end-signal.js'
 import type { FromGateway } from './gateway-process.js'
+import { keepMemoryLow } from './start/memory-upkeep.js'
 import { userConfigFile } from './user-folder.js'
 
 /** After this time, the gateway gives back the memory that only its start needed. */
@@ -132,6 +133,7 @@ async function serveGateway(context: CommandContext, options: GatewayCommandOpti
     pages,
   })
   letYoungGenerationGrow()
+  using _memory = keepMemoryLow()
   if (context.shell.stderr === process.stderr) setTimeout(releaseGarbage, SETTLE_MS).unref()
   // A node that preloads its gateway names the address itself.
   if (options.preload !== true)

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { promisify } from 'node:util'
 import { gunzip, gunzipSync, gzip, gzipSync } from 'node:zlib'
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { unshared } from '../model/codec.js'
 import type { Found } from './cache/package-cache.js'
 
 /** Up to this size, zlib is done sooner than another thread has taken the work and given it back. */
@@ -9,8 +10,7 @@ const AT_ONCE = { textBytesMax: 16 * 1024, compressedBytesMax: 4 * 1024 } as con
 
 async function compress(text: string): Promise<Uint8Array> {
   const compressed = text.length <= AT_ONCE.textBytesMax ? gzipSync(text) : await promisify(gzip)(text)
-  // zlib returns a part of a larger buffer. A cache would keep all of that, and count only the part.
-  return new Uint8Array(compressed)
+  return unshared(compressed)
 }
 
 async function decompress(bytes: Uint8Array): Promise<Buffer> {

@@ -124,3 +124,12 @@ function decodeOrRefuse(bytes: Uint8Array): Message | undefined {
     throw error
   }
 }
+
+test('a decoded entry does not keep the memory of its message alive', () => {
+  const entry = { term: 1, index: 1, type: 'command', stampMs: 0, payload: Uint8Array.of(1, 2, 3) } as const
+  const ends = { from: 'a' as NodeId, to: 'b' as NodeId, term: 1 }
+  const sent: Message = { type: 'append', ...ends, prevIndex: 0, prevTerm: 0, commit: 0, entries: [entry] }
+  const received = decodeMessage(Buffer.from(encodeMessage(sent)))
+  const sizes = 'entries' in received && received.entries.map(({ payload }) => payload.buffer.byteLength)
+  expect(sizes).toEqual([3])
+})

@@ -1,5 +1,5 @@
 import { assertNever, defined } from '../model/assert.js'
-import { DecodeError, Decoder, Encoder } from '../model/codec.js'
+import { DecodeError, Decoder, Encoder, unshared } from '../model/codec.js'
 import type { NodeId } from '../model/node-id.js'
 import type { Entry, EntryType } from '../raft/entry.js'
 import type { Message } from '../raft/message.js'
@@ -170,7 +170,7 @@ function decodeEntry(input: Decoder): Entry {
   const code = input.byte()
   if (code >= ENTRY_TYPES.length) throw new DecodeError(`entry type ${code} is unknown to this build`)
   const type = defined(ENTRY_TYPES[code], 'entry type')
-  return { term, index, type, stampMs: input.uint(), payload: input.bytes() }
+  return { term, index, type, stampMs: input.uint(), payload: unshared(input.bytes()) }
 }
 
 function appendBytes(entries: readonly Entry[]): number {

@@ -4,7 +4,7 @@ import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { getHeapStatistics } from 'node:v8'
 import { unlessRefused } from '../../model/error.js'
 import { loadNativeModule } from '../../runtime/native-module.js'
-import { GROWTH_PERCENT, setHeapGrowth } from '../../runtime/v8-tuning.js'
+import { GROWTH_PERCENT, releaseGarbage, setHeapGrowth } from '../../runtime/v8-tuning.js'
 
 /** About how much garbage may gather between two full collections. */
 const GARBAGE_BYTES = 48 * 1024 * 1024
@@ -12,6 +12,8 @@ const GARBAGE_BYTES = 48 * 1024 * 1024
 const GROWTH_PERCENT_MIN = 40
 /** After a full collection, V8 needs a moment to free the buffers that it found dead. */
 const TRIM_DELAY_MS = 3_000
+/** A smaller process has little to give back, and an idle gateway need not load the native module for it. */
+const TRIM_FROM_BYTES = 128 * 1024 * 1024
 
 /** Returns by how many percent a heap may grow until its next full collection. */
 export function growthPercentFor(liveBytes: number): number {
@@ -20,8 +22,8 @@ export function growthPercentFor(liveBytes: number): number {
 }
 
 /**
- * Keeps the memory of a node close to what it uses. A small heap grows in large steps, and a large one in small steps. Some time after each full
- * collection, free memory goes back to the system. An idle node has no collections, so it does nothing.
+ * Keeps the memory of a node or a gateway close to what it uses. A small heap grows in large steps, and a large one in small steps. Some time after each full
+ * collection, free memory goes back to the system. An idle process has no collections, so it does nothing.
  */
 export function keepMemoryLow(): Disposable {
   let trim: NodeJS.Timeout | undefined
@@ -29,7 +31,7 @@ export function keepMemoryLow(): Disposable {
     setHeapGrowth(growthPercentFor(getHeapStatistics().used_heap_size))
     trim ??= setTimeout(() => {
       trim = undefined
-      void unlessRefused(() => loadNativeModule())?.trimMemory()
+      if (process.memoryUsage.rss() >= TRIM_FROM_BYTES) unlessRefused(() => loadNativeModule())?.trimMemory()
     }, TRIM_DELAY_MS).unref()
   }
   const observer = new PerformanceObserver((list) => {
@@ -38,6 +40,8 @@ export function keepMemoryLow(): Disposable {
       afterFullCollection()
   })
   observer.observe({ type: 'gc' })
+  // A node has read whole segments of its log at its start. While it is idle, no collection would free them.
+  if (getHeapStatistics().external_memory > GARBAGE_BYTES) void releaseGarbage()
   return {
     [Symbol.dispose]() {
       observer.disconnect()

@@ -1,11 +1,15 @@
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
+import { unshared } from '../../model/codec.js'
 import type { Digest } from '../../model/content-hash.js'
 import { entriesAtMost } from '../../runtime/lru-limit.js'
 import type { SharedCache } from '../../runtime/shared-cache.js'
 
 /** A larger archive takes longer to come from a shared cache than anybody should wait for one. */
 export const SHARED_BYTES_MAX = 256 * 1024
+
+/** About what an entry occupies without its archive. */
+export const ARCHIVE_ENTRY_BYTES = 400
 
 /** Archives of the disk beside that are remembered by name. */
 const READ_MAX = 10_000
@@ -21,7 +25,10 @@ export class ArchiveCache {
     bytesMax: number,
     private readonly shared?: Pick<SharedCache, 'get' | 'put'>,
   ) {
-    this.#archives = new LRUCache({ maxSize: bytesMax, sizeCalculation: ({ length }) => length || 1 })
+    this.#archives = new LRUCache({
+      maxSize: bytesMax,
+      sizeCalculation: ({ length }) => length + ARCHIVE_ENTRY_BYTES,
+    })
   }
 
   get(sha256: Digest): Buffer | undefined {
@@ -35,7 +42,7 @@ export class ArchiveCache {
     { restricted }: { readonly restricted?: true | undefined } = {},
   ): void {
     if (this.#archives.has(sha256)) return
-    this.#archives.set(sha256, archive)
+    this.#keep(sha256, archive)
     if (!restricted && archive.length <= SHARED_BYTES_MAX) this.shared?.put(keyOf(sha256), archive)
   }
 
@@ -48,7 +55,7 @@ export class ArchiveCache {
   readAgain(sha256: Digest, archive: Buffer): void {
     if (!this.#read.delete(sha256)) this.#read.set(sha256, true)
     // Nothing checks an archive again once it is in memory.
-    else if (hash('sha256', archive, 'hex') === sha256) this.#archives.set(sha256, archive)
+    else if (hash('sha256', archive, 'hex') === sha256) this.#keep(sha256, archive)
   }
 
   /** Returns an archive that another gateway has fetched. */
@@ -56,8 +63,12 @@ export class ArchiveCache {
     if (sizeBytes > SHARED_BYTES_MAX) return undefined
     const archive = await this.shared?.get(keyOf(sha256))
     if (archive === undefined || hash('sha256', archive, 'hex') !== sha256) return undefined
-    this.#archives.set(sha256, archive)
+    this.#keep(sha256, archive)
     return archive
+  }
+
+  #keep(sha256: Digest, archive: Buffer): void {
+    this.#archives.set(sha256, Buffer.from(unshared(archive).buffer))
   }
 }
 

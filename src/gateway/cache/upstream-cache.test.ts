@@ -45,7 +45,7 @@ beforeEach(() => {
   own.index = 0
   revision = 'one'
   refused = undefined
-  upstreamCache = new UpstreamCache(clock, 100, new ArchiveCache(100), own)
+  upstreamCache = new UpstreamCache(clock, 100, new ArchiveCache(10_000), own)
 })
 
 function refusal(reason: ErrorReason): MarketplaceError {

@@ -1,7 +1,9 @@
 // For formats whose versions have exactly one file.
+
 import { LRUCache } from 'lru-cache'
 import type { StoredFile } from '../../archive/stored-file.js'
 import type { PackageAnswer } from '../../interface/registry.js'
+import { unshared } from '../../model/codec.js'
 import { hasReason } from '../../model/error.js'
 import type { PackageVersion } from '../../model/metadata.js'
 import { versionsOf, withoutPrefix } from '../../model/name-prefix.js'
@@ -96,8 +98,7 @@ export class ManifestCache {
   ): Promise<Buffer> {
     const known = this.#known.get(archive.sha256)
     if (known !== undefined) return known
-    // A part of a larger buffer would keep all of that in the cache.
-    const manifest = Buffer.from(new Uint8Array(await read(storedFileOf(this.parts, caller, archive))).buffer)
+    const manifest = Buffer.from(unshared(await read(storedFileOf(this.parts, caller, archive))).buffer)
     this.#known.set(archive.sha256, manifest)
     return manifest
   }

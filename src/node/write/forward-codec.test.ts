@@ -61,3 +61,9 @@ describe('forward messages', () => {
     expect(() => decodeForward(bytes)).toThrow(/version 9/)
   })
 })
+
+test('a decoded proposal does not keep the memory of its message alive', () => {
+  const sent = encodeForward({ type: 'propose', ticket: 7, payload: Uint8Array.of(1, 2, 3) })
+  const received = decodeForward(Buffer.from(sent))
+  expect('payload' in received && received.payload.buffer.byteLength).toBe(3)
+})

@@ -1,5 +1,5 @@
 import { assertNever } from '../../model/assert.js'
-import { DecodeError, Decoder, Encoder } from '../../model/codec.js'
+import { DecodeError, Decoder, Encoder, unshared } from '../../model/codec.js'
 import type { NodeId } from '../../model/node-id.js'
 
 /** Why a leader refused a forwarded write. For every one of these reasons, the write is certainly not in the log. */
@@ -71,7 +71,7 @@ export function decodeForward(bytes: Uint8Array): ForwardMessage {
 function decodeBody(input: Decoder, code: number): ForwardMessage {
   switch (code) {
     case 1:
-      return { type: 'propose', ticket: input.uint(), payload: input.bytes() }
+      return { type: 'propose', ticket: input.uint(), payload: unshared(input.bytes()) }
     case 2:
       return { type: 'accepted', ticket: input.uint(), term: input.uint(), index: input.uint() }
     case 3: {
