@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { once } from 'node:events'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
@@ -50,3 +51,30 @@ test.each([
     else expect((await received).equals(bytes)).toBe(true)
   },
 )
+
+test.each([0, 1])('a download from a node ends if its client leaves after %i chunks', async (readChunks) => {
+  let isOpen = false
+  async function* download() {
+    isOpen = true
+    try {
+      for (;;) yield Buffer.alloc(100_000)
+    } finally {
+      isOpen = false
+    }
+  }
+  const reply: object = {
+    request: { headers: {}, method: 'GET' },
+    header: () => reply,
+    type: () => reply,
+    send: (body: Readable) => body,
+  }
+  const caller = { client: { download }, reports: { addFile() {} } }
+  const archive = { sha256: 'a'.repeat(64), sizeBytes: 2_000_000 }
+  const parts = { archives: new ArchiveCache(1) }
+  const sent: unknown = await sendArchive(parts as never, caller as never, archive as never, reply as never)
+  const body = sent as Readable
+  if (readChunks > 0) await once(body, 'readable')
+  expect(isOpen).toBe(true)
+  await once(body.destroy(), 'close')
+  expect(isOpen).toBe(false)
+})

@@ -43,10 +43,7 @@ export async function sendPending(
   reply.header('x-accel-buffering', 'no')
   if (archive.sizeBytes !== undefined) reply.header('content-length', archive.sizeBytes)
   if (chunks === undefined || first?.value === undefined) return reply.send(Readable.from([]))
-  const body = Readable.from(startingWith([first.value], chunks), { objectMode: false })
-  // A stream that was never read does not end its source.
-  body.once('close', () => void chunks.return().catch(() => {}))
-  return reply.send(body)
+  return reply.send(Readable.from(startingWith([first.value], chunks), { objectMode: false }))
 }
 
 /**

@@ -1,7 +1,22 @@
-/** Yields what was read ahead of a stream, and then the rest of it. */
-export async function* startingWith<T>(start: Iterable<T>, rest: AsyncIterable<T>): AsyncGenerator<T, void> {
-  yield* start
-  yield* rest
+/**
+ * Yields what was read ahead of a stream, and then the rest of it. Ending it ends the rest. That is why it is no generator: one that ends before it
+ * has reached the rest would leave that open.
+ */
+export function startingWith<T>(start: Iterable<T>, rest: AsyncIterable<T>): AsyncIterableIterator<T> {
+  const ahead = start[Symbol.iterator]()
+  const later = rest[Symbol.asyncIterator]()
+  const all: AsyncIterableIterator<T> = {
+    [Symbol.asyncIterator]: () => all,
+    async next() {
+      const next = ahead.next()
+      return next.done === true ? later.next() : next
+    },
+    async return() {
+      await later.return?.()
+      return { done: true, value: undefined }
+    },
+  }
+  return all
 }
 
 /** Splits a stream into parts of `partBytes` bytes. The last one may be shorter. */
