@@ -40,7 +40,8 @@ export class CallStream {
     stream.on('cancelled', () => this.#break(new Error('the caller cancelled the call or disconnected')))
     stream.on('status', () => this.#break(new Error('the call has ended')))
     stream.on('close', () => this.#break(new Error('the stream is closed')))
-    this.#frames = stream[Symbol.asyncIterator]()
+    // By default, the end of the frames destroys the stream. It could not send its own end then, and both sides would keep it for ever.
+    this.#frames = stream.iterator({ destroyOnReturn: false })
   }
 
   /** The certificate (DER) of the other side. Undefined on a connection in plain text. Known once a frame has arrived. */

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { OddMessages, ServerDescription } from '../../test/integration/odd-message.js'
 import { SeededRandom } from '../../test/sim/seeded-random.js'
 import { DescriptorIndex } from '../api/descriptor-index.js'
+import { collect } from '../interface/whole-content.js'
 import { AssertionFailure, defined } from '../model/assert.js'
 import { type ClusterId, type HistoryId, type Incarnation, toNodeId } from '../model/node-id.js'
 import { silentLogger } from '../runtime/logger.js'
@@ -105,4 +106,16 @@ test('odd frames of somebody who was let in end nothing but their stream', async
       await over
     }
   expect(await answerOf('echo')).toBe('hello header')
+})
+
+test('a stream that was kept open for more calls ends when its caller ends it', async () => {
+  transport.serve('store', async (_from, { body }) => ({ header: await collect(body!) }))
+  const stream = client.call()
+  stream.write({ hello: toHello(member('node-2'), HERE) })
+  stream.write({ header: { procedure: 'store', hasBody: true, keepOpen: true } })
+  stream.write({ chunk: Buffer.from('one') })
+  stream.write({ trailer: { bodyBytes: 3 } })
+  stream.end()
+  const [, answer, ...more] = await stream.toArray()
+  expect([answer.header.keepOpen, String(answer.header.header), more]).toEqual([true, 'one', []])
 })
