@@ -178,12 +178,12 @@ export class StoredChanges {
    * All changes of the next log indexes after `index`, in order, for at most `limit` indexes. Undefined if the feed no
    * longer reaches back that far (COMPACTED).
    */
-  async after(index: number, limit: number): Promise<ChangesAtIndex[] | undefined> {
-    if (index < this.counters.feedTrimmedIndex) return undefined
+  after(index: number, limit: number): Promise<ChangesAtIndex[] | undefined> {
+    if (index < this.counters.feedTrimmedIndex) return Promise.resolve(undefined)
     const first = firstAfter(this.reader, this.counters, index)
     const count = Math.min(this.counters.feedTail - first, limit)
     if (count <= POINT_READS_MAX)
-      return Array.from({ length: count }, (_, at) => readChanges(this.reader, first + at))
+      return Promise.resolve(Array.from({ length: count }, (_, at) => readChanges(this.reader, first + at)))
     const from = keys.change(first)
     const { to } = ranges.table(TABLE.change)
     return this.ranges.list({ from, to, limit }, (key, body) => decodeBody(key, body, decodeChanges))
