@@ -53,8 +53,8 @@ export function letYoungGenerationGrow(): void {
 }
 
 /**
- * Collects all garbage, and returns free memory to the system. It blocks the thread, so a node calls it only at its start: as the leader,
- * it could miss a heartbeat. It uses the inspector within the process, which opens no port. Without an inspector it does nothing.
+ * Collects all garbage, and returns free memory to the system. It blocks the thread, which could delay a heartbeat. So a node calls it
+ * only at its start. It uses the inspector within the process, which opens no port. Without an inspector it does nothing.
  */
 export async function releaseGarbage(): Promise<void> {
   try {
