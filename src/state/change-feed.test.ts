@@ -16,14 +16,16 @@ async function withChanges(count: number, changeFeedEntriesMax: number): Promise
 
 describe('change feed', () => {
   it('gives the changes after any index, in order, up to the limit', async () => {
-    const replica = await withChanges(9, 100)
+    // Few entries are read one by one, and many with an iterator.
+    const replica = await withChanges(40, 100)
+    const indexes = Array.from({ length: 40 }, (_, at) => 2 * (at + 1))
     await using view = replica.view()
-    const property = fc.asyncProperty(fc.nat(25), fc.integer({ min: 1, max: 12 }), async (after, limit) => {
-      const expected = [2, 4, 6, 8, 10, 12, 14, 16, 18].filter((index) => index > after).slice(0, limit)
+    const property = fc.asyncProperty(fc.nat(90), fc.integer({ min: 1, max: 45 }), async (after, limit) => {
+      const expected = indexes.filter((index) => index > after).slice(0, limit)
       expect((await view.changes.after(after, limit))?.map((each) => each.index)).toEqual(expected)
     })
     await fc.assert(property, { seed: 5, numRuns: 200 })
-    expect(view.changes).toMatchObject({ firstRetainedIndex: 1, lastIndex: 18 })
+    expect(view.changes).toMatchObject({ firstRetainedIndex: 1, lastIndex: 80 })
   })
 
   it('keeps the last changes only and says from where it is whole', async () => {
