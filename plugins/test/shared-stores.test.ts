@@ -53,9 +53,13 @@ function startNode(node) {
 }
 
 async function untilReady({ http, log }) {
-  for (const endMs = Date.now() + START_MS; Date.now() < endMs; await pause(100))
-    if ((await fetch(`http://${http}/readyz`).catch(() => undefined))?.status === 200) return
-  throw new Error(`the node is not ready:\n${readFileSync(log, 'utf8').slice(-2_000)}`)
+  let reasons = ''
+  for (const endMs = Date.now() + START_MS; Date.now() < endMs; await pause(100)) {
+    const answer = await fetch(`http://${http}/readyz`).catch(() => undefined)
+    if (answer?.status === 200) return
+    reasons = (await answer?.text()) ?? 'no answer'
+  }
+  throw new Error(`the node is not ready: ${reasons}\n${readFileSync(log, 'utf8').slice(-2_000)}`)
 }
 
 async function market(...args) {
@@ -148,12 +152,15 @@ test('nothing acknowledged is lost while nodes and PostgreSQL are killed under l
   }
   const acknowledged = []
   let isOver = false
+  // Every node applies every write, so one that is behind gains little on writers at full speed. They pause while it catches up.
+  let caughtUp = Promise.resolve()
   const writers = Array.from({ length: 8 }, async (_, writer) => {
     for (let count = 0; !isOver; count++) {
       const id = parsePackageId(`storm/p${writer}@1.${count}.0`)
       const { created } = await client.register({ metadata: { ...parts, id }, signers: [signer] })
       expect(created).toBe(true)
       acknowledged.push(id)
+      await caughtUp
     }
   })
   for (const node of nodes) {
@@ -165,7 +172,10 @@ test('nothing acknowledged is lost while nodes and PostgreSQL are killed under l
     postgres.stop('immediate')
     await pause(500)
     postgres.start()
-    await untilReady(node)
+    const afterCrash = acknowledged.length
+    await expect.poll(() => acknowledged.length, { timeout: 60_000 }).toBeGreaterThan(afterCrash + 20)
+    caughtUp = untilReady(node)
+    await caughtUp
   }
   isOver = true
   await Promise.all(writers)
