@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { rootFile } from './nodes.js'
 import { pythonPrograms } from './python-tools.js'
+import { stopProcess } from './stop-process.js'
 
 const READY_MS = 60_000
 /** devpi-server prints a line for each request, and its libraries warn at each start. Without bytecode files, each start takes seconds. */
@@ -106,14 +107,9 @@ export async function serve(
 ): Promise<() => Promise<void>> {
   const child = spawn(program, args, QUIET)
   await once(child, 'spawn')
-  const ended = once(child, 'exit')
   // SIGKILL would leave its workers behind.
   process.once('exit', () => child.kill('SIGTERM'))
   for (const endMs = Date.now() + READY_MS; Date.now() < endMs && child.exitCode === null; await pause(100))
-    if ((await fetch(health).catch(() => undefined))?.ok)
-      return async () => {
-        child.kill('SIGTERM')
-        await ended
-      }
+    if ((await fetch(health).catch(() => undefined))?.ok) return () => stopProcess(child)
   throw new Error(`${program} did not start`)
 }

@@ -1,11 +1,11 @@
 import { execFileSync, spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { rootFile } from './nodes.js'
+import { stopProcess } from './stop-process.js'
 
 const VERSION = '6.10.4'
 /** It does not run on the oldest Node that this project supports. */
@@ -66,11 +66,7 @@ export async function startVerdaccio(options: VerdaccioOptions = {}): Promise<Ve
   writeFileSync(file, JSON.stringify(settings))
   const args = [join(modules, 'verdaccio/bin/verdaccio'), '--config', file, '--listen', `127.0.0.1:${port}`]
   const child = spawn(join(modules, NODE, 'bin/node'), args, { stdio: ['ignore', 'ignore', 'inherit'] })
-  const ended = once(child, 'exit')
-  const stop = async () => {
-    child.kill('SIGTERM')
-    await ended
-  }
+  const stop = () => stopProcess(child)
   process.once('exit', () => {
     child.kill('SIGKILL')
     rmSync(folder, { recursive: true, force: true })

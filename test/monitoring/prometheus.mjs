@@ -95,7 +95,7 @@ export class Prometheus {
   }
 
   async close() {
-    this.#child.kill('SIGTERM')
+    this.#child.kill('SIGKILL')
     await this.#exited
     rmSync(this.folder, { recursive: true, force: true })
   }
