@@ -5,7 +5,7 @@ import { stopProcess } from './stop-process.js'
 
 const HOUR_MS = 3_600_000
 
-async function startServer(onSigterm) {
+async function startServer(onSigterm: string) {
   const script = `process.on('SIGTERM', () => { ${onSigterm} }); process.stdin.resume(); console.log('ready')`
   const child = spawn(process.execPath, ['-e', script])
   await once(child.stdout, 'data')
