@@ -382,4 +382,4 @@ export const FIRST_CLUSTER_VERSION = 1
  * command, or applies one differently, raises it by one. So the log holds no such command before all members support
  * it.
  */
-export const CLUSTER_VERSION = 5
+export const CLUSTER_VERSION = 6

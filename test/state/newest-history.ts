@@ -542,6 +542,7 @@ export function newestHistory(): Log {
   log.stampMs += 61_000
   log.command(...Object.values(oldAddressCommands(log.stampMs)))
   log.command({ type: 'tick', requestId: requestId(0), endLeasesUntilMs: log.stampMs + 1 })
+  log.command(raise(6))
   return log.command(...Object.values(COLLECT_COMMANDS), purge, {
     type: 'backfillTree',
     requestId: requestId(0),
