@@ -8,7 +8,7 @@ import { type AccessScope, coversScope, isWholeRegistry, sameScope } from './acc
 import type { AccessContext, AccessReader, Account, AccountKey, GrantedRole } from './access-store.js'
 import type { AccountName } from './account-name.js'
 import { accountUntilMs, type HeldRole, rolesOf } from './people/membership.js'
-import type { NamespaceLink } from './people/namespace-links.js'
+import type { LinkSettings, NamespaceLink } from './people/namespace-links.js'
 import { linkBetween, restrictingLink } from './people/namespace-links.js'
 import { includesRole, lesserRole, type Role } from './role.js'
 
@@ -103,7 +103,10 @@ export function reaches(
   return namespace === undefined || coversScope({ namespace }, outer)
 }
 
-export function isRestricted(book: Pick<AccessReader, 'settings'>, scope: AccessScope): boolean {
+export function isRestricted(
+  book: { readonly settings: LinkSettings | undefined },
+  scope: AccessScope,
+): boolean {
   return restrictionOf(book, scope) !== undefined
 }
 
@@ -124,7 +127,7 @@ export function retentionReaches(
 }
 
 /** Of restricted prefixes within each other, the longest one decides. A linked one is restricted with its namespace. */
-function restrictionOf({ settings }: Pick<AccessReader, 'settings'>, scope: AccessScope) {
+function restrictionOf({ settings }: { readonly settings: LinkSettings | undefined }, scope: AccessScope) {
   const restricted = settings?.restricted
   if (restricted === undefined) return undefined
   const link = restrictingLink(settings, scope)

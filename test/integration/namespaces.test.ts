@@ -89,6 +89,27 @@ test('one token, webhook, restriction and quota cover every format', async () =>
     expect(await said(await format.upload(member, 'acme', 2)), format.id).toContain('quota of namespace acme')
 })
 
+test.each(['guarded', 'open'])(
+  'in the mode %s, anonymous callers read no format of a restricted namespace',
+  async (mode) => {
+    const team = `secret${mode}`
+    await createNamespace(team)
+    const member = await service(`${team}-ci`, `@${team}`)
+    const paths: string[] = []
+    for (const format of FIXTURES) paths.push((await publish(format, member, team)).path)
+    await site.command(`access mode ${mode}`)
+    onTestFinished(() => site.command('access mode private'))
+    const served = async () => {
+      const answers = await Promise.all(paths.map((path) => fetch(site.gateway.publicUrl + path)))
+      return paths.filter((_, at) => answers[at]?.ok)
+    }
+    expect(await served()).toEqual(paths)
+
+    await site.command(`access restrict @${team}`)
+    expect(await served()).toEqual([])
+  },
+)
+
 test('a link to a namespace in use is shown first, and neither an earlier token nor an earlier rule reaches it', async () => {
   const [admin, early] = [
     await sendWith('token create mine --role publisher'),

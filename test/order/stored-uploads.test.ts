@@ -26,7 +26,7 @@ const store = new MemoryBlobStore()
 const nodes: RegistryContext[] = []
 const signer = newSigner()
 /** It cannot see the namespace `secret`. */
-const options = { caller: { address: 'test:1', ...anonymousRights([toNamespace('secret')]) } }
+const options = { caller: { address: 'test:1', ...anonymousRights({ restricted: [toNamespace('secret')] }) } }
 let calls = 0
 
 beforeAll(async () => {

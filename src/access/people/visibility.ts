@@ -5,7 +5,7 @@ import { isPrefixScope, keyStartOf, namespacesOf, normalPattern } from '../../mo
 import { type AccessScope, formatAccessScope } from '../access-scope.js'
 import type { AccessContext } from '../access-store.js'
 import { isHiddenFrom, isRestricted, type KeyHolder } from '../authority.js'
-import { allRestricted } from './namespace-links.js'
+import { allRestricted, type LinkSettings } from './namespace-links.js'
 
 /** Which packages exist for a caller. Restricted scopes without a role look absent. */
 export class Visibility {
@@ -68,19 +68,31 @@ export const SEES_ALL = new Visibility(new Set(), new Set())
 /** @param holder undefined for an anonymous caller */
 export function visibilityOf(context: AccessContext, holder: KeyHolder | undefined): Visibility {
   const { settings } = context.book
+  if (holder === undefined) return anonymousVisibility(settings)
+  const held = [holder.key?.token, ...holder.roles].flatMap((each) => each?.scope ?? [])
+  return visibilityBy(settings, held, (scope) => isHiddenFrom(context, holder, scope))
+}
+
+/** Returns what exists for a caller without a key. That depends on the settings alone. */
+export function anonymousVisibility(settings: LinkSettings | undefined): Visibility {
+  return visibilityBy(settings, [], (scope) => isRestricted({ settings }, scope))
+}
+
+/** @param held the scopes of the caller's roles and token, which may be inside hidden ones */
+function visibilityBy(
+  settings: LinkSettings | undefined,
+  held: readonly AccessScope[],
+  isHidden: (scope: AccessScope) => boolean,
+): Visibility {
   const restricted = allRestricted(settings) ?? []
-  const isHidden = (scope: AccessScope) =>
-    holder === undefined ? isRestricted(context.book, scope) : isHiddenFrom(context, holder, scope)
   const hidden = new Set(restricted.filter((namespace) => isHidden({ namespace })))
   if (hidden.size === 0) return SEES_ALL
   const closed = new Visibility(hidden, new Set())
   // Inside a hidden prefix, a longer one may belong to another namespace.
-  const linked = (settings?.links ?? []).map(({ prefix }) => ({
-    scope: { namespace: prefix } as AccessScope,
-  }))
-  const exceptions = [holder?.key?.token, ...(holder?.roles ?? []), ...linked].flatMap((each) => {
-    if (each === undefined || closed.sees(each.scope) || isHidden(each.scope)) return []
-    return each.scope.name === undefined ? formatAccessScope(each.scope) : foldedKey(each.scope as PackageRef)
+  const linked = (settings?.links ?? []).map(({ prefix }): AccessScope => ({ namespace: prefix }))
+  const exceptions = [...held, ...linked].flatMap((scope) => {
+    if (closed.sees(scope) || isHidden(scope)) return []
+    return scope.name === undefined ? formatAccessScope(scope) : foldedKey(scope as PackageRef)
   })
   return new Visibility(hidden, new Set(exceptions))
 }

@@ -201,11 +201,12 @@ export class CallerCheck {
     known: KnownCaller | undefined,
   ): ReadRights | Promise<ReadRights> {
     if (known !== undefined) return known
-    const { restricted = [], changedIndex = 0 } = this.parts.state.applied.access ?? {}
+    const { access } = this.parts.state.applied
+    const { restricted = [], changedIndex = 0 } = access ?? {}
     const asksWho = DOWNLOADING.has(method) && changedIndex > 0 && credentials.authorization !== undefined
     if (restricted.length === 0 && !asksWho) return UNRESTRICTED
     if (this.#anonymous?.changedIndex !== changedIndex)
-      this.#anonymous = { ...anonymousRights(restricted), changedIndex }
+      this.#anonymous = { ...anonymousRights(access), changedIndex }
     const anonymous = this.#anonymous
     const { authorization } = credentials
     if (authorization === undefined || METHOD_ACCESS[method] === 'nothing') return anonymous

@@ -2,8 +2,13 @@ import type { AccessContext } from '../../access/access-store.js'
 import type { KeyHolder } from '../../access/authority.js'
 import { backupRightOf } from '../../access/people/backup-right.js'
 import { accountUntilMs } from '../../access/people/membership.js'
-import { SEES_ALL, Visibility, visibilityOf } from '../../access/people/visibility.js'
-import type { Namespace } from '../../model/package-id.js'
+import type { LinkSettings } from '../../access/people/namespace-links.js'
+import {
+  anonymousVisibility,
+  SEES_ALL,
+  type Visibility,
+  visibilityOf,
+} from '../../access/people/visibility.js'
 
 /** What a caller can read. */
 export interface ReadRights {
@@ -21,8 +26,8 @@ export const UNRESTRICTED: ReadRights = {
   expiresMs: Number.POSITIVE_INFINITY,
 }
 
-export function anonymousRights(restricted: readonly Namespace[]): ReadRights {
-  return { ...UNRESTRICTED, visibility: new Visibility(new Set(restricted), new Set()) }
+export function anonymousRights(settings: LinkSettings | undefined): ReadRights {
+  return { ...UNRESTRICTED, visibility: anonymousVisibility(settings) }
 }
 
 export function readRightsOf(facts: AccessContext, holder: KeyHolder): ReadRights {
