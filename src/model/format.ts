@@ -56,8 +56,8 @@ export interface PackageManagerFormat<OsvEcosystem extends string = Ecosystem> e
   readonly hasTags: boolean
   /** The names that its registries can have. They become parts of URLs, so they must not lead anywhere else. */
   readonly upstreamNames: RegExp
-  /** Returns all names that an upstream learns from a request for a document, that of its package first. Default: only the name itself. */
-  namesInRequest?(nativeName: string): string[]
+  /** Returns all names that an upstream learns from a request for a document or a file, that of its package first. Default: only the name itself. */
+  namesInRequest?(nativeName: string, file?: string): string[]
   /** Set if a name can lie inside another package, and tools find out which by asking for each beginning of a path. */
   readonly nesting?: {
     /** Returns the names that a name may lie in. */

@@ -1,4 +1,4 @@
-import { isReserved, isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
+import { isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
 import { counted } from '../../model/count.js'
 import { fileFormatNamed } from '../../model/format.js'
 import { quoted } from '../../model/quoted.js'
@@ -8,6 +8,7 @@ import { splitVersion, type Version } from '../../model/version.js'
 import type { StateView } from '../../state/state-view.js'
 import { findInGroup, type GroupQuestion } from '../../upstream/group-documents.js'
 import type { RegistryContext } from '../context.js'
+import { mayAskFor } from '../upstream/private-names.js'
 import { ownPackageNamed } from '../upstream/upstream-names.js'
 import { routeIn, sourcesIn } from '../upstream/upstream-route.js'
 import type { WantedPackage } from '../upstream/wanted-packages.js'
@@ -45,7 +46,7 @@ export async function findYoung(
 ): Promise<AgeFindings> {
   const young: string[] = []
   const questions: UpstreamQuestion[] = []
-  const { upstreams, reserved } = view.upstreams.settings
+  const { upstreams } = view.upstreams.settings
   for (const wanted of all) {
     if (wanted.requirement === undefined) {
       young.push(`${quoted(wanted.name)} comes from an address, and nobody knows its age`)
@@ -57,8 +58,7 @@ export async function findYoung(
       if (!hasOldEnough(offered, wanted, days, nowMs)) young.push(tooYoung(wanted, days))
       continue
     }
-    const isOwnName = isReserved(reserved, wanted) || view.upstreams.isRestricted(wanted)
-    if (isOwnName || !isUpstreamPackageName(wanted.protocol, wanted.name)) {
+    if (!isUpstreamPackageName(wanted.protocol, wanted.name) || !mayAskFor(view, wanted)) {
       young.push(notHere(wanted))
       continue
     }

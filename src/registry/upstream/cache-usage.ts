@@ -1,11 +1,10 @@
 import type { CacheLimit } from '../../access/upstream/upstream.js'
-import { isReserved } from '../../access/upstream/upstream-names.js'
 import type { Amount, CachedName, CacheKey, CacheUsage, UpstreamNamed } from '../../model/upstream-package.js'
 import type { StateView } from '../../state/state-view.js'
 import { dayOf } from '../../state/statistics/download-days.js'
 import { isPinned } from '../../state/upstream/cache-settings.js'
 import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
-import { isOwnName } from './upstream-names.js'
+import { mayAskFor } from './private-names.js'
 import { routeIn, routeOfFile } from './upstream-route.js'
 
 /** A cached version, without its manifest. */
@@ -55,18 +54,9 @@ export async function cacheEntries(view: StateView, nowMs: number): Promise<Cach
   return entries.sort((one, other) => one.usedIndex - other.usedIndex)
 
   function about(of: UpstreamNamed) {
-    const asked = mayAskFor(view, of, settings.reserved) ? settings.upstreams : []
+    const asked = mayAskFor(view, of, settings) ? settings.upstreams : []
     return { ...of, isPinned: isPinned(cache.pins, of), route: routeIn(view, of, asked) }
   }
-}
-
-/** Whether an upstream may learn of a name. */
-export function mayAskFor(
-  view: StateView,
-  of: UpstreamNamed,
-  reserved = view.upstreams.settings.reserved,
-): boolean {
-  return !isReserved(reserved, of) && !view.upstreams.isRestricted(of) && !isOwnName(view, of)
 }
 
 /** Whether a version is beyond a limit while the cache holds so many bytes. If not, none that was used later is. */

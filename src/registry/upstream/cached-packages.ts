@@ -15,8 +15,8 @@ import {
 import { ranges } from '../../state/key-layout.js'
 import type { StateView } from '../../state/state-view.js'
 import type { RegistryContext } from '../context.js'
-import { mayAskFor } from './cache-usage.js'
 import { TAG_ORDER } from './described-image.js'
+import { mayAskFor } from './private-names.js'
 import { routeIn, routeOfFile } from './upstream-route.js'
 
 type Named = UpstreamNamed
@@ -52,12 +52,12 @@ export class CachedPackages {
     const size = Math.min(asked.pageSize > 0 ? asked.pageSize : PAGE_ENTRIES, PAGE_ENTRIES_MAX)
     const query = asked.query.trim()
     const names = query ? await this.#matches(view, query) : view.upstreams.packages(after(asked.pageToken))
-    const { reserved } = view.upstreams.settings
+    const { settings } = view.upstreams
     const packages: CachedPackage<UpstreamProtocol>[] = []
     let [read, nextPageToken] = [0, '']
     for await (const { protocol, name } of names) {
       const of = { protocol, name }
-      if ((!isOfPackage(of) && !asked.withImages) || !mayAskFor(view, of, reserved)) continue
+      if ((!isOfPackage(of) && !asked.withImages) || !mayAskFor(view, of, settings)) continue
       if (packages.length === size || ++read > READ_PACKAGES_MAX)
         return query ? { packages } : { packages, nextPageToken }
       nextPageToken = `${protocol}:${name}`

@@ -13,7 +13,8 @@ import type { StoredUpstream } from '../../state/upstream/upstream-settings.js'
 import { documentNameOf, UPSTREAM_ADAPTERS } from '../../upstream/upstream-adapters.js'
 import type { UpstreamDocuments, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { UpstreamFailure } from '../../upstream/upstream-failure.js'
-import { bytesOf, type CacheEntry, cacheEntries, exceeds, mayAskFor } from './cache-usage.js'
+import { bytesOf, type CacheEntry, cacheEntries, exceeds } from './cache-usage.js'
+import { mayAskFor } from './private-names.js'
 
 export const EVICTION_LIMITS = {
   /** How often the leader looks whether limit, pins or upstreams have changed. */

@@ -23,7 +23,7 @@ import type { StoredRule, StoredUpstream } from '../../state/upstream/upstream-s
 import { ruleAgainstImage } from '../../upstream/upstream-rules.js'
 import type { CallOptions, RegistryContext } from '../context.js'
 import { openView } from '../read-view.js'
-import { mayAskFor } from './cache-usage.js'
+import { mayAskFor } from './private-names.js'
 import { routeIn, type StoredRoute } from './upstream-route.js'
 
 /** A repository as a client asks for it. */
@@ -56,11 +56,12 @@ export async function lookAtImage<T>(
   read: (view: StateView, place: Place) => T | Promise<T>,
 ): Promise<{ readonly place: Place; readonly read: T }> {
   await using view = await openView(context, demand, options)
-  const { upstreams, reserved, rules } = view.upstreams.settings
+  const { settings } = view.upstreams
+  const { upstreams, rules } = settings
   const name = cachedImageName(upstreams, repositoryName(ref), host, view.upstreams.routing.groups)
   if (name === undefined || !unlessRefused(() => toRepository(name))) throw repositoryNotFound(ref)
   const of = { protocol: 'oci', name } as const
-  if (!mayAskFor(view, of, reserved)) throw repositoryNotFound(ref)
+  if (!mayAskFor(view, of, settings)) throw repositoryNotFound(ref)
   const place = {
     index: view.appliedIndex,
     name,

@@ -1,6 +1,5 @@
 // Some tools find the package that has a path by asking for each beginning of that path. Those probes must reveal no private name, and an
 // outage must not make them fail.
-import { allRestricted } from '../../access/people/namespace-links.js'
 import { FORMATS } from '../../model/format.js'
 import { withClosedGroup } from '../../model/name-prefix.js'
 import { packageKey } from '../../model/package-id.js'
@@ -17,13 +16,14 @@ export function parentsOf({ protocol, name }: Named): Named[] {
   return (FORMATS[protocol].nesting?.parentsOf(name) ?? []).map((parent) => ({ protocol, name: parent }))
 }
 
-/** Whether a reserved name, a restricted scope or a package of this registry lies below a name. */
+/** Whether a reserved name, a linked or restricted prefix or a package of this registry lies below a name. */
 export async function hasPrivateNamesBelow(view: StateView, { protocol, name }: Named): Promise<boolean> {
   const { qualifiedName, canonicalName } = FORMATS[protocol]
   const qualified = qualifiedName(canonicalName(name))
   const start = withClosedGroup(qualified)
-  const restricted = allRestricted(view.accessFacts().book.settings) ?? []
-  if ([...view.upstreams.settings.reserved, ...restricted].some((each) => each.startsWith(start))) return true
+  const { restricted = [], links = [] } = view.accessFacts().book.settings ?? {}
+  const patterns = [...view.upstreams.settings.reserved, ...restricted, ...links.map(({ prefix }) => prefix)]
+  if (patterns.some((each) => each.startsWith(start))) return true
   const packages = await view.unfiltered.listPackages({ namespace: `${start}*`, limit: 2 })
   return packages.some(({ ref }) => packageKey(ref) !== qualified)
 }

@@ -1,4 +1,4 @@
-import { covers, isReserved, isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
+import { covers, isUpstreamPackageName } from '../../access/upstream/upstream-names.js'
 import { UPSTREAM_GROUPS_CLUSTER_VERSION } from '../../access/upstream/upstream-routing.js'
 import type { PackageAdvisory } from '../../model/advisory.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -20,8 +20,8 @@ import type { OfferedVersion } from '../../upstream/upstream-document.js'
 import type { FindOptions, UpstreamResponse } from '../../upstream/upstream-documents.js'
 import { isMalware, type Verdict, verdictOn } from '../../upstream/upstream-rules.js'
 import type { RegistryContext } from '../context.js'
-import { cachedParentOf, hasPrivateNamesBelow, isProbe, parentsOf, wasCached } from './nested-names.js'
-import { ownPackageNamed } from './upstream-names.js'
+import { cachedParentOf, hasPrivateNamesBelow, isProbe, wasCached } from './nested-names.js'
+import { privateNameIn } from './private-names.js'
 import {
   nameIsAbovePrivate,
   nameIsInCached,
@@ -103,15 +103,10 @@ export class PackageLookup {
     if (!isUpstreamPackageName(of.protocol, of.name)) throw packageMissing(of)
     await using view = await this.context.state.view(minIndex === 0 ? {} : { consistency: 'stale', minIndex })
     const { settings } = view.upstreams
-    const names = 'version' in of ? undefined : FORMATS[of.protocol].namesInRequest?.(of.name)
-    /** @param shown the name in the refusal */
-    const refuseIfPrivate = (named: UpstreamPackageId, shown: UpstreamPackageId) => {
-      if (view.upstreams.isRestricted(named)) throw packageMissing(of)
-      if (isReserved(settings.reserved, named)) throw nameIsReserved(shown)
-      if (ownPackageNamed(view, named) !== undefined) throw nameIsOwn(shown)
-    }
-    for (const name of names ?? [of.name]) refuseIfPrivate({ ...of, name }, of)
-    for (const parent of parentsOf(of)) refuseIfPrivate(parent, parent)
+    const own = privateNameIn(view, of, settings)
+    if (own?.why === 'restricted') throw packageMissing(of)
+    if (own?.why === 'reserved') throw nameIsReserved({ ...of, name: own.name })
+    if (own !== undefined) throw nameIsOwn({ ...of, name: own.name })
     const refusal = 'version' in of ? view.takedowns.refusal({ ...of, version: releaseOf(of) }) : undefined
     if (refusal !== undefined) throw refusal
     const [takenDown, kept] = await Promise.all([

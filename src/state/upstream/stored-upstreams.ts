@@ -110,12 +110,8 @@ export class StoredUpstreams {
   }
 
   /** Whether a name is in a restricted scope. No upstream is asked for it. */
-  isRestricted({ protocol, name }: UpstreamNamed): boolean {
-    const text = protocol === 'oci' ? name : FORMATS[protocol].qualifiedName(name)
-    const [, namespace] = /^@?([^/]+)\//.exec(text.toLowerCase()) ?? []
-    // The name decides about the prefixes of a crate.
-    const inNamespace = protocol === 'oci' ? { namespace } : { namespace, name }
-    const scope = (hasFiles({ name: text }) ? { name: normalPattern(text) } : inNamespace) as AccessScope
+  isRestricted(of: UpstreamNamed): boolean {
+    const scope = scopeOfUpstreamName(of)
     return isRestricted({ settings: readAccessSettings(this.reader) }, scope)
   }
 
@@ -187,6 +183,15 @@ export class StoredUpstreams {
       (key, body) => decodeBody(key, body, decodeStoredVersion) as StoredVersion<Protocol>,
     )
   }
+}
+
+/** Returns the place that the name of an upstream would have in this registry. The name need not be valid here. */
+export function scopeOfUpstreamName({ protocol, name }: UpstreamNamed): AccessScope {
+  const text = protocol === 'oci' ? name : FORMATS[protocol].qualifiedName(name)
+  if (hasFiles({ name: text })) return { name: normalPattern(text) ?? text } as AccessScope
+  const [, namespace] = /^@?([^/]+)\//.exec(text.toLowerCase()) ?? []
+  // The name decides about the prefixes of a crate.
+  return (protocol === 'oci' ? { namespace } : { namespace, name }) as AccessScope
 }
 
 /** Reads the key of a version. Its texts are ASCII, so nothing in them is escaped. */

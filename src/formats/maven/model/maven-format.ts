@@ -9,6 +9,7 @@ import {
   MAVEN_RANGES,
   MAVEN_VERSIONS,
 } from './maven-versions.js'
+import { namesInRequest } from './path-readings.js'
 import { compareMavenVersions } from './version-order.js'
 
 const NAME_LENGTH_MAX = 200
@@ -113,12 +114,6 @@ function normalize(name: string, field: string): string {
     message: `Maven name ${quoted(name)} is not valid`,
     help: `write GROUP:ARTIFACT, such as com.acme:web, with up to ${NAME_LENGTH_MAX} letters, digits and . _ -`,
   })
-}
-
-/** The metadata of the artifact `com.acme:tools` has the same path as that of the group `com.acme.tools`. */
-function namesInRequest(name: string): string[] {
-  const [artifact = ''] = name.split('/')
-  return [artifact, `${artifact.replace(':', '.')}:x`]
 }
 
 /** @param file as `VERSION/FILE`. One with `SNAPSHOT` in its name changes, so a cache cannot hold it */

@@ -1,0 +1,101 @@
+// The one check that comes before every request to an upstream, in every format.
+import { allRestricted, type LinkSettings, namespacesWithLink } from '../../access/people/namespace-links.js'
+import type { NamePattern } from '../../access/upstream/upstream.js'
+import { isReserved, upstreamFor } from '../../access/upstream/upstream-names.js'
+import { unlessRefused } from '../../model/error.js'
+import { FORMATS, fileFormatNamed } from '../../model/format.js'
+import { parsePackageRef } from '../../model/package-id.js'
+import { isOfPackage, type UpstreamNamed } from '../../model/upstream-package.js'
+import type { StateView } from '../../state/state-view.js'
+import { scopeOfUpstreamName } from '../../state/upstream/stored-upstreams.js'
+import type { UpstreamSettings } from '../../state/upstream/upstream-settings.js'
+import { parentsOf } from './nested-names.js'
+import { isOwnName } from './upstream-names.js'
+
+/** A request for the document of a package. With `version`, it is for that archive or file. */
+type Request = UpstreamNamed & { readonly version?: string }
+
+/** Why a request must not leave this registry. */
+export interface PrivateName {
+  /** A linked name counts as reserved. */
+  readonly why: 'restricted' | 'reserved' | 'hosted'
+  /** The name in the request, or the package that it lies in. */
+  readonly name: string
+}
+
+/** Whether an upstream may get a request. @param settings of the same view, if the caller has read them */
+export function mayAskFor(view: StateView, of: Request, settings = view.upstreams.settings): boolean {
+  return privateNameIn(view, of, settings) === undefined
+}
+
+/** Finds a name of this registry that an upstream would learn from a request. */
+export function privateNameIn(
+  view: StateView,
+  of: Request,
+  { upstreams, reserved }: UpstreamSettings,
+): PrivateName | undefined {
+  const { protocol } = of
+  const readings = protocol === 'oci' ? undefined : FORMATS[protocol].namesInRequest?.(of.name, of.version)
+  const names = readings ?? [of.name]
+  for (const name of names) {
+    const why = whyPrivate(view, { protocol, name }, reserved)
+    if (why !== undefined) return { why, name: of.name }
+  }
+  const supplierOf = (name: string) => upstreamFor(upstreams, protocol, name)?.upstream
+  for (const parent of isOfPackage(of) ? parentsOf(of) : []) {
+    const why = whyPrivate(view, parent, reserved)
+    // A publisher must not take away the names below its package that an admin has given to an upstream.
+    if (why === 'hosted' && supplierOf(of.name) !== supplierOf(parent.name)) continue
+    if (why !== undefined) return { why, name: parent.name }
+  }
+  return undefined
+}
+
+/** Prefixes are compared without case. Even if case counts in a format, `com.Acme:payroll` gives `com.acme:payroll` away. */
+function whyPrivate(
+  view: StateView,
+  of: UpstreamNamed,
+  reserved: readonly NamePattern[],
+): PrivateName['why'] | undefined {
+  const { restricted, linked } = privateScopesOf(view.accessFacts().book.settings)
+  const folded = { ...of, name: of.name.toLowerCase() }
+  const isIn = (scopes: ReadonlySet<string | undefined>) =>
+    scopes.size > 0 &&
+    namespacesWithLink(undefined, scopeOfUpstreamName(folded)).some((each) => scopes.has(each?.toLowerCase()))
+  if (view.upstreams.isRestricted(of)) return 'restricted'
+  if (isReserved(reserved, of)) return 'reserved'
+  if (isIn(restricted)) return 'restricted'
+  if (fileFormatNamed(of.protocol)?.keepsCase && isReserved(foldedPrefixes(reserved), folded))
+    return 'reserved'
+  if (isIn(linked) && !isUnhidden(view, of)) return 'reserved'
+  return isOwnName(view, of) ? 'hosted' : undefined
+}
+
+function foldedPrefixes(patterns: readonly NamePattern[]): NamePattern[] {
+  return patterns.filter((each) => each.endsWith('*')).map((each) => each.toLowerCase() as NamePattern)
+}
+
+/** Whether an admin has given this very name back to the upstream. */
+function isUnhidden(view: StateView, of: UpstreamNamed): boolean {
+  if (!isOfPackage(of)) return false
+  const ref = unlessRefused(() => parsePackageRef(FORMATS[of.protocol].qualifiedName(of.name)))
+  return ref !== undefined && view.upstreams.isUnhidden(ref)
+}
+
+/** Namespaces and prefixes, in lower case. `linked` has both ends of each link. */
+type PrivateScopes = Readonly<Record<'restricted' | 'linked', ReadonlySet<string>>>
+
+const NO_SETTINGS: LinkSettings = {}
+const privateScopes = new WeakMap<LinkSettings, PrivateScopes>()
+
+function privateScopesOf(settings = NO_SETTINGS): PrivateScopes {
+  const cached = privateScopes.get(settings)
+  if (cached !== undefined) return cached
+  const foldedSet = (scopes: readonly string[] = []) => new Set(scopes.map((each) => each.toLowerCase()))
+  const linked = settings.links?.flatMap(({ prefix, namespace }) =>
+    namespace === undefined ? [] : [prefix, namespace],
+  )
+  const scopes = { restricted: foldedSet(allRestricted(settings)), linked: foldedSet(linked) }
+  privateScopes.set(settings, scopes)
+  return scopes
+}
