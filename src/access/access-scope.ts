@@ -37,12 +37,12 @@ export function parseAccessScope(
   rule: NamespaceRule = toNamespace,
 ): AccessScope {
   if (text === REGISTRY_TEXT) return WHOLE_REGISTRY
-  if (looksLikePrefix(text, rule)) return { namespace: toNamespaceOrPrefix(text, field) }
+  if (looksLikePrefix(text, rule)) return { namespace: toNamespaceOrPrefix(text, field, rule) }
   if (text.endsWith('/')) return { namespace: rule(text.slice(0, -1), field) }
   return parsePackageRef(text, field, rule)
 }
 
-/** Whether one scope covers another one. Each covers itself. */
+/** Whether one scope covers another one by their spelling alone. Each covers itself. Decisions need links too, so they use `isInScope`. */
 export function coversScope(outer: AccessScope, inner: AccessScope): boolean {
   if (outer.namespace === undefined && outer.name === undefined) return true
   if (outer.name === undefined) return namespacesOf(inner).includes(outer.namespace)

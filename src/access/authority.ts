@@ -2,14 +2,15 @@ import { isoTime } from '../model/duration.js'
 import { MarketplaceError } from '../model/error.js'
 import type { KeyId } from '../model/metadata.js'
 import type { PackageRef } from '../model/package-id.js'
-import { namespacesOf } from '../model/prefix-scope.js'
+import { namespacesOf, SCOPES_CLUSTER_VERSION } from '../model/prefix-scope.js'
 import type { QuotaScope } from '../model/quota-scope.js'
 import { type AccessScope, coversScope, isWholeRegistry, sameScope } from './access-scope.js'
 import type { AccessContext, AccessReader, Account, AccountKey, GrantedRole } from './access-store.js'
 import type { AccountName } from './account-name.js'
+import { scopesOf } from './name-scopes.js'
 import { accountUntilMs, type HeldRole, rolesOf } from './people/membership.js'
 import type { LinkSettings, NamespaceLink } from './people/namespace-links.js'
-import { linkBetween, restrictingLink } from './people/namespace-links.js'
+import { linkBetween, linksOf, restrictingLink } from './people/namespace-links.js'
 import { includesRole, lesserRole, type Role } from './role.js'
 
 /** Whoever uses a key: an account, or only the key itself. */
@@ -76,7 +77,7 @@ export function roleOfAccount(
 }
 
 /** Below admin, a role from outside gives nothing in a restricted scope: one in the whole registry, or in a shorter prefix. */
-function holdsIn({ book, nowMs }: AccessContext, role: GrantedRole, scope: AccessScope): boolean {
+export function holdsIn({ book, nowMs }: AccessContext, role: GrantedRole, scope: AccessScope): boolean {
   if (!isInForce(role, nowMs)) return false
   if (!coversScope(role.scope, scope)) return openLink(book, role.scope, scope) !== undefined
   return role.role === 'admin' || reaches(book, role.scope, scope)
@@ -94,11 +95,7 @@ export function openLink(
 }
 
 /** Whether no restricted scope is between a scope and one that covers it. */
-export function reaches(
-  book: Pick<AccessReader, 'settings'>,
-  outer: AccessScope,
-  inner: AccessScope,
-): boolean {
+function reaches(book: Pick<AccessReader, 'settings'>, outer: AccessScope, inner: AccessScope): boolean {
   const namespace = restrictionOf(book, inner)
   return namespace === undefined || coversScope({ namespace }, outer)
 }
@@ -179,7 +176,7 @@ export function governs(context: AccessContext, holder: KeyHolder, scope: Access
 
 /**
  * Whether a holder may publish and change a package. A package with owners of its own takes no publisher from its namespace.
- * @param owners the keys that own the package, and whether they own it alone; undefined if it has no owner
+ * @param owners the keys that own the package, and whether they own it alone; undefined if nobody has the name
  */
 export function publishes(
   context: AccessContext,
@@ -189,7 +186,7 @@ export function publishes(
 ): boolean {
   const { book } = context
   if (!tokenCovers(book, holder, ref, 'publisher') || isHiddenFrom(context, holder, ref)) return false
-  if (owners === undefined && isFree(book, ref)) return true
+  if (owners === undefined && isFree(context, ref)) return true
   if (isOwner(book, owners?.keyIds, holder)) return true
   return holder.roles.some(
     (each) =>
@@ -199,9 +196,19 @@ export function publishes(
   )
 }
 
-/** Whether everybody may publish a name that has no owner, and so come to own it. */
-export function isFree(book: Pick<AccessReader, 'settings'>, ref: PackageRef): boolean {
-  return (book.settings?.mode ?? 'open') === 'open' && !isRestricted(book, ref)
+/** Whether everybody may publish a name that nobody has, and so come to own it. A namespace with links belongs to those with a role in it. */
+export function isFree(context: AccessContext, ref: PackageRef): boolean {
+  const { settings } = context.book
+  if (settings === undefined) return true
+  if (settings.mode !== 'open' || isRestricted(context.book, ref)) return false
+  if (!hasScopeRules(context)) return true
+  const namespace = scopesOf(settings, ref).at(-1)
+  return linksOf(settings, namespace).length === 0
+}
+
+/** Whether a decision follows {@link SCOPES_CLUSTER_VERSION}. Only apply ever follows an earlier one. */
+export function hasScopeRules({ storedAtVersion = SCOPES_CLUSTER_VERSION }: AccessContext): boolean {
+  return storedAtVersion >= SCOPES_CLUSTER_VERSION
 }
 
 /** Whether one of these keys belongs to the holder. All keys of an account count as one. */

@@ -1,4 +1,5 @@
 import { tmpdir } from 'node:os'
+import { scopesOf } from '../access/name-scopes.js'
 import type { BlobStore } from '../blob/blob-store.js'
 import { CopyFolders } from '../blob/copy-folders.js'
 import { GarbageCollector } from '../blob/garbage-collector.js'
@@ -172,7 +173,10 @@ export function makeRegistryContext(sources: ContextParts, closers: Closers): Ma
     'inventory',
     new Inventory({ state, blobs, thread: sbomThread, clock, logger }),
   )
-  const plugins = closers.use('plugins', new PluginHost({ logger }))
+  const plugins = closers.use(
+    'plugins',
+    new PluginHost({ logger, scopesOf: (ref) => scopesOf(state.applied.access, ref) }),
+  )
   const pinnedPlugins = new PinnedPlugins({ state, blobs, plugins, logger })
   closers.add('list of plugins', async () => pinnedPlugins[Symbol.dispose]())
   const self = state.nodeId

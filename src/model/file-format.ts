@@ -68,7 +68,7 @@ export interface FileFormatRules<
   readonly basePath: string
   /** Checks a name, and returns the one spelling that is stored. Both lack the prefix. @throws INVALID_NAME */
   normalize(name: string, field: string): string
-  /** Ends each part of a name. A scope covers the names that begin with up to three parts: `pypi:acme-*`. */
+  /** Ends each part of a name. A scope covers the names that begin with up to eight parts: `pypi:acme-*`. */
   readonly scopeSeparator: string
   /** Set if a name is a group and an artifact, with this between them. Only the parts of the group make scopes. */
   readonly groupEnd?: string

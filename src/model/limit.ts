@@ -9,7 +9,7 @@ export const LIMITS = {
   nameLengthMax: 128,
   versionLengthMax: 256,
   /** Words of a prefix such as `pypi:acme-web-*`. Apply counts an upload once for each, so this too changes only with a new cluster version. */
-  prefixWordsMax: 3,
+  prefixWordsMax: 8,
   requirementLengthMax: 512,
   /** Of the canonical encoding of one version's metadata, without the readme. */
   metadataBytesMax: 256 * KIB,

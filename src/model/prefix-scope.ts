@@ -23,6 +23,12 @@ import { quoted } from './quoted.js'
 // A format without namespaces has prefixes in their place: `pypi:acme-*`, and `pypi:*` for all its packages. A prefix is a `Namespace` in
 // the scope of a role, a rule or a quota, and never in a `PackageRef`. Apply uses this file, so its results and texts never change.
 
+/** The first cluster version with long prefixes, with tokens for several scopes, and in which no name of a namespace is free. */
+export const SCOPES_CLUSTER_VERSION = 6
+
+/** The limit of earlier cluster versions. A prefix with more words is a long one. */
+const SHORT_PREFIX_WORDS_MAX = 3
+
 /** A package, a namespace, or a prefix. */
 interface Place {
   readonly namespace?: string | undefined
@@ -34,7 +40,8 @@ export function isPrefixScope(namespace: string | undefined): boolean {
 }
 
 /**
- * Returns the namespaces that cover a place, the most specific first. That is its own one, or undefined if it has none. For
+ * Returns the namespaces that cover a place by its spelling alone. Decisions need links too, so they use `scopesOf`.
+ * The most specific one comes first. That is its own one, or undefined if it has none. For
  * `pypi:acme-web-ui`, and for `pypi:acme-web-*`, they are `pypi:acme-web-*`, `pypi:acme-*` and `pypi:*`. Those of a crate end with `crates`.
  */
 export function namespacesOf({ namespace, name }: Place): readonly (Namespace | undefined)[] {
@@ -45,6 +52,16 @@ export function namespacesOf({ namespace, name }: Place): readonly (Namespace | 
   if (isCratePrefix(text)) return [...prefixesOf(text, '-'), CRATES_NAMESPACE]
   if (isCrate(namespace, name)) return [...prefixesOf(foldedCrate(name), '-'), CRATES_NAMESPACE]
   return [namespace as Namespace | undefined]
+}
+
+/** Whether a text is a prefix that programs before {@link SCOPES_CLUSTER_VERSION} refuse for its length. */
+export function isLongPrefix(text: string | undefined): boolean {
+  return wordsInPrefix(text) > SHORT_PREFIX_WORDS_MAX
+}
+
+/** Returns 2 for `pypi:acme-web-*`, and 0 for a whole format or a text that is no prefix. */
+export function wordsInPrefix(text: string | undefined): number {
+  return text?.endsWith('*') ? namespacesOf({ namespace: text }).length - 1 : 0
 }
 
 /** Returns the beginning of a name that makes its scopes: its group, if it has one. */
@@ -101,16 +118,19 @@ export function toNamespaceOrPrefix(
   field = 'namespace',
   rule: NamespaceRule = toNamespace,
 ): Namespace {
+  const { clusterVersion = SCOPES_CLUSTER_VERSION } = rule
+  const wordsMax = clusterVersion < SCOPES_CLUSTER_VERSION ? SHORT_PREFIX_WORDS_MAX : LIMITS.prefixWordsMax
   if (isForCrates(text, rule)) {
     const folded = foldedCrate(text.slice(CARGO_PREFIX.length))
-    if (CRATE_PREFIX.test(folded)) return folded as Namespace
-    throw invalidPrefix(text, field, CARGO_PREFIX, '-')
+    if (CRATE_PREFIX.test(folded) && wordsInPrefix(folded) <= wordsMax) return folded as Namespace
+    throw invalidPrefix(text, field, CARGO_PREFIX, '-', wordsMax)
   }
   const format = formatUnder(rule, text)
   if (format === undefined) return rule(text, field)
   const normal = normalPattern(text) as Namespace | undefined
-  if (normal !== undefined && namespacesOf({ namespace: normal })[0] === normal) return normal
-  throw invalidPrefix(text, field, format.prefix, format.scopeSeparator)
+  const isPrefix = normal !== undefined && namespacesOf({ namespace: normal })[0] === normal
+  if (isPrefix && wordsInPrefix(normal) <= wordsMax) return normal
+  throw invalidPrefix(text, field, format.prefix, format.scopeSeparator, wordsMax)
 }
 
 function invalidPrefix(
@@ -118,13 +138,14 @@ function invalidPrefix(
   field: string,
   prefix: string,
   scopeSeparator: string,
+  wordsMax: number,
 ): MarketplaceError {
   const separator = { '-': 'a hyphen', '.': 'a dot' }[scopeSeparator] ?? scopeSeparator
   return new MarketplaceError({
     reason: 'INVALID_NAME',
     field,
     message: `prefix ${quoted(text)} is not valid`,
-    help: `write 1 to ${LIMITS.prefixWordsMax} words, each followed by ${separator}, and then a star, as in ${prefix}acme${scopeSeparator}*; or ${prefix}* for all`,
+    help: `write 1 to ${wordsMax} words, each followed by ${separator}, and then a star, as in ${prefix}acme${scopeSeparator}*; or ${prefix}* for all`,
   })
 }
 

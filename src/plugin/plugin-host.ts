@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { hasReason, MarketplaceError } from '../model/error.js'
 import { LIMITS } from '../model/limit.js'
-import { namespacesOf } from '../model/prefix-scope.js'
+import { type PackageId, type PackageRef, parsePackageRef } from '../model/package-id.js'
 import type { Logger } from '../runtime/logger.js'
 import type {
   HookName,
@@ -22,6 +22,8 @@ import { type PluginRunner, WasmRunner } from './wasm-runner.js'
 
 export interface PluginHostOptions {
   readonly logger: Logger
+  /** Returns the scopes of a package, for plugins that are only for some. Default: the namespace in its name. */
+  readonly scopesOf?: ((ref: PackageRef) => readonly (string | undefined)[]) | undefined
   /** For tests. Default: {@link LIMITS}. */
   readonly limits?: Partial<PluginLimits> | undefined
 }
@@ -193,7 +195,7 @@ export class PluginHost implements AsyncDisposable {
     all: HookTypes[Name]['input'],
   ): Promise<Answered<Name> | undefined> {
     const { namespaces = [], onFailure } = this.#used.get(key)?.plugin ?? {}
-    const input = partOf(all, namespaces)
+    const input = partOf(all, namespaces, this.options)
     if (input === undefined) return undefined
     try {
       if (!(await plugin.hooks()).has(hook)) return undefined
@@ -243,15 +245,13 @@ function usedKey(name: string): string {
 function partOf<Input extends HookTypes[HookName]['input']>(
   input: Input,
   namespaces: readonly string[],
+  { scopesOf = (ref) => [ref.namespace] }: PluginHostOptions,
 ): Input | undefined {
   if (namespaces.length === 0) return input
-  const isFor = (ref: { namespace?: string; name?: string }) =>
-    namespacesOf(ref).some((each) => namespaces.includes(each ?? '/'))
-  if ('id' in input) return isFor(input.id) ? input : undefined
+  const isFor = (ref: PackageRef) => scopesOf(ref).some((each) => namespaces.includes(each ?? '/'))
+  if ('id' in input) return isFor(input.id as PackageId) ? input : undefined
   if (!('packages' in input)) return input
-  const packages = input.packages.filter(({ name }) =>
-    isFor(name.includes('/') ? { namespace: name.slice(0, name.indexOf('/')) } : { name }),
-  )
+  const packages = input.packages.filter(({ name }) => isFor(parsePackageRef(name)))
   return packages.length === 0 ? undefined : { ...input, packages }
 }
 

@@ -1,11 +1,12 @@
 import type { AccessChange } from '../access/access-change.js'
 import { checkMay } from '../access/access-rules.js'
-import { coversScope, formatAccessScope, isWholeRegistry, sameScope } from '../access/access-scope.js'
+import { formatAccessScope, isWholeRegistry, sameScope } from '../access/access-scope.js'
 import type { AccountName } from '../access/account-name.js'
 import { holderOf, publishes } from '../access/authority.js'
 import { type DatedChange, distrust, distrustedBy } from '../access/distrust.js'
 import { isAccessStoreChange, makeChange } from '../access/make-change.js'
 import { MemoryAccessStore } from '../access/memory-access-store.js'
+import { isInScope } from '../access/name-scopes.js'
 import { readSignedChange, type SignedAccessChange } from '../access/signed-change.js'
 import type {
   ChainLink,
@@ -197,7 +198,7 @@ class ChainReplay {
         ...account,
         roles: account.roles.filter((role) => !sameScope(role.scope, scope)),
       })
-    if (coversScope(scope, this.claim.package)) {
+    if (isInScope(this.#store.settings, this.claim.package, scope)) {
       const message = `${name} has no proven role in ${formatAccessScope(scope)}: ${broken.message}`
       this.#unproven.set(name, { ...broken, message })
     }

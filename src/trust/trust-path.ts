@@ -1,8 +1,8 @@
 import type { AccessChange } from '../access/access-change.js'
 import { type AccessScope, formatAccessScope, sameScope, WHOLE_REGISTRY } from '../access/access-scope.js'
 import type { AccountName } from '../access/account-name.js'
+import { isInScope } from '../access/name-scopes.js'
 import type { NamespaceLink } from '../access/people/namespace-links.js'
-import { coversWithLinks } from '../access/people/namespace-links.js'
 import type { InvitationTerms } from '../access/people/people-change.js'
 import { includesRole, type Role } from '../access/role.js'
 import { readSignedChange } from '../access/signed-change.js'
@@ -139,8 +139,7 @@ class TrustPaths {
     const holder = this.#accountOf.get(keyId)
     if (holder === undefined) return []
     const roles = [...(this.#roles.get(holder.name) ?? []), ...this.#teamRoles(holder.name)].filter(
-      ({ scope, untilMs }) =>
-        coversWithLinks({ links: this.#links }, scope, this.claim.package) && untilMs > atMs,
+      ({ scope, untilMs }) => isInScope({ links: this.#links }, this.claim.package, scope) && untilMs > atMs,
     )
     const [first, ...others] = roles
     if (first === undefined) return []

@@ -1,6 +1,6 @@
 import { type AccessScope, formatAccessScope } from '../access/access-scope.js'
+import { isInScope } from '../access/name-scopes.js'
 import type { LinkSettings } from '../access/people/namespace-links.js'
-import { coversWithLinks } from '../access/people/namespace-links.js'
 import type { WebhookEvent, WebhookSettings } from '../access/webhook.js'
 import type { AdvisoryText } from '../model/advisory.js'
 import { SEVERITIES } from '../model/advisory.js'
@@ -55,7 +55,7 @@ export function messagesOf(
     const event = EVENT_OF[record.kind]
     if (event === undefined) return []
     const isWanted = events.length === 0 || events.includes(event)
-    if (!isWanted || !coversWithLinks(settings, scope, scopeOf(record))) return []
+    if (!isWanted || !isInScope(settings, scopeOf(record), scope)) return []
     const id = `change_${historyId}_${index}_${at}`
     const file = 'id' in record ? fileNameAt?.(record.id, index) : undefined
     const data = { ...factsOf(record), ...(file && { file }), index, historyId }
@@ -102,7 +102,7 @@ export function matchMessages(
   settings?: LinkSettings,
 ): WebhookMessage[] {
   const event = 'advisories.matched'
-  const own = matches.filter((each) => coversWithLinks(settings, scope, each.scope))
+  const own = matches.filter((each) => isInScope(settings, each.scope, scope))
   if (own.length === 0 || !(events.length === 0 || events.includes(event))) return []
   const rank = ({ severity }: Pick<AdvisoryText, 'severity'>) => SEVERITIES.indexOf(severity)
   const advisories = own.flatMap((each) => each.advisories).sort((one, other) => rank(other) - rank(one))

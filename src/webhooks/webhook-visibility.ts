@@ -1,4 +1,5 @@
 import { accountUntilMs, rolesOf } from '../access/people/membership.js'
+import { hasRestrictions } from '../access/people/namespace-links.js'
 import { visibilityOf } from '../access/people/visibility.js'
 import type { Webhook } from '../state/access/webhooks.js'
 import type { StateView } from '../state/state-view.js'
@@ -13,7 +14,7 @@ export function visibleChanges(
   nowMs: number,
 ): readonly FeedEntry[] {
   const facts = view.accessFacts(Math.max(view.logTimeMs, nowMs))
-  if (changes.length === 0 || !facts.book.settings?.restricted?.length) return changes
+  if (changes.length === 0 || !hasRestrictions(facts.book.settings)) return changes
   const key = view.access.signerOf(setIndex)
   const account = key?.account && facts.book.account(key.account)
   const isActive =

@@ -4,7 +4,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
 import type { Namespace } from '../../model/package-id.js'
 import { namespacesOf } from '../../model/prefix-scope.js'
-import { type AccessScope, coversScope } from '../access-scope.js'
+import type { AccessScope } from '../access-scope.js'
 import { tooMany } from '../change-refusal.js'
 
 /** The first cluster version with links. */
@@ -47,30 +47,20 @@ export function linkBetween(
   return link?.namespace === outer.namespace ? link : undefined
 }
 
-/** Whether one scope covers another one, by itself or through a link. */
-export function coversWithLinks(
-  settings: LinkSettings | undefined,
-  outer: AccessScope,
-  inner: AccessScope,
-): boolean {
-  return coversScope(outer, inner) || linkBetween(settings, outer, inner) !== undefined
-}
-
-/** As `namespacesOf`, followed by the linked namespace. */
-export function namespacesWithLink(
-  settings: LinkSettings | undefined,
-  scope: AccessScope,
-): readonly (Namespace | undefined)[] {
-  const linked = linkOf(settings, scope)?.namespace
-  return linked === undefined ? namespacesOf(scope) : [...namespacesOf(scope), linked]
-}
-
 export function linksOf(
   settings: LinkSettings | undefined,
   namespace: Namespace | undefined,
 ): NamespaceLink[] {
   if (namespace === undefined) return []
   return (settings?.links ?? []).filter((link) => link.namespace === namespace)
+}
+
+/** Returns the links of all prefixes around a package, the longest first. Only the first one gives it a namespace. */
+export function linksAround(settings: LinkSettings | undefined, scope: AccessScope): NamespaceLink[] {
+  const found: NamespaceLink[] = []
+  for (let link = linkOf(settings, scope); link !== undefined; link = linkAround(settings, link.prefix))
+    found.push(link)
+  return found
 }
 
 /** Returns the link of the next shorter prefix. */
@@ -87,6 +77,10 @@ export function restrictingLink(
   let link = linkOf(settings, scope)
   while (link !== undefined && link.namespace === undefined) link = linkAround(settings, link.prefix)
   return link
+}
+
+export function hasRestrictions(settings: LinkSettings | undefined): boolean {
+  return (settings?.restricted?.length ?? 0) > 0
 }
 
 const restrictedLists = new WeakMap<LinkSettings, readonly Namespace[]>()

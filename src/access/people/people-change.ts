@@ -3,7 +3,7 @@ import { FORMATS, managerOf } from '../../model/format.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
 import type { Namespace } from '../../model/package-id.js'
-import { isPrefixScope, namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
+import { isPrefixScope, toNamespaceOrPrefix, wordsInPrefix } from '../../model/prefix-scope.js'
 import type { SignedArguments, TokenRole } from '../access-change.js'
 import { type AccessScope, formatAccessScope, parseAccessScope } from '../access-scope.js'
 import { type AccountName, toAccountName } from '../account-name.js'
@@ -138,8 +138,7 @@ function link(fields: JsonFields) {
   const prefix = toNamespaceOrPrefix(fields.text('prefix'), 'arguments.prefix', fields.namespaceRule)
   if (isPrefixScope(scope.namespace) || !FORMATS[managerOf(scope)].hasScopes)
     throw fields.refused('scope', `is ${formatAccessScope(scope)}, not the namespace of a team`)
-  // A namespace and the prefix of a whole format have nothing around them.
-  if (namespacesOf({ namespace: prefix }).length === 1)
+  if (wordsInPrefix(prefix) === 0)
     throw fields.refused('prefix', `is ${prefix}, not a prefix such as pypi:acme-*`)
   return { scope, prefix }
 }

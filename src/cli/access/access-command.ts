@@ -1,10 +1,11 @@
 import { readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { ACCOUNT_KINDS } from '../../access/access-change.js'
-import { coversScope, formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
+import { formatAccessScope, parseAccessScope } from '../../access/access-scope.js'
 import { toAccountName } from '../../access/account-name.js'
 import { displayScope } from '../../access/display-name.js'
 import { ACCESS_MODES } from '../../access/mode.js'
+import { isInScope } from '../../access/name-scopes.js'
 import { ROLES } from '../../access/role.js'
 import type { ShownAccount } from '../../client/calls/access-answers.js'
 import { allEntries } from '../../client/pages.js'
@@ -231,8 +232,10 @@ async function revoke(
   context.output.result({ account: name, scope: formatAccessScope(scope), changed, index }, [
     changed ? `${name} has no role in ${where} any more` : `${name} has no role in ${where}`,
   ])
-  for (const { role, team, scope: held } of context.output.json ? [] : account.teamRoles)
-    if (coversScope(parseAccessScope(held), scope))
+  if (context.output.json || account.teamRoles.length === 0) return
+  const links = await context.withCluster(({ people }) => people.links())
+  for (const { role, team, scope: held } of account.teamRoles)
+    if (isInScope(links, scope, parseAccessScope(held)))
       context.output.note(
         `${name} is still ${role} there through the team ${team}: ggen-market team remove ${team} ${name}`,
       )

@@ -1,4 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
+import type { AccessScope } from '../../access/access-scope.js'
+import { isInScope } from '../../access/name-scopes.js'
 import type { KnownLog, LogEntry, VersionToProve } from '../../client/calls/log-calls.js'
 import type { MarketplaceClient } from '../../client/marketplace-client.js'
 import { verifyVersion } from '../../client/verify-version.js'
@@ -9,7 +11,7 @@ import { MarketplaceError } from '../../model/error.js'
 import { formatImage } from '../../model/image-name.js'
 import { formatOwnerScope } from '../../model/owner-scope.js'
 import { formatPackageId, type PackageId, packageKey } from '../../model/package-id.js'
-import { namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
+import { toNamespaceOrPrefix } from '../../model/prefix-scope.js'
 import { bareNamespace } from '../../model/typed-namespace.js'
 import { OpensslVerifier } from '../../trust/openssl-verifier.js'
 import { publishForm, signedFormSha256 } from '../../trust/signed-form.js'
@@ -145,6 +147,7 @@ async function watch(context: CommandContext, name: string | undefined): Promise
   const { output } = context
   await context.withCluster(async (client) => {
     let size = sizeOf(await newest(context, client))
+    let settings = await client.people.links()
     output.note(
       `waiting for new entries${namespace === undefined ? '' : ` about ${namespace}`}; Ctrl+C ends it`,
     )
@@ -155,8 +158,10 @@ async function watch(context: CommandContext, name: string | undefined): Promise
       const entries: LogEntry[] = []
       for await (const entry of client.log.entries(log, size)) entries.push(entry)
       size = sizeOf(log)
+      const isFiltered = namespace !== undefined && entries.length > 0
+      if (isFiltered) settings = (await client.people.links().catch(whileAway)) ?? settings
       for (const { position, event } of entries)
-        if (namespace === undefined || namespacesOf(placeOf(event)).includes(namespace))
+        if (namespace === undefined || isInScope(settings, placeOf(event) as AccessScope, { namespace }))
           output.result(formatEntry(position, event), [lineOf(event)])
     }
   })

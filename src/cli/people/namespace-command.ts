@@ -9,7 +9,7 @@ import {
 } from '../../client/namespace-plan.js'
 import { MarketplaceError } from '../../model/error.js'
 import { type Namespace, toNamespace } from '../../model/package-id.js'
-import { looksLikePrefix, namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
+import { looksLikePrefix, toNamespaceOrPrefix, wordsInPrefix } from '../../model/prefix-scope.js'
 import { quoted } from '../../model/quoted.js'
 import { bareNamespace, withStar } from '../../model/typed-namespace.js'
 import { confirmDefaults } from '../access/confirm-defaults.js'
@@ -204,7 +204,7 @@ function parseNamespace(text: string): Namespace {
 /** @throws INVALID_NAME */
 function parsePrefix(text: string): Namespace {
   const prefix = looksLikePrefix(withStar(text)) ? toNamespaceOrPrefix(withStar(text), 'PREFIX') : undefined
-  if (prefix !== undefined && namespacesOf({ namespace: prefix }).length > 1) return prefix
+  if (prefix !== undefined && wordsInPrefix(prefix) > 0) return prefix
   throw new MarketplaceError({
     reason: 'INVALID_NAME',
     field: 'PREFIX',

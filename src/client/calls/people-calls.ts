@@ -4,7 +4,7 @@ import type { SsoSettings } from '../../access/people/sso-rule.js'
 import type { GroupMatches } from '../../access/people/sso-test.js'
 import type { Reflected } from '../../interface/answer.js'
 import type { Signer } from '../../interface/crypto-verifier.js'
-import { hasReason } from '../../model/error.js'
+import { hasReason, undefinedOn } from '../../model/error.js'
 import type { Namespace } from '../../model/package-id.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import { acceptanceBytes } from '../../trust/acceptance.js'
@@ -113,6 +113,14 @@ export class PeopleCalls {
       })),
       ...reflected(answer),
     }
+  }
+
+  /** Returns the links that the caller can see. It sees none if it may not read the settings, or if the node is from before links. */
+  async links(demand: ReadDemand = {}): Promise<Pick<ShownAccessSettings, 'links'>> {
+    const settings = await this.settings(demand).catch(
+      undefinedOn('CALLER_UNKNOWN', 'NOT_ALLOWED', 'UNSUPPORTED', 'MEMBERS_OUTDATED'),
+    )
+    return { links: settings?.links ?? [] }
   }
 
   /**

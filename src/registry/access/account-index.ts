@@ -1,7 +1,8 @@
-import { type AccessScope, coversScope, isWholeRegistry } from '../../access/access-scope.js'
+import { type AccessScope, isWholeRegistry } from '../../access/access-scope.js'
 import type { AccessContext, Account, GrantedRole } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
-import { openLink, reaches } from '../../access/authority.js'
+import { holdsIn } from '../../access/authority.js'
+import { isInScope } from '../../access/name-scopes.js'
 import { accountUntilMs, isTeam, membershipsOf } from '../../access/people/membership.js'
 import { linkOf } from '../../access/people/namespace-links.js'
 import { foldName } from '../../model/package-id.js'
@@ -38,15 +39,16 @@ export class AccountIndex {
   }
 
   /** The grants in force in a scope, above it and below it. */
-  grants({ book, nowMs }: AccessContext, scope: AccessScope): Grant[] {
+  grants(facts: AccessContext, scope: AccessScope): Grant[] {
+    const { book, nowMs } = facts
     const everywhere = this.#grants.get('*') ?? []
     const here = isWholeRegistry(scope) ? [] : (this.#grants.get(bucketOf(scope)) ?? [])
     const namespace = linkOf(book.settings, scope)?.namespace
     const linked = namespace === undefined ? [] : (this.#grants.get(bucketOf({ namespace })) ?? [])
-    const counts = (grant: Grant) => {
-      if (coversScope(grant.scope, scope)) return grant.role === 'admin' || reaches(book, grant.scope, scope)
-      return coversScope(scope, grant.scope) || openLink(book, grant.scope, scope) !== undefined
-    }
+    const counts = (grant: Grant) =>
+      isInScope(book.settings, scope, grant.scope)
+        ? holdsIn(facts, grant, scope)
+        : isInScope(book.settings, grant.scope, scope)
     return [...here, ...linked, ...everywhere].filter(
       (each) =>
         counts(each) &&

@@ -5,7 +5,7 @@ import { JsonFields } from '../../access/json-fields.js'
 import { type ApiMethod, METHOD_ACCESS, type Need } from '../../access/method-access.js'
 import type { AccessMode } from '../../access/mode.js'
 import { backupRefusal } from '../../access/people/backup-right.js'
-import { allRestricted } from '../../access/people/namespace-links.js'
+import { allRestricted, hasRestrictions } from '../../access/people/namespace-links.js'
 import type { ClientProtocol } from '../../model/client-protocol.js'
 import { hasReason, MarketplaceError } from '../../model/error.js'
 import { LIMITS } from '../../model/limit.js'
@@ -174,8 +174,7 @@ export class CallerCheck {
     if (access === undefined || isOpenFor(need, access.mode)) {
       if (this.parts.isReplaying?.()) throw replaying()
       // Its answer about a restricted scope is only for the key that it asks about.
-      if (method === 'CheckPublisher' && access?.restricted?.length)
-        return this.#identify('WhoAmI', credentials)
+      if (method === 'CheckPublisher' && hasRestrictions(access)) return this.#identify('WhoAmI', credentials)
       return UPLOADING.has(method) && access !== undefined ? this.#publisher(credentials) : undefined
     }
     // Whoever claims the registry has no role yet, but knows the secret of a node.
@@ -202,9 +201,9 @@ export class CallerCheck {
   ): ReadRights | Promise<ReadRights> {
     if (known !== undefined) return known
     const { access } = this.parts.state.applied
-    const { restricted = [], changedIndex = 0 } = access ?? {}
+    const { changedIndex } = this
     const asksWho = DOWNLOADING.has(method) && changedIndex > 0 && credentials.authorization !== undefined
-    if (restricted.length === 0 && !asksWho) return UNRESTRICTED
+    if (!hasRestrictions(access) && !asksWho) return UNRESTRICTED
     if (this.#anonymous?.changedIndex !== changedIndex)
       this.#anonymous = { ...anonymousRights(access), changedIndex }
     const anonymous = this.#anonymous

@@ -1,8 +1,8 @@
 import { type AccessScope, formatAccessScope } from '../../access/access-scope.js'
 import type { AccessContext, Account, AccountKey } from '../../access/access-store.js'
 import type { AccountName } from '../../access/account-name.js'
+import { isInScope } from '../../access/name-scopes.js'
 import { accountUntilMs, isTeam, membershipsOf, rolesOf } from '../../access/people/membership.js'
-import { coversWithLinks } from '../../access/people/namespace-links.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId } from '../../model/metadata.js'
 import { packageKey } from '../../model/package-id.js'
@@ -76,7 +76,7 @@ export async function previewDeletion(
     noteOwners({ namespace: ref.namespace }, above)
     noteOwners(ref, direct)
     const keyIds = [...(direct ?? []), ...(above ?? [])]
-    const covers = (scope: AccessScope) => coversWithLinks(book.settings, scope, ref)
+    const covers = (scope: AccessScope) => isInScope(book.settings, ref, scope)
     if (!own.some(covers) && !keyIds.some((keyId) => book.key(keyId)?.account === name)) continue
     if (others.some(covers) || keyIds.some(keyStays)) continue
     if (packageCount++ < LIMITS.pageEntriesMax) packages.push(packageKey(ref))

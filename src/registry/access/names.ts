@@ -1,7 +1,7 @@
 import { type AccessScope, formatAccessScope } from '../../access/access-scope.js'
 import type { AccessReader } from '../../access/access-store.js'
+import { isInScope } from '../../access/name-scopes.js'
 import { isTeam } from '../../access/people/membership.js'
-import { coversWithLinks } from '../../access/people/namespace-links.js'
 import { LIMITS } from '../../model/limit.js'
 import type { KeyId, PackageVersion } from '../../model/metadata.js'
 import type { PackageOwners, RoleOwner } from '../../model/package-description.js'
@@ -56,7 +56,7 @@ export class Names {
     const facts = { book: this.#book, nowMs: Math.max(this.view.logTimeMs, context.clock.wallMs()) }
     return (await accountIndexOf(context, this.view))
       .grants(facts, scope)
-      .filter((each) => each.role === 'owner' && coversWithLinks(facts.book.settings, each.scope, scope))
+      .filter((each) => each.role === 'owner' && isInScope(facts.book.settings, scope, each.scope))
       .slice(0, LIMITS.ownersMax)
       .map(({ account, scope }) => ({
         name: account.name,

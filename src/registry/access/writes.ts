@@ -1,4 +1,10 @@
+import { parseAccessScope } from '../../access/access-scope.js'
+import { isInScope } from '../../access/name-scopes.js'
+import { type LinkSettings, linksOf } from '../../access/people/namespace-links.js'
 import { LIMITS } from '../../model/limit.js'
+import { splitAtVersion } from '../../model/package-id.js'
+import { quietly } from '../../model/quietly.js'
+import { canonicalScope } from '../../model/typed-namespace.js'
 import { matchesWrite, type WriteFilter } from '../../model/write-filter.js'
 import type { StoredAccess } from '../../state/access/stored-access.js'
 import type { ListedWrite, WriteRecord } from '../../state/access/write-record.js'
@@ -33,7 +39,8 @@ export async function listWrites(
   }
   const page = requestedPage(context, query, demand.page, numberPlace)
   await using view = await openView(context, demand, options)
-  const { entries, next } = await searchWrites(view.access, filter, page.after, page.size)
+  const { settings } = view.accessFacts().book
+  const { entries, next } = await searchWrites(view.access, filter, page.after, page.size, settings)
   return { index: view.appliedIndex, entries, nextPageToken: page.tokenAfter(next) }
 }
 
@@ -43,15 +50,17 @@ export async function searchWrites(
   filter: WriteFilter,
   start: number | undefined,
   size: number,
+  settings?: LinkSettings,
 ): Promise<{ readonly entries: readonly ListedWrite[]; readonly next?: number | undefined }> {
   const { sinceMs = 0, untilMs } = filter
+  const matches = matcherOf(filter, settings)
   const entries: ListedWrite[] = []
   let before = start ?? (untilMs ? await firstPositionAt(log, untilMs) : undefined)
   for (let left = LIMITS.auditSearchedWritesMax, step = size + 1; left > 0; step = Math.min(left, BATCH)) {
     const read = await log.listWrites(before, step)
     for (const write of read) {
       if (write.atMs < sinceMs) return { entries }
-      if (matchesWrite(filter, write)) {
+      if (matches(write)) {
         if (entries.length === size) return { entries, next: before }
         entries.push(write)
       }
@@ -61,6 +70,21 @@ export async function searchWrites(
     left -= step
   }
   return { entries, next: before }
+}
+
+/** A filter for a namespace also finds the writes in its linked prefixes. */
+function matcherOf(filter: WriteFilter, settings: LinkSettings | undefined): (write: ListedWrite) => boolean {
+  const { scope: text = '', ...others } = filter
+  const scope = quietly(() => parseAccessScope(canonicalScope(text)))
+  if (scope === undefined || scope.name !== undefined || linksOf(settings, scope.namespace).length === 0)
+    return (write) => matchesWrite(filter, write)
+  return (write) => {
+    if (matchesWrite(filter, write)) return true
+    if (write.scope === undefined || !matchesWrite(others, write)) return false
+    const { ref } = splitAtVersion(write.scope)
+    const name = quietly(() => parseAccessScope(ref))
+    return name !== undefined && isInScope(settings, name, scope)
+  }
 }
 
 /** Finds the first record at or after a time by bisection: log time never goes back. */

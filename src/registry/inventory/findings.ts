@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache'
 import { sameScope } from '../../access/access-scope.js'
-import { namespacesWithLink } from '../../access/people/namespace-links.js'
+import { scopesOf } from '../../access/name-scopes.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { type Acceptance, isAccepted } from '../../access/pull-rules.js'
 import {
@@ -107,7 +107,7 @@ export type AcceptanceOf = (advisory: PackageAdvisory) => SignedAcceptance | und
 
 /** @param ref absent for what comes from an upstream. Only an acceptance for the whole registry covers that */
 export function acceptancesFor(view: StateView, ref: PackageRef | undefined, nowMs: number): AcceptanceOf {
-  const around = ref === undefined ? [] : namespacesWithLink(view.accessFacts().book.settings, ref)
+  const around = ref === undefined ? [] : scopesOf(view.accessFacts().book.settings, ref)
   const holds = (each: Acceptance) =>
     each.untilMs > nowMs &&
     (each.package === undefined || (ref !== undefined && sameScope(each.package, ref)))

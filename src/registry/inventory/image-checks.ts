@@ -216,7 +216,6 @@ function isExempt(view: StateView, ref: RepositoryRef, keyId: KeyId | undefined,
   const owners = view.owners.of(ref)
   const areSeparate = ref.namespace !== undefined && owners?.scope.name !== undefined
   return (
-    isScanner(facts, holder) ||
-    publishes(facts, holder, ref, owners && { keyIds: owners.keyIds, areSeparate })
+    isScanner(facts, holder) || publishes(facts, holder, ref, { keyIds: owners?.keyIds ?? [], areSeparate })
   )
 }

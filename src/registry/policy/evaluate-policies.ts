@@ -1,4 +1,4 @@
-import { namespacesWithLink } from '../../access/people/namespace-links.js'
+import { scopesOf } from '../../access/name-scopes.js'
 import type { Visibility } from '../../access/people/visibility.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { MarketplaceError } from '../../model/error.js'
@@ -158,7 +158,7 @@ async function readRules(
   const policies =
     (isThere && !again) || (isBare && view.has(id, undefined))
       ? []
-      : ([EVERYWHERE, ...namespacesWithLink(settings, id)] as const).map((scope) => view.policies.in(scope))
+      : ([EVERYWHERE, ...scopesOf(settings, id)] as const).map((scope) => view.policies.in(scope))
   const isPending = isBare && metadata.kind === PENDING_KIND
   const isNewPackage = view.package(id) === undefined
   // Of two ages, the longer one includes the other.

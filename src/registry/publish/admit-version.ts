@@ -1,4 +1,3 @@
-import { isRestricted } from '../../access/authority.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { MarketplaceError } from '../../model/error.js'
 import { checkFileHead, checkMetadata } from '../../model/metadata-rules.js'
@@ -64,12 +63,9 @@ export async function admitVersion(
   context.log?.admitted(verdict)
   const sender = caller?.known && senderAmong(verdict, caller.known, version)
   const hasBlobs = (contentHash ?? file) !== undefined || metadata.readmeSha256 !== undefined
-  // The rules of a restricted scope answer only those who may publish there.
-  if (
-    hasBlobs ||
-    sender !== undefined ||
-    isRestricted({ settings: context.state.applied.access }, metadata.id)
-  )
+  // The rules of a restricted scope answer only those who may publish there. And before cluster version 6, apply takes more names for free.
+  const hasRoles = context.state.applied.access !== undefined
+  if (hasBlobs || sender !== undefined || hasRoles)
     await checkOwnerAndQuota(context, version, verdict.verifiedKeys, sender, sizeBytes, caller?.known)
   const rulesIndex = await evaluatePolicies(context, version, { sizeBytes, visibility: caller?.visibility })
   return { rulesIndex, ...verdict }

@@ -1,6 +1,6 @@
+import { scopesOf } from '../../access/name-scopes.js'
 import type { Digest } from '../../model/content-hash.js'
 import { formatPackageId, type Namespace, type PackageId } from '../../model/package-id.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
 import type { StateView } from '../../state/state-view.js'
 
 /** Versions read from the state at once. */
@@ -53,13 +53,14 @@ export class RestrictedContent {
   async #catchUp(view: StateView): Promise<void> {
     if (this.#covers(view)) return
     const { unfiltered, visibility, appliedIndex: index, changes } = view
+    const { settings } = view.accessFacts().book
     for (const table of ['recent', 'recentFile'] as const)
       for (let before = index + 1; this.#namespaces.size > 0 && before > this.#read.index; ) {
         const batch = await unfiltered.listRecent(before, BATCH, table)
         for (const { id, publishedIndex } of batch)
           if (
             publishedIndex > this.#read.index &&
-            namespacesOf(id).some((each) => this.#namespaces.has(each as Namespace))
+            scopesOf(settings, id).some((each) => this.#namespaces.has(each as Namespace))
           )
             this.#add(unfiltered, id)
         before = batch.at(-1)?.publishedIndex ?? 0

@@ -1,5 +1,5 @@
 import { isRestricted } from '../../access/authority.js'
-import { allRestricted } from '../../access/people/namespace-links.js'
+import { allRestricted, hasRestrictions } from '../../access/people/namespace-links.js'
 import type { RepositoryHit, SearchAnswer } from '../../interface/search-engine.js'
 import { listedRepository } from '../../model/image.js'
 import { isRepository, repositoryName } from '../../model/image-name.js'
@@ -69,7 +69,7 @@ export async function search(
   const { access: settings } = context.state.applied
   // Everybody sees popular searches. So a text counts only if an open package has its words.
   const isOpen =
-    !settings?.restricted?.length ||
+    !hasRestrictions(settings) ||
     (read === undefined && found.hits.some(({ key }) => !isRestricted({ settings }, parsePackageRef(key))))
   if (after === undefined && found.total > 0 && !found.relaxed && isOpen)
     context.searches.under(allRestricted(settings)).count(read ?? withQualifiers(text, query))

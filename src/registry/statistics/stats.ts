@@ -1,10 +1,10 @@
+import { scopesOf } from '../../access/name-scopes.js'
 import type { Visibility } from '../../access/people/visibility.js'
 import type { RegistryStatsAnswer, StatsOptions } from '../../interface/registry.js'
 import { MarketplaceError, unlessRefused } from '../../model/error.js'
 import { listedRepository } from '../../model/image.js'
 import { LIMITS } from '../../model/limit.js'
 import type { PackageRef } from '../../model/package-id.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
 import type { PackageQuery } from '../../model/read-demand.js'
 import type { StateView } from '../../state/state-view.js'
 import { formatDay } from '../../state/statistics/download-days.js'
@@ -56,10 +56,11 @@ async function totalsOf(view: StateView): Promise<Totals> {
   const all = JSON.stringify(totals)
   const cached = visibleTotals.get(visibility)
   if (cached?.all === all) return cached.totals
+  const { settings } = view.accessFacts().book
   for (const namespace of visibility.hidden)
     for await (const { ref, versions } of unfiltered.storedRecords(namespace)) {
       // A package in two hidden prefixes counts with the longer one.
-      const first = namespacesOf(ref).find((each) => each && visibility.hidden.has(each))
+      const first = scopesOf(settings, ref).find((each) => each && visibility.hidden.has(each))
       if (first !== namespace || visibility.sees(ref)) continue
       totals.packages--
       totals.versions -= versions.length

@@ -1,4 +1,4 @@
-import { namespacesWithLink } from '../../access/people/namespace-links.js'
+import { scopesOf } from '../../access/name-scopes.js'
 import { formatPolicyScope } from '../../access/policy-scope.js'
 import type { Digest } from '../../model/content-hash.js'
 import { FORMAT_IDS, managerOf, PACKAGE_MANAGERS, type PackageManager } from '../../model/format.js'
@@ -57,7 +57,7 @@ export async function registryUsage(
         ? managerOf(ref)
         : ([managerOf(ref), ...PACKAGE_MANAGERS].find((each) => facts?.[each]) ?? FORMAT_IDS[0])
       for (const [at, content] of view.contents(id).entries())
-        add(namespaces, formatQuotaScope(namespacesWithLink(settings, ref).at(-1)), format, {
+        add(namespaces, formatQuotaScope(scopesOf(settings, ref).at(-1)), format, {
           ...content,
           isLaterFile: at > 0,
         })

@@ -1,7 +1,8 @@
+import { scopesOf } from '../../access/name-scopes.js'
+import type { LinkSettings } from '../../access/people/namespace-links.js'
 import { SEES_ALL } from '../../access/people/visibility.js'
 import { MarketplaceError } from '../../model/error.js'
 import { foldName, type Namespace, type PackageRef } from '../../model/package-id.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
 import type { ReadDemand } from '../../model/read-demand.js'
 import type { VersionSummary } from '../../model/summary.js'
 import type { ChangeRecord } from '../../state/change-feed.js'
@@ -88,7 +89,9 @@ export async function* watch(
       for (const { index, logTimeMs, records } of part.changes) {
         await options.caller?.confirm?.()
         const visibility = options.caller?.visibility ?? SEES_ALL
-        const wanted = records.filter((record) => passes(demand, record) && visibility.sees(scopeOf(record)))
+        const wanted = records.filter(
+          (record) => passes(state.applied.access, demand, record) && visibility.sees(scopeOf(record)),
+        )
         position = index
         if (wanted.length > 0) yield { type: 'changes', index, logTimeMs, records: wanted }
       }
@@ -115,11 +118,13 @@ async function* existing(
 ): AsyncGenerator<WatchEvent, number, undefined> {
   await using view = await openView(context, { historyId: demand.historyId }, options)
   const index = view.appliedIndex
+  const { settings } = view.accessFacts().book
   let versions: VersionSummary[] = []
   let budget = new PageBudget()
   for await (const record of view.records()) {
     // The caller may have lost a role since the view was opened.
-    if (!passesRef(demand, record.ref) || options.caller?.visibility?.sees(record.ref) === false) continue
+    if (!passesRef(settings, demand, record.ref) || options.caller?.visibility?.sees(record.ref) === false)
+      continue
     for (const { version } of record.versions) {
       const summary = summarizeVersion(view, { ...record.ref, version })
       const fits = budget.takes([summary.yankReason, summary.deprecated])
@@ -135,21 +140,25 @@ async function* existing(
   return index
 }
 
-function passes(demand: WatchDemand, record: ChangeRecord): boolean {
+function passes(settings: LinkSettings | undefined, demand: WatchDemand, record: ChangeRecord): boolean {
   if (demand.kinds.length > 0 && !demand.kinds.includes(record.kind)) return false
-  if ('id' in record) return passesRef(demand, record.id)
+  if ('id' in record) return passesRef(settings, demand, record.id)
   const { scope } = record
-  if (scope.name !== undefined) return passesRef(demand, scope)
+  if (scope.name !== undefined) return passesRef(settings, demand, scope)
   // A change of the owners of a namespace affects every package in it.
   const { namespace } = scope
   if (demand.namespaces.length === 0 && demand.packages.length === 0) return true
   return demand.namespaces.includes(namespace) || demand.packages.some((ref) => ref.namespace === namespace)
 }
 
-function passesRef(demand: WatchDemand, { namespace, name }: PackageRef): boolean {
+function passesRef(
+  settings: LinkSettings | undefined,
+  demand: WatchDemand,
+  { namespace, name }: PackageRef,
+): boolean {
   const { namespaces, packages } = demand
   if (namespaces.length === 0 && packages.length === 0) return true
-  if (namespacesOf({ namespace, name }).some((each) => each && namespaces.includes(each))) return true
+  if (scopesOf(settings, { namespace, name }).some((each) => each && namespaces.includes(each))) return true
   const folded = foldName(name)
   return packages.some((ref) => ref.namespace === namespace && foldName(ref.name) === folded)
 }

@@ -1,13 +1,14 @@
 import { type AccessScope, formatAccessScope } from '../../access/access-scope.js'
 import type { AccessContext } from '../../access/access-store.js'
 import { holderOf, isHiddenFrom, isRestricted, publishes } from '../../access/authority.js'
-import { namespacesWithLink } from '../../access/people/namespace-links.js'
+import { scopesOf } from '../../access/name-scopes.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import type { VerifiedKey } from '../../model/command.js'
 import { unlessRefused } from '../../model/error.js'
 import { isRepository } from '../../model/image-name.js'
 import { type PackageRef, packageKey } from '../../model/package-id.js'
 import { type RefusedResult, refusalOf, refused } from '../command-result.js'
+import { isUnclaimed } from '../package/free-names.js'
 import { checkKeyId, notOwner, type Ownership } from '../package/ownership.js'
 import { readPolicy } from '../policy/policies.js'
 import type { StateReader } from '../stored-value.js'
@@ -35,7 +36,7 @@ export function checkSigners(
     const refusal = checkKeyId(reader, signer, 'signatures')
     if (refusal !== undefined) return refusal
   }
-  const owners = ownersOf(ref, ownership)
+  const owners = ownersOf(reader, facts, ref, ownership)
   let isAllowed = false
   const ended = refusalOf(() => {
     for (const { keyId } of signers) {
@@ -78,13 +79,19 @@ export function isHiddenFromSigners(
   )
 }
 
-function ownersOf(ref: PackageRef, ownership: Ownership | undefined) {
-  return (
-    ownership && {
-      keyIds: ownership.keyIds,
-      areSeparate: ref.namespace !== undefined && ownership.scope.name !== undefined,
-    }
-  )
+/** Returns the owners as {@link publishes} takes them. */
+function ownersOf(
+  reader: StateReader,
+  facts: AccessContext,
+  ref: PackageRef,
+  ownership: Ownership | undefined,
+): Parameters<typeof publishes>[3] {
+  if (ownership === undefined)
+    return isUnclaimed(reader, facts, ref) ? undefined : { keyIds: [], areSeparate: false }
+  return {
+    keyIds: ownership.keyIds,
+    areSeparate: ref.namespace !== undefined && ownership.scope.name !== undefined,
+  }
 }
 
 /**
@@ -98,10 +105,10 @@ export function checkSignerCount(
   signers: readonly VerifiedKey[],
   ownership: Ownership | undefined,
 ): RefusedResult | undefined {
-  const scopes = [...namespacesWithLink(facts.book.settings, ref), EVERYWHERE] as const
+  const scopes = [...scopesOf(facts.book.settings, ref), EVERYWHERE] as const
   const signersMin = Math.max(...scopes.map((scope) => readPolicy(reader, scope).signersMin))
   if (signersMin < 2) return undefined
-  const owners = ownersOf(ref, ownership)
+  const owners = ownersOf(reader, facts, ref, ownership)
   const people = new Set<string>()
   const ended = refusalOf(() => {
     for (const { keyId } of signers) {

@@ -1,4 +1,4 @@
-import { claimantsOf, isFree } from '../../access/authority.js'
+import { claimantsOf } from '../../access/authority.js'
 import type { ImageCommand } from '../../model/command.js'
 import { LIMITS } from '../../model/limit.js'
 import { readImageChange } from '../../trust/image-change.js'
@@ -11,6 +11,7 @@ import { checkHolders } from '../blob/holders.js'
 import { checkNotCollected } from '../blob/shared-garbage.js'
 import { appendChanges } from '../change-feed.js'
 import { type CommandResult, refusalError, refusalOf } from '../command-result.js'
+import { isUnclaimed } from '../package/free-names.js'
 import { claim, keepKey, readOwnership } from '../package/ownership.js'
 import { checkNotTakenDown } from '../takedown/takedowns.js'
 import { recordImageEvent } from '../transparency/record-event.js'
@@ -38,6 +39,7 @@ export function applyImageChange(context: ApplyContext, command: ImageCommand): 
         checkHolders(context, command) ??
         checkNotCollected(context, [uploaded], leaseEndMs))
     if (unsafe) throw refusalError(unsafe)
+    const isClaim = readOwnership(writer, ref) === undefined && isUnclaimed(writer, facts, ref)
     const rows = new RepositoryWriter(context, ref)
     write(rows)
     rows.finish()
@@ -45,8 +47,7 @@ export function applyImageChange(context: ApplyContext, command: ImageCommand): 
     if (changed) appendChanges(context, rows.changes, rows.blobs)
     if (!changed || event === undefined) return
     const isScanner = facts.book.key(signer.keyId)?.token?.scan === true
-    if (!isScanner && readOwnership(writer, ref) === undefined && isFree(facts.book, ref))
-      claim(context, ref, claimantsOf(facts.book, [signer.keyId]))
+    if (!isScanner && isClaim) claim(context, ref, claimantsOf(facts.book, [signer.keyId]))
     keepKey(writer, signer, { index, logTimeMs: counters.logTimeMs })
     keepPackageStatement(context, statement)
     recordImageEvent(context, event, { ...signer, proofSha256: proofOfSignature(statement.signature) })

@@ -1,4 +1,4 @@
-import { claimantsOf, isFree } from '../../access/authority.js'
+import { claimantsOf } from '../../access/authority.js'
 import type { RegisterCommand } from '../../model/command.js'
 import type { Digest } from '../../model/content-hash.js'
 import { extended } from '../../model/extended.js'
@@ -24,6 +24,7 @@ import { addFile } from './add-file.js'
 import { indexAuthors } from './authors.js'
 import { indexDependents } from './dependents.js'
 import { storeFile } from './files.js'
+import { isUnclaimed } from './free-names.js'
 import { checkIndexMetadata, writeIndexMetadata, writeNpmManifest } from './index-metadata.js'
 import { checkPackageId } from './name-check.js'
 import { checkNpmSignature, writeNpmSignature } from './npm-signatures.js'
@@ -88,7 +89,7 @@ export function applyRegister(context: ApplyContext, command: RegisterCommand): 
     next = withPublishedTag(context, command, existed, next.record)
   })
   if (badTag !== undefined) return badTag
-  if (ownership === undefined && isFree(facts.book, id))
+  if (ownership === undefined && isUnclaimed(writer, facts, id))
     claim(
       context,
       id,

@@ -1,11 +1,12 @@
 // The errors of this file are stored with their requests and hashed, so released texts never change.
 
+import { scopesOf } from '../../access/name-scopes.js'
 import { linkOf } from '../../access/people/namespace-links.js'
 import type { PolicyScope } from '../../access/policy-scope.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { isPath, versionsOf, withoutPrefix } from '../../model/name-prefix.js'
 import type { PackageId } from '../../model/package-id.js'
-import { namespacesOf } from '../../model/prefix-scope.js'
+import { wordsInPrefix } from '../../model/prefix-scope.js'
 import { readAccessSettings } from '../access/state-access-store.js'
 import type { RefusedResult } from '../command-result.js'
 import { refused } from '../command-result.js'
@@ -28,13 +29,15 @@ export function checkReplacing(reader: StateReader, id: PackageId): RefusedResul
       message: `${id.name} has had version ${newest.version} already`,
       help: 'publish a higher one',
     })
-  const scopes = namespacesOf(id).filter((scope) => scope !== undefined)
-  if (([...scopes, EVERYWHERE] as const).some((scope) => fitsAny(reader, scope, pathIn(scope, id))))
-    return undefined
-  const link = linkOf(readAccessSettings(reader), id)
-  if (link?.namespace !== undefined && fitsAny(reader, link.namespace, pathIn(link.prefix, id)))
-    return undefined
-  const widest = scopes.at(-2) ?? EVERYWHERE
+  const settings = readAccessSettings(reader)
+  const scopes = scopesOf(settings, id).filter((scope) => scope !== undefined)
+  const link = linkOf(settings, id)
+  for (const scope of [...scopes, EVERYWHERE] as const) {
+    // The patterns of a namespace begin below its linked folder.
+    const folder = scope === link?.namespace ? link.prefix : scope
+    if (fitsAny(reader, scope, pathIn(folder, id))) return undefined
+  }
+  const widest = scopes.find((scope) => wordsInPrefix(scope) === 1) ?? EVERYWHERE
   // The command replaces the list.
   const patterns = [...readPolicy(reader, widest).replaceable, pathIn(widest, id)]
   return refused({

@@ -1,5 +1,5 @@
 import { retentionReaches } from '../../access/authority.js'
-import { namespacesWithLink } from '../../access/people/namespace-links.js'
+import { scopesOf } from '../../access/name-scopes.js'
 import { EVERYWHERE } from '../../access/policy-scope.js'
 import { defined } from '../../model/assert.js'
 import type { PurgeCommand } from '../../model/command.js'
@@ -66,7 +66,7 @@ function purge(context: ApplyContext, facts: RetentionFacts, id: PackageId): boo
   const book = { settings: context.access }
   const rules = followsDefaults(writer, book.settings, id)
     ? [...readPolicy(writer, EVERYWHERE).retention, ...builtInRulesOf(id)]
-    : namespacesWithLink(book.settings, id).flatMap((scope) =>
+    : scopesOf(book.settings, id).flatMap((scope) =>
         retentionRulesOf(readPolicy(writer, scope)).filter((rule) => retentionReaches(book, scope, rule, id)),
       )
   const rule = rules.find(

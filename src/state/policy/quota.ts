@@ -1,17 +1,19 @@
+import { scopesOf } from '../../access/name-scopes.js'
 import type { LinkSettings } from '../../access/people/namespace-links.js'
-import { linkAround, linksOf, namespacesWithLink } from '../../access/people/namespace-links.js'
-import { CRATES_NAMESPACE } from '../../formats/cargo/model/cargo-format.js'
-import {
-  CRATE_PREFIXES_CLUSTER_VERSION,
-  isCrate,
-  isCratePrefix,
-} from '../../formats/cargo/model/crate-prefix.js'
+import { linkAround, linksOf } from '../../access/people/namespace-links.js'
+import { CRATE_PREFIXES_CLUSTER_VERSION, isCratePrefix } from '../../formats/cargo/model/crate-prefix.js'
 import type { Decoder } from '../../model/codec.js'
 import type { Quota, QuotaCommand } from '../../model/command.js'
 import { isRepository } from '../../model/image-name.js'
-import { decodePackageId } from '../../model/metadata-codec.js'
 import { type Namespace, namespaceRuleOf, type PackageRef } from '../../model/package-id.js'
-import { isPrefixScope, namespacesOf, toNamespaceOrPrefix } from '../../model/prefix-scope.js'
+import {
+  isLongPrefix,
+  isPrefixScope,
+  namespacesOf,
+  SCOPES_CLUSTER_VERSION,
+  toNamespaceOrPrefix,
+  wordsInPrefix,
+} from '../../model/prefix-scope.js'
 import { formatQuotaScope, type QuotaScope } from '../../model/quota-scope.js'
 import { readAccessSettings } from '../access/state-access-store.js'
 import type { ApplyContext } from '../apply-context.js'
@@ -19,7 +21,6 @@ import { type CommandResult, type RefusedResult, refusalOf, refused } from '../c
 import { keys, ranges, successor, TABLE } from '../key-layout.js'
 import { readNumber } from '../meta.js'
 import { checkNormal } from '../package/name-check.js'
-import { readVersion } from '../package/versions.js'
 import type { RangeReader } from '../range-reader.js'
 import { bodyEncoder, decodeBody, readBody, type StateReader, type StateWriter } from '../stored-value.js'
 
@@ -50,7 +51,7 @@ function decodeUse(input: Decoder): NamespaceUse {
   }
 }
 
-function writeUse(writer: StateWriter, use: NamespaceUse): void {
+export function writeUse(writer: StateWriter, use: NamespaceUse): void {
   const { scope } = use
   const out = bodyEncoder()
   out
@@ -69,7 +70,7 @@ export function checkQuota(
   newVersions: 0 | 1 = 1,
 ): RefusedResult | undefined {
   const settings = readAccessSettings(reader)
-  for (const scope of namespacesWithLink(settings, ref)) {
+  for (const scope of scopesOf(settings, ref)) {
     const own = readUse(reader, scope)
     if (own.bytesMax === undefined && own.versionsMax === undefined) continue
     const { bytes, versions, bytesMax, versionsMax } = withLinkedUse(
@@ -125,12 +126,10 @@ export function releaseBytes(writer: StateWriter, ref: PackageRef, sizeBytes: nu
 
 /** Also prefixes without a quota count, so that one set later knows their use. */
 export function countUse(writer: StateWriter, ref: PackageRef, bytes: number, versions: number): void {
+  const clusterVersion = readNumber(writer, keys.clusterVersion()) ?? 0
   for (const scope of namespacesOf(ref)) {
-    if (
-      isCratePrefix(scope) &&
-      (readNumber(writer, keys.clusterVersion()) ?? 0) < CRATE_PREFIXES_CLUSTER_VERSION
-    )
-      continue
+    if (clusterVersion < CRATE_PREFIXES_CLUSTER_VERSION && isCratePrefix(scope)) continue
+    if (clusterVersion < SCOPES_CLUSTER_VERSION && isLongPrefix(scope)) continue
     addUse(writer, scope, bytes, versions)
   }
 }
@@ -139,34 +138,6 @@ export function countUse(writer: StateWriter, ref: PackageRef, bytes: number, ve
 export function addUse(writer: StateWriter, scope: QuotaScope, bytes: number, versions: number): void {
   const before = readUse(writer, scope)
   writeUse(writer, { ...before, bytes: before.bytes + bytes, versions: before.versions + versions })
-}
-
-/** Counts the crates up to an index for their prefixes. Runs once, as {@link countAll} does, and only in a registry with crates. */
-export function countCratePrefixes(writer: StateWriter, lastIndex: number): void {
-  let left = readUse(writer, CRATES_NAMESPACE).versions
-  for (let index = lastIndex; index > 0 && left > 0; index--) {
-    const id = readBody(writer, keys.recent(index), decodePackageId)
-    if (id === undefined || !isCrate(id.namespace, id.name)) continue
-    left--
-    const sizeBytes = readVersion(writer, id)?.content?.sizeBytes ?? 0
-    for (const scope of namespacesOf(id)) if (isCratePrefix(scope)) addUse(writer, scope, sizeBytes, 1)
-  }
-}
-
-/**
- * Counts everything published up to an index. Runs once, when the cluster rises to the version that counts use. Takes a
- * few microseconds for each log index.
- */
-export function countAll(writer: StateWriter, lastIndex: number): void {
-  const uses = new Map<QuotaScope, { readonly bytes: number; readonly versions: number }>()
-  for (let index = 1; index <= lastIndex; index++) {
-    const id = readBody(writer, keys.recent(index), decodePackageId)
-    if (id === undefined) continue
-    const sizeBytes = readVersion(writer, id)?.content?.sizeBytes ?? 0
-    const { bytes, versions } = uses.get(id.namespace) ?? NOTHING
-    uses.set(id.namespace, { bytes: bytes + sizeBytes, versions: versions + 1 })
-  }
-  for (const [scope, use] of uses) writeUse(writer, { scope, ...use })
 }
 
 /** Sets a quota that nobody signed. Once the registry has an admin, only an admin's signature sets one. */
@@ -259,7 +230,7 @@ export class StoredQuotas {
     for await (const [key, body] of this.ranges.pairs({ ...table, from })) {
       const use = decodeBody(key, body, decodeUse)
       const isAlways = !isPrefixScope(use.scope) || (use.bytesMax ?? use.versionsMax) !== undefined
-      if (!isAlways && namespacesOf({ namespace: use.scope }).length > 1) continue
+      if (!isAlways && wordsInPrefix(use.scope) > 0) continue
       const visible = this.#visible(use)
       if ((isAlways || visible.versions > 0) && found.push(visible) >= limit) break
     }

@@ -4,7 +4,7 @@ import type { GatewayCaller } from '../../../gateway/callers.js'
 import type { GatewayParts } from '../../../gateway/gateway.js'
 import { undefinedOn } from '../../../model/error.js'
 import { LIMITS } from '../../../model/limit.js'
-import { namespacesOf } from '../../../model/prefix-scope.js'
+import { isLongPrefix, namespacesOf } from '../../../model/prefix-scope.js'
 import type { PackageSummary } from '../../../model/summary.js'
 import { entriesAtMost } from '../../../runtime/lru-limit.js'
 import { KINDS } from '../archive/maven-file.js'
@@ -33,7 +33,8 @@ export class HostedGroups {
     const { index: minIndex, historyId } = this.parts.changes
     const demand = { consistency: 'stale', minIndex, historyId, pageSize: LIMITS.pageEntriesMax } as const
     const start = MAVEN.qualifiedName(groupId === undefined ? '' : `${groupId}.`)
-    const [scope] = namespacesOf({ namespace: `${start}*` })
+    // Nodes of earlier releases refuse a long prefix.
+    const scope = namespacesOf({ namespace: `${start}*` }).find((each) => !isLongPrefix(each))
     const all = await allEntries((page) => client.registry.listPackages(scope, { ...page, ...demand }))
     return all.filter(({ id }) => id.name.replace(/:(?=[^:]*$)/, '.').startsWith(start))
   }
